@@ -261,8 +261,10 @@ export {
   isLobbyAttributes,
   isLobbyChannel,
   isLobbyHello,
+  LOBBY_LISTS,
   type LobbyClientMessage,
   type LobbyHello,
+  type LobbyListName,
   type LobbyRoomState,
   type LobbyServerMessage,
   MAX_BOARD_ENTRIES,
@@ -271,6 +273,7 @@ export {
   parseLobbyClientMessage,
   parseLobbyFilter,
   parseLobbyHello,
+  roomOrder,
 } from './wire/messages/lobby-messages.ts'
 export { isCount, isRecord, isText, isWhole, type Parsed, parseJson } from './wire/messages/message-checks.ts'
 export { decodeMessage, encodeMessage } from './wire/messages/message-codec.ts'

@@ -39,6 +39,8 @@ export class Tab {
   hidden = false
   /** If false, nothing that servers send arrives. */
   hears = true
+  /** How many bytes servers have sent to this tab. */
+  bytes = 0
   /** Called when the page is left. */
   readonly onHide = new Set<() => void>()
   /** How many pages were open in this tab. The code of earlier ones does not run any more. */
@@ -62,6 +64,7 @@ export class LobbyShards {
   /** The build name that each shard is said to run. Later shards have joined later. */
   private readonly builds: readonly string[]
   private readonly draining = new Set<string>()
+  private readonly limits: typeof LOBBY_LIMITS
   private membership = 0
   /** How many tickets are being signed. That takes real time, so the virtual time waits for it. */
   private signing = 0
@@ -71,7 +74,8 @@ export class LobbyShards {
   /** With this, a page's `auth` is its account. */
   private readonly ranked: (ServerLobby & { readonly store: Store }) | undefined
 
-  constructor(count: number, builds: readonly string[] = [], ranked?: LobbyShards['ranked']) {
+  constructor(count: number, builds: readonly string[] = [], ranked?: LobbyShards['ranked'], limits = LOBBY_LIMITS) {
+    this.limits = limits
     this.ranked = ranked
     this.builds = builds
     for (let n = 0; n < count; n++) this.shards.push(this.add(n))
@@ -184,7 +188,10 @@ export class LobbyShards {
     if (shard?.isUp !== true) throw new NetError('CONNECT_FAILED', 'the shard is down.', '')
     const [near, far] = createLinkPair(this.scheduler, { delayMs: 10 }, { delayMs: 10 })
     const send = far.send.bind(far)
-    far.send = (lane, bytes) => (tab.hears ? send(lane, bytes) : undefined)
+    far.send = (lane, bytes) => {
+      tab.bytes += bytes.length
+      if (tab.hears) send(lane, bytes)
+    }
     const { budget } = this
     shard.server.host.accept(far, { address: '203.0.113.7', ...(budget && { budget }) })
     this.links.push({ shard: index, tab, near })
@@ -215,7 +222,7 @@ export class LobbyShards {
       this.network.datagram(index, Number.parseInt(shardId, 16), deliver)
     this.network.attach({ listens: true, boot: 1 })
     const lobby = new LobbyData(
-      { life, hash: testHash, random, clusterNowMs: () => scheduler.now(), limits: LOBBY_LIMITS, rules: LOBBY_RULES },
+      { life, hash: testHash, random, clusterNowMs: () => scheduler.now(), limits: this.limits, rules: LOBBY_RULES },
       {
         send: (shardId, message) =>
           send(

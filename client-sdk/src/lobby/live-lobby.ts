@@ -18,6 +18,7 @@ import {
   type LobbyServerMessage,
   pastedCode,
   pastedId,
+  roomOrder,
 } from '@tickmesh/shared/internal'
 import { keepUnchanged } from '../keep-unchanged.ts'
 import { EndListeners, Listeners } from '../listeners.ts'
@@ -308,9 +309,7 @@ export class LiveLobby implements Lobby {
   }
 
   #takeRooms({ rooms, players, ...change }: Extract<LobbyServerMessage, { t: 'rooms' }>): void {
-    const { sort } = this.#filter
-    const sign = sort === 'id' ? 0 : sort === 'fewest-players' ? 1 : -1
-    const list = this.#rooms.after(change, (a, b) => sign * (a.players - b.players) || (a.id < b.id ? -1 : 1))
+    const list = this.#rooms.after(change, roomOrder(this.#filter))
     this.#first?.resolve()
     this.#first = undefined
     const counts = keepUnchanged(this.counts, { rooms, players })

@@ -23,6 +23,11 @@ export interface LobbyOptions {
   readonly guest?: string
   /** Which rooms to show at first; any by default. Change it with `setFilter`. */
   readonly filter?: LobbyFilter
+  /**
+   * What the server keeps up to date: all by default. Name only what you show, because each costs bandwidth. Other
+   * lists stay empty. `rooms` includes `counts`. For matchmaking, parties and chat, `[]` is enough.
+   */
+  readonly lists?: readonly ('rooms' | 'counts' | 'present')[]
   readonly signal?: AbortSignal
   /**
    * Time limit for the first connection, in ms; 15,000 by default. Until then, `lobby` keeps trying while servers
@@ -97,7 +102,7 @@ export interface Lobby {
   /**
    * The players who are connected to the lobby. Most clients close that connection when they join a room.
    *
-   * At most 200. To show who plays where, let the rules list their players: `room.list({ attributes: { people } })`.
+   * At most 200, updated once a second. To show who plays where, let the rules list their players: `room.list({ attributes: { people } })`.
    */
   readonly present: readonly LobbyPerson[]
   /**

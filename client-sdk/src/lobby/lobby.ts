@@ -1,6 +1,6 @@
 /** `lobby`: connects to a lobby with the real clock and sockets. */
 import { type CloseReason, type Game, type LobbyFilter, NetError, type Shape } from '@tickmesh/shared'
-import { checkOptions, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { checkOptions, LOBBY_LISTS, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { withReason } from '../connection/refused-page.ts'
 import { serverUrl } from '../connection/server-url.ts'
 import type { Dial } from '../join.ts'
@@ -52,9 +52,15 @@ export async function lobbyOver<S extends Shape>(
   open: Dial,
 ): Promise<Lobby> {
   checkOptions('lobby', options)
-  const { signal, timeoutMs = DEFAULT_TIMEOUT_MS, filter = {}, name, auth, onRetry } = options
+  const { signal, timeoutMs = DEFAULT_TIMEOUT_MS, filter = {}, lists, name, auth, onRetry } = options
   if (urls.length === 0)
     throw new NetError('BAD_ARGUMENT', 'lobby() got no URL.', 'Pass the URL of at least one shard.')
+  if (lists !== undefined && !(Array.isArray(lists) && lists.every((list) => LOBBY_LISTS.includes(list))))
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `lobby() got the lists ${JSON.stringify(lists)}.`,
+      `Pass an array with any of ${LOBBY_LISTS.join(', ')}.`,
+    )
   if (signal?.aborted === true) throw new NetError(CANCELLED.code, CANCELLED.message, '')
   const about = { t: 'lobby', protocol: PROTOCOL_VERSION, game: game.id, schema: game.schemaHash >>> 0 }
   const keeper = keeperOf(host, urls, options.guest)
@@ -64,6 +70,7 @@ export async function lobbyOver<S extends Shape>(
       ...about,
       ...(game.build && { build: game.build }),
       filter: shown,
+      ...(lists && { lists }),
       resume,
       guest: keeper.secret,
       ...(name === undefined ? {} : { name }),

@@ -4,7 +4,7 @@
  */
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
 import { versionsFit } from '@tickmesh/shared/internal'
-import type { LobbyApi, Presence } from '../cluster/lobby/lobby-api.ts'
+import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyBackend } from './lobby-service.ts'
 
 export interface LateFriendsOptions {
@@ -74,11 +74,11 @@ export class LateFriends {
    * Calls members again who were between two shards when their match began, or had another version than their leader. A
    * page ignores a call whose ticket it has had already.
    */
-  repeatCalls(people: ReadonlyMap<string, Presence>, nowMs: number): void {
+  repeatCalls(lobby: Pick<LobbyApi, 'person'>, nowMs: number): void {
     for (const [party, { places, version, repeatUntilMs, cutOff }] of this.matches)
       for (const [member, place] of places) {
         if (place.ticket === undefined) continue
-        const person = people.get(member)
+        const person = lobby.person(member)
         const canFollow = person !== undefined && versionsFit(person.version ?? '', version)
         if (!canFollow && nowMs < repeatUntilMs) cutOff.add(member)
         else if (canFollow && cutOff.delete(member)) this.options.call(party, new Map([[member, place]]))
@@ -90,10 +90,11 @@ export class LateFriends {
     const { room, url } = match.place
     try {
       let known = identities([member])
-      if (!known.has(member) && !backend.isAlone) known = await backend.identitiesOf([member])
+      if (!known.has(member) && !backend.isAlone)
+        known = await backend.identitiesOf([member], lobby.shardsServing([member]))
       // The member is just connecting to another shard. Look again.
       if (!known.has(member)) return void match.called.delete(member)
-      const version = [...lobby.present()].find(({ id }) => id === member)?.version
+      const version = lobby.person(member)?.version
       const place = await backend.find(room, { id: member, identity: known.get(member) }, version)
       call(party, new Map([[member, place]]))
     } catch (error) {

@@ -8,6 +8,7 @@ import {
   decodeControl,
   type Link,
   type LobbyClientMessage,
+  type LobbyListName,
   type LobbyServerMessage,
   type Parsed,
   parseLobbyClientMessage,
@@ -28,6 +29,8 @@ export interface LobbyClientInfo extends LobbyConnection {
   readonly returns: boolean
   /** Whether the client joins all rooms at the address at which it reached the lobby. */
   readonly hidesUrls: boolean
+  /** The lists that the client wants. */
+  readonly lists: readonly LobbyListName[]
 }
 
 /** Messages that the client's connection does not answer itself. */
@@ -80,6 +83,8 @@ export class LobbyClient implements ProxyConnection {
   private leaves = false
   /** The party that the client knows of, as text. */
   private party: string
+  /** The last argument of `sendParty`, to skip the comparison of texts. */
+  private lastParty: LobbyParty | undefined
   /** True if the last message about versions asked the client to reload. */
   private isOutdated: boolean | undefined
   /** The newest match to which the client was called, until it has certainly heard of it. */
@@ -97,10 +102,11 @@ export class LobbyClient implements ProxyConnection {
     this.seats = new TokenBucket(SEAT_RATE, SEAT_BURST, nowMs)
   }
 
-  /** Packs the message only once. */
-  static sendToAll(clients: Iterable<LobbyClient>, message: LobbyServerMessage): void {
+  /** Packs the message only once. Returns its size in bytes. */
+  static sendToAll(clients: Iterable<LobbyClient>, message: LobbyServerMessage): number {
     const bytes = packToClient(message)
     for (const client of clients) client.sendPacked(bytes)
+    return bytes.length
   }
 
   sendMessage(message: LobbyServerMessage): void {
@@ -119,7 +125,9 @@ export class LobbyClient implements ProxyConnection {
 
   /** Sends the client the members of its party, if they have changed. */
   sendParty(party: LobbyParty | undefined): void {
-    const text = JSON.stringify(party ?? null)
+    if (party !== undefined && party === this.lastParty) return
+    this.lastParty = party
+    const text = party === undefined ? NO_PARTY : JSON.stringify(party)
     if (text === this.party) return
     this.party = text
     this.sendMessage({ t: 'party-is', party: party ?? null })

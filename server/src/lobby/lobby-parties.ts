@@ -4,8 +4,8 @@
  */
 import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import { pastedCode } from '@tickmesh/shared/internal'
-import { AWAY } from '../cluster/lobby/listing.ts'
 import type { LobbyApi, Party, Presence } from '../cluster/lobby/lobby-api.ts'
+import { AWAY } from '../cluster/lobby/people.ts'
 import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { LateFriends } from './late-friends.ts'
@@ -27,6 +27,15 @@ interface AwayMember extends Pick<LobbyClientInfo, 'name' | 'identity' | 'versio
   place: LobbyPlace | undefined
 }
 
+/** A party as its members see it, and what that was computed from. */
+interface PartyView {
+  readonly party: Party
+  readonly people: readonly (Presence | undefined)[]
+  readonly shown: LobbyParty
+  /** The versions of the members who are connected, that of the leader first. */
+  readonly versions: readonly string[]
+}
+
 export interface Seekers {
   readonly players: readonly SeekingPlayer[]
   readonly version: string
@@ -42,7 +51,6 @@ const HEARD_WITHIN_MS = 2_000
 const WAIT_FOR_MEMBERS_MS = 3_000
 /** How long a match waits for members whose pages reload, because they had another version. */
 const WAIT_FOR_RELOADS_MS = 4_000
-const NOBODY: ReadonlyMap<string, Presence> = new Map()
 const LOOK_AGAIN_MS = 100
 /** When this shard has joined the cluster, it takes a moment until it knows the parties. */
 const HEARD_ALL_MS = 2_000
@@ -53,12 +61,13 @@ export class LobbyParties {
   /** Since when members have had no connection to any shard, by id. */
   private missing = new Map<string, number>()
   private readonly late: LateFriends
-  /** Names of members, also of those whose shard has died. */
-  private readonly names = new Map<string, string>()
+  /** The parties that had a member here at the last update, by id. They keep the names of members whose shard has died. */
+  private readonly views = new Map<string, PartyView>()
   /** Until then, a party that is unknown here may exist. */
   private unsureUntilMs = 0
   /** The versions of the shards at the last update. */
   private versionsBefore = new LobbyVersions()
+  private versionsKey = ''
 
   constructor(options: LobbyPartiesOptions) {
     this.options = options
@@ -77,7 +86,7 @@ export class LobbyParties {
   }
 
   create(lobby: LobbyApi, client: LobbyClient): LobbyParty {
-    return this.shown(lobby.parties.create(client.about.id), peopleOf(lobby))
+    return this.viewOf(lobby.parties.create(client.about.id), lobby).shown
   }
 
   async join(lobby: LobbyApi, client: LobbyClient, code: string): Promise<LobbyParty> {
@@ -92,7 +101,8 @@ export class LobbyParties {
     const party = parties.party(id)
     if (party === undefined)
       throw new NetError('JOIN_REFUSED', `there is no party "${code}".`, 'Ask a member for the code again.')
-    if (versionsIn(party, peopleOf(lobby)).some((other) => backend.versions.areOtherGames(other, client.about.version)))
+    const present = versionsOf(party.members.map((member) => lobby.person(member)))
+    if (present.some((other) => backend.versions.areOtherGames(other, client.about.version)))
       throw new NetError('JOIN_REFUSED', `the party "${code}" plays another game.`, 'Open the lobby of that game.')
     const { maxPlayers } = backend
     const isFull = party.members.length >= maxPlayers && !party.members.includes(player)
@@ -102,7 +112,7 @@ export class LobbyParties {
         `the party "${code}" is full: it has ${party.members.length} members, and a room has ${maxPlayers} seats.`,
         'Create another one, or wait until someone leaves.',
       )
-    return this.shown(parties.party(id) ?? party, peopleOf(lobby))
+    return this.viewOf(parties.party(id) ?? party, lobby).shown
   }
 
   leave(lobby: LobbyApi, client: LobbyClient): void {
@@ -128,9 +138,9 @@ export class LobbyParties {
   /** Sends a client that has come back the party that it is in. Tells each client whether it should reload. */
   show(lobby: LobbyApi, client: LobbyClient): void {
     const party = lobby.parties.of(client.about.id)
-    const people = party === undefined ? NOBODY : peopleOf(lobby)
-    if (party !== undefined) client.sendParty(this.shown(party, people))
-    client.sendOutdated(this.options.backend.versions.isBehind(client.about.version, versionsIn(party, people)))
+    const view = party && this.viewOf(party, lobby)
+    if (view !== undefined) client.sendParty(view.shown)
+    client.sendOutdated(this.options.backend.versions.isBehind(client.about.version, view?.versions ?? []))
   }
 
   /**
@@ -157,24 +167,26 @@ export class LobbyParties {
     const { versions } = this.options.backend
     const isSure = timer.nowMs() >= this.unsureUntilMs
     const parties = new Set<Party>()
-    for (const { about } of clients.values()) {
-      const party = lobby.parties.of(about.id)
-      if (party !== undefined) parties.add(party)
-    }
-    const people = parties.size + this.away.size === 0 ? NOBODY : peopleOf(lobby)
+    const { key } = versions
     for (const client of clients.values()) {
       const party = lobby.parties.of(client.about.id)
-      if (party !== undefined || isSure) client.sendParty(party && this.shown(party, people))
+      const known = party && this.views.get(party.id)
+      const isCurrent =
+        party !== undefined && (parties.has(party) || (key === this.versionsKey && isViewOf(known, party, lobby)))
+      const view = isCurrent ? known : party && this.viewOf(party, lobby, versions)
+      if (party !== undefined) parties.add(party)
+      if (party !== undefined || isSure) client.sendParty(view?.shown)
       const { version } = client.about
       // Tell party members one update later that they are outdated. Their leader may have just found a match, and they
       // must get that call before they reload.
       const waits = party !== undefined && versions.isOutdated(version) && !this.versionsBefore.isOutdated(version)
-      if (!waits) client.sendOutdated(versions.isBehind(version, versionsIn(party, people)))
+      if (!waits) client.sendOutdated(versions.isBehind(version, view?.versions ?? []))
     }
     this.versionsBefore = versions
+    this.versionsKey = key
     for (const [id, { place }] of this.away) {
       const party = lobby.parties.of(id)
-      const isBack = isHere(people.get(id))
+      const isBack = isHere(lobby.person(id))
       if (party !== undefined && !isBack) parties.add(party)
       else if (isBack || isSure) {
         this.away.delete(id)
@@ -183,18 +195,19 @@ export class LobbyParties {
         if (party !== undefined && place !== undefined) this.options.backend.summon(party.id, new Map([[id, place]]))
       }
     }
-    this.removeLost(lobby, parties, people)
+    this.removeLost(lobby, parties)
     this.late.look(lobby, timer.nowMs())
-    if (people !== NOBODY) this.late.repeatCalls(people, timer.nowMs())
-    this.forgetNames(parties)
+    if (parties.size + this.away.size > 0) this.late.repeatCalls(lobby, timer.nowMs())
+    const ids = new Set([...parties].map(({ id }) => id))
+    for (const id of this.views.keys()) if (!ids.has(id)) this.views.delete(id)
   }
 
-  private removeLost(lobby: LobbyApi, parties: ReadonlySet<Party>, people: ReadonlyMap<string, Presence>): void {
+  private removeLost(lobby: LobbyApi, parties: ReadonlySet<Party>): void {
     const nowMs = this.options.timer.nowMs()
     const missing = new Map<string, number>()
     for (const { id, members } of parties)
       for (const member of members) {
-        if (isHere(people.get(member))) continue
+        if (isHere(lobby.person(member))) continue
         const sinceMs = this.missing.get(member) ?? nowMs
         if (nowMs - sinceMs > LOST_AFTER_MS) lobby.parties.leave(id, member)
         else missing.set(member, sinceMs)
@@ -229,8 +242,7 @@ export class LobbyParties {
     const startMs = timer.nowMs()
     for (;;) {
       const players = await this.seatsOf(lobby, party, startMs + WAIT_FOR_MEMBERS_MS)
-      const people = peopleOf(lobby)
-      const members = players.map(({ id }) => people.get(id))
+      const members = players.map(({ id }) => lobby.person(id))
       const isLate = timer.nowMs() >= startMs + WAIT_FOR_RELOADS_MS
       const version = partyVersion(leader.about.version, members, backend.versions, isLate)
       if (version !== undefined) return { players, version }
@@ -238,13 +250,17 @@ export class LobbyParties {
     }
   }
 
-  /** Returns all members who need a seat: also those who joined through another shard a moment ago. */
+  /**
+   * Returns all members who need a seat: also those who joined through another shard a moment ago. A large cluster asks
+   * only the shards of the known members, and `LateFriends` calls the others.
+   */
   private async seatsOf(lobby: LobbyApi, { id, members: first }: Party, untilMs: number): Promise<SeekingPlayer[]> {
     const { backend, timer } = this.options
     for (;;) {
       const members = lobby.parties.party(id)?.members ?? first
       const known = new Map(this.identities([...members, id]))
-      const others = backend.isAlone ? [] : await backend.identitiesOf([...members, id])
+      const shards = lobby.shardsServing(members)
+      const others = backend.isAlone ? [] : await backend.identitiesOf([...members, id], shards)
       for (const [member, identity] of others) if (!known.has(member)) known.set(member, identity)
       // No shard knows a member whose shard has died, until the member has connected to another shard.
       if (members.every((member) => known.has(member)) || timer.nowMs() >= untilMs)
@@ -293,26 +309,19 @@ export class LobbyParties {
     if (owner === undefined || versions.runs(owner, version) || versions.isOutdated(version)) client.call(place)
   }
 
-  private shown(party: Party, people: ReadonlyMap<string, Presence>): LobbyParty {
-    const { id, leader, members } = party
-    const { versions } = this.options.backend
-    const present = versionsIn(party, people)
-    return {
-      code: id,
-      leader,
-      members: members.map((member) => {
-        const person = people.get(member)
-        if (person !== undefined) this.names.set(member, person.name)
-        const name = this.names.get(member) ?? ''
-        if (!isHere(person)) return { id: member, name, away: true }
-        return versions.isBehind(person?.version, present) ? { id: member, name, outdated: true } : { id: member, name }
-      }),
-    }
-  }
-
-  private forgetNames(parties: ReadonlySet<Party>): void {
-    const members = new Set([...parties].flatMap((party) => party.members))
-    for (const id of this.names.keys()) if (!members.has(id)) this.names.delete(id)
+  private viewOf(party: Party, lobby: LobbyApi, versions = this.options.backend.versions): PartyView {
+    const before = this.views.get(party.id)?.shown.members
+    const people = party.members.map((member) => lobby.person(member))
+    const present = versionsOf(people)
+    const members = party.members.map((id, at) => {
+      const person = people[at]
+      const name = person?.name ?? before?.find((member) => member.id === id)?.name ?? ''
+      if (!isHere(person)) return { id, name, away: true }
+      return versions.isBehind(person.version, present) ? { id, name, outdated: true } : { id, name }
+    })
+    const view = { party, people, shown: { code: party.id, leader: party.leader, members }, versions: present }
+    this.views.set(party.id, view)
+    return view
   }
 
   private wait(): Promise<void> {
@@ -321,11 +330,6 @@ export class LobbyParties {
   }
 }
 
-/** The versions of the members who are connected, that of the leader first. */
-function versionsIn(party: Party | undefined, people: ReadonlyMap<string, Presence>): string[] {
-  return versionsOf(party?.members.map((member) => people.get(member)) ?? [])
-}
-
-function peopleOf(lobby: LobbyApi): ReadonlyMap<string, Presence> {
-  return new Map([...lobby.present()].map((person) => [person.id, person]))
+function isViewOf(view: PartyView | undefined, party: Party, lobby: LobbyApi): boolean {
+  return view?.party === party && party.members.every((member, at) => lobby.person(member) === view.people[at])
 }

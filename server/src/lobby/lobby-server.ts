@@ -1,9 +1,8 @@
 /** Serves the clients that opened the lobby on this shard: lists of rooms and people, chat, parties and matchmaking. */
 
-import { type LobbyPerson, NetError } from '@tickmesh/shared'
+import { NetError } from '@tickmesh/shared'
 import type { Link, LobbyHello } from '@tickmesh/shared/internal'
-import { safeLine, versionText } from '@tickmesh/shared/internal'
-import { AWAY } from '../cluster/lobby/listing.ts'
+import { LOBBY_LISTS, safeLine, versionText } from '@tickmesh/shared/internal'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyConnection } from '../host/lobby-door.ts'
 import { failureLine } from '../log/failure-line.ts'
@@ -19,9 +18,9 @@ import type { LobbyOptions } from './lobby-options.ts'
 import { LobbyParties } from './lobby-parties.ts'
 import { LobbyRequests } from './lobby-requests.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
+import { PeopleList } from './people-list.ts'
 import type { OpenQueues, QueuedClients } from './ranked/queued-clients.ts'
 import { RoomLists } from './room-lists.ts'
-import { SentItems } from './sent-items.ts'
 import { visitorIdOf } from './visitor-id.ts'
 
 /** What a lobby has only on a server with a database. */
@@ -46,14 +45,12 @@ export interface LobbyServerOptions {
 }
 
 const UPDATE_MS = 200
-/** The list of people that a client gets has at most this many entries. */
-const MAX_PRESENT = 200
 
 export class LobbyServer implements LobbyClientHost {
   private readonly options: LobbyServerOptions
   private readonly lists = new RoomLists()
   private readonly feeds = new ChannelFeeds()
-  private readonly people = new SentItems<LobbyPerson>()
+  private readonly people = new PeopleList()
   private readonly clients = new Map<string, LobbyClient>()
   readonly parties: LobbyParties
   private readonly chat: ChatCheck
@@ -100,22 +97,22 @@ export class LobbyServer implements LobbyClientHost {
     const returns = hello.resume !== undefined
     // Clients of earlier releases need a URL. They send no `resume`.
     const hidesUrls = returns && this.options.hidesUrls === true
-    const about = { ...connection, id, name, identity, gameId: hello.game, version, returns, hidesUrls }
+    const { lists = LOBBY_LISTS } = hello
+    const about = { ...connection, id, name, identity, gameId: hello.game, version, returns, hidesUrls, lists }
     const client = new LobbyClient(this, link, about, this.nowMs(), isBack)
     this.introduce(lobby)
     // Throws if this shard already lists too many people.
     lobby.setPresent({ id, name, where: 'lobby', version })
-    // Send the change to the other clients before the new client is added, because the new client gets the complete
-    // list.
-    this.updatePeople(lobby)
     const before = this.clients.get(id)
     this.clients.set(id, client)
     before?.about.replaced()
     client.sendMessage({ t: 'lobby-welcome', you: id, ...(about.returns ? { resume } : {}) })
     this.parties.show(lobby, client)
     this.lists.show(client, hello.filter ?? {}, this.options.backend)
-    client.sendMessage({ t: 'present', all: true, put: this.people.items, gone: [] })
+    if (lists.includes('present')) this.people.show(client, lobby)
     this.parties.connected(client, before)
+    // A client can be dropped while it gets its first messages, before it is added to a list.
+    if (this.clients.get(id) !== client) this.left(client, false)
     this.plan()
     return client
   }
@@ -123,6 +120,7 @@ export class LobbyServer implements LobbyClientHost {
   left(client: LobbyClient, isOver: boolean): void {
     const { id } = client.about
     this.lists.drop(client)
+    this.people.drop(client)
     this.feeds.drop(client)
     this.queued?.cancel(client)
     // A client that has come back over another connection has not left.
@@ -196,26 +194,10 @@ export class LobbyServer implements LobbyClientHost {
     const { lobby } = this.options.backend
     if (lobby === undefined) return
     this.introduce(lobby)
-    this.lists.update(this.options.backend)
-    this.updatePeople(lobby)
+    this.lists.update(this.options.backend, this.nowMs())
+    this.people.update(lobby, this.nowMs())
     this.feeds.update(lobby)
     this.parties.update(lobby)
     this.queued?.update()
   }
-
-  private updatePeople(lobby: LobbyApi): void {
-    const { put, gone } = this.people.update(peopleOf(lobby))
-    if (put.length === 0 && gone.length === 0) return
-    LobbyClient.sendToAll(this.clients.values(), { t: 'present', all: false, put, gone })
-  }
-}
-
-function peopleOf(lobby: LobbyApi): LobbyPerson[] {
-  const people: LobbyPerson[] = []
-  for (const { id, name, where } of lobby.present()) {
-    if (people.length >= MAX_PRESENT) break
-    if (where === AWAY) continue
-    people.push({ id, name, where })
-  }
-  return people
 }

@@ -222,13 +222,13 @@ export class LobbyService {
 
   /**
    * Returns the identities of lobby clients that other shards serve. `asked` has their ids, and ids of parties, which
-   * stand for all members. Ids that no shard knows are left out.
+   * stand for all members. Ids that no shard knows are left out. It asks only `shards`, if they are given.
    */
-  async identitiesOf(asked: readonly string[]): Promise<ReadonlyMap<string, unknown>> {
+  async identitiesOf(asked: readonly string[], shards?: ReadonlySet<ShardId>): Promise<ReadonlyMap<string, unknown>> {
     const { node, nowMs } = this.#needRuntime()
     const { services } = node
     const known = new Map<string, unknown>()
-    const answers = services.others().map(async (shardId) => {
+    const answers = othersAmong(node, shards).map(async (shardId) => {
       // A shard that does not answer counts as knowing none of the clients.
       const answer = await this.#asked((done) => services.calls.ask(shardId, WHO, asked, nowMs, done, WHO_MS)).catch(
         () => [],
@@ -247,7 +247,8 @@ export class LobbyService {
     const { node, nowMs } = this.#needRuntime()
     const { services } = node
     const body = [...places].map(([id, { room, url, ticket }]) => [id, room, url, ticket ?? '', party])
-    for (const shardId of services.others()) services.calls.ask(shardId, SUMMON, body, nowMs, () => {})
+    const shards = node.lobby.shardsServing([...places.keys()])
+    for (const shardId of othersAmong(node, shards)) services.calls.ask(shardId, SUMMON, body, nowMs, () => {})
     this.#runtime()?.wake()
   }
 
@@ -340,6 +341,10 @@ export class LobbyService {
       return { ...(await this.#reserve(room, [])), tickets: players.map(() => '') }
     })
   }
+}
+
+function othersAmong({ services }: LobbyNode, shards: ReadonlySet<ShardId> | undefined): ShardId[] {
+  return services.others().filter((shardId) => shards?.has(shardId) ?? true)
 }
 
 const MALFORMED = refusal('BAD_ARGUMENT', 'the request for seats is malformed. Run the same version on all shards.')

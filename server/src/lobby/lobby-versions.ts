@@ -5,9 +5,12 @@ import type { Member } from '../cluster/membership/membership.ts'
 import { isOutdated, runsVersion, type VersionOf, versionFields } from '../cluster/ownership/versions.ts'
 import type { ShardId } from '../cluster/shard-id.ts'
 
+/** It remembers some answers, because an update asks them for each client. So do not keep it while you wait. */
 export class LobbyVersions {
   readonly #members: readonly Member[]
   readonly #versionOf: VersionOf
+  readonly #outdated = new Map<string | undefined, boolean>()
+  readonly #without = new Map<string | undefined, string>()
 
   /** Without arguments, every page can play everywhere, as on a server that runs alone. */
   constructor(members: readonly Member[] = [], versionOf: VersionOf = () => undefined) {
@@ -15,9 +18,17 @@ export class LobbyVersions {
     this.#versionOf = versionOf
   }
 
-  /** A text that changes when an answer of `runs` may have changed. */
+  /** A text that changes when an answer of `isBehind` may have changed. */
   get key(): string {
-    return this.#members.map((member) => `${member.life}${this.#versionOf(member.life)}`).join()
+    return this.#members.map(({ life, draining }) => `${life}${draining}${this.#versionOf(life)}`).join()
+  }
+
+  /** The ids of the members that do not run this version, as one text. */
+  shardsWithout(version: string | undefined): string {
+    const ids =
+      this.#without.get(version) ?? this.#members.flatMap(({ life }) => (this.runs(life, version) ? [] : life)).join()
+    this.#without.set(version, ids)
+    return ids
   }
 
   /** Whether the shards run more than one version. */
@@ -37,7 +48,9 @@ export class LobbyVersions {
   }
 
   isOutdated(version: string | undefined): boolean {
-    return isOutdated(this.#members, version, this.#versionOf)
+    const outdated = this.#outdated.get(version) ?? isOutdated(this.#members, version, this.#versionOf)
+    this.#outdated.set(version, outdated)
+    return outdated
   }
 
   /** Throws if a page cannot play in a room of this shard. A reload helps only a page that is outdated. */

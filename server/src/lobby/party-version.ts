@@ -1,8 +1,8 @@
 /** Decides on which version of the game a party plays its next match, while a cluster runs several. */
 import { NetError } from '@tickmesh/shared'
 import { versionsFit } from '@tickmesh/shared/internal'
-import { AWAY } from '../cluster/lobby/listing.ts'
 import type { Presence } from '../cluster/lobby/lobby-api.ts'
+import { AWAY } from '../cluster/lobby/people.ts'
 import type { LobbyVersions } from './lobby-versions.ts'
 
 export function isHere(person: Presence | undefined): person is Presence {

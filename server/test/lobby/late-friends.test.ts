@@ -3,8 +3,10 @@ import { expect, it } from 'vitest'
 import { LateFriends, type LateFriendsOptions } from '../../src/lobby/late-friends.ts'
 
 const placeOf = (ticket: string) => ({ room: 'den', url: 'ws://shard', ticket })
-const present = (versions: Record<string, string>) =>
-  new Map(Object.entries(versions).map(([id, version]) => [id, { id, name: id, where: 'lobby', version }]))
+const present = (versions: Record<string, string>) => ({
+  person: (id: string) =>
+    versions[id] === undefined ? undefined : { id, name: id, where: 'lobby', version: versions[id] },
+})
 
 function matchOf(members: readonly string[]) {
   const calls: string[] = []

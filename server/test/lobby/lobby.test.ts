@@ -28,7 +28,7 @@ class FakeLobby {
   readonly people = new Map<string, Presence>()
   readonly said: ChatLine[] = []
   readonly members: string[] = []
-  version = 1
+  readonly changes: string[] = []
   looks = 0
 
   readonly parties = {
@@ -51,7 +51,16 @@ class FakeLobby {
     const epoch = { generation: 1, view: 1, k: 1 }
     const about = { owner: 'a'.repeat(16), url: 'ws://a', epoch, state: 'open', maxPlayers: 8 } as const
     this.listed.set(id, { id, players, attributes, ...about })
-    this.version++
+    this.changes.push(id)
+  }
+
+  remove(id: string): void {
+    this.listed.delete(id)
+    this.changes.push(id)
+  }
+
+  get version(): number {
+    return this.changes.length
   }
 
   *rooms(): Generator<ListedRoom> {
@@ -68,6 +77,13 @@ class FakeLobby {
   setPresent = (one: Presence) => void this.people.set(one.id, one)
   removePresent = (id: string) => void this.people.delete(id)
   present = () => this.people.values()
+  person = (id: string) => this.people.get(id)
+  shardsServing = () => undefined
+  changedSince = (version: number) => this.changes.slice(version)
+  countOf = () => ({
+    rooms: this.listed.size,
+    players: [...this.listed.values()].reduce((sum, { players }) => sum + players, 0),
+  })
 }
 
 class Rig {
@@ -210,10 +226,10 @@ describe('the list of rooms', () => {
     await rig.run(2_000)
     expect({ looks: rig.lobby.looks, told: all.of('rooms').length }).toEqual(before)
     rig.lobby.put('two', 3, { mode: 'duel' })
-    rig.lobby.listed.delete('one')
+    rig.lobby.remove('one')
     await rig.run(400)
-    // The server reads the list once to count the rooms, and once for each of the two filters.
-    expect(rig.lobby.looks - before.looks).toBe(3)
+    // The server has read all rooms once for each of the two filters, and not for the changes.
+    expect(rig.lobby.looks).toBe(2)
     const last = all.of('rooms').at(-1)
     expect(last).toMatchObject({ all: false, gone: ['one'], rooms: 1, players: 3 })
     expect(last?.put.map(({ id, players }) => [id, players])).toEqual([['two', 3]])
@@ -414,7 +430,7 @@ describe('a visitor', () => {
     ).toEqual(['Ada', 'Bo'])
     const { you } = ada
     ada.send({ t: 'leave' })
-    await rig.run(300)
+    await rig.run(1_300)
     expect(ada.closed).toBe('LEFT')
     expect(bo.of('present').at(-1)).toMatchObject({ all: false, gone: [you] })
     expect(bo.of('party-is').at(-1)?.party).toMatchObject({ leader: bo.you, members: [{ id: bo.you, name: 'Bo' }] })

@@ -15,7 +15,7 @@ async function countedAfter(t: 'create' | 'match', find: (onMade: () => void) =>
   const [, link] = createLinkPair(new VirtualScheduler(), {}, {})
   let counted = 0
   const nothing = (): void => {}
-  const about = { id: 'ada', name: 'Ada', identity: undefined, version: '', returns: true, hidesUrls: false }
+  const about = { id: 'ada', name: 'Ada', identity: undefined, version: '', returns: true, hidesUrls: false, lists: [] }
   const rooms = { opens: () => counted++, opensNone: () => counted-- }
   const connection = { ...about, ...rooms, gameId: 'game', refuse: nothing, left: nothing, replaced: nothing }
   const client = new LobbyClient({ nowMs: () => 0 } as LobbyClientHost, link, connection, 0, false)

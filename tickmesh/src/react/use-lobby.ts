@@ -37,11 +37,11 @@ export interface JoinedLobby {
 }
 
 /**
- * Connects to the lobby while the component is mounted. Reconnects when the URLs or `options.name` change, so do not
- * pass a name that the player is still typing.
+ * Connects to the lobby while the component is mounted. Reconnects when the URLs, `options.name` or `options.lists`
+ * change, so do not pass a name that the player is still typing.
  *
  *     function Hall({ name, onPlace }: { name: string; onPlace: (place: LobbyPlace) => void }) {
- *       const { lobby, rooms } = useLobby(game, '/tickmesh', { name })
+ *       const { lobby, rooms } = useLobby(game, '/tickmesh', { name, lists: ['rooms'] })
  *       const enter = async (id: string) => lobby && onPlace(await lobby.find(id))
  *       return rooms.map(({ id, players }) => <button key={id} onClick={() => enter(id)}>{id}: {players}</button>)
  *     }
@@ -51,7 +51,12 @@ export function useLobby<S extends Shape>(
   target: LobbyTarget,
   options: UseLobbyOptions = {},
 ): JoinedLobby {
-  const key = JSON.stringify([typeof target === 'function' ? 'function' : target, options.name, game.schemaHash])
+  const key = JSON.stringify([
+    typeof target === 'function' ? 'function' : target,
+    options.name,
+    options.lists,
+    game.schemaHash,
+  ])
   const [now, joinAgain] = useConnection(key, {
     open(signal, onRetry) {
       const asked: LobbyOptions = {

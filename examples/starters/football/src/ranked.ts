@@ -17,12 +17,12 @@ export function rankedPanel(server: string, name: () => string): () => void {
   Object.assign(element('casual'), { href: addressOf(), hidden: !rankedRoom })
 
   async function readBoard() {
-    const hall = await lobby(game, server)
+    const hall = await lobby(game, server, { lists: [] })
     showBoard(await hall.board('ranked').finally(() => hall.close()))
   }
 
   async function findMatch(signal: AbortSignal) {
-    const hall = await lobby(game, server, { name: name(), signal })
+    const hall = await lobby(game, server, { name: name(), lists: [], signal })
     try {
       const place = await hall.queue('ranked', {
         signal,

@@ -48,7 +48,12 @@ export function Hall({ name, isInvited, onName }: HallProps) {
 export const isEnter = ({ key, nativeEvent }: KeyboardEvent) => key === 'Enter' && !nativeEvent.isComposing
 
 function Rooms({ name }: { readonly name: string }) {
-  const { rooms, error } = useLobby(game, SERVER, { name, reloadWhen: 'now' })
+  const { rooms, error } = useLobby(game, SERVER, {
+    name,
+    lists: ['rooms'],
+    filter: { openFirst: true },
+    reloadWhen: 'now',
+  })
   return (
     <>
       <a className="button" href={`#${newRoomName()}`}>

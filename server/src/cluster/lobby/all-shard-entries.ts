@@ -85,16 +85,24 @@ export class AllShardEntries {
     const before = own.get(key)
     if (canonical(before) === canonical(value)) return false
     if (own.tombstones >= 2 * maxEntries) own.collect(0, maxEntries)
-    const live = own.size - own.tombstones
-    if (before === null && live >= maxEntries)
-      throw new NetError(
-        'TOO_LARGE',
-        `cannot list another room or player: this shard already lists ${live}, the maximum.`,
-        'Run more shards.',
-      )
+    if (before === null) this.refuseIfFull()
     own.write(key, value)
     changed(own.shardId, key)
     return true
+  }
+
+  /** `reserved` entries are counted beside those that this shard has. */
+  isFull(reserved = 0): boolean {
+    return this.own.size - this.own.tombstones + reserved >= this.#options.maxEntries
+  }
+
+  refuseIfFull(reserved = 0): void {
+    if (!this.isFull(reserved)) return
+    throw new NetError(
+      'TOO_LARGE',
+      `cannot list another room or player: this shard already lists ${this.#options.maxEntries}, the maximum.`,
+      'Run more shards.',
+    )
   }
 
   /**

@@ -56,6 +56,11 @@ export class CausalLog {
     return this.#waiting.size
   }
 
+  /** The operation that has waited longest. */
+  get firstWaiting(): Operation | undefined {
+    return this.#waiting.values().next().value
+  }
+
   get length(): number {
     return this.#log.length
   }

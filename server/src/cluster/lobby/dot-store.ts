@@ -7,6 +7,7 @@
  *
  * Source: Almeida, Shoker, Baquero: Delta state replicated data types (2018).
  */
+import type { ShardId } from '../shard-id.ts'
 import { compareStamps, type Stamp } from './hybrid-clock.ts'
 import type { HashTree, Leaf } from './merkle.ts'
 import type { OperationBody, StoreName } from './operation.ts'
@@ -26,7 +27,11 @@ export class DotStore {
   readonly #tree: HashTree
   readonly #byDot = new Map<string, DotEntry>()
   readonly #byKey = new Map<string, Set<DotEntry>>()
+  /** How many of the entries each shard has written. */
+  readonly #authors = new Map<ShardId, number>()
   version = 0
+  /** Called when a key has gained or lost an entry. */
+  onChange: ((key: string) => void) | undefined
 
   /** `tree` has the hashes of all entries. */
   constructor(name: StoreName, tree: HashTree) {
@@ -50,6 +55,10 @@ export class DotStore {
     return this.#byDot.values()
   }
 
+  authors(): IterableIterator<ShardId> {
+    return this.#authors.keys()
+  }
+
   /** The entries of a key, the oldest first. The order is the same on all shards. */
   of(key: string): DotEntry[] {
     return [...(this.#byKey.get(key) ?? [])].sort((a, b) => compareStamps(a.stamp, b.stamp))
@@ -71,8 +80,8 @@ export class DotStore {
     const group = this.#byKey.get(entry.key)
     if (group === undefined) this.#byKey.set(entry.key, new Set([entry]))
     else group.add(entry)
-    this.version++
     this.#tree.add(this.#leafOf(entry))
+    this.#changed(entry, 1)
   }
 
   remove(dot: Dot): void {
@@ -83,8 +92,16 @@ export class DotStore {
     const group = this.#byKey.get(entry.key)
     group?.delete(entry)
     if (group?.size === 0) this.#byKey.delete(entry.key)
-    this.version++
     this.#tree.remove(this.#leafOf(entry))
+    this.#changed(entry, -1)
+  }
+
+  #changed({ dot, key }: DotEntry, added: number): void {
+    const count = (this.#authors.get(dot.life) ?? 0) + added
+    if (count === 0) this.#authors.delete(dot.life)
+    else this.#authors.set(dot.life, count)
+    this.version++
+    this.onChange?.(key)
   }
 
   #leafOf(entry: DotEntry): Leaf {

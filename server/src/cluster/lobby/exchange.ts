@@ -1,8 +1,10 @@
 /**
- * Brings the lobbies of all shards to the same state. A change is sent to up to 16 other members within a moment. In
+ * Brings the lobbies of all shards to the same state. Each shard pushes its own changes to all others (`pushes.ts`). In
  * addition, this shard and a random member compare versions every 200 ms, and send each other what is missing
- * (Scuttlebutt, van Renesse et al., 2008). If the hashes of their data still differ, the data is repaired. While all
- * members are known to have the same data, they compare ten times less often.
+ * (Scuttlebutt, van Renesse et al., 2008). If the hashes of their data still differ, the data is repaired.
+ *
+ * While all members are known to have the same data, they compare ten times less often. A digest names every member, so
+ * a large cluster also compares less often, unless it has members whose pushes do not reach everyone.
  */
 import { idOf, type Membership } from '../membership/membership.ts'
 import type { ProtocolHost } from '../protocol.ts'
@@ -21,9 +23,10 @@ import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
 import type { Operation } from './operation.ts'
 import { afterChunk, type Peer, Peers, UNKNOWN } from './peers.ts'
 import { packedSize } from './plain.ts'
-import type { MapChunk, MapEntry } from './shard-entries.ts'
+import { Pushes } from './pushes.ts'
+import type { MapEntry } from './shard-entries.ts'
 import type { SharedState } from './shared-state.ts'
-import { cutWhole, WholeAssembly } from './snapshots.ts'
+import { cutWhole, WholeAssembly, WholeSender } from './snapshots.ts'
 import { vectorOf } from './version-vector.ts'
 
 export interface ExchangeOptions {
@@ -43,6 +46,9 @@ const MAX_WAIVER_ROUNDS = 1024
 const ASK_EVERY_MS = 50
 const WHOLE_EVERY_MS = 1_000
 const MEND_EVERY_MS = 500
+const MERGE_PAUSE_MS = 2
+/** With how many members a shard of a large cluster compares versions when the membership has changed. */
+const FIRST_PARTNERS = 2
 
 export class Exchange {
   readonly #options: ExchangeOptions
@@ -50,14 +56,19 @@ export class Exchange {
   readonly #state: SharedState
   readonly #host: ProtocolHost<LobbyMessage>
   readonly #peers: Peers
+  readonly #pushes: Pushes
+  readonly #wholes: WholeSender
   readonly #assembly: WholeAssembly
   /** Since when no member has used anything of a removed shard. */
   #idleSince: ReadonlyMap<ShardId, number> = new Map()
-  #outbox: Operation[] = []
   #membership: Membership | undefined
   #nowMs = 0
-  #pushMs = Number.POSITIVE_INFINITY
   #exchangeMs = Number.POSITIVE_INFINITY
+  #mergeMs = Number.POSITIVE_INFINITY
+  /** How many times in a row this shard has left out the comparison. */
+  #skipped = 0
+  /** The operation that had waited longest when a comparison was last due. */
+  #waited: Operation | undefined
   #wholeId = 0
   #mendFrom: ShardId | undefined
   refused = 0
@@ -75,11 +86,19 @@ export class Exchange {
     this.#state = state
     this.#host = host
     this.#peers = new Peers(options.shardId, options.rules)
+    this.#pushes = new Pushes(entries.own, this.#peers, options.limits, host)
+    this.#wholes = new WholeSender(host)
     this.#assembly = new WholeAssembly(options.limits.maxSnapshotParts)
   }
 
   get nextMs(): number {
-    return this.#membership === undefined ? Number.POSITIVE_INFINITY : Math.min(this.#pushMs, this.#exchangeMs)
+    if (this.#membership === undefined) return Number.POSITIVE_INFINITY
+    return Math.min(this.#pushes.nextMs, this.#wholes.nextMs, this.#mergeMs, this.#exchangeMs)
+  }
+
+  /** Whether one push cannot reach all members. */
+  get isLarge(): boolean {
+    return this.#pushes.rounds > 1
   }
 
   viewInstalled(membership: Membership, nowMs: number): void {
@@ -89,18 +108,21 @@ export class Exchange {
     this.#peers.viewInstalled(membership)
     const { limits, random } = this.#options
     this.#exchangeMs = nowMs + limits.exchangeEveryMs
-    this.changed()
-    for (const peer of this.#peers.some(limits.pushTo, random)) this.#sendDigest(peer.shardId, 'both')
+    this.changed(false)
+    for (const peer of this.#peers.partners(this.isLarge ? FIRST_PARTNERS : limits.pushTo, random))
+      this.#sendDigest(peer.shardId, 'both')
   }
 
-  /**
-   * Call this after this shard has changed its entries, or has created `operation`. The change is then sent to other
-   * shards within a moment.
-   */
-  changed(operation?: Operation): void {
-    if (operation !== undefined) this.#outbox.push(operation)
+  /** Call this after this shard has changed its entries. The change is then sent to other shards within a moment. */
+  changed(isUrgent: boolean): void {
     this.#dataChanged()
-    this.#pushMs = Math.min(this.#pushMs, this.#nowMs + this.#options.limits.pushAfterMs)
+    this.#pushes.plan(this.#nowMs, isUrgent)
+  }
+
+  /** Call this after this shard has created an operation. */
+  created(operation: Operation): void {
+    this.#pushes.add(operation)
+    this.changed(true)
   }
 
   #dataChanged(): void {
@@ -115,12 +137,35 @@ export class Exchange {
   tick(nowMs: number): void {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
     if (this.#membership === undefined) return
-    if (nowMs >= this.#pushMs) this.#push()
+    this.#pushes.tick(nowMs)
+    this.#wholes.tick(nowMs)
+    if (nowMs >= this.#mergeMs) {
+      this.#state.mergeSome()
+      this.#planMerge()
+    }
     if (nowMs < this.#exchangeMs) return
     const { limits, random } = this.#options
     this.#exchangeMs = nowMs + limits.exchangeEveryMs * (this.#peers.areLevel ? LEVEL_ROUNDS : 1)
-    for (const peer of this.#peers.some(1, random)) this.#sendDigest(peer.shardId, 'both')
+    if (this.#skipsComparison()) return
+    for (const peer of this.#peers.partners(1, random)) this.#sendDigest(peer.shardId, 'both')
     this.#tidy()
+  }
+
+  #skipsComparison(): boolean {
+    const { firstWaiting } = this.#state.log
+    const isStuck = firstWaiting !== undefined && firstWaiting === this.#waited
+    this.#waited = firstWaiting
+    if (!isStuck && ++this.#skipped < this.#pushes.rounds && this.#reliesOnPushes()) return true
+    this.#skipped = 0
+    return false
+  }
+
+  #reliesOnPushes(): boolean {
+    return this.isLarge && [...this.#peers.all()].every(({ pushesToAll }) => pushesToAll)
+  }
+
+  #planMerge(): void {
+    this.#mergeMs = this.#state.isMerging ? this.#nowMs + MERGE_PAUSE_MS : Number.POSITIVE_INFINITY
   }
 
   receive(from: ShardId, message: LobbyMessage, nowMs: number): void {
@@ -131,6 +176,7 @@ export class Exchange {
       return
     }
     if (message.type !== 'digest') this.#dataChanged()
+    if ('toAll' in message && message.toAll === true) peer.pushesToAll = true
     switch (message.type) {
       case 'digest':
         return this.#digestCame(peer, message)
@@ -146,24 +192,6 @@ export class Exchange {
     }
   }
 
-  #push(): void {
-    this.#pushMs = Number.POSITIVE_INFINITY
-    const { limits, random } = this.#options
-    const { own } = this.#entries
-    const operations = this.#outbox.splice(0).slice(0, 32)
-    const chunks = new Map<string, MapChunk | undefined>()
-    for (const peer of this.#peers.some(limits.pushTo, random)) {
-      const at = `${peer.pushed.version} ${peer.pushed.asOf}`
-      if (!chunks.has(at)) chunks.set(at, own.chunk(peer.pushed, limits.maxMessageBytes / 2)?.chunk)
-      const chunk = chunks.get(at)
-      if (chunk === undefined && operations.length === 0) continue
-      const more = chunk !== undefined && chunk.upTo < own.version
-      if (chunk !== undefined) peer.pushed = afterChunk(peer.pushed, chunk)
-      const sent = chunk === undefined ? [] : [chunk]
-      this.#host.send(peer.shardId, { type: 'delta', maps: sent, operations, goal: more ? 'more' : 'push' }, 'stream')
-    }
-  }
-
   #digestCame(peer: Peer, digest: DigestMessage): void {
     this.#peers.heard(peer, digest)
     const ownMaps = this.#entries.digest()
@@ -172,7 +200,7 @@ export class Exchange {
     if (!peer.isLevel) this.#compareSoon()
     if (digest.asks === 'nothing') return
     if (digest.asks === 'whole') return this.#sendWhole(peer)
-    this.#sendDelta(peer)
+    this.#sendDelta(peer, digest.loading === true)
     if (digest.asks === 'both') this.#sendDigest(peer.shardId, this.#lacksSomethingOf(digest) ? 'mine' : 'nothing')
   }
 
@@ -186,7 +214,8 @@ export class Exchange {
     }
     for (const operation of operations) {
       if (!this.#state.log.covers(operation.dot)) gained = true
-      if (!this.#state.log.receive(operation)) gap = true
+      // In a large cluster, what an operation needs is usually on its way. If not, the next comparisons fetch it.
+      if (!this.#state.log.receive(operation) && !this.isLarge) gap = true
     }
     if (goal === 'end' || (goal === 'more' && !gained)) return this.#sendDigest(peer.shardId, 'nothing')
     if (goal === 'push' && !gap) return
@@ -195,47 +224,51 @@ export class Exchange {
     this.#sendDigest(peer.shardId, 'mine')
   }
 
-  #sendDelta(peer: Peer): void {
+  #sendDelta(peer: Peer, isLoading: boolean): void {
     const budget = this.#options.limits.maxMessageBytes - 1024
     const lacked = this.#state.log.lackedBy(peer.vector, budget / 2)
-    if (lacked === 'whole') this.#sendWhole(peer)
+    if (lacked === 'whole' && !isLoading) this.#sendWhole(peer)
     const { operations, more } = lacked === 'whole' ? { operations: [], more: false } : lacked
     const known = (shardId: ShardId) => (shardId === peer.shardId ? ALL : (peer.maps.get(shardId) ?? UNKNOWN))
     const found = this.#entries.lackedBy(known, budget / 2)
     if (found.chunks.length === 0 && operations.length === 0) return
     for (const chunk of found.chunks)
       if (chunk.life === this.#options.shardId) peer.pushed = afterChunk(known(chunk.life), chunk)
-    const goal = more || found.more ? 'more' : 'end'
+    // The acknowledgement would be a digest, which is too long in a large cluster.
+    const goal = more || found.more ? 'more' : this.isLarge ? 'push' : 'end'
     this.#host.send(peer.shardId, { type: 'delta', maps: found.chunks, operations, goal }, 'stream')
   }
 
   #sendWhole(peer: Peer): void {
     const membership = this.#membership
     if (membership === undefined || this.#nowMs < peer.wholeMs + WHOLE_EVERY_MS) return
+    if (this.#state.isMerging || this.#wholes.isSendingTo(peer.shardId)) return
     peer.wholeMs = this.#nowMs
     const head = { view: idOf(membership), id: ++this.#wholeId }
-    for (const part of cutWhole(this.#state.whole(), head, this.#options.limits.maxMessageBytes - 1024))
-      this.#host.send(peer.shardId, part, 'stream')
+    const parts = cutWhole(this.#state.whole(), head, this.#options.limits.maxMessageBytes - 1024)
+    this.#wholes.start(peer.shardId, parts, this.#nowMs)
   }
 
   #wholeCame(peer: Peer, message: WholeMessage): void {
     const whole = this.#assembly.take(peer.shardId, message, this.#nowMs)
-    if (whole === undefined || this.#membership === undefined) return
+    if (whole === undefined || this.#membership === undefined || this.#state.isMerging) return
     if (!this.#options.rules.mayFollow(this.#membership, message.view)) return
     if (this.#mendFrom === peer.shardId && this.#state.log.isLevelWith(whole.vector)) {
       this.#mendFrom = undefined
       this.mended++
       this.#state.replace(whole)
     } else this.#state.join(whole)
+    this.#planMerge()
     this.#sendDigest(peer.shardId, 'nothing')
   }
 
   #sendDigest(to: ShardId, asks: DigestMessage['asks']): void {
     const membership = this.#membership
     if (membership === undefined) return
-    const root = this.#state.log.waiting === 0 ? this.#state.root : ''
+    const root = this.#state.isSettled ? this.#state.root : ''
+    const loading = this.#state.isMerging || this.#assembly.isBusy(this.#nowMs)
     const digest = { view: idOf(membership), asks, maps: this.#entries.digest(), held: this.#held(), root }
-    this.#host.send(to, { type: 'digest', ...digest }, 'stream')
+    this.#host.send(to, { type: 'digest', ...digest, toAll: true, ...(loading && { loading }) }, 'stream')
   }
 
   /**
@@ -256,7 +289,7 @@ export class Exchange {
 
   #isLevelWith({ root, held, maps }: DigestMessage, ownMaps: DigestMessage['maps']): boolean {
     const { log } = this.#state
-    if (log.waiting > 0 || root !== this.#state.root || !log.isLevelWith(vectorOf(held))) return false
+    if (!this.#state.isSettled || root !== this.#state.root || !log.isLevelWith(vectorOf(held))) return false
     return textOf(maps) === textOf(ownMaps)
   }
 
@@ -282,7 +315,7 @@ export class Exchange {
       this.#host.send(shardId, { type: 'mend', version, leaves }, 'stream')
     }
     const { log, root } = this.#state
-    if (digest.root === '' || log.waiting > 0 || digest.root === root) return
+    if (digest.root === '' || !this.#state.isSettled || digest.root === root) return
     // The hashes of two shards can be compared only if both have applied the same operations.
     if (!log.isLevelWith(vectorOf(digest.held))) return
     this.alarms++

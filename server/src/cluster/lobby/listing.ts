@@ -8,14 +8,14 @@ import { compareEpochs, type Member } from '../membership/membership.ts'
 import { COUNT, SHARD_ID, text } from '../message-fields.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { AllShardEntries } from './all-shard-entries.ts'
-import type { ListedRoom, OwnRoom, Presence } from './lobby-api.ts'
+import type { ListedRoom, OwnRoom, Presence, RoomCount } from './lobby-api.ts'
+import { People } from './people.ts'
 import type { Plain } from './plain.ts'
 
 export const ROOM_KEY = 'r/'
 export const PRESENCE_KEY = 'p/'
 export const LOAD_KEY = 'load'
-/** What `where` says of a party member who has lost the connection, and may come back. */
-export const AWAY = ''
+const NO_ROOMS: RoomCount = { rooms: 0, players: 0 }
 
 export interface ListingOptions {
   readonly maxChanges: number
@@ -27,29 +27,26 @@ export interface ListingOptions {
 
 export class Listing {
   readonly rooms = new Map<string, ListedRoom>()
-  readonly #entries: Pick<AllShardEntries, 'of' | 'shards'>
+  readonly people = new People()
+  readonly #entries: Pick<AllShardEntries, 'of'>
   readonly #options: ListingOptions
-  readonly #presences = new Map<string, Presence>()
+  /** By id, the entries of the rooms that several shards list, as during a migration. */
+  readonly #contested = new Map<string, readonly ListedRoom[]>()
+  readonly #counts = new Map<ShardId, RoomCount>()
+  #total = NO_ROOMS
   /**
    * Ids of the rooms that changed last, the newest at the end. Each change adds one id, and increases `version` by one.
    */
   #changes: string[] = []
   version = 0
 
-  constructor(entries: Pick<AllShardEntries, 'of' | 'shards'>, options: ListingOptions) {
+  constructor(entries: Pick<AllShardEntries, 'of'>, options: ListingOptions) {
     this.#entries = entries
     this.#options = options
   }
 
-  /**
-   * Everyone once. A person who changes the shard is listed by both for a moment, and counts as present if one of them
-   * says so.
-   */
-  present(): IterableIterator<Presence> {
-    const people = new Map<string, Presence>()
-    for (const presence of this.#presences.values())
-      if ((people.get(presence.id)?.where ?? AWAY) === AWAY) people.set(presence.id, presence)
-    return people.values()
+  countOf(owner?: ShardId): RoomCount {
+    return owner === undefined ? this.#total : (this.#counts.get(owner) ?? NO_ROOMS)
   }
 
   changedSince(version: number): readonly string[] | undefined {
@@ -60,11 +57,11 @@ export class Listing {
 
   /** Call this when an entry of a shard has changed, appeared or disappeared. */
   changed(shardId: ShardId, key: string): void {
-    if (key.startsWith(ROOM_KEY)) this.#roomChanged(key)
+    if (key.startsWith(ROOM_KEY)) this.#roomChanged(shardId, key)
     else if (key.startsWith(PRESENCE_KEY)) {
       const presence = readPresence(this.#entries.of(shardId)?.get(key))
-      if (presence === undefined) this.#presences.delete(`${shardId}/${key}`)
-      else this.#presences.set(`${shardId}/${key}`, { id: key.slice(PRESENCE_KEY.length), ...presence })
+      const id = key.slice(PRESENCE_KEY.length)
+      this.people.set(shardId, id, presence && { id, ...presence })
     }
   }
 
@@ -73,27 +70,40 @@ export class Listing {
     if (this.rooms.get(id)?.state === 'recovering') this.#show(id, undefined)
   }
 
-  #roomChanged(key: string): void {
-    const id = key.slice(ROOM_KEY.length)
-    let best: ListedRoom | undefined
-    for (const map of this.#entries.shards()) {
-      const published = publishedRoom(map.get(key))
-      if (published === undefined) continue
-      const owner = map.shardId
-      const room = { id, owner, url: this.#options.memberOf(owner)?.url ?? '', ...published }
-      const order = best === undefined ? 1 : compareEpochs(room.epoch, best.epoch)
-      if (best === undefined || order > 0 || (order === 0 && room.owner > best.owner)) best = room
-    }
-    const before = this.rooms.get(id)
-    if (best !== undefined || before === undefined) return this.#show(id, best)
+  #roomChanged(owner: ShardId, key: string): void {
     const { memberOf, recovers } = this.#options
+    const id = key.slice(ROOM_KEY.length)
+    const before = this.rooms.get(id)
+    const known = this.#contested.get(id) ?? (before === undefined ? [] : [before])
+    // A room that is shown as recovering may be the entry of a removed shard, which counts no more.
+    const listed = known.filter((room) => room.owner !== owner && this.#entries.of(room.owner) !== undefined)
+    const published = publishedRoom(this.#entries.of(owner)?.get(key) ?? null)
+    if (published !== undefined) listed.push({ id, owner, url: memberOf(owner)?.url ?? '', ...published })
+    if (listed.length > 1) this.#contested.set(id, listed)
+    else this.#contested.delete(id)
+    const [best] = listed.sort((a, b) => compareEpochs(b.epoch, a.epoch) || (b.owner > a.owner ? 1 : -1))
+    if (best !== undefined || before === undefined) return this.#show(id, best)
     const isRecovering = memberOf(before.owner) === undefined && recovers?.(before) === true
     this.#show(id, isRecovering ? { ...before, state: 'recovering' } : undefined)
   }
 
+  #count({ owner, players }: ListedRoom, sign: number): void {
+    const after = (count: RoomCount) => ({ rooms: count.rooms + sign, players: count.players + sign * players })
+    const count = after(this.countOf(owner))
+    if (count.rooms === 0) this.#counts.delete(owner)
+    else this.#counts.set(owner, count)
+    this.#total = after(this.#total)
+  }
+
   #show(id: string, room: ListedRoom | undefined): void {
-    if (room === undefined && !this.rooms.delete(id)) return
-    if (room !== undefined) this.rooms.set(id, room)
+    const before = this.rooms.get(id)
+    if (before === undefined && room === undefined) return
+    if (before !== undefined) this.#count(before, -1)
+    if (room === undefined) this.rooms.delete(id)
+    else {
+      this.rooms.set(id, room)
+      this.#count(room, 1)
+    }
     this.version++
     this.#changes.push(id)
     if (this.#changes.length > this.#options.maxChanges * 2)

@@ -30,6 +30,11 @@ export interface ListedRoom {
   readonly schema?: string | undefined
 }
 
+export interface RoomCount {
+  readonly rooms: number
+  readonly players: number
+}
+
 /** What an owner publishes about one of its rooms. */
 export type OwnRoom = Omit<ListedRoom, 'owner' | 'url'>
 
@@ -80,6 +85,8 @@ export interface LobbyApi {
   viewInstalled(membership: Membership, before: Membership | undefined, nowMs: number): void
   rooms(): IterableIterator<ListedRoom>
   room(id: string): ListedRoom | undefined
+  /** @internal How many rooms and players are listed for one shard, or for all. It does not read the rooms. */
+  countOf(owner?: ShardId): RoomCount
   /** @internal Adds a room of this shard to the list, or updates it. */
   put(room: OwnRoom): void
   /** @internal */
@@ -108,7 +115,18 @@ export interface LobbyApi {
   setPresent(presence: Presence): void
   /** @internal */
   removePresent(id: string): void
+  /**
+   * The clients of the lobby. In a cluster of more than 17 shards: those of this shard, all party members, and a sample
+   * of the others.
+   */
   present(): IterableIterator<Presence>
+  /** @internal One of `present`. It is the same object until the person changes. */
+  person(id: string): Presence | undefined
+  /**
+   * The shards that serve these clients. Undefined if one is unknown, or if the cluster is small enough to ask all shards.
+   * @internal
+   */
+  shardsServing(ids: readonly string[]): ReadonlySet<ShardId> | undefined
   /** Changes a setting of the operators. If two shards write the same setting, the later write wins. */
   set(key: string, value: unknown): void
   get(key: string): unknown

@@ -2,7 +2,18 @@
  * The messages between the lobbies of two shards, and their parser. A message seldom has more than 48 kB. The parser
  * accepts only messages whose fields all have the right form.
  */
-import { flag, kindsOf, listOf, oneOf, type Read, readerOf, record, shape, where } from '@tickmesh/shared/internal'
+import {
+  flag,
+  kindsOf,
+  listOf,
+  oneOf,
+  optional,
+  type Read,
+  readerOf,
+  record,
+  shape,
+  where,
+} from '@tickmesh/shared/internal'
 import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../message-fields.ts'
 import type { MapDigest } from './all-shard-entries.ts'
 import type { StampedLine } from './chat.ts'
@@ -22,6 +33,8 @@ export type KnownDigest = Read<typeof KNOWN_DIGEST>
 export const MAX_WAITING = 64
 
 const ROOT = text(16)
+/** True if the sender pushes its own changes to all members. Earlier releases leave it out. */
+const TO_ALL = optional(flag)
 const MAP_ENTRIES = listOf(record<MapEntry>({ key: KEY, sequence: COUNT, value: VALUE }), MAX_ITEMS)
 const MAP_CHUNK = where(
   record<MapChunk>({
@@ -72,6 +85,9 @@ const MESSAGE = kindsOf('type', {
      * operations.
      */
     root: ROOT,
+    /** True while the sender receives a `whole` copy, and so needs no other. */
+    loading: optional(flag),
+    toAll: TO_ALL,
   },
   delta: {
     maps: listOf(MAP_CHUNK, MAX_ITEMS),
@@ -83,6 +99,7 @@ const MESSAGE = kindsOf('type', {
      * - `end`: a digest, as acknowledgement
      */
     goal: oneOf('push', 'more', 'end'),
+    toAll: TO_ALL,
   },
   /** One part of a copy of all settings, bans, parties and chat lines. The parts are sent in order. */
   whole: {

@@ -62,15 +62,15 @@ export const LOBBY_LIMITS = {
   maxLog: 2048,
   maxBuffered: 1024,
   /** The most messages into which a copy of all shared data may be split. */
-  maxSnapshotParts: 128,
+  maxSnapshotParts: 1024,
   maxPartySize: 16,
   /** At least this many changes to the room list are remembered, so that clients can get only the differences. */
   maxChanges: 8192,
-  /** How often this shard and a random member send each other the changes that they lack. */
+  /** How often this shard and a random member send each other the changes that they lack, in a small cluster. */
   exchangeEveryMs: 200,
   /** How long a new change waits, so that several are sent together. */
   pushAfterMs: 20,
-  /** New changes are sent to at most this many random members. The others get them by the regular exchange. */
+  /** New changes are sent to at most this many members at a time. A cluster with more other members is *large*. */
   pushTo: 16,
   /** A timestamp from another shard is ignored if it is further ahead of cluster time than this. */
   maxClockAheadMs: 60_000,

@@ -11,13 +11,15 @@ import { Bans } from './bans.ts'
 import type { StampedLine } from './chat.ts'
 import { drawCode } from './code.ts'
 import { Exchange } from './exchange.ts'
-import { Listing, LOAD_KEY, PRESENCE_KEY, ROOM_KEY, roomValue } from './listing.ts'
-import type { ChatLine, ListedRoom, LobbyApi, OwnRoom, Presence } from './lobby-api.ts'
+import { Listing, LOAD_KEY, ROOM_KEY, roomValue } from './listing.ts'
+import type { ChatLine, ListedRoom, LobbyApi, OwnRoom, Presence, RoomCount } from './lobby-api.ts'
 import type { LobbyMessage } from './lobby-messages.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
 import { rootOf, type TextHash } from './merkle.ts'
 import type { Operation, OperationBody } from './operation.ts'
+import { OwnPeople } from './own-people.ts'
 import { Parties } from './parties.ts'
+import { AWAY } from './people.ts'
 import { canonical, isPlain, type Plain, problemOf } from './plain.ts'
 import { Settings } from './settings.ts'
 import type { ShardEntries } from './shard-entries.ts'
@@ -76,6 +78,7 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   /** What each shard publishes about itself. */
   readonly #entries: AllShardEntries
   readonly #listing: Listing
+  readonly #ownPeople: OwnPeople
   /** What all shards may write. */
   readonly #state: SharedState
   readonly #settings: Settings
@@ -102,7 +105,15 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     const send = (body: OperationBody) => this.#send(body)
     this.#settings = new Settings(settings, { limits, rules }, send)
     this.#bans = new Bans(bans, limits.maxBans, send)
-    this.parties = new Parties(parties, limits.maxPartySize, () => drawCode(random, PARTY_CODE_LENGTH), send)
+    const joined = (player: string) => this.#ownPeople.joinedParty(player)
+    this.parties = new Parties(parties, limits.maxPartySize, () => drawCode(random, PARTY_CODE_LENGTH), send, joined)
+    this.#ownPeople = new OwnPeople({
+      shardId: options.shardId,
+      entries: this.#entries,
+      people: this.#listing.people,
+      publish: (key, value) => this.#publish(key, value),
+      isInParty: (id) => this.parties.of(id) !== undefined,
+    })
   }
 
   #isMember(shardId: ShardId): boolean {
@@ -113,26 +124,29 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     this.#membership = membership
     this.#entries.removeStrangers()
     this.#exchange.viewInstalled(membership, nowMs)
+    this.#ownPeople.viewInstalled(membership.members.length, this.#exchange.isLarge)
   }
 
   receive(from: ShardId, message: LobbyMessage, nowMs: number): void {
     this.#exchange.receive(from, message, nowMs)
+    this.parties.update()
   }
 
   tick(nowMs: number): void {
     this.#exchange.tick(nowMs)
-    if (nowMs < this.#tidyMs + TIDY_PARTIES_MS) return
+    this.parties.update()
+    this.#ownPeople.tick(nowMs)
+    if (nowMs < this.#tidyMs + TIDY_PARTIES_MS || this.#state.isMerging) return
     this.#tidyMs = nowMs
     if (this.#membership === undefined || oldestOf(this.#membership)?.life !== this.#options.life) return
-    const present = new Set([...this.present()].map(({ id }) => id))
     this.parties.tidy(
       (shardId) => this.#isMember(shardId),
-      (player) => present.has(player),
+      (player) => this.person(player) !== undefined,
     )
   }
 
   get nextMs(): number {
-    return this.#exchange.nextMs
+    return Math.min(this.#exchange.nextMs, this.#ownPeople.nextMs)
   }
 
   rooms(): IterableIterator<ListedRoom> {
@@ -141,6 +155,10 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
 
   room(id: string): ListedRoom | undefined {
     return this.#listing.rooms.get(id)
+  }
+
+  countOf(owner?: ShardId): RoomCount {
+    return this.#listing.countOf(owner)
   }
 
   put(room: OwnRoom): void {
@@ -154,7 +172,9 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
         `cannot list the room ${room.id.slice(0, MAX_ID_LENGTH)}: ${problem}.`,
         `Use at most ${MAX_ID_LENGTH} characters for the id. Use text, numbers and booleans as attributes, with ${maxValueBytes} bytes in all.`,
       )
-    this.#publish(ROOM_KEY + room.id, value)
+    const before = this.room(room.id)
+    // A room is first listed without seats, until its rules have run.
+    this.#publish(ROOM_KEY + room.id, value, before?.owner !== this.#options.life || before.maxPlayers === 0)
   }
 
   remove(id: string): void {
@@ -197,16 +217,26 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   setPresent({ id, name, where, version }: Presence): void {
-    const value = { name: name.slice(0, MAX_ID_LENGTH), where: where.slice(0, MAX_ID_LENGTH) }
-    this.#publish(PRESENCE_KEY + id.slice(0, MAX_ID_LENGTH), version === undefined ? value : { ...value, version })
+    const cut = (text: string) => text.slice(0, MAX_ID_LENGTH)
+    this.#ownPeople.set({ id: cut(id), name: cut(name), where: cut(where), ...(version !== undefined && { version }) })
   }
 
   removePresent(id: string): void {
-    this.#publish(PRESENCE_KEY + id.slice(0, MAX_ID_LENGTH), null)
+    this.#ownPeople.remove(id.slice(0, MAX_ID_LENGTH))
   }
 
   present(): IterableIterator<Presence> {
-    return this.#listing.present()
+    return this.#listing.people.all()
+  }
+
+  person(id: string): Presence | undefined {
+    return this.#listing.people.get(id)
+  }
+
+  shardsServing(ids: readonly string[]): ReadonlySet<ShardId> | undefined {
+    const { people } = this.#listing
+    if (!this.#exchange.isLarge || ids.some((id) => (people.get(id)?.where ?? AWAY) === AWAY)) return undefined
+    return new Set(ids.flatMap((id) => people.shardsOf(id)))
   }
 
   set(key: string, value: unknown): void {
@@ -270,13 +300,15 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     }
   }
 
-  #publish(key: string, value: Plain): void {
-    if (this.#entries.write(key, value)) this.#exchange.changed()
+  #publish(key: string, value: Plain, isUrgent = false): void {
+    if (this.#entries.write(key, value)) this.#exchange.changed(isUrgent)
   }
 
   #send(body: OperationBody): Operation {
     const operation = this.#state.write(body)
-    this.#exchange.changed(operation)
+    this.#exchange.created(operation)
+    // A player who joins a party is published with the operation.
+    this.parties.update()
     return operation
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { ShardId } from '../shard-id.ts'
 import type { DotEntry, DotStore } from './dot-store.ts'
-import { compareStamps } from './hybrid-clock.ts'
+import { compareStamps, type Stamp } from './hybrid-clock.ts'
 import type { Party, PartyApi } from './lobby-api.ts'
 import type { SendOperation } from './operation.ts'
 import type { Plain } from './plain.ts'
@@ -33,19 +33,38 @@ function createsParty({ value }: DotEntry): boolean {
   return typeof value !== 'string'
 }
 
+interface Claim {
+  readonly party: string
+  readonly player: string
+  readonly stamp: Stamp
+}
+
 export class Parties implements PartyApi {
   readonly #store: DotStore
   readonly #maxSize: number
   readonly #newId: () => string
   readonly #send: SendOperation
-  /** The parties by id, and by player, as of `#version` of the store. */
-  #parties: ReadonlyMap<string, Party> = new Map()
-  #byPlayer: ReadonlyMap<string, Party> = new Map()
-  #version = 0
+  readonly #joined: (player: string) => void
+  /** Ids of the parties whose entries have changed since the maps below were updated. */
+  readonly #changed: Set<string>
+  readonly #parties = new Map<string, Party>()
+  /** The entries that name a player, the oldest first: by the id of a party that was created, and by player. */
+  readonly #claimsIn = new Map<string, readonly Claim[]>()
+  readonly #claimsOf = new Map<string, readonly Claim[]>()
   /** In how many checks in a row a party has looked abandoned, by id. */
   #abandoned: ReadonlyMap<string, number> = new Map()
 
-  constructor(store: DotStore, maxSize: number, newId: () => string, send: SendOperation) {
+  /** `joined` is called by `update`, for each member of a party that has changed. */
+  constructor(
+    store: DotStore,
+    maxSize: number,
+    newId: () => string,
+    send: SendOperation,
+    joined: (player: string) => void = () => {},
+  ) {
+    this.#joined = joined
+    this.#changed = new Set(store.keys())
+    store.onChange = (id) => this.#changed.add(id)
     this.#store = store
     this.#maxSize = maxSize
     this.#newId = newId
@@ -86,13 +105,14 @@ export class Parties implements PartyApi {
   }
 
   party(id: string): Party | undefined {
-    this.#derive()
+    this.update()
     return this.#parties.get(id)
   }
 
   of(player: string): Party | undefined {
-    this.#derive()
-    return this.#byPlayer.get(player)
+    this.update()
+    const claim = this.#claimsOf.get(player)?.at(-1)
+    return claim && this.#parties.get(claim.party)
   }
 
   /**
@@ -100,7 +120,7 @@ export class Parties implements PartyApi {
    * if the shards that wrote their entries were removed. Only one shard should call this, now and then.
    */
   tidy(isMember: (shardId: ShardId) => boolean, isPresent: (player: string) => boolean): void {
-    this.#derive()
+    this.update()
     const ended = [...this.#store.keys()].filter((id) => !this.#parties.has(id))
     for (const id of ended.slice(0, MAX_TIDIED)) this.disband(id)
     const looks = new Map<string, number>()
@@ -118,25 +138,44 @@ export class Parties implements PartyApi {
     if (party !== undefined) this.leave(party.id, player)
   }
 
-  #derive(): void {
-    if (this.#version === this.#store.version) return
-    this.#version = this.#store.version
-    const newest = new Map<string, DotEntry>()
-    for (const id of this.#store.keys()) {
-      const entries = this.#store.of(id)
-      if (!entries.some(createsParty)) continue
-      for (const entry of entries) {
-        const player = playerIn(entry.value)
-        if (player === undefined) continue
-        const before = newest.get(player)
-        if (before === undefined || compareStamps(entry.stamp, before.stamp) > 0) newest.set(player, entry)
-      }
+  /** @internal Follows the changes of the store. It reads only the parties that they concern. */
+  update(): void {
+    if (this.#changed.size === 0) return
+    const concerned = new Set(this.#changed)
+    for (const id of this.#changed) this.#readClaims(id, concerned)
+    this.#changed.clear()
+    for (const id of concerned) {
+      const newest = this.#claimsIn.get(id)?.filter((claim) => this.#claimsOf.get(claim.player)?.at(-1) === claim)
+      const members = newest?.map(({ player }) => player) ?? []
+      const [leader] = members
+      if (leader === undefined) this.#parties.delete(id)
+      else this.#parties.set(id, { id, leader, members })
+      for (const member of members) this.#joined(member)
     }
-    const members = new Map<string, string[]>()
-    for (const [player, { key }] of [...newest].sort(([, a], [, b]) => compareStamps(a.stamp, b.stamp)))
-      members.set(key, [...(members.get(key) ?? []), player])
-    const parties = [...members].map(([id, players]): Party => ({ id, leader: players[0] ?? '', members: players }))
-    this.#parties = new Map(parties.map((party) => [party.id, party]))
-    this.#byPlayer = new Map(parties.flatMap((party) => party.members.map((player) => [player, party] as const)))
   }
+
+  /** Adds to `concerned` the other parties that name the same players, because these may gain or lose a member. */
+  #readClaims(party: string, concerned: Set<string>): void {
+    const entries = this.#store.of(party)
+    const claims = (entries.some(createsParty) ? entries : []).flatMap(({ value, stamp }) => {
+      const player = playerIn(value)
+      return player === undefined ? [] : [{ party, player, stamp }]
+    })
+    for (const { player } of [...(this.#claimsIn.get(party) ?? []), ...claims]) {
+      const others = this.#claimsOf.get(player)?.filter((claim) => claim.party !== party) ?? []
+      for (const claim of others) concerned.add(claim.party)
+      const all = [...others, ...claims.filter((claim) => claim.player === player)]
+      setOrDelete(
+        this.#claimsOf,
+        player,
+        all.sort((a, b) => compareStamps(a.stamp, b.stamp)),
+      )
+    }
+    setOrDelete(this.#claimsIn, party, claims)
+  }
+}
+
+function setOrDelete(map: Map<string, readonly Claim[]>, key: string, claims: readonly Claim[]): void {
+  if (claims.length === 0) map.delete(key)
+  else map.set(key, claims)
 }

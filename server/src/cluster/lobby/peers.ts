@@ -19,6 +19,10 @@ export interface Peer {
   readonly vector: VersionVector
   /** The version of this shard's own entries that was sent to the peer. */
   pushed: MapVersion
+  /** The sequence number of the last of this shard's own operations that was pushed to the peer. */
+  pushedCounter: number
+  /** Whether the peer has said that it pushes its changes to all members. Earlier releases push to only 16. */
+  pushesToAll: boolean
   /** Whether its last report matched this shard's data, which have not changed since. */
   isLevel: boolean
   /** When this shard last sent its whole state to the peer. */
@@ -30,7 +34,10 @@ export interface Peer {
 export class Peers {
   readonly #shardId: ShardId
   readonly #rules: LobbyRules
+  /** The peer that has waited longest for a push is the first. */
   readonly #peers = new Map<ShardId, Peer>()
+  /** The peers that `partners` has not returned yet in this round. */
+  #partners: Peer[] = []
   #membership: Membership | undefined
 
   constructor(shardId: ShardId, rules: LobbyRules) {
@@ -45,17 +52,37 @@ export class Peers {
     for (const member of membership.members)
       if (member.life !== this.#shardId && !this.#peers.has(member.life))
         this.#peers.set(member.life, newPeer(member.life))
+    this.#partners = []
   }
 
   get(shardId: ShardId): Peer | undefined {
     return this.#peers.get(shardId)
   }
 
-  /** Returns this many random peers, or all if there are fewer. */
-  some(count: number, random: () => number): Peer[] {
-    const left = [...this.#peers.values()]
-    if (left.length <= count) return left
+  get size(): number {
+    return this.#peers.size
+  }
+
+  all(): IterableIterator<Peer> {
+    return this.#peers.values()
+  }
+
+  /** Returns at most `count` peers to compare versions with. They are random, but none comes again before all have come. */
+  partners(count: number, random: () => number): Peer[] {
+    if (this.#partners.length === 0) this.#partners = [...this.#peers.values()]
+    const left = this.#partners
+    if (left.length <= count) return left.splice(0)
     return Array.from({ length: count }, () => left.splice((random() >>> 0) % left.length, 1)).flat()
+  }
+
+  /** Returns the first `count` peers that need a turn, and moves them to the end of the line. */
+  takeTurns(count: number, needs: (peer: Peer) => boolean): Peer[] {
+    const taken = [...this.#peers.values()].filter(needs).slice(0, count)
+    for (const peer of taken) {
+      this.#peers.delete(peer.shardId)
+      this.#peers.set(peer.shardId, peer)
+    }
+    return taken
   }
 
   heard(peer: Peer, digest: DigestMessage): void {
@@ -140,6 +167,8 @@ function newPeer(shardId: ShardId): Peer {
     view: undefined,
     vector: new Map(),
     pushed: UNKNOWN,
+    pushedCounter: 0,
+    pushesToAll: false,
     isLevel: false,
     ...never,
   }

@@ -159,7 +159,7 @@ export class ShardEntries {
   collect(minAcknowledged: number, max = Number.POSITIVE_INFINITY): void {
     let excess = this.#tombstones.size - max
     for (const entry of this.#tombstones) {
-      if (excess-- <= 0 && !this.#rules.mayCollect(minAcknowledged, entry.sequence)) continue
+      if (excess-- <= 0 && !this.#rules.mayCollect(minAcknowledged, entry.sequence)) return
       this.#drop(entry)
       this.#collected = Math.max(this.#collected, entry.sequence)
     }

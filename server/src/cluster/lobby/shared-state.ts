@@ -7,7 +7,7 @@ import type { ShardId } from '../shard-id.ts'
 import { CausalLog } from './causal-log.ts'
 import { ChatLines, lineText, type StampedLine } from './chat.ts'
 import { type DotEntry, DotStore, entryText } from './dot-store.ts'
-import { HybridClock, type Stamp } from './hybrid-clock.ts'
+import { HybridClock } from './hybrid-clock.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
 import { HashTree, type TextHash } from './merkle.ts'
 import type { Operation, OperationBody, StoreName } from './operation.ts'
@@ -28,6 +28,9 @@ export interface SharedStateOptions {
   readonly rules: LobbyRules
 }
 
+/** How many entries and lines of a whole state are merged in one call. */
+const MERGED_AT_ONCE = 256
+
 export class SharedState {
   readonly log: CausalLog
   readonly clock: HybridClock
@@ -35,6 +38,9 @@ export class SharedState {
   readonly stores: Readonly<Record<StoreName, DotStore>>
   readonly #options: SharedStateOptions
   readonly #tree: HashTree
+  /** What `join` has accepted, but not yet added to the stores. The log already covers these entries, listed by dot. */
+  readonly #unmerged = new Map<string, DotEntry>()
+  #unmergedLines: StampedLine[] = []
 
   constructor(options: SharedStateOptions) {
     const { shardId, hash, limits } = options
@@ -55,6 +61,16 @@ export class SharedState {
     return this.#tree.root
   }
 
+  /** True while `mergeSome` has work left. Until then, `root` and `whole` lack some of the data. */
+  get isMerging(): boolean {
+    return this.#unmerged.size + this.#unmergedLines.length > 0
+  }
+
+  /** Whether everything that has arrived is applied, so that `root` can be compared with that of another shard. */
+  get isSettled(): boolean {
+    return this.log.waiting === 0 && !this.isMerging
+  }
+
   /** Changes the data here, and returns the operation that other shards need to do the same. */
   write(body: OperationBody): Operation {
     return this.log.say(body, this.clock.draw(this.#options.clusterNowMs()))
@@ -62,19 +78,18 @@ export class SharedState {
 
   #apply({ body, stamp, dot }: Operation): void {
     if (body.kind === 'waived') return
-    if (dot.life !== this.#options.shardId) this.#follow(stamp)
+    if (dot.life !== this.#options.shardId) this.clock.follow(stamp, this.#options.clusterNowMs())
     if (body.kind === 'line') {
       const { channel, from, text } = body
       this.lines.add({ id: dotKey(dot), channel, from, text, atMs: stamp.wallMs, stamp })
     } else {
       const store = this.stores[body.store]
-      for (const removed of body.removes) store.remove(removed)
+      for (const removed of body.removes) {
+        store.remove(removed)
+        this.#unmerged.delete(dotKey(removed))
+      }
       if (body.adds) store.add({ store: body.store, dot, stamp, key: body.key, value: body.value })
     }
-  }
-
-  #follow(stamp: Stamp): void {
-    this.clock.follow(stamp, this.#options.clusterNowMs())
   }
 
   whole(): WholeState {
@@ -85,15 +100,30 @@ export class SharedState {
   /**
    * Merges another shard's whole state into this state. If only one side has an entry, the entry is either new, or the
    * other side has deleted it. It was deleted if the other side knows the operation that created it.
+   *
+   * A large state is merged in slices: call `mergeSome` while `isMerging`, and join no other state until then.
    */
   join({ entries, lines, vector }: WholeState): void {
-    const theirs = new Set(entries.map(({ dot }) => dotKey(dot)))
-    for (const store of Object.values(this.stores))
-      for (const { dot } of [...store.entries()]) if (!theirs.has(dotKey(dot)) && covers(vector, dot)) store.remove(dot)
-    for (const entry of entries) if (!this.log.covers(entry.dot)) this.stores[entry.store].add(entry)
-    for (const line of lines) this.lines.add(line)
-    for (const { stamp } of [...entries, ...lines]) this.#follow(stamp)
+    const known = Object.values(this.stores).flatMap((store) => [...store.entries()])
+    const theirs = new Set(known.length === 0 ? [] : entries.map(({ dot }) => dotKey(dot)))
+    for (const { store, dot } of known)
+      if (covers(vector, dot) && !theirs.has(dotKey(dot))) this.stores[store].remove(dot)
+    for (const entry of entries) if (!this.log.covers(entry.dot)) this.#unmerged.set(dotKey(entry.dot), entry)
+    this.#unmergedLines = [...lines]
+    const nowMs = this.#options.clusterNowMs()
+    for (const items of [entries, lines]) for (const { stamp } of items) this.clock.follow(stamp, nowMs)
+    this.mergeSome()
     this.log.joined(vector)
+  }
+
+  mergeSome(): void {
+    let left = MERGED_AT_ONCE
+    for (const [name, entry] of this.#unmerged) {
+      if (left-- === 0) return
+      this.#unmerged.delete(name)
+      this.stores[entry.store].add(entry)
+    }
+    for (const line of this.#unmergedLines.splice(0, left)) this.lines.add(line)
   }
 
   /** Replaces all data by that of another shard. This repairs a state that has lost changes. */
@@ -110,7 +140,8 @@ export class SharedState {
    */
   authors(): Set<ShardId> {
     const found = this.log.authors()
-    for (const store of Object.values(this.stores)) for (const { dot } of store.entries()) found.add(dot.life)
+    for (const store of Object.values(this.stores)) for (const shardId of store.authors()) found.add(shardId)
+    for (const { dot } of this.#unmerged.values()) found.add(dot.life)
     return found
   }
 

@@ -1,7 +1,8 @@
 /**
- * Splits the whole shared state into parts for sending, and puts them together again. Only one state is received at a
- * time, and its size is limited.
+ * Splits the whole shared state into parts, sends a few at a time, and puts them together again. Only one state is
+ * received at a time, and its size is limited.
  */
+import type { ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { StampedLine } from './chat.ts'
 import type { DotEntry } from './dot-store.ts'
@@ -14,6 +15,8 @@ const ITEM_OVERHEAD = 220
 const DOT_SIZE = 48
 /** While a shard sends its state, another shard can begin only if the first has been silent for this long. */
 const SILENT_MS = 2_000
+const PARTS_AT_ONCE = 2
+const PAUSE_MS = 5
 
 export function cutWhole(
   state: WholeState,
@@ -45,6 +48,39 @@ export function cutWhole(
   return parts.map((items, index) => ({ ...about, part: index, vector: index === 0 ? vector : [], ...items }))
 }
 
+/** Sends parts with pauses, because packing a large state in one call would delay the ticks of rooms. */
+export class WholeSender {
+  nextMs = Number.POSITIVE_INFINITY
+  readonly #host: ProtocolHost<WholeMessage>
+  readonly #unsent = new Map<ShardId, WholeMessage[]>()
+
+  constructor(host: ProtocolHost<WholeMessage>) {
+    this.#host = host
+  }
+
+  isSendingTo(shardId: ShardId): boolean {
+    return this.#unsent.has(shardId)
+  }
+
+  start(to: ShardId, parts: readonly WholeMessage[], nowMs: number): void {
+    this.#unsent.set(to, [...parts])
+    if (this.#unsent.size === 1) this.#sendSome(nowMs)
+  }
+
+  tick(nowMs: number): void {
+    if (nowMs >= this.nextMs) this.#sendSome(nowMs)
+  }
+
+  #sendSome(nowMs: number): void {
+    const [first] = this.#unsent
+    if (first === undefined) return
+    const [to, parts] = first
+    for (const part of parts.splice(0, PARTS_AT_ONCE)) this.#host.send(to, part, 'stream')
+    if (parts.length === 0) this.#unsent.delete(to)
+    this.nextMs = this.#unsent.size === 0 ? Number.POSITIVE_INFINITY : nowMs + PAUSE_MS
+  }
+}
+
 export class WholeAssembly {
   readonly #maxParts: number
   #from: ShardId = ''
@@ -53,6 +89,11 @@ export class WholeAssembly {
 
   constructor(maxParts: number) {
     this.#maxParts = maxParts
+  }
+
+  /** Whether the parts of a state are arriving. */
+  isBusy(nowMs: number): boolean {
+    return this.#parts.length > 0 && nowMs < this.#lastMs + SILENT_MS
   }
 
   /**
@@ -65,8 +106,7 @@ export class WholeAssembly {
     if (first !== undefined && this.#from === from && first.id === message.id) {
       if (message.part !== this.#parts.length || message.parts !== first.parts) return undefined
     } else {
-      const isBusy = first !== undefined && this.#from !== from && nowMs < this.#lastMs + SILENT_MS
-      if (message.part !== 0 || isBusy) return undefined
+      if (message.part !== 0 || (this.#from !== from && this.isBusy(nowMs))) return undefined
       this.#parts = []
       this.#from = from
     }

@@ -120,7 +120,7 @@ export class Mover implements Protocol<MoveMessage> {
       moving: moving.size + inLine,
       isHolding: (room, to) => standby.isHolding(room, to),
       loadOf: (of) => (of === self ? this.#host.load() : lobby.loadOf(of)),
-      roomsOf: (of) => (of === self ? rooms.owned.size : [...lobby.rooms()].filter(({ owner }) => owner === of).length),
+      roomsOf: (of) => (of === self ? rooms.owned.size : lobby.countOf(of).rooms),
     }
     return this.#planner.next(facts, nowMs)
   }

@@ -1,9 +1,10 @@
+import type { LobbyFilter } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rounds.ts'
-import { countRooms, listRooms } from '../../../src/cluster/lobby/filters.ts'
 import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { LOBBY_RULES } from '../../../src/cluster/lobby/lobby-rules.ts'
 import { ShardEntries } from '../../../src/cluster/lobby/shard-entries.ts'
+import { BestRooms } from '../../../src/lobby/best-rooms.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
 
 const ROOMS = rounds(20_000, 200_000)
@@ -111,7 +112,12 @@ describe('the list of rooms', () => {
     for (let i = 0; i < 20; i++)
       lobby.put(roomOf(`room-${i}`, i, { mode: i % 2 === 0 ? 'duel' : 'team', code: `AB${i}` }))
     const version = lobby.version
-    const found = listRooms(lobby.rooms(), {
+    const listRooms = (filter: LobbyFilter) => {
+      const best = new BestRooms(filter)
+      best.readAll(lobby.rooms(), () => true)
+      return best.shown
+    }
+    const found = listRooms({
       attributes: { mode: 'duel' },
       freeSeats: 3,
       sort: 'most-players',
@@ -122,9 +128,9 @@ describe('the list of rooms', () => {
       ['room-4', 4],
       ['room-10', 2],
     ])
-    expect(listRooms(lobby.rooms(), { prefixes: { code: 'ab19' } }).map(({ id }) => id)).toEqual(['room-19'])
-    expect(listRooms(lobby.rooms(), { attributes: { constructor: 'x' } })).toEqual([])
-    expect(countRooms(lobby.rooms())).toEqual({ rooms: 20, players: 62 })
+    expect(listRooms({ prefixes: { code: 'ab19' } }).map(({ id }) => id)).toEqual(['room-19'])
+    expect(listRooms({ attributes: { constructor: 'x' } })).toEqual([])
+    expect(lobby.countOf()).toEqual({ rooms: 20, players: 62 })
     lobby.remove('room-3')
     lobby.put(roomOf('room-4', 99))
     expect(lobby.changedSince(version)).toEqual(['room-3', 'room-4'])

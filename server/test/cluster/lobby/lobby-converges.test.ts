@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rounds.ts'
-import { AWAY } from '../../../src/cluster/lobby/listing.ts'
+import { AWAY } from '../../../src/cluster/lobby/people.ts'
 import type { ShardId } from '../../../src/cluster/shard-id.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
 
@@ -52,8 +52,11 @@ describe('lobbies on unreliable networks', () => {
   it('are identical once the network has healed, and match a model that saw every operation', {
     tags: ['long'],
   }, () => {
-    for (let seed = 1; seed <= 16; seed++) {
+    for (let seed = 1; seed <= 28; seed++) {
+      // Three shards are a large cluster if a push reaches only one member. They compare versions less often.
+      const isLarge = seed > 16
       const net = new LobbyNet(seed, {
+        pushTo: isLarge ? 1 : 16,
         maxMessageBytes: seed % 2 === 0 ? 4096 : 48 * 1024,
         maxLog: seed % 3 === 0 ? 8 : 2048,
       })
@@ -84,7 +87,7 @@ describe('lobbies on unreliable networks', () => {
         if (event === 3) net.heal()
       }
       net.heal()
-      net.run(4_000)
+      net.run(isLarge ? 20_000 : 4_000)
       expectEqual(net)
       const lobby = net.lobby(members[0] ?? 0)
       const rooms = [...lobby.rooms()].map(({ id, owner, epoch }) => `${id} ${owner} ${epoch.k}`).sort()

@@ -8,7 +8,7 @@ import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import { Lobby } from '../../../src/cluster/lobby/lobby.ts'
 import type { OwnRoom } from '../../../src/cluster/lobby/lobby-api.ts'
-import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
+import { type LobbyMessage, parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits, type LobbyRules } from '../../../src/cluster/lobby/lobby-rules.ts'
 import type { Membership } from '../../../src/cluster/membership/membership.ts'
 import type { ShardId } from '../../../src/cluster/shard-id.ts'
@@ -57,6 +57,8 @@ export class LobbyNet extends SimulatedNetwork {
   readonly lobbies = new Map<ShardId, Lobby>()
   bytes = 0
   largest = 0
+  /** Sees each message that is sent, and returns the one to deliver. */
+  tap: (message: LobbyMessage, from: ShardId, to: ShardId) => object = (message) => message
   readonly #processes = new Map<ShardId, SimulatedProcess>()
   readonly #limits: LobbyLimits
   readonly #rules: LobbyRules
@@ -92,7 +94,7 @@ export class LobbyNet extends SimulatedNetwork {
         limits: this.#limits,
         rules: this.#rules,
       },
-      { send: (to, message) => this.#send(shardId, to, JSON.stringify(message)) },
+      { send: (to, message) => this.#send(shardId, to, JSON.stringify(this.tap(message, shardId, to))) },
     )
     const process = new SimulatedProcess(this)
     process.start(lobby)

@@ -29,9 +29,15 @@ export interface LobbyFilter {
   readonly states?: readonly LobbyRoomState[]
   /** By default `most-players`. Rooms with equally many players are sorted by id. */
   readonly sort?: 'most-players' | 'fewest-players' | 'id'
+  /** Puts open rooms with a free seat before all others. `sort` then orders each of the two groups. */
+  readonly openFirst?: boolean
   /** Shows at most this many rooms: 1 to 500, 100 by default. */
   readonly limit?: number
 }
+
+/** What the lobby can keep up to date for a client. `rooms` includes `counts`. */
+export const LOBBY_LISTS = ['rooms', 'counts', 'present'] as const
+export type LobbyListName = (typeof LOBBY_LISTS)[number]
 
 export interface LobbyHello {
   readonly t: 'lobby'
@@ -45,6 +51,8 @@ export interface LobbyHello {
   readonly auth?: string
   readonly guest?: string
   readonly filter?: LobbyFilter
+  /** All, if it is left out. */
+  readonly lists?: readonly LobbyListName[]
   /**
    * The `resume` of the last welcome, with which a client that lost its connection keeps its id and its party. A client
    * that never had a welcome sends an empty text, to say that it can come back.
@@ -239,14 +247,22 @@ export function isLobbyHello(value: unknown): boolean {
 /** Returns a new filter with the known properties only, or undefined if `value` is not a valid filter. */
 export function parseLobbyFilter(value: unknown): LobbyFilter | undefined {
   if (!isObject(value)) return undefined
-  const { attributes, prefixes, freeSeats, states, sort, limit } = value
+  const { attributes, prefixes, freeSeats, states, sort, openFirst, limit } = value
   if (attributes !== undefined && !isLobbyAttributes(attributes)) return undefined
   if (freeSeats !== undefined && !isWhole(freeSeats, 0, 1000)) return undefined
   if (prefixes !== undefined && !isPrefixes(prefixes)) return undefined
   if (states !== undefined && !isStates(states)) return undefined
   if (sort !== undefined && sort !== 'most-players' && sort !== 'fewest-players' && sort !== 'id') return undefined
+  if (openFirst !== undefined && typeof openFirst !== 'boolean') return undefined
   if (limit !== undefined && !isWhole(limit, 1, MAX_LIMIT)) return undefined
-  return given({ attributes, prefixes, freeSeats, states, sort, limit })
+  return given({ attributes, prefixes, freeSeats, states, sort, openFirst, limit })
+}
+
+/** The order of the rooms in a list. Server and client both sort by it. */
+export function roomOrder({ sort, openFirst }: LobbyFilter): (a: LobbyRoom, b: LobbyRoom) => number {
+  const sign = sort === 'id' ? 0 : sort === 'fewest-players' ? 1 : -1
+  const group = (room: LobbyRoom) => (openFirst && room.state === 'open' && room.players < room.maxPlayers ? 0 : 1)
+  return (a, b) => group(a) - group(b) || sign * (a.players - b.players) || (a.id < b.id ? -1 : a.id > b.id ? 1 : 0)
 }
 
 /** Names the first invalid condition of a filter. */
@@ -273,7 +289,11 @@ export function parseLobbyHello(value: unknown): Parsed<LobbyHello> {
     return refuse(`lobby.resume must be a text of up to ${MAX_RESUME_LENGTH} characters`)
   const filter = value.filter === undefined ? {} : parseLobbyFilter(value.filter)
   if (filter === undefined) return refuseFilter(value.filter)
-  return accept({ t: 'lobby', protocol, game, schema, filter, ...given({ build, name, auth, guest, resume }) })
+  const wanted: unknown = value.lists
+  if (wanted !== undefined && !Array.isArray(wanted)) return refuse('lobby.lists must be an array')
+  // Later releases may know more lists.
+  const lists = wanted && LOBBY_LISTS.filter((list) => wanted.includes(list))
+  return accept({ t: 'lobby', protocol, game, schema, filter, ...given({ build, name, auth, guest, resume, lists }) })
 }
 
 export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessage> {

@@ -1,0 +1,95 @@
+/**
+ * Decides which of this shard's lobby clients the other shards learn of. In a small cluster: all of them. In a large one,
+ * that would be most of the traffic, and a client sees only `MAX_PRESENT` people anyway. So a shard publishes only party
+ * members there, whom their friends' shards must know, and others at a limited rate while the list has room for them.
+ */
+import type { ShardId } from '../shard-id.ts'
+import type { AllShardEntries } from './all-shard-entries.ts'
+import { PRESENCE_KEY } from './listing.ts'
+import type { Presence } from './lobby-api.ts'
+import { AWAY, type People } from './people.ts'
+import type { Plain } from './plain.ts'
+
+/** The list of people that a client gets has at most this many entries. */
+export const MAX_PRESENT = 200
+/** How many people outside of parties all shards together publish in a second. */
+const SAMPLE_RATE = 20
+const SAMPLE_BURST = 8
+const LOOK_EVERY_MS = 1_000
+
+export interface OwnPeopleOptions {
+  readonly shardId: ShardId
+  readonly entries: Pick<AllShardEntries, 'own' | 'isFull' | 'refuseIfFull'>
+  readonly people: People
+  readonly publish: (key: string, value: Plain) => void
+  readonly isInParty: (id: string) => boolean
+}
+
+export class OwnPeople {
+  readonly #options: OwnPeopleOptions
+  /** The people whom only this shard knows, the earliest first. */
+  readonly #unpublished = new Map<string, Presence>()
+  /** The number of shards, if they are so many that only a sample is published. */
+  #samplers: number | undefined
+  #tokens = SAMPLE_BURST
+  #lookedMs = 0
+
+  constructor(options: OwnPeopleOptions) {
+    this.#options = options
+  }
+
+  get nextMs(): number {
+    return this.#unpublished.size === 0 ? Number.POSITIVE_INFINITY : this.#lookedMs + LOOK_EVERY_MS
+  }
+
+  viewInstalled(shards: number, isLarge: boolean): void {
+    this.#samplers = isLarge ? shards : undefined
+  }
+
+  /** Throws TOO_LARGE if this shard has too many rooms and people. */
+  set(presence: Presence): void {
+    const { shardId, entries, people, isInParty } = this.#options
+    const { id, where } = presence
+    const isPublished = entries.own.get(PRESENCE_KEY + id) !== null
+    if (!isPublished && !this.#unpublished.has(id)) entries.refuseIfFull(this.#unpublished.size)
+    if (isPublished || ((where === AWAY || isInParty(id) || this.#takesSample()) && !entries.isFull()))
+      return this.#publish(presence)
+    this.#unpublished.set(id, presence)
+    people.set(shardId, id, presence)
+  }
+
+  remove(id: string): void {
+    const { shardId, people, publish } = this.#options
+    if (this.#unpublished.delete(id)) people.set(shardId, id, undefined)
+    else publish(PRESENCE_KEY + id, null)
+  }
+
+  /** Call this for each player who has joined a party, on any shard. */
+  joinedParty(id: string): void {
+    const presence = this.#unpublished.get(id)
+    if (presence !== undefined && !this.#options.entries.isFull()) this.#publish(presence)
+  }
+
+  tick(nowMs: number): void {
+    if (nowMs < this.#lookedMs + LOOK_EVERY_MS) return
+    const earned = (((nowMs - this.#lookedMs) / 1_000) * SAMPLE_RATE) / (this.#samplers ?? 1)
+    this.#tokens = Math.min(SAMPLE_BURST, this.#tokens + earned)
+    this.#lookedMs = nowMs
+    for (const presence of this.#unpublished.values()) {
+      if (this.#options.entries.isFull() || !this.#takesSample()) return
+      this.#publish(presence)
+    }
+  }
+
+  #takesSample(): boolean {
+    if (this.#samplers === undefined) return true
+    if (this.#tokens < 1 || this.#options.people.size - this.#unpublished.size >= MAX_PRESENT) return false
+    this.#tokens--
+    return true
+  }
+
+  #publish({ id, name, where, version }: Presence): void {
+    this.#unpublished.delete(id)
+    this.#options.publish(PRESENCE_KEY + id, version === undefined ? { name, where } : { name, where, version })
+  }
+}

@@ -1,0 +1,13 @@
+/**
+ * In a large lobby, a list can change faster than anyone can read it. Each update is then followed by a pause that fits its
+ * size, so that a client gets less than 2 kB a second. A list that changes little is not delayed.
+ */
+import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
+
+const LARGE_FROM_ROOMS = 1_000
+const BYTES_PER_SECOND = { rooms: 1_200, present: 600 }
+
+/** How long a list waits after an update of this many bytes, in ms. */
+export function pauseAfter(list: keyof typeof BYTES_PER_SECOND, bytes: number, lobby: LobbyApi): number {
+  return lobby.countOf().rooms < LARGE_FROM_ROOMS ? 0 : (bytes * 1_000) / BYTES_PER_SECOND[list]
+}
