@@ -87,6 +87,13 @@ describe('messages to the lobby', () => {
   })
 })
 
+it('a hello keeps the lists that this release knows, and is refused if `lists` or `openFirst` has another type', () => {
+  const parsed = parseLobbyHello({ ...hello, lists: ['present', 'friends'], filter: { openFirst: true } })
+  expect(parsed).toMatchObject({ message: { lists: ['present'], filter: { openFirst: true } } })
+  for (const wrong of [{ lists: 'rooms' }, { lists: null }, { filter: { openFirst: 1 } }])
+    expect(parseLobbyHello({ ...hello, ...wrong }).ok).toBe(false)
+})
+
 describe('messages from the lobby', () => {
   it.each([
     { t: 'lobby-welcome', you: 'p' },
