@@ -9,7 +9,7 @@ export const MODES = 10
 const MATCH_MS = 300_000
 /** The share of seats whose player leaves during the match. */
 const LEAVERS = 0.5
-/** How long a player is in the lobby before it asks for a match, and how long a refused player waits to ask again. */
+/** How long a player is in the lobby before it asks for a match, and how long a refused player waits unless it is told. */
 const BROWSE_MS = 1_000
 const ASK_AGAIN_MS = 250
 const STEP_MS = 10
@@ -108,9 +108,9 @@ export class Fleet {
     const players = [{ id: `player-${this.#players++}`, identity: null }]
     const seeker = { players, attributes: { mode }, skill: undefined, skillRange: 300 }
     shard.call((node, nowMs) =>
-      node.services.matchmaker.seek(seeker, nowMs, ({ ok }) => {
-        if (ok) seated()
-        else this.rig.after(ASK_AGAIN_MS, () => this.seek(shard, mode, seated))
+      node.services.matchmaker.seek(seeker, nowMs, (answer) => {
+        if (answer.ok) seated()
+        else this.rig.after(answer.retryAfterMs ?? ASK_AGAIN_MS, () => this.seek(shard, mode, seated))
       }),
     )
   }

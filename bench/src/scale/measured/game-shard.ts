@@ -1,5 +1,5 @@
 /** One shard of the bench: a real cluster node and a real lobby server, with rooms that have no game. */
-import { versionText } from '@tickmesh/shared/internal'
+import { type LobbyHello, versionText } from '@tickmesh/shared/internal'
 import { SEATS as SEATS_CALL } from '../../../../server/src/cluster/matchmaking/matchmaker.ts'
 import { LobbyServer } from '../../../../server/src/lobby/lobby-server.ts'
 import { LobbyService } from '../../../../server/src/lobby/lobby-service.ts'
@@ -48,14 +48,12 @@ export class GameShard extends TimedShard {
   }
 
   /**
-   * Connects a client to the lobby. With `mode`, it shows the rooms of that mode. Call this within `serve`, and so the
-   * returned function, which lets the client leave.
+   * Connects a client to the lobby. Returns a function that lets it leave. Call both within `serve`.
    */
-  enter(mode?: number, received: (bytes: number) => void = nothing): () => void {
+  enter(wishes: Pick<LobbyHello, 'filter' | 'lists'> = {}, received: (bytes: number) => void = nothing): () => void {
     const send = (_lane: string, bytes: Uint8Array) => received(bytes.length)
     const link = { ordered: true, bufferedBytes: 0, attach: nothing, close: nothing, send }
-    const filter = mode === undefined ? {} : { filter: { attributes: { mode } } }
-    const hello = { t: 'lobby', protocol: 1, game: 'scale', schema: SCHEMA, resume: '', ...filter } as const
+    const hello = { t: 'lobby', protocol: 1, game: 'scale', schema: SCHEMA, resume: '', ...wishes } as const
     const connection = { refuse: nothing, left: nothing, opens: nothing, opensNone: nothing, replaced: nothing }
     const client = this.#lobby.enter(hello, link, undefined, connection)
     return () => this.#lobby.left(client, true)

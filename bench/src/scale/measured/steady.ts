@@ -16,15 +16,19 @@ export function measureSteady(fleet: Fleet) {
   const [matchmaker, ...others] = shards
   const watched = shards.at(-1)
   if (matchmaker === undefined || watched === undefined) throw new Error('the cluster has no shards')
-  let clientBytes = 0
+  const received = { all: 0, rooms: 0 }
   const leaves: (() => void)[] = []
   for (let mode = 0; mode < MODES; mode++)
-    watched.serve(() => leaves.push(watched.enter(mode, (bytes) => (clientBytes += bytes))))
+    watched.serve(() => {
+      const filter = { attributes: { mode } }
+      leaves.push(watched.enter({ filter }, (bytes) => (received.all += bytes)))
+      leaves.push(watched.enter({ filter, lists: ['rooms'] }, (bytes) => (received.rooms += bytes)))
+    })
   const stop = fleet.play()
   rig.run(WARM_UP_MS)
 
   fleet.resetSpent()
-  clientBytes = 0
+  received.all = received.rooms = 0
   rig.onSend = countBytes
   const rebalancing = timeRebalancing()
   const listedMs = runAndWatchNewRooms(fleet)
@@ -35,7 +39,8 @@ export function measureSteady(fleet: Fleet) {
     cpuPercent: mean(others.map(percentOf)),
     matchmakerPercent: percentOf(matchmaker),
     lobbyMs: (200 * watched.spent.lobbyMs) / MEASURED_MS,
-    clientKBps: clientBytes / MODES / MEASURED_MS,
+    clientKBps: received.rooms / MODES / MEASURED_MS,
+    allListsKBps: received.all / MODES / MEASURED_MS,
     rebalanceMs: rebalancing(),
     listedMs,
   }
