@@ -7,6 +7,7 @@ export function remember<Key, Value>(map: Map<Key, Value>, key: Key, value: Valu
 
 /** Call this after adding an entry. Deletes the oldest one if there are more than `most`. */
 export function dropOldest<Key>(entries: Map<Key, unknown> | Set<Key>, most: number): void {
+  if (entries.size <= most) return
   const [oldest] = entries.keys()
-  if (entries.size > most && oldest !== undefined) entries.delete(oldest)
+  if (oldest !== undefined) entries.delete(oldest)
 }

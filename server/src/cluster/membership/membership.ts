@@ -82,14 +82,38 @@ export function isSameEpoch(a: RoomEpoch, b: RoomEpoch): boolean {
   return a.generation === b.generation && a.view === b.view && a.k === b.k
 }
 
-export function memberOf(membership: Membership, shardId: ShardId): Member | undefined {
-  return membership.members.find((member) => member.life === shardId)
+interface MemberIndex {
+  readonly byId: ReadonlyMap<ShardId, Member>
+  readonly oldest: Member | undefined
+}
+
+/** A list of members never changes, and nearly every message looks one up. */
+const indexes = new WeakMap<readonly Member[], MemberIndex>()
+/** Up to this many members, a search is faster than an index. */
+const FEW_MEMBERS = 8
+
+function indexOf(members: readonly Member[]): MemberIndex {
+  let index = indexes.get(members)
+  if (index === undefined) {
+    index = { byId: new Map(members.map((member) => [member.life, member])), oldest: oldestIn(members) }
+    indexes.set(members, index)
+  }
+  return index
+}
+
+export function memberOf({ members }: Membership, shardId: ShardId): Member | undefined {
+  if (members.length > FEW_MEMBERS) return indexOf(members).byId.get(shardId)
+  return members.find((member) => member.life === shardId)
 }
 
 /** The member that joined first, or the one of them with the lowest id. It runs tasks that only one shard may run. */
-export function oldestOf(membership: Membership): Member | undefined {
+export function oldestOf({ members }: Membership): Member | undefined {
+  return members.length > FEW_MEMBERS ? indexOf(members).oldest : oldestIn(members)
+}
+
+function oldestIn(members: readonly Member[]): Member | undefined {
   let oldest: Member | undefined
-  for (const member of membership.members) if (oldest === undefined || member.since < oldest.since) oldest = member
+  for (const member of members) if (oldest === undefined || member.since < oldest.since) oldest = member
   return oldest
 }
 

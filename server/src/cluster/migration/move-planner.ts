@@ -144,11 +144,12 @@ export class MovePlanner {
 
   #drain(facts: PlanFacts, nowMs: number): Plan[] {
     const plans: Plan[] = []
+    const others = this.#others(facts)
     for (const room of facts.rooms) {
       if (facts.moving + plans.length >= DRAIN_AT_A_TIME || nowMs < this.#nextUpgradeMs) break
       const failure = this.#failures.get(room)
       if (failure !== undefined && nowMs < failure.againMs) continue
-      const to = this.#targetOf(room, facts, failure?.tried)
+      const to = this.#targetOf(room, others, facts, failure?.tried)
       if (to !== undefined && facts.isUpgrade === true)
         this.#nextUpgradeMs = nowMs + Math.min(UPGRADE_GAP_MS, (this.#upgradesUntilMs - nowMs) / facts.rooms.length)
       if (to !== undefined) plans.push({ room, to })
@@ -162,8 +163,13 @@ export class MovePlanner {
    * Chooses a standby of the room if possible, because it has a copy already. Otherwise the shard with the least load.
    * Strained shards get the room only if there are no others.
    */
-  #targetOf(room: string, facts: PlanFacts, tried: ReadonlySet<ShardId> = new Set()): ShardId | undefined {
-    const free = this.#others(facts).filter(
+  #targetOf(
+    room: string,
+    others: readonly ShardId[],
+    facts: PlanFacts,
+    tried: ReadonlySet<ShardId> = new Set(),
+  ): ShardId | undefined {
+    const free = others.filter(
       (shardId) => !tried.has(shardId) && facts.takes?.(shardId, room) !== false && facts.loadOf(shardId) < 1,
     )
     const calm = free.filter((shardId) => facts.loadOf(shardId) < STRAINED_LOAD)
@@ -192,10 +198,9 @@ export class MovePlanner {
   }
 
   #others({ view: membership, targets }: PlanFacts): ShardId[] {
+    const allowed = targets && new Set(targets)
     return membership.members
-      .filter(
-        (member) => !member.draining && member.life !== this.#options.life && targets?.includes(member.life) !== false,
-      )
+      .filter((member) => !member.draining && member.life !== this.#options.life && allowed?.has(member.life) !== false)
       .map((member) => member.life)
   }
 

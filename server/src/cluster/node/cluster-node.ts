@@ -151,7 +151,7 @@ export class ClusterNode {
         build: options.build ?? '',
         holders: options.holders ?? 1,
         mode: options.standbyMode ?? 'inputs',
-        candidates: (room) => rooms.candidatesFor(room),
+        candidates: (room) => rooms.eachCandidate(room),
         slackMs: (other) => membership.slackMs(other),
       },
       host,
@@ -310,7 +310,7 @@ export class ClusterNode {
   status(nowMs: number): ClusterStatus {
     const { dropped } = this.network
     const others = { swim: this.#swim, jobs: this.jobs, dropped, otherKey: this.#host.otherKey?.() }
-    const versions = this.versions.status(this.lobby.rooms())
+    const versions = this.versions.status(this.lobby)
     return { ...statusOf(this.#options, this.#protocols, others, nowMs), versions }
   }
 
@@ -342,9 +342,9 @@ export class ClusterNode {
     const { takeoverFromMs } = this.#membership
     this.#addresses.viewInstalled(membership)
     this.versions.viewInstalled(membership)
-    const gone = this.#recoveringRooms.ownersGone(membership)
+    const gone = this.#recoveringRooms.ownersGone(membership, before)
     this.lobby.viewInstalled(membership, before, nowMs)
-    this.#recoveringRooms.viewInstalled(membership, takeoverFromMs, nowMs)
+    this.#recoveringRooms.viewInstalled(membership, gone, takeoverFromMs, nowMs)
     this.rooms.viewInstalled(membership, before, takeoverFromMs, nowMs)
     this.rooms.ownersGone(gone)
     this.standby.viewInstalled(membership, nowMs)

@@ -39,8 +39,13 @@ export class Mover implements Protocol<MoveMessage> {
     const { life: shardId, random, moveRules: rules = MOVE_RULES, rebalance = true } = options
     const { rooms, standby } = node
     const isHeld = (room: string) => {
-      const others = rooms.candidatesFor(room)
-      return options.holders === 0 || others.length === 0 || others.some((other) => standby.isHolding(room, other))
+      if (options.holders === 0) return true
+      let isAlone = true
+      for (const other of rooms.eachCandidate(room)) {
+        if (standby.isHolding(room, other)) return true
+        isAlone = false
+      }
+      return isAlone
     }
     const parts: MoveParts = {
       rooms,

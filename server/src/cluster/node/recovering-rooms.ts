@@ -31,18 +31,26 @@ export class RecoveringRooms {
   }
 
   /** The listed rooms of owners that are no members any more. Call this before the lobby gets the new membership. */
-  ownersGone(membership: Membership): RoomClaim[] {
+  ownersGone(membership: Membership, before: Membership | undefined): RoomClaim[] {
+    const isGone = (shardId: ShardId) => memberOf(membership, shardId) === undefined
+    // Unless a member was removed just now, only rooms that are already recovering can be without an owner.
+    const hasShrunk = before?.members.some((member) => isGone(member.life)) !== false
+    const rooms = hasShrunk
+      ? this.#lobby.rooms()
+      : [...this.#recovering.keys()].flatMap((id) => this.#lobby.room(id) ?? [])
     const gone: RoomClaim[] = []
-    for (const { id, owner, epoch } of this.#lobby.rooms())
-      if (memberOf(membership, owner) === undefined) gone.push({ id, epoch })
+    for (const { id, owner, epoch } of rooms) if (isGone(owner)) gone.push({ id, epoch })
     return gone
   }
 
-  /** Call this after the lobby has got the new membership. */
-  viewInstalled(membership: Membership, takeoverFromMs: number, nowMs: number): void {
+  /** Call this after the lobby has got the new membership, with the result of `ownersGone`. */
+  viewInstalled(membership: Membership, gone: readonly RoomClaim[], takeoverFromMs: number, nowMs: number): void {
     const untilMs = Math.max(nowMs, takeoverFromMs) + RECOVERING_MS
-    for (const { id, owner, state } of this.#lobby.rooms())
-      if (state === 'recovering' && memberOf(membership, owner) === undefined) this.#recovering.set(id, untilMs)
+    for (const { id } of gone) {
+      const shown = this.#lobby.room(id)
+      if (shown?.state === 'recovering' && memberOf(membership, shown.owner) === undefined)
+        this.#recovering.set(id, untilMs)
+    }
   }
 
   /** This shard continues a room. The lobby lists it as recovering, with the details that were last known. */

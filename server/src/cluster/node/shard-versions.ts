@@ -2,7 +2,7 @@
  * Knows which version of the game each shard runs, from its gossip tags. A member whose tags have not arrived yet may run
  * any version, so it never makes a page reload.
  */
-import type { ListedRoom } from '../lobby/lobby-api.ts'
+import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { Member, Membership } from '../membership/membership.ts'
 import { gamesIn, isOutdated, runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
 import type { ShardId } from '../shard-id.ts'
@@ -17,6 +17,7 @@ export class ShardVersions {
   readonly #buildName: string | undefined
   readonly #tags = new Map<ShardId, GossipMember['tags']>()
   #members: readonly Member[] = []
+  #shardIds: ReadonlySet<ShardId> = new Set()
 
   constructor({
     life: shardId,
@@ -80,9 +81,8 @@ export class ShardVersions {
   }
 
   /** The versions that members run, with the rooms and players that the lobby lists for each. */
-  status(rooms: Iterable<Pick<ListedRoom, 'owner' | 'players'>>): VersionStatus[] {
+  status(lobby: Pick<LobbyApi, 'countOf'>): VersionStatus[] {
     const byVersion = new Map<string, Counted>()
-    const byShard = new Map<ShardId, Counted>()
     for (const member of this.#members) {
       const version = this.of(member.life)
       if (version === undefined) continue
@@ -92,12 +92,8 @@ export class ShardVersions {
       const counted: Counted = byVersion.get(version) ?? fresh
       counted.shards = [...counted.shards, member.name]
       byVersion.set(version, counted)
-      byShard.set(member.life, counted)
-    }
-    for (const { owner, players } of rooms) {
-      const counted = byShard.get(owner)
-      if (counted === undefined) continue
-      counted.rooms++
+      const { rooms, players } = lobby.countOf(member.life)
+      counted.rooms += rooms
       counted.players += players
     }
     return [...byVersion.values()]
@@ -105,12 +101,12 @@ export class ShardVersions {
 
   viewInstalled({ members }: Membership): void {
     this.#members = members
+    this.#shardIds = new Set(members.map((member) => member.life))
   }
 
   gossipChanged(members: Iterable<GossipMember>): void {
     // A restarted shard replaces its earlier run in gossip, which may still be a member for a moment.
-    for (const shard of this.#tags.keys())
-      if (!this.#members.some((member) => member.life === shard)) this.#tags.delete(shard)
+    for (const shard of this.#tags.keys()) if (!this.#shardIds.has(shard)) this.#tags.delete(shard)
     for (const { tags } of members) if (tags.life !== undefined) this.#tags.set(tags.life, tags)
   }
 

@@ -22,7 +22,7 @@ export type TextHash = (text: string) => number
 
 /**
  * Each member has this many points on the circle. More points spread the rooms more evenly. With 512, a member's share
- * is practically never 30 % too large, and building the ring for 50 members takes about 10 ms.
+ * is practically never 30 % too large.
  */
 const POINTS = 512
 const FULL_WEIGHT = 100
@@ -30,6 +30,10 @@ const FULL_WEIGHT = 100
 const MAX_PLACES = 2_000
 /** More than there are members. Points are sorted as one number with the member's index: point * MAX_RANKS + index. */
 const MAX_RANKS = 65_536
+/** The index of a member that is not on the ring any more. */
+const GONE = -1
+/** A position after all points. */
+const END = 2 ** 32
 /** `#placeOf` calls `hash32` twice with the same numbers, except for this constant. It can be any number but 0. */
 const STAY = 0x5bd1e995
 
@@ -40,10 +44,15 @@ export interface Ring {
    * from each other zone. Shards in the coordinator's own zone come last.
    */
   successorsOf(roomId: string, count: number): readonly ShardId[]
+  /** The coordinator, and then all successors. Taking only the first few costs the same in a cluster of any size. */
+  membersFor(roomId: string): Iterable<Member>
 }
 
-/** Builds the hash ring. The membership must have at least one member. The order of the members makes no difference. */
-export function makeRing(membership: Membership, hash: TextHash): Ring {
+/**
+ * Builds the hash ring. The membership must have at least one member. The order of the members makes no difference.
+ * `before` only saves time: the points of its members are not computed again.
+ */
+export function makeRing(membership: Membership, hash: TextHash, before?: Ring): Ring {
   if (membership.members.length === 0)
     throw new NetError(
       'BAD_ARGUMENT',
@@ -52,7 +61,7 @@ export function makeRing(membership: Membership, hash: TextHash): Ring {
     )
   const staying = membership.members.filter((member) => !member.draining)
   const members = [...(staying.length > 0 ? staying : membership.members)].sort((a, b) => (a.name < b.name ? -1 : 1))
-  return new PointRing(members, hash)
+  return new PointRing(members, hash, before instanceof PointRing ? before : undefined)
 }
 
 class PointRing implements Ring {
@@ -63,16 +72,49 @@ class PointRing implements Ring {
   /** For each point, the index of its member in `#members`. */
   readonly #ranks: Uint16Array
 
-  constructor(members: readonly Member[], hash: TextHash) {
+  constructor(members: readonly Member[], hash: TextHash, before: PointRing | undefined) {
     this.#members = members
     this.#hash = hash
-    const sorted = new Float64Array(members.length * POINTS)
-    members.forEach(({ name }, rank) => {
-      for (let i = 0; i < POINTS; i++) sorted[rank * POINTS + i] = (hash(`${name}#${i}`) >>> 0) * MAX_RANKS + rank
-    })
-    sorted.sort()
-    this.#points = new Uint32Array(sorted.map((point) => Math.floor(point / MAX_RANKS)))
-    this.#ranks = new Uint16Array(sorted.map((point) => point % MAX_RANKS))
+    const names = before === undefined ? [] : before.#members.map(({ name }) => name)
+    if (
+      before !== undefined &&
+      names.length === members.length &&
+      members.every(({ name }, at) => name === names[at])
+    ) {
+      this.#points = before.#points
+      this.#ranks = before.#ranks
+      return
+    }
+    const rankOf = new Map(members.map(({ name }, rank) => [name, rank]))
+    const newRanks = Int32Array.from(names, (name) => rankOf.get(name) ?? GONE)
+    const kept = new Set(newRanks)
+    const added = members.flatMap(({ name }, rank) => (kept.has(rank) ? [] : [{ name, rank }]))
+    this.#points = new Uint32Array(members.length * POINTS)
+    this.#ranks = new Uint16Array(members.length * POINTS)
+    this.#merge(sortedPoints(added, hash), before, newRanks)
+  }
+
+  /** Fills the ring with the added points, and those of `before`. `newRanks` has the new index of each of its members. */
+  #merge(added: Float64Array, before: PointRing | undefined, newRanks: Int32Array): void {
+    const [points, ranks] = [this.#points, this.#ranks]
+    const [oldPoints, oldRanks] =
+      before === undefined ? [points.subarray(0, 0), ranks] : [before.#points, before.#ranks]
+    let old = 0
+    let next = 0
+    for (let at = 0; at < points.length; at++) {
+      while (old < oldPoints.length && newRanks[oldRanks[old] ?? 0] === GONE) old++
+      const point = old < oldPoints.length ? (oldPoints[old] ?? 0) : END
+      const rank = old < oldPoints.length ? (newRanks[oldRanks[old] ?? 0] ?? 0) : 0
+      if (next < added.length && (added[next] ?? 0) < point * MAX_RANKS + rank) {
+        const both = added[next++] ?? 0
+        points[at] = Math.floor(both / MAX_RANKS)
+        ranks[at] = both % MAX_RANKS
+      } else {
+        points[at] = point
+        ranks[at] = rank
+        old++
+      }
+    }
   }
 
   coordinatorOf(roomId: string): ShardId {
@@ -80,19 +122,28 @@ class PointRing implements Ring {
   }
 
   successorsOf(roomId: string, count: number): readonly ShardId[] {
+    return [...this.membersFor(roomId)].slice(1, count + 1).map((member) => member.life)
+  }
+
+  *membersFor(roomId: string): Iterable<Member> {
     const place = this.#placeOf(roomId)
-    const around = this.#membersFrom(place)
-    const coordinator = around.shift()
-    const firsts = new Map<string, Member>()
-    for (const member of around) if (!firsts.has(member.zone)) firsts.set(member.zone, member)
-    const rank = (member: Member) => {
-      if (member.zone === coordinator?.zone) return 2
-      return firsts.get(member.zone) === member ? 0 : 1
+    const home = this.#memberAt(place).zone
+    const found = new Set<Member>()
+    const zones = new Set<string>()
+    const elsewhere: Member[] = []
+    const atHome: Member[] = []
+    for (let i = 0; i < this.#points.length && found.size < this.#members.length; i++) {
+      const member = this.#memberAt((place + i) % this.#points.length)
+      if (found.has(member)) continue
+      found.add(member)
+      if (!zones.has(member.zone)) {
+        zones.add(member.zone)
+        yield member
+      } else if (member.zone === home) atHome.push(member)
+      else elsewhere.push(member)
     }
-    return around
-      .sort((a, b) => rank(a) - rank(b))
-      .slice(0, count)
-      .map((member) => member.life)
+    yield* elsewhere
+    yield* atHome
   }
 
   /** Index of the point on the circle whose member coordinates the room. */
@@ -119,12 +170,16 @@ class PointRing implements Ring {
     assert(member !== undefined, 'each point of the hash ring has a member')
     return member
   }
+}
 
-  /** Returns all members in the order of their points on the circle, starting at the point with the index `place`. */
-  #membersFrom(place: number): Member[] {
-    const found = new Set<Member>()
-    for (let i = 0; i < this.#points.length && found.size < this.#members.length; i++)
-      found.add(this.#memberAt((place + i) % this.#points.length))
-    return [...found]
-  }
+/** The points of these members, each as one number with the member's index. */
+function sortedPoints(
+  members: readonly { readonly name: string; readonly rank: number }[],
+  hash: TextHash,
+): Float64Array {
+  const points = new Float64Array(members.length * POINTS)
+  members.forEach(({ name, rank }, at) => {
+    for (let i = 0; i < POINTS; i++) points[at * POINTS + i] = (hash(`${name}#${i}`) >>> 0) * MAX_RANKS + rank
+  })
+  return points.sort()
 }

@@ -8,7 +8,14 @@
 
 import { assertPlain } from '@tickmesh/shared/internal'
 import { checkRoomId } from '../../connections/check-room-id.ts'
-import { compareMemberships, idOf, type Membership, memberOf, type RoomEpoch } from '../membership/membership.ts'
+import {
+  compareMemberships,
+  idOf,
+  type Member,
+  type Membership,
+  memberOf,
+  type RoomEpoch,
+} from '../membership/membership.ts'
 import type { PeerLane, Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { CreateRequest, LocateAnswer, OwnershipCallbacks, RoomPlace } from './api.ts'
@@ -103,7 +110,7 @@ export class Ownership implements Protocol<RoomMessage> {
     if (this.#hasLeft || (last !== undefined && compareMemberships(membership, last.membership) <= 0)) return
     const installed: Installed = {
       membership,
-      ring: makeRing(membership, this.#context.hash),
+      ring: makeRing(membership, this.#context.hash, last?.ring),
       shardIds: new Set(membership.members.map((member) => member.life)),
       takeoverFromMs: Math.max(takeoverFromMs, last?.takeoverFromMs ?? Number.NEGATIVE_INFINITY),
     }
@@ -132,19 +139,25 @@ export class Ownership implements Protocol<RoomMessage> {
    * come first. Draining shards are included only if there are no others. This shard is never included.
    */
   candidatesFor(id: string): readonly ShardId[] {
-    if (this.#installed === undefined) return []
+    return [...this.eachCandidate(id)]
+  }
+
+  /** @internal Like `candidatesFor`, but finds each shard only when it is asked for. */
+  *eachCandidate(id: string): Iterable<ShardId> {
+    if (this.#installed === undefined) return
     const { ring, membership } = this.#installed
     const { shardId: self, versionOf } = this.#context
     const version = this.#context.callbacks.versionOfRoom?.(id) ?? versionOf(self)
-    const fits = (other: ShardId) => other !== self && runsVersion(other, version, versionOf)
+    const fits = ({ life: other }: Member) => other !== self && runsVersion(other, version, versionOf)
     const ours = memberOf(membership, self)?.zone
-    const staying = [ring.coordinatorOf(id), ...ring.successorsOf(id, membership.members.length)]
-      .flatMap((other) => memberOf(membership, other) ?? [])
-      .filter((member) => fits(member.life) && !member.draining)
-    const able = staying.length > 0 ? staying : membership.members.filter((member) => fits(member.life))
-    return [...able.filter(({ zone }) => zone !== ours), ...able.filter(({ zone }) => zone === ours)].map(
-      (member) => member.life,
-    )
+    const hasStaying = membership.members.some((member) => !member.draining && fits(member))
+    const inOurZone: ShardId[] = []
+    for (const member of hasStaying ? ring.membersFor(id) : membership.members) {
+      if (!fits(member)) continue
+      if (member.zone === ours) inOurZone.push(member.life)
+      else yield member.life
+    }
+    yield* inOurZone
   }
 
   /** Data for the dashboard's picture of the hash ring, which distributes the rooms over the shards. */

@@ -100,6 +100,7 @@ export class RoomRecovery {
    * If two copies are equally good, the first one is used.
    */
   #inRingOrder(id: string, standbys: readonly CopyOwner[]): CopyOwner[] {
+    if (standbys.length < 2) return [...standbys]
     const order = [this.#context.shardId, ...this.#rooms.installed.ring.successorsOf(id, Number.POSITIVE_INFINITY)]
     const rank = (copy: CopyOwner) => (order.includes(copy.life) ? order.indexOf(copy.life) : order.length)
     return [...standbys].sort((a, b) => rank(a) - rank(b))

@@ -54,6 +54,6 @@ export function isRoomOf({ schema }: VersionFields, version: string | undefined)
 
 /** True if shards take new rooms, but none of them runs this version. */
 export function isOutdated(members: readonly Member[], version: string | undefined, versionOf: VersionOf): boolean {
-  const staying = members.filter(({ draining }) => !draining)
-  return staying.length > 0 && !staying.some((member) => runsVersion(member.life, version, versionOf))
+  const runsIt = (member: Member) => !member.draining && runsVersion(member.life, version, versionOf)
+  return members.some(({ draining }) => !draining) && !members.some(runsIt)
 }

@@ -301,12 +301,18 @@ export class RoomStream {
 
   /** The standby's lag in ms, plus a penalty if its shard drains, or a smaller one if it is in this shard's zone. */
   #badness(standby: StandbyShard, nowMs: number): number {
-    if (!this.#eligible().includes(standby.shardId)) return standby.lagMs(nowMs) + SLOW_MS
+    if (!this.#isEligible(standby.shardId)) return standby.lagMs(nowMs) + SLOW_MS
     return standby.lagMs(nowMs) + (this.#context.zoneOf(standby.shardId) === 'same' ? SLOW_MS / 2 : 0)
   }
 
   #isSlow(standby: StandbyShard, nowMs: number): boolean {
     return standby.state === 'holding' && !standby.role.isPinned && standby.lagMs(nowMs) > SLOW_MS
+  }
+
+  /** Whether there is no reason to look for a better standby. */
+  #isFit(standby: StandbyShard, nowMs: number): boolean {
+    const { shardId } = standby
+    return !this.#isSlow(standby, nowMs) && this.#context.zoneOf(shardId) !== 'same' && this.#isEligible(shardId)
   }
 
   /** Returns false if the standby must stay. `unfit`: it cannot keep a copy. */
@@ -324,8 +330,12 @@ export class RoomStream {
   #choose(nowMs: number): void {
     this.#mustChoose = false
     this.#releaseUnpinned(nowMs)
-    const eligible = this.#eligible()
     const core = this.#core()
+    if (core.length >= this.#context.options.holders && core.every((standby) => this.#isFit(standby, nowMs))) {
+      this.#leaveZoneMs = undefined
+      return
+    }
+    const eligible = [...this.#eligible()]
     let others = eligible.filter((shardId) => {
       const known = this.standbys.get(shardId)
       return known === undefined || (!known.role.isCore && known.state !== 'leaving')
@@ -397,18 +407,26 @@ export class RoomStream {
     return [...this.standbys.values()].filter(({ role, state }) => role.isCore && state !== 'leaving')
   }
 
-  #eligible(): readonly ShardId[] {
+  *#eligible(): Iterable<ShardId> {
     const { options, members } = this.#context
-    return options
-      .candidates(this.id)
-      .filter((shardId) => shardId !== options.life && members.has(shardId) && !this.#avoided.has(shardId))
+    for (const shardId of options.candidates(this.id))
+      if (shardId !== options.life && members.has(shardId) && !this.#avoided.has(shardId)) yield shardId
+  }
+
+  /** A standby was chosen from the first candidates, so this seldom reads more than a few. */
+  #isEligible(shardId: ShardId): boolean {
+    for (const other of this.#eligible()) if (other === shardId) return true
+    return false
   }
 
   /** How many standbys the room should have: as many as configured, or fewer if there are not enough other shards. */
   #wanted(): number {
-    const shardIds = new Set(this.#eligible())
+    const { holders } = this.#context.options
+    const shardIds = new Set<ShardId>()
     for (const { shardId, state } of this.standbys.values()) if (state !== 'leaving') shardIds.add(shardId)
-    return Math.min(this.#context.options.holders, shardIds.size)
+    if (shardIds.size >= holders) return holders
+    for (const shardId of this.#eligible()) if (shardIds.add(shardId).size === holders) break
+    return shardIds.size
   }
 
   #add(shardId: ShardId, isCore: boolean, nowMs: number): void {

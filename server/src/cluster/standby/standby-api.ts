@@ -66,8 +66,9 @@ export interface StandbyOptions {
   /**
    * Returns the shards that could be standbys of a room, best first. Shards in other zones come first, because they do not
    * fail together with this shard. Draining shards are included only if there are no others. This shard is not included.
+   * Callers stop reading as soon as they can, because the list is as long as the cluster.
    */
-  readonly candidates: (room: string) => readonly ShardId[]
+  readonly candidates: (room: string) => Iterable<ShardId>
   /** How much longer than usual to wait for a shard, because that shard or this shard is slow. Without this, none is slow. */
   readonly slackMs?: (shardId: ShardId) => number
 }

@@ -87,7 +87,8 @@ export class Dashboard {
     })
     this.#repeat(FOLLOW_MS, () => {
       const { membership } = glanceAt(cluster)
-      if (membership !== undefined) this.#memory.journeys.follow(Date.now(), cluster.lobby?.rooms() ?? [], membership)
+      const { lobby } = cluster
+      if (membership !== undefined && lobby !== undefined) this.#memory.journeys.follow(Date.now(), lobby, membership)
     })
   }
 

@@ -1,40 +1,45 @@
-/** Records which rooms moved from one shard to another: compares the lobby's list of rooms with the previous one. */
+/** Records which rooms moved from one shard to another: follows the changes of the lobby's list of rooms. */
 import { remember } from '../../cluster/bounded-map.ts'
-import type { Membership } from '../../cluster/membership/membership.ts'
-import type { JourneyEntry, RoomEntry } from './dashboard-state.ts'
+import type { LobbyApi } from '../../cluster/lobby/lobby-api.ts'
+import { type Membership, memberOf } from '../../cluster/membership/membership.ts'
+import type { JourneyEntry } from './dashboard-state.ts'
 
 const MAX_JOURNEYS = 100
-const MAX_ROOMS = 10_000
+/** Beyond this, the rooms that have stayed longest on their shards are forgotten. */
+const MAX_ROOMS = 50_000
 /** Names of shards are remembered even after the shards are gone, up to this number. */
 const MAX_NAMES = 256
+
+type Rooms = Pick<LobbyApi, 'rooms' | 'room' | 'version' | 'changedSince'>
 
 export class RoomJourneys {
   readonly entries: JourneyEntry[] = []
   readonly #owners = new Map<string, string>()
   readonly #names = new Map<string, string>()
+  #seen: { readonly lobby: Rooms; readonly version: number } | undefined
 
-  follow(atMs: number, rooms: Iterable<Pick<RoomEntry, 'id' | 'owner' | 'state'>>, membership: Membership): void {
+  follow(atMs: number, lobby: Rooms, membership: Membership): void {
     for (const member of membership.members) remember(this.#names, member.life, member.name, MAX_NAMES)
-    const shardIds = new Set(membership.members.map((member) => member.life))
-    const there = new Set<string>()
-    for (const { id, owner, state } of rooms) {
-      there.add(id)
-      const before = this.#owners.get(id)
-      if (state === 'recovering') continue
-      if (state === 'lost') {
-        if (before !== undefined) this.#add({ atMs, room: id, kind: 'lost', from: this.#nameOf(before), to: '' })
-        this.#owners.delete(id)
-        continue
-      }
-      if (before !== undefined && before !== owner) {
-        const kind = shardIds.has(before) ? 'move' : 'failover'
-        this.#add({ atMs, room: id, kind, from: this.#nameOf(before), to: this.#nameOf(owner) })
-      }
-      if (this.#owners.size < MAX_ROOMS || before !== undefined) this.#owners.set(id, owner)
+    const changed = this.#seen?.lobby === lobby ? lobby.changedSince(this.#seen.version) : undefined
+    this.#seen = { lobby, version: lobby.version }
+    for (const id of changed ?? [...this.#owners.keys(), ...Array.from(lobby.rooms(), (room) => room.id)])
+      this.#roomChanged(atMs, id, lobby.room(id), membership)
+  }
+
+  #roomChanged(atMs: number, id: string, room: ReturnType<Rooms['room']>, membership: Membership): void {
+    const before = this.#owners.get(id)
+    const isOwnerThere = before !== undefined && memberOf(membership, before) !== undefined
+    if (room === undefined) {
+      // A room whose shard is gone is kept, because another shard may be taking it over.
+      if (isOwnerThere) this.#owners.delete(id)
+    } else if (room.state === 'lost') {
+      if (before !== undefined) this.#add({ atMs, room: id, kind: 'lost', from: this.#nameOf(before), to: '' })
+      this.#owners.delete(id)
+    } else if (room.state !== 'recovering' && room.owner !== before) {
+      const [kind, to] = [isOwnerThere ? 'move' : 'failover', this.#nameOf(room.owner)] as const
+      if (before !== undefined) this.#add({ atMs, room: id, kind, from: this.#nameOf(before), to })
+      remember(this.#owners, id, room.owner, MAX_ROOMS)
     }
-    // Forget rooms that are not in the list any more. But keep a room whose shard is gone, because another shard may be
-    // taking the room over.
-    for (const [id, owner] of this.#owners) if (!there.has(id) && shardIds.has(owner)) this.#owners.delete(id)
   }
 
   #add(entry: JourneyEntry): void {

@@ -64,7 +64,7 @@ describe('the entries of rooms that no shard continues', () => {
       lost: (id) => rooms.delete(id),
     }
     const recoveringRooms = new RecoveringRooms(lobby, shardId)
-    recoveringRooms.viewInstalled(membershipOf([memberOf(1)], 2), 900, 100)
+    recoveringRooms.viewInstalled(membershipOf([memberOf(1)], 2), [room], 900, 100)
     return { fates: recoveringRooms, rooms, epoch }
   }
 

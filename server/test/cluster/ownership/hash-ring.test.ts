@@ -90,6 +90,25 @@ describe('the hash ring', () => {
     )
   })
 
+  it('is the same whether it is built anew or from the ring before, even if points collide', () => {
+    const colliding = (text: string) => hash(text) & 0xfff0_0000
+    const change = fc.record({ isThere: fc.boolean(), draining: fc.boolean(), zone: fc.constantFrom('a', 'b', 'c') })
+    fc.assert(
+      fc.property(fc.array(fc.array(change, { minLength: 12, maxLength: 12 }), { minLength: 4 }), (steps) => {
+        let ring = makeRing(membershipOf([memberOf(5)]), colliding)
+        for (const step of steps) {
+          const members = step.flatMap(({ isThere, ...about }, i) => (isThere || i === 5 ? [memberOf(i, about)] : []))
+          ring = makeRing(membershipOf(members), colliding, ring)
+          const orders = [ring, makeRing(membershipOf(members), colliding)].map((one) =>
+            ROOMS.slice(0, 100).map((id) => [...one.membersFor(id)].map(({ name }) => name).join()),
+          )
+          expect(orders[0]).toEqual(orders[1])
+        }
+      }),
+      { numRuns: rounds(5, 50), seed: searchSeed(5) },
+    )
+  })
+
   it('chooses no draining shard as coordinator, unless all are draining', () => {
     const members = numbers(4).map((i) => memberOf(i, { draining: i < 2 }))
     expect([...countsOf(homesIn(members)).keys()].sort()).toEqual([memberOf(2).life, memberOf(3).life])
