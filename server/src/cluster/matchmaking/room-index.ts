@@ -11,16 +11,20 @@ import { type Seeker, suitability } from './criteria.ts'
 
 /** Beyond this, the table that was not used for the longest time is dropped. A search that needs it builds it again. */
 const MAX_TABLES = 32
+/** A new table is built in steps of so many rooms, one step for each search, so that no search delays a tick. */
+const BUILD_STEP = 400
 /** Rooms without a skill are sorted last. */
 const NO_SKILL = Number.POSITIVE_INFINITY
 
 export class RoomIndex {
   readonly #versionOf: VersionOf
+  readonly #buildStep: number
   readonly #rooms = new Map<string, ListedRoom>()
   readonly #tables = new Map<string, RoomTable>()
 
-  constructor(versionOf: VersionOf) {
+  constructor(versionOf: VersionOf, buildStep = BUILD_STEP) {
     this.#versionOf = versionOf
+    this.#buildStep = buildStep
   }
 
   /** Adds a room, or replaces the one with its id. Only public, open rooms with a free seat are kept. */
@@ -52,23 +56,19 @@ export class RoomIndex {
     const fits = (room: ListedRoom) => isRoomOf(room, version) && runsVersion(room.owner, version, this.#versionOf)
     const table = this.#tables.get(shape) ?? new RoomTable(names, hasSkill, fits, this.#rooms.values())
     remember(this.#tables, shape, table, MAX_TABLES)
+    table.sortIn(this.#buildStep)
     return table.best(seeker, except)
   }
-}
-
-/** Rooms with equal attributes and equal numbers of players and seats. They are sorted when a search first needs them. */
-interface Group {
-  readonly free: number
-  readonly rooms: ListedRoom[]
-  isSorted: boolean
 }
 
 class RoomTable {
   readonly #names: readonly string[]
   readonly #hasSkill: boolean
   readonly #fits: (room: ListedRoom) => boolean
-  /** By the values of the attributes, and then by `fillOf`. */
-  readonly #groups = new Map<string, Map<string, Group>>()
+  /** By the values of the attributes, and then by `fillOf`. No group is empty. */
+  readonly #groups = new Map<string, Map<string, ListedRoom[]>>()
+  /** The rooms that were there before the table, and are in no group yet. A search reads them one by one. */
+  readonly #unsorted: Set<ListedRoom>
 
   constructor(
     names: readonly string[],
@@ -79,48 +79,66 @@ class RoomTable {
     this.#names = names
     this.#hasSkill = hasSkill
     this.#fits = fits
-    for (const room of rooms) this.#groupFor(room)?.rooms.push(room)
+    this.#unsorted = new Set(rooms)
+  }
+
+  /** Moves up to `count` unsorted rooms into their groups. */
+  sortIn(count: number): void {
+    const left = this.#unsorted.size - count
+    for (const room of this.#unsorted) {
+      if (this.#unsorted.size <= left) return
+      this.#unsorted.delete(room)
+      this.add(room)
+    }
   }
 
   add(room: ListedRoom): void {
-    const group = this.#groupFor(room)
-    if (group !== undefined) this.#sorted(group).splice(this.#placeOf(group, this.#skillOf(room), room.id), 0, room)
+    const values = this.#valuesOf(room)
+    if (values === undefined || !this.#fits(room)) return
+    const groups = this.#groups.get(values) ?? new Map<string, ListedRoom[]>()
+    const fill = fillOf(room)
+    const group = groups.get(fill) ?? []
+    if (group.length === 0) this.#groups.set(values, groups.set(fill, group))
+    group.splice(this.#placeOf(group, this.#skillOf(room), room.id), 0, room)
   }
 
   delete(room: ListedRoom): void {
     const values = this.#valuesOf(room)
-    const groups = values === undefined ? undefined : this.#groups.get(values)
+    if (this.#unsorted.delete(room) || values === undefined) return
+    const groups = this.#groups.get(values)
     const group = groups?.get(fillOf(room))
-    if (values === undefined || groups === undefined || group === undefined) return
+    if (groups === undefined || group === undefined) return
     const at = this.#placeOf(group, this.#skillOf(room), room.id)
-    if (group.rooms[at] === room) group.rooms.splice(at, 1)
-    if (group.rooms.length === 0) groups.delete(fillOf(room))
+    if (group[at] === room) group.splice(at, 1)
+    if (group.length === 0) groups.delete(fillOf(room))
     if (groups.size === 0) this.#groups.delete(values)
   }
 
   best(seeker: Seeker, except: readonly string[]): ListedRoom | undefined {
     let best: ListedRoom | undefined
     let most = Number.NEGATIVE_INFINITY
+    const hasSeats = (room: ListedRoom) => room.maxPlayers - room.players >= seeker.players.length
     // `fits` is asked again, because a shard's version may have become known after its rooms.
     const isUsable = (room: ListedRoom) => !except.includes(room.id) && this.#fits(room)
-    for (const group of this.#groups.get(this.#valuesOf(seeker) ?? '')?.values() ?? []) {
-      if (group.free < seeker.players.length) continue
-      for (const room of this.#candidates(group, seeker.skill, isUsable)) {
-        const score = room && suitability(room, seeker)
-        if (room === undefined || score === undefined || score < most) continue
-        if (score > most || best === undefined || room.id < best.id) best = room
-        most = score
-      }
+    const consider = (room: ListedRoom | undefined): void => {
+      const score = room && suitability(room, seeker)
+      if (room === undefined || score === undefined || score < most) return
+      if ((score === most && best !== undefined && best.id < room.id) || !isUsable(room)) return
+      best = room
+      most = score
     }
+    for (const group of this.#groups.get(this.#valuesOf(seeker) ?? '')?.values() ?? [])
+      if (group[0] !== undefined && hasSeats(group[0]))
+        this.#candidates(group, seeker.skill, isUsable).forEach(consider)
+    for (const room of this.#unsorted) if (this.#isAlike(room, seeker) && hasSeats(room)) consider(room)
     return best
   }
 
   /** The first room without a skill, and those with the nearest skill above and below. */
-  #candidates(group: Group, skill: number | undefined, isUsable: (room: ListedRoom) => boolean) {
-    const rooms = this.#sorted(group)
+  #candidates(group: readonly ListedRoom[], skill: number | undefined, isUsable: (room: ListedRoom) => boolean) {
     const next = (from: number, step: number): ListedRoom | undefined => {
       for (let at = from; ; at += step) {
-        const room = rooms[at]
+        const room = group[at]
         if (room === undefined || isUsable(room)) return room
       }
     }
@@ -130,22 +148,9 @@ class RoomTable {
     return [firstWith(NO_SKILL), firstWith(skill), below && firstWith(this.#skillOf(below))]
   }
 
-  /** Undefined if the room does not belong in this table. */
-  #groupFor(room: ListedRoom): Group | undefined {
-    const values = this.#valuesOf(room)
-    if (values === undefined || !this.#fits(room)) return undefined
-    let groups = this.#groups.get(values)
-    if (groups === undefined) {
-      groups = new Map()
-      this.#groups.set(values, groups)
-    }
-    const fill = fillOf(room)
-    let group = groups.get(fill)
-    if (group === undefined) {
-      group = { free: room.maxPlayers - room.players, rooms: [], isSorted: false }
-      groups.set(fill, group)
-    }
-    return group
+  #isAlike(room: ListedRoom, seeker: Seeker): boolean {
+    for (const name of this.#names) if (room.attributes[name] !== seeker.attributes[name]) return false
+    return true
   }
 
   #valuesOf({ attributes }: Pick<ListedRoom, 'attributes'>): string | undefined {
@@ -157,25 +162,15 @@ class RoomTable {
     return this.#hasSkill && typeof skill === 'number' ? skill : NO_SKILL
   }
 
-  #isBefore(room: ListedRoom, skill: number, id: string): boolean {
-    const its = this.#skillOf(room)
-    return its === skill ? room.id < id : its < skill
-  }
-
-  #sorted(group: Group): ListedRoom[] {
-    if (!group.isSorted) group.rooms.sort((a, b) => (this.#isBefore(a, this.#skillOf(b), b.id) ? -1 : 1))
-    group.isSorted = true
-    return group.rooms
-  }
-
   /** The index of the first room that is not before this skill and id. */
-  #placeOf(group: Group, skill: number, id = ''): number {
-    const rooms = this.#sorted(group)
-    let [low, high] = [0, rooms.length]
+  #placeOf(group: readonly ListedRoom[], skill: number, id = ''): number {
+    let low = 0
+    let high = group.length
     while (low < high) {
       const middle = (low + high) >>> 1
-      const room = rooms[middle]
-      if (room !== undefined && this.#isBefore(room, skill, id)) low = middle + 1
+      const room = group[middle]
+      const its = room === undefined ? NO_SKILL : this.#skillOf(room)
+      if (its === skill ? room !== undefined && room.id < id : its < skill) low = middle + 1
       else high = middle
     }
     return low

@@ -42,20 +42,22 @@ function bestOf(rooms: Iterable<ListedRoom>, seeker: Seeker, except: readonly st
     .sort((a, b) => score(b) - score(a) || (a.id < b.id ? -1 : 1))[0]?.id
 }
 
-it('the index chooses the same room as a search of all rooms, after any changes', () => {
+it('the index chooses the same room as a search of all rooms, after any changes, and while it is being built', () => {
   const step = fc.tuple(fc.array(ROOM, { maxLength: 20 }), ID, SEEKER, fc.array(ID, { maxLength: 6 }))
   fc.assert(
     fc.property(fc.array(step, { minLength: 8, maxLength: 12 }), (steps) => {
-      const index = new RoomIndex((shard) => shard)
+      const indexes = [new RoomIndex((shard) => shard), new RoomIndex((shard) => shard, 2)]
       const rooms = new Map<string, ListedRoom>()
       for (const [changed, gone, seeker, except] of steps) {
         for (const room of changed) {
-          index.put(room)
+          for (const index of indexes) index.put(room)
           rooms.set(room.id, room)
         }
-        index.remove(gone)
         rooms.delete(gone)
-        expect(index.best(seeker, except)?.id).toBe(bestOf(rooms.values(), seeker, except))
+        for (const index of indexes) {
+          index.remove(gone)
+          expect(index.best(seeker, except)?.id).toBe(bestOf(rooms.values(), seeker, except))
+        }
       }
     }),
   )
@@ -80,7 +82,7 @@ it.each([
         },
       })
     }
-    index.best({ ...ANYONE, ...wish }, [])
+    for (let step = 0; step < 10; step++) index.best({ ...ANYONE, ...wish }, [])
     seen.clear()
     index.best({ ...ANYONE, ...wish }, [])
     return seen.size
