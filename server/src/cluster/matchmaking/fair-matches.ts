@@ -12,14 +12,14 @@ const RANGE_PER_SECOND = 0.5
 const MAX_SWAP_ROUNDS = 8
 
 /**
- * Returns full matches, each as a list of teams. The player who has waited longest decides the range, and is served first.
+ * Yields full matches, each as a list of teams. The player who has waited longest decides the range, and is served first.
  * If all had to agree, a very good player would wait for ever, because the others find each other sooner.
  */
-export function fairMatches<Player extends Candidate>(
+export function* fairMatches<Player extends Candidate>(
   waiting: readonly Player[],
   { teams, size }: { readonly teams: number; readonly size: number },
   nowMs: number,
-): Player[][][] {
+): Generator<Player[][], void> {
   const count = teams * size
   const sorted = waiting.toSorted((a, b) => b.skill - a.skill || a.sinceMs - b.sinceMs)
   /** Runs of neighbours in `sorted` whose skills are close enough. */
@@ -31,14 +31,12 @@ export function fairMatches<Player extends Candidate>(
     if (spread <= FIRST_RANGE + (RANGE_PER_SECOND * (nowMs - sinceMs)) / 1000) groups.push({ at, sinceMs, spread })
   }
   const taken = new Uint8Array(sorted.length)
-  const matches: Player[][][] = []
   for (const { at } of groups.sort((a, b) => a.sinceMs - b.sinceMs || a.spread - b.spread)) {
     // All runs are equally long, so one that overlaps this run covers one of its ends.
     if (taken[at] === 1 || taken[at + count - 1] === 1) continue
     taken.fill(1, at, at + count)
-    matches.push(evenTeams(sorted.slice(at, at + count), teams))
+    yield evenTeams(sorted.slice(at, at + count), teams)
   }
-  return matches
 }
 
 /** Deals the players out, and then swaps them while that brings two teams closer. */

@@ -59,8 +59,8 @@ export class RankedQueues {
   readonly #stoodUp = new Map<string, StoodUp & { readonly untilMs: number }>()
   #pools = new Map<string, Entry[]>()
   #dueMs = Number.NEGATIVE_INFINITY
-  /** The matches of the last round that have no room yet, the most urgent last. */
-  #unopened: Entry[][][] = []
+  /** The matches of the last round that have no room yet. Their teams are formed only when it is their turn. */
+  #unopened = matchesOf([], 0)
   #opening = 0
   #isOpeningMore = false
   #nowMs = 0
@@ -150,9 +150,7 @@ export class RankedQueues {
         this.#pools.set(entry.poolKey, waiting)
       }
     }
-    this.#unopened = [...this.#pools.values()]
-      .flatMap((waiting) => (waiting[0] === undefined ? [] : fairMatches(waiting, waiting[0].pool, nowMs)))
-      .reverse()
+    this.#unopened = matchesOf(this.#pools.values(), nowMs)
     this.#openMore()
   }
 
@@ -160,7 +158,11 @@ export class RankedQueues {
     // A room may open during `open`. The loop below then opens the next one.
     if (this.#isOpeningMore) return
     this.#isOpeningMore = true
-    while (this.#opening < MAX_OPENING && this.#unopened.length > 0) this.#open(this.#unopened.pop() ?? [])
+    while (this.#opening < MAX_OPENING) {
+      const match = this.#unopened.next()
+      if (match.done === true) break
+      this.#open(match.value)
+    }
     this.#isOpeningMore = false
   }
 
@@ -186,4 +188,8 @@ export class RankedQueues {
       this.#openMore()
     })
   }
+}
+
+function* matchesOf(pools: Iterable<readonly Entry[]>, nowMs: number): Generator<Entry[][], void> {
+  for (const waiting of pools) if (waiting[0] !== undefined) yield* fairMatches(waiting, waiting[0].pool, nowMs)
 }
