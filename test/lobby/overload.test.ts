@@ -36,3 +36,19 @@ it('a client that closes the lobby while it waits does not ask again', async () 
   await net.run(4_000)
   expect([await failed, askedMs.length]).toEqual(['LEFT', 1])
 })
+
+it('the search of a client that leaves before its turn never reaches the matchmaker', async () => {
+  const net = new LobbyShards(1)
+  const [stays, leaves] = [await net.open(new Tab(), [0]), await net.open(new Tab(), [0])]
+  const asked: unknown[] = []
+  for (const { services } of net.shards) {
+    services.calls.handle('match', (body) => asked.push(body))
+    const seeker = { players: [], attributes: {}, skill: undefined, skillRange: 0 }
+    for (let n = 0; n < 256; n++) services.matchmaker.seek(seeker, net.scheduler.now(), () => {})
+  }
+  for (const hall of [leaves, stays]) hall.quickMatch().catch(() => {})
+  await net.run(200)
+  leaves.close()
+  await net.run(1_000)
+  expect(asked.slice(256)).toMatchObject([{ players: [{ id: stays.you }] }])
+})

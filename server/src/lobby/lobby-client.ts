@@ -102,6 +102,10 @@ export class LobbyClient implements ProxyConnection {
     this.seats = new TokenBucket(SEAT_RATE, SEAT_BURST, nowMs)
   }
 
+  get isGone(): boolean {
+    return this.gone
+  }
+
   /** Packs the message only once. Returns its size in bytes. */
   static sendToAll(clients: Iterable<LobbyClient>, message: LobbyServerMessage): number {
     const bytes = packToClient(message)

@@ -88,7 +88,8 @@ export class LobbyRequests {
     const alone = { players: [seatOf(client)], version: client.about.version }
     const { players, version } = party === undefined ? alone : await this.parties.gather(lobby, party, client)
     const seeker = { players, attributes, skill, skillRange, version, ...(mayCreate ? {} : { mayCreate }) }
-    const places = await this.backend.match(seeker, onMade)
+    // A party gets its match even if the leader has lost the connection.
+    const places = await this.backend.match(seeker, onMade, () => party !== undefined || !client.isGone)
     refuseOutdatedParty(version, players.length, this.backend.versions)
     const found = new Map(places.map((place, at) => [players[at]?.id ?? '', place]))
     const place = found.get(id)

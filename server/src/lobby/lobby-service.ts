@@ -200,15 +200,16 @@ export class LobbyService {
   }
 
   /** Finds or creates a room for several players. Returns a place for each, in the same order. */
-  match(seeker: Seeker, onMade: () => void): Promise<readonly LobbyPlace[]> {
+  match(seeker: Seeker, onMade: () => void, isWanted?: () => boolean): Promise<readonly LobbyPlace[]> {
     return this.#patiently(async () => {
       const { node, nowMs } = this.#needRuntime()
-      const found = await this.#asked((done) =>
-        node.services.matchmaker.seek(seeker, nowMs, (answer) => {
+      const found = await this.#asked((done) => {
+        const answered = (answer: Answer): void => {
           if (!answer.ok && answer.hasMadeRoom === true) onMade()
           done(answer)
-        }),
-      )
+        }
+        node.services.matchmaker.seek(seeker, nowMs, answered, isWanted)
+      })
       const { room, url, tickets, isNew } = found as {
         readonly room: string
         readonly url: string

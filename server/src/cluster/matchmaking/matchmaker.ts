@@ -105,12 +105,14 @@ export class Matchmaker {
 
   /**
    * Sends the request to the shard that makes the matches. `done` gets `{room, url, tickets}` with one ticket for each
-   * player, in the same order, or an error. `isNew` is true if the room was created for these players.
+   * player, in the same order, or an error. `isNew` is true if the room was created for these players. A search
+   * may have to wait for its turn, and is dropped if `isWanted` is false by then.
    */
-  seek(seeker: Seeker, nowMs: number, done: (answer: Answer) => void): void {
+  seek(seeker: Seeker, nowMs: number, done: (answer: Answer) => void, isWanted = () => true): void {
     const send = (atMs: number, answer: (answer: Answer) => void): void => {
       const to = this.#host.singleton()
-      if (to === undefined) answer(UNAVAILABLE)
+      if (!isWanted()) answer({ ok: false, code: 'LEFT', message: 'the player has left the lobby.' })
+      else if (to === undefined) answer(UNAVAILABLE)
       else this.#host.calls.ask(to, MATCH, { ...seeker, ...versionFields(versionIn(seeker)) }, atMs, answer, MATCH_MS)
     }
     this.#window.add(send, nowMs, done)
