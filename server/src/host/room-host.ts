@@ -78,10 +78,14 @@ export class RoomHost<S extends Shape = Shape> {
       options.saves?.check(one)
       checkMessageSizes(one.game, this.limits)
     }
+    // A shard also works without clients, as a standby, and both placement and autoscalers read its busy time.
+    const measuresAlways = directory !== undefined && timer.idleMs !== undefined
     this.sessions = new Sessions(timer, () => {
       this.bans.check()
       // The lobby's bans also free seats that are kept without a session.
-      return newcomers.look() || (options.banned !== undefined && !this.admission.resumeTokens.isEmpty)
+      return (
+        newcomers.look() || measuresAlways || (options.banned !== undefined && !this.admission.resumeTokens.isEmpty)
+      )
     })
     const tokensOf: Admission['tokensOf'] = (room) => {
       this.bans.roomArrives()
@@ -111,6 +115,7 @@ export class RoomHost<S extends Shape = Shape> {
       log,
       hasCalmOthers: () => directory?.hasCalmOthers?.() === true,
     })
+    if (measuresAlways) this.sessions.checkSoon()
     this.admission = new Admission(this.runner, this.limits, {
       ...options,
       log,

@@ -26,7 +26,7 @@ import { addRoom } from '../room/seats/room-counts.ts'
 import type { LongWork } from '../tick/long-work.ts'
 import { lossText } from '../tick/lost-ticks.ts'
 import { StallWatch } from '../tick/stall-watch.ts'
-import { STRAINED_LOAD } from '../tick/strained-load.ts'
+import { STRAINED_LOAD, withBusyTime } from '../tick/strained-load.ts'
 import { type TickedRoom, type TickHandle, TickLoop } from '../tick/tick-loop.ts'
 import type { EarlyConnections } from './early-connections.ts'
 import { FormerFeeds } from './former-feeds.ts'
@@ -112,14 +112,14 @@ export class RoomRunner {
     return this.rooms.get(id)
   }
 
-  /** How full the server is with rooms or connections, 0 to 1. At least `STRAINED_LOAD` if it is overloaded. */
+  /** How full and how busy the server is, 0 to 1. At least `STRAINED_LOAD` if it is overloaded. */
   get load(): number {
     let used = 0
     for (const { end, seats } of this.rooms.values()) if (!end.isOnlyAwaited(seats)) used++
     const health = tickHealthOf(this)
     const isStrained = isOverloaded(health) || health.stalls > 0
     const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
-    return Math.min(1, Math.max(full, isStrained ? STRAINED_LOAD : 0))
+    return Math.min(1, Math.max(full, isStrained ? STRAINED_LOAD : withBusyTime(full, this.loop.headroom.busyShare)))
   }
 
   /** Throws NOT_READY if another shard takes the client, or else SERVER_STOPPING. `isNew` is false for returning players. */

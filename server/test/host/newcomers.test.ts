@@ -5,7 +5,7 @@ import type { HostOptions } from '../../src/advanced.ts'
 import { tickHealthOf } from '../../src/host/tick-health.ts'
 import { notReady } from '../../src/operations/health-route.ts'
 import { Headroom } from '../../src/tick/headroom.ts'
-import { STRAINED_LOAD } from '../../src/tick/strained-load.ts'
+import { STRAINED_LOAD, withBusyTime } from '../../src/tick/strained-load.ts'
 import type { RawClient } from '../raw-client.ts'
 import { BusyServer } from './busy-server.ts'
 
@@ -68,6 +68,20 @@ describe('in a rush', () => {
     expect(patient?.welcome).toBeDefined()
     expect(busy.server.host.stats).toMatchObject({ players: 17, authenticating: 0 })
   })
+})
+
+it('busy time raises the load of a shard, also without clients, but makes it neither strained nor full', async () => {
+  const none = () => ({ kind: 'none' }) as const
+  const busy = new BusyServer(100, { directory: { find: none, create: none, carry: () => undefined } })
+  const loads: number[] = []
+  for (const taken of [0, 0.05, 0.35, 0.65, 0]) {
+    busy.taken = taken
+    await busy.run(1_000)
+    loads.push(busy.server.host.runner.load)
+  }
+  expect(loads).toEqual([0, 0, 0.3 * STRAINED_LOAD, 0.6 * STRAINED_LOAD, 0])
+  expect(withBusyTime(0.5, 1)).toBeLessThan(STRAINED_LOAD)
+  expect(withBusyTime(1, 1)).toBe(1)
 })
 
 describe('a full server', () => {
