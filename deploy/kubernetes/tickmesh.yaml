@@ -9,6 +9,8 @@
 #   kubectl -n tickmesh set image statefulset/tickmesh shard=registry.example/my-game:2
 #   kubectl -n tickmesh rollout undo statefulset/tickmesh
 #
+# autoscaling.yaml adds and removes shards as the load changes.
+#
 # The Secret is created by hand, so that no file has the key. secret.example.yaml shows its format.
 
 # Shards find each other by this name. It resolves to the addresses of all pods, ready or not, because a shard is ready only after it has found the others.
@@ -55,7 +57,10 @@ metadata:
 spec:
   serviceName: tickmesh-cluster
   # Before the first start, list all shards in --found below. Shards that you add later join by themselves.
+  # With autoscaling.yaml, remove this line as that file describes.
   replicas: 3
+  # A removed shard has given its matches away. Its saved membership would be outdated when the name is used again.
+  persistentVolumeClaimRetentionPolicy: { whenScaled: Delete, whenDeleted: Retain }
   # Start all pods at once: a new cluster needs a majority, so the first pod would wait for the second for ever.
   podManagementPolicy: Parallel
   # After a shard was replaced, its matches get new standbys before the next one stops.
@@ -71,11 +76,14 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       # Otherwise Kubernetes sets TICKMESH_PORT, because a Service is called tickmesh.
       enableServiceLinks: false
-      # If a node fails, all its shards fail, so spread them.
+      # If a node fails, all its shards fail, so spread them evenly. It takes three nodes to survive the loss of one.
+      # A full node keeps further pods pending. If some nodes are small or meant for other work, add a nodeSelector.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
+          whenUnsatisfiable: DoNotSchedule
+          # Nodes that are dead, cordoned or part of the control plane do not count.
+          nodeTaintsPolicy: Honor
           labelSelector: { matchLabels: { app: tickmesh } }
       containers:
         - name: shard
@@ -86,6 +94,12 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
+            # Standbys and voters are spread over zones. A pod's host name is not that of its machine.
+            - name: TICKMESH_ZONE
+              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+            # Without this Secret, /metrics answers only requests from within the pod. autoscaling.yaml needs it.
+            - name: TICKMESH_METRICS_TOKEN
+              valueFrom: { secretKeyRef: { name: tickmesh-metrics, key: token, optional: true } }
           args:
             - --cluster=my-game
             - --name=$(POD_NAME)

@@ -198,6 +198,7 @@ export const parts: readonly Part[] = [
       page('operations/cluster-events.md', 'Cluster events', 'what to do about warnings and errors of shards'),
       page('operations/failover.md', 'Failover', 'what happens to matches when a machine dies'),
       page('operations/authority.md', 'A tie-breaker', 'an external store that lets two shards fail over'),
+      page('operations/kubernetes.md', 'Kubernetes', 'a cluster that survives a dead node, with autoscaling'),
       page('operations/agones.md', 'Agones', 'servers in a fleet that Agones scales'),
     ],
   },

@@ -4,11 +4,11 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join as pathOf } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { join, type Room } from '@tickmesh/client'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type ArenaShape, arena } from '../../examples/arena/src/game.ts'
 import { eventually } from '../../scripts/eventually.ts'
 import { freePorts } from '../../scripts/free-ports.ts'
@@ -56,8 +56,7 @@ class Pod {
 
   constructor(n: number, all: readonly string[], dir: string, ports: Ports) {
     this.address = all[n] ?? ''
-    const data = pathOf(dir, `data-${n}`)
-    mkdirSync(data)
+    const data = mkdtempSync(pathOf(dir, 'data-'))
     // What differs between a pod and a process of this machine.
     const replaced: readonly (readonly [string | RegExp, string])[] = [
       ['$(POD_NAME)', `tickmesh-${n}`],
@@ -76,7 +75,7 @@ class Pod {
     )
     const shard = pathOf(root, 'examples/arena/src/shard.ts')
     this.#process = spawn(process.execPath, [...SOURCE_FLAGS, shard, ...args], {
-      env: { ...process.env, NODE_ENV: 'production' },
+      env: { ...process.env, NODE_ENV: 'production', TICKMESH_ZONE: `node-${n % 3}` },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     for (const stream of [this.#process.stdout, this.#process.stderr])
@@ -94,6 +93,11 @@ class Pod {
     return answer?.status === 200
   }
 
+  async metric(name: string, port: number): Promise<number> {
+    const text = await (await fetch(`http://${this.address}:${port}/metrics`)).text()
+    return Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(text)?.[1])
+  }
+
   async stop(): Promise<void> {
     process.off('exit', this.#kill)
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return
@@ -107,6 +111,7 @@ describe.skipIf(findServer('nginx') === undefined)('the recipe for Kubernetes', 
   let certificate: Certificate
   const pods: Pod[] = []
   let proxy: RealProxy
+  let ports: Ports
 
   shareUntilFailure(
     async () => {
@@ -115,8 +120,8 @@ describe.skipIf(findServer('nginx') === undefined)('the recipe for Kubernetes', 
       const [game = 0, cluster = 0, port = 0] = await freePorts(3)
       writeFileSync(pathOf(certificate.dir, 'cluster.key'), randomBytes(32).toString('base64'), { mode: 0o600 })
       const addresses = Array.from({ length: Number(fieldOf('replicas')) }, (_, n) => `127.0.0.${n + 2}`)
-      for (const n of addresses.keys())
-        pods.push(new Pod(n, addresses, certificate.dir, { game, cluster, proxy: port }))
+      ports = { game, cluster, proxy: port }
+      for (const n of addresses.keys()) pods.push(new Pod(n, addresses, certificate.dir, ports))
       for (const pod of pods) {
         let isReady = false
         while (!isReady) {
@@ -150,5 +155,34 @@ describe.skipIf(findServer('nginx') === undefined)('the recipe for Kubernetes', 
       await Promise.all(players.map((player) => player.leave()))
     }
     for (const pod of pods) expect(pod.printed).not.toContain('proxy-hides-players')
+  })
+
+  it('loses no match when the autoscaler removes a pod, whose name returns with an empty volume', {
+    timeout: 240_000,
+  }, async () => {
+    const url = `wss://localhost:${proxy.port}/tickmesh`
+    const addresses = [...pods.map(({ address }) => address), '127.0.0.5']
+    const patience = { timeout: 60_000, interval: 200 }
+    const players: Room<ArenaShape>[] = []
+    onTestFinished(async () => void (await Promise.all(players.map((player) => player.leave()))))
+    // A player who stands still would be idle, and get no snapshots.
+    const options = { sample: () => ({ move: { x: Math.sin(performance.now() / 300), y: 0 } }), retryMs: 20_000 }
+    for (const round of [1, 2]) {
+      const added = new Pod(3, addresses, certificate.dir, ports)
+      onTestFinished(() => added.stop())
+      await expect.poll(() => added.isReady(ports.game), patience).toBe(true)
+      while ((await added.metric('tickmesh_players', ports.game)) === 0)
+        players.push(await join(arena, url, { ...options, room: `scaled-${round}-${players.length}` }))
+      expect(await added.metric('tickmesh_players', ports.game)).toBeGreaterThan(0)
+      expect(await added.metric('tickmesh_busy_ratio', ports.game)).toBeGreaterThan(0)
+      await added.stop()
+      const bytes = players.map(({ stats }) => stats.bytesIn)
+      const states = () =>
+        players.map(({ stats, connection }, at) => [stats.bytesIn > (bytes[at] ?? 0) + 500, connection.state])
+      await expect.poll(states, patience).toEqual(players.map(() => [true, 'connected']))
+      await expect.poll(() => pods[0]?.metric('tickmesh_cluster_members', ports.game), patience).toBe(3)
+    }
+    const takeovers = await Promise.all(pods.map((pod) => pod.metric('tickmesh_cluster_takeovers_total', ports.game)))
+    expect(takeovers).toEqual([0, 0, 0])
   })
 })

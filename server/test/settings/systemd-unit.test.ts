@@ -25,6 +25,7 @@ it('the systemd unit starts a shard with the settings that its comments show', (
     expect(options.cluster).toMatchObject({
       cluster: 'my-game',
       name: 'game-1-1',
+      zone: '%H',
       port: 7946,
       advertise: '10.0.0.4',
       join: ['10.0.0.4:7946', '10.0.0.5:7946'],
