@@ -1,5 +1,7 @@
 /** `@tickmesh/server/internal`: what the commands of `tickmesh` need of the server. Games cannot rely on it. */
 
+export { joinAddress } from './cluster/gossip/addresses.ts'
+export { advertisedHost, CLUSTER_PORT, checkClusterOptions, splitHostPort } from './cluster/net/cluster-options.ts'
 export { UNKNOWN_OPERATION } from './database/requests.ts'
 export { pastOf } from './features/console/room-past.ts'
 export { addCommand, installerOf, LOCK_FILES } from './platform/installer.ts'

@@ -374,6 +374,8 @@ async function shardOf(
   const { ClusterServer: ShardCluster } = await import('./shard/cluster-server.ts')
   const { sharedPort, lobby, keepMatches } = server
   const journalDir = journalDirOf(server)
+  const isOneMachine = sharedPort !== undefined && sharedPort.hasOtherMachines !== true
+  const query = sharedPort?.own === undefined ? sharedPort?.query : undefined
   return new ShardCluster(options, {
     journalDir,
     keepMatches,
@@ -381,10 +383,10 @@ async function shardOf(
     chat: chatOf(lobby),
     ...parts,
     handshakeMs: limits.handshakeMs,
-    query: sharedPort?.own === undefined ? sharedPort?.query : undefined,
-    areAllHere: () => sharedPort?.trouble() === '' && journalDir === undefined,
-    // Shards on one port stand in for a single server, so they open no lobby that it would not have.
-    hasLobby: sharedPort === undefined || Boolean(lobby),
+    ...(isOneMachine ? { query } : { queryAfterUrl: query }),
+    areAllHere: () => isOneMachine && sharedPort.trouble() === '' && journalDir === undefined,
+    // The shards of a single machine stand in for a single server, so they open no lobby that it would not have.
+    hasLobby: !isOneMachine || Boolean(lobby),
     ...outsideWorld(),
   })
 }

@@ -65,6 +65,8 @@ export interface ClusterServerParts {
   readonly database?: Store | undefined
   /** On a port that shards share: the query that leads to this shard. It stands in place of the shard's URL. */
   readonly query?: string | undefined
+  /** The same query in a cluster of several machines, where it follows the machine's URL. */
+  readonly queryAfterUrl?: string | undefined
   /** Whether a supervisor knows that no shard with a match is missing. */
   readonly areAllHere?: () => boolean
   /** Whether clients may use the lobby; true by default. */
@@ -265,7 +267,10 @@ export class ClusterServer {
     const { url } = this.#options
     const ingress = this.#ingress
     const own = url === undefined ? directUrl(advertisedHost(this.#checked), players) : publicUrl(url, players.path)
-    ingress.url = this.#parts.query ?? own
+    const { query, queryAfterUrl = '' } = this.#parts
+    // A supervisor cannot read the query of an encrypted connection. Shards with the same URL proxy to each other.
+    const added = players.tls || this.#options.ingress === 'proxy' ? '' : queryAfterUrl
+    ingress.url = query ?? own + (own.includes('?') ? added.replace('?', '&') : added)
     const passed = new PassedPlayers({
       limits: players.limits,
       addresses: this.#signedAddresses,

@@ -5,6 +5,8 @@ export interface SharedPort {
   readonly port: number
   /** The query by which clients ask for this shard, such as `?shard=2`. */
   readonly query: string
+  /** Whether the cluster has shards on other machines, whose clients need this shard's whole URL. */
+  readonly hasOtherMachines?: boolean
   /** If set, the shard also listens on this port, and players play at this port. `url` leads to it, in place of the query. */
   readonly own?: { readonly port: number; readonly url: string } | undefined
   onConnection(take: (socket: Socket) => void): void

@@ -6,6 +6,7 @@ import { serverNeedsDatabase } from '@tickmesh/server/internal'
 import { loadBuiltGame, startOptions } from '../project/built-game.ts'
 import { gamesOf } from '../project/game-module.ts'
 import { sharingOptions } from '../shards/port-sharing.ts'
+import { clusterOfShard, joinsMachines } from '../shards/several-machines.ts'
 import { takeShards } from '../shards/shard-count.ts'
 import { framedBy } from '../static-page/page-headers.ts'
 
@@ -24,12 +25,15 @@ export async function run(given: readonly string[]): Promise<number> {
   }
   process.env.NODE_ENV ??= 'production'
   const { shards, args } = await takeShards(given)
-  const isOneMachine = shards !== undefined
   const module = await loadBuiltGame()
   const allRules = gamesOf(module).map(({ rules }) => rules)
   const { text, isWell } = await askDoctor(args, process.env, (rest, variables) => {
-    const read = isOneMachine ? sharingOptions : startOptions
-    const options = { ...read(module.options, rest, variables), isOneMachine }
+    const read = (shards === undefined ? startOptions : sharingOptions)(module.options, rest, variables)
+    // Among other machines, the first shard stands for this machine.
+    const options =
+      shards !== undefined && read.cluster !== undefined && joinsMachines(read)
+        ? { ...read, cluster: clusterOfShard(read.cluster, read.host, { number: 1, shards }) }
+        : { ...read, isOneMachine: shards !== undefined }
     // Throws if the start would.
     framedBy(module.page, options.frameAncestors)
     return { ...options, needsDatabase: serverNeedsDatabase(allRules, options) }

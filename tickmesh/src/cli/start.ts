@@ -15,7 +15,8 @@ const HELP = `  tickmesh start [flags]
 
     --share                       prints a public URL, via a cloudflared or ngrok tunnel
     --shards auto|N               runs one process per core, or N, behind one port. Matches fail over between
-                                  processes, and SIGHUP starts a rolling update to a new build
+                                  processes, and SIGHUP starts a rolling update to a new build. With --join
+                                  or --authority, they join other machines: run the same command on each
     --shards fit|off              fit is auto if the machine has more than two cores and the game allows it, or else off
     --shard-url URL               with --shards: clients connect to their shard's own port, as uWebSockets.js requires.
                                   Give the first port's URL, such as ws://game.example:9001. Open two ports per shard

@@ -7,7 +7,7 @@ import { stoppingText } from '../project/start-built.ts'
 import type { SharedGame } from '../share/share.ts'
 import { takeBuild } from './builds.ts'
 import { Machine, type MachineOptions } from './machine.ts'
-import { rollSideBySide } from './rolls.ts'
+import { rollInCluster, rollSideBySide } from './rolls.ts'
 import { stopper } from './stopper.ts'
 
 /** Resolves with the exit code, when all shards have ended. */
@@ -54,9 +54,10 @@ function gameFolder(): string {
   return existsSync(named) && realpathSync(named) === process.cwd() ? named : process.cwd()
 }
 
-function stopShards({ supervisor }: Machine): Promise<void> {
+function stopShards({ supervisor, hasOtherMachines }: Machine): Promise<void> {
   const played = supervisor.shards.find(({ pulse }) => pulse?.players)?.pulse
-  if (played !== undefined && played.keepsMatches !== true) console.log(stoppingText(played.drainMs))
+  if (played !== undefined && played.keepsMatches !== true && !hasOtherMachines)
+    console.log(stoppingText(played.drainMs))
   return supervisor.stop()
 }
 
@@ -68,7 +69,7 @@ function releaser(machine: Machine, folder: string): () => void {
     isWaiting = false
     try {
       const build = await takeBuild(folder)
-      if (!machine.supervisor.roll(build, rollSideBySide)) return
+      if (!machine.supervisor.roll(build, machine.hasOtherMachines ? rollInCluster : rollSideBySide)) return
       machine.log({ level: 'info', event: 'roll-started', message: `Shards with the build in ${build.folder} start.` })
       await machine.supervisor.rolling
     } catch (error) {

@@ -71,7 +71,7 @@ export class Machine {
         const clusterPort = this.#clusterPorts.get(number) ?? 0
         // If another program has taken the port, the next start takes any other.
         this.#clusterPorts.delete(number)
-        return { args, usesAuthority: true, sharing: { clusterPort } }
+        return { args, usesAuthority: true, sharing: { clusterPort, shards } }
       },
       say: (message, { level, event }) => {
         if (event === 'shard-ended' && level === 'error') this.#crashes++
@@ -87,10 +87,17 @@ export class Machine {
     return { folder: foldersOf(build).page, options: this.#pageOptions }
   }
 
+  /** False until the first shard has read the settings. */
+  get hasOtherMachines(): boolean {
+    return this.#open?.settings.hasOtherMachines === true
+  }
+
   #setUp(settings: MachineSettings): Promise<number> {
     this.#pageOptions = settings.page ?? {}
     this.#open ??= { settings, port: this.#begin(settings) }
     const { port, host, hasTls } = this.#open.settings
+    if ((settings.hasOtherMachines === true) !== this.hasOtherMachines)
+      throw new ProjectError('--join or --authority was added or removed. Stop the server, and start it again.')
     if (settings.port === port && settings.host === host && settings.hasTls === hasTls) return this.#open.port
     throw new ProjectError('The port, the host or the use of TLS has changed. Stop the server, and start it again.')
   }
@@ -106,8 +113,9 @@ export class Machine {
   }
 
   #choose(wanted: number | undefined): ShardProcess | undefined {
-    // Until all shards are there, a match that one of them has on disk would seem to be over.
-    if (!this.#wasReady) return undefined
+    // Until all shards are there, a match that one of them has on disk would seem to be over. A machine that waits
+    // for other machines must answer, because /readyz says which are missing.
+    if (!this.#wasReady && !this.hasOtherMachines) return undefined
     const named = this.supervisor.shards.find(({ number }) => number === wanted)
     if (named?.pulse !== undefined && !named.isGone && named.silentMs < SLOW_MS)
       return isAwake(named) ? named : undefined

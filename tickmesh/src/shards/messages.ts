@@ -14,12 +14,14 @@ export interface ShardRole {
   /** From 1. */
   readonly number: number
   readonly build: BuiltFolders
-  /** Whether the supervisor is the cluster's authority. */
+  /** Whether the supervisor is the cluster's authority, unless the shard joins other machines. */
   readonly usesAuthority: boolean
   /** Whether the supervisor has opened the pipe of `ControlChannel`. One of an earlier release has not. */
   readonly hasPipe?: boolean
   /** Set if players come through the supervisor's port. `clusterPort` may be 0. */
-  readonly sharing?: { readonly clusterPort: number } | undefined
+  readonly sharing?: { readonly clusterPort: number; readonly shards?: number } | undefined
+  /** The supervisor has replaced TICKMESH_CLUSTER_KEY by a key of its own. This was the value; null if there was none. */
+  readonly operatorKey?: string | null
 }
 
 /** Sent four times per second, once the shard listens. */
@@ -70,6 +72,8 @@ export interface MachineSettings {
   readonly journalDir: string | undefined
   /** With `--share`, the supervisor sends the page. */
   readonly page?: PageOptions
+  /** Whether the shards belong to a cluster of several machines. */
+  readonly hasOtherMachines?: boolean
 }
 
 export interface AuthorityCalls {

@@ -2,26 +2,26 @@
 import type { Socket } from 'node:net'
 import { resolve } from 'node:path'
 import type { ServeOptions, Variables } from '@tickmesh/server/authors'
-import { type InnerOptions, journalDirOf, journalFolder, type SharedPort } from '@tickmesh/server/internal'
+import {
+  examineSettings,
+  type InnerOptions,
+  journalDirOf,
+  journalFolder,
+  type SharedPort,
+} from '@tickmesh/server/internal'
 import { startOptions } from '../project/built-game.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { behindTunnel, SHARE } from '../share/share.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
 import type { Calls } from './calls.ts'
 import type { ShardCalls, ShardRole, SupervisorCalls, SupervisorMessage } from './messages.ts'
+import { clusterOfShard, joinsMachines } from './several-machines.ts'
 import { portOfShard, takeShardUrl, withOwnPage } from './shard-url.ts'
 
 const CLUSTER = 'machine'
 const ANSWER_MS = 10_000
-/** Options of a cluster that reaches beyond this machine, with their flags. */
-const FOR_MACHINES = {
-  join: 'join',
-  found: 'found',
-  authority: 'authority',
-  advertise: 'advertise',
-  name: 'name',
-  port: 'cluster-port',
-}
+/** Options that only a cluster of several machines has, with their flags. */
+const FOR_MACHINES = { found: 'found', advertise: 'advertise', name: 'name', port: 'cluster-port' }
 
 type SharingOptions = ServeOptions & { readonly shardUrl: URL | undefined }
 
@@ -31,14 +31,25 @@ export function sharingOptions(own: ServeOptions, given: readonly string[], vari
     given.filter((arg) => arg !== SHARE),
     variables,
   )
-  const options = startOptions({ ...own, cluster: { cluster: CLUSTER, ...own.cluster } }, args, variables)
+  const options = startOptions(asShard(own), args, variables)
   const { cluster = {}, agones } = options
   const [, flag] = Object.entries(FOR_MACHINES).find(([name]) => name in cluster) ?? []
-  if (flag !== undefined || agones)
+  if (agones) throw new ProjectError('--agones does not work with --shards. Leave one of them out.')
+  if (flag !== undefined && !joinsMachines(options))
     throw new ProjectError(
-      `--${flag ?? 'agones'} does not work with --shards, which makes a cluster of this machine alone. Leave one of them out.`,
+      `--${flag} does not work with --shards in a cluster of this machine alone. Leave it out, or add --join or --authority.`,
     )
-  return { ...(given.includes(SHARE) ? behindTunnel(options, shardUrl && '--shard-url') : options), shardUrl }
+  const notForTunnels = joinsMachines(options) ? '--join or --authority' : shardUrl && '--shard-url'
+  return { ...(given.includes(SHARE) ? behindTunnel(options, notForTunnels) : options), shardUrl }
+}
+
+/** Whether the settings lead to other machines. Unlike `sharingOptions`, this logs nothing. */
+export function leadsToMachines(own: ServeOptions, args: readonly string[], variables: Variables): boolean {
+  return joinsMachines(examineSettings(args, variables, asShard(own), 'skip').merged)
+}
+
+function asShard(own: ServeOptions): ServeOptions {
+  return { ...own, cluster: { cluster: CLUSTER, ...own.cluster } }
 }
 
 /** Has the supervisor open its port, and returns the options for `serve`. `own` gets this shard's metrics. */
@@ -50,12 +61,14 @@ export async function sharePort(
   own: ShardCalls,
 ): Promise<InnerOptions> {
   const { port = 0, host, tls, logLevel } = options
-  // The supervisor remembers the members, so shards need no data folder.
-  const { dataDir: _dataDir, standby, ...cluster } = options.cluster ?? { cluster: CLUSTER }
+  const given = options.cluster ?? { cluster: CLUSTER }
+  const { dataDir: _dataDir, standby, ...cluster } = given
+  const hasOtherMachines = joinsMachines(options)
+  const member = hasOtherMachines ? clusterOfShard(given, host, { number, shards: sharing?.shards ?? 1 }) : undefined
   const dir = journalDirOf(options)
   // A new build may run in another folder than the supervisor.
-  const base = standby?.journalDir === undefined && dir ? await supervisor.ask('folder', null, ANSWER_MS) : ''
-  const journalDir = dir && resolve(base, dir)
+  const base = await supervisor.ask('folder', null, ANSWER_MS)
+  const journalDir = dir && resolve(standby?.journalDir === undefined ? base : '', dir)
   const page = framedBy(ownPage, options.frameAncestors)
   const hasTls = tls !== undefined
   let take = (socket: Socket): void => void socket.destroy()
@@ -72,7 +85,12 @@ export async function sharePort(
   const ownPort = shardUrl && portOfShard(shardUrl, number)
   const sharedPort: SharedPort = {
     own: ownPort,
-    port: await supervisor.ask('setUp', { port, host, hasTls, logLevel, journalDir, page }, ANSWER_MS),
+    port: await supervisor.ask(
+      'setUp',
+      { port, host, hasTls, logLevel, journalDir, page, hasOtherMachines },
+      ANSWER_MS,
+    ),
+    hasOtherMachines,
     query: `?shard=${number}`,
     onConnection(next) {
       take = next
@@ -89,12 +107,12 @@ export async function sharePort(
     ...withOwnUdpPort(options, number),
     sharedPort,
     cluster: {
-      ...cluster,
-      name: `shard-${number}`,
-      host: '127.0.0.1',
-      port: sharing?.clusterPort ?? 0,
+      // On a single machine, the supervisor remembers the members, so shards need no data folder.
+      ...(member === undefined
+        ? { ...cluster, name: `shard-${number}`, host: '127.0.0.1', port: sharing?.clusterPort ?? 0 }
+        : { ...member, dataDir: resolve(base, member.dataDir) }),
       // The supervisor cannot read in an encrypted connection which shard it asks for.
-      ...(hasTls && ownPort === undefined && { ingress: 'proxy' }),
+      ...(hasTls && ownPort === undefined && !hasOtherMachines && { ingress: 'proxy' }),
       ...(ownPort && { url: ownPort.url }),
       standby: { ...standby, ...(journalDir && { journalDir: journalFolder(journalDir, number) }) },
     },

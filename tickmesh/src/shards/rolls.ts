@@ -1,4 +1,4 @@
-/** The two ways in which a supervisor replaces its shards by those of another build, while people play. */
+/** The ways in which a supervisor replaces its shards by those of another build, while people play. */
 import type { LogLine } from '@tickmesh/server/authors'
 import type { Build } from './builds.ts'
 import type { ShardProcess } from './shard-process.ts'
@@ -30,7 +30,21 @@ const DONE = { level: 'info', event: 'roll-done' } as const
 const FAILED = { level: 'error', event: 'roll-failed' } as const
 
 /** For shards with ports of their own: each drains, and its successor must be ready before the next one follows. */
-export const rollInTurn: Roll = async (fleet, build) => {
+export const rollInTurn: Roll = (fleet, build) =>
+  replaceEach(fleet, build, ({ number }) => `To try again: start ${number}`)
+
+/**
+ * For a machine among others. Its shards keep their numbers, because the other machines know them by the names and ports
+ * that follow from those. No operator could start a shard by hand here, so a shard without a lease keeps trying.
+ */
+export const rollInCluster: Roll = (fleet, build) =>
+  replaceEach(fleet, build, (former) => {
+    if (!fleet.isStopping()) fleet.keep(fleet.tryOut(former.build, former.number))
+    return 'It starts again, and waits for the cluster.'
+  })
+
+/** `giveUp` gets a shard that has not come back with either build, and says what follows. */
+async function replaceEach(fleet: Fleet, build: Build, giveUp: (former: ShardProcess) => string): Promise<boolean> {
   const isNew = fleet.shards().some((shard) => shard.build !== build)
   const replace = async (number: number, by: Build): Promise<boolean> =>
     !fleet.isStopping() && (await becomeReady(fleet, [fleet.tryOut(by, number)]))
@@ -44,7 +58,7 @@ export const rollInTurn: Roll = async (fleet, build) => {
     const problem = `${name} did not become ready with ${build.folder}, so the roll was cancelled.`
     fleet.say(`${problem} It gets its former build again.`, FAILED)
     const isBack = await replace(number, shard.build)
-    const outcome = isBack ? 'is back, and the cluster is whole.' : `has not come back. To try again: start ${number}`
+    const outcome = isBack ? 'is back, and the cluster is whole.' : `has not come back. ${giveUp(shard)}`
     fleet.say(`${name} ${outcome}`, FAILED)
     return false
   }

@@ -82,7 +82,8 @@ export class ShardProcess {
     this.name = `shard-${number}`
     this.build = build
     const hasPipe = sharing !== undefined
-    const role: ShardRole = { number, build: foldersOf(build), usesAuthority, hasPipe, sharing }
+    const operatorKey = process.env.TICKMESH_CLUSTER_KEY ?? null
+    const role: ShardRole = { number, build: foldersOf(build), usesAuthority, hasPipe, sharing, operatorKey }
     const output = sharing === undefined ? 'pipe' : 'inherit'
     const child = fork(build.program, ['start', ...args], {
       cwd: build.folder,

@@ -1,7 +1,7 @@
 /** Runs `tickmesh start` as a shard that a supervisor has started: reports to it, obeys it, and ends with it. */
 
 import { Socket } from 'node:net'
-import type { Authority, Log, ServeOptions, Server } from '@tickmesh/server/authors'
+import type { Authority, Log, ServeOptions, Server, Variables } from '@tickmesh/server/authors'
 import { glanceAt } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
 import { startOptions } from '../project/built-game.ts'
@@ -19,7 +19,7 @@ import {
   type SupervisorCalls,
   type SupervisorMessage,
 } from './messages.ts'
-import { sharePort, sharingOptions } from './port-sharing.ts'
+import { leadsToMachines, sharePort, sharingOptions } from './port-sharing.ts'
 
 const PULSE_MS = 250
 const AUTHORITY_MS = 2_000
@@ -37,21 +37,23 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
   const control = new ControlChannel(process, role.hasPipe ? new Socket({ fd: PIPE_FD }) : undefined, 'shard')
   const supervisor = new Calls<SupervisorCalls>(control, own, messageOf)
   let keepsMatches = false
+  const supervisorKey = restoreOperatorKey(role)
   const settings = async (given: ServeOptions, page: PageOptions) => {
+    const hasOtherMachines =
+      role.sharing !== undefined && leadsToMachines(given, args, { ...process.env, ...supervisorKey })
+    if (!hasOtherMachines) Object.assign(process.env, supervisorKey)
     const read =
       role.sharing === undefined
         ? { log: warningsOnly(), ...startOptions(given, args, process.env) }
         : await sharePort(sharingOptions(given, args, process.env), page, role, supervisor, own)
+    const supervisorFolder = await supervisor.ask('folder', null, DATABASE_MS)
+    // Other machines cannot reach the supervisor's database or its authority, and they take the matches when it stops.
+    if (hasOtherMachines) return { ...read, supervisorFolder }
     const hasJournals = read.cluster?.standby?.journalDir !== undefined
     // The shards of `tickmesh cluster` get folders of their own only with --journal-dir.
     keepsMatches = hasJournals && read.keepMatches === true
     const shareDatabase = (where: string) => supervisor.ask('shareDatabase', { where, hasJournals }, DATABASE_MS)
-    const options = {
-      ...read,
-      keepMatches: keepsMatches,
-      shareDatabase,
-      supervisorFolder: await supervisor.ask('folder', null, DATABASE_MS),
-    }
+    const options = { ...read, keepMatches: keepsMatches, shareDatabase, supervisorFolder }
     if (!role.usesAuthority || options.cluster === undefined) return options
     return { ...options, cluster: { ...options.cluster, authority: authorityOf(supervisor) } }
   }
@@ -62,6 +64,18 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
     return 1
   }
   return await new Promise<never>(() => {})
+}
+
+/**
+ * A cluster of several machines needs the operator's key, which the supervisor's key would hide, also in a `.env` file.
+ * Returns the variable as the supervisor has set it.
+ */
+function restoreOperatorKey({ sharing, operatorKey }: ShardRole): Variables {
+  if (sharing === undefined || operatorKey === undefined) return {}
+  const { TICKMESH_CLUSTER_KEY } = process.env
+  if (operatorKey === null) delete process.env.TICKMESH_CLUSTER_KEY
+  else process.env.TICKMESH_CLUSTER_KEY = operatorKey
+  return { TICKMESH_CLUSTER_KEY }
 }
 
 function obey(server: Server, { build, sharing }: ShardRole, control: ControlChannel, keepsMatches: boolean): void {

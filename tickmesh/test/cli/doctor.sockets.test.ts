@@ -42,6 +42,9 @@ describe('tickmesh doctor', () => {
     const joining = project.run('doctor', ...flags, '--found', 'alone')
     expect(await joining.exited).toBe(1)
     expect(joining.text()).toContain('--found does not work with --shards')
+    const among = project.run('doctor', ...flags, '--join', '127.0.0.1:1', '--database', 'game.db')
+    expect(await among.exited).toBe(1)
+    expect(among.text()).toContain('must share one database')
   })
 
   it('says why a server would not start, and exits with 1', async () => {

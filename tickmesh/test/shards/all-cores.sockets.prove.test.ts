@@ -17,7 +17,7 @@ it('a wrong option or a taken port gets one line, and rubbish or a broken build 
     [['--shards', '0'], 'must be auto'],
     [['--shards'], 'needs a value'],
     [['--shards=2', '--prot', '1'], 'Did you mean --port?'],
-    [['--shards=2', '--join', '127.0.0.1'], '--join does not work with --shards'],
+    [['--shards=2', '--name', 'a'], '--name does not work with --shards'],
     [['--shards=2', '--host=127.0.0.1', '--port', port], 'choose another port'],
   ] as const) {
     const wrong = project.run('start', ...flags)

@@ -50,9 +50,12 @@ it('the supervisor lets only one of two shards replace the same record', () => {
   expect(calls.readAuthority().value).toBe('a')
 })
 
-it('shards of one machine take the flags for standbys, and refuse those for other machines', () => {
+it('shards of one machine take the flags for standbys, and those for other machines only with --join or --authority', () => {
   expect(sharingOptions({}, ['--standby', '2'], {}).cluster?.standby?.holders).toBe(2)
-  expect(() => sharingOptions({}, [], { TICKMESH_JOIN: 'other' })).toThrow('--join does not work with --shards')
+  expect(() => sharingOptions({}, [], { TICKMESH_NAME: 'a' })).toThrow('--name does not work with --shards')
+  expect(sharingOptions({}, ['--name=a'], { TICKMESH_JOIN: 'other' }).cluster?.name).toBe('a')
+  expect(sharingOptions({}, ['--name=a', '--authority=etcd://127.0.0.1/boats'], {}).cluster?.name).toBe('a')
+  expect(() => sharingOptions({}, ['--share', '--join=other'], {})).toThrow('does not work with --share')
 })
 
 it('--shards fit takes shards only with more than two cores, and no more than the memory holds', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Build } from '../../src/shards/builds.ts'
-import { type Fleet, rollInTurn } from '../../src/shards/rolls.ts'
+import { type Fleet, rollInCluster, rollInTurn } from '../../src/shards/rolls.ts'
 import type { ShardProcess, ShardState } from '../../src/shards/shard-process.ts'
 
 const [OLD, NEW] = ['old', 'new'].map((folder) => ({ folder })) as [Build, Build]
@@ -35,3 +35,24 @@ it.each([
     expect(shards.map(({ build }) => build.folder)).toEqual(['new', folder])
   },
 )
+
+it('a roll in a cluster without a quorum stops at the first shard, and leaves that running with its old build', async () => {
+  const shards = [shardOf(0, 'running', OLD), shardOf(1, 'running', OLD)]
+  const kept = new Set(shards)
+  const fleet: Fleet = {
+    shards: () => [...shards],
+    isStopping: () => false,
+    isKept: (shard) => kept.has(shard),
+    tryOut: (build, number = shards.length) => (shards[number] = shardOf(number, 'starting', build)),
+    keep: (shard) => void kept.add(shard),
+    drain: async (shard) => void kept.delete(shard),
+    forget() {},
+    until: async () => {},
+    say() {},
+  }
+  expect(await rollInCluster(fleet, NEW)).toBe(false)
+  expect(shards.map((shard) => [shard.state, shard.build.folder, kept.has(shard)])).toEqual([
+    ['starting', 'old', true],
+    ['running', 'old', true],
+  ])
+})
