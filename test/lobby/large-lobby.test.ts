@@ -88,9 +88,43 @@ describe('a client of a large lobby', () => {
     }
     expect(tab.bytes / 20).toBeLessThan(2_000)
     const fresh = await rig.open(new Tab(), [0], { filter })
-    await rig.run(4_000)
+    await rig.run(6_000)
     for (const { rooms, counts, present } of halls)
       expect([rooms, counts, idsOf(present).sort()]).toEqual([fresh.rooms, fresh.counts, idsOf(fresh.present).sort()])
+  })
+
+  it('gets no update that is much larger than its list, however many lists new clients have got meanwhile', async () => {
+    const { rig, lobby, put } = withRooms(1_200)
+    const tab = new Tab()
+    const options = { filter: { limit: 30 }, lists: ['rooms'] } as const
+    const hall = await rig.open(tab, [0], options)
+    const listBytes = tab.bytes
+    let largest = 0
+    for (let step = 0; step < 80; step++) {
+      tab.bytes = 0
+      for (let n = 0; n < 30; n++) {
+        lobby.remove(`room-${2_000 + (step - 1) * 30 + n}`)
+        put(2_000 + step * 30 + n, 9)
+      }
+      ;(await rig.open(new Tab(), [0], options)).close()
+      largest = Math.max(largest, tab.bytes)
+    }
+    expect(largest).toBeLessThan(1.5 * listBytes)
+    await rig.run(4_000)
+    expect(hall.rooms).toEqual((await rig.open(new Tab(), [0], options)).rooms)
+  })
+
+  it('sees a crowd of people arrive little by little, and sees at once who leaves', async () => {
+    const { rig, lobby } = withRooms(1_000)
+    const hall = await rig.open(new Tab(), [0])
+    for (let n = 0; n < 150; n++) lobby.setPresent({ id: `person-${n}`, name: 'Ada', where: 'lobby' })
+    await rig.run(500)
+    expect(idsOf(hall.present)).toContain('person-0')
+    lobby.removePresent('person-0')
+    await rig.run(1_200)
+    expect(idsOf(hall.present)).not.toContain('person-0')
+    await rig.run(30_000)
+    expect(hall.present).toHaveLength(150)
   })
 
   it('gets only the lists that it names, and all of them by default', async () => {
@@ -132,9 +166,6 @@ describe('a client of a large lobby', () => {
 
 it('a party in a large cluster sees its members, and its match concerns only their shards', async () => {
   const rig = new LobbyShards(6, [], undefined, { ...LOBBY_LIMITS, pushTo: 2 })
-  // These use up the sample.
-  for (const { lobby, life } of rig.shards)
-    for (let n = 0; n < 50; n++) lobby.setPresent({ id: `${life}-${n}`, name: '', where: 'lobby' })
   const [ada, bo] = [await rig.open(new Tab(), [1], { name: 'Ada' }), await rig.open(new Tab(), [2], { name: 'Bo' })]
   await rig.get(bo.joinParty((await rig.get(ada.createParty())).code))
   await rig.run(400)

@@ -7,7 +7,11 @@ import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 const LARGE_FROM_ROOMS = 1_000
 const BYTES_PER_SECOND = { rooms: 1_200, present: 600 }
 
+export function isLarge(lobby: LobbyApi): boolean {
+  return lobby.countOf().rooms >= LARGE_FROM_ROOMS
+}
+
 /** How long a list waits after an update of this many bytes, in ms. */
 export function pauseAfter(list: keyof typeof BYTES_PER_SECOND, bytes: number, lobby: LobbyApi): number {
-  return lobby.countOf().rooms < LARGE_FROM_ROOMS ? 0 : (bytes * 1_000) / BYTES_PER_SECOND[list]
+  return isLarge(lobby) ? (bytes * 1_000) / BYTES_PER_SECOND[list] : 0
 }

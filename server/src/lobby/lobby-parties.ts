@@ -167,7 +167,7 @@ export class LobbyParties {
     const { versions } = this.options.backend
     const isSure = timer.nowMs() >= this.unsureUntilMs
     const parties = new Set<Party>()
-    const { key } = versions
+    const key = this.views.size === 0 ? '' : versions.key
     for (const client of clients.values()) {
       const party = lobby.parties.of(client.about.id)
       const known = party && this.views.get(party.id)

@@ -1,13 +1,15 @@
 /** Sends the list of people to the lobby clients that want it: first the whole list, then changes, at most once a second. */
-import type { LobbyPerson } from '@tickmesh/shared'
+import type { LobbyServerMessage } from '@tickmesh/shared/internal'
 import type { LobbyApi, Presence } from '../cluster/lobby/lobby-api.ts'
 import { MAX_PRESENT } from '../cluster/lobby/own-people.ts'
 import { AWAY } from '../cluster/lobby/people.ts'
-import { pauseAfter } from './list-pace.ts'
+import { isLarge, pauseAfter } from './list-pace.ts'
 import { LobbyClient } from './lobby-client.ts'
-import { SentItems } from './sent-items.ts'
+import { type ItemChanges, isEmpty, SentItems } from './sent-items.ts'
 
 const EVERY_MS = 1_000
+/** In a large lobby, an update adds only this many people. So its pause is short, and those who leave do not linger. */
+const MAX_ADDED = 6
 
 export class PeopleList {
   private readonly viewers = new Set<LobbyClient>()
@@ -18,7 +20,7 @@ export class PeopleList {
     this.sent.set(firstPeople(lobby))
     if (this.viewers.size === 0) this.sent.takeChanges()
     this.viewers.add(viewer)
-    viewer.sendMessage({ t: 'present', all: true, put: this.sent.items.map(shown), gone: [] })
+    viewer.sendMessage(messageOf(this.sent.whole))
   }
 
   drop(viewer: LobbyClient): void {
@@ -28,9 +30,9 @@ export class PeopleList {
   update(lobby: LobbyApi, nowMs: number): void {
     if (this.viewers.size === 0 || nowMs < this.nextMs) return
     this.sent.set(firstPeople(lobby))
-    const { put, gone } = this.sent.takeChanges()
-    if (put.length === 0 && gone.length === 0) return
-    const bytes = LobbyClient.sendToAll(this.viewers, { t: 'present', all: false, put: put.map(shown), gone })
+    const changes = this.sent.takeChanges(isLarge(lobby) ? MAX_ADDED : MAX_PRESENT)
+    if (isEmpty(changes)) return
+    const bytes = LobbyClient.sendToAll(this.viewers, messageOf(changes))
     this.nextMs = nowMs + Math.max(EVERY_MS, pauseAfter('present', bytes, lobby))
   }
 }
@@ -41,7 +43,7 @@ function firstPeople(lobby: LobbyApi): Presence[] {
   return people
 }
 
-/** Clients may not see the other fields. */
-function shown({ id, name, where }: Presence): LobbyPerson {
-  return { id, name, where }
+function messageOf({ all, put, gone }: ItemChanges<Presence>): LobbyServerMessage {
+  // Clients may not see the other fields.
+  return { t: 'present', all, put: put.map(({ id, name, where }) => ({ id, name, where })), gone }
 }

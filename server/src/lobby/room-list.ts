@@ -7,7 +7,7 @@ import { BestRooms, type IsVisible } from './best-rooms.ts'
 import { pauseAfter } from './list-pace.ts'
 import { LobbyClient } from './lobby-client.ts'
 import type { LobbyVersions } from './lobby-versions.ts'
-import { type ItemChanges, SentItems } from './sent-items.ts'
+import { type ItemChanges, isEmpty, SentItems } from './sent-items.ts'
 
 /**
  * The most rooms in one message. A room takes about 1 KB, so a message stays below half the size that clients accept.
@@ -49,7 +49,7 @@ export class RoomList {
     if (this.viewers.size === 0) this.sent.takeChanges()
     this.counts = this.viewers.size === 0 || this.knows(counts) ? counts : undefined
     this.viewers.add(viewer)
-    send([viewer], true, { put: this.sent.items, gone: [] }, counts)
+    send([viewer], this.sent.whole, counts)
   }
 
   update(source: RoomSource, nowMs: number): void {
@@ -57,9 +57,9 @@ export class RoomList {
     this.follow(source)
     const changes = this.sent.takeChanges()
     const counts = source.lobby.countOf()
-    if (changes.put.length === 0 && changes.gone.length === 0 && this.knows(counts)) return
+    if (isEmpty(changes) && this.knows(counts)) return
     this.counts = counts
-    this.nextMs = nowMs + pauseAfter('rooms', send(this.viewers, false, changes, counts), source.lobby)
+    this.nextMs = nowMs + pauseAfter('rooms', send(this.viewers, changes, counts), source.lobby)
   }
 
   private knows({ rooms, players }: RoomCount): boolean {
@@ -89,17 +89,12 @@ export class RoomList {
 }
 
 /** Splits the changes into messages of bounded size. Returns how many bytes each viewer gets. */
-function send(
-  viewers: Iterable<LobbyClient>,
-  all: boolean,
-  changes: ItemChanges<ListedRoom>,
-  counts: RoomCount,
-): number {
+function send(viewers: Iterable<LobbyClient>, changes: ItemChanges<ListedRoom>, counts: RoomCount): number {
   let bytes = 0
   for (let from = 0; from === 0 || from < changes.put.length; from += MAX_AT_ONCE) {
     const put = changes.put.slice(from, from + MAX_AT_ONCE).map(shown)
     const gone = from === 0 ? changes.gone : []
-    bytes += LobbyClient.sendToAll(viewers, { t: 'rooms', all: all && from === 0, put, gone, ...counts })
+    bytes += LobbyClient.sendToAll(viewers, { t: 'rooms', all: changes.all && from === 0, put, gone, ...counts })
   }
   return bytes
 }

@@ -1,7 +1,7 @@
 /**
  * Decides which of this shard's lobby clients the other shards learn of. In a small cluster: all of them. In a large one,
  * that would be most of the traffic, and a client sees only `MAX_PRESENT` people anyway. So a shard publishes only party
- * members there, whom their friends' shards must know, and others at a limited rate while the list has room for them.
+ * members there, whom their friends' shards must know, and a sample of those who stay, while the list has room for them.
  */
 import type { ShardId } from '../shard-id.ts'
 import type { AllShardEntries } from './all-shard-entries.ts'
@@ -15,6 +15,8 @@ export const MAX_PRESENT = 200
 /** How many people outside of parties all shards together publish in a second. */
 const SAMPLE_RATE = 20
 const SAMPLE_BURST = 8
+/** Most clients only pass through the lobby on their way to a match. They are left out of the sample. */
+const STAYS_MS = 3_000
 const LOOK_EVERY_MS = 1_000
 
 export interface OwnPeopleOptions {
@@ -28,7 +30,7 @@ export interface OwnPeopleOptions {
 export class OwnPeople {
   readonly #options: OwnPeopleOptions
   /** The people whom only this shard knows, the earliest first. */
-  readonly #unpublished = new Map<string, Presence>()
+  readonly #unpublished = new Map<string, { readonly presence: Presence; readonly sinceMs: number }>()
   /** The number of shards, if they are so many that only a sample is published. */
   #samplers: number | undefined
   #tokens = SAMPLE_BURST
@@ -52,9 +54,9 @@ export class OwnPeople {
     const { id, where } = presence
     const isPublished = entries.own.get(PRESENCE_KEY + id) !== null
     if (!isPublished && !this.#unpublished.has(id)) entries.refuseIfFull(this.#unpublished.size)
-    if (isPublished || ((where === AWAY || isInParty(id) || this.#takesSample()) && !entries.isFull()))
-      return this.#publish(presence)
-    this.#unpublished.set(id, presence)
+    const isNeeded = this.#samplers === undefined || where === AWAY || isInParty(id)
+    if (isPublished || (isNeeded && !entries.isFull())) return this.#publish(presence)
+    this.#unpublished.set(id, { presence, sinceMs: this.#unpublished.get(id)?.sinceMs ?? this.#lookedMs })
     people.set(shardId, id, presence)
   }
 
@@ -66,7 +68,7 @@ export class OwnPeople {
 
   /** Call this for each player who has joined a party, on any shard. */
   joinedParty(id: string): void {
-    const presence = this.#unpublished.get(id)
+    const presence = this.#unpublished.get(id)?.presence
     if (presence !== undefined && !this.#options.entries.isFull()) this.#publish(presence)
   }
 
@@ -75,14 +77,15 @@ export class OwnPeople {
     const earned = (((nowMs - this.#lookedMs) / 1_000) * SAMPLE_RATE) / (this.#samplers ?? 1)
     this.#tokens = Math.min(SAMPLE_BURST, this.#tokens + earned)
     this.#lookedMs = nowMs
-    for (const presence of this.#unpublished.values()) {
-      if (this.#options.entries.isFull() || !this.#takesSample()) return
+    for (const { presence, sinceMs } of this.#unpublished.values()) {
+      if (this.#options.entries.isFull() || !this.#takesSample(nowMs - sinceMs)) return
       this.#publish(presence)
     }
   }
 
-  #takesSample(): boolean {
+  #takesSample(stayedMs: number): boolean {
     if (this.#samplers === undefined) return true
+    if (stayedMs < STAYS_MS) return false
     if (this.#tokens < 1 || this.#options.people.size - this.#unpublished.size >= MAX_PRESENT) return false
     this.#tokens--
     return true

@@ -120,6 +120,8 @@ describe('the people of a lobby', () => {
     enter(net, 1, 1_000)
     net.run(500)
     expect([...net.lobby(1).present()]).toHaveLength(1_000)
+    expect([...net.lobby(2).present()]).toHaveLength(0)
+    net.run(4_000)
     expect([...net.lobby(2).present()].length).toBeLessThan(20)
     net.run(60_000)
     expect([...net.lobby(2).present()]).toHaveLength(200)
