@@ -79,6 +79,7 @@ describe('a client of a large lobby', () => {
     tab.bytes = 0
     for (let step = 0; step < 100; step++) {
       for (let n = 0; n < 20; n++) put(random.int(0, 1_199))
+      for (let n = 0; n < 10; n++) put(random.int(0, 29), random.int(9, 99))
       lobby.setPresent({ id: `person-${step}`, name: 'A name of the greatest length...', where: 'lobby' })
       lobby.setPresent({ id: `friend-${step}`, name: 'A name of the greatest length...', where: 'lobby' })
       for (const kind of ['person', 'friend']) lobby.removePresent(`${kind}-${step - 8}`)

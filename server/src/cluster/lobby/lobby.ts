@@ -111,7 +111,7 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
       shardId: options.shardId,
       entries: this.#entries,
       people: this.#listing.people,
-      publish: (key, value) => this.#publish(key, value),
+      publish: (key, value, isUrgent) => this.#publish(key, value, isUrgent),
       isInParty: (id) => this.parties.of(id) !== undefined,
     })
   }

@@ -23,7 +23,7 @@ export interface OwnPeopleOptions {
   readonly shardId: ShardId
   readonly entries: Pick<AllShardEntries, 'own' | 'isFull' | 'refuseIfFull'>
   readonly people: People
-  readonly publish: (key: string, value: Plain) => void
+  readonly publish: (key: string, value: Plain, isUrgent?: boolean) => void
   readonly isInParty: (id: string) => boolean
 }
 
@@ -54,8 +54,9 @@ export class OwnPeople {
     const { id, where } = presence
     const isPublished = entries.own.get(PRESENCE_KEY + id) !== null
     if (!isPublished && !this.#unpublished.has(id)) entries.refuseIfFull(this.#unpublished.size)
-    const isNeeded = this.#samplers === undefined || where === AWAY || isInParty(id)
-    if (isPublished || (isNeeded && !entries.isFull())) return this.#publish(presence)
+    const isMember = where === AWAY || isInParty(id)
+    const isNeeded = this.#samplers === undefined || isMember
+    if (isPublished || (isNeeded && !entries.isFull())) return this.#publish(presence, isMember)
     this.#unpublished.set(id, { presence, sinceMs: this.#unpublished.get(id)?.sinceMs ?? this.#lookedMs })
     people.set(shardId, id, presence)
   }
@@ -69,7 +70,7 @@ export class OwnPeople {
   /** Call this for each player who has joined a party, on any shard. */
   joinedParty(id: string): void {
     const presence = this.#unpublished.get(id)?.presence
-    if (presence !== undefined && !this.#options.entries.isFull()) this.#publish(presence)
+    if (presence !== undefined && !this.#options.entries.isFull()) this.#publish(presence, true)
   }
 
   tick(nowMs: number): void {
@@ -79,7 +80,7 @@ export class OwnPeople {
     this.#lookedMs = nowMs
     for (const { presence, sinceMs } of this.#unpublished.values()) {
       if (this.#options.entries.isFull() || !this.#takesSample(nowMs - sinceMs)) return
-      this.#publish(presence)
+      this.#publish(presence, false)
     }
   }
 
@@ -91,8 +92,10 @@ export class OwnPeople {
     return true
   }
 
-  #publish({ id, name, where, version }: Presence): void {
+  #publish({ id, name, where, version }: Presence, isInParty: boolean): void {
     this.#unpublished.delete(id)
-    this.#options.publish(PRESENCE_KEY + id, version === undefined ? { name, where } : { name, where, version })
+    const value = version === undefined ? { name, where } : { name, where, version }
+    // A party's match is announced only to the shards that are known to serve its members.
+    this.#options.publish(PRESENCE_KEY + id, value, isInParty)
   }
 }
