@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest'
+import { RowLoads } from '../../server/src/features/saves/row-loads.ts'
+import { Run } from '../../server/src/features/saves/run.ts'
 import { regionsLab } from './regions-lab.ts'
 import { coinsIn, drop, purse, type TownRoom, town, townRules } from './town.ts'
 
@@ -104,6 +106,21 @@ it('the rules can name the home, and so move a world out of a region that has cr
   await us.join('ann')
   expect([coinsIn(us.room()), goldIn(us.room())]).toEqual([[3], [7]])
   await expect(start('eu').join('cy')).rejects.toMatchObject(homeIs('us'))
+})
+
+it('a world that a region inherits while it runs gets its home there', async () => {
+  const { run, start, away, clock } = regionsLab(town, townRules)
+  await start(undefined).join('ann')
+  const us = start('us')
+  await expect(us.join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
+  const host = { database: away(10), nowMs: () => clock.now(), drawId: String, mayAct: () => true, wants() {} }
+  const after = (ms: number, work: () => void) => void clock.at(clock.now() + ms, work)
+  const inherited = Object.assign(new Run({ ...host, after }, 1), { id: 'run-1', state: 'inherited' })
+  new RowLoads(inherited, { ...host, after, silentMs: () => undefined }).settle('room:town:main', 'eu')
+  await expect(us.join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
+  Object.assign(inherited, { state: 'open' })
+  await run(1_100)
+  await expect(us.join('bob')).rejects.toMatchObject(homeIs('eu'))
 })
 
 it('a server without a region ignores homes', async () => {

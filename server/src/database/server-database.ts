@@ -82,7 +82,11 @@ export async function openDatabase(
         apart.problem === UNKNOWN_OPERATION || apart.problem === NOT_MIGRATED ? undefined : Promise.reject(error)
       return apart.request('issuers', null).catch(unlessUnknown)
     },
-    close: () => saves.close(0).then(() => store.close?.()),
+    async close() {
+      await saves.close(0)
+      saves.database.isClosed = true
+      await store.close?.()
+    },
   }
 }
 

@@ -25,6 +25,8 @@ export class Database implements Store {
    * a standby still answer them. So the database is back when a write works, and no other request goes on failing.
    */
   problem: string | undefined
+  /** Set this before the store closes. That fails the requests under way, which is no outage. */
+  isClosed = false
   readonly #store: Store
   readonly #timer: TickTimer
   readonly #log: Log
@@ -56,7 +58,7 @@ export class Database implements Store {
       cancel()
       const kind = name === 'save' ? `save ${(given as Save).run}` : name
       if (answer.ok) this.#worked(kind, name === 'openRun' || answer.result === 'saved')
-      else this.#failed(kind, answer.problem)
+      else if (!this.isClosed) this.#failed(kind, answer.problem)
       done(answer)
     }
     const giveUp = () => end({ ok: false, problem: `no answer came within ${ANSWER_MS} ms` })
