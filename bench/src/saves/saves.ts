@@ -22,7 +22,7 @@ const GOALS = {
   ...STALL_GOALS,
   ...{ joinRatio: 2, boardRatio: 2, loadQueryRatio: 2, boardQueryRatio: 2 },
   ...{ findNameManyMs: 200, findCommonNameManyMs: 200 },
-  ...{ joinMaxMs: 2_000, newRoomJoinMaxMs: 2_000, crowdJoinMaxMs: 2_000 },
+  ...{ joinMaxMs: 2_000, newRoomJoinMaxMs: 2_000, takeOverJoinMaxMs: 2_000, crowdJoinMaxMs: 2_000 },
 }
 
 export async function run(args: readonly string[]): Promise<void> {
