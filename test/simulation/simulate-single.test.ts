@@ -6,6 +6,7 @@ import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
 import { replayCommand, settingsOf, settingsOfMany } from '../../bench/src/simulate/seeds.ts'
 import { RoomStandbyStream } from '../../server/src/cluster/hosting/standby-stream.ts'
+import { Handover } from '../../server/src/restart/handover.ts'
 
 const usual = { shards: undefined, minutes: undefined, faults: FAULTS }
 const single = (seed: number, minutes = 0.4) =>
@@ -28,6 +29,12 @@ describe('a simulated single server', () => {
   })
 
   it.each([
+    {
+      name: 'a server plays on when the next one asks for its rooms',
+      breaks: 'room runs on two shards',
+      firstSeed: 2,
+      plant: replacing(Handover.prototype, 'look', () => async () => 'held' as const),
+    },
     {
       name: 'answers and saves do not wait for the journal',
       breaks: 'error in a room|accepted act lost',
