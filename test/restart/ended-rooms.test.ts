@@ -5,8 +5,8 @@ import { coinRules, hasAct } from '../../bench/src/saves/coins/coin-game.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 /** `inTick` runs a function in the room's next tick. */
-async function playing(more) {
-  const rig = hostsRig()
+async function playing(more, setting) {
+  const rig = hostsRig(setting)
   const queued = []
   const rules = { ...coinRules(), ...more, onTick: (room) => queued.shift()?.(room) }
   const old = rig.start({ rules })
@@ -42,6 +42,24 @@ describe('a crash just after the end of a match', () => {
     expect(idsOf(true)).toHaveLength(2)
     expect(idsOf(false).sort()).toEqual(idsOf(true).sort())
     expect([...next.host.rooms.keys()]).toEqual(['cave-2'])
+  })
+
+  it('loses no effect when the server has had no rooms and no clients for a while', async () => {
+    let [isDown, reports] = [true, 0]
+    const report = () => {
+      if (isDown) throw new Error('the service is down')
+      reports++
+    }
+    const onDispose = (room) => room.effect('report', 'disposed')
+    const { rig, old, rules, inTick } = await playing({ effects: { report }, onDispose }, { sharesDatabase: true })
+    await inTick((room) => room.close())
+    await rig.run(8_000)
+    old.kill()
+    isDown = false
+    rig.start({ rules })
+    await rig.join('trader-1', 'cave-2')
+    await rig.run(5_000, () => reports > 0)
+    expect(reports).toBe(1)
   })
 
   it('does not lose its last save', async () => {
@@ -88,6 +106,20 @@ describe('a stop', () => {
     expect(rig.lines.filter(({ event }) => event === 'work-unfinished')).toMatchObject(
       finishes ? [] : [{ room: 'cave-1', message: expect.stringContaining('room.effect') }],
     )
+  })
+
+  it('applies the messages that it has held back, if their match ends meanwhile', async () => {
+    const { rig, old, ann, inTick, sleep } = await playing()
+    await inTick(async (room) => {
+      await sleep(900)
+      room.close()
+    })
+    const stopped = old.keeper.stop()
+    await rig.run(750)
+    ann.request('act', { act: 1, isDurable: false }).catch(() => {})
+    await rig.finish(stopped)
+    await old.stop()
+    expect(hasAct(purseIn(rig.database.rows, 'trader-0'), 1)).toBe(true)
   })
 
   it('takes under 2 s without the database, and logs the save that it leaves to the next server', async () => {

@@ -9,7 +9,7 @@ import {
   type ResumeOptions,
   replayJournal,
 } from '../cluster/hosting/resume-journal.ts'
-import { RoomStandbyStream } from '../cluster/hosting/standby-stream.ts'
+import { RoomStandbyStream, type StreamedRoom } from '../cluster/hosting/standby-stream.ts'
 import { whenFinished } from '../cluster/hosting/when-finished.ts'
 import type { RoomEpoch } from '../cluster/membership/membership.ts'
 import type { ServerRoom } from '../features/server-room.ts'
@@ -43,6 +43,8 @@ const ROOM_VALUES = 65_536
 export class JournaledRooms {
   /** Why matches did not resume, in words for their players. */
   readonly ended = new Map<string, string>()
+  /** How many ended rooms still need their journals. */
+  unfinished = 0
   readonly #parts: JournalParts
   readonly #rooms = new Map<string, { readonly epoch: RoomEpoch; readonly stream: RoomStandbyStream }>()
 
@@ -70,7 +72,12 @@ export class JournaledRooms {
     const { stream } = this.#rooms.get(id) ?? {}
     stream?.ended()
     this.#rooms.delete(id)
-    this.#parts.journals?.ended(id, stream?.room && whenFinished(stream.room))
+    this.#parts.journals?.ended(id, stream?.room && this.#finish(stream.room))
+  }
+
+  #finish(room: StreamedRoom): Promise<void> {
+    this.unfinished++
+    return whenFinished(room).finally(() => this.unfinished--)
   }
 
   /** The rooms on disk that do not run. */

@@ -179,7 +179,9 @@ export class MatchKeeper implements RoomKeeper {
     if (term !== this.#term) return
     this.#lookIn(LOOK_MS, handover)
     if (this.#state !== 'running' || this.#isStopped) return
-    if (found === 'unknown' || host().runner.rooms.size > 0 || hasClients()) this.#usedMs = timer.nowMs()
+    // A release tells the next server to drop all journals, including those of ended rooms.
+    const hasRooms = host().runner.rooms.size + this.#rooms.unfinished > 0
+    if (found === 'unknown' || hasRooms || hasClients()) this.#usedMs = timer.nowMs()
     if (found === 'lost') this.#abandon()
     else if (found === 'wanted' || timer.nowMs() - this.#usedMs > UNUSED_MS) this.#change = this.#leave()
   }

@@ -360,6 +360,8 @@ export class RestartJournals implements JournalStore {
     if (this.#isKept) return
     for (const writing of this.#rooms.values()) this.#complete(writing, () => withWayBack(writing.keyframe()))
     this.#isKept = true
+    // Work that the stop gives up later must not count as finished.
+    void this.#awaitEndings()
   }
 
   /** Writes the data that is still waiting. The files of running rooms are kept, and those of unfinished ones. */
@@ -368,13 +370,17 @@ export class RestartJournals implements JournalStore {
     this.flush(performance.now())
     const running = [...this.#rooms.values()]
     for (const writing of running) this.#finish(writing)
+    await this.#awaitEndings()
+    await Promise.all(running.map(({ file }) => file.last))
+  }
+
+  async #awaitEndings(): Promise<void> {
     const endings = [...this.#endings.values()]
     const timer = setTimeout(() => {
       for (const { stopWaiting } of endings) stopWaiting('closed')
     }, CLOSE_MS)
     await Promise.all(endings.map(({ done }) => done))
     clearTimeout(timer)
-    await Promise.all(running.map(({ file }) => file.last))
   }
 
   #path(room: string, ending = ENDING): string {

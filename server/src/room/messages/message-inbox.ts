@@ -156,6 +156,7 @@ export class MessageInbox {
 
   /** Applies everything that players have sent. Call this before the room ends. */
   finishAll(): void {
+    this.isHeld = false
     // `run` plans a part of each backlog for the next tick. No tick follows, so `finish` applies that part, too.
     const busy = [...this.backlogs.keys()]
     this.run()

@@ -214,6 +214,15 @@ describe("an ended room's journal", () => {
     expect(ticksFound()).toEqual([0])
   })
 
+  it('is left to the next server if a stopping shard gives its work up', async () => {
+    const { folder, finish } = await ended()
+    folder.keep()
+    await new Promise((resolve) => setTimeout(resolve, 250))
+    finish()
+    await folder.close()
+    expect(ticksFound()).toEqual([0])
+  })
+
   it.each([true, false])('makes way for a new match, which is logged unless it finishes: %s', async (finishes) => {
     const { folder, finish } = await ended()
     const old = readFileSync(join(dir, 'den.journal'))
