@@ -43,7 +43,14 @@ export function regionsLab<S extends Shape>(game: Game<S>, usualRules: Rules<S>)
     },
   })
 
-  function start(region: string | undefined, { store = away(10), rules = usualRules, hasGuests = false } = {}) {
+  interface Setup {
+    readonly store: Store
+    readonly rules: Rules<S>
+    readonly hasGuests: boolean
+  }
+
+  function start(region: string | undefined, options: Partial<Setup> = {}) {
+    const { store, rules, hasGuests }: Setup = { store: away(10), rules: usualRules, hasGuests: false, ...options }
     const lines: LogLine[] = []
     const log = (line: LogLine) => void lines.push(line)
     const asked: string[] = []
