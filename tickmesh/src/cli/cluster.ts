@@ -8,16 +8,24 @@ import { BUILT_GAME } from '../project/built-files.ts'
 import { BotCrowd } from '../shards/bot-crowd.ts'
 import { takeBuild } from '../shards/builds.ts'
 import { ClusterDisplay } from '../shards/cluster-display.ts'
-import { clusterLayout } from '../shards/cluster-layout.ts'
+import { clusterLayout, type LocalCluster, localClusters } from '../shards/cluster-layout.ts'
 import { CLUSTER_HELP, type ClusterSettings, readClusterSettings } from '../shards/cluster-settings.ts'
 import { carryOut, type FindBuild, listen } from '../shards/commands.ts'
 import { forgetLocalKey, writeLocalKey } from '../shards/local-key.ts'
+import { SharedDatabase } from '../shards/shared-database.ts'
 import { stopper } from '../shards/stopper.ts'
 import { Supervisor } from '../shards/supervisor.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
 const LOOK_MS = 250
 const MATCHES_PER_SHARD = 2
+
+interface Running extends LocalCluster {
+  readonly supervisor: Supervisor
+  say(line: string): void
+  isUp: boolean
+  bots?: BotCrowd
+}
 
 export async function run(
   args: readonly string[],
@@ -35,50 +43,98 @@ export async function run(
   process.env.NODE_ENV ??= 'production'
   const display = new ClusterDisplay()
   const { say } = display
-  const launch = clusterLayout(settings, journalDir ?? temporaryFolder())
+  const killAll = (): void => {
+    for (const { supervisor } of clusters) supervisor.killAll()
+  }
   const failed = (problem: string): never => {
-    supervisor.killAll()
+    killAll()
     console.error(startProblem(problem))
     process.exit(1)
   }
-  const supervisor: Supervisor = new Supervisor({ shards, build, launch, drainMs, say, failed })
+  const database = new SharedDatabase()
+  const clusters: Running[] = []
+  // A roll deletes the files of the build that it replaces, so each region gets a build of its own.
+  const planned = localClusters(settings, journalDir ?? temporaryFolder())
+  const builds = [build, ...(await Promise.all(planned.slice(1).map(() => findBuild(folder))))]
+  for (const [at, cluster] of planned.entries()) {
+    const { region, trial } = cluster
+    const layout = clusterLayout(cluster.settings, cluster.memory)
+    const launch = (number: number) => ({ ...layout(number), trial })
+    const tell: typeof say = (line, about) => say(region === undefined ? line : `[${region.name}] ${line}`, about)
+    const supervisor = new Supervisor({
+      shards,
+      build: builds[at] ?? build,
+      launch,
+      drainMs,
+      database,
+      say: tell,
+      failed,
+    })
+    clusters.push({ ...cluster, supervisor, say: tell, isUp: false })
+  }
   if (shards === 1) say('With one shard, no other can take over when it dies.')
 
-  let state: 'starting' | 'running' | 'stopping' = 'starting'
-  let bots: BotCrowd | undefined
-  const look = (): void => {
-    if (state === 'starting' && supervisor.urls.length >= shards) {
-      state = 'running'
-      // Until the first shards listen, the ports may belong to another cluster.
-      writeLocalKey(settings.clusterPort, supervisor.clusterKey)
-      process.once('exit', () => forgetLocalKey(settings.clusterPort))
-      if (settings.bots > 0) bots = startBots(settings, supervisor, say)
-    }
-    bots?.follow(gameFileOf(supervisor), supervisor.urls)
-    if (display.isDue) display.show(supervisor.rows, commands)
+  let isStopping = false
+  /** The cluster to which commands apply. */
+  let chosen = 0
+  const show = (): void => {
+    const shown = clusters.map(({ region, supervisor }, at) => ({
+      title:
+        region && `region ${region.name}, ${region.rttMs} ms away${at === chosen ? ' (chosen; g for the next)' : ''}`,
+      rows: supervisor.rows,
+    }))
+    display.show(shown, commands)
   }
-  const stop = stopper(supervisor, async () => {
-    state = 'stopping'
+  const look = (): void => {
+    for (const cluster of clusters) {
+      if (!isStopping && !cluster.isUp && cluster.supervisor.urls.length >= shards) cameUp(cluster)
+      cluster.bots?.follow(gameFileOf(cluster.supervisor), cluster.supervisor.urls)
+    }
+    if (display.isDue) show()
+  }
+  const stop = stopper({ killAll }, async () => {
+    isStopping = true
     say('Stopping …')
-    await bots?.stop()
-    await supervisor.stop()
+    await Promise.all(clusters.map(({ bots }) => bots?.stop()))
+    await Promise.all(clusters.map(({ supervisor }) => supervisor.stop()))
+    await database.close()
     look()
     process.exit(0)
   })
+  const choose = (name: string): string => {
+    const names = settings.regions.map((region) => region.name)
+    if (names.length === 0) return 'This cluster has no regions. Start it with --regions eu=20,us=110 to try some.'
+    const at = name === '' ? (chosen + 1) % names.length : names.indexOf(name)
+    if (at < 0) return `There is no region ${name}. Use one of these: ${names.join(', ')}.`
+    chosen = at
+    return `Commands now apply to the region ${names[at]}.`
+  }
   const commands = listen(
     (verb, argument) => {
+      const cluster = clusters[chosen]
       if (verb === 'quit') stop()
-      else if (verb === 'show') display.show(supervisor.rows, commands)
-      else if (state !== 'stopping') void carryOut(supervisor, findBuild, verb, argument).catch(messageOf).then(say)
+      else if (verb === 'show') show()
+      else if (verb === 'region') say(choose(argument))
+      else if (!isStopping && cluster !== undefined)
+        void carryOut(cluster.supervisor, findBuild, verb, argument).catch(messageOf).then(cluster.say)
     },
-    (shard) => supervisor.find(shard) !== undefined,
+    (shard) => clusters[chosen]?.supervisor.find(shard) !== undefined,
   )
   setInterval(look, LOOK_MS)
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, stop)
   // The reader of the output has gone, as after `tickmesh cluster | head`.
-  process.stdout.on('error', () => state === 'stopping' || stop())
+  process.stdout.on('error', () => isStopping || stop())
   stopWithNpm()
   return await new Promise<never>(() => {})
+}
+
+function cameUp(cluster: Running): void {
+  const { settings, supervisor, say } = cluster
+  cluster.isUp = true
+  // Until the first shards listen, the ports may belong to another cluster.
+  writeLocalKey(settings.clusterPort, supervisor.clusterKey)
+  process.once('exit', () => forgetLocalKey(settings.clusterPort))
+  if (settings.bots > 0) cluster.bots = startBots(settings, supervisor, say)
 }
 
 function temporaryFolder(): string {

@@ -9,13 +9,18 @@ import { serveWithPage } from './serve-build.ts'
 export async function startBuilt(
   build: BuiltFolders,
   settings: (own: ServeOptions, page: PageOptions) => InnerOptions | Promise<InnerOptions>,
+  regionPorts?: PageOptions['regionPorts'],
 ): Promise<Server> {
   process.env.NODE_ENV ??= 'production'
   // Errors then name the author's files and lines.
   process.setSourceMapsEnabled(true)
   const module = await loadBuiltGame(build)
   const options = await settings(module.options, module.page)
-  const server = await serveWithPage(module, options, build.page)
+  const server = await serveWithPage(
+    { ...module, page: { ...module.page, ...(regionPorts && { regionPorts }) } },
+    options,
+    build.page,
+  )
   stopOnSignals(server, {
     onStopping() {
       const { players, away } = server.stats

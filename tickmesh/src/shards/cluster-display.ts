@@ -9,6 +9,12 @@ import { tableOf } from './table.ts'
 const PRINT_MS = 5_000
 const SAID_LINES = 6
 
+export interface ShownCluster {
+  /** Stands above the table of a region. */
+  readonly title?: string | undefined
+  readonly rows: readonly ShardRow[]
+}
+
 export class ClusterDisplay {
   readonly #screen = new Screen()
   readonly #said: string[] = []
@@ -26,10 +32,14 @@ export class ClusterDisplay {
     this.#said.splice(0, this.#said.length - SAID_LINES)
   }
 
-  show(rows: readonly ShardRow[], { chosen, folder }: Commands): void {
+  show(clusters: readonly ShownCluster[], { chosen, folder }: Commands): void {
     this.#shownMs = performance.now()
     const { colours, width, watched } = this.#screen
-    const table = tableOf(rows, { colours, width })
+    const table = clusters.flatMap(({ title, rows }) => {
+      const lines = tableOf(rows, { colours, width })
+      // Without empty lines, three regions fit into a small terminal.
+      return title === undefined ? lines : [title, ...lines.filter((line) => line !== '')]
+    })
     const shard = chosen === '' ? 'Type the number of a shard, then a key:' : `shard ${chosen}:`
     const keys = folder === undefined ? [shard, KEYS_HELP] : [`Folder of the build (Esc cancels): ${folder}`]
     const dimmed = keys.map((line) => (colours ? styleText('dim', line, { validateStream: false }) : line))

@@ -1,6 +1,18 @@
 /** Gives each shard of `tickmesh cluster` its name, ports and folders, and tells it how to find the others. */
 import { join } from 'node:path'
 import type { ClusterSettings } from './cluster-settings.ts'
+import type { Trial, TrialRegion } from './trial-regions.ts'
+
+export interface LocalCluster {
+  readonly region: TrialRegion | undefined
+  readonly settings: ClusterSettings
+  /** The folder for what its shards must remember. */
+  readonly memory: string
+  readonly trial: Trial | undefined
+}
+
+/** The ports of each region are this far above those of the one before. */
+const PORTS_APART = 100
 
 const nameOf = (number: number): string => `shard-${number}`
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1)
@@ -33,4 +45,22 @@ export function clusterLayout(settings: ClusterSettings, memory: string) {
     // The URL may have a password, and other users can see the arguments of a process.
     return { args, variables: { ...settings.shardVariables, TICKMESH_AUTHORITY: authority ?? '' }, usesAuthority }
   }
+}
+
+/** Returns a cluster for each region, or a single one if there are no regions. */
+export function localClusters(settings: ClusterSettings, memory: string): LocalCluster[] {
+  const { regions, port, clusterPort, shardArgs } = settings
+  if (regions.length === 0) return [{ region: undefined, settings, memory, trial: undefined }]
+  const ports = Object.fromEntries(regions.map(({ name }, at) => [name, port + at * PORTS_APART]))
+  return regions.map((region, at) => ({
+    region,
+    settings: {
+      ...settings,
+      port: port + at * PORTS_APART,
+      clusterPort: clusterPort + at * PORTS_APART,
+      shardArgs: [...shardArgs, '--cluster', `local-${region.name}`, '--region', region.name],
+    },
+    memory: join(memory, region.name),
+    trial: { rttMs: region.rttMs, ports },
+  }))
 }

@@ -6,12 +6,14 @@ import type { Variables } from '@tickmesh/server/authors'
 import { checkedPath, whyNoPath } from '@tickmesh/server/database'
 import { FLAG, readCount, TEXT } from '../cli/command-line.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { readRegions, type TrialRegion } from './trial-regions.ts'
 
 export const CLUSTER_HELP = `  tickmesh cluster [flags]
 
   Runs several shards of the built game on this machine, with bots, and shows them in a live table.
 
     --shards 3                    how many shards to start
+    --regions eu=20,us=110        a cluster for each region, with this round trip to players, in ms; 1 shard each by default
     --port 8080                   the first shard's HTTP port; the other shards use the next ports
     --cluster-port 7946           the first port for traffic between shards
     --bots 12                     how many players join: the game's bots, or random players if it has none
@@ -26,11 +28,14 @@ export const CLUSTER_HELP = `  tickmesh cluster [flags]
 
   Type a shard's number, then k to kill it, f to freeze or resume it, d to drain it, s to restart it.
   a adds a shard, r starts a rolling update to the newest build, n to the build in another folder, q quits.
+  With --regions, g chooses the next region for these keys, and the line "region us" a certain one.
   Without a terminal, write lines to the standard input: kill 2, freeze 2, drain 2, start 2, add, roll, roll FOLDER, show, quit.
 `
 
 export interface ClusterSettings {
+  /** In each region, if there are regions. So are `bots`. */
   readonly shards: number
+  readonly regions: readonly TrialRegion[]
   /** The port of the first shard's page. 0 gives each shard any free port. */
   readonly port: number
   readonly clusterPort: number
@@ -75,9 +80,19 @@ export function readClusterSettings(args: readonly string[], variables: Variable
     throw new ProjectError('A value belongs to no flag. Write flags behind two dashes: npm run cluster -- --shards 3')
   const drainMs = readCount(values['drain-ms'], '--drain-ms', 5_000, 86_400_000, 0)
   const host = variables.TICKMESH_HOST || '127.0.0.1'
+  const regions = readRegions(values.regions)
+  const hasRegions = regions.length > 0
   return {
-    shards: readCount(values.shards, '--shards', 3, 50),
-    port: readCount(values.port ?? (variables.PORT || undefined), '--port', 8080, 65_000, 0),
+    shards: readCount(values.shards, '--shards', hasRegions ? 1 : 3, 50),
+    regions,
+    // Pages get the ports of all regions, so those must be known before any shard listens.
+    port: readCount(
+      values.port ?? (variables.PORT || undefined),
+      '--port',
+      8080,
+      hasRegions ? 64_000 : 65_000,
+      hasRegions ? 1 : 0,
+    ),
     clusterPort: readCount(values['cluster-port'], '--cluster-port', 7946, 65_000),
     bots: readCount(values.bots, '--bots', 12, 200, 0),
     sendsMessages: values['no-messages'] !== true,
@@ -96,6 +111,7 @@ function ownFlags(args: readonly string[]) {
   try {
     return takeFlags(args, {
       shards: TEXT,
+      regions: TEXT,
       port: TEXT,
       'cluster-port': TEXT,
       bots: TEXT,

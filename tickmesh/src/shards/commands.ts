@@ -15,6 +15,7 @@ const VERBS: Readonly<Record<string, string>> = {
   s: 'start',
   a: 'add',
   r: 'roll',
+  g: 'region',
   q: 'quit',
 }
 const HELP =
@@ -56,7 +57,7 @@ export function listen(order: (verb: string, shard: string) => void, exists: (sh
       // Pressing 1, then 2 chooses shard 12, if there is one.
       const both = commands.chosen + pressed
       commands.chosen = both.length <= MOST_DIGITS && exists(both) ? both : exists(pressed) ? pressed : ''
-    } else if (verb !== undefined) order(verb, verb === 'roll' ? '' : commands.chosen)
+    } else if (verb !== undefined) order(verb, verb === 'roll' || verb === 'region' ? '' : commands.chosen)
   })
   return commands
 }

@@ -3,6 +3,7 @@
 import type { ClusterStatus, LogLevel, Stored } from '@tickmesh/server/authors'
 import type { BuiltFolders } from '../project/built-game.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
+import type { Trial } from './trial-regions.ts'
 
 /**
  * The variable that gives a shard its `ShardRole`, as JSON. An open channel for messages does not show that there is a
@@ -16,6 +17,8 @@ export interface ShardRole {
   readonly build: BuiltFolders
   /** Whether the supervisor is the cluster's authority, unless the shard joins other machines. */
   readonly usesAuthority: boolean
+  /** Set under `tickmesh cluster --regions`. */
+  readonly trial?: Trial | undefined
   /** Whether the supervisor has opened the pipe of `ControlChannel`. One of an earlier release has not. */
   readonly hasPipe?: boolean
   /** Set if players come through the supervisor's port. `clusterPort` may be 0. */

@@ -4,7 +4,7 @@ import type { Supervisor } from './supervisor.ts'
 const SAME_SIGNAL_MS = 300
 
 /** Returns a handler for signals. The first signal calls `stop`. A later one kills all shards, and ends this process. */
-export function stopper(supervisor: Supervisor, stop: () => Promise<void>): () => void {
+export function stopper(supervisor: Pick<Supervisor, 'killAll'>, stop: () => Promise<void>): () => void {
   let firstMs: number | undefined
   return () => {
     if (firstMs === undefined) {

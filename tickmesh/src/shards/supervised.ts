@@ -3,7 +3,9 @@
 import { Socket } from 'node:net'
 import type { Authority, Log, ServeOptions, Server, Variables } from '@tickmesh/server/authors'
 import { glanceAt } from '@tickmesh/server/internal'
-import { messageOf } from '@tickmesh/shared/internal'
+import { Impairment } from '@tickmesh/shared'
+import { impairLink, type Link, messageOf } from '@tickmesh/shared/internal'
+import { realTime } from '../local/real-time.ts'
 import { startOptions } from '../project/built-game.ts'
 import { explained } from '../project/explained.ts'
 import { pageUrl } from '../project/page-url.ts'
@@ -53,12 +55,13 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
     // The shards of `tickmesh cluster` get folders of their own only with --journal-dir.
     keepsMatches = hasJournals && read.keepMatches === true
     const shareDatabase = (where: string) => supervisor.ask('shareDatabase', { where, hasJournals }, DATABASE_MS)
-    const options = { ...read, keepMatches: keepsMatches, shareDatabase, supervisorFolder }
+    const distance = role.trial && { wrapLink: delayed(role.trial.rttMs, read.wrapLink) }
+    const options = { ...read, ...distance, keepMatches: keepsMatches, shareDatabase, supervisorFolder }
     if (!role.usesAuthority || options.cluster === undefined) return options
     return { ...options, cluster: { ...options.cluster, authority: authorityOf(supervisor) } }
   }
   try {
-    obey(await startBuilt(role.build, settings), role, control, keepsMatches)
+    obey(await startBuilt(role.build, settings, role.trial?.ports), role, control, keepsMatches)
   } catch (error) {
     await say({ t: 'failed', problem: explained(error) ?? ((error instanceof Error && error.stack) || String(error)) })
     return 1
@@ -76,6 +79,12 @@ function restoreOperatorKey({ sharing, operatorKey }: ShardRole): Variables {
   if (operatorKey === null) delete process.env.TICKMESH_CLUSTER_KEY
   else process.env.TICKMESH_CLUSTER_KEY = operatorKey
   return { TICKMESH_CLUSTER_KEY }
+}
+
+/** Adds the round trip to each player's connection, as `tickmesh dev --rtt` does. */
+function delayed(rttMs: number, wrapLink = (link: Link) => link): (link: Link) => Link {
+  const direction = () => new Impairment({ delayMs: rttMs / 2 })
+  return (link) => wrapLink(impairLink(link, realTime, { out: direction(), in: direction() }))
 }
 
 function obey(server: Server, { build, sharing }: ShardRole, control: ControlChannel, keepsMatches: boolean): void {

@@ -20,6 +20,8 @@ export interface SupervisorOptions {
   /** How long matches may play on when their shard is drained, and cannot give them away. By default its own setting. */
   readonly drainMs?: number | undefined
   readonly calls?: MachineCalls
+  /** A database that several supervisors share. Its owner closes it. */
+  readonly database?: SharedDatabase
   /** Gets what happens, and what shards print. */
   say(line: string, about: Pick<LogLine, 'level' | 'event'>): void
   /** Called when one of the first shards fails at its first start. */
@@ -159,7 +161,7 @@ export class Supervisor {
       build,
       { ...launch, variables },
       {
-        calls: { ...this.#authority.calls, ...this.#database.calls, ...options.calls },
+        calls: { ...this.#authority.calls, ...(options.database ?? this.#database).calls, ...options.calls },
         ended: (ended) => this.#ended(ended, attempt),
         said: (line) => options.say(`shard-${number}: ${line}`, { level: 'warn', event: 'shard-output' }),
       },

@@ -24,6 +24,8 @@ export interface PageOptions {
    * there is a lobby: its script finds `cluster` in `performance.getEntriesByType('navigation')[0].serverTiming`.
    */
   readonly cluster?: boolean
+  /** @internal Under `tickmesh cluster --regions`: the port of each region. The client uses them in place of its own list. */
+  readonly regionPorts?: Readonly<Record<string, number>>
 }
 
 /** Matches a Host header that is safe to repeat in another header. */
@@ -41,9 +43,10 @@ const UNFRAMED_HEADERS = { 'Cross-Origin-Opener-Policy': 'same-origin', 'Cross-O
 /** Returns the headers for one request. `host` is its Host header. For your own web server; `servePage` sends them. */
 export function pageHeaders(host: string | undefined, options: PageOptions = {}): Record<string, string> {
   checkOptions('pageHeaders', options)
+  const regions = Object.entries(options.regionPorts ?? {}).map(([name, port]) => `region-${name};desc=${port}`)
   const headers = {
     'X-Content-Type-Options': 'nosniff',
-    ...(options.cluster === true && { 'Server-Timing': 'cluster' }),
+    ...(options.cluster === true && { 'Server-Timing': ['cluster', ...regions].join(', ') }),
   }
   if (isStrict(options)) {
     const policy = contentSecurityPolicy(host, options)

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path'
 import { readSettings, type Variables } from '@tickmesh/server/authors'
 import { expect, it } from 'vitest'
-import { clusterLayout } from '../../src/shards/cluster-layout.ts'
+import { clusterLayout, localClusters } from '../../src/shards/cluster-layout.ts'
 import { readClusterSettings } from '../../src/shards/cluster-settings.ts'
 
 function shard(number: number, line: string, variables: Variables = {}) {
@@ -67,4 +67,20 @@ it('the URL of the database is in no argument, and what is no path does not beco
   expect([args.join().includes('secret'), options.database]).toEqual([false, 'postgres://a:secret@localhost/x'])
   for (const line of ['--record false', '--journal-dir false']) expect(() => shard(1, line)).toThrow('a word for off')
   expect(() => shard(1, '--shards 3', { TICKMESH_RECORD: 'off' })).toThrow('a word for off')
+})
+
+it('each region is a cluster with a name, ports and folders of its own', () => {
+  const settings = readClusterSettings(['--regions', 'eu=20, us-east=110ms', '--port', '9000'], {})
+  const [, us] = localClusters(settings, '/memory')
+  const launch = us && clusterLayout(us.settings, us.memory)(1)
+  expect(us?.trial).toEqual({ rttMs: 110, ports: { eu: 9000, 'us-east': 9100 } })
+  expect(readSettings(launch?.args ?? [], {})).toMatchObject({
+    port: 9100,
+    region: 'us-east',
+    cluster: { cluster: 'local-us-east', port: 8046, found: ['shard-1'], dataDir: expect.stringContaining('us-east') },
+  })
+})
+
+it.each(['', 'EU', 'eu=', 'eu=-1', 'eu=1001', 'eu:20', 'eu,eu', 'eu,'])('refuses --regions "%s"', (regions) => {
+  expect(() => readClusterSettings([`--regions=${regions}`], {})).toThrow(/--regions/)
 })
