@@ -1,6 +1,7 @@
 /** What the other entries of Tickmesh use of the client. Games cannot rely on it. */
 
 export { readServerMessage } from './connection/read-control.ts'
+export { regionForLink } from './join.ts'
 export { EndListeners } from './listeners.ts'
 export { addStyle } from './page/add-style.ts'
 export { drawnOrigin } from './play/drawn-origin.ts'

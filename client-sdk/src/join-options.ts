@@ -18,6 +18,11 @@ export interface JoinOptions<S extends Shape> {
   /** Id of the room; `'main'` by default. The server creates it if it does not exist. */
   readonly room?: string
   /**
+   * With a list of regions: the one to join in, even if it is down or full. By default the nearest that has room. A
+   * room's code, and the home of a persistent room, take precedence.
+   */
+  readonly region?: string | undefined
+  /**
    * If the room is full, joins the next one instead: `main-2` after `main`, then `main-3`, and so on, up to 30 rooms. Off
    * by default, because friends who follow the same link want to meet. `room.id` says which room it is.
    */
@@ -85,8 +90,8 @@ export interface JoinOptions<S extends Shape> {
    * `joinAgain`, travel and lobby reservations keep the same guest.
    *
    * The client has one secret for each URL that you pass to `join` or `lobby`, without its query. It sends the secret
-   * only to that server, and to shards that the server redirects it to. The URLs in one list for `lobby` share a
-   * secret.
+   * only to that server, and to shards that the server redirects it to. The URLs in one list, of shards or of regions,
+   * share a secret.
    */
   readonly guest?: string
   /** A signed ticket for a reserved seat; valid for one join. It names the room, so `room` may be left out. */
@@ -108,10 +113,10 @@ export interface JoinOptions<S extends Shape> {
 }
 
 /**
- * Options for joining with a lobby reservation. The reservation supplies `room` and `ticket`, and makes `overflow`
+ * Options for joining with a lobby reservation. The reservation supplies `room`, `region` and `ticket`, and makes `overflow`
  * unnecessary.
  */
-export type PlaceOptions<S extends Shape> = Omit<JoinOptions<S>, 'room' | 'ticket' | 'overflow'>
+export type PlaceOptions<S extends Shape> = Omit<JoinOptions<S>, 'room' | 'ticket' | 'overflow' | 'region'>
 
 /** The options of `join` that belong to one game. All others stay when the player travels into another game. */
 export type GameOptions<S extends Shape> = Pick<JoinOptions<S>, 'sample' | 'inputDelayTicks' | 'maxRollbackTicks'>

@@ -21,6 +21,8 @@ import { watchPage } from './page/watch-page.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { reportToConsole, watchedPrediction } from './play/watched-prediction.ts'
 import { realHost } from './real-host.ts'
+import { CLIENT_PARTS } from './regions/client-parts.ts'
+import { isPlace, type Regions } from './regions/regions-api.ts'
 import type { Room } from './room.ts'
 import type { Redial } from './session/attempt.ts'
 import { keeperOf } from './session/guest-keeper.ts'
@@ -43,29 +45,49 @@ const MOMENT_MS = 1_000
  * refers to the server that served the page. Resolves once there is something to draw. Rejects with a NetError, such as
  * CONNECT_FAILED, ROOM_FULL or SCHEMA_MISMATCH; `retryOf(error.code)` of `tickmesh` says whether to try again. With
  * `retryMs`, `join` retries automatically. You can reuse a lobby reservation, but it guarantees a seat only the first
- * time.
+ * time. With a list of regions, the client joins in the nearest one that is neither down nor full.
  *
  *     const room = await join(game, '/tickmesh', { room: 'final', sample: () => ({ move }) })
  *     room.onFrame((view) => draw(view))
  */
-export function join<S extends Shape>(game: Game<S>, url: string, options?: JoinOptions<S>): Promise<Room<S>>
+export function join<S extends Shape>(game: Game<S>, url: string | Regions, options?: JoinOptions<S>): Promise<Room<S>>
 export function join<S extends Shape>(game: Game<S>, place: LobbyPlace, options?: PlaceOptions<S>): Promise<Room<S>>
 export async function join<S extends Shape>(
   game: Game<S>,
-  where: string | LobbyPlace,
+  where: string | Regions | LobbyPlace,
   options: JoinOptions<S> = {},
 ): Promise<Room<S>> {
   checkOptions('join', options)
   const full = await withSyncTest(options)
-  const once = () => (typeof where === 'string' ? joinFromPage(game, where, full) : joinAtPlace(game, where, full))
-  return joinPatiently(realHost(), options, once)
+  return joinPatiently(realHost(), options, () => joinAnywhere(game, where, full))
 }
 
-function joinAtPlace<S extends Shape>(
+/** The code for regions is loaded only by pages that have them. */
+const loadRegions = () => import('./regions/join-regions.ts')
+
+/** The region for a new invite link to a room. */
+export async function regionForLink(regions: Regions, room: string): Promise<string> {
+  return (await loadRegions()).regionOfNewLink(regions, room, CLIENT_PARTS)
+}
+
+export function joinAnywhere<S extends Shape>(
   game: Game<S>,
-  place: LobbyPlace,
+  where: string | Regions | LobbyPlace,
   options: HandshakeOptions<S>,
 ): Promise<Room<S>> {
+  const inRegions = async (regions: Regions, place?: LobbyPlace) =>
+    (await loadRegions()).joinInRegions(game, regions, place, options, joinAt, CLIENT_PARTS)
+  if (typeof where === 'string') return joinAt(game, where, options)
+  if (!isPlace(where)) return inRegions(where)
+  return where.regions ? inRegions(where.regions, where) : joinAt(game, where, options)
+}
+
+function joinAt<S extends Shape>(
+  game: Game<S>,
+  place: string | LobbyPlace,
+  options: HandshakeOptions<S>,
+): Promise<Room<S>> {
+  if (typeof place === 'string') return joinFromPage(game, place, options)
   const { url, lobby } = place
   const urls = lobby === undefined ? [] : [serverUrl(url), lobby]
   const who = VISITORS.get(place) ?? { keeper: keeperOf(realHost(), [lobby ?? serverUrl(url)], options.guest) }
@@ -74,7 +96,7 @@ function joinAtPlace<S extends Shape>(
 }
 
 /** Joins at a URL that may lack its host. If the server refuses the page, the error says why. */
-export async function joinFromPage<S extends Shape>(
+async function joinFromPage<S extends Shape>(
   game: Game<S>,
   where: string,
   options: HandshakeOptions<S>,

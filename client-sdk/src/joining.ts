@@ -32,6 +32,8 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly prediction?: PlayChoices['prediction']
   readonly strictInputs?: boolean
   readonly keeper?: GuestKeeper
+  /** Becomes `room.region`. */
+  readonly inRegion?: string | undefined
   /** The `options` of the travel that has led here. */
   readonly carried?: object | undefined
   /** The file name of the page's script, by which the server recognizes pages of an earlier version. */

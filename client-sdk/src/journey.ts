@@ -7,16 +7,21 @@ import { join } from './join.ts'
 import type { GameOptions, JoinOptions } from './join-options.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { realHost } from './real-host.ts'
+import { isPlace, type Regions } from './regions/regions-api.ts'
 import type { Room } from './room.ts'
 import { type JoinAgainOptions, keepJoining } from './session/join-again.ts'
 import { isOtherVersion } from './session/other-version.ts'
 import { standIn } from './stand-in.ts'
 
 /**
- * The URL of a server, a seat reservation from the lobby, or a function that joins, such as
+ * The URL of a server, a list of regions, a seat reservation from the lobby, or a function that joins, such as
  * `(options) => playLocally(game, rules, options)`.
  */
-export type PlayTarget<S extends Shape> = string | LobbyPlace | ((options: JoinOptions<S>) => Promise<Room<S>>)
+export type PlayTarget<S extends Shape> =
+  | string
+  | Regions
+  | LobbyPlace
+  | ((options: JoinOptions<S>) => Promise<Room<S>>)
 
 /** A game into which the player may travel: see `otherGame`. */
 export interface OtherGame {
@@ -71,7 +76,8 @@ export class Journey {
       url,
       room = 'main',
       ticket,
-    } = typeof where === 'string' ? { ...asked, url: where } : { ...where, url: where.lobby ?? where.url }
+      region,
+    } = isPlace(where) ? { ...where, url: where.regions ?? where.lobby ?? where.url } : { ...asked, url: where }
     if (IN_DEVELOPMENT && standIn.choose && this.#games.length > 1) {
       this.now = (await standIn.choose(this.#games)) ?? first
       return join(this.now.game, url, asked)
@@ -82,7 +88,7 @@ export class Journey {
     const stored = this.#host.page?.read(this.#key)
     if (stored !== undefined) {
       const to: Travel = JSON.parse(stored)
-      const there = { ...asked, room: to.room, carried: to.options, overflow: false, retryMs: 0 }
+      const there = { ...asked, region, room: to.room, carried: to.options, overflow: false, retryMs: 0 }
       const last = await this.#reach(
         to,
         ({ game, options }) => join(game, url, { ...there, ...options }),
@@ -91,7 +97,7 @@ export class Journey {
       )
       if (last !== undefined) return last
     }
-    return typeof where === 'string' ? join(first.game, where, asked) : join(first.game, where, asked)
+    return isPlace(where) ? join(first.game, where, asked) : join(first.game, where, asked)
   }
 
   /** Joins the room that follows an ended room: its destination, or else the same room again. */

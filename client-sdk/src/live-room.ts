@@ -38,6 +38,7 @@ const DEFAULT_MAX_REWIND_MS = 500
 export interface LiveRoomOptions extends Omit<PlayChoices, 'sample'>, SessionOptions {
   readonly sample: PlayChoices['sample'] | undefined
   readonly report?: Report | undefined
+  readonly inRegion?: string | undefined
   readonly again: (options: JoinAgainOptions) => Promise<object>
   readonly joinDestination: (game: Game, options?: object) => Promise<object>
 }
@@ -52,6 +53,7 @@ export interface RoomObserver {
 
 export class LiveRoom {
   readonly id: string
+  readonly region: string | undefined
   readonly seat: Seat
   readonly resumed: boolean
   readonly created: Welcome['created']
@@ -79,6 +81,7 @@ export class LiveRoom {
     this.#game = game
     this.#host = host
     this.id = welcome.roomId
+    this.region = options.inRegion
     this.seat = welcome.seat
     this.resumed = welcome.resumed === true
     this.created = welcome.created

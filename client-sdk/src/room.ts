@@ -94,6 +94,8 @@ export type FrameView<S extends Shape> = ReadonlyWorldView<S> & {
  */
 export interface Room<S extends Shape> {
   readonly id: string
+  /** The room's region, if the client has a list of regions. */
+  readonly region?: string | undefined
   /** The player's own seat, from 1; 0 for a spectator. */
   readonly seat: Seat
   /** The player's own team, as the rules have set it (`player.team`). 0: none. */

@@ -1,7 +1,7 @@
 /** `spectate`: watches a room without playing in it, some time behind the match. */
 import type { Game, Shape } from '@tickmesh/shared'
 import { checkOptions, type Link } from '@tickmesh/shared/internal'
-import { joinFromPage } from './join.ts'
+import { joinAnywhere } from './join.ts'
 import type { JoinOptions } from './join-options.ts'
 import type { JoinOverOptions } from './join-over.ts'
 import { DEFAULT_TIMEOUT_MS } from './joining.ts'
@@ -10,6 +10,7 @@ import { joinWith } from './own-link.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { Watching } from './play/watching.ts'
 import { realHost } from './real-host.ts'
+import type { Regions } from './regions/regions-api.ts'
 import type { Room } from './room.ts'
 import { joinPatiently } from './session/join-again.ts'
 
@@ -17,6 +18,7 @@ export interface SpectateOptions<S extends Shape>
   extends Pick<
     JoinOptions<S>,
     | 'room'
+    | 'region'
     | 'signal'
     | 'development'
     | 'wrapLink'
@@ -41,7 +43,8 @@ export interface SpectateOptions<S extends Shape>
 }
 
 /**
- * Watches a room. The server must allow it (`spectators` of `serve`). `url` is as for `join`.
+ * Watches a room. The server must allow it (`spectators` of `serve`). `url` is as for `join`. With a list of regions,
+ * the client watches in the nearest one that has the room.
  *
  * The room is like a player's, with seat 0. `press` and `send` throw BAD_STATE. Everything that you see, events
  * included, happened `delayMs` ago. After the match has ended, you still see it to its end. Resolves once there is
@@ -53,11 +56,11 @@ export interface SpectateOptions<S extends Shape>
  */
 export async function spectate<S extends Shape>(
   game: Game<S>,
-  url: string,
+  url: string | Regions,
   options: SpectateOptions<S> = {},
 ): Promise<Room<S>> {
   checkOptions('spectate', options)
-  return joinPatiently(realHost(), options, () => joinFromPage(game, url, watching(options)))
+  return joinPatiently(realHost(), options, () => joinAnywhere(game, url, watching(options)))
 }
 
 /**

@@ -192,7 +192,7 @@ async function openRooms<S extends Shape>(
   opened.push(database)
   const loginCheck = database && (await loginsWith?.(database.issuers))
   const ranks = database && (await ranksOf(options, games, database))
-  const ofLobby = { log, ranks, onBan: record.addLobbyBan }
+  const ofLobby = { log, ranks, onBan: record.addLobbyBan, region: options.region }
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
@@ -361,7 +361,7 @@ async function ranksOf({ lobby }: ServeOptions, games: QueueGames, { saves }: Se
   return { boards: saves.boards, openQueues: setUpQueues(queues, games, saves) }
 }
 
-type LobbyParts = Pick<OwnLobbyOptions, 'log' | 'ranks' | 'onBan'>
+type LobbyParts = Pick<OwnLobbyOptions, 'log' | 'ranks' | 'onBan' | 'region'>
 
 /** Cluster code is loaded only here, because most servers run alone. */
 async function shardOf(

@@ -83,6 +83,15 @@ export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition
 export { groundOf } from './game/up.ts'
 export { MAX_BUILD_NAME, ROOM_OF_OTHER_VERSION, SERVER_UPDATING, versionsFit, versionText } from './game/version.ts'
 export { hasOwn } from './has-own.ts'
+export {
+  CODE_LETTERS,
+  codeWithoutRegion,
+  codeWithRegion,
+  isRegionalCode,
+  PARTY_CODE_LENGTH,
+  pastedPartyCode,
+  ROOM_CODE_LENGTH,
+} from './join-code.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,

@@ -1,10 +1,15 @@
 /** `roomAddress`: the page's address names the room, so that links invite, and Back and Forward work. */
+import type { Regions } from '@tickmesh/client'
+import { regionForLink } from '@tickmesh/client/internal'
 import { type LobbyPlace, NetError } from '@tickmesh/shared/authors'
-import { checkOptions, isRoomId } from '@tickmesh/shared/internal'
+import { checkOptions, isRegionalCode, isRoomId } from '@tickmesh/shared/internal'
 
 export interface RoomAddressOptions {
-  /** The URL of the server for rooms that an invite link names; `/tickmesh` by default. */
-  readonly url?: string
+  /**
+   * The URL of the server for rooms that an invite link names; `/tickmesh` by default. With a list of regions, links
+   * name the region too: `/#eu.kitten`. A link that names none leads to the first region.
+   */
+  readonly url?: string | Regions
   /** With `parameter: 'room'`, links look like `/?room=kitten`. By default they look like `/#kitten`. */
   readonly parameter?: string
 }
@@ -12,8 +17,11 @@ export interface RoomAddressOptions {
 export interface RoomAddress {
   /** The room in the current URL, to pass to `join`. Undefined if the URL names none. */
   readonly place: LobbyPlace | undefined
-  /** Navigates to a room, given a lobby reservation or a room id. The Back button then returns here. */
-  enter(room: LobbyPlace | string): void
+  /**
+   * Navigates to a room, given a lobby reservation or a room id. The Back button then returns here. With a list of
+   * regions, an id leads to `region`, or else to the nearest region, once that is known.
+   */
+  enter(room: LobbyPlace | string, region?: string): void
   /** Goes to the address without a room. */
   leave(): void
   /**
@@ -37,7 +45,7 @@ export interface RoomAddress {
 export function roomAddress(options: RoomAddressOptions = {}): RoomAddress {
   checkOptions('roomAddress', options)
   const { url = '/tickmesh', parameter } = options
-  let known: LobbyPlace | undefined
+  let known: Named | undefined
   const go = (room: string) => {
     history.pushState(null, '', addressOf(room, parameter))
     // Browsers report only what their own buttons and links do.
@@ -46,18 +54,26 @@ export function roomAddress(options: RoomAddressOptions = {}): RoomAddress {
   const address: RoomAddress = {
     /** The same object as before while the address leads to the same place. */
     get place() {
-      const found = roomNow(parameter)
-      if (typeof found !== 'string') known = found
-      else if (known?.room !== found || known.ticket !== undefined) known = { room: found, url }
-      return known
+      const name = nameNow(parameter)
+      if (reserved?.name !== name) reserved = undefined
+      if (name !== known?.name || known.place?.ticket !== undefined) known = { name, place: placeOf(name, url) }
+      known = reserved ?? known
+      return known.place
     },
-    enter(where) {
-      const room = typeof where === 'string' ? where : where.room
+    enter(where, region) {
+      const place: Pick<LobbyPlace, 'room' | 'region'> = typeof where === 'string' ? { room: where } : where
+      const { room, region: there = region } = place
       if (!isRoomId(room)) {
         throw new NetError('BAD_ARGUMENT', `"${room}" is not a room's id.`, 'Use 1 to 64 letters, digits, "_" and "-".')
       }
-      reserved = typeof where === 'string' ? undefined : where
-      go(room)
+      if (typeof url !== 'string' && typeof where === 'string' && there === undefined) {
+        const from = location.href
+        return void regionForLink(url, room).then((found) => location.href === from && address.enter(room, found))
+      }
+      const hasRegion = there !== undefined && typeof url !== 'string'
+      const name = hasRegion && !isCodeOf(there, room) ? `${there}.${room}` : room
+      reserved = typeof where === 'string' ? undefined : { name, place: where }
+      go(name)
     },
     leave: () => go(''),
     follow(show) {
@@ -88,13 +104,28 @@ export function roomAddress(options: RoomAddressOptions = {}): RoomAddress {
 }
 
 /** The place from the lobby to which `enter` went. Its ticket serves once, so it is forgotten when the player leaves. */
-let reserved: LobbyPlace | undefined
+let reserved: Named | undefined
 
-function roomNow(parameter: string | undefined): LobbyPlace | string | undefined {
+interface Named {
+  /** What stands for the place in the address: a room's id, perhaps behind its region and a dot. */
+  readonly name: string
+  readonly place: LobbyPlace | undefined
+}
+
+function nameNow(parameter: string | undefined): string {
   const { hash, searchParams } = new URL(location.href)
-  const room = parameter === undefined ? hash.slice(1) : searchParams.get(parameter)
-  if (reserved?.room !== room) reserved = undefined
-  return isRoomId(room) ? (reserved ?? room) : undefined
+  return parameter === undefined ? hash.slice(1) : (searchParams.get(parameter) ?? '')
+}
+
+function placeOf(name: string, url: string | Regions): LobbyPlace | undefined {
+  if (typeof url === 'string') return isRoomId(name) ? { room: name, url } : undefined
+  const [, region, room] = /^(?:([a-z\d-]+)\.)?(.*)/.exec(name) ?? []
+  // `join` looks up the URL.
+  return isRoomId(room) ? { room, url: '', regions: url, ...(region && { region }) } : undefined
+}
+
+function isCodeOf(region: string, room: string): boolean {
+  return isRegionalCode(room) && room.slice(0, room.lastIndexOf('-')) === region.toUpperCase()
 }
 
 function addressOf(room: string, parameter: string | undefined): URL {

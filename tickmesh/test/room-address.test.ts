@@ -137,3 +137,20 @@ it('a join that ends because the player went elsewhere is no unhandled error', a
   process.off('unhandledRejection', unhandled)
   expect(unhandled).not.toHaveBeenCalled()
 })
+
+it('with regions, a link names the region unless its code does, and leads back to it', async () => {
+  const regions = { eu: 'wss://eu.example', 'us-east': 'wss://us.example' }
+  const tab = new Tab('https://party.example/#kitten')
+  const address = roomAddress({ url: regions })
+  expect(address.place).toEqual({ room: 'kitten', url: '', regions })
+  const place = { room: 'k7pq2xw', url: 'wss://us-1.example', ticket: 't', region: 'us-east', regions }
+  address.enter(place)
+  expect(tab.location.href).toBe('https://party.example/#us-east.k7pq2xw')
+  expect(address.place).toBe(place)
+  address.enter('k7pq2xw', 'eu')
+  expect(address.place).toEqual({ room: 'k7pq2xw', url: '', region: 'eu', regions })
+  tab.go(-1)
+  expect(address.place).toEqual({ room: 'k7pq2xw', url: '', region: 'us-east', regions })
+  address.enter('US-EAST-E4MESK')
+  await expect.poll(() => tab.location.href).toBe('https://party.example/#US-EAST-E4MESK')
+})

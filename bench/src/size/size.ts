@@ -19,7 +19,10 @@ import { charactersBySource } from './source-map.ts'
 export const COLYSEUS_GZIP_BYTES = 67_926
 const PROJECTS = { minimal: 'minimal', usual: 'usual', dots: '../../../examples/starters/dots' }
 /** The client's dynamic imports. `size.browser.test.ts` checks this list in a browser. */
-const DYNAMIC_IMPORTS: DynamicImports = { later: [], onUse: ['webrtc-link', 'repeat-test', 'console-rooms'] }
+const DYNAMIC_IMPORTS: DynamicImports = {
+  later: [],
+  onUse: ['webrtc-link', 'repeat-test', 'console-rooms', 'join-regions'],
+}
 const SHOWN_MODULES = 25
 
 export interface Weighed {

@@ -16,8 +16,8 @@ import {
   isErrorCode,
   type Link,
   type LobbyServerMessage,
-  pastedCode,
   pastedId,
+  pastedPartyCode,
   roomOrder,
 } from '@tickmesh/shared/internal'
 import { keepUnchanged } from '../keep-unchanged.ts'
@@ -182,7 +182,7 @@ export class LiveLobby implements Lobby {
   }
 
   joinParty(code: string): Promise<LobbyParty> {
-    return this.#askParty({ t: 'party', act: 'join', code: typeof code === 'string' ? pastedCode(code) : code })
+    return this.#askParty({ t: 'party', act: 'join', code: typeof code === 'string' ? pastedPartyCode(code) : code })
   }
 
   leaveParty(): void {
@@ -411,8 +411,10 @@ export class LiveLobby implements Lobby {
   }
 
   /** A server that runs alone gives no URL: the room is where the lobby is. */
-  #reachable(place: LobbyPlace): LobbyPlace {
+  #reachable({ room, url, ticket }: LobbyPlace): LobbyPlace {
     const lobby = this.#options.url()
+    // The other fields decide which guest secret the client shows, so a server must not set them.
+    const place = { room, url, ...(ticket !== undefined && { ticket }) }
     const whole = place.url === '' ? { ...place, url: lobby } : { ...place, lobby }
     if (this.#hasAccount) VISITORS.set(whole, this.#options.visitor)
     return whole

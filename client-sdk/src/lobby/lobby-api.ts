@@ -21,6 +21,8 @@ export interface LobbyOptions {
   readonly auth?: string | (() => string | Promise<string>)
   /** The secret of a guest, as for `join`. */
   readonly guest?: string
+  /** With a list of regions: the one to enter, even if it is down or full. By default the nearest that has room. */
+  readonly region?: string | undefined
   /** Which rooms to show at first; any by default. Change it with `setFilter`. */
   readonly filter?: LobbyFilter
   /**
@@ -42,7 +44,7 @@ export interface CreateOptions {
   /** Id of the new room: 1 to 64 letters, digits, "_" and "-". Random by default. */
   readonly room?: string
   /**
-   * At most 16 strings, numbers or booleans, such as mode and region. The game's `onCreate` gets them; filters and
+   * At most 16 strings, numbers or booleans, such as mode and map. The game's `onCreate` gets them; filters and
    * quick matches search by them.
    */
   readonly attributes?: LobbyAttributes
@@ -61,7 +63,7 @@ export interface CreateOptions {
 }
 
 export interface MatchOptions {
-  /** Attributes that the room must have, such as mode and region. If a new room is made, it gets them. */
+  /** Attributes that the room must have, such as mode and map. If a new room is made, it gets them. */
   readonly attributes?: LobbyAttributes
   /**
    * Prefers rooms whose attribute `skill` is near this number. Rooms further away than `skillRange` (300 by default)
@@ -85,6 +87,11 @@ export interface QueueOptions {
 export interface Lobby {
   /** Your id in the list `present`. It stays the same when the lobby reconnects, and when the page is reloaded. */
   readonly you: string
+  /**
+   * With a list of regions: the one whose rooms, people and chat you see. It changes when `joinParty` gets a code of
+   * another region. The listeners then get that region's lists, and `you` is new.
+   */
+  readonly region?: string | undefined
   /** False while the lobby reconnects. */
   readonly connected: boolean
   /**

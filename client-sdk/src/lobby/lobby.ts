@@ -4,8 +4,11 @@ import { checkOptions, LOBBY_LISTS, PROTOCOL_VERSION } from '@tickmesh/shared/in
 import { withReason } from '../connection/refused-page.ts'
 import { serverUrl } from '../connection/server-url.ts'
 import type { Dial } from '../join.ts'
-import type { ClientHost, ClientPage } from '../play/client-host.ts'
+import { wasReloaded } from '../page/was-reloaded.ts'
+import type { ClientHost, ClientPage, GuestKeeper } from '../play/client-host.ts'
 import { realHost } from '../real-host.ts'
+import { CLIENT_PARTS } from '../regions/client-parts.ts'
+import type { Regions } from '../regions/regions-api.ts'
 import { keeperOf } from '../session/guest-keeper.ts'
 import { isOtherVersion } from '../session/other-version.ts'
 import { SavedSession } from '../session/saved-session.ts'
@@ -23,8 +26,9 @@ const CANCELLED: CloseReason = {
 
 /**
  * Connects to the lobby of a server or cluster: a live list of rooms, with matchmaking, parties and chat. `urls` is the
- * URL of the server, as for `join`, or the URLs of several shards; if one fails, the next is tried. Resolves when the
- * list of rooms has arrived. Rejects with a NetError, such as CONNECT_FAILED, TIMED_OUT, UNAUTHENTICATED,
+ * URL of the server, as for `join`, or the URLs of several shards; if one fails, the next is tried. With a list of
+ * regions, the client enters the nearest one that is neither down nor full. Resolves when the list of rooms has
+ * arrived. Rejects with a NetError, such as CONNECT_FAILED, TIMED_OUT, UNAUTHENTICATED,
  * SCHEMA_MISMATCH, or BAD_STATE if the server has no lobby: see the option `lobby` of `serve`.
  *
  *     const visit = await lobby(game, '/tickmesh', { name: 'Ada' })
@@ -32,23 +36,27 @@ const CANCELLED: CloseReason = {
  */
 export async function lobby<S extends Shape>(
   game: Game<S>,
-  urls: string | readonly string[],
+  urls: string | readonly string[] | Regions,
   options: LobbyOptions = {},
 ): Promise<Lobby> {
-  const full = (typeof urls === 'string' ? [urls] : urls).map((url) => serverUrl(url))
-  return withReason((open) => lobbyOver(game, full, options, { ...realHost(), wasReloaded: wasReloaded() }, open))
+  const enter = (given: readonly string[], asked: LobbyOptions, keeper?: GuestKeeper): Promise<Lobby> => {
+    const full = given.map((url) => serverUrl(url))
+    const host = { ...realHost(), wasReloaded: wasReloaded(), keeper }
+    return withReason((open) => lobbyOver(game, full, asked, host, open))
+  }
+  if (typeof urls === 'string') return enter([urls], options)
+  if (isList(urls)) return enter(urls, options)
+  return (await import('../regions/lobby-regions.ts')).lobbyInRegions(urls, options, enter, CLIENT_PARTS)
 }
 
-function wasReloaded(): boolean {
-  return performance.getEntriesByType?.('navigation').some((entry) => 'type' in entry && entry.type === 'reload')
-}
+const isList: (urls: unknown) => urls is readonly string[] = Array.isArray
 
 /** @internal Like `lobby`, with a clock and links of your own. For tests. */
 export async function lobbyOver<S extends Shape>(
   game: Game<S>,
   urls: readonly string[],
   options: LobbyOptions,
-  host: ClientHost & { readonly wasReloaded?: boolean },
+  host: ClientHost & { readonly wasReloaded?: boolean; readonly keeper?: GuestKeeper | undefined },
   open: Dial,
 ): Promise<Lobby> {
   checkOptions('lobby', options)
@@ -63,7 +71,7 @@ export async function lobbyOver<S extends Shape>(
     )
   if (signal?.aborted === true) throw new NetError(CANCELLED.code, CANCELLED.message, '')
   const about = { t: 'lobby', protocol: PROTOCOL_VERSION, game: game.id, schema: game.schemaHash >>> 0 }
-  const keeper = keeperOf(host, urls, options.guest)
+  const keeper = host.keeper ?? keeperOf(host, urls, options.guest)
   const hello = async (shown: LobbyFilter, resume: string): Promise<object> => {
     const credential = typeof auth === 'function' ? await auth() : auth
     return {

@@ -4,6 +4,7 @@ import { type Game, NetError, retryOf, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import type { JoinOptions } from '../join-options.ts'
 import { Journey, type OtherGame, otherGame, type PlayTarget } from '../journey.ts'
+import { isPlace } from '../regions/regions-api.ts'
 import type { Room } from '../room.ts'
 import type { ReloadWhen } from './auto-reload.ts'
 import { statusLine } from './status-line.ts'
@@ -53,7 +54,7 @@ export function keepPlaying<S extends Shape>(
   const reloadWhen =
     typeof when === 'function' ? (room: object) => journey.now === first && when(room as Room<S>) : when
   const line = statusLine<Room<Shape>>({ ...texts, reloadWhen })
-  const place = typeof where === 'object' ? where : undefined
+  const place = typeof where === 'object' && isPlace(where) ? where : undefined
   const asked: JoinOptions<S> = {
     retryMs: RETRY_MS,
     overflow: (options.room ?? 'main') === 'main',

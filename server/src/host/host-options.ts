@@ -31,6 +31,7 @@ export interface TicketSettings extends TicketKeys {
 
 export interface HostOptions {
   readonly timer: TickTimer
+  readonly region?: string | undefined
   /** For tools that play one room: `room.travel` returns false. It checks the destination's game only with `games`. */
   readonly keepsPlayers?: boolean
   /** Further games beside the first one. */

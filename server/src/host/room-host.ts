@@ -139,6 +139,7 @@ export class RoomHost<S extends Shape = Shape> {
       directory,
       lobby,
       keeper: options.keeper,
+      region: options.region,
       serverMs: () => options.clusterMs?.() ?? timer.nowMs(),
       sessionEnded: (session: Session) => this.sessions.delete(session),
       peerDropped: (code) => void this.dropped.set(code, (this.dropped.get(code) ?? 0) + 1),

@@ -5,6 +5,7 @@
 
 import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
+import { isRegionalCode } from '@tickmesh/shared/internal'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
 import { failureLine } from '../log/failure-line.ts'
@@ -157,9 +158,12 @@ export class RoomRunner {
     }
     const secretSeed = entropy()
     const begins = { secretSeed, publicSeed: hash32(secretSeed, entropy(), 0, 0) | 0 }
+    // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
+    const byCode = this.options.region !== undefined &&
+      isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
     const make = (kept?: Partial<ClusterRoom>) =>
       this.keep(
-        this.makeRoom(id, hosted, begins, { ...cluster, ...kept }, (made, groupTicks) =>
+        this.makeRoom(id, hosted, begins, { ...cluster, ...byCode, ...kept }, (made, groupTicks) =>
           loop.add(made, game.tickRate, 1, groupTicks),
         ),
       )

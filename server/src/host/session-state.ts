@@ -14,6 +14,7 @@ import type { Travels } from './travels.ts'
 
 export interface SessionHost {
   readonly keeper?: RoomKeeper | undefined
+  readonly region?: string | undefined
   readonly games: HostedGames
   readonly travels: Travels
   readonly limits: Limits

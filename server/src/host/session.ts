@@ -12,6 +12,7 @@ import {
   decodeMessage,
   INPUT,
   isLobbyHello,
+  isRecord,
   type Lane,
   type Link,
   type LinkReceiver,
@@ -249,6 +250,9 @@ export class Session implements LinkReceiver, InputReader {
     if (!decoded.ok) return this.refuse(decoded.code, `malformed message: ${decoded.problem}. See PROTOCOL.md.`)
     if (phase.name === 'new' && isLobbyHello(decoded.value))
       return new Entrance(this, this.host, this.link).receiveLobbyHello(decoded.value)
+    // A client that looks for the nearest region. It may do so until the time for its hello is over.
+    if (phase.name === 'new' && isRecord(decoded.value) && decoded.value.t === 'probe')
+      return this.send({ t: 'probed', region: this.host.region })
     const parsed = parseClientMessage(decoded.value)
     if (!parsed.ok) return this.malformed(parsed.problem)
     const { message } = parsed

@@ -3,7 +3,7 @@
  * and everyone who has joined it gets a seat in its match, also if this shard has not heard of all members yet.
  */
 import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
-import { pastedCode } from '@tickmesh/shared/internal'
+import { codeWithoutRegion, codeWithRegion, PARTY_CODE_LENGTH, pastedCode } from '@tickmesh/shared/internal'
 import type { LobbyApi, Party, Presence } from '../cluster/lobby/lobby-api.ts'
 import { AWAY } from '../cluster/lobby/people.ts'
 import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
@@ -19,6 +19,8 @@ export interface LobbyPartiesOptions {
   readonly timer: TickTimer
   readonly clients: ReadonlyMap<string, LobbyClient>
   readonly onFailure: (error: unknown) => void
+  /** Begins the codes that players see. The ids of parties lack it, so that shards without a region know them. */
+  readonly region?: string | undefined
 }
 
 /** A party member who has lost the connection to this shard, and may come back. */
@@ -93,7 +95,7 @@ export class LobbyParties {
     const { backend, timer, clients } = this.options
     const { parties } = lobby
     const { id: player } = client.about
-    const id = pastedCode(code)
+    const id = codeWithoutRegion(this.options.region, code, PARTY_CODE_LENGTH) ?? pastedCode(code)
     const untilMs = timer.nowMs() + (backend.isAlone ? 0 : HEARD_WITHIN_MS)
     while (parties.party(id) === undefined && timer.nowMs() < untilMs) await this.wait()
     if (clients.get(player) !== client)
@@ -319,7 +321,8 @@ export class LobbyParties {
       if (!isHere(person)) return { id, name, away: true }
       return versions.isBehind(person.version, present) ? { id, name, outdated: true } : { id, name }
     })
-    const view = { party, people, shown: { code: party.id, leader: party.leader, members }, versions: present }
+    const code = codeWithRegion(this.options.region, party.id)
+    const view = { party, people, shown: { code, leader: party.leader, members }, versions: present }
     this.views.set(party.id, view)
     return view
   }

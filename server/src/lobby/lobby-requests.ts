@@ -1,6 +1,6 @@
 /** Carries out what lobby clients ask for: new rooms, seats, matches, and changes of their party. */
 import { type LobbyAttributes, type LobbyPlace, NetError } from '@tickmesh/shared'
-import { withoutInvisible } from '@tickmesh/shared/internal'
+import { codeWithRegion, withoutInvisible } from '@tickmesh/shared/internal'
 import { drawRoomCode } from '../cluster/lobby/code.ts'
 import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import { UNLISTED } from '../room/api/made-with.ts'
@@ -17,12 +17,14 @@ export class LobbyRequests {
   private readonly backend: LobbyBackend
   private readonly parties: LobbyParties
   private readonly entropy: () => number
+  private readonly region: string | undefined
 
   /** `entropy` returns 32 unpredictable random bits. */
-  constructor(backend: LobbyBackend, parties: LobbyParties, entropy: () => number) {
+  constructor(backend: LobbyBackend, parties: LobbyParties, entropy: () => number, region?: string) {
     this.backend = backend
     this.parties = parties
     this.entropy = entropy
+    this.region = region
   }
 
   /** Rejects with a NetError, which is sent to the client. */
@@ -30,7 +32,7 @@ export class LobbyRequests {
     if (request.t === 'party') return { party: await this.changeParty(client, request) }
     client.takeSeat()
     if (request.t === 'find')
-      return { place: await this.backend.find(request.room, seatOf(client), client.about.version) }
+      return { place: await this.backend.find(request.room, seatOf(client), client.about.version, this.region) }
     const asked = { ...request, attributes: safeAttributes(request.attributes ?? {}) }
     return { place: await (asked.t === 'create' ? this.create(client, asked) : this.match(client, asked)) }
   }
@@ -46,7 +48,7 @@ export class LobbyRequests {
   private create(client: LobbyClient, { room, attributes = {}, code, options }: Asked<'create'>): Promise<LobbyPlace> {
     const { version } = client.about
     const isPrivate = code === true
-    const id = room ?? (isPrivate ? drawRoomCode(this.entropy) : undefined)
+    const id = room ?? (isPrivate ? codeWithRegion(this.region, drawRoomCode(this.entropy)) : undefined)
     const created = { ...attributes, ...(isPrivate && { private: true }), ...(options && { [UNLISTED]: options }) }
     const asked = { attributes: created, version }
     client.about.opens()

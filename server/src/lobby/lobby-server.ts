@@ -32,6 +32,8 @@ export interface LobbyRanks {
 export interface LobbyServerOptions {
   readonly chat?: LobbyOptions['chat']
   readonly ranks?: LobbyRanks | undefined
+  /** Begins the codes of rooms and parties. */
+  readonly region?: string | undefined
   readonly backend: LobbyBackend
   readonly timer: TickTimer
   /** Returns 32 unpredictable random bits. */
@@ -70,9 +72,9 @@ export class LobbyServer implements LobbyClientHost {
       this.feeds.update(backend.lobby)
     }
     this.chat = new ChatCheck({ hook: options.chat, timer, log: options.log, publish, onFailure })
-    this.parties = new LobbyParties({ backend, timer, clients: this.clients, onFailure })
+    this.parties = new LobbyParties({ backend, timer, clients: this.clients, onFailure, region: options.region })
     this.queued = options.ranks?.openQueues?.(options)
-    this.requests = new LobbyRequests(backend, this.parties, entropy)
+    this.requests = new LobbyRequests(backend, this.parties, entropy, options.region)
   }
 
   nowMs(): number {

@@ -4,7 +4,17 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
-import { is, isRoomId, listOf, pastedCode, readerOf, record } from '@tickmesh/shared/internal'
+import {
+  codeWithoutRegion,
+  codeWithRegion,
+  is,
+  isRoomId,
+  listOf,
+  pastedCode,
+  ROOM_CODE_LENGTH,
+  readerOf,
+  record,
+} from '@tickmesh/shared/internal'
 import { isRoomCode } from '../cluster/lobby/code.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { Seeker, SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
@@ -172,13 +182,11 @@ export class LobbyService {
     })
   }
 
-  /** `version` is that of the player's page, if it is known. */
-  find(room: string, seat: SeekingPlayer, version?: string): Promise<LobbyPlace> {
+  /** `version` is that of the player's page, if it is known. `region` is that of this server. */
+  find(room: string, seat: SeekingPlayer, version?: string, region?: string): Promise<LobbyPlace> {
     return this.#patiently(async () => {
-      const code = pastedCode(room)
       let found: LocateAnswer | undefined
-      // Players may type a room's code in lower case, or with hyphens.
-      for (const id of new Set([room, room.toUpperCase(), isRoomCode(code) ? code : room])) {
+      for (const id of idsMeantBy(room, region)) {
         found = await this.#runtime()?.locate(id)
         const isGone = found?.kind === 'none' || found?.kind === 'lost'
         if (isGone && (await this.#runtime()?.sleeps?.(id, version)))
@@ -346,6 +354,15 @@ export class LobbyService {
 
 function othersAmong({ services }: LobbyNode, shards: ReadonlySet<ShardId> | undefined): ShardId[] {
   return services.others().filter((shardId) => shards?.has(shardId) ?? true)
+}
+
+/** Players may type a room's code in lower case, with hyphens, or without its region. Older codes have no region. */
+function idsMeantBy(typed: string, region: string | undefined): Set<string> {
+  const whole = pastedCode(typed)
+  const code = isRoomCode(whole) ? whole : codeWithoutRegion(region, typed, ROOM_CODE_LENGTH)
+  const ids = new Set([typed, typed.toUpperCase()])
+  if (code === whole) ids.add(code)
+  return code === undefined ? ids : ids.add(codeWithRegion(region, code))
 }
 
 const MALFORMED = refusal('BAD_ARGUMENT', 'the request for seats is malformed. Run the same version on all shards.')

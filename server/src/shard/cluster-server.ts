@@ -58,6 +58,7 @@ export interface ClusterServerParts {
   readonly log: Log
   readonly chat?: LobbyOptions['chat']
   readonly ranks?: LobbyRanks | undefined
+  readonly region?: string | undefined
   readonly onBan?: ((subject: string, isBanned: boolean) => void) | undefined
   readonly handshakeMs: number
   readonly journalDir?: string | undefined
@@ -173,9 +174,9 @@ export class ClusterServer {
       (room, identities) => this.#keepSeats(room, identities),
       keyring.encrypts,
     )
-    const { timer, entropy, log, ranks, chat } = parts
+    const { timer, entropy, log, ranks, chat, region } = parts
     const hidesUrls = isProxy || parts.query !== undefined
-    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, ranks, chat, hidesUrls })
+    this.#lobby = new LobbyServer({ timer, entropy, log, backend: this.#lobbyService, ranks, chat, hidesUrls, region })
     this.#gate = new RoomGate(() => this.#runtime && finder, {
       owned: (room) => this.#rooms?.epochOf(room),
       standsBy: (room) => this.#rooms?.standsBy(room) === true,

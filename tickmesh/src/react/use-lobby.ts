@@ -1,12 +1,12 @@
 /** Hooks for the lobby: rooms, people, the party and chat. */
-import { autoReload, type Lobby, type LobbyOptions, lobby } from '@tickmesh/client'
+import { autoReload, type Lobby, type LobbyOptions, lobby, type Regions } from '@tickmesh/client'
 import type { Game, LobbyLine, LobbyParty, LobbyPerson, LobbyRoom, NetError, Shape } from '@tickmesh/shared/authors'
 import { useEffect } from 'react'
 import { useConnection } from './use-connection.ts'
 import { useFollowed } from './use-followed.ts'
 
-/** The URLs of one server or several, or a function that connects. */
-export type LobbyTarget = string | readonly string[] | ((options: LobbyOptions) => Promise<Lobby>)
+/** The URLs of one server or several, a list of regions, or a function that connects. */
+export type LobbyTarget = string | readonly string[] | Regions | ((options: LobbyOptions) => Promise<Lobby>)
 
 export interface UseLobbyOptions extends LobbyOptions {
   /**
@@ -37,8 +37,8 @@ export interface JoinedLobby {
 }
 
 /**
- * Connects to the lobby while the component is mounted. Reconnects when the URLs, `options.name` or `options.lists`
- * change, so do not pass a name that the player is still typing.
+ * Connects to the lobby while the component is mounted. Reconnects when the URLs, `options.name`, `options.region` or
+ * `options.lists` change, so do not pass a name that the player is still typing.
  *
  *     function Hall({ name, onPlace }: { name: string; onPlace: (place: LobbyPlace) => void }) {
  *       const { lobby, rooms } = useLobby(game, '/tickmesh', { name, lists: ['rooms'] })
@@ -54,6 +54,7 @@ export function useLobby<S extends Shape>(
   const key = JSON.stringify([
     typeof target === 'function' ? 'function' : target,
     options.name,
+    options.region,
     options.lists,
     game.schemaHash,
   ])

@@ -21,9 +21,15 @@ export type RoomAddress = Omit<WholeAddress, 'follow'>
  */
 export function useRoomAddress(options: RoomAddressOptions = {}): RoomAddress {
   checkOptions('useRoomAddress', options)
-  const { url, parameter } = options
+  const { parameter } = options
+  // A list of regions may be a new object in each render.
+  const url = JSON.stringify(options.url)
   const address = useMemo(
-    () => roomAddress({ ...(url === undefined ? {} : { url }), ...(parameter === undefined ? {} : { parameter }) }),
+    () =>
+      roomAddress({
+        ...(url === undefined ? {} : { url: JSON.parse(url) }),
+        ...(parameter === undefined ? {} : { parameter }),
+      }),
     [url, parameter],
   )
   const place = useSyncExternalStore(

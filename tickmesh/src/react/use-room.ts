@@ -45,8 +45,8 @@ export type JoinedRoom<S extends Shape> = (
 const RETRY_MS = 120_000
 
 /**
- * Joins a room on mount, and leaves it on unmount. Switches rooms when the URL, the lobby reservation or `options.room`
- * changes. `options.sample` sees the component's latest props and state. The hook retries automatically while the
+ * Joins a room on mount, and leaves it on unmount. Switches rooms when the URL, the lobby reservation, `options.room` or
+ * `options.region` changes. `options.sample` sees the component's latest props and state. The hook retries automatically while the
  * server is restarting or full, and follows `room.travel` to other rooms of the same game.
  *
  *     function Match({ name }: { name: string }) {
@@ -104,7 +104,12 @@ export function useRooms<S extends Shape>(
     journey.now.play?.(room)
     return room
   }
-  const key = JSON.stringify([typeof target === 'function' ? 'function' : target, options.room, game.schemaHash])
+  const key = JSON.stringify([
+    typeof target === 'function' ? 'function' : target,
+    options.room,
+    options.region,
+    game.schemaHash,
+  ])
   const [now, joinAgain] = useConnection(key, {
     async open(signal, onRetry) {
       const journey = new Journey(current(first), games.map(current))

@@ -1,10 +1,7 @@
 /** Codes for rooms and parties that players can read out to each other. */
+import { CODE_LETTERS, ROOM_CODE_LENGTH } from '@tickmesh/shared/internal'
 
-/** Without I, L, O, 0 and 1, because they are easily confused. */
-const LETTERS = 'ABCDEFGHJKMNPQRSTUVWXYZ23456789'
-
-const ROOM_CODE_LENGTH = 6
-const ROOM_CODE = new RegExp(`^[${LETTERS}]{${ROOM_CODE_LENGTH}}$`)
+const ROOM_CODE = new RegExp(`^[${CODE_LETTERS}]{${ROOM_CODE_LENGTH}}$`)
 
 /** `random` returns 32 random bits. */
 export function drawRoomCode(random: () => number): string {
@@ -16,7 +13,7 @@ export function isRoomCode(id: string): boolean {
 }
 
 /** `random` returns 32 random bits. */
-export function drawCode(random: () => number, length: number, letters = LETTERS): string {
+export function drawCode(random: () => number, length: number, letters = CODE_LETTERS): string {
   let code = ''
   while (code.length < length) code += letters[(random() >>> 0) % letters.length] ?? ''
   return code

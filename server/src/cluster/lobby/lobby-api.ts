@@ -21,7 +21,7 @@ export interface ListedRoom {
   readonly players: number
   readonly maxPlayers: number
   /**
-   * Text, numbers and booleans to filter by, such as `mode`, `region`, `skill` or `code`. At most 1 kB when encoded.
+   * Text, numbers and booleans to filter by, such as `mode`, `map`, `skill` or `code`. At most 1 kB when encoded.
    */
   readonly attributes: Readonly<Record<string, string | number | boolean>>
   /** The shards with a live copy of the room, which could continue it. For display only. Left out if there are none. */

@@ -2,7 +2,9 @@
  * The lobby of one shard: the list of rooms, chat, parties, settings and bans. All shards have the same data, and send
  * each other every change.
  */
+
 import { NetError } from '@tickmesh/shared'
+import { PARTY_CODE_LENGTH } from '@tickmesh/shared/internal'
 import { type Membership, memberOf, oldestOf } from '../membership/membership.ts'
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
@@ -68,7 +70,6 @@ export interface LobbyStatus {
 }
 
 const TIDY_PARTIES_MS = 10_000
-const PARTY_CODE_LENGTH = 7
 const MAX_ID_LENGTH = 128
 const MAX_CHANNEL_LENGTH = 256
 

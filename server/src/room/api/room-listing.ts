@@ -11,7 +11,7 @@ export interface RoomListing {
    * room is shown as open, or as full when no seat is free.
    */
   readonly state?: 'open' | 'closed'
-  /** Values that players can filter by, such as `mode`, `region`, `skill` or `code`. They cannot be nested. */
+  /** Values that players can filter by, such as `mode`, `map`, `skill` or `code`. They cannot be nested. */
   readonly attributes?: Readonly<Record<string, ListedValue>>
 }
 

@@ -118,6 +118,10 @@ export interface LobbyPlace {
   readonly ticket?: string
   /** The lobby's URL. If `url` stops responding, the client finds the room through it. */
   readonly lobby?: string
+  /** The room's region, if the client has a list of regions. */
+  readonly region?: string
+  /** @internal The client's list of regions. It never comes from a server. */
+  readonly regions?: Readonly<Record<string, string | readonly string[]>>
 }
 
 export interface LobbyLine {

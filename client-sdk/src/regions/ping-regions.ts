@@ -1,0 +1,23 @@
+/** `pingRegions`: the round trip to each region, for a menu in which players choose. */
+import { CLIENT_PARTS } from './client-parts.ts'
+import { nearestFirst, RegionPicker } from './region-picker.ts'
+import { realWorld } from './region-world.ts'
+import type { Regions } from './regions-api.ts'
+
+/**
+ * Measures the round trip to each region, in at most four seconds. The nearest comes first. A region that is down or
+ * has no connection left comes last, without `pingMs`. Pass the player's choice to `lobby` or `join` as `region`.
+ *
+ *     for (const { region, pingMs } of await pingRegions(regions)) addButton(region, pingMs ?? 'offline')
+ */
+export async function pingRegions(
+  regions: Regions,
+): Promise<{ readonly region: string; readonly pingMs: number | undefined }[]> {
+  const picker = new RegionPicker(regions, realWorld(CLIENT_PARTS))
+  const all = await Promise.all(picker.measure(undefined))
+  const silent = picker.list.all.filter((_, at) => all[at] === undefined)
+  return [
+    ...nearestFirst(all).map(({ region, pingMs }) => ({ region: region.name, pingMs: Math.round(pingMs) })),
+    ...silent.map(({ name }) => ({ region: name, pingMs: undefined })),
+  ]
+}

@@ -1,0 +1,46 @@
+/** What choosing a region needs from its environment. Tests pass their own. */
+import { type SafeStorage, safeStorage } from '../page/safe-storage.ts'
+import { wasReloaded } from '../page/was-reloaded.ts'
+import type { ClientParts } from './client-parts.ts'
+import type { Prober } from './probe.ts'
+import type { Regions } from './regions-api.ts'
+
+export interface RegionWorld extends Prober {
+  /** Outlasts the page, and all tabs share it. */
+  readonly storage: Pick<SafeStorage, 'getItem' | 'setItem'>
+  readonly wasReloaded: boolean
+  /** The keys of the tab's storage that this page has written itself. */
+  readonly written: Set<string>
+  wallMs(): number
+  /** Replaces the game's list under `tickmesh cluster --regions`. */
+  readonly trial?: Regions | undefined
+}
+
+const written = new Set<string>()
+const inProcess = new Map<string, string>()
+
+export function realWorld(parts: ClientParts): RegionWorld {
+  const host = parts.realHost()
+  const storage = host.page
+    ? safeStorage()
+    : { getItem: (key: string) => inProcess.get(key) ?? null, setItem: inProcess.set.bind(inProcess) }
+  return {
+    host,
+    parts,
+    open: parts.dial,
+    storage,
+    wasReloaded: wasReloaded(),
+    written,
+    wallMs: Date.now,
+    trial: trialRegions(),
+  }
+}
+
+/** The page's own server names the port of each region in a header: `Server-Timing: region-eu;desc=8080`. */
+function trialRegions(): Regions | undefined {
+  const [page] = (performance.getEntriesByType?.('navigation') ?? []) as Partial<PerformanceResourceTiming>[]
+  const regions = (page?.serverTiming ?? []).flatMap(({ name, description }) =>
+    name.startsWith('region-') ? [[name.replace('region-', ''), `${location.hostname}:${description}`]] : [],
+  )
+  return regions.length === 0 ? undefined : Object.fromEntries(regions)
+}
