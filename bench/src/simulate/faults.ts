@@ -13,12 +13,14 @@ import type { Machine } from './machine.ts'
 import type { PlayGround } from './play/play-ground.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
 import type { Trace } from './trace.ts'
+import type { Zone } from './zones.ts'
 
 export interface FaultField {
   readonly time: VirtualScheduler
   readonly network: SimulatedNetwork
   readonly trace: Trace
   readonly machines: readonly Machine[]
+  readonly zones: readonly Zone[]
   /** This many machines form the cluster at the start. The others join and leave during the run. */
   readonly shards: number
   readonly seed: number
@@ -55,6 +57,8 @@ const SLOW_EVERY = 7
 const LONGEST_TURN_MS = 1_000
 /** In this share of the cases all shards are slow at once, as when another program takes their machine's cores. */
 const ALL_SLOW_SHARE = 0.25
+/** On a physical machine with several shards, this share of the crashes takes all of them. */
+const WHOLE_MACHINE_SHARE = 0.4
 
 export class Faults {
   count = 0
@@ -217,6 +221,14 @@ export class Faults {
 
   #crash(machine = this.#running()): boolean {
     if (machine === undefined || !this.isSpared(machine)) return false
+    const zone = this.#field.zones.find((shards) => shards.includes(machine)) ?? []
+    if (zone.length > 1 && this.#random.next() < WHOLE_MACHINE_SHARE && this.isSpared(...zone)) {
+      for (const shard of zone) shard.crash('dies with its machine')
+      this.#after(this.#drawMs(30, 6_000), () => {
+        for (const shard of zone) shard.start()
+      })
+      return true
+    }
     const isOnlyMachine = this.#field.hasAuthority && this.#field.machines.length === 1
     if (isOnlyMachine && this.#random.next() < 0.3) machine.replace()
     else machine.crash('crashes')
@@ -379,11 +391,12 @@ export class Faults {
     return running[this.#random.int(0, Math.max(0, running.length - 1))]
   }
 
-  /** Returns true if the cluster still has a majority without this machine. */
-  isSpared(machine: Machine): boolean {
+  /** Returns true if the cluster still has a majority without these machines. */
+  isSpared(...lost: Zone): boolean {
     const alive = new Set<string>()
     for (const other of this.#field.machines) {
-      if (other !== machine && other.process !== undefined && !other.process.isLeaving) alive.add(other.process.shardId)
+      if (!lost.includes(other) && other.process !== undefined && !other.process.isLeaving)
+        alive.add(other.process.shardId)
     }
     // An authority breaks a tie, and lets a single shard start again.
     const needed = (voters: number) =>

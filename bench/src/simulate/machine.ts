@@ -2,6 +2,8 @@
  * A simulated machine with clocks, a disk, and the process of one shard, which can crash, freeze and restart. While the
  * process is frozen, its messages and timers wait. When it continues, they all happen at once. A slow process is
  * frozen again and again, each time for one turn of its event loop.
+ *
+ * With `--machines`, several of these share a zone, which stands for one physical machine (zones.ts).
  */
 import type { PeerLane, SavedMembership } from '@tickmesh/server/cluster'
 import { SeededRandom } from '@tickmesh/shared'
@@ -48,13 +50,13 @@ export class Machine implements ProcessHome {
   #ticking = false
   #lastShardId: string | undefined
 
-  constructor(index: number, clock: MachineClock, seed: number, around: Surroundings) {
+  constructor(index: number, clock: MachineClock, seed: number, around: Surroundings, zone: string) {
     this.index = index
     this.self = {
       name: `shard-${index}`,
       address: `10.0.0.${index + 1}:7946`,
       url: `ws://10.0.0.${index + 1}:8080`,
-      zone: `zone-${index % 2}`,
+      zone,
       weight: 1,
       draining: false,
     }

@@ -4,7 +4,8 @@
  * on up to 16 processors. If a guarantee is violated, the exit code is 1 and the output says how to repeat the run.
  * With `--authority`, the cluster has a simulated store as one more vote. The seed chooses the features of the game,
  * unless `--features` names them. `--versions` and `--saves` each add one. `--single` runs a single server with
- * `keepMatches`, which its host deploys and kills.
+ * `keepMatches`, which its host deploys and kills. `--machines 3` puts several shards on each machine, and lets whole
+ * machines die.
  */
 import { parseArgs, styleText } from 'node:util'
 import { round, sum, sumEach } from '../figures.ts'
@@ -21,6 +22,7 @@ import { hostOf } from './single/single-run.ts'
 import { STEPS, stepName } from './step-faults.ts'
 
 const MAX_SHARDS = 60
+const MAX_MACHINES = 20
 const MAX_MINUTES = 600
 const MAX_RUNS = 1_000_000
 
@@ -236,6 +238,7 @@ async function main(): Promise<void> {
     options: {
       seed: { type: 'string', default: '1' },
       shards: { type: 'string' },
+      machines: { type: 'string' },
       minutes: { type: 'string' },
       faults: { type: 'string', default: 'all' },
       features: { type: 'string' },
@@ -249,8 +252,12 @@ async function main(): Promise<void> {
   })
   if (values.single && (values.authority || values.shards !== undefined))
     throw new Error('--single runs no cluster, so leave out --shards and --authority.')
+  if (values.machines !== undefined && (values.single || values.authority))
+    throw new Error('--machines runs a cluster without a tie-breaker, so leave out --single and --authority.')
+  const machines = numberOf('machines', values.machines, 3, MAX_MACHINES)
   const choice: Choice = {
-    shards: numberOf('shards', values.shards, 1, MAX_SHARDS),
+    shards: numberOf('shards', values.shards, machines ?? 1, MAX_SHARDS),
+    ...(machines !== undefined && { machines }),
     minutes: numberOf('minutes', values.minutes, 0.1, MAX_MINUTES, false),
     faults: parseFaults(values.faults),
     features: values.features === undefined ? undefined : parseNames('features', FEATURES, values.features),

@@ -14,3 +14,18 @@ export async function passUntil(time: VirtualScheduler, timeMs: number): Promise
     for (let turn = 0; turn < PROMISE_TURNS; turn++) await undefined
   }
 }
+
+/** Lets time pass until `isSo`, which is asked every `lookMs`. Returns false if that takes longer than `withinMs`. */
+export async function comesTrue(
+  time: VirtualScheduler,
+  withinMs: number,
+  isSo: () => boolean,
+  lookMs = 10,
+): Promise<boolean> {
+  const untilMs = time.now() + withinMs
+  while (!isSo()) {
+    if (time.now() >= untilMs) return false
+    await passUntil(time, time.now() + lookMs)
+  }
+  return true
+}

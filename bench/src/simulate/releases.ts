@@ -1,6 +1,6 @@
 /**
  * Releases new versions of the game during a simulation, and goes back to earlier ones. One machine after the other drains,
- * and starts again with the other version. Other faults go on meanwhile.
+ * with all its shards at once, and starts again with the other version. Other faults go on meanwhile.
  */
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
@@ -10,6 +10,7 @@ import type { Machine } from './machine.ts'
 import type { Process } from './process.ts'
 import { ReleaseHistory } from './release-history.ts'
 import type { Trace } from './trace.ts'
+import type { Zone } from './zones.ts'
 
 export interface ReleaseField {
   readonly time: VirtualScheduler
@@ -18,6 +19,7 @@ export interface ReleaseField {
   readonly hasFaults: boolean
   readonly hasSaves: boolean
   readonly machines: readonly Machine[]
+  readonly zones: readonly Zone[]
   /** Whether the cluster still has a majority without this machine. */
   isSpared(machine: Machine): boolean
 }
@@ -58,25 +60,29 @@ export class Releases {
   }
 
   #release(build: BuildName, done: () => void, mayTurn = true): void {
-    const { machines, time, trace } = this.#field
+    const { zones, time, trace } = this.#field
     const before = this.history.build
     this.history.add(build)
     this.isUnderWay = true
     trace.add(time.now(), 'fault: release', -1, build)
-    const running = machines.filter(({ process }) => process !== undefined)
+    const running = zones.filter((zone) => zone.some(({ process }) => process !== undefined))
     const isTurned = mayTurn && running.length > 1 && this.#random.next() < TURNED_SHARE
     const turnAt = isTurned ? running[this.#random.int(1, running.length - 1)] : undefined
-    const roll = ([machine, ...rest]: readonly Machine[]): void => {
-      if (machine === undefined) {
+    const roll = ([zone, ...rest]: readonly Zone[]): void => {
+      if (zone === undefined) {
         this.isUnderWay = false
         done()
-      } else if (machine === turnAt) {
+      } else if (zone === turnAt) {
         this.history.counts.rollbacksMidway++
         this.#release(before, done, false)
-      } else if (machine.build === build) roll(rest)
-      else this.#replace(machine, () => roll(rest))
+      } else {
+        const outdated = zone.filter((machine) => machine.build !== build)
+        let left = outdated.length
+        if (left === 0) roll(rest)
+        for (const machine of outdated) this.#replace(machine, () => --left === 0 && roll(rest))
+      }
     }
-    roll(machines)
+    roll(zones)
   }
 
   #replace(machine: Machine, done: () => void): void {

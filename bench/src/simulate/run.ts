@@ -35,9 +35,12 @@ import { AUTHORITY_FAULTS, DATABASE_FAULTS, StoreFaults } from './store-faults.t
 import type { Surroundings } from './surroundings.ts'
 import { Trace } from './trace.ts'
 import { type Secrets, Twin } from './twin.ts'
+import { runZoneTrial, type Zone, zoneOf } from './zones.ts'
 
 export interface RunSettings extends SingleSettings {
   readonly shards: number
+  /** Puts the shards on this many physical machines, three or more (zones.ts). By default each has its own. */
+  readonly machines?: number | undefined
   /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
   readonly hasAuthority?: boolean
   /** Runs a single server with `keepMatches` instead of a cluster. Of the named faults, it has only `crash`. */
@@ -130,6 +133,8 @@ const TWIN_EVERY = 4
 const QUIET = { shards: 1, minutes: 0.4, faults: [], isQuiet: true } as const
 const NOT_QUIET: ReadonlySet<FeatureName> = new Set(['versions', 'saves', 'ranked', 'journals'])
 const CALM_MS = 2_500
+/** Physical machines start in turn within this time, so that the first ones get all the voters. */
+const MACHINES_START_MS = 5_000
 /** A release that is under way when the faults end must be over within this time. */
 const RELEASE_MS = 180_000
 
@@ -140,6 +145,8 @@ class Run {
   readonly invariants: Invariants
   readonly network: SimulatedNetwork
   readonly machines: Machine[] = []
+  /** The shards that share a physical machine. */
+  readonly zones: Zone[] = []
   readonly clients: SimClient[] = []
   readonly faults: Faults
   readonly play: Play
@@ -171,6 +178,7 @@ class Run {
         network: this.network,
         trace: this.trace,
         machines: this.machines,
+        zones: this.zones,
         shards,
         seed,
         hasAuthority,
@@ -197,7 +205,16 @@ class Run {
       for (const machine of machines) machine.build = FIRST_BUILD
       const isSpared = (machine: Machine) => this.faults.isSpared(machine)
       this.releases = new Releases(
-        { time, trace, invariants, hasFaults, hasSaves: features.includes('saves'), machines, isSpared },
+        {
+          time,
+          trace,
+          invariants,
+          hasFaults,
+          hasSaves: features.includes('saves'),
+          zones: this.zones,
+          machines,
+          isSpared,
+        },
         new SeededRandom(this.#random.uint32()),
       )
     }
@@ -220,9 +237,11 @@ class Run {
   async run(): Promise<void> {
     const storeFaults = [this.authority?.faults, this.databaseFaults].flatMap((faults) => faults ?? [])
     const faultsEndMs = Math.max(CALM_MS, this.settings.minutes * 60_000 - 10_000)
-    for (const machine of this.machines.slice(0, this.settings.shards)) {
-      this.time.at(500 * this.#random.next(), () => machine.start())
-    }
+    const { shards, machines } = this.settings
+    const gapMs = machines === undefined ? 0 : MACHINES_START_MS / (machines - 1)
+    for (const [turn, zone] of this.zones.entries())
+      for (const machine of zone)
+        if (machine.index < shards) this.time.at(turn * gapMs + 500 * this.#random.next(), () => machine.start())
     for (const client of this.clients) client.start()
     for (const faults of this.faults.isGentle ? [] : storeFaults)
       faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
@@ -240,6 +259,7 @@ class Run {
     this.play.stage.isResting = true
     await this.#awaitHealth()
     await this.#tryAuthority()
+    await this.#tryZones()
     this.play.finish()
   }
 
@@ -254,19 +274,26 @@ class Run {
   async #tryAuthority(): Promise<void> {
     const { time, invariants, machines, play, authority, healedMs } = this
     if (authority === undefined || invariants.violations.length > 0) return
-    const pass = (timeMs: number) => passUntil(time, timeMs)
-    const ground = { time, invariants, machines, play, storeFaults: authority.faults, passUntil: pass }
+    const ground = { time, invariants, machines, play, storeFaults: authority.faults }
     this.trial = await runTrials(ground, this.settings.seed)
     await this.#awaitHealth()
     if (this.healedMs !== undefined) this.healedMs = healedMs
   }
 
+  async #tryZones(): Promise<void> {
+    const { settings, invariants, healedMs } = this
+    if (settings.machines === undefined || invariants.violations.length > 0) return
+    await runZoneTrial(this, settings.seed)
+    await this.#awaitHealth()
+    if (this.healedMs !== undefined) this.healedMs = healedMs
+  }
+
   #buildMachines(): void {
-    const { shards, rules, seed } = this.settings
+    const { shards, machines, rules, seed } = this.settings
     const byAddress = new Map<string, Machine>()
     const store = this.authority?.store
     // With an authority, shards are not told who starts the cluster, or where the others are.
-    const named = store === undefined ? shards : 0
+    const named = store === undefined ? (machines ?? shards) : 0
     const spares =
       store === undefined && !this.features.includes('saves')
         ? SPARE_MACHINES
@@ -289,14 +316,17 @@ class Run {
       isOnlySlow: this.faults.isOnlySlow,
       isCalm: () => this.#isCalm,
     }
-    for (let index = 0; index < shards + spares; index++) {
+    for (let index = 0; index < shards + (machines === undefined ? spares : 0); index++) {
       const clock = new MachineClock(
         this.time,
         1_000 + 1e6 * this.#random.next(),
         this.faults.drawRate(),
         1.79e12 + 2_000 * this.#random.next(),
       )
-      const machine = new Machine(index, clock, hash32(seed, index, 0xc0de, 1), around)
+      const at = machines === undefined ? index : zoneOf(index, machines, seed)
+      const zone = machines === undefined ? `zone-${index % 2}` : `machine-${at}`
+      const machine = new Machine(index, clock, hash32(seed, index, 0xc0de, 1), around, zone)
+      this.zones[at] = [...(this.zones[at] ?? []), machine]
       this.machines.push(machine)
       byAddress.set(machine.self.address, machine)
       this.network.attach(machine)

@@ -9,6 +9,7 @@ import type { RunSettings } from './run.ts'
 
 export interface Choice extends FeatureChoice {
   readonly shards: number | undefined
+  readonly machines?: number | undefined
   readonly minutes: number | undefined
   readonly faults: readonly FaultName[]
   readonly hasAuthority?: boolean
@@ -18,6 +19,8 @@ export interface Choice extends FeatureChoice {
 const SHARDS = [3, 4, 5, 6, 7]
 const SINGLE_EVERY = 4
 const MINUTES = 0.65
+/** Every twentieth seed is also played on three machines, with fewer faults before the trial. */
+const ON_MACHINES = { every: 20, machines: 3, minutes: 0.35, shardsEach: 3 } as const
 const SHARDS_WITH_AUTHORITY = [2, 2, 2, 1, 2, 2, 4, 2, 3, 2]
 /** For versions and saves. A release reaches the last shard of a version sooner, and a cut from the database an owner. */
 const FEW_SHARDS = [3, 3, 3, 4, 3, 3, 5]
@@ -27,6 +30,13 @@ const LONG = { every: 23, minutes: 2.6 } as const
 /** Without options a cluster has three to seven shards, depending on the seed. With an authority, it mostly has two. */
 export function settingsOf(seed: number, { shards, minutes, ...choice }: Choice): RunSettings {
   if (choice.isSingle === true) return { seed, shards: 1, minutes: minutes ?? MINUTES, ...choice }
+  if (choice.machines !== undefined)
+    return {
+      seed,
+      shards: shards ?? choice.machines * ON_MACHINES.shardsEach,
+      minutes: minutes ?? ON_MACHINES.minutes,
+      ...choice,
+    }
   const pick = (sizes: readonly number[]) => sizes[seed % sizes.length] ?? 2
   const isSmall = featuresOf(seed, choice).some((name) => name === 'versions' || name === 'saves')
   const usual = choice.hasAuthority === true ? SHARDS_WITH_AUTHORITY : isSmall ? FEW_SHARDS : SHARDS
@@ -34,12 +44,17 @@ export function settingsOf(seed: number, { shards, minutes, ...choice }: Choice)
   return { seed, shards: shards ?? pick(usual), minutes: minutes ?? (isLong ? LONG.minutes : MINUTES), ...choice }
 }
 
-/** Unless the choice describes a cluster, every fourth seed is also played on a single server. */
+/** Unless the choice describes a cluster, every fourth seed is also played on a single server, and some on machines. */
 export function settingsOfMany(firstSeed: number, runs: number, choice: Choice): RunSettings[] {
-  const isMixed = choice.shards === undefined && choice.hasAuthority !== true && choice.isSingle !== true
+  const isMixed =
+    (choice.shards ?? choice.machines) === undefined && choice.hasAuthority !== true && choice.isSingle !== true
   return Array.from({ length: runs }, (_, index) => firstSeed + index).flatMap((seed) => [
     settingsOf(seed, choice),
     ...(isMixed && seed % SINGLE_EVERY === 0 ? [settingsOf(seed, { ...choice, isSingle: true })] : []),
+    // The offset gives these runs odd seeds, whose machines are unequal.
+    ...(isMixed && seed % ON_MACHINES.every === 5
+      ? [settingsOf(seed, { ...choice, machines: ON_MACHINES.machines })]
+      : []),
   ])
 }
 
@@ -48,6 +63,7 @@ export function replayCommand(settings: RunSettings): string {
   const names = faults.length === FAULTS.length ? 'all' : faults.join(',') || 'none'
   const flags = [
     features && `--features ${features.join(',') || 'none'}`,
+    settings.machines && `--machines ${settings.machines}`,
     hasAuthority && '--authority',
     hasVersions && '--versions',
     hasSaves && '--saves',

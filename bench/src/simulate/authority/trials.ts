@@ -5,6 +5,7 @@
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from '../invariants.ts'
 import type { Machine } from '../machine.ts'
+import { comesTrue, passUntil } from '../pass-time.ts'
 import type { Play } from '../play/play.ts'
 import type { StoreFaults } from '../store-faults.ts'
 
@@ -14,13 +15,11 @@ export interface TrialGround {
   readonly machines: readonly Machine[]
   readonly play: Play
   readonly storeFaults: StoreFaults
-  passUntil(timeMs: number): Promise<void>
 }
 
 /** The last trial of a run: one of two shards died, or a single shard was replaced by a fresh machine. */
 export type Trial = 'failover' | 'replacement'
 
-const LOOK_MS = 10
 const STORE_FAILS_MS = 5_000
 const STORE_FAULT_GAP_MS = 1_000
 /** Shards need this long to notice the store's last fault. Until then, they wrongly report that it could vote. */
@@ -41,8 +40,8 @@ export async function runTrials(ground: TrialGround, seed: number): Promise<Tria
     const status = process?.node.status(clock.localMs).views.authority
     return status !== undefined && status.problem === undefined
   }
-  await ground.passUntil(ground.time.now() + NOTICE_MS)
-  if (!(await comesTrue(ground, STORE_BACK_MS, () => running.every(canVote), 250))) {
+  await passUntil(ground.time, ground.time.now() + NOTICE_MS)
+  if (!(await comesTrue(ground.time, STORE_BACK_MS, () => running.every(canVote), 250))) {
     ground.invariants.accuse('authority not used again', `${STORE_BACK_MS} ms after its faults have ended`)
     return undefined
   }
@@ -56,7 +55,7 @@ async function failStoreAlone(ground: TrialGround): Promise<void> {
   const { invariants, machines, storeFaults } = ground
   const running = machines.filter(({ process }) => process !== undefined)
   storeFaults.start(STORE_FAULT_GAP_MS, STORE_FAILS_MS)
-  if (await comesTrue(ground, STORE_FAILS_MS, () => !running.every(hasLease)))
+  if (await comesTrue(ground.time, STORE_FAILS_MS, () => !running.every(hasLease)))
     invariants.accuse('failing authority paused rooms', 'a shard has no lease, though only the store fails')
   storeFaults.heal()
 }
@@ -71,7 +70,7 @@ async function failOver(ground: TrialGround, victim: Machine, survivor: Machine,
     process?.node.view?.members.length === 1 &&
     hasLease(survivor) &&
     copied.every((room) => process.played.running.has(room))
-  if (!(await comesTrue(ground, FAILOVER_MS, runsAll)))
+  if (!(await comesTrue(ground.time, FAILOVER_MS, runsAll)))
     ground.invariants.accuse('two shards did not fail over', `shard ${survivor.index} waited ${FAILOVER_MS} ms`)
   victim.crash('is stopped')
   victim.start()
@@ -80,20 +79,10 @@ async function failOver(ground: TrialGround, victim: Machine, survivor: Machine,
 async function replace(ground: TrialGround, machine: Machine): Promise<void> {
   machine.replace()
   machine.start()
-  if (!(await comesTrue(ground, REPLACEMENT_MS, () => hasLease(machine))))
+  if (!(await comesTrue(ground.time, REPLACEMENT_MS, () => hasLease(machine))))
     ground.invariants.accuse('single shard not replaced', `the fresh machine has no lease after ${REPLACEMENT_MS} ms`)
 }
 
 function hasLease({ process, clock }: Machine): boolean {
   return process?.node.mayAct(clock.localMs) === true
-}
-
-async function comesTrue(ground: TrialGround, withinMs: number, isSo: () => boolean, lookMs = LOOK_MS) {
-  const { time } = ground
-  const untilMs = time.now() + withinMs
-  while (!isSo()) {
-    if (time.now() >= untilMs) return false
-    await ground.passUntil(time.now() + lookMs)
-  }
-  return true
 }
