@@ -122,6 +122,15 @@ groups:
           summary: "The cluster has {{ $value }} shards, fewer than in the last hour."
           action: Start the lost shard again. Two shards survive no loss, unless they have an --authority.
 
+      - alert: TickmeshZoneCritical
+        # A cluster on one machine is meant to depend on it.
+        expr: max by (job) (tickmesh_cluster_zones_critical) > 0 and max by (job) (tickmesh_cluster_zones) > 1
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The loss of one zone or machine would stop the cluster."
+          action: Run shards in at least three zones. The line "cluster-zone-critical" of the log names the zone.
+
       - alert: TickmeshAuthority
         expr: tickmesh_cluster_authority_can_vote == 0
         for: 2m

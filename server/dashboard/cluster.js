@@ -57,7 +57,7 @@ function tableOf(id, content) {
 
 /** @param {DashboardState} state */
 function badges({ cluster, hidesSecrets }) {
-  const { view, leaseLeftMs, survives, phase, authority } = cluster.views
+  const { view, leaseLeftMs, survives, zones = [], phase, authority } = cluster.views
   const members = view?.members.length ?? 0
   /** @type {[string, string][]} */
   const all = [
@@ -70,6 +70,7 @@ function badges({ cluster, hidesSecrets }) {
       `${members} ${members === 1 ? 'member' : 'members'}, ${survives} may fail at once`,
       survives > 0 ? 'good' : 'warn',
     ],
+    ...zoneBadges(zones),
     ...(authority === undefined ? [] : [authorityBadge(authority)]),
     ...(cluster.versions ?? []).filter(({ isOutdated }) => isOutdated).map(outdatedBadge),
     cluster.gossip.awareness > 0 ? [`gossip slow: level ${cluster.gossip.awareness}`, 'warn'] : ['gossip healthy', ''],
@@ -77,6 +78,17 @@ function badges({ cluster, hidesSecrets }) {
   ]
   if (hidesSecrets) all.push(['private room ids and event messages need --dashboard-token', 'dim'])
   return all.map(([words, style]) => html`<span class="badge ${style}">${text(words)}</span>`)
+}
+
+/**
+ * @param {readonly import('../src/cluster/membership/api.ts').ZoneStatus[]} zones
+ * @returns {[text: string, style: string][]}
+ */
+function zoneBadges(zones) {
+  if (zones.length === 0 || zones.some(({ name }) => name === '')) return []
+  const critical = zones.filter(({ isCritical }) => isCritical).map(({ name }) => name)
+  if (critical.length === 0) return [[`${zones.length} zones, any one may fail`, 'good']]
+  return [[`losing zone ${critical.join(' or ')} stops the cluster`, zones.length > 1 ? 'warn' : '']]
 }
 
 /**

@@ -18,6 +18,7 @@ import { type ClockReading, clockIn } from './clock.ts'
 import { checkClusterPlan } from './cluster-plan.ts'
 import { type Finding, type Findings, problem, problemOf, warning } from './finding.ts'
 import { localHost, NETWORK, type Network } from './network.ts'
+import { checkDistance, checkZones } from './placement.ts'
 import { askSeed, checkSeed, type SeedAnswer, SeedPings, type SeenSeed, type SeenShard } from './seed.ts'
 import { atPath } from './url-answers.ts'
 
@@ -60,6 +61,8 @@ export async function* checkCluster(
     if (isRunning && checked.port > 0) answers.push(await askSeed(joinAddress(localHost(host), checked.port), keyring))
     yield* checkPlan(own, checked, isRunning, answers)
     const distant = seeds.filter(({ address }) => !network.isHere(splitHostPort(address).host))
+    for (const { address, udp } of distant)
+      if (udp) yield* checkDistance(address, await pings.roundTripMs(port, address))
     clocks.push(...(await Promise.all(distant.map((seed) => readClock(seed, network)))).flat())
     return distant.length > 0
   } catch (error) {
@@ -81,10 +84,11 @@ function* checkOwnUrl({ url, ingress }: ServeClusterOptions, checked: CheckedClu
 
 async function* checkPlan(
   own: ClusterAddress,
-  { cluster, name = own, bootstrap, join, authority }: CheckedClusterOptions,
+  checked: CheckedClusterOptions,
   isRunning: boolean,
   answers: readonly SeedAnswer[],
 ): Findings {
+  const { cluster, name = own, bootstrap, join, authority } = checked
   const others = new Map<string, SeenShard>()
   for (const shard of answers.flatMap((answer) => (answer.kind === 'shards' ? answer.shards : []))) {
     const isThis = shard.address === own || (isRunning && shard.name === name)
@@ -103,6 +107,7 @@ async function* checkPlan(
     },
     [...others.values()],
   )
+  yield* checkZones(checked, [...others.values()], store !== undefined)
 }
 
 /** Returns the addresses in `--join`, without that of the shard itself. */

@@ -24,6 +24,8 @@ export interface SeenShard {
   readonly cluster: string
   /** Where players reach it. */
   readonly url: string
+  /** Empty or missing if it is unknown. */
+  readonly zone?: string
 }
 
 /**
@@ -75,6 +77,17 @@ export class SeedPings {
     }
     return false
   }
+
+  /** The time of the quickest of a few pings. Undefined if none was answered. */
+  async roundTripMs(port: Pick<ClusterPort, 'sendGossip'>, to: ClusterAddress): Promise<number | undefined> {
+    const times: number[] = []
+    for (let n = 0; n < PINGS; n++) {
+      const sentMs = performance.now()
+      if (!(await this.ping(port, to))) break
+      times.push(performance.now() - sentMs)
+    }
+    return times.length > 0 ? Math.min(...times) : undefined
+  }
 }
 
 /** Asks a seed for its list of members. Never rejects. */
@@ -97,8 +110,10 @@ export async function askSeed(address: ClusterAddress, keyring: Keyring): Promis
   const read = streams.read(answer)
   if (read.kind !== 'message' || read.message.kind !== 'pushPull') return { kind: 'silent' }
   const shards = read.message.nodes.flatMap(({ name, address: endpoint, meta, state }) => {
-    const { role, cluster = '', url = '' } = decodeTags(meta) ?? {}
-    return state === 'alive' && role === 'tickmesh' ? [{ name, address: formatAddress(endpoint), cluster, url }] : []
+    const { role, cluster = '', url = '', zone = '' } = decodeTags(meta) ?? {}
+    return state === 'alive' && role === 'tickmesh'
+      ? [{ name, address: formatAddress(endpoint), cluster, url, zone }]
+      : []
   })
   return { kind: 'shards', shards }
 }

@@ -90,6 +90,8 @@ type ClusterNumber = Exclude<keyof ClusterFigures, 'hasCalmOthers' | 'waitsFor' 
 const CLUSTER_METRICS: Readonly<Record<ClusterNumber, Described>> = {
   view: ['tickmesh_cluster_view', 'Number of the current membership within its generation; 0: none.'],
   members: ['tickmesh_cluster_members', 'Shards in the current membership.'],
+  zones: ['tickmesh_cluster_zones', 'Zones of the shards in the current membership. By default, a zone is a machine.'],
+  criticalZones: ['tickmesh_cluster_zones_critical', 'Zones whose loss would stop the cluster.'],
   leaseLeftMs: ['tickmesh_cluster_lease_seconds', 'Time until the lease expires; negative: time since it expired.'],
   frozenRooms: ['tickmesh_cluster_rooms_frozen', 'Rooms that are paused because this shard has no lease.'],
   unsafeRooms: ['tickmesh_cluster_rooms_unsafe', 'Rooms of this shard that have no standby.'],

@@ -19,12 +19,15 @@ export function hasCalmOthers(node: ClusterNode | undefined): boolean {
 export function figuresOf(node: ClusterNode | undefined, nowMs: number): NodeFigures {
   const { views, standby, moves, versions = [], name = '' } = node?.status(nowMs) ?? {}
   const { members = [], number = 0 } = views?.view ?? {}
+  const zones = views?.zones ?? []
   const rooms = standby?.rooms ?? []
   const isSafe = ({ holders }: ProtectedStatus): boolean => holders.some(({ state }) => state !== 'joining')
   const leaseLeftMs = views?.leaseLeftMs ?? 0
   return {
     view: number,
     members: members.length,
+    zones: zones.filter(({ name }) => name !== '').length,
+    criticalZones: zones.filter(({ isCritical }) => isCritical).length,
     leaseLeftMs: Number.isFinite(leaseLeftMs) ? leaseLeftMs : 0,
     unsafeRooms: rooms.filter((room) => !isSafe(room)).length,
     heldRooms: standby?.held.length ?? 0,

@@ -306,6 +306,11 @@ export class ClusterRuntime {
     )
     this.#node = node
     events.note('life-began', `this shard (${this.name}) runs with the id ${shardId} at ${this.#address}`)
+    if (this.#options.isZoneOfContainer)
+      events.note(
+        'zone-is-container',
+        `the zone is "${zone}", the host name of this container. So a match and its standby may share a machine. Set --zone to the name of the machine`,
+      )
     this.wake()
   }
 

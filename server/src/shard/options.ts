@@ -109,6 +109,10 @@ export interface ClusterFigures {
   /** The number of the present membership. 0 if this shard is not in the cluster. */
   readonly view: number
   readonly members: number
+  /** Number of known zones among the members. */
+  readonly zones?: number
+  /** Number of zones whose loss would stop the cluster. */
+  readonly criticalZones?: number
   /** How long this shard's lease still lasts, in ms. */
   readonly leaseLeftMs: number
   /** Number of rooms that are paused, because this shard has no lease. */

@@ -1,6 +1,7 @@
 /** Made-up data for the dashboard of a cluster with five shards. */
 
 import type { Member } from '../../src/cluster/membership/membership.ts'
+import { zonesOf } from '../../src/cluster/membership/zones.ts'
 import type { ClusterStatus } from '../../src/cluster/node/cluster-node-api.ts'
 import type { DashboardState, Sample } from '../../src/operations/dashboard/dashboard-state.ts'
 
@@ -28,6 +29,7 @@ function clusterStatus(): ClusterStatus {
       view: { cluster: 'arena', generation: 7, number: 12, members, voters: lives },
       leaseLeftMs: 690,
       survives: 2,
+      zones: zonesOf({ members, voters: lives }, false),
       authority: { name: 'etcd://store:2379/arena', awayMs: 4200, problem: 'no answer', requests: 60, failures: 2 },
       members: members.map((member, at) => ({
         member,

@@ -51,6 +51,8 @@ const HEALTHY = {
   tickmesh_cluster_lease_seconds: '0.7x30',
   tickmesh_cluster_undecryptable_total: '0x30',
   tickmesh_cluster_members: '3x30',
+  tickmesh_cluster_zones: '3x30',
+  tickmesh_cluster_zones_critical: '0x30',
   tickmesh_cluster_authority_can_vote: '1x27 0 1x1',
   tickmesh_cluster_rooms_unsafe: '0x30',
   tickmesh_cluster_standby_lag_seconds: '0.1x30',
@@ -82,6 +84,7 @@ const CAUSES: Readonly<Record<string, Partial<Record<keyof typeof HEALTHY, strin
   TickmeshNoLease: { tickmesh_cluster_lease_seconds: '0.7x10 -5-60x19' },
   TickmeshOtherKey: { tickmesh_cluster_undecryptable_total: '0+2x30' },
   TickmeshShardLost: { tickmesh_cluster_members: '3x10 2x19' },
+  TickmeshZoneCritical: { tickmesh_cluster_zones_critical: '0x10 1x19' },
   TickmeshAuthority: { tickmesh_cluster_authority_can_vote: '1x10 0x19' },
   TickmeshRoomsUnsafe: { tickmesh_cluster_rooms_unsafe: '0x10 4x19' },
   TickmeshStandbyBehind: { tickmesh_cluster_standby_lag_seconds: '0.1x10 3x19' },
@@ -129,8 +132,10 @@ describe.skipIf(promtool === undefined)('promtool', () => {
     const named = [...readFileSync(alerts, 'utf8').matchAll(/- alert: (\w+)/g)].map(([, name]) => name)
     expect(named.toSorted()).toEqual([...Object.keys(CAUSES), 'TickmeshClusterSplit'].toSorted())
     const fewer = { tickmesh_cluster_members: '2x30' }
+    const oneMachine = { tickmesh_cluster_zones: '1x30', tickmesh_cluster_zones_critical: '1x30' }
     const tests = [
       test({}, []),
+      test(oneMachine, [], oneMachine),
       ...Object.entries(CAUSES).map(([name, differs]) =>
         name === 'TickmeshShardLost' ? test(differs, [name], differs) : test(differs, [name]),
       ),

@@ -102,6 +102,11 @@ export class ClusterClock implements Protocol<ClockMessage> {
     return this.#clock.rootErrorMs(nowMs + this.#baseMs)
   }
 
+  /** The quickest round trip to another shard in the last ten seconds. Undefined if there was none. */
+  roundTripMs(shardId: ShardId, nowMs: number): number | undefined {
+    return this.#peers.get(shardId)?.filter.estimate(nowMs + this.#baseMs)?.delayMs
+  }
+
   peers(nowMs: number): ClockPeer[] {
     const found: ClockPeer[] = []
     for (const [shardId, { filter, heardMs: answeredMs }] of this.#peers) {

@@ -115,6 +115,15 @@ export interface MemberStatus {
   readonly roundTripAgeMs?: number | undefined
 }
 
+export interface ZoneStatus {
+  /** Empty for the members whose zone is unknown. */
+  readonly name: string
+  readonly members: number
+  readonly voters: number
+  /** Whether the other zones have too few voters to go on without this one. */
+  readonly isCritical: boolean
+}
+
 export interface MembershipStatus {
   readonly phase: 'founding' | 'joining' | 'member' | 'removed'
   readonly view: Membership | undefined
@@ -123,6 +132,8 @@ export interface MembershipStatus {
   readonly members: readonly MemberStatus[]
   /** How many members, whichever they are, can fail at once without stopping the cluster. */
   readonly survives: number
+  /** The zones of the members. Shards of earlier releases do not report them. */
+  readonly zones?: readonly ZoneStatus[]
   /** What this shard waits for, in words, if it has no lease. */
   readonly waitsFor?: string | undefined
   /** Undefined if this shard has no authority. */

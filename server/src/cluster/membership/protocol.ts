@@ -43,6 +43,7 @@ import { memoryOf } from './saved-membership.ts'
 import { Slowness } from './slowness.ts'
 import { BUSY_EVERY_MS, Voter, type VoterHost } from './voter.ts'
 import { WaitingLog, whyNoLease } from './waiting.ts'
+import { describeZones, ZoneLog, zonesOf } from './zones.ts'
 
 /** After this long without a lease, this shard asks not only voters for a newer membership, but random shards. */
 const LOST_MS = 1_000
@@ -59,6 +60,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   readonly #voter: Voter
   readonly #joining: Joining
   readonly #waiting: WaitingLog
+  readonly #zoneLog: ZoneLog
   readonly #authority: AuthorityAgent | undefined
   #self: SelfDescription
   #members = new Set<ShardId>()
@@ -101,6 +103,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     const send = (to: ShardId, message: MembershipMessage) => this.#host.send(to, message, 'stream')
     this.#chain = new MembershipHistory(send)
     this.#waiting = new WaitingLog((event, message) => events.note(event, message), this.#authority !== undefined)
+    this.#zoneLog = new ZoneLog((event, message) => events.note(event, message))
     const postponed = (nowMs: number) => this.#authority?.postpone(nowMs)
     this.#joining = new Joining(options, { send, self: () => this.#newMember(), bootstrapped, postponed }, events)
   }
@@ -230,6 +233,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       leaseLeftMs: this.leaseEndMs - nowMs,
       members,
       survives,
+      zones: membership ? zonesOf(membership, hasVote) : [],
       waitsFor,
       ...(authority && { authority }),
     }
@@ -268,6 +272,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       this.#nextMs = this.view === undefined ? nextMs : nowMs
       return
     }
+    this.#zoneLog.tick(nowMs)
     if (nowMs >= this.#pace.nextMs) this.#round(this.view, nowMs)
     if (!this.#removed) this.#voter.tick(nowMs)
     this.#nextMs = this.#removed ? Number.POSITIVE_INFINITY : this.#voter.nextMs(nowMs)
@@ -524,7 +529,11 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     if (before === undefined && this.#authority !== undefined) this.#awakeMs = 0
     this.#authority?.installed(nowMs)
     this.#pace.restart(nowMs)
-    this.#events.note('view', describeMembership(membership, this.#authority !== undefined))
+    const hasAuthority = this.#authority !== undefined
+    const zones = zonesOf(membership, hasAuthority)
+    this.#zoneLog.installed(zones, nowMs)
+    const aboutZones = membership.members.length > 1 ? describeZones(zones) : undefined
+    this.#events.note('view', describeMembership(membership, hasAuthority) + (aboutZones ? `; ${aboutZones}` : ''))
     this.#events.viewInstalled(membership, before, nowMs)
   }
 

@@ -107,7 +107,10 @@ export function checkClusterOptions(options: ClusterOptions) {
   const bootstrap = bootstrapOf(options)
   const { dataDir, authority } = options
   const advertise = parseAdvertise(options.advertise)
-  return { cluster, name, host, port, advertise, join, bootstrap, authority, keys, dataDir, zone, weight, capacity }
+  // At a loopback address, all shards of the cluster share one container.
+  const isZoneOfContainer = options.zone === undefined && !isLoopback(host) && isContainerName(zone, process.env)
+  const placement = { zone, isZoneOfContainer, weight, capacity }
+  return { cluster, name, host, port, advertise, join, bootstrap, authority, keys, dataDir, ...placement }
 }
 
 /** The IP address at which other shards reach this shard. */
@@ -122,6 +125,11 @@ export function advertisedHost({ advertise, host }: CheckedClusterOptions): stri
     `host is ${host}, but this machine has no fitting address except loopback addresses.`,
     'Set `advertise` to the IP address at which other shards reach this one.',
   )
+}
+
+/** Whether a host name is that of a Kubernetes pod or a Docker container, which several on one machine do not share. */
+function isContainerName(name: string, env: NodeJS.ProcessEnv): boolean {
+  return env.KUBERNETES_SERVICE_HOST !== undefined || /^[0-9a-f]{12}$/.test(name)
 }
 
 function isLoopback(host: string): boolean {

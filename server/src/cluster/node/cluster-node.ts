@@ -6,6 +6,7 @@
  * Once the shard has left the cluster, the node does nothing more.
  */
 import { ClusterClock } from '../clock/cluster-clock.ts'
+import { DistanceLog } from '../clock/distance-log.ts'
 import type { Swim } from '../gossip/swim.ts'
 import { Lobby } from '../lobby/lobby.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/lobby-rules.ts'
@@ -78,6 +79,7 @@ export class ClusterNode {
   readonly #mover: Mover
   readonly #recoveringRooms: RecoveringRooms
   readonly #clock: ClusterClock
+  readonly #distances = new DistanceLog((event, message) => this.#host.note(event, message))
   readonly #swim: Swim
   readonly #addresses: ShardAddresses
   readonly #protocols: Protocols
@@ -267,6 +269,7 @@ export class ClusterNode {
       this.lobby.setLoad(this.#host.load())
       this.#recoveringRooms.tick(nowMs)
       this.#compareClocks(nowMs)
+      this.#distances.tick(this.#clock, this.view, nowMs)
       if (this.#isDraining && this.#mover.isEmpty && this.#host.isWatched?.() !== true) this.leave(nowMs)
     }
     this.#swim.tick(nowMs)

@@ -24,8 +24,8 @@ export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<s
   const tags = { role: 'tickmesh', cluster, life: shardId, url, zone, ...game, capacity, status }
   const named = { ...tags, ...(buildName !== '' && { buildName }) }
   const shown = { ...named, build: (options.build ?? '').slice(0, MAX_BUILD_LENGTH) }
-  // Only operators read these two, so a long URL is no reason to refuse the start.
-  return [shown, named].find((more) => tagsFit({ ...more, status: 'draining' })) ?? tags
+  // Only operators read the build and the zone in the tags, so a long URL is no reason to refuse the start.
+  return [shown, named, tags].find((more) => tagsFit({ ...more, status: 'draining' })) ?? { ...tags, zone: '' }
 }
 
 export function makeSwim(

@@ -117,6 +117,22 @@ describe('a cluster whose shards start one after the other', () => {
     expect(Math.max(...gapsMs)).toBeGreaterThan(50)
   })
 
+  it.each([
+    ['aab', [expect.stringMatching(/^the loss of the zone "a" \(2 of 3 voters\) .* at least three zones$/)], ['a']],
+    ['aaa', [], ['a']],
+    ['aabc', [], []],
+  ])('reports critical zones, and warns once if there are several zones: %s', (zones, warnings, critical) => {
+    const rig = started(zones)
+    const { notes, membership } = rig.at(0)
+    notes.length = 0
+    rig.run(55_000)
+    expect(notes).toEqual([])
+    rig.run(10_000)
+    expect(notes).toEqual(warnings)
+    const reported = membership.status(rig.nowMs).zones?.filter(({ isCritical }) => isCritical)
+    expect(reported?.map(({ name }) => name)).toEqual(critical)
+  })
+
   it('starts again after a stop of all, although its only founder was no voter', () => {
     const rig = started('aabc')
     const founder = rig.restart(rig.at(0))

@@ -29,3 +29,14 @@ it('a shard names the other one whose messages it does not understand', () => {
   a.node.network.message(message, rig.nowMs)
   expect(a.notes.at(-1)).toMatch(/^other-version: .* \(rooms\) of b\. Probably they run different versions/)
 })
+
+it('a shard that is more than 20 ms from the oldest says so once, and a brief delay causes no warning', () => {
+  const rig = new NodesRig(['a', 'near', 'far'])
+  for (const other of [0, 1]) rig.slowDown(other, 2, 15)
+  rig.slowDown(0, 1, 40)
+  rig.run(12_000)
+  rig.slowDown(0, 1, 8)
+  rig.run(48_000)
+  const said = rig.nodes.map(({ notes }) => notes.filter((note) => note.startsWith('far-apart')))
+  expect(said).toEqual([[], [], [expect.stringMatching(/ to the shard a takes at least 3\d ms/)]])
+})
