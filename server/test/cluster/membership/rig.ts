@@ -30,6 +30,8 @@ interface MachineOptions {
   readonly offsetMs?: number
   readonly rate?: number
   readonly zone?: string
+  /** The protocol of another release. */
+  readonly Protocol?: typeof MembershipProtocol
 }
 
 export class Machine extends SimulatedProcess {
@@ -45,13 +47,9 @@ export class Machine extends SimulatedProcess {
   memory: SavedMembership | undefined
   readonly #rig: Rig
 
-  constructor(
-    rig: Rig,
-    name: string,
-    founding: Bootstrap,
-    { memory, offsetMs = 0, rate = 1, zone = '' }: MachineOptions = {},
-  ) {
+  constructor(rig: Rig, name: string, founding: Bootstrap, options: MachineOptions = {}) {
     super(rig)
+    const { memory, offsetMs = 0, rate = 1, zone = '', Protocol = MembershipProtocol } = options
     const { rules = MEMBERSHIP_RULES, times = TIMES, askEveryMs = 100, evidenceMs = 2_000 } = rig.options
     const random = () => rig.random.uint32()
     this.#rig = rig
@@ -64,7 +62,7 @@ export class Machine extends SimulatedProcess {
     this.rate = rate
     rig.byShardId.set(this.shardId, this)
     let before: Membership | undefined
-    this.membership = new MembershipProtocol(
+    this.membership = new Protocol(
       {
         cluster: 'test',
         life: this.shardId,
