@@ -89,6 +89,7 @@ describe('the dashboard', () => {
     expect(await page.locator('#badges .warn').allTextContents()).toContain(
       '16 players left on the outdated version v1',
     )
+    expect(await page.locator('#badges .warn').allTextContents()).toContain('losing zone a stops the cluster')
     expect(await page.locator('#rooms tr').count()).toBe(13)
     expect(await page.locator('#views').textContent()).toContain('+ shard-5')
     expect(await page.locator('#events').textContent()).toContain('<b>shard-4</b>')

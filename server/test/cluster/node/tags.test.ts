@@ -18,3 +18,12 @@ test('tags that are too long are refused at the start, not when the shard drains
   longest?.at(0).node.drain(longest.nowMs)
   longest?.at(0).node.leave(longest.nowMs)
 })
+
+test('a host name as the zone does not refuse a URL that fits without it', () => {
+  const rig = new NodesRig()
+  const shard = rig.add('a')
+  const self = { name: 'a', address: shard.address, url: 'u'.repeat(380), weight: 10, draining: false }
+  shard.begin({ self: { ...self, zone: 'z'.repeat(64) } })
+  rig.run(1_000)
+  expect(shard.node.view?.members[0]?.zone).toHaveLength(64)
+})
