@@ -64,6 +64,7 @@ export function regionsLab<S extends Shape>(game: Game<S>, usualRules: Rules<S>)
       rules,
       log,
       saves,
+      development: false,
       roomIdleMs: 300,
       spectators: { minDelayMs: 0 },
       ...accounts,

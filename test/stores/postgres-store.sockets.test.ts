@@ -80,6 +80,8 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     expect([await roomsAt(eu), await roomsAt(us)]).toEqual([['main'], ['main (in eu)']])
     await eu.enter('bob', 'town')
     await expect(us.enter('cy', 'town')).rejects.toMatchObject({ code: 'JOIN_REFUSED', region: 'eu' })
+    expect((await us.enter('cy', 'town', { eu: eu.server.url })).region).toBe('eu')
+    expect(eu.server.rooms.get('town')?.players.size).toBe(2)
     await us.server.accounts?.ban('ann')
     expect(await postgres.sql('SELECT detail FROM tickmesh_record', 'regions')).toContainEqual({
       detail: 'for ever (in us)',

@@ -20,9 +20,14 @@ export async function savingServer(database: string, more: ServeOptions = {}) {
     server,
     options: { ...options, port: server.port },
     get: async (path: string) => (await fetch(`http://127.0.0.1:${server.port}${path}`)).text(),
-    async enter(auth: string, room: string) {
-      const page = await join(game, server.url, { auth, room })
+    /** With `others`, the client has a list of regions, and asks this server first. */
+    async enter(auth: string, room: string, others?: Record<string, string>) {
+      const { region = '' } = more
+      const page = await (others === undefined
+        ? join(game, server.url, { auth, room })
+        : join(game, { [region]: server.url, ...others }, { auth, room, region }))
       onTestFinished(() => page.leave())
+      return page
     },
     async visit(auth: string, name = '') {
       const page = await join(game, server.url, { auth, options: { name } })
