@@ -383,6 +383,11 @@ const cluster = {
     wholeNumber(0, 1_000_000_000),
     'the player capacity reported to tools; not enforced',
   ),
+  'cluster.samplePresence': shard(
+    'sample-presence',
+    onOrOff,
+    'above 17 shards, replicates only a sample of lobby clients',
+  ),
   'cluster.rebalance': shard('rebalance', onOrOff, 'live-migrates rooms to less busy shards; on by default'),
   'cluster.dashboard': shard(
     'dashboard',

@@ -60,6 +60,7 @@ export interface RuntimeParts {
     | 'holders'
     | 'standbyMode'
     | 'rebalance'
+    | 'samplePresence'
     | 'onBan'
   >
 }

@@ -281,10 +281,7 @@ export class ClusterServer {
       sendFile: guardedHandler([], players.handleRequest, this.#parts.log),
     })
     const { log } = this.#parts
-    const note = limitRepeats(
-      (event, message) => log({ level: CLUSTER_EVENTS[event], event: `cluster-${event}`, message }),
-      () => performance.now(),
-    )
+    const note = clusterLog(log)
     const { standby = {}, rebalance = true, onRoomLost } = this.#options
     this.#openJournals(note)
     const games = host.games.all
@@ -330,6 +327,7 @@ export class ClusterServer {
         holders: standby.holders ?? 1,
         standbyMode: standby.mode ?? 'inputs',
         rebalance,
+        samplePresence: this.#options.samplePresence,
       },
       events: {
         leaseChanged: (held) => {
@@ -475,4 +473,11 @@ export class ClusterServer {
     this.#serverFile?.close()
     this.#finder.left()
   }
+}
+
+function clusterLog(log: Log): NoteEvent {
+  return limitRepeats(
+    (event, message) => log({ level: CLUSTER_EVENTS[event], event: `cluster-${event}`, message }),
+    () => performance.now(),
+  )
 }

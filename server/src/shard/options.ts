@@ -42,6 +42,11 @@ export interface ServeClusterOptions extends ClusterOptions {
   /** Whether this shard occasionally migrates running rooms to less busy shards. True by default. */
   readonly rebalance?: boolean
   /**
+   * Above 17 shards, replicates only party members and a sample of the lobby's other clients, which saves most of the
+   * traffic between shards. `server.lobby.present()` is then incomplete. Off by default.
+   */
+  readonly samplePresence?: boolean
+  /**
    * Called when a room was lost, because its shard has died and no other shard could resume it. This is called on one
    * shard of the cluster. In rare cases, a second shard reports the same room again.
    */

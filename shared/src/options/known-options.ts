@@ -106,7 +106,7 @@ export const KNOWN_OPTIONS = {
   'serve': 'agones args attachTo authenticate bots cluster console database databaseConnections deployment development frameAncestors graceMs handleRequest host keepMatches limits lobby log logLevel logins matchesDir maxRewindMs maxRooms ops origins path port record region roomIdleMs spectators syncTest tickets tls transport trustRealIp trustedProxies webrtc wrapLink',
   'serve.games': 'bots game rules',
   'serve>agones': 'idleMs port',
-  'serve>cluster': 'advertise authority capacity cluster dashboard dataDir found host ingress join keys name onRoomLost port rebalance standby url weight zone',
+  'serve>cluster': 'advertise authority capacity cluster dashboard dataDir found host ingress join keys name onRoomLost port rebalance samplePresence standby url weight zone',
   'serve>cluster>dashboard': 'token',
   'serve>cluster>standby': 'build holders journalDir mode',
   'serve>console': 'changeTokens past readTokens',

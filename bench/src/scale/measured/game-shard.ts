@@ -26,7 +26,10 @@ export class GameShard extends TimedShard {
     const self = { name, address, url, zone, weight: 100, draining: false }
     this.zone = zone
     this.rooms = new IdleRooms(this, matches)
-    this.begin({ self, seeds: [(seed ?? this).address], schema: VERSION, maxPlayers: SEATS }, this.rooms.callbacks)
+    this.begin(
+      { self, seeds: [(seed ?? this).address], schema: VERSION, maxPlayers: SEATS, samplePresence: true },
+      this.rooms.callbacks,
+    )
     this.node.services.calls.handle(SEATS_CALL, (body, _from, _nowMs, answer) => {
       const { room, players } = body as { readonly room: string; readonly players: readonly unknown[] }
       if (!this.rooms.seat(room, players.length)) answer({ ok: false, code: 'ROOM_FULL', message: 'the room is full.' })

@@ -116,8 +116,8 @@ export interface LobbyApi {
   /** @internal */
   removePresent(id: string): void
   /**
-   * The clients of the lobby. In a cluster of more than 17 shards: those of this shard, all party members, and a sample
-   * of the others.
+   * The clients of the lobby. With `samplePresence` and more than 17 shards: those of this shard, all party members,
+   * and a sample of the others.
    */
   present(): IterableIterator<Presence>
   /** @internal One of `present`. It is the same object until the person changes. */

@@ -43,6 +43,8 @@ export interface LobbyOptions {
    * lists it or `lost` is called. False: it disappears. If this option is left out, all such rooms disappear.
    */
   readonly recovers?: (room: ListedRoom) => boolean
+  /** In a large cluster, publishes only party members and a sample of this shard's other clients. */
+  readonly samplePresence?: boolean | undefined
   /** Called when `ban` or `unban` of this shard has changed a ban. */
   readonly onBan?: ((subject: string, isBanned: boolean) => void) | undefined
 }
@@ -125,7 +127,8 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     this.#membership = membership
     this.#entries.removeStrangers()
     this.#exchange.viewInstalled(membership, nowMs)
-    this.#ownPeople.viewInstalled(membership.members.length, this.#exchange.isLarge)
+    const isSampled = this.#exchange.isLarge && this.#options.samplePresence === true
+    this.#ownPeople.viewInstalled(membership.members.length, isSampled)
   }
 
   receive(from: ShardId, message: LobbyMessage, nowMs: number): void {

@@ -1,7 +1,8 @@
 /**
- * Decides which of this shard's lobby clients the other shards learn of. In a small cluster: all of them. In a large one,
- * that would be most of the traffic, and a client sees only `MAX_PRESENT` people anyway. So a shard publishes only party
- * members there, whom their friends' shards must know, and a sample of those who stay, while the list has room for them.
+ * Decides which of this shard's lobby clients the other shards learn of. By default: all of them. In a large cluster, that
+ * is most of the traffic, and a client sees only `MAX_PRESENT` people anyway. So with `samplePresence`, a shard publishes
+ * only party members there, whom their friends' shards must know, and a sample of those who stay, while the list has
+ * room for them.
  */
 import type { ShardId } from '../shard-id.ts'
 import type { AllShardEntries } from './all-shard-entries.ts'
@@ -44,8 +45,8 @@ export class OwnPeople {
     return this.#unpublished.size === 0 ? Number.POSITIVE_INFINITY : this.#lookedMs + LOOK_EVERY_MS
   }
 
-  viewInstalled(shards: number, isLarge: boolean): void {
-    this.#samplers = isLarge ? shards : undefined
+  viewInstalled(shards: number, isSampled: boolean): void {
+    this.#samplers = isSampled ? shards : undefined
   }
 
   /** Throws TOO_LARGE if this shard has too many rooms and people. */

@@ -74,6 +74,7 @@ export interface ClusterNodeOptions {
   readonly roomRules?: RoomRules
   readonly jobRules?: JobRules
   readonly lobbyRules?: LobbyRules
+  readonly samplePresence?: LobbyOptions['samplePresence']
   readonly onBan?: LobbyOptions['onBan']
   readonly nodeRules?: NodeRules
   readonly standbyRules?: StandbyRules

@@ -12,8 +12,9 @@ import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf, testHash } from '.
 
 const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
-function started(shards = 13, limits: Partial<LobbyLimits> = {}, tap?: LobbyNet['tap']): LobbyNet {
+function started(shards = 13, limits: Partial<LobbyLimits> = {}, tap?: LobbyNet['tap'], isSampled = true): LobbyNet {
   const net = new LobbyNet(1, { pushTo: 3, ...limits })
+  net.samplePresence = isSampled
   if (tap !== undefined) net.tap = tap
   for (const index of upTo(shards)) net.add(index)
   net.install(membershipOf(1, upTo(shards).map(lifeOf)))
@@ -112,6 +113,13 @@ describe('the people of a lobby', () => {
     const net = started(4)
     enter(net, 1, 300)
     net.run(200)
+    expect([...net.lobby(2).present()]).toHaveLength(300)
+  })
+
+  it('are all known everywhere in a large cluster, unless sampling is turned on', () => {
+    const net = started(5, {}, undefined, false)
+    enter(net, 1, 300)
+    net.run(2_000)
     expect([...net.lobby(2).present()]).toHaveLength(300)
   })
 

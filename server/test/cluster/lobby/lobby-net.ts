@@ -59,6 +59,7 @@ export class LobbyNet extends SimulatedNetwork {
   largest = 0
   /** Sees each message that is sent, and returns the one to deliver. */
   tap: (message: LobbyMessage, from: ShardId, to: ShardId) => object = (message) => message
+  samplePresence = true
   readonly #processes = new Map<ShardId, SimulatedProcess>()
   readonly #limits: LobbyLimits
   readonly #rules: LobbyRules
@@ -93,6 +94,7 @@ export class LobbyNet extends SimulatedNetwork {
         clusterNowMs: () => 1_000_000 + this.nowMs + (index % 5),
         limits: this.#limits,
         rules: this.#rules,
+        samplePresence: this.samplePresence,
       },
       { send: (to, message) => this.#send(shardId, to, JSON.stringify(this.tap(message, shardId, to))) },
     )
