@@ -23,6 +23,7 @@ describe.skipIf(!hasNamespaces())('machines in network namespaces', { timeout: 6
       const others = machines.filter((machine) => machine !== victim)
       await fill(victim, [victim, ...others.slice(0, 1)])
       await whole(machines, 4)
+      await expect.poll(() => victim.metric('tickmesh_cluster_zones_critical'), PATIENCE).toEqual([0, 0, 0, 0])
       await playThrough(() => victim.die().then(() => whole(others, 4)))
       if (victim === c) break
       victim.setCable('up')
