@@ -172,7 +172,8 @@ export class Matchmaker {
     })
   }
 
-  #created(created: LocateAnswer, attributes: ListedRoom['attributes'], { seeker, answer, isAwaited }: Search): void {
+  #created(created: LocateAnswer, attributes: ListedRoom['attributes'], search: Search): void {
+    const { seeker, answer, isAwaited } = search
     const { shardId, maxPlayers, calls } = this.#host
     if (created.kind === 'unknown' && created.code !== undefined)
       return answer({ ok: false, code: created.code, message: `${created.why}. Reload the page.` })
@@ -180,8 +181,15 @@ export class Matchmaker {
     const { id, owner } = created.kind === 'there' ? created.place : { id: created.id, owner: shardId }
     const room = { ...UNLISTED, id, owner, maxPlayers, attributes, schema: versionFields(seeker.version).schema }
     this.#open.created(room, this.#usualSeats.get(kindOf(seeker)), calls.nowMs)
-    // If there is no seat, the room stays open for a while, and the next search finds it.
-    const done = (taken: Answer) => answer(taken.ok ? taken : { ...taken, hasMadeRoom: true })
+    // The room list may have shown the room before this answer came, so other searches may have its seats.
+    const isShared = this.#open.takenIn(id) > 0
+    const done = (taken: Answer): void => {
+      if (taken.ok) return answer(taken)
+      // If there is no seat, the room stays open for a while, and the next search finds it.
+      if (taken.code !== 'ROOM_FULL' || !isShared) return answer({ ...taken, hasMadeRoom: true })
+      search.refusals.push(id)
+      this.#find(search, calls.nowMs)
+    }
     if (isAwaited(calls.nowMs + LAST_MS)) this.#takeSeats(room, seeker, calls.nowMs, done, true)
     else done(TOO_LATE)
   }

@@ -67,10 +67,14 @@ export class OpenRooms {
     this.#refresh(room.id)
   }
 
+  takenIn(id: string): number {
+    return Math.max(this.#promised.get(id)?.seats ?? 0, this.#list.room(id)?.players ?? 0)
+  }
+
   /** Counts seats as taken. Returns how many are taken then. */
   take(id: string, count: number, nowMs: number): number {
     const promised = this.#promise(id, nowMs)
-    promised.seats = Math.max(promised.seats, this.#list.room(id)?.players ?? 0) + count
+    promised.seats = this.takenIn(id) + count
     this.#refresh(id)
     return promised.seats
   }

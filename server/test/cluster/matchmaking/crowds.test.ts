@@ -43,6 +43,15 @@ it('a search waits for an opening room only if that room will suit it', () => {
   expect(seekers.map(roomOf)).toEqual(['made-1', 'made-1', 'made-2', 'made-3', 'TOO_FAST'])
 })
 
+it('a search goes on if others fill its new room before the answer to its creation has come', () => {
+  const rig = new Rig()
+  const first = rig.seek(A)
+  rig.list('made-1', 0)
+  const others = crowd(rig, SEATS_IN_ROOM, A)
+  rig.settle()
+  expect([first, ...others].map(roomOf)).toEqual(['made-2', ...Array(SEATS_IN_ROOM).fill('made-1')])
+})
+
 it('rooms that the list wrongly shows as free cost one refusal each, and cause no new rooms', () => {
   const rig = new Rig()
   for (let n = 0; n < 5; n++) {
