@@ -67,6 +67,17 @@ describe('a list of rooms', () => {
     expect((await rig.open(new Tab(), [0])).rooms[0]?.id).toBe('room-0')
     expect(all).not.toHaveBeenCalled()
   })
+
+  it('gets its turn if more lists must read all rooms again than one update allows', async () => {
+    const { rig, lobby } = withRooms(10)
+    const halls = []
+    for (const limit of [1, 2, 3]) halls.push(await rig.open(new Tab(), [0], { filter: { sort: 'id', limit } }))
+    vi.spyOn(lobby, 'countOf').mockReturnValue({ rooms: 20_000, players: 0 })
+    vi.spyOn(lobby, 'changedSince').mockReturnValue(undefined)
+    lobby.remove('room-0')
+    await rig.run(1_000)
+    expect(halls.map(({ rooms }) => rooms[0]?.id)).toEqual(['room-1', 'room-1', 'room-1'])
+  })
 })
 
 describe('a client of a large lobby', () => {

@@ -62,7 +62,13 @@ export class RoomLists {
   update({ lobby, versions }: Backend, nowMs: number): void {
     if (lobby === undefined) return
     const source = sourceOf(lobby, versions)
-    for (const list of [this.counts, ...this.lists.values()]) list.update(source, nowMs)
+    this.counts.update(source, nowMs)
+    for (const [key, list] of [...this.lists]) {
+      const before = source.roomsRead
+      list.update(source, nowMs)
+      // A list that has read all rooms goes to the end of the line, so that it cannot keep later lists waiting for ever.
+      if (source.roomsRead > before && this.lists.delete(key)) this.lists.set(key, list)
+    }
   }
 
   private listOf(version: string | undefined, filter: LobbyFilter): readonly [key: string, list: RoomList] {
@@ -78,12 +84,15 @@ export class RoomLists {
   }
 }
 
-function sourceOf(lobby: LobbyApi, versions: LobbyVersions): RoomSource {
+function sourceOf(lobby: LobbyApi, versions: LobbyVersions): RoomSource & { readonly roomsRead: number } {
   const changes = new Map<number, ReturnType<RoomSource['changedSince']>>()
   let read = 0
   return {
     lobby,
     versions,
+    get roomsRead() {
+      return read
+    },
     changedSince(version) {
       if (!changes.has(version))
         changes.set(
