@@ -1,12 +1,12 @@
 /** Choosing a region, in virtual time. `test/lobby/regions.sockets.test.ts` has real servers. */
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
 import { createLinkPair, type Link, packControl, VirtualScheduler } from '@tickmesh/shared/internal'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { JoinOptions, Regions, Room } from '../src/index.ts'
 import type { ClientPage } from '../src/play/client-host.ts'
 import { CLIENT_PARTS } from '../src/regions/client-parts.ts'
 import { joinInRegions } from '../src/regions/join-regions.ts'
-import type { RegionWorld } from '../src/regions/region-world.ts'
+import { type RegionWorld, realWorld } from '../src/regions/region-world.ts'
 import { isPlace } from '../src/regions/regions-api.ts'
 import { type Pond, pond } from './pond-game.ts'
 import { TestHost } from './pond-lab.ts'
@@ -261,4 +261,20 @@ it('counts a region as up while one of its shards answers', async () => {
   const earth = new Earth()
   earth.regions.dead = { rttMs: 20, state: 'silent' }
   expect(await earth.join({}, { us: 'ws://us', eu: ['ws://eu', 'ws://dead'] })).toBe('eu')
+})
+
+it.each([
+  ['cluster, region-eu=8080, region-us-east=8180', { eu: 'game.example:8080', 'us-east': 'game.example:8180' }],
+  ['cluster, region-eu=8080, region-name=fra1', { eu: 'game.example:8080' }],
+  ['cluster, region-name=fra1, region-path=80/other', undefined],
+  ['region-id=12', undefined],
+])("a proxy's Server-Timing does not replace the author's regions: %s", (header, trial) => {
+  const serverTiming = header.split(', ').map((entry) => {
+    const [name, description = ''] = entry.split('=')
+    return { name, description }
+  })
+  onTestFinished(() => void vi.unstubAllGlobals())
+  vi.stubGlobal('location', { hostname: 'game.example' })
+  vi.stubGlobal('performance', { now: () => 0, getEntriesByType: () => [{ serverTiming }] })
+  expect(realWorld(CLIENT_PARTS).trial).toEqual(trial)
 })

@@ -75,6 +75,14 @@ it('friends of two regions meet by a room code and by a party code', async () =>
   expect(heard).toEqual(['welcome', 'closed'])
 })
 
+it('finds a listed room whose id reads like a code of another region', async () => {
+  const { regions } = await startBoth({}, { wrapLink: (link) => link })
+  const hall = await enter(regions, { region: 'us-east' })
+  await hall.create({ room: 'eu-market' })
+  await expect.poll(() => hall.rooms).toHaveLength(1)
+  expect(await hall.find('eu-market')).toMatchObject({ room: 'eu-market', region: 'us-east' })
+})
+
 it('a client without a list of regions can use their codes, and codes from before the region still work', async () => {
   const { url } = await start({ region: 'eu' })
   const [ada, bob] = await Promise.all([enter(url), enter(url)])

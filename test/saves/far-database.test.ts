@@ -147,14 +147,27 @@ it('large saves and worlds travel alone', async () => {
   expect(messages.map(({ length }) => length)).toEqual([1, 1, 1, 2, 1, 1, 1, 1, 1, 1, 1, 1])
 })
 
-it('a save that the database refuses fails no other, and spoils only one batch', async () => {
+it.each([0, 13, 31])('a refused request at place %i of a full batch makes no other one late', async (place) => {
+  const { ask, state, run } = farDatabase()
+  state.connected = 4
+  state.refuses = ({ given }) => (given as { account: string }).account === `${3 + place}`
+  // The first three take the connections, so the next 32 form a batch.
+  const asked = Array.from({ length: 200 }, (_, at) => ask('isAdopted', { account: `${at}` }))
+  await run(4_000)
+  expect(asked.map(({ problem }) => problem).filter(Boolean)).toEqual(['refused'])
+  expect(asked[3 + place]?.problem).toBe('refused')
+  expect(asked.filter(({ ms }) => ms < 0 || ms > 2_000)).toEqual([])
+})
+
+it('a save that the database refuses fails no other, and spoils no batch when it is repeated', async () => {
   const { ask, state, run, messages } = farDatabase()
   state.connected = 4
   state.refuses = ({ given }) => (given as Save).id === 'bad'
   for (let round = 0; round < 2; round++) {
+    messages.length = 0
     const saves = ['a', 'b', 'c', 'd', 'bad', 'e'].map((id) => ask('save', saveOf(id)))
-    await run(1_000)
+    await run(1_500)
     expect(saves.map(({ problem, ms }) => ms > 0 && problem)).toEqual(['', '', '', '', 'refused', ''])
   }
-  expect(messages.filter((batch) => batch.length > 1 && batch.some(state.refuses))).toHaveLength(1)
+  expect(messages.filter((batch) => batch.length > 1 && batch.some(state.refuses))).toEqual([])
 })

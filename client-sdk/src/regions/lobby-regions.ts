@@ -153,7 +153,8 @@ class RegionalLobby implements Lobby {
   find(room: string): Promise<LobbyPlace> {
     const region = this.#otherRegionOf(room, ROOM_CODE_LENGTH)
     const ask = (hall: Lobby) => hall.find(room)
-    if (region === undefined) return this.#here(ask)
+    // An ordinary id can read like a code, as `eu-market` does.
+    if (region === undefined || this.rooms.some(({ id }) => id === room)) return this.#here(ask)
     return this.#parts.visit({ region }, this.#optionsAbroad()).then((visit) => this.#there(visit, ask))
   }
 

@@ -36,11 +36,16 @@ export function realWorld(parts: ClientParts): RegionWorld {
   }
 }
 
-/** The page's own server names the port of each region in a header: `Server-Timing: region-eu;desc=8080`. */
+/**
+ * The page's own server names the port of each region in a header: `Server-Timing: cluster, region-eu;desc=8080`. CDNs
+ * add entries of their own to that header, so only this exact form counts.
+ */
 function trialRegions(): Regions | undefined {
   const [page] = (performance.getEntriesByType?.('navigation') ?? []) as Partial<PerformanceResourceTiming>[]
-  const regions = (page?.serverTiming ?? []).flatMap(({ name, description }) =>
-    name.startsWith('region-') ? [[name.replace('region-', ''), `${location.hostname}:${description}`]] : [],
-  )
+  const entries = page?.serverTiming ?? []
+  if (!entries.some(({ name }) => name === 'cluster')) return undefined
+  const regions = entries
+    .filter(({ name, description }) => name.startsWith('region-') && /^\d+$/.test(description))
+    .map(({ name, description }) => [name.replace('region-', ''), `${location.hostname}:${description}`])
   return regions.length === 0 ? undefined : Object.fromEntries(regions)
 }

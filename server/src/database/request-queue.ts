@@ -28,6 +28,8 @@ interface Waiting extends Queued {
   readonly untilMs: number
   /** What the request counts for in a batch. Infinite if it must travel alone. */
   readonly length: number
+  /** The most requests in a batch that has this one. Each refusal halves it. */
+  readonly mostRequests: number
   done(outcome: Outcome): void
 }
 
@@ -80,7 +82,8 @@ export class RequestQueue {
 
   add({ name, given }: Queued, done: (outcome: Outcome) => void): void {
     const untilMs = this.#host.nowMs() + ANSWER_MS
-    this.#laneOf(name).waiting.push({ name, given, done, untilMs, length: this.#lengthOf({ name, given }) })
+    const length = this.#lengthOf({ name, given })
+    this.#laneOf(name).waiting.push({ name, given, done, untilMs, length, mostRequests: BATCH_REQUESTS })
     this.#dispatch()
   }
 
@@ -142,8 +145,7 @@ export class RequestQueue {
     this.#host.send(batch, (sent) => {
       lane.sending--
       if (!('isRefused' in sent)) for (const [at, outcome] of sent.entries()) batch[at]?.done(outcome)
-      else if (sent.isRefused && batch.length > 1)
-        lane.waiting.unshift(...batch.map((one) => ({ ...one, length: ALONE })))
+      else if (sent.isRefused && batch.length > 1) lane.waiting.unshift(...inHalves(batch))
       else for (const request of batch) this.#fail(request, sent)
       this.#dispatch()
     })
@@ -156,12 +158,18 @@ export class RequestQueue {
   }
 }
 
+/** Halving finds the refused request in a few round trips. One at a time, the requests behind it would be late. */
+function inHalves(batch: readonly Waiting[]): Waiting[] {
+  return batch.map((request) => ({ ...request, mostRequests: Math.ceil(batch.length / 2) }))
+}
+
 /** How many of the first requests fit into one batch. */
 function batchSize(waiting: readonly Waiting[]): number {
-  let [count, length] = [0, 0]
+  let [count, length, most] = [0, 0, BATCH_REQUESTS]
   for (const request of waiting) {
     length += request.length
-    if (length > BATCH_LENGTH || count === BATCH_REQUESTS) break
+    most = Math.min(most, request.mostRequests)
+    if (length > BATCH_LENGTH || count >= most) break
     count++
   }
   return Math.max(1, count)
