@@ -47,6 +47,7 @@ export function countsOfHost(
   { newcomers }: Admission,
   dropped: Dropped,
 ): HostCounts {
+  newcomers.lookIfStale()
   const play = { ...totals.play }
   const overload = [0, 0, 0, 0]
   for (const { seats, stats } of rooms.values()) {

@@ -111,6 +111,12 @@ export class Newcomers {
     return this.waiting > 0
   }
 
+  /** A single server without clients runs no timer, so that it stays idle. It measures when its figures are read. */
+  lookIfStale(): void {
+    const { timer, loop, sessions } = this.#parts
+    if (sessions.playing === 0 && loop.headroom.isStale(timer.nowMs())) this.look()
+  }
+
   /** Lets all go on, so that they hear that the server has stopped. */
   close(): void {
     for (const waiter of this.#line.splice(0)) waiter.resolve()

@@ -10,6 +10,9 @@ const OPEN_BELOW = 0.875
 /** Rooms that leave out snapshots would need up to this many times as long with all of them. */
 const SAVED_BY_FEWER_SNAPSHOTS = 2
 
+/** A look after this long a gap says enough by itself. */
+const LONG_GAP_MS = 1_000
+
 export interface Look {
   readonly nowMs: number
   /** For how long the process has waited for work since its start. */
@@ -31,6 +34,10 @@ export class Headroom {
   #busyLooks = 0
   #before: Look | undefined
 
+  isStale(nowMs: number): boolean {
+    return this.#before === undefined || nowMs - this.#before.nowMs >= LONG_GAP_MS
+  }
+
   /** Call this about four times a second. */
   look(look: Look): void {
     const { nowMs, idleMs, limit, isDegraded, isCrowded } = look
@@ -38,7 +45,7 @@ export class Headroom {
     this.#before = look
     if (before === undefined || nowMs <= before.nowMs) return
     const share = Math.min(1, Math.max(0, 1 - (idleMs - before.idleMs) / (nowMs - before.nowMs)))
-    this.busyShare = Math.max(share, (this.busyShare + share) / 2)
+    this.busyShare = nowMs - before.nowMs >= LONG_GAP_MS ? share : Math.max(share, (this.busyShare + share) / 2)
     const used = (this.busyShare * (isDegraded ? SAVED_BY_FEWER_SNAPSHOTS : 1)) / limit
     this.#busyLooks = used >= 1 ? this.#busyLooks + 1 : 0
     this.isFull = limit < 1 && isCrowded && (this.isFull ? used >= OPEN_BELOW : this.#busyLooks >= FULL_AFTER_LOOKS)

@@ -84,6 +84,19 @@ it('busy time raises the load of a shard, also without clients, but makes it nei
   expect(withBusyTime(1, 1)).toBe(1)
 })
 
+it('a single server without clients reports its busy time since the last reading, and sets no timer for it', async () => {
+  const busy = new BusyServer(100)
+  const { host, scheduler } = busy.server
+  const shares = [host.counts.busyShare]
+  for (const taken of [0.9, 0.1, 0]) {
+    busy.taken = taken
+    await busy.run(2_000)
+    shares.push(host.counts.busyShare)
+  }
+  expect(shares).toEqual([0, 0.9, 0.1, 0].map((share) => expect.closeTo(share)))
+  expect(scheduler.pending).toBe(0)
+})
+
 describe('a full server', () => {
   it('refuses at once, without authentication or a new room, says so, and opens again when it has time', async () => {
     let checks = 0
