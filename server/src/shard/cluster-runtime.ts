@@ -61,6 +61,7 @@ export interface RuntimeParts {
     | 'standbyMode'
     | 'rebalance'
     | 'samplePresence'
+    | 'region'
     | 'onBan'
   >
 }

@@ -328,6 +328,7 @@ export class ClusterServer {
         standbyMode: standby.mode ?? 'inputs',
         rebalance,
         samplePresence: this.#options.samplePresence,
+        region: this.#parts.region,
       },
       events: {
         leaseChanged: (held) => {

@@ -44,7 +44,10 @@ export interface AgentHost {
   readonly note: NoteEvent
 }
 
-type Options = Pick<MembershipConfig, 'cluster' | 'shardId' | 'self' | 'memory' | 'times' | 'random' | 'wallMs'>
+type Options = Pick<
+  MembershipConfig,
+  'cluster' | 'region' | 'shardId' | 'self' | 'memory' | 'times' | 'random' | 'wallMs'
+>
 
 const EVERY_MS = 1_000
 /** After an outage, the others get this long to write what the authority may have missed or lost. */
@@ -83,12 +86,12 @@ export class AuthorityAgent implements TieBreaker {
   #isStopped = false
 
   constructor(options: Options, link: AuthorityLink, host: AgentHost) {
-    const { cluster, shardId, self, memory, times } = options
+    const { cluster, region, shardId, self, memory, times } = options
     this.#options = options
     this.#host = host
     this.#newest = memory
     const knows = idOf(memory ?? { generation: 0, number: 0 })
-    this.#keeper = new RecordKeeper({ cluster, shardId, name: self.name, knows }, link, host.note)
+    this.#keeper = new RecordKeeper({ cluster, region, shardId, name: self.name, knows }, link, host.note)
     this.#bootstrapGate = new BootstrapGate({ name: self.name, memory, waitMs: times.leaseMs * times.clockBound })
   }
 

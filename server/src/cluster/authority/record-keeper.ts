@@ -28,6 +28,7 @@ export interface Doubt {
 
 export interface KeeperOptions {
   readonly cluster: string
+  readonly region?: string | undefined
   readonly shardId: ShardId
   readonly name: string
   readonly knows: MembershipId
@@ -100,13 +101,13 @@ export class RecordKeeper {
     this.#startMs ??= nowMs
     this.#ask({ kind: 'read' }, nowMs, ended, (read, readMs) => {
       if (read.kind !== 'stored') return
-      const before = readRecord(read.stored.value, this.#options.cluster)
+      const before = readRecord(read.stored.value, this.#options.cluster, this.#options.region)
       if (typeof before === 'string') return this.#fail(before, readMs)
       const change = update.change(before, readMs)
       if (change === undefined) return this.#noteContact(readMs)
-      const { shardId, name, knows } = this.#options
+      const { shardId, name, knows, region } = this.#options
       const write = Math.max(before.writes, this.#written) + 1
-      const after = signed(change.next, { life: shardId, name, knows, write, waits: change.waits })
+      const after = signed(change.next, { life: shardId, name, knows, write, waits: change.waits }, region)
       const request = { kind: 'replace', before: read.stored, value: JSON.stringify(after) } as const
       this.#ask(request, readMs, ended, ({ kind }, atMs) => {
         // Only now, because a store that refuses all writes is of no use.

@@ -24,6 +24,8 @@ const WRITER = shape({
 const RECORD = shape({
   format: oneOf(FORMAT),
   cluster: text(128),
+  /** The cluster's region, if it has one. Shards of earlier releases leave it out when they write. */
+  region: optional(text(128)),
   /** Grows with each write. If it ever falls, the store has lost data. */
   writes: COUNT,
   /** `writes` after the newest write of a member. While it grows, the cluster runs. */
@@ -43,13 +45,16 @@ const RECORD = shape({
 const parse = readerOf(RECORD)
 
 /** Returns the record, or why this cluster must not use the text. */
-export function readRecord(value: string | undefined, cluster: string): AuthorityRecord | string {
+export function readRecord(value: string | undefined, cluster: string, region?: string): AuthorityRecord | string {
   if (value === undefined)
     return { format: FORMAT, cluster, writes: 0, beat: 0, view: { generation: 0, number: 0 }, voters: [], writers: [] }
   const found = parse(parseJson(value))
   if (found === undefined)
     return 'it holds a text that this version of Tickmesh has not written. Use another key, or update this shard'
   if (found.cluster !== cluster) return `it belongs to the cluster "${found.cluster}". Give each cluster its own key`
+  // A cluster gets its region in a rolling update, so shards with and without one share the record.
+  if (region !== undefined && (found.region ?? region) !== region)
+    return `it belongs to the region "${found.region}", but this shard is in "${region}". Give each region its own key, such as ?name=${region} in PostgreSQL`
   return found
 }
 
@@ -68,9 +73,16 @@ export function withMemory(before: AuthorityRecord, memory: SavedMembership | un
   return { ...before, remembered: memory }
 }
 
-/** Returns the record as this shard writes it. */
-export function signed(next: AuthorityRecord, writer: Read<typeof WRITER>): AuthorityRecord {
+/** Returns the record as this shard writes it. A waiting shard may be a stranger, so only a new record gets its `region`. */
+export function signed(next: AuthorityRecord, writer: Read<typeof WRITER>, region?: string): AuthorityRecord {
   const others = next.writers.filter((other) => other.life !== writer.life)
   const writers = [writer, ...others].slice(0, MAX_WRITERS)
-  return { ...next, writes: writer.write, beat: writer.waits ? next.beat : writer.write, writers }
+  const claims = region !== undefined && (!writer.waits || next.writes === 0)
+  return {
+    ...next,
+    ...(claims && { region }),
+    writes: writer.write,
+    beat: writer.waits ? next.beat : writer.write,
+    writers,
+  }
 }

@@ -39,6 +39,8 @@ export type Bootstrap =
 
 export interface MembershipOptions {
   readonly cluster: string
+  /** A shard does not use a record of `authority` that belongs to another region. */
+  readonly region?: string | undefined
   readonly life: ShardId
   readonly self: SelfDescription
   readonly founding: Bootstrap

@@ -290,3 +290,38 @@ describe('starting a cluster with an authority', () => {
     expect([store.value, statusOf(rig, a).waitsFor]).toEqual([value, expect.stringContaining(why)])
   })
 })
+
+describe('regions with one key in the store', () => {
+  const regionIn = (store: RigStore) => JSON.parse(store.value ?? '{}').region
+
+  it.each([0, 300, 5_000])('keep a shard of the second region out, which starts %i ms later', (laterMs) => {
+    const { rig, store } = empty()
+    const machines = { eu: rig.add('a', JOIN, { region: 'eu' }) }
+    rig.gossip = () => {}
+    rig.run(laterMs)
+    const both = { ...machines, us: rig.add('b', JOIN, { region: 'us' }) }
+    rig.run(20_000)
+    const [first, second] = regionIn(store) === 'eu' ? [both.eu, both.us] : [both.us, both.eu]
+    expect([namesOf(first), rig.holds(first)]).toEqual([first.name, true])
+    rig.crash(first)
+    rig.run(30_000)
+    expect(namesOf(second)).toBeUndefined()
+    expect(statusOf(rig, second).waitsFor).toContain(`belongs to the region "${regionIn(store)}"`)
+    expect(store.value).not.toContain(second.shardId)
+  })
+
+  it('let a running cluster get its region shard by shard, in the same record', () => {
+    const { rig, store, a } = cluster('a')
+    rig.add('b', JOIN, { region: 'eu' })
+    rig.run(10_000)
+    expect([isOne(rig, 'ab'), regionIn(store), statusOf(rig, a).survives]).toEqual([true, 'eu', 1])
+  })
+
+  it('do not let a waiting shard claim the record of a running cluster', () => {
+    const { rig, store } = cluster('a')
+    rig.carry = () => {}
+    const stranger = rig.add('b', JOIN, { region: 'us' })
+    rig.run(10_000)
+    expect([store.value, regionIn(store)]).toEqual([expect.stringContaining(stranger.shardId), undefined])
+  })
+})

@@ -30,6 +30,7 @@ interface MachineOptions {
   readonly offsetMs?: number
   readonly rate?: number
   readonly zone?: string
+  readonly region?: string
   /** The protocol of another release. */
   readonly Protocol?: typeof MembershipProtocol
 }
@@ -65,6 +66,7 @@ export class Machine extends SimulatedProcess {
     this.membership = new Protocol(
       {
         cluster: 'test',
+        region: options.region,
         life: this.shardId,
         self: { name, address: `${name}:7946`, url: `ws://${name}`, zone, weight: 10, draining: false },
         founding,
