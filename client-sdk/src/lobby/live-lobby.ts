@@ -147,20 +147,21 @@ export class LiveLobby implements Lobby {
     this.#connection?.send({ t: 'filter', filter })
   }
 
-  create(asked: CreateOptions = {}): Promise<LobbyPlace> {
+  /** `hurries`, here and in `quickMatch`: the caller has other regions to ask, so the server soon gives up. */
+  create(asked: CreateOptions = {}, hurries?: true): Promise<LobbyPlace> {
     checkOptions('lobby.create', asked)
     const { room, attributes, code, options } = asked
-    return this.#askPlace({ t: 'create', code: code === true, ...given({ room, attributes, options }) })
+    return this.#askPlace({ t: 'create', code: code === true, ...given({ room, attributes, options, hurries }) })
   }
 
   find(room: string): Promise<LobbyPlace> {
     return this.#askPlace({ t: 'find', room: typeof room === 'string' ? pastedId(room) : room })
   }
 
-  quickMatch(options: MatchOptions = {}): Promise<LobbyPlace> {
+  quickMatch(options: MatchOptions = {}, hurries?: true): Promise<LobbyPlace> {
     checkOptions('lobby.quickMatch', options)
     const { attributes, skill, skillRange } = options
-    const search = () => this.#askPlace({ t: 'match', ...given({ attributes, skill, range: skillRange }) })
+    const search = () => this.#askPlace({ t: 'match', ...given({ attributes, skill, range: skillRange, hurries }) })
     return this.#options.lastMatch?.find(attributes, search) ?? search()
   }
 

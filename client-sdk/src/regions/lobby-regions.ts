@@ -2,6 +2,7 @@
 import { type CloseReason, type LobbyFilter, type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import { codeWithoutRegion, PARTY_CODE_LENGTH, ROOM_CODE_LENGTH } from '@tickmesh/shared/internal'
 import { EndListeners, Listeners } from '../listeners.ts'
+import type { LiveLobby } from '../lobby/live-lobby.ts'
 import type { CreateOptions, Lobby, LobbyOptions, MatchOptions, QueueOptions } from '../lobby/lobby-api.ts'
 import type { GuestKeeper } from '../play/client-host.ts'
 import type { Unsubscribe } from '../room.ts'
@@ -11,13 +12,16 @@ import { isUnavailable, RegionPicker, type Target } from './region-picker.ts'
 import { realWorld } from './region-world.ts'
 import type { Regions } from './regions-api.ts'
 
+type Hall = Pick<LiveLobby, 'create' | 'quickMatch'> & Lobby
+type Ask = (hall: Hall, hurries?: true) => Promise<LobbyPlace>
+
 /** Opens the lobby of one server or cluster. */
-type OpenLobby = (urls: readonly string[], options: LobbyOptions, keeper: GuestKeeper) => Promise<Lobby>
+type OpenLobby = (urls: readonly string[], options: LobbyOptions, keeper: GuestKeeper) => Promise<Hall>
 
 /** The lobby of one region. */
 interface Visit {
   readonly region: Region
-  readonly hall: Lobby
+  readonly hall: Hall
 }
 
 interface RegionalParts {
@@ -145,7 +149,7 @@ class RegionalLobby implements Lobby {
   }
 
   create(options?: CreateOptions): Promise<LobbyPlace> {
-    const ask = (hall: Lobby) => hall.create(options)
+    const ask: Ask = (hall, hurries) => hall.create(options, hurries)
     // A room of this name in another region would be another room.
     return options?.room === undefined ? this.#anywhere(ask) : this.#here(ask)
   }
@@ -159,7 +163,7 @@ class RegionalLobby implements Lobby {
   }
 
   quickMatch(options?: MatchOptions): Promise<LobbyPlace> {
-    return this.#anywhere((hall) => hall.quickMatch(options))
+    return this.#anywhere((hall, hurries) => hall.quickMatch(options, hurries))
   }
 
   queue(name: string, options?: QueueOptions): Promise<LobbyPlace> {
@@ -293,12 +297,12 @@ class RegionalLobby implements Lobby {
     return { ...options, filter: this.#filter, signal: this.#ended.signal }
   }
 
-  async #here(ask: (hall: Lobby) => Promise<LobbyPlace>): Promise<LobbyPlace> {
+  async #here(ask: Ask): Promise<LobbyPlace> {
     const { hall, region } = this.#now
     return this.#marked(await ask(hall), region)
   }
 
-  async #there({ hall, region }: Visit, ask: (hall: Lobby) => Promise<LobbyPlace>): Promise<LobbyPlace> {
+  async #there({ hall, region }: Visit, ask: Ask): Promise<LobbyPlace> {
     try {
       return this.#marked(await ask(hall), region)
     } finally {
@@ -307,17 +311,26 @@ class RegionalLobby implements Lobby {
   }
 
   /** Asks the next regions if this one is down or full. A party, and a player who chose this region, stay here. */
-  #anywhere(ask: (hall: Lobby) => Promise<LobbyPlace>): Promise<LobbyPlace> {
+  async #anywhere(ask: Ask): Promise<LobbyPlace> {
     const { picker, options, visit } = this.#parts
     const { region } = this.#now
     const { signal } = this.#ended
+    const stays = () => options.region !== undefined || this.party !== undefined || signal.aborted
+    if (stays()) return this.#here(ask)
+    const hurried: Ask = (hall) => ask(hall, true)
     const movesOn = (error: unknown) => isUnavailable(error, 'ROOM_FULL')
-    return this.#here(ask).catch((error: unknown) => {
-      if (!movesOn(error) || options.region !== undefined || this.party !== undefined || signal.aborted) throw error
-      const attempt = async (target: Target) =>
-        this.#there(await impatiently(visit, target, this.#optionsAbroad()), ask)
-      return picker.search({ signal, failed: { region, error }, attempt, movesOn })
-    })
+    const attempt = async (target: Target) =>
+      this.#there(await impatiently(visit, target, this.#optionsAbroad()), hurried)
+    try {
+      return await this.#here(hurried).catch((error: unknown) => {
+        if (!movesOn(error) || stays()) throw error
+        return picker.search({ signal, failed: { region, error }, attempt, movesOn })
+      })
+    } catch (error) {
+      // No region had a seat at once. As without regions, the player waits for one here, unless that was tried already.
+      if (error instanceof NetError && error.code === 'NOT_READY' && !error.retryAfterMs) return this.#here(ask)
+      throw error
+    }
   }
 
   /** Changes the place itself, because `join` finds the player's account by that object. */

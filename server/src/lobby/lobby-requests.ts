@@ -45,7 +45,10 @@ export class LobbyRequests {
     return undefined
   }
 
-  private create(client: LobbyClient, { room, attributes = {}, code, options }: Asked<'create'>): Promise<LobbyPlace> {
+  private create(
+    client: LobbyClient,
+    { room, attributes = {}, code, options, hurries }: Asked<'create'>,
+  ): Promise<LobbyPlace> {
     const { version } = client.about
     const isPrivate = code === true
     const id = room ?? (isPrivate ? codeWithRegion(this.region, drawRoomCode(this.entropy)) : undefined)
@@ -53,7 +56,7 @@ export class LobbyRequests {
     const asked = { attributes: created, version }
     client.about.opens()
     return counted(client, (onMade) =>
-      this.backend.create(id === undefined ? asked : { id, ...asked }, seatOf(client), onMade),
+      this.backend.create(id === undefined ? asked : { id, ...asked }, seatOf(client), onMade, hurries),
     )
   }
 
@@ -74,7 +77,7 @@ export class LobbyRequests {
   /** Finds a room for the client. If the client leads a party, the whole party gets seats in that room. */
   private async seek(
     client: LobbyClient,
-    { attributes = {}, skill, range: skillRange = DEFAULT_SKILL_RANGE }: Asked<'match'>,
+    { attributes = {}, skill, range: skillRange = DEFAULT_SKILL_RANGE, hurries }: Asked<'match'>,
     mayCreate: boolean,
     onMade: () => void,
   ): Promise<LobbyPlace> {
@@ -91,7 +94,7 @@ export class LobbyRequests {
     const { players, version } = party === undefined ? alone : await this.parties.gather(lobby, party, client)
     const seeker = { players, attributes, skill, skillRange, version, ...(mayCreate ? {} : { mayCreate }) }
     // A party gets its match even if the leader has lost the connection.
-    const places = await this.backend.match(seeker, onMade, () => party !== undefined || !client.isGone)
+    const places = await this.backend.match(seeker, onMade, () => party !== undefined || !client.isGone, hurries)
     refuseOutdatedParty(version, players.length, this.backend.versions)
     const found = new Map(places.map((place, at) => [players[at]?.id ?? '', place]))
     const place = found.get(id)

@@ -2,7 +2,6 @@
  * Connects the lobby of this shard to the cluster. It creates and finds rooms on any shard, reserves seats at the
  * shards that run them, and starts matchmaking.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
 import {
   codeWithoutRegion,
@@ -78,6 +77,8 @@ const WHO_MS = 1_500
  * this long, in ms. Clients wait longer than that for their answer.
  */
 const PATIENCE_MS = 9_000
+/** The same for a client that has other regions to ask. A short hitch must not send a player to another continent. */
+const HURRIED_MS = 1_000
 const ASK_AGAIN_MS = 250
 const MAX_IDS = 64
 /** As many as a room can have players. */
@@ -169,7 +170,7 @@ export class LobbyService {
    * Creates a room and reserves a seat in it. `create`, `find` and `match` reject with a NetError, which is sent to the
    * client. `onMade` is called when a room was created, also if no seat in it can be reserved then.
    */
-  create(room: CreateRequest, seat: SeekingPlayer, onMade: () => void): Promise<LobbyPlace> {
+  create(room: CreateRequest, seat: SeekingPlayer, onMade: () => void, hurries = false): Promise<LobbyPlace> {
     let request = room
     return this.#patiently(async () => {
       const answer = (await this.#runtime()?.create(request)) ?? NOT_IN
@@ -179,7 +180,7 @@ export class LobbyService {
         request = { ...room, id: answer.kind === 'here' ? answer.id : answer.place.id }
       }
       return this.#seatAt(answer, seat, room.id, versionIn(room))
-    })
+    }, hurries)
   }
 
   /** `version` is that of the player's page, if it is known. `region` is that of this server. */
@@ -208,7 +209,7 @@ export class LobbyService {
   }
 
   /** Finds or creates a room for several players. Returns a place for each, in the same order. */
-  match(seeker: Seeker, onMade: () => void, isWanted?: () => boolean): Promise<readonly LobbyPlace[]> {
+  match(seeker: Seeker, onMade: () => void, isWanted?: () => boolean, hurries = false): Promise<readonly LobbyPlace[]> {
     return this.#patiently(async () => {
       const { node, nowMs } = this.#needRuntime()
       const found = await this.#asked((done) => {
@@ -226,7 +227,7 @@ export class LobbyService {
       }
       if (isNew === true) onMade()
       return tickets.map((ticket) => placeOf(room, url, ticket))
-    })
+    }, hurries)
   }
 
   /**
@@ -279,8 +280,8 @@ export class LobbyService {
     return placeOf(room, url, Array.isArray(tickets) ? String(tickets[0] ?? '') : '')
   }
 
-  async #patiently<Found>(ask: () => Promise<Found>): Promise<Found> {
-    const untilMs = performance.now() + PATIENCE_MS
+  async #patiently<Found>(ask: () => Promise<Found>, hurries = false): Promise<Found> {
+    const untilMs = performance.now() + (hurries ? HURRIED_MS : PATIENCE_MS)
     for (;;) {
       try {
         return await ask()
@@ -289,7 +290,7 @@ export class LobbyService {
         // Under overload, the client does the waiting.
         if ((error.retryAfterMs ?? 0) > ASK_AGAIN_MS) throw error
       }
-      await sleep(ASK_AGAIN_MS, undefined, { ref: false })
+      await new Promise((resolve) => setTimeout(resolve, ASK_AGAIN_MS).unref())
     }
   }
 

@@ -74,6 +74,8 @@ export type LobbyClientMessage =
       readonly code?: boolean
       /** For `room.options` only. */
       readonly options?: Readonly<Record<string, unknown>>
+      /** The client has other regions to ask, so the shard soon gives up if it finds no seat. */
+      readonly hurries?: true
     }
   /** Asks for a seat in the room with this id or code. */
   | { readonly t: 'find'; readonly q: number; readonly room: string }
@@ -87,6 +89,8 @@ export type LobbyClientMessage =
       readonly attributes?: LobbyAttributes
       readonly skill?: number
       readonly range?: number
+      /** As in `create`. */
+      readonly hurries?: true
     }
   | { readonly t: 'say'; readonly channel: string; readonly text: string }
   /** Subscribes to a chat channel. The newest messages are sent at once. */
@@ -319,7 +323,13 @@ export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessa
       return filter === undefined ? refuseFilter(value.filter) : accept({ t, filter })
     }
     case 'create':
-      return parseCreate(value.options, { t, q: number, code: code === true, ...given({ room, attributes }) })
+      return parseCreate(value.options, {
+        t,
+        q: number,
+        code: code === true,
+        ...given({ room, attributes }),
+        ...hurryOf(value),
+      })
     case 'find':
       return room === undefined ? refuse('find.room must be the id or code of a room') : accept({ t, q: number, room })
     case 'match':
@@ -363,14 +373,19 @@ function parseCreate(
 }
 
 function parseMatch(
-  { skill, range }: Readonly<Record<string, unknown>>,
+  value: Readonly<Record<string, unknown>>,
   q: number,
   attributes: LobbyAttributes | undefined,
 ): Parsed<LobbyClientMessage> {
+  const { skill, range } = value
   if (skill !== undefined && !isNumber(skill)) return refuse('match.skill must be a finite number')
   if (range !== undefined && !(isNumber(range) && range >= 0))
     return refuse('match.range must be a finite number from 0 up')
-  return accept({ t: 'match', q, ...given({ attributes, skill, range }) })
+  return accept({ t: 'match', q, ...given({ attributes, skill, range }), ...hurryOf(value) })
+}
+
+function hurryOf({ hurries }: Readonly<Record<string, unknown>>): { readonly hurries?: true } {
+  return hurries === true ? { hurries } : {}
 }
 
 function parseNamed(
