@@ -103,7 +103,11 @@ async function joinFromPage<S extends Shape>(
 ): Promise<Room<S>> {
   if (IN_DEVELOPMENT && standIn.join) return standIn.join(game, options)
   const url = serverUrl(where)
-  const again: HandshakeOptions<S>['again'] = (next, changes) => joinFromPage(next, url, changed(options, changes))
+  const again: HandshakeOptions<S>['again'] = (next, changes) => {
+    const asked = changed(options, changes)
+    const joining = joinFromPage(next, url, asked)
+    return options.orAtHome?.(joining, next, asked) ?? joining
+  }
   const room = await withReason((open) =>
     connectAndJoin(game, url, { ...options, again, script: scriptOfPage() }, realHost(), open),
   )

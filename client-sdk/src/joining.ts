@@ -34,6 +34,8 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly keeper?: GuestKeeper
   /** Becomes `room.region`. */
   readonly inRegion?: string | undefined
+  /** With regions: if `joining` is refused because the room has another home region, joins there with `options`. */
+  orAtHome?(joining: Promise<Room<S>>, game: Game<S>, options: HandshakeOptions<S>): Promise<Room<S>>
   /** The `options` of the travel that has led here. */
   readonly carried?: object | undefined
   /** The file name of the page's script, by which the server recognizes pages of an earlier version. */

@@ -236,6 +236,16 @@ it("a reload returns to the tab's region, and waits for it if a seat is kept the
   expect(await earth.join()).toBe('eu')
 })
 
+it('a reload finds the seat of a traveller outside of the region that the page names', async () => {
+  const earth = new Earth()
+  earth.regions.eu.refuses = Object.assign(new NetError('JOIN_REFUSED', 'elsewhere.'), { region: 'us' })
+  expect(await earth.join({}, { room: 'town', url: '', region: 'eu', regions: REGIONS })).toBe('us')
+  earth.regions.eu = { rttMs: 20 }
+  earth.tab.set(`tickmesh ws://us ${pond.id} cave`, `${earth.scheduler.now() + 15_000} secret`)
+  earth.reload()
+  expect(await earth.join({ room: 'cave', region: 'eu' })).toBe('us')
+})
+
 it('a reloaded invite link finds the seat that the lobby gave at another URL', async () => {
   const earth = new Earth()
   const link = { room: 'EU-E4MESK', url: '', regions: REGIONS }

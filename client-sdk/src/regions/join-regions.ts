@@ -3,7 +3,7 @@ import { type Game, type LobbyPlace, NetError, type Shape } from '@tickmesh/shar
 import type { HandshakeOptions } from '../joining.ts'
 import type { Room } from '../room.ts'
 import type { ClientParts } from './client-parts.ts'
-import { type Region, spreadUrls } from './region-list.ts'
+import { spreadUrls } from './region-list.ts'
 import { isUnavailable, RegionPicker, type Target } from './region-picker.ts'
 import { type RegionWorld, realWorld } from './region-world.ts'
 import type { Regions } from './regions-api.ts'
@@ -30,31 +30,36 @@ export async function joinInRegions<S extends Shape>(
   const { list } = picker
   const { host } = world
   const visitor = place && VISITORS.get(place)
-  const options = {
+  const options: HandshakeOptions<S> = {
     keeper: keeperOf(host, list.urls, given.guest),
     ...visitor,
     ...given,
     ...(place && { room: place.room, overflow: false }),
+    orAtHome,
   }
-  const { room, region: asked, signal } = options
-  const enter = async ({ region, url }: Target, more?: object): Promise<Room<S>> => {
+  const { room, signal } = options
+  // After a travel, a reloaded page asks for the region of its place.
+  const asked = options.region ?? place?.region
+  async function enter({ region, url }: Target, played = game, how = options): Promise<Room<S>> {
     const { name, urls } = region
     // A reloaded page finds its seat by the first URL, whichever shard it dials.
     const shards = urls.length > 1 && { urls: spreadUrls(region, () => host.random(), url) }
-    const joined = await joinAt(game, urls[0], { ...options, ...shards, ...more, inRegion: name })
+    const joined = await joinAt(played, urls[0], { ...how, ...shards, inRegion: name })
     picker.keepForReload('room', asked, region)
     return joined
   }
   let isAtHome = false
   /** A persistent room runs only in its home region, which the other regions name. */
-  const orAtHome = (joining: Promise<Room<S>>): Promise<Room<S>> =>
-    joining.catch((error: unknown) => {
+  function orAtHome(joining: Promise<Room<S>>, played = game, how = options): Promise<Room<S>> {
+    return joining.catch((error: unknown) => {
       const home = error instanceof NetError ? list.find(error.region) : undefined
       if (home === undefined) throw error
       isAtHome = true
-      // The ticket was for the region that refused.
-      return enter({ region: home }, { ticket: undefined })
+      // These belong to the region that refused.
+      const { ticket: _ticket, urls: _urls, saved: _saved, ...rest } = how
+      return enter({ region: home }, played, rest)
     })
+  }
 
   // A kept seat is stored under the URL that the lobby gave, but a reloaded page has only the link.
   const seatKey = `tickmesh seat ${game.id}`
@@ -67,7 +72,9 @@ export async function joinInRegions<S extends Shape>(
   const ofLink = place && (list.find(place.region) ?? list.all[0])
   const last = picker.beforeReload('room', asked)
   const hasSeat = (url: string) => host.page !== undefined && isSeatKept(host.page, url, game.id, room ?? 'main')
-  const fixed = ofCode ?? ofLink ?? list.chosen(asked) ?? (last && hasSeat(last.urls[0]) ? last : undefined)
+  // A travel may have led the player out of the region that the page names.
+  const ofSeat = last && hasSeat(last.urls[0]) ? last : undefined
+  const fixed = ofCode ?? ofLink ?? ofSeat ?? list.chosen(asked)
   if (fixed !== undefined) {
     const [seatRegion, seatRoom, url = ''] = host.page?.read(seatKey)?.split(' ') ?? []
     if (seatRegion !== fixed.name || seatRoom !== room || !hasSeat(url)) return orAtHome(enter({ region: fixed }))
