@@ -71,8 +71,8 @@ function start(region: keyof typeof regions, maxRooms = 10) {
     /** The room's first player spends one gold, and travels. */
     send(from: string, to: string) {
       const room = host.rooms.get(from)
-      if (room === undefined) throw new Error(`the room ${from} does not run in ${region}`)
-      const player = room.players.get(1)
+      const [player] = room?.players.values() ?? []
+      if (room === undefined || player === undefined) throw new Error(`the room ${from} has no player in ${region}`)
       purse.change(player, (data) => void data.gold--)
       room.travel(player, { room: to })
     },
@@ -192,7 +192,7 @@ it('useRoom keeps its seat for an equal list of regions, moves for another `regi
   homes = { harbour: 'eu' }
   const [eu, us] = [start('eu'), start('us')]
   const use = (region: string | undefined) => useRoom(town, { ...regions }, { ...ann, region })
-  const page = await hooked(use, undefined)
+  const page = await hooked<string | undefined, ReturnType<typeof use>>(use, undefined)
   ends.push(page.unmount)
   await until(() => page.now?.state === 'open')
   const { renders, now } = page
