@@ -14,7 +14,7 @@ it('measures each figure of three shards, also of the last release, and writes t
     rmSync(folder, { recursive: true })
   })
   const page = join(folder, 'growth.html')
-  await run(['--shards', '3', '--json', '--html', page, ...(hasLastRelease ? ['--last-release'] : [])])
+  await run(['--shards', '3', '--json', '--html', page, '--builds', hasLastRelease ? 'this,last' : 'this'])
 
   const { runs }: { runs: ScaleRun[] } = JSON.parse(log.mock.lastCall?.[0])
   expect(runs).toHaveLength(hasLastRelease ? 2 : 1)

@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- scale [--shards 30] [--only steady,join] [--last-release] [--html growth.html] [--profile folder]`
+ * `npm run bench -- scale [--shards 30] [--only steady,join] [--builds this,last] [--html growth.html] [--profile folder]`
  * runs real cluster nodes in virtual time, and shows how their costs grow with the size of the cluster.
  */
 import { cpSync, rmSync } from 'node:fs'
@@ -10,6 +10,7 @@ import { hasLastRelease, LAST_RELEASE, unpackRelease } from '../../../test/clust
 import { html } from '../../../tickmesh/src/bench/report-page/html.ts'
 import { Child } from '../child.ts'
 import { option, readOptions } from '../options.ts'
+import { problemText } from '../problem-text.ts'
 import { finish, heading, progress, table } from '../report.ts'
 import type { ScaleProcess } from './measured/scale-process.ts'
 import { type Figures, rowsOf, type ScaleRun } from './scale-result.ts'
@@ -19,7 +20,7 @@ const PHASES = ['steady', 'join', 'death', 'update', 'calls', 'ranked', 'crowd']
 const OPTIONS = {
   shards: option.number(undefined, 3, 200),
   only: option.list(PHASES),
-  lastRelease: option.flag,
+  builds: option.list(['this', 'last'], ['this']),
   html: option.text,
   profile: option.text,
 }
@@ -32,8 +33,9 @@ export async function run(args: readonly string[]): Promise<void> {
   if (options.shards !== undefined && !Number.isInteger(options.shards))
     throw new Error(`--shards is ${options.shards}, but must be a whole number.`)
   const flags = options.profile === undefined ? FLAGS : [...FLAGS, '--cpu-prof', `--cpu-prof-dir=${options.profile}`]
-  const builds = new Map([['this build', new URL('./', import.meta.url)]])
-  const release = options.lastRelease ? benchOnLastRelease() : undefined
+  const builds = new Map<string, URL>()
+  if (options.builds.includes('this')) builds.set('this build', new URL('./', import.meta.url))
+  const release = options.builds.includes('last') ? benchOnLastRelease() : undefined
   if (release !== undefined) builds.set(LAST_RELEASE.slice(0, 8), pathToFileURL(join(release, 'bench/src/scale/')))
   heading('scale: real cluster nodes in virtual time, without games and sockets')
   const runs: ScaleRun[] = []
@@ -55,7 +57,7 @@ export async function run(args: readonly string[]): Promise<void> {
 /** Returns a folder with the sources of the last release, and today's bench. */
 function benchOnLastRelease(): string {
   if (!hasLastRelease)
-    throw new Error(`--last-release needs the commit ${LAST_RELEASE}. Run git fetch --unshallow to get it.`)
+    throw new Error(`--builds last needs the commit ${LAST_RELEASE}. Run git fetch --unshallow to get it.`)
   const release = unpackRelease(LAST_RELEASE)
   for (const path of ['scale/measured', 'parent.ts'])
     cpSync(new URL(`../${path}`, import.meta.url), join(release, 'bench/src', path), { recursive: true })
@@ -68,17 +70,20 @@ async function measure(
   size: Pick<ScaleRun, 'shards' | 'rooms'>,
   phases: readonly (typeof PHASES)[number][],
 ): Promise<Figures> {
+  const figures: Figures = {}
   try {
-    const figures: Figures = {}
     for (const phase of ['start', ...phases] as const) {
       const fromMs = performance.now()
       Object.assign(figures, await child.ask(phase, phase === 'start' ? size : undefined, PHASE_PATIENCE_MS))
       progress(`${build}, ${size.shards} shards: ${phase} took ${Math.round((performance.now() - fromMs) / 1000)} s`)
     }
-    return figures
-  } finally {
-    await child.stop()
+  } catch (error) {
+    // The other runs have taken minutes, so their figures are still shown.
+    console.error(`${build}, ${size.shards} shards: the run has failed. ${problemText(error)}`)
+    process.exitCode = 1
   }
+  await child.stop()
+  return figures
 }
 
 async function writePage(file: string, runs: readonly ScaleRun[]): Promise<void> {
