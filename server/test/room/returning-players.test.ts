@@ -6,7 +6,7 @@ import { ReturningPlayers } from '../../src/room/seats/returning-players.ts'
 function waitFor(count: number) {
   const scheduler = new VirtualScheduler()
   const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
-  const players = Array.from({ length: count }, () => ({}) as ServerPlayer)
+  const players = Array.from({ length: count }, () => ({ who: {} }) as ServerPlayer)
   const returning = new ReturningPlayers()
   let endedMs = Number.NaN
   for (const player of players) returning.missing.add(player)
