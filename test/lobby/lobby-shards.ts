@@ -222,7 +222,15 @@ export class LobbyShards {
       this.network.datagram(index, Number.parseInt(shardId, 16), deliver)
     this.network.attach({ listens: true, boot: 1 })
     const lobby = new LobbyData(
-      { life, hash: testHash, random, clusterNowMs: () => scheduler.now(), limits: this.limits, rules: LOBBY_RULES },
+      {
+        life,
+        hash: testHash,
+        random,
+        clusterNowMs: () => scheduler.now(),
+        limits: this.limits,
+        rules: LOBBY_RULES,
+        samplePresence: true,
+      },
       {
         send: (shardId, message) =>
           send(

@@ -253,7 +253,7 @@ export class LobbyParties {
   }
 
   /**
-   * Returns all members who need a seat: also those who joined through another shard a moment ago. A large cluster asks
+   * Returns all members who need a seat: also those who joined through another shard a moment ago. A sampling cluster asks
    * only the shards of the known members, and `LateFriends` calls the others.
    */
   private async seatsOf(lobby: LobbyApi, { id, members: first }: Party, untilMs: number): Promise<SeekingPlayer[]> {

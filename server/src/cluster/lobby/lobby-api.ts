@@ -123,7 +123,7 @@ export interface LobbyApi {
   /** @internal One of `present`. It is the same object until the person changes. */
   person(id: string): Presence | undefined
   /**
-   * The shards that serve these clients. Undefined if one is unknown, or if the cluster is small enough to ask all shards.
+   * The shards that serve these clients. Undefined if one is unknown, or if presence is not sampled: then ask all shards.
    * @internal
    */
   shardsServing(ids: readonly string[]): ReadonlySet<ShardId> | undefined

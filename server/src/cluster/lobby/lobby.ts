@@ -119,6 +119,10 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     })
   }
 
+  get #isSampled(): boolean {
+    return this.#exchange.isLarge && this.#options.samplePresence === true
+  }
+
   #isMember(shardId: ShardId): boolean {
     return this.#membership !== undefined && this.#options.rules.acceptsLife(this.#membership, shardId)
   }
@@ -127,8 +131,7 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     this.#membership = membership
     this.#entries.removeStrangers()
     this.#exchange.viewInstalled(membership, nowMs)
-    const isSampled = this.#exchange.isLarge && this.#options.samplePresence === true
-    this.#ownPeople.viewInstalled(membership.members.length, isSampled)
+    this.#ownPeople.viewInstalled(membership.members.length, this.#isSampled)
   }
 
   receive(from: ShardId, message: LobbyMessage, nowMs: number): void {
@@ -239,7 +242,7 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
 
   shardsServing(ids: readonly string[]): ReadonlySet<ShardId> | undefined {
     const { people } = this.#listing
-    if (!this.#exchange.isLarge || ids.some((id) => (people.get(id)?.where ?? AWAY) === AWAY)) return undefined
+    if (!this.#isSampled || ids.some((id) => (people.get(id)?.where ?? AWAY) === AWAY)) return undefined
     return new Set(ids.flatMap((id) => people.shardsOf(id)))
   }
 
