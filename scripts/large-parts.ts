@@ -16,6 +16,7 @@ const FOR_AUTHORS: ReadonlySet<string> = new Set([
   'LiveRoom',
   'Lobby',
   'LiveLobby',
+  'RegionalLobby',
 ])
 
 interface ClassMember {

@@ -87,7 +87,8 @@ class Earth {
     const startMs = this.scheduler.now()
     const joining = joinInRegions(
       pond,
-      ...(isPlace(where) ? ([where.regions ?? {}, where] as const) : ([where, undefined] as const)),
+      isPlace(where) ? (where.regions ?? {}) : where,
+      isPlace(where) ? where : undefined,
       options,
       async (_game, at, { inRegion, ticket, signal }) => {
         if (signal?.aborted) throw new NetError('LEFT', 'cancelled.')

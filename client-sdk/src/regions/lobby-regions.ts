@@ -85,7 +85,7 @@ async function impatiently(visit: RegionalParts['visit'], target: Target, option
   try {
     return await visit(target, { ...options, onRetry, signal: stop.signal })
   } catch (error) {
-    throw stop.signal.aborted && !options.signal?.aborted ? refusals.at(-1) : error
+    throw stop.signal.aborted && !options.signal?.aborted ? refusals[refusals.length - 1] : error
   } finally {
     options.signal?.removeEventListener('abort', abort)
   }
