@@ -32,7 +32,7 @@ export function pastedPartyCode(typed: string): string {
     typed
       .trim()
       .split(/[\s\p{Pd}]/u)
-      .at(-1) ?? '',
+      .pop() ?? '',
   )
   const whole = pastedCode(typed)
   return whole.length > PARTY_CODE_LENGTH + 1 && isCode(last, PARTY_CODE_LENGTH) ? last : whole

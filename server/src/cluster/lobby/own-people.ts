@@ -95,7 +95,7 @@ export class OwnPeople {
 
   #publish({ id, name, where, version }: Presence, isInParty: boolean): void {
     this.#unpublished.delete(id)
-    const value = version === undefined ? { name, where } : { name, where, version }
+    const value: Plain = version === undefined ? { name, where } : { name, where, version }
     // A party's match is announced only to the shards that are known to serve its members.
     this.#options.publish(PRESENCE_KEY + id, value, isInParty)
   }
