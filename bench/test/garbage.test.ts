@@ -42,6 +42,13 @@ test.each([
   expect(bytesPerTick).toBeLessThanOrEqual(mostBytes)
 })
 
+test('interest allocates next to nothing for armies and hordes', () => {
+  const script = new URL('../src/world/horde-garbage-process.ts', import.meta.url)
+  const { bytesPerTick, frames } = measureScript<{ bytesPerTick: number; frames: number }>(script)
+  expect(frames).toBeGreaterThan(150)
+  expect(bytesPerTick).toBeLessThanOrEqual(2 * BYTES_GOAL)
+})
+
 test('characters and a lasting world allocate nothing in the ticks between their saves', () => {
   const script = new URL('../src/world/saves-garbage-process.ts', import.meta.url)
   const measure = (mode: string) => measureScript<{ bytesPerTick: number; players: number }>(script, [mode])

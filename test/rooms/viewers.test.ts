@@ -104,7 +104,7 @@ describe('several centres', () => {
   })
 
   it.each([
-    [Array.from({ length: 65 }, () => ({ x: 0, y: 0 })), 'returned 65 points, but only the first 64 count'],
+    [Array.from({ length: 65_536 }, () => ({ x: 0, y: 0 })), 'returned 65536 points, but only the first 65535 count'],
     [[{ x: 0, y: 0, viewRadius: Number.NaN }], 'viewRadius is NaN'],
   ])('that cannot be used are named once in the log', async (centres, problem) => {
     const lines: string[] = []

@@ -1,18 +1,25 @@
 /** The points around which one player sees, each with its radius, and how far other things are from them. */
+import { CentreTree } from './centre-tree.ts'
 import type { InterestGame } from './interest-game.ts'
 
-/** A player sees around at most this many points. */
-export const MOST_CENTRES = 64
+/** `center` may return this many points: one for each entity of the largest world. */
+const MOST_CENTRES = 65_535
+/** Up to this many centres, looking at each is quicker than building a tree. */
+const FEW_CENTRES = 32
 
 /** Scaled distances shrink by this factor, so that rounding cannot push a point on the edge outside. */
 const EDGE = 1 - 1e-12
 
 export class Centres {
-  /** Only the first `count` entries of these three are valid. */
-  readonly x = new Float64Array(MOST_CENTRES)
-  readonly y = new Float64Array(MOST_CENTRES)
-  readonly radius = new Float64Array(MOST_CENTRES)
+  /** Only the first `count` entries of these four are valid. They double when a player has more centres than any before. */
+  x: Float64Array = new Float64Array(FEW_CENTRES)
+  y: Float64Array = new Float64Array(FEW_CENTRES)
+  radius: Float64Array = new Float64Array(FEW_CENTRES)
+  /** The factor for squared distances to each centre: see `squared`. */
+  scale: Float64Array = new Float64Array(FEW_CENTRES)
   count = 0
+  /** Set by `index` if there are many centres. */
+  tree: CentreTree | undefined = undefined
   /**
    * What `measurePoint` and `measureBox` measure: least x, least y, greatest x, greatest y. A point has only the first
    * two. Passing the numbers as arguments would allocate memory.
@@ -23,7 +30,8 @@ export class Centres {
    * to it are scaled, so that the caller can always compare with the grid's `radius` and `leaveRadius`.
    */
   readonly squared = new Float64Array(1)
-  private readonly scale = new Float64Array(MOST_CENTRES)
+  /** The memory for `tree`. */
+  private keptTree: CentreTree | undefined = undefined
   private readonly setup: InterestGame
   private readonly warn: (problem: string) => void
 
@@ -33,10 +41,16 @@ export class Centres {
     this.warn = warn
   }
 
-  /** Adds the point `xs[at]`, `ys[at]` with the grid's radius, unless there are too many centres. */
+  clear(): void {
+    this.count = 0
+    this.tree = undefined
+  }
+
+  /** Adds the point `xs[at]`, `ys[at]` with the grid's radius, unless a coordinate is not finite. */
   addFrom(xs: Float64Array, ys: Float64Array, at: number): void {
+    if (!Number.isFinite((xs[at] ?? 0) + (ys[at] ?? 0))) return
     const n = this.count
-    if (n === MOST_CENTRES) return
+    if (n === this.x.length) this.grow()
     this.x[n] = xs[at] ?? 0
     this.y[n] = ys[at] ?? 0
     this.radius[n] = this.setup.radius
@@ -47,11 +61,39 @@ export class Centres {
   /** Replaces the centres by those that the game's `center` function returns. */
   ask(room: object, player: object): void {
     const given = this.setup.rule.center?.(room, player) as Given | readonly Given[]
-    this.count = 0
+    this.clear()
     if (!isList(given)) return this.add(given)
     if (given.length > MOST_CENTRES)
       this.warn(`returned ${given.length} points, but only the first ${MOST_CENTRES} count. Return the nearest ones.`)
     for (let n = 0; n < given.length && n < MOST_CENTRES; n++) this.add(given[n])
+  }
+
+  /** Call this after the last centre was added, if many things will be measured. */
+  index(): void {
+    if (this.count <= FEW_CENTRES) return
+    this.keptTree ??= new CentreTree(this, this.setup)
+    this.tree = this.keptTree
+    this.tree.build()
+  }
+
+  /** Returns a copy with its own tree. */
+  clone(): Centres {
+    const copy = new Centres(this.setup, this.warn)
+    copy.x = this.x.slice()
+    copy.y = this.y.slice()
+    copy.radius = this.radius.slice()
+    copy.scale = this.scale.slice()
+    copy.count = this.count
+    copy.index()
+    return copy
+  }
+
+  private grow(): void {
+    this.x = doubled(this.x)
+    this.y = doubled(this.y)
+    this.radius = doubled(this.radius)
+    this.scale = doubled(this.scale)
+    this.keptTree = undefined
   }
 
   private add(centre: Given): void {
@@ -66,6 +108,7 @@ export class Centres {
     if (!Number.isFinite(x) || !Number.isFinite(y)) return
     const usual = this.setup.radius
     const n = this.count
+    if (n === this.x.length) this.grow()
     this.radius[n] = usual
     if (centre.viewRadius !== undefined) this.radius[n] = centre.viewRadius
     if (!((this.radius[n] ?? 0) >= 0))
@@ -79,6 +122,11 @@ export class Centres {
 
   measurePoint(): void {
     const { target, x, y, scale, count } = this
+    if (this.tree !== undefined) {
+      target[2] = target[0] ?? 0
+      target[3] = target[1] ?? 0
+      return this.tree.measure()
+    }
     let least = Number.POSITIVE_INFINITY
     for (let n = 0; n < count; n++) {
       const dx = (x[n] ?? 0) - (target[0] ?? 0)
@@ -91,6 +139,7 @@ export class Centres {
 
   /** Measures to the nearest point of the box. */
   measureBox(): void {
+    if (this.tree !== undefined) return this.tree.measure()
     const { target, x, y, scale, count } = this
     let least = Number.POSITIVE_INFINITY
     for (let n = 0; n < count; n++) {
@@ -101,6 +150,12 @@ export class Centres {
     }
     this.squared[0] = least
   }
+}
+
+function doubled(old: Float64Array): Float64Array {
+  const wide = new Float64Array(2 * old.length)
+  wide.set(old)
+  return wide
 }
 
 type Given = Readonly<Record<string, number | undefined>> | undefined

@@ -3,7 +3,7 @@
  * `leaveRadius`, because sending it anew is costly.
  */
 
-import { addBit } from './bit-set.ts'
+import { addBit, hasBit } from './bit-set.ts'
 import type { Centres } from './centres.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import type { Viewer } from './viewer.ts'
@@ -36,18 +36,11 @@ export class ChunkFinder {
           const dy = Math.max(0, row * side - y, y - (row + 1) * side)
           const squared = dx * dx + dy * dy
           const at = first + row * grid.across + column
-          if (squared > leaveRadius * leaveRadius) continue
-          if (squared <= radius * radius || hadChunk(viewer, at)) addBit(seen, at)
+          if (squared > leaveRadius * leaveRadius || hasBit(seen, at)) continue
+          // A chunk has the same index in all snapshots of the server.
+          if (squared <= radius * radius || viewer.sent.findNewest(at) >= 0) addBit(seen, at)
         }
       }
     }
   }
-}
-
-/** A chunk has the same index in all snapshots of the server. Grids come last, so the search begins at the end. */
-function hadChunk({ sent }: Viewer, at: number): boolean {
-  const record = sent.find(sent.newest)
-  let n = sent.end(record) - 1
-  while (n >= sent.start(record) && (sent.rows[n] ?? 0) > at) n--
-  return n >= sent.start(record) && sent.rows[n] === at
 }

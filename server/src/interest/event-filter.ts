@@ -215,10 +215,8 @@ export class EventFilter implements EventSource {
   private wasTold({ sent }: Viewer, id: number): boolean {
     const memory = this.history.find(sent.newest)
     const at = memory === undefined ? -1 : this.placeOf(id, memory)
-    const record = sent.find(sent.newest)
-    const end = sent.end(record)
-    for (let n = sent.start(record); n < end; n++) if (sent.rows[n] === at) return sent.isThere(n)
-    return false
+    const n = sent.findNewest(at)
+    return n >= 0 && sent.isThere(n)
   }
 
   private placeOf(id: number, memory: Int32Array): number {

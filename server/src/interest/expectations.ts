@@ -18,6 +18,8 @@ export const CLEAN = 0
 export const DIFFERS = 1
 /** The entity's owner or flags have changed, so an update is always sent. */
 const CHANGED = 2
+/** The entity has moved, and clients cannot extrapolate it. An update is always sent, or it would freeze and then jump. */
+export const MOVED = 3
 
 /** Estimated size of an updated field, in eighths of a bit, without the bits of its value. */
 const FIELD_EIGHTHS = 18
@@ -33,7 +35,7 @@ class Expected {
   /** The entities, moved to tick `movedTo`; -1: not copied from the snapshot yet. */
   readonly ints: Int32Array
   movedTo = -1
-  /** CLEAN, DIFFERS or CHANGED for each entity, and the estimated size of an update, as of tick `movedTo`. */
+  /** CLEAN, DIFFERS, CHANGED or MOVED for each entity, and the estimated size of an update, as of tick `movedTo`. */
   readonly state: Uint8Array
   readonly bits: Int32Array
 
@@ -112,9 +114,10 @@ export class Expectations {
       copyWorld(this.setup.game, truth, expected.ints)
       expected.movedTo = asOf
     }
-    this.extrapolator.advance(expected.ints, expected.movedTo, this.now, this.history, this.movesFrom(asOf))
+    const moves = this.movesFrom(asOf)
+    this.extrapolator.advance(expected.ints, expected.movedTo, this.now, this.history, moves)
     expected.movedTo = this.now
-    for (const table of this.setup.tables) this.compare(table, expected)
+    for (const table of this.setup.tables) this.compare(table, expected, moves[table.index] === 1)
     if (this.setup.store !== undefined) for (const table of this.setup.tables) this.compareBlocks(table, expected)
     return expected
   }
@@ -175,7 +178,8 @@ export class Expectations {
     }
   }
 
-  private compare({ first, index, plan, columns }: InterestTable, { ints, map, state, bits }: Expected): void {
+  private compare(table: InterestTable, { ints, map, state, bits }: Expected, isExtrapolated: boolean): void {
+    const { first, index, plan, columns, movement } = table
     const { current } = this
     const { owners, flags } = plan
     const count = ints[HEADER_COUNTS + index] ?? 0
@@ -189,13 +193,15 @@ export class Expectations {
     for (let c = 0; c < plan.fields.length; c++) {
       const offset = columns[c] ?? 0
       const shift = plan.fields[c]?.shift ?? 0
+      const wouldFreeze = !isExtrapolated && movement[c] === 1
       for (let row = 0; row < count; row++) {
         const at = first + row
         const now = (map[at] ?? -1) - first
         if (now < 0) continue
         const residual = (((current[offset + now] ?? 0) - (ints[offset + row] ?? 0)) << shift) >> shift
         if (residual === 0) continue
-        if (state[at] === CLEAN) state[at] = DIFFERS
+        if (wouldFreeze) state[at] = MOVED
+        else if (state[at] === CLEAN) state[at] = DIFFERS
         bits[at] = (bits[at] ?? 0) + FIELD_EIGHTHS + 8 * (32 - Math.clz32(residual < 0 ? -residual : residual))
       }
     }

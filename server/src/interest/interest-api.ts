@@ -63,7 +63,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
    */
   readonly grid?: {
     /**
-     * The entity types that give their owner vision. A player sees around the first 64 such entities that it owns. Set
+     * The entity types that give their owner vision. A player sees around all such entities that it owns. Set
      * this or `center` if several types have a position. You may omit both only if the grid names `x` and `y`. Every
      * owned entity then gives vision, including bullets.
      */
@@ -107,7 +107,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
   /** Entity types and grids that are visible to every player, at any distance. */
   readonly always?: readonly (EntityName<S> | GridName<S>)[]
   /**
-   * Returns the point around which a player sees, or a list of up to 64, instead of `grid.around`. A point has
+   * Returns the point around which a player sees, or a list of up to 65,535, instead of `grid.around`. A point has
    * the same position fields as an entity. Without any point, the player sees only its own entities and those of
    * the types in `always`. Entries of the list that are undefined are skipped.
    *
@@ -151,7 +151,8 @@ export interface InterestOf<S extends Shape, Room, Player> {
    * updates of the player's own entities, changes of owner, and updates that have waited for `maxStalenessMs`.
    *
    * The default is 4,000. That default does not delay the entities that a client predicts, so it sets no limit with
-   * `predict: 'all'` or `'near'`.
+   * `predict: 'all'` or `'near'`. Nor does it delay movement that a client cannot extrapolate, such as that of a type
+   * without `motion`. Set a number to delay these, too.
    */
   readonly budgetBytesPerSecond?: number
   /**

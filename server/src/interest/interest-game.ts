@@ -58,6 +58,11 @@ export interface InterestTable {
    * stand still on clients until the next update.
    */
   readonly goesOn: boolean
+  /**
+   * For each of `plan.fields`: 1 if its changes are movement, which the default budget does not hold back while clients
+   * cannot extrapolate it. These are the position and the fields that clients interpolate. All 0 if the rule sets a budget.
+   */
+  readonly movement: Uint8Array
 }
 
 export interface InterestGame {
@@ -170,6 +175,11 @@ function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTab
     sees: x !== undefined && y !== undefined && (rule.grid?.around?.includes(plan.type.name) ?? true),
     isRoomState: isRoomState(plan, declared),
     goesOn: goesOnByItself(plan),
+    movement: Uint8Array.from(plan.fields, ({ offset }) => {
+      const found = plan.type.fields.find((each) => each.offset === offset)
+      const isMovement = found !== undefined && (found.field.smooth || found === x || found === y)
+      return Number(isMovement && rule.budgetBytesPerSecond === undefined)
+    }),
   }
 }
 

@@ -168,8 +168,11 @@ export class Interest implements SeatViews {
   /**
    * Prepares a client's snapshot message. `baselineTick` is below 0 for a full snapshot. Set `exact` if this client
    * predicts the movement of some entities wrongly: the message then updates every visible entity.
+   *
+   * `earlierTick` is the baseline's own baseline, or -1. For a horde, this returns that snapshot as the client has it. The
+   * codec then sends only how each velocity has changed, which takes far fewer bits than each step.
    */
-  fill(viewer: Viewer, baselineTick: number, nowMs: number, exact: boolean): void {
+  fill(viewer: Viewer, baselineTick: number, nowMs: number, exact: boolean, earlierTick = -1): Int32Array | undefined {
     const { finder, list, projection, events: filter, now, current } = this
     const { newest } = viewer.sent
     const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
@@ -177,11 +180,14 @@ export class Interest implements SeatViews {
     viewer.allow(nowMs)
     finder.find(viewer, newest < 0 ? undefined : this.expectations.mapFrom(newest))
     list.fill(viewer, this.baselineTick, now, current, exact)
+    const earlier = list.hasHorde && !exact ? projection.fillEarlier(viewer, earlierTick) : undefined
+    if (earlier !== undefined) list.exact = true
     projection.fill(viewer, this.baselineTick, memory, now)
     if (memory === undefined) filter.startAt(viewer, now)
     else filter.show(viewer, baselineTick, now, current, list.has)
     if (list.exact) this.bodies.skip()
     else this.bodies.describe(viewer, list.told, projection.players, this.baselineTick, now)
+    return earlier
   }
 
   /** Call this after a client's snapshot message was sent. `bytes` is its size. */

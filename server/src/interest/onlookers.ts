@@ -3,7 +3,7 @@
  * the world as it is at the moment of the call. So it also knows entities and players that no snapshot has yet.
  */
 import { findRow, HEADER_COUNTS, type SnapshotSource, type View, type World } from '@tickmesh/shared/internal'
-import { Centres, MOST_CENTRES } from './centres.ts'
+import { Centres } from './centres.ts'
 import { BoxReader, readNumber } from './extents.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import type { RoomState } from './reads/room-state.ts'
@@ -23,9 +23,8 @@ export class Onlookers {
   private readonly viewers: readonly (Viewer | undefined)[]
   private readonly centres: Centres
   private readonly reader = new BoxReader()
-  /** For each seat: the squared distance to the nearest of its own entities, and how many of these were measured. */
+  /** For each seat: the squared distance to the nearest of its own entities. */
   private readonly nearest: Float64Array
-  private readonly measured: Uint8Array
   private readonly x = new Float64Array(1)
   private readonly y = new Float64Array(1)
 
@@ -35,7 +34,6 @@ export class Onlookers {
     this.viewers = viewers
     this.centres = new Centres(setup, sources.warn)
     this.nearest = new Float64Array(setup.game.seatRows)
-    this.measured = new Uint8Array(setup.game.seatRows)
   }
 
   /** Returns the players who see the entity. `type` is the index of its type. */
@@ -64,20 +62,18 @@ export class Onlookers {
 
   /** Entities that were despawned in this tick still count: a player who has just died sees what has killed it. */
   private measureFromOwned(): void {
-    const { centres, nearest, measured } = this
+    const { centres, nearest } = this
     const { world } = this.sources
     nearest.fill(Number.POSITIVE_INFINITY)
-    measured.fill(0)
     for (const { x, y, sees, index, plan } of this.setup.tables) {
       if (!sees || x === undefined || y === undefined) continue
       const table = world.table(index)
       for (let row = 0; row < table.count; row++) {
         const seat = world.ints[plan.owners + row] ?? 0
-        if (seat === 0 || measured[seat] === MOST_CENTRES) continue
-        measured[seat] = (measured[seat] ?? 0) + 1
+        if (seat === 0) continue
         readNumber(x, table.viewAt(row), this.x, 0)
         readNumber(y, table.viewAt(row), this.y, 0)
-        centres.count = 0
+        centres.clear()
         centres.addFrom(this.x, this.y, 0)
         centres.measureBox()
         nearest[seat] = Math.min(nearest[seat] ?? 0, centres.squared[0] ?? 0)
@@ -104,7 +100,6 @@ export class Onlookers {
   private saw({ sent }: Viewer, { plan, index, first }: InterestTable, id: number): boolean {
     const memory = this.sources.history.find(sent.newest)
     const row = memory === undefined ? -1 : findRow(plan.type, memory, memory[HEADER_COUNTS + index] ?? 0, id)
-    const record = sent.find(sent.newest)
-    return row >= 0 && sent.rows.subarray(sent.start(record), sent.end(record)).includes(first + row)
+    return row >= 0 && sent.findNewest(first + row) >= 0
   }
 }

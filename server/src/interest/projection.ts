@@ -48,6 +48,8 @@ export class Projection implements BodyPart {
   private readonly listed: Int32Array
   /** The memory for `expected`. It contains only the entities that are not `asExpected`. */
   private readonly shown: Int32Array
+  /** The memory for `fillEarlier`. Empty until a client sees a horde. */
+  private earlier = new Int32Array(0)
   /** The server's current snapshot. */
   private truth: Int32Array = new Int32Array(0)
   /**
@@ -137,6 +139,16 @@ export class Projection implements BodyPart {
     this.hasSamePlayers = memory !== undefined && this.changes.playersChangedAt <= baselineTick
     this.staged.fill(players, this.since, baselineTick, list.exact)
     this.seatCount = this.staged.count
+  }
+
+  /**
+   * Rebuilds the snapshot of `tick` as the client had it. Returns undefined if that is not possible. The next call
+   * overwrites the result.
+   */
+  fillEarlier({ sent }: Viewer, tick: number): Int32Array | undefined {
+    if (tick < 0 || this.expectations.turnedPlainAfter(tick)) return undefined
+    if (this.earlier.length === 0) this.earlier = new Int32Array(this.setup.game.worldInts)
+    return this.past.fill(sent, tick, this.earlier) ? this.earlier : undefined
   }
 
   /**

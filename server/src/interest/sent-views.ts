@@ -73,6 +73,21 @@ export class SentViews {
     return record * this.stride + (record < 0 ? 0 : (this.records[record * WIDTH + COUNT] ?? 0))
   }
 
+  /** Returns the index in `rows` of an entity of the newest snapshot. -1: it was not in the client's view. */
+  findNewest(entity: number): number {
+    const record = this.find(this.newest)
+    let low = this.start(record)
+    let high = this.end(record)
+    while (low < high) {
+      const middle = (low + high) >> 1
+      const found = this.rows[middle] ?? 0
+      if (found === entity) return middle
+      if (found < entity) low = middle + 1
+      else high = middle
+    }
+    return -1
+  }
+
   /** Returns false if the client was not sent this entity yet. `at` is an index into `rows`. */
   isThere(at: number): boolean {
     return this.lags[at] !== WAITING

@@ -7,6 +7,7 @@
  * in that set. Boxes that are too large for this are in one last bucket, which every search reads.
  */
 import { HEADER_COUNTS, type World } from '@tickmesh/shared/internal'
+import { addBit, hasBit } from './bit-set.ts'
 import type { Centres } from './centres.ts'
 import { EntityGroups } from './entity-groups.ts'
 import { BOX_WIDTH, BoxReader } from './extents.ts'
@@ -22,7 +23,7 @@ export class SpatialGrid {
   readonly x: Float64Array
   readonly y: Float64Array
   /** BOX_WIDTH numbers for each entity, valid if it has an extent. Empty if the game has no extents. */
-  readonly boxes: Float64Array
+  private readonly boxes: Float64Array
   private readonly reader = new BoxReader()
   /** How far a box may reach from its middle, unless it is in the last bucket. */
   private readonly reach: number
@@ -34,6 +35,10 @@ export class SpatialGrid {
   private readonly sorted: Float64Array
   /** The x, y and radius of the current search. As arguments, these numbers would allocate memory. */
   private readonly circle = new Float64Array(3)
+  /** During `markClusters`: its arguments, and the node of the current cluster. */
+  private many: Centres | undefined = undefined
+  private had: Int32Array = new Int32Array(0)
+  private cluster = 0
 
   constructor(setup: InterestGame) {
     const { total } = setup
@@ -113,10 +118,42 @@ export class SpatialGrid {
     circle[0] = centres.x[n] ?? 0
     circle[1] = centres.y[n] ?? 0
     circle[2] = centres.radius[n] ?? 0
+    this.searchAll(near)
+  }
+
+  /**
+   * Adds the entities within the radius of any centre to `near`, and those of the set `had` that are within `leaveRadius`.
+   * It searches once for each cluster of `centres.tree`, however many centres crowd there.
+   */
+  markClusters(centres: Centres, had: Int32Array, near: Int32Array): void {
+    const { tree } = centres
+    this.many = centres
+    this.had = had
+    for (let n = 0; tree !== undefined && n < tree.clusterCount; n++) {
+      this.cluster = tree.clusters[n] ?? 0
+      tree.surround(this.cluster, this.circle)
+      this.searchAll(near)
+    }
+    this.many = undefined
+  }
+
+  /** Writes the box of an entity into `target`. Returns false if it has no extent: both corners are then its position. */
+  readBox(at: number, target: Float64Array): boolean {
+    const { tables, typeOf } = this.setup
+    if (this.boxes.length > 0 && tables[typeOf[at] ?? 0]?.extent !== undefined) {
+      for (let n = 0; n < BOX_WIDTH; n++) target[n] = this.boxes[BOX_WIDTH * at + n] ?? 0
+      return true
+    }
+    target[0] = target[2] = this.x[at] ?? 0
+    target[1] = target[3] = this.y[at] ?? 0
+    return false
+  }
+
+  private searchAll(near: Int32Array): void {
     this.search(false, near)
     if (this.boxes.length === 0) return
     this.search(true, near)
-    this.markBoxes(this.mask + 1, this.mask + 2, near)
+    this.markRange(true, this.mask + 1, this.mask + 2, near)
   }
 
   /** Reads the buckets of all cells around `circle`: either those with points, or those with boxes. */
@@ -142,8 +179,26 @@ export class SpatialGrid {
   }
 
   private markRange(forBoxes: boolean, first: number, end: number, near: Int32Array): void {
-    if (forBoxes) this.markBoxes(first, end, near)
+    if (this.many !== undefined) this.markForCluster(this.many, forBoxes ? this.mask + 1 : 0, first, end, near)
+    else if (forBoxes) this.markBoxes(first, end, near)
     else this.markPoints(first, end, near)
+  }
+
+  private markForCluster(
+    { tree, target }: Centres,
+    offset: number,
+    first: number,
+    end: number,
+    near: Int32Array,
+  ): void {
+    const { starts, items } = this.buckets
+    const endItem = starts[offset + end] ?? 0
+    for (let item = starts[offset + first] ?? 0; item < endItem; item++) {
+      const at = items[item] ?? 0
+      if (hasBit(near, at)) continue
+      this.readBox(at, target)
+      if (tree?.sees(this.cluster, hasBit(this.had, at))) addBit(near, at)
+    }
   }
 
   private markBoxes(first: number, end: number, near: Int32Array): void {

@@ -6,10 +6,9 @@
 
 import { HEADER_COUNTS, makePastWorld, type Teams, type World } from '@tickmesh/shared/internal'
 import { addBit, hasBit, listBits, removeBit } from './bit-set.ts'
-import { Centres, MOST_CENTRES } from './centres.ts'
+import { Centres } from './centres.ts'
 import { ChunkFinder } from './chunk-finder.ts'
 import { EntityGroups } from './entity-groups.ts'
-import { BOX_WIDTH } from './extents.ts'
 import type { InterestGame } from './interest-game.ts'
 import type { RoomState } from './reads/room-state.ts'
 import { SpatialGrid } from './spatial-grid.ts'
@@ -30,6 +29,11 @@ export class ViewFinder {
   count = 0
   /** What each search begins with: the entities of types that everybody sees. Without `grid`, all entities. */
   private readonly anywhere: Int32Array
+  /** The set that `findHad` fills. */
+  private readonly had: Int32Array
+  /** The clients to which `centres` and `seen` belong, in the current snapshot. */
+  private centresFor: Viewer | undefined = undefined
+  private seenFor: Viewer | undefined = undefined
   private readonly owned: EntityGroups
   private readonly grid: SpatialGrid
   private readonly chunks: ChunkFinder | undefined
@@ -37,8 +41,8 @@ export class ViewFinder {
   private readonly live: World
   /** The world that is searched: the live world, or `earlier`. */
   private world: World
-  /** Made for the first `beginEarlier`. `ended` and `allowed` are sets of its entities. */
-  private earlier: { readonly world: World; readonly ended: Int32Array; readonly allowed: Int32Array } | undefined
+  /** Made for the first `beginEarlier`. `ended` is a set of its entities. */
+  private earlier: { readonly world: World; readonly ended: Int32Array } | undefined
   private readonly roomState: RoomState | undefined
   private readonly room: () => object
   /** Around which points the current client sees. */
@@ -61,6 +65,7 @@ export class ViewFinder {
     this.seen = new Int32Array(words)
     this.place = new Int32Array(setup.total)
     this.anywhere = new Int32Array(words)
+    this.had = new Int32Array(words)
     this.owned = new EntityGroups(setup, setup.game.seatRows)
     this.grid = new SpatialGrid(setup)
     if (setup.tables.some(({ plan }) => plan.type.grid !== undefined)) this.chunks = new ChunkFinder(setup)
@@ -71,6 +76,8 @@ export class ViewFinder {
     const { tables, rule } = this.setup
     const { owned } = this
     this.world = world
+    this.centresFor = undefined
+    this.seenFor = undefined
     const { ints } = world
     this.anywhere.fill(0)
     for (const { first, index, plan, always } of tables) {
@@ -90,7 +97,6 @@ export class ViewFinder {
     this.earlier ??= {
       world: makePastWorld(live.game, false, false, live.blocks),
       ended: seen.slice(),
-      allowed: seen.slice(),
     }
     const { world, ended } = this.earlier
     world.load(snapshot)
@@ -106,11 +112,11 @@ export class ViewFinder {
     const table = tables[typeOf[at] ?? 0]
     // Most clients are far away, which is much quicker to find out.
     if (rule.grid !== undefined && table?.always === false && table.x !== undefined) {
-      this.findCentres(viewer)
+      if (this.centresFor !== viewer) this.findCentres(viewer)
       this.measure(at)
       if ((this.centres.squared[0] ?? 0) > leaveRadius * leaveRadius) return false
     }
-    this.find(viewer, map)
+    if (this.seenFor !== viewer) this.find(viewer, map)
     return hasBit(this.seen, at)
   }
 
@@ -121,11 +127,15 @@ export class ViewFinder {
   find(viewer: Viewer, map: Int32Array | undefined): void {
     const { seen, owned } = this
     const { grid, visible } = this.setup.rule
+    this.seenFor = viewer
     seen.set(this.anywhere)
     if (grid !== undefined) {
       this.findCentres(viewer)
-      for (let n = 0; n < this.centres.count; n++) this.grid.mark(this.centres, n, seen)
-      if (map !== undefined) this.keep(viewer, map)
+      if (this.centres.tree !== undefined) this.grid.markClusters(this.centres, this.findHad(viewer, map), seen)
+      else {
+        for (let n = 0; n < this.centres.count; n++) this.grid.mark(this.centres, n, seen)
+        if (map !== undefined) this.keep(viewer, map)
+      }
       for (let n = 0; n < this.centres.count; n++) this.chunks?.mark(this.centres, n, viewer, seen)
     }
     this.roomState?.mark(viewer, this.world.ints, seen)
@@ -170,27 +180,40 @@ export class ViewFinder {
   /** Measures the distance to an entity, or to the nearest part of its extent. The result is in `centres.squared`. */
   measure(at: number): void {
     const { centres, grid } = this
-    const { tables, typeOf } = this.setup
-    if (grid.boxes.length > 0 && tables[typeOf[at] ?? 0]?.extent !== undefined) {
-      for (let n = 0; n < BOX_WIDTH; n++) centres.target[n] = grid.boxes[BOX_WIDTH * at + n] ?? 0
-      return centres.measureBox()
-    }
-    centres.target[0] = grid.x[at] ?? 0
-    centres.target[1] = grid.y[at] ?? 0
-    centres.measurePoint()
+    if (grid.readBox(at, centres.target)) centres.measureBox()
+    else centres.measurePoint()
   }
 
   private findCentres(viewer: Viewer): void {
+    this.centresFor = viewer
+    if (this.setup.rule.center === undefined) this.takeOwned(viewer.seat)
+    else this.centres.ask(this.room(), viewer.forRules)
+    this.centres.index()
+  }
+
+  private takeOwned(seat: number): void {
     const { centres, grid } = this
-    const { rule, tables, typeOf } = this.setup
-    if (rule.center !== undefined) return centres.ask(this.room(), viewer.forRules)
-    centres.count = 0
+    const { tables, typeOf } = this.setup
     const { starts, items } = this.owned
-    const end = starts[viewer.seat + 1] ?? 0
-    for (let n = starts[viewer.seat] ?? 0; n < end && centres.count < MOST_CENTRES; n++) {
+    const end = starts[seat + 1] ?? 0
+    centres.clear()
+    for (let n = starts[seat] ?? 0; n < end; n++) {
       const at = items[n] ?? 0
       if (tables[typeOf[at] ?? 0]?.sees) centres.addFrom(grid.x, grid.y, at)
     }
+  }
+
+  /** Returns the set of entities that the client saw in its newest snapshot. The next call overwrites it. */
+  private findHad({ sent }: Viewer, map: Int32Array | undefined): Int32Array {
+    const { had } = this
+    const record = sent.find(sent.newest)
+    const end = sent.end(record)
+    had.fill(0)
+    for (let n = sent.start(record); n < end; n++) {
+      const at = map?.[sent.rows[n] ?? 0] ?? -1
+      if (at >= 0) addBit(had, at)
+    }
+    return had
   }
 
   /** Adds the entities within `leaveRadius` that the client saw in its newest snapshot. */
@@ -220,15 +243,11 @@ export class ViewFinder {
    * `visible` answers for the live world. What this rule has just begun to show may have had secrets one tick earlier.
    * So that snapshot adds only the ended entities to those that the client has. Returns undefined for the live world.
    */
-  private allowedEarlier({ sent }: Viewer, map: Int32Array | undefined): Int32Array | undefined {
+  private allowedEarlier(viewer: Viewer, map: Int32Array | undefined): Int32Array | undefined {
     if (this.world !== this.earlier?.world) return undefined
-    const { allowed, ended } = this.earlier
-    allowed.set(ended)
-    const record = sent.find(sent.newest)
-    for (let n = sent.start(record); n < sent.end(record); n++) {
-      const at = map?.[sent.rows[n] ?? 0] ?? -1
-      if (at >= 0) addBit(allowed, at)
-    }
+    const { ended } = this.earlier
+    const allowed = this.findHad(viewer, map)
+    for (let word = 0; word < allowed.length; word++) allowed[word] = (allowed[word] ?? 0) | (ended[word] ?? 0)
     return allowed
   }
 

@@ -1,13 +1,13 @@
 /**
  * Decides which entities one client's snapshot message updates.
  *
- * Some are always updated, such as the client's own entities, those whose owner or flags have changed, and those whose
- * state would become too old. An entity that is exactly as the client expects takes no space. The others follow in
- * order of importance, until the client's byte budget is used up.
+ * Some are always updated, such as the client's own entities, those whose owner or flags have changed, those that
+ * would freeze under the default budget, and those whose state would become too old. An entity that is exactly as the
+ * client expects takes no space. The others follow in order of importance, until the client's byte budget is used up.
  */
 import { type BlockStore, bytesBetween, SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
 import { addBit, hasBit, removeBit } from './bit-set.ts'
-import { CLEAN, DIFFERS, type Expectations } from './expectations.ts'
+import { CLEAN, DIFFERS, type Expectations, MOVED } from './expectations.ts'
 import type { InterestGame, InterestTable } from './interest-game.ts'
 import { RowQueue } from './row-queue.ts'
 import { WAITING } from './sent-views.ts'
@@ -19,6 +19,8 @@ const ENTER_WEIGHT = 4
 /** Estimated bits for a new entity's id, owner and flags, and for each of its fields without the bits of its value. */
 const FRESH_ROW_BITS = 12
 const FRESH_FIELD_BITS = 2
+/** Entities that have `MOVED` are a horde if they take more than this share of the budget. */
+const HORDE_SHARE = 1 / 2
 
 export class ViewList {
   /**
@@ -51,12 +53,14 @@ export class ViewList {
   /** The set of entities of the current snapshot that the client has after this message. */
   readonly has: Int32Array
   /**
-   * True if this client may have moved some entities differently than other clients. The message is then computed from
-   * exactly what this client shows.
+   * True if this client may have moved some entities differently than other clients, or if the codec follows
+   * trends. The message is then computed from exactly what this client shows.
    */
   exact = false
   /** Estimated size of all updates in this message, in bits. */
   rowBits = 0
+  /** Estimated size of the updates of entities that have `MOVED`, in eighths of a bit. */
+  private movedEighths = 0
   private readonly setup: InterestGame
   private readonly finder: ViewFinder
   private readonly expectations: Expectations
@@ -120,6 +124,7 @@ export class ViewList {
     this.now = now
     this.current = current
     this.rowBits = 0
+    this.movedEighths = 0
     this.optionalCount = 0
     this.optionalBits = 0
     const { tables } = this.setup
@@ -133,6 +138,12 @@ export class ViewList {
     // Usually the budget is enough for all entities, so their order does not matter.
     if (all || this.rowBits + this.optionalBits < viewer.allowedBits) this.rowBits += this.optionalBits
     else this.chooseOptional(viewer)
+  }
+
+  /** True if this message has so much movement that it is worth the time to predict it from an earlier snapshot. */
+  get hasHorde(): boolean {
+    const { budgetBitsPerMs, game } = this.setup
+    return this.movedEighths / 8 > (HORDE_SHARE * budgetBitsPerMs * 1000) / game.snapshotRate
   }
 
   private takeBaseline({ sent }: Viewer, baselineTick: number): void {
@@ -220,6 +231,7 @@ export class ViewList {
       const state = expected?.state[origin] ?? DIFFERS
       const isUneven = memory[owners + (basePlace[k] ?? 0)] !== owner || (owner !== 0 && !this.knows(viewer, owner))
       if (isUneven) this.exact = true
+      if (state === MOVED) this.movedEighths += expected?.bits[origin] ?? 0
       if (state === CLEAN) clean[i] = 1
       else
         this.add(

@@ -9,16 +9,13 @@ const NEAR_SHARE = 1 / 2
 export type IsFar = (type: CompiledEntity, ints: Int32Array, row: number) => boolean
 
 /** Copies the centres, which are overwritten for the next player. */
-export function farFrom(centres: Centres, { tables }: InterestGame): IsFar {
-  const circles = Array.from(centres.radius.subarray(0, centres.count), (radius, n) => ({
-    x: centres.x[n] ?? 0,
-    y: centres.y[n] ?? 0,
-    radius: radius * NEAR_SHARE,
-  }))
+export function farFrom(centres: Centres, { tables, radius }: InterestGame): IsFar {
+  const copy = centres.clone()
   return (type, ints, row) => {
     const { x, y } = tables[type.index] ?? {}
     if (x === undefined || y === undefined) return false
-    const [atX = 0, atY = 0] = [x, y].map(({ field, offset }) => Number(fromRaw(field, ints[offset + row] ?? 0)))
-    return circles.every((circle) => Math.hypot(circle.x - atX, circle.y - atY) > circle.radius)
+    copy.target.set([x, y].map(({ field, offset }) => Number(fromRaw(field, ints[offset + row] ?? 0))))
+    copy.measurePoint()
+    return (copy.squared[0] ?? 0) > (radius * NEAR_SHARE) ** 2
   }
 }

@@ -4,19 +4,20 @@
  */
 import { COLUMN_ID, type CompiledEntity, type CompiledGame, findRow, HEADER_COUNTS } from '@tickmesh/shared/internal'
 
-/** In one tick, further entities are not looked at. A snapshot that is sent for the first ones shows them, too. */
-const MOST = 256
-
 export class BriefEntities {
   count = 0
   /** For each entity: the index of its type, its row in the last snapshot that has it, and its id. */
-  readonly types = new Uint16Array(MOST)
-  readonly rows = new Uint16Array(MOST)
-  private readonly ids = new Int32Array(MOST)
+  readonly types: Uint16Array
+  readonly rows: Uint16Array
+  private readonly ids: Int32Array
   private readonly entities: readonly CompiledEntity[]
 
   constructor({ entities }: CompiledGame) {
+    const most = entities.reduce((sum, { grid, max }) => sum + (grid === undefined ? max : 0), 0)
     this.entities = entities
+    this.types = new Uint16Array(most)
+    this.rows = new Uint16Array(most)
+    this.ids = new Int32Array(most)
   }
 
   /** Finds the entities of `last` that are neither in the `earlier` snapshot nor in the `next`. */
@@ -28,7 +29,7 @@ export class BriefEntities {
       const ids = type.base + COLUMN_ID * type.rows
       const rows = last[HEADER_COUNTS + index] ?? 0
       const end = ids + (next[HEADER_COUNTS + index] ?? 0)
-      for (let row = 0, at = ids; row < rows && this.count < MOST; row++) {
+      for (let row = 0, at = ids; row < rows; row++) {
         const id = last[ids + row] ?? 0
         while (at < end && (next[at] ?? 0) < id) at++
         if ((at < end && next[at] === id) || has(earlier, type, id)) continue

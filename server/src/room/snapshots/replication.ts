@@ -278,7 +278,8 @@ export class Replication {
     const { bytesSent } = connection
     const viewer = interest.viewer(player.seat, player.forRules, snapshots.sent.newest < 0)
     const isBot = player.input.direct !== undefined
-    interest.fill(viewer, baselineTick, nowMs, isBot || (own !== undefined && !equalTypes(own, this.plainTypes)))
+    const exact = isBot || (own !== undefined && !equalTypes(own, this.plainTypes))
+    body.earlier = interest.fill(viewer, baselineTick, nowMs, exact, snapshots.nextEarlier)
     snapshots.nextBaseline = NO_FRAME
     if (isBot) {
       snapshots.frameSent(body.tick, nowMs, baselineTick)
