@@ -5,8 +5,11 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Shape } from 'tickmesh'
-import { type CheckedGame, checkGame } from 'tickmesh/testing'
+import type { CheckedGame } from 'tickmesh/testing'
 import { describe, expect, test } from 'vitest'
+import { rounds } from '../../scripts/rounds.ts'
+import { checkWithCopies } from '../../tickmesh/src/check/check-game.ts'
+import { withUnknownOptions } from '../../tickmesh/src/check/unknown-options.ts'
 import { allProjects, type Project, projectsOf, writeProjects } from '../.vitepress/projects.ts'
 import { commentExamples } from './comment-examples.ts'
 
@@ -35,7 +38,10 @@ describe.each(games)('$name', ({ name, files }) => {
 
   test('plays, and tickmesh check finds no problem', async () => {
     const checked = (await import(code)) as CheckedGame<Shape>
-    expect(await checkGame(checked, { seconds: 2 })).toEqual([])
+    const copies = { forServer: async () => checked, forPage: async () => checked.game }
+    // Unlike `checkGame`, this also looks at the screens.
+    const check = () => checkWithCopies(checked, copies, { seconds: rounds(2, 15) })
+    expect((await withUnknownOptions('warning', check)).filter(({ level }) => level !== 'note')).toEqual([])
   })
 })
 

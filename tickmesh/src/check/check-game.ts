@@ -79,7 +79,7 @@ export async function checkWithCopies(
     const match = new RandomMatch({ game, rules, games }, problems, seed, roomOptions[0])
     where = 'match'
     const { seconds = 15, notes = source !== undefined } = options
-    await match.play(bots, { seconds, source, notes })
+    await match.play(bots, { seconds, source, notes, screens: isCommand })
     // A motion that disagrees is often a sign of state outside the world. Other errors would only mislead the search.
     const isBroken = problems.list.some(
       ({ level, where, stack, message }) =>

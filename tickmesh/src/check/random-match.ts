@@ -2,6 +2,7 @@
 import type { Room } from '@tickmesh/client'
 import type { GameWithRules, LogLine, Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared/authors'
+import type { World } from '@tickmesh/shared/internal'
 import { BotHands } from '../bots/bot-hands.ts'
 import type { BotSetting } from '../bots/bot-setting.ts'
 import type { Bots } from '../bots/define-bots.ts'
@@ -21,6 +22,7 @@ import { adviseOnRounding } from './rounding-advice.ts'
 import type { RoomOptions } from './side-room.ts'
 import { findUndeclaredFields } from './undeclared-fields.ts'
 import { WatchedGame } from './watched-game.ts'
+import { WatchedScreens } from './watched-screens.ts'
 
 /** The first player has a good network, so its own entities should need no corrections. */
 const PATHS: readonly Path[] = [
@@ -47,6 +49,8 @@ interface Play {
   readonly seconds: number
   readonly source: string | undefined
   readonly notes: boolean
+  /** Whether players draw frames, which are compared with the server's world. */
+  readonly screens: boolean
 }
 
 interface RandomPlayer {
@@ -66,6 +70,7 @@ export class RandomMatch {
   readonly #lab: Lab<Shape>
   readonly #random: SeededRandom
   readonly #players: RandomPlayer[] = []
+  #screens: WatchedScreens | undefined
 
   constructor(
     { game, rules, games }: MatchGame,
@@ -91,7 +96,8 @@ export class RandomMatch {
     })
   }
 
-  async play(bots: Bots<Shape> | undefined, { seconds, source, notes }: Play): Promise<void> {
+  async play(bots: Bots<Shape> | undefined, { seconds, source, notes, screens }: Play): Promise<void> {
+    if (screens) this.#screens = new WatchedScreens(this.#game, this.#watched.rules, () => this.#world)
     const record = new MatchRecord(this.#watched)
     const part = (seconds * this.#game.tickRate) / 3
     for (const [n, path] of PATHS.entries()) {
@@ -124,12 +130,17 @@ export class RandomMatch {
         adviseOnBounds(this.#game, played.moments[0]?.level, this.#problems)
       }
       record.advise(end, this.#problems)
+      this.#screens?.advise(this.#problems)
       if (notes) this.#noteUnreached(idle)
     }
     this.#watched.verdict = NO_OPTIONS
     await this.#join({ rttMs: 0 })
     for (const { room } of this.#players) await room.leave()
     await this.#lab.run(IDLE_MS)
+  }
+
+  get #world(): World | undefined {
+    return this.#lab.host.runner.rooms.get('main')?.match.sim.world
   }
 
   #keepMoment(moments = this.moments): void {
@@ -184,6 +195,7 @@ export class RandomMatch {
       const room = await this.#lab.join({ path, tapClient, redials, report, ...play, ...(options && { options }) })
       this.#players.push({ room, path: wire })
       this.#reach.watch(room)
+      if (path.jitterMs === undefined && path.loss === undefined) this.#screens?.watch(room)
       return room
     } catch (error) {
       if (!(error instanceof NetError && REFUSALS.has(error.code))) throw error
@@ -209,7 +221,8 @@ export class RandomMatch {
       const room = this.#lab.host.rooms.get('main')
       if (room === undefined) return
       record.look(room)
-      const world = this.#lab.host.runner.rooms.get('main')?.match.sim.world
+      this.#screens?.look()
+      const world = this.#world
       if (world !== undefined) findUndeclaredFields(world, this.#problems)
       if (tick === Math.floor(ticks / 2)) this.#keepMoment(this.#samples)
     }
