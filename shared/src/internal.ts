@@ -64,7 +64,7 @@ export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
 export { type Near, type NearDrawing, type NearFrame, type NearJudging, nearOf } from './game/near.ts'
 export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
-export { PHYSICS_REVISION, revisionNote } from './game/physics.ts'
+export { hasRevision, PHYSICS_REVISION, revisionNote } from './game/physics.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw, wrapRawAngle } from './game/quantize.ts'
 export type {
   AnyView,

@@ -250,10 +250,10 @@ export class RoomProtocol implements SessionRoom {
     this.#protect()
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
     this.client.sender.takesOrigins = welcome.takesOrigins === true
-    for (const world of this.client.prediction.worlds) {
-      world.physicsRevision = welcome.physicsRevision ?? 1
-      world.mixesKeys = welcome.mixesKeys
-    }
+    const { snapshots, display, prediction } = this.client
+    for (const user of [snapshots.decoder, ...display.screen.worlds, ...prediction.worlds])
+      user.physicsRevision = welcome.physicsRevision ?? 1
+    for (const world of prediction.worlds) world.mixesKeys = welcome.mixesKeys
   }
 
   #protect(): void {

@@ -8,16 +8,34 @@ import type { AnyField, EntityId } from './field.ts'
  * The revision of the physics that new rooms use. A fix that changes what a step computes applies only from a revision
  * on, so that older recordings still replay. A recording or a welcome that names no revision has revision 1.
  */
-export const PHYSICS_REVISION = 3
+export const PHYSICS_REVISION = 4
+/** From this revision on, `walk` walks in creases, gets out of triangles, and jumps uphill. */
+export const WALK_REVISION = 4
+
+/** The revision of the world whose step or motion is running, and otherwise the newest. `walk` may get any object. */
+export const running = { physicsRevision: PHYSICS_REVISION }
+
+interface RevisedGame {
+  readonly physics?: unknown
+  readonly level?: unknown
+  readonly entities: readonly { readonly fields: readonly { readonly name: string }[] }[]
+}
+
+/** True for a game with bodies, and for one that is likely to call `walk`. Other games name no revision, and stay at 1. */
+export function hasRevision({ physics, level, entities }: RevisedGame): boolean {
+  return (
+    (physics ?? level) !== undefined || entities.some(({ fields }) => fields.some(({ name }) => name === 'grounded'))
+  )
+}
 
 /** What the head of a journal and a welcome say of how a world's ticks are computed. Usually that is nothing. */
 export function revisionNote(world: {
-  readonly game: { readonly physics?: unknown }
+  readonly game: RevisedGame
   readonly physicsRevision: number
   readonly mixesKeys?: boolean | undefined
 }) {
   const { game, physicsRevision, mixesKeys } = world
-  return { ...(game.physics !== undefined && { physicsRevision }), ...(mixesKeys === true && { mixesKeys }) }
+  return { ...(hasRevision(game) && { physicsRevision }), ...(mixesKeys === true && { mixesKeys }) }
 }
 
 /** What `physics.body({ … })` returns. `Needs` has the names of the fields that its entity must have. */

@@ -52,7 +52,7 @@ export interface JournalHead {
   readonly room: string
   /** When the recording began, as a text for people. '' if it is not known. */
   readonly startedAt: string
-  /** Only in a game with bodies: the revision of the physics that moved them. */
+  /** Only if the game `hasRevision`: the revision of the physics that moved its bodies and walkers. */
   readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean

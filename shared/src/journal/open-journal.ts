@@ -4,7 +4,7 @@
  */
 import { checkOptions } from '#check-options'
 import type { CompiledGame } from '../game/compiled.ts'
-import { PHYSICS_REVISION } from '../game/physics.ts'
+import { hasRevision, PHYSICS_REVISION } from '../game/physics.ts'
 import { ByteReader } from '../wire/bytes/byte-reader.ts'
 import { decodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
@@ -236,7 +236,7 @@ function readHead(bytes: Uint8Array, { offset, length }: RecordPlace, game: Comp
   if (head.game !== game.id)
     throw new JournalError('game', `the journal is from the game "${head.game}", not from "${game.id}".`, { offset })
   if (head.schema === game.schemaHash && head.worldInts === game.worldInts && head.tickRate === game.tickRate)
-    return game.physics === undefined ? head : withRevision(head, offset)
+    return hasRevision(game) ? withRevision(head, offset) : head
   const [theirs, ours] = [head.schema, game.schemaHash].map((hash) => hash.toString(16).padStart(8, '0'))
   const problem = `the journal is from another build of ${head.game}: it has schema ${theirs} and ${head.tickRate} ticks per second, but this build has schema ${ours} and ${game.tickRate}.`
   throw new JournalError('schema', problem, { offset })

@@ -6,7 +6,6 @@
  */
 
 import type { CompiledGame, CompiledPress } from '../game/compiled.ts'
-import { PHYSICS_REVISION } from '../game/physics.ts'
 import { Simulation } from '../sim/simulation.ts'
 import { describeDifference } from '../sim/sync-test.ts'
 import { atOnce, type Work } from '../time/work.ts'
@@ -79,7 +78,7 @@ export class Replica {
       secretSeed: head.secretSeed,
       eventTicks: EVENT_TICKS,
     })
-    this.sim.world.physicsRevision = head.physicsRevision ?? PHYSICS_REVISION
+    if (head.physicsRevision !== undefined) this.sim.world.physicsRevision = head.physicsRevision
     this.sim.world.mixesKeys = head.mixesKeys === true
     this.sim.inputs.isReplayed = true
     this.differences = new DifferenceReader(game, this.sim.world.blocks)

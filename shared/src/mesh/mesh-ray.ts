@@ -13,9 +13,9 @@ const TINY = 1e-100
 
 /**
  * Shortens `ray` to the nearest triangle that it hits, and returns whether it hits any. A platform takes its time from
- * `onPath`.
+ * `onPath`. With `onlyFronts`, the ray hits only triangles whose corners it sees counter-clockwise.
  */
-export function shortenRay(part: MeshPart): boolean {
+export function shortenRay(part: MeshPart, onlyFronts = false): boolean {
   if (part.path.length > 0) part.place()
   const { boxes, links, corners } = part.tree
   const ox = (ray[0] as number) - part.x
@@ -76,6 +76,7 @@ export function shortenRay(part: MeshPart): boolean {
       const v = (dx * qx + dy * qy + dz * qz) * scale
       const distance = (cx * qx + cy * qy + cz * qz) * scale
       if (!(v >= -OVERLAP && u + v <= 1 + OVERLAP && distance >= 0 && distance <= length)) continue
+      if (onlyFronts && scale < 0) continue
       length = Math.abs(distance)
       hasHit = true
     }

@@ -8,7 +8,7 @@ import type { Stride } from './stride.ts'
 
 /** A new stride replaces the one that has the same hash. */
 const SLOT_BITS = 10
-const KEY = 14
+const KEY = 16
 const RESULT = 8
 
 const key = /* @__PURE__ */ new Float64Array(KEY)
@@ -30,6 +30,8 @@ function writeKey(stride: Stride): void {
   key[11] = shape.radius
   key[12] = shape.step += 0
   key[13] = shape.steepest
+  key[14] = stride.gravity
+  key[15] = stride.isRevised ? 1 : 0
 }
 
 export function runOrRecall(stride: Stride, solid: SolidMesh): void {

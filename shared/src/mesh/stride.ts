@@ -1,7 +1,10 @@
 /**
  * Moves a walker through one tick, in short moves. A move counts only if the walker ends up clear of all triangles, and
  * so near to where it was that no triangle fits between. So it cannot pass through a triangle, however fast it is.
+ * Only a walker that does not fit where it is may cross one, to get out (exits.ts).
  */
+import { Crease } from './crease.ts'
+import { Exits } from './exits.ts'
 import { onPath } from './level-mesh.ts'
 import type { MeshPart } from './mesh-part.ts'
 import { NearTriangles } from './near-triangles.ts'
@@ -17,6 +20,9 @@ const MAX_MOVES = 64
 const MAX_PUSHES = 4
 /** In radii per second. */
 const CROUCH_SPEED = 12
+/** A jump looks this many moves ahead for higher ground, but only if the ground rises within the first few. */
+const JUMP_MOVES = 16
+const JUMP_LEVEL_MOVES = 4
 
 export class Stride {
   readonly shape = new WalkerShape()
@@ -28,11 +34,16 @@ export class Stride {
   vz = 0
   grounded = false
   wantedHeight = 0
+  gravity = 0
+  /** False before `WALK_REVISION`. Each result must then keep its bits, because recordings depend on them. */
+  isRevised = true
   dt = 0
   /** The time at the end of this tick, in ticks. */
   tick = 0
 
   readonly #near = new NearTriangles()
+  readonly #crease = new Crease()
+  readonly #exits = new Exits()
   /** The first `#platformCount` are within reach in this tick. */
   readonly #platforms: MeshPart[] = []
   #platformCount = 0
@@ -40,6 +51,10 @@ export class Stride {
   #platformWay = 0
   /** How far a floor or a ceiling may have entered the shape since the last move, by rounding or on a platform. */
   #give = 0
+  /** The longest move up or down. */
+  #longestRise = 0
+  /** True if the last move that fitted has ended in a walkable crease. */
+  #isInCrease = false
   #moveX = 0
   #moveY = 0
   #moveZ = 0
@@ -51,6 +66,8 @@ export class Stride {
     const carrier = this.#findCarrier(fixed)
     // Falling pushes a walker sideways off a steep triangle. That push, too, must be short.
     const longestFall = Math.min(shape.radius * Math.min(Math.max(shape.steepest, 0.25), 1), shape.height - shape.step)
+    this.#longestRise = LONGEST_MOVE * longestFall
+    if (this.isRevised && this.grounded && this.vy > 0 && this.gravity > 0) this.#jumpUphill(fixed)
     const across = (Math.sqrt(this.vx * this.vx + this.vz * this.vz) * dt + this.#platformWay) / shape.radius
     const upright = (Math.abs(this.vy) * dt + this.#platformWay) / longestFall
     const needed = Math.floor(Math.max(across, upright) / LONGEST_MOVE) + 1
@@ -70,7 +87,12 @@ export class Stride {
       // Platforms pass through a walker that they would crush.
       const isCrushed = this.#platformCount > 0
       this.#platformCount = 0
-      if (!(isCrushed && this.#move(fixed))) this.#workFree(fixed)
+      if (isCrushed && this.#move(fixed)) continue
+      if (this.isRevised) {
+        this.#getOut(fixed)
+        break
+      }
+      this.#workFree(fixed)
     }
     if (this.grounded) return
     this.vx += carrier.wayX / dt
@@ -132,6 +154,37 @@ export class Stride {
     return shape.ground ?? fixed
   }
 
+  /**
+   * Rising ground would catch up with a jump. So the walker runs ahead on trial, for as long as the jump would rise,
+   * and the jump gains the height that it has gained. It then gets no higher than a jump from there would.
+   */
+  #jumpUphill(fixed: MeshPart): void {
+    const { x, y, z, vx, vy, vz, shape, gravity } = this
+    const longest = (LONGEST_MOVE * shape.radius) / Math.sqrt(vx * vx + vz * vz)
+    let top = y
+    this.#give = shape.radius - shape.innerRadius
+    this.vy = 0
+    for (let move = 0, left = vy / gravity; move < JUMP_MOVES && left > 0 && (vx !== 0 || vz !== 0); move++) {
+      const seconds = Math.min(left, longest)
+      left -= seconds
+      this.#moveX = this.vx * seconds
+      this.#moveY = 0
+      this.#moveZ = this.vz * seconds
+      if (!(this.#move(fixed) && this.grounded)) break
+      // Smaller gains come from the rounding of the position.
+      if (this.y > y + this.#give) top = Math.max(top, this.y)
+      if (top === y && move + 1 === JUMP_LEVEL_MOVES) break
+    }
+    this.x = x
+    this.y = y
+    this.z = z
+    this.vx = vx
+    this.vy = vy
+    this.vz = vz
+    this.grounded = true
+    if (top > y) this.vy = Math.sqrt(vy * vy + 2 * gravity * (top - y))
+  }
+
   /** Collects the triangles near the place where the walker is. */
   #lookAround(fixed: MeshPart): void {
     const { shape } = this
@@ -156,6 +209,36 @@ export class Stride {
 
   /** Makes as much of the move as fits. False if the walker does not even fit where it is. */
   #move(fixed: MeshPart): boolean {
+    const { y } = this
+    const keepsToGround = this.grounded && this.vy <= 0
+    if (!this.#moveWhatFits(fixed)) return false
+    if (!(this.isRevised && keepsToGround) || this.grounded) return true
+    // The walker has no floor. But if it does not fit further down, it is at the bottom of a pit, and sinks no deeper.
+    if (this.#dropIntoCrease(fixed)) return true
+    this.y = Math.max(this.y, Math.min(y, this.y + this.#give))
+    this.grounded = true
+    this.vy = 0
+    return true
+  }
+
+  /** Keeps a walker on the bottom of a crease, as on a floor that slopes down. False if it does not fit further down. */
+  #dropIntoCrease(fixed: MeshPart): boolean {
+    const { x, y, z, vx, vy, vz } = this
+    const way = Math.sqrt(this.#moveX * this.#moveX + this.#moveZ * this.#moveZ)
+    this.#moveY = -Math.min(way * this.shape.steepest + this.#give, this.#longestRise)
+    if (!this.#tryMove(fixed, 0, 1, true)) return false
+    if (this.#isInCrease) return true
+    this.x = x
+    this.y = y
+    this.z = z
+    this.vx = vx
+    this.vy = vy
+    this.vz = vz
+    this.grounded = false
+    return true
+  }
+
+  #moveWhatFits(fixed: MeshPart): boolean {
     if (this.#tryMove(fixed, 1, 1)) return true
     if (this.#tryMove(fixed, 0, 1)) {
       this.vx = this.vz = 0
@@ -171,16 +254,21 @@ export class Stride {
     return true
   }
 
-  /** Tries the move along the ground, up or down, or both. Changes the walker only if it then fits. */
-  #tryMove(fixed: MeshPart, across: 0 | 1, upright: 0 | 1): boolean {
+  /**
+   * Tries the move along the ground, up or down, or both. Changes the walker only if it then fits. With `feelsWalls`,
+   * even the least overlap pushes a walker that stands.
+   */
+  #tryMove(fixed: MeshPart, across: 0 | 1, upright: 0 | 1, feelsWalls = false): boolean {
+    const crease = this.#crease
     const { shape } = this
     const near = this.#near
-    const wantedY = this.y + upright * this.#moveY
+    let wantedY = this.y + upright * this.#moveY
     const keepsToGround = upright === 1 && this.grounded && this.vy <= 0
     const steepest = Math.max(shape.steepest, shape.step / shape.innerRadius)
     let wayX = across * this.#moveX
     let wayZ = across * this.#moveZ
     let { vx, vz } = this
+    let isInCrease = false
     shape.highestFloor = Math.max(this.y, wantedY) + shape.step + this.#give
     shape.lowestCeiling = Math.min(this.y, wantedY) + shape.height - this.#give
     for (let pushes = 0; pushes <= MAX_PUSHES; pushes++) {
@@ -193,24 +281,50 @@ export class Stride {
       this.#collect(fixed)
       shape.findFloorAndCeiling(near)
       shape.y = Math.min(wantedY, shape.ceiling - shape.height)
-      const isOnFloor = shape.ground !== undefined && (keepsToGround || shape.floor >= shape.y)
+      const isOnFloor = shape.ground !== undefined && ((keepsToGround && !isInCrease) || shape.floor >= shape.y)
       if (isOnFloor) shape.y = shape.floor
       if (shape.ceiling <= shape.y + shape.step + shape.slack) return false
       shape.findDeepestWall(near)
+      const isPushed = this.isRevised && shape.depth > 0 && !(isInCrease && shape.depth <= shape.slack)
+      if (isPushed) shape.findLean()
+      const kind = isPushed && pushes > 0 ? crease.meet(shape) : 'none'
+      if (isPushed) crease.begin(shape)
+      if (kind === 'walkable' && pushes < MAX_PUSHES) {
+        // The first wall has pushed the walker along the crease. That is undone, or a walker at rest would creep downhill.
+        const { alongX, alongZ } = crease
+        const back = (across * this.#moveX - wayX) * alongX + (across * this.#moveZ - wayZ) * alongZ
+        const restY = shape.y + crease.y + back * crease.rise
+        if (Math.abs(restY - this.y) <= this.#give + this.#longestRise) {
+          wantedY = restY
+          wayX += crease.x + back * alongX
+          wayZ += crease.z + back * alongZ
+          const speed = this.vx * alongX + this.vz * alongZ
+          vx = speed * alongX
+          vz = speed * alongZ
+          isInCrease = true
+          continue
+        }
+      }
       // A walker that runs against a wall gets no slack, or it would shake. A walker that stands is left in peace.
-      if (shape.depth <= shape.slack && (shape.depth === 0 || pushes > 0 || shape.way === 0)) {
+      if (shape.depth <= shape.slack && (shape.depth === 0 || pushes > 0 || (shape.way === 0 && !feelsWalls))) {
         this.x = near.x
         this.y = shape.y
         this.z = near.z
         this.vx = vx
         this.vz = vz
+        this.#isInCrease = isInCrease
         if (upright === 0) return true
-        this.grounded = isOnFloor && this.vy <= 0
+        this.grounded = (isOnFloor || isInCrease) && this.vy <= 0
         if (this.grounded || (this.vy > 0 && shape.ceiling - shape.height < wantedY)) this.vy = 0
         return true
       }
-      wayX += shape.outX * shape.depth
-      wayZ += shape.outZ * shape.depth
+      if (kind === 'steep') {
+        wayX += crease.x
+        wayZ += crease.z
+      } else {
+        wayX += shape.outX * shape.depth
+        wayZ += shape.outZ * shape.depth
+      }
       const against = Math.min(0, vx * shape.outX + vz * shape.outZ)
       vx -= against * shape.outX
       vz -= against * shape.outZ
@@ -218,9 +332,36 @@ export class Stride {
     return false
   }
 
+  /** Puts a walker that does not fit where it is at the best place where it does. If there is none, it stays. */
+  #getOut(fixed: MeshPart): void {
+    const { x, y, z, shape } = this
+    const exits = this.#exits
+    this.vx = this.vy = this.vz = 0
+    // Rounding can wedge a walker into the bottom of a pit. It stays there, and a jump frees it.
+    this.#lookAround(fixed)
+    shape.findDeepestWall(this.#near)
+    shape.findLean()
+    this.grounded = shape.depth > 0 && shape.depth <= this.#give * Math.min(1, 2 * shape.lean)
+    if (this.grounded) return
+    exits.fromX = x
+    exits.fromY = this.#near.middle
+    exits.fromZ = z
+    exits.reach = Math.max(shape.height, 4 * shape.radius)
+    exits.begin(fixed)
+    while (exits.next(fixed)) {
+      this.x = x + exits.x
+      this.y = y + exits.y
+      this.z = z + exits.z
+      if (this.#tryMove(fixed, 0, 0)) return
+    }
+    this.x = x
+    this.y = y
+    this.z = z
+  }
+
   /**
-   * Moves a walker that was put into a triangle a little way out: less far than the nearest triangle is, but more than
-   * rounding.
+   * Before `WALK_REVISION`: moves a walker that was put into a triangle a little way out, less far than the nearest
+   * triangle is, but more than rounding.
    */
   #workFree(fixed: MeshPart): void {
     const { shape } = this

@@ -1,8 +1,12 @@
-/** Walking in a level's mesh. The result depends only on the arguments, and is the same in every engine. */
+/**
+ * Walking in a level's mesh. The result depends only on the arguments and the room's revision of the physics, and is
+ * the same in every engine.
+ */
 
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../error.ts'
+import { running, WALK_REVISION } from '../game/physics.ts'
 import { upOf } from '../game/up.ts'
 import { tan } from '../math/trig.ts'
 import type { ViewHost } from '../world/row-view.ts'
@@ -69,7 +73,7 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
   readOptions(options)
   stride.dt = dt
   readWalker(walker, solid)
-  stride.vy -= (options.gravity ?? 20) * dt
+  stride.vy -= stride.gravity * dt
   const { x, y, z, vx, vy, vz, tick, shape } = stride
   if (!(Number.isFinite(x + y + z + vx + vy + vz + tick + shape.height) && dt > 0 && 'grounded' in walker))
     refuse(
@@ -93,6 +97,8 @@ function readOptions(options: WalkOptions): void {
   shape.step = 1.25 * radius
   if (options.step !== undefined) shape.step = options.step
   shape.height = stride.wantedHeight = height
+  stride.gravity = options.gravity ?? 20
+  stride.isRevised = running.physicsRevision >= WALK_REVISION
   slopes[0] = options.slope ?? 0.8
   const isSlope = slopes[0] > 0 && slopes[0] <= 1.4
   if (!(radius > 0 && shape.step >= 0 && height >= Math.max(radius, LEAST_HEIGHT * shape.step) && isSlope))

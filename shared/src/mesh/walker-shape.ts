@@ -35,6 +35,8 @@ export class WalkerShape {
   outX = 0
   outZ = 0
   wall: NearTriangle | undefined = undefined
+  /** How far that wall recedes for each unit that the walker rises. 0 if it is upright. */
+  lean = 0
 
   /** The results of `#touch`: the height of the touched point, and that of the feet or the head. */
   #touchY = 0
@@ -116,29 +118,53 @@ export class WalkerShape {
   findDeepestWall({ list, count }: NearTriangles): void {
     const bottom = this.y + this.step + this.slack
     const top = this.y + this.height - this.slack
-    const outline = this.#outline
     this.depth = 0
     this.wall = undefined
     for (let index = 0; index < count; index++) {
       const triangle = list[index] as NearTriangle
       if (triangle.high <= bottom || triangle.low >= top || this.radius - triangle.gap <= this.depth) continue
-      const { corners } = triangle
-      let size = 0
-      for (let from = 6, to = 0; to < 9; from = to, to += 3) {
-        const fromY = corners[from + 1] as number
-        const toY = corners[to + 1] as number
-        if (Math.max(fromY, toY) < bottom || Math.min(fromY, toY) > top) continue
-        const first = fromY === toY ? 0 : (Math.min(Math.max(fromY, bottom), top) - fromY) / (toY - fromY)
-        const last = fromY === toY ? 1 : (Math.min(Math.max(toY, bottom), top) - fromY) / (toY - fromY)
-        const wayX = (corners[to] as number) - (corners[from] as number)
-        const wayZ = (corners[to + 2] as number) - (corners[from + 2] as number)
-        outline[size++] = (corners[from] as number) + wayX * first
-        outline[size++] = (corners[from + 2] as number) + wayZ * first
-        outline[size++] = (corners[from] as number) + wayX * last
-        outline[size++] = (corners[from + 2] as number) + wayZ * last
-      }
-      this.#meetOutline(triangle, size)
+      this.#meetOutline(triangle, this.#cut(triangle))
     }
+  }
+
+  /** Measures `lean`, by lifting the cylinder a little. That also holds where it touches an edge, and not a face. */
+  findLean(): void {
+    const { wall, y, depth, distance, outX, outZ } = this
+    this.lean = 0
+    if (wall === undefined) return
+    const lift = this.slack / 64
+    this.y += lift
+    const size = this.#cut(wall)
+    this.depth = -this.radius
+    this.#meetOutline(wall, size)
+    if (size > 0) this.lean = (depth - this.depth) / lift
+    this.y = y
+    this.depth = depth
+    this.distance = distance
+    this.outX = outX
+    this.outZ = outZ
+  }
+
+  /** Writes the triangle's outline, and returns how many numbers it has. */
+  #cut({ corners }: NearTriangle): number {
+    const bottom = this.y + this.step + this.slack
+    const top = this.y + this.height - this.slack
+    const outline = this.#outline
+    let size = 0
+    for (let from = 6, to = 0; to < 9; from = to, to += 3) {
+      const fromY = corners[from + 1] as number
+      const toY = corners[to + 1] as number
+      if (Math.max(fromY, toY) < bottom || Math.min(fromY, toY) > top) continue
+      const first = fromY === toY ? 0 : (Math.min(Math.max(fromY, bottom), top) - fromY) / (toY - fromY)
+      const last = fromY === toY ? 1 : (Math.min(Math.max(toY, bottom), top) - fromY) / (toY - fromY)
+      const wayX = (corners[to] as number) - (corners[from] as number)
+      const wayZ = (corners[to + 2] as number) - (corners[from + 2] as number)
+      outline[size++] = (corners[from] as number) + wayX * first
+      outline[size++] = (corners[from + 2] as number) + wayZ * first
+      outline[size++] = (corners[from] as number) + wayX * last
+      outline[size++] = (corners[from + 2] as number) + wayZ * last
+    }
+    return size
   }
 
   /**

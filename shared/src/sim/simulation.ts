@@ -15,7 +15,7 @@ import {
   predictsAll,
 } from '../game/compiled.ts'
 import type { PressLog } from '../game/compiled-press.ts'
-import type { BodyStepper } from '../game/physics.ts'
+import { type BodyStepper, running } from '../game/physics.ts'
 import { moveEntity } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { EventLog } from '../world/event-log.ts'
@@ -161,8 +161,14 @@ export class Simulation {
     this.world.tick = tick
     this.events.begin(tick)
     this.context.begin(tick)
-    if (this.#stepGuarded) this.#stepGuarded()
-    else this.#stepEntities()
+    const outer = running.physicsRevision
+    running.physicsRevision = this.world.physicsRevision
+    try {
+      if (this.#stepGuarded) this.#stepGuarded()
+      else this.#stepEntities()
+    } finally {
+      running.physicsRevision = outer
+    }
     this.#bodies?.closeJoints()
     this.world.seal()
     this.actAsRules()

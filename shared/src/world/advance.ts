@@ -3,6 +3,7 @@
  * moving when no newer snapshot has arrived.
  */
 import { COLUMN_FLAGS, COLUMN_OWNER, type CompiledEntity, FLAG_ASLEEP, FLAG_DEAD } from '../game/compiled.ts'
+import { running } from '../game/physics.ts'
 import type { View } from './entity-view.ts'
 import { UNLOCKED } from './row-view.ts'
 import type { World } from './world.ts'
@@ -29,6 +30,16 @@ export function moveEntity(world: World, type: CompiledEntity, view: View, dt: n
 
 /** Moves all entities by one tick, except those that are asleep. */
 export function advanceByMotion(world: World, dt: number): void {
+  const outer = running.physicsRevision
+  running.physicsRevision = world.physicsRevision
+  try {
+    moveTables(world, dt)
+  } finally {
+    running.physicsRevision = outer
+  }
+}
+
+function moveTables(world: World, dt: number): void {
   for (let index = 0; index < world.tables.length; index++) {
     const table = world.table(index)
     const { type } = table

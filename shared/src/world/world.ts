@@ -19,7 +19,7 @@ import {
   HEADER_SEED,
   HEADER_TICK,
 } from '../game/compiled.ts'
-import { PHYSICS_REVISION } from '../game/physics.ts'
+import { hasRevision, PHYSICS_REVISION } from '../game/physics.ts'
 import { mistake } from '../mistake.ts'
 import { hashInts } from '../wire/bytes/hash.ts'
 import { rememberTable } from './earlier-world.ts'
@@ -87,8 +87,8 @@ export class World implements TableHost {
   clamping = false
   /** The level of the room, for the game's code that runs on this world. */
   level: object | undefined
-  /** The revision of the physics that moves this world's bodies. */
-  physicsRevision = PHYSICS_REVISION
+  /** The revision of the physics that moves this world's bodies and walkers. */
+  physicsRevision: number
   /** True if the entities that steps spawn get their ids by `mixKey`. */
   mixesKeys: boolean | undefined
   /** In a game with bodies: how often `ints` was replaced, as by a snapshot. */
@@ -114,6 +114,7 @@ export class World implements TableHost {
 
   constructor(game: CompiledGame, options: WorldOptions = {}) {
     this.game = game
+    this.physicsRevision = hasRevision(game) ? PHYSICS_REVISION : 1
     const { ints, floats } = makeMemory(game.worldInts)
     this.ints = ints
     this.floats = floats

@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
+import { PHYSICS_REVISION, running } from '../../src/game/physics.ts'
 import { mathFingerprint, meshFingerprint } from './fingerprint.ts'
-import { GOLDEN_MATH_FINGERPRINT, GOLDEN_MESH_FINGERPRINT } from './golden.ts'
+import { GOLDEN_MATH_FINGERPRINT, GOLDEN_MESH_FINGERPRINT, GOLDEN_MESH_FINGERPRINT_OF_REVISION_3 } from './golden.ts'
 
 test('the math functions give the golden fingerprint in this engine, in the first run and when the code is warm', () => {
   expect(mathFingerprint()).toBe(GOLDEN_MATH_FINGERPRINT)
@@ -10,4 +11,12 @@ test('the math functions give the golden fingerprint in this engine, in the firs
 test('walks and rays in a mesh give the golden fingerprint, whatever was computed before', () => {
   expect(meshFingerprint()).toBe(GOLDEN_MESH_FINGERPRINT)
   expect(meshFingerprint()).toBe(GOLDEN_MESH_FINGERPRINT)
+})
+
+test('walks with revision 3 of the physics keep their bits', () => {
+  onTestFinished(() => {
+    running.physicsRevision = PHYSICS_REVISION
+  })
+  running.physicsRevision = 3
+  expect(meshFingerprint()).toBe(GOLDEN_MESH_FINGERPRINT_OF_REVISION_3)
 })

@@ -4,4 +4,6 @@
  */
 
 export const GOLDEN_MATH_FINGERPRINT = 0xccad5a59
-export const GOLDEN_MESH_FINGERPRINT = 0xdc6cdfa1
+export const GOLDEN_MESH_FINGERPRINT = 0xcede0c60
+/** Recordings of released versions depend on this one, so it never changes. */
+export const GOLDEN_MESH_FINGERPRINT_OF_REVISION_3 = 0xdc6cdfa1

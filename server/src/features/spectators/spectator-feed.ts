@@ -112,6 +112,9 @@ export class SpectatorFeed {
       get level() {
         return sim.world.level
       },
+      get physicsRevision() {
+        return sim.world.physicsRevision
+      },
     }
     this.replication = new Replication(game, tools, { history: this.past, held, events, world }, options, onPlainType)
     const serverMs = () => options.clock.nowMs() + (options.clusterOffsetMs ?? 0)

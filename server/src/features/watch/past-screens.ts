@@ -143,6 +143,7 @@ export class PastScreens implements EventSource {
     const at = screen.seat * WIDTH
     this.#screen = screen
     this.#seen.level = this.#sim.world.level
+    this.#seen.physicsRevision = this.#sim.world.physicsRevision
     if (!this.#see(tick, stamps[at + OLDER] ?? -1, stamps[at + NEWER] ?? -1, stamps[at + FRACTION] ?? 0)) {
       let newest = tick
       while (!this.#see(tick, newest, newest, 0)) if (tick - --newest > MAX_WINDOW_TICKS) return false

@@ -46,7 +46,7 @@ export interface StandbyHead {
   readonly backTo?: string
   /** `rules.upgrade.renamedFrom`, so that an earlier build can undo the renames. */
   readonly renamedFrom?: RenamedFrom
-  /** Only in a game with bodies: the revision of the physics that the room uses; 1 if left out. */
+  /** Only if the game `hasRevision`: the revision of the physics that the room uses; 1 if left out. */
   readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean

@@ -15,8 +15,8 @@ export interface ReplicationSources {
   /** The held buttons and directions of all players in past ticks. */
   readonly held: SnapshotSource
   readonly events: EventLog
-  /** Has the room's level and blocks. */
-  readonly world: Pick<World, 'game' | 'level' | 'blocks'>
+  /** Has the room's level, blocks and revision of the physics. */
+  readonly world: Pick<World, 'game' | 'level' | 'blocks' | 'physicsRevision'>
   /** Selects the part of the world that each client gets. Undefined: all clients get the whole world. */
   readonly interest?: Interest | undefined
 }
@@ -28,6 +28,7 @@ export class FrameBody implements BodyInput {
   current: Int32Array = new Int32Array(0)
   tick = 0
   level: object | undefined
+  physicsRevision: number | undefined
   plainTypes: Uint8Array
   readonly events: EventSource
   readonly part: BodyPart | undefined

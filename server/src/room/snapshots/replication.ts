@@ -228,6 +228,7 @@ export class Replication {
     this.head.sendOffsetMs = nowMs - dueMs
     this.body.current = current
     this.body.level = this.world.level
+    this.body.physicsRevision = this.world.physicsRevision
     this.body.tick = tick
     if (this.interest !== undefined) return this.sendOwnParts(players, this.interest, nowMs)
     for (let i = 0; i < players.length; i++) {

@@ -211,7 +211,7 @@ export interface WelcomeMessage {
   readonly holdsInputs?: boolean
   /** True if the client may send `held`. */
   readonly sendsHeld?: boolean
-  /** Only in a game with bodies: the revision of the physics that the room uses; 1 if left out. */
+  /** Only if the game `hasRevision`: the revision of the physics that the room uses; 1 if left out. */
   readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean

@@ -17,10 +17,12 @@ export class Expectation {
   readonly #scratch: World
   readonly #layout: SnapshotLayout
   readonly #dt: number
+  readonly #newestRevision: number
 
   constructor(layout: SnapshotLayout) {
     this.#layout = layout
     this.#scratch = new World(layout.game)
+    this.#newestRevision = this.#scratch.physicsRevision
     this.ints = this.#scratch.ints
     this.byMotion = new Uint8Array(layout.types.length)
     this.#dt = 1 / layout.game.tickRate
@@ -30,7 +32,13 @@ export class Expectation {
    * Copies the baseline, and moves its entities to the tick of the new snapshot. Types that are 0 in `byMotion` are not
    * moved.
    */
-  advance(baseline: Int32Array, timeline: HeldTimeline, level: object | undefined): void {
+  advance(
+    baseline: Int32Array,
+    timeline: HeldTimeline,
+    level: object | undefined,
+    revision = this.#newestRevision,
+  ): void {
+    this.#scratch.physicsRevision = revision
     this.#scratch.level = level
     const { types } = this.#layout
     let any = false

@@ -1,5 +1,6 @@
 /** Moves entities by one tick, to predict the next snapshot. */
 import { FLAG_ASLEEP, HEADER_COUNTS } from '../../game/compiled.ts'
+import { running } from '../../game/physics.ts'
 import type { World } from '../../world/world.ts'
 import type { TypePlan } from './snapshot-layout.ts'
 import { linearTick } from './snapshot-values.ts'
@@ -19,6 +20,8 @@ function moveByViews(plan: TypePlan, world: World, count: number, dt: number): v
   const { motion } = plan.type
   const table = world.table(plan.index)
   if (motion === undefined) return
+  const outer = running.physicsRevision
+  running.physicsRevision = world.physicsRevision
   let row = 0
   while (row < count) {
     try {
@@ -30,6 +33,7 @@ function moveByViews(plan: TypePlan, world: World, count: number, dt: number): v
       row++
     }
   }
+  running.physicsRevision = outer
 }
 
 export function moveLinear(plan: TypePlan, ints: Int32Array, count: number, dt: number): void {

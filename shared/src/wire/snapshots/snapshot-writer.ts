@@ -76,7 +76,8 @@ export class SnapshotWriter {
     const age = this.writeStart(sink, input, prior)
     const known = input.part?.expected
     this.expected = known ?? this.expectation.ints
-    if (baseline !== undefined && known === undefined) this.expectation.advance(baseline, this.timeline, input.level)
+    if (baseline !== undefined && known === undefined)
+      this.expectation.advance(baseline, this.timeline, input.level, input.physicsRevision)
     for (let index = 0; index < layout.types.length; index++) this.writeTable(sink, age, index, input)
     const { blocks } = layout.game
     if (blocks !== undefined) {

@@ -1,6 +1,15 @@
 import { readFileSync } from 'node:fs'
-import { codeFingerprint, headRecord, packRecords, recordAt, recordsOf, Simulation } from '@tickmesh/shared/internal'
+import {
+  codeFingerprint,
+  headRecord,
+  packRecords,
+  recordAt,
+  recordsOf,
+  Simulation,
+  SnapshotDecoder,
+} from '@tickmesh/shared/internal'
 import { openJournal, Replay } from 'tickmesh'
+import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { packHead, unpackHead } from '../../../../server/src/room/backup/keyframe-head.ts'
 import { upgraderOf } from '../../../../server/src/room/backup/upgrade-room.ts'
@@ -9,6 +18,7 @@ import { line } from '../../../../server/test/host/two-shards.ts'
 import { TestServer } from '../../../../server/test/raw-client.ts'
 import { makeWalkers, walkerRules } from '../../../../server/test/test-game.ts'
 import { MovingMatch } from '../../../../test/cluster/moving-match.ts'
+import * as ravine from './ravine.ts'
 import { makeWorkshop, recordWorkshop } from './workshop.ts'
 
 const released = (dimensions: number, release = 'a45cb8e') =>
@@ -51,17 +61,70 @@ describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
     expect([world.physicsRevision, tick > 120]).toEqual([3, true])
   })
 
-  it('of a new room replays with revision 3', { tags: ['long'] }, async () => {
+  it('of a new room replays with revision 4', { tags: ['long'] }, async () => {
     const { world } = replayToEnd(await recordWorkshop(dimensions), game)
-    expect(world.physicsRevision).toBe(3)
+    expect(world.physicsRevision).toBe(4)
     expect(world.byName.barge.at(0).x).toBeGreaterThan(0.04)
   })
 })
 
 it('a recording of a later revision, or of a damaged one, is refused', () => {
   const { game } = makeWorkshop(2)
-  expect(() => openJournal(withRevision(released(2), game, 4), game)).toThrow(/revision 4 of the physics/)
+  expect(() => openJournal(withRevision(released(2), game, 5), game)).toThrow(/revision 5 of the physics/)
   expect(() => openJournal(withRevision(released(2), game, 'two'), game)).toThrow(/damaged/)
+})
+
+describe('a game that calls walk', () => {
+  const { game, rules } = ravine
+  const walked = (world) => world.byName.hero.ownedBy(1).z
+
+  it('replays a recording of 22f92827 as it was recorded, and would not with revision 4', () => {
+    const bytes = new Uint8Array(readFileSync(new URL('22f92827-ravine.tickmesh', import.meta.url)))
+    const { world, tick } = replayToEnd(bytes, game)
+    expect([world.physicsRevision, tick > 120, walked(world) < 5]).toEqual([1, true, true])
+    expect(() => replayToEnd(withRevision(bytes, game, 4), game)).toThrow(/gave another result/)
+  })
+
+  it('replays a new recording with revision 4', async () => {
+    const { world } = replayToEnd(await ravine.recordRavine(), game)
+    expect([world.physicsRevision, walked(world) > 10]).toEqual([4, true])
+  })
+
+  it.each([1, 4])('decodes all snapshots of a room with revision %d, and predicts them', async (revision) => {
+    const onCreate = (room) => {
+      rules.onCreate(room)
+      room.world.hero.at(0).world.physicsRevision = revision
+    }
+    const decode = vi.spyOn(SnapshotDecoder.prototype, 'decodeBody')
+    onTestFinished(() => decode.mockRestore())
+    const match = testMatch(game, { ...rules, onCreate }, { network: { rttMs: 100 } })
+    const ann = await match.join({ sample: () => ({ move: { x: 0, y: 1 } }) })
+    await match.run(1000)
+    const { corrections } = ann.room.stats
+    await match.run(1000)
+    expect(new Set(decode.mock.results.map(({ value }) => value))).toEqual(new Set(['ok']))
+    expect(ann.room.stats.corrections - corrections).toBe(0)
+  })
+
+  it('keeps a client playing whose motions have an earlier revision', async () => {
+    const { decodeBody } = SnapshotDecoder.prototype
+    const decode = vi.spyOn(SnapshotDecoder.prototype, 'decodeBody').mockImplementation(function (...all) {
+      this.physicsRevision = 3
+      return decodeBody.apply(this, all)
+    })
+    onTestFinished(() => decode.mockRestore())
+    const match = testMatch(game, rules, { network: { rttMs: 100 } })
+    await match.join({ sample: () => ({ move: { x: 0, y: 1 } }) })
+    await match.run(1000)
+    expect(decode.mock.results.some(({ value }) => value !== 'ok')).toBe(true)
+    decode.mockClear()
+    await match.run(1000)
+    expect(new Set(decode.mock.results.map(({ value }) => value))).toEqual(new Set(['ok']))
+  })
+
+  it('has no standby of an earlier release compute its ticks', () => {
+    expect(standbyBuild(game, 'v7')).toBe('v7 p4')
+  })
 })
 
 /** A room on a shard that has only `revision`, and names it as such a shard does. */
@@ -85,7 +148,8 @@ describe('a room that another shard continues', () => {
     [1, 1],
     [2, 2],
     [3, 3],
-    [4, 3],
+    [4, 4],
+    [5, 4],
   ])('has revision %d before, and %d afterwards', (before, after) => {
     const { game, rules, keyframe, records } = roomOf(before)
     const next = new TestServer(game, rules)
@@ -100,7 +164,7 @@ describe('a room that another shard continues', () => {
   it('gets the newest revision with an upgrade', () => {
     const { game, keyframe, records } = roomOf(1)
     const replica = upgraderOf({ game, rules: { upgrade: true } }).upgrade(keyframe, records)
-    expect(replica.match.sim.world.physicsRevision).toBe(3)
+    expect(replica.match.sim.world.physicsRevision).toBe(4)
   })
 })
 
@@ -115,7 +179,7 @@ it('pages predict with the revision of the shard that runs their room', { tags: 
   const match = new MovingMatch({ ...makeWorkshop(2), hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
   await match.join()
   await match.run(200)
-  expect([...used]).toEqual([3])
+  expect([...used]).toEqual([4])
   // The standby stands for a shard that has only revision 1.
   match.copy.match.sim.world.physicsRevision = 1
   await match.fail()
@@ -133,7 +197,7 @@ it('a standby of a release without revisions does not compute the ticks of a gam
   expect(standbyBuild(game, 'v'.repeat(128)).length).toBeLessThanOrEqual(128)
 })
 
-it('a game without bodies names no revision', () => {
+it('a game without bodies, a level or a field `grounded` names no revision', () => {
   const game = makeWalkers()
   const server = new TestServer(game, walkerRules)
   const room = server.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
