@@ -7,6 +7,7 @@ import { damaged, EXPORT_AGAIN, refuse, shown } from './gltf-error.ts'
 
 /** Extensions that do not change where triangles are, or that the reader knows. */
 const HARMLESS = /texture|material|light|audio|xmp|_(?:mesh_quantization|gpu_instancing|animation_pointer|visibility)$/
+const COMPRESSION = /^(?:KHR_draco_mesh|(?:EXT|KHR)_meshopt)_compression$/
 const COMPONENT_BYTES: Readonly<Record<number, number>> = { 5120: 1, 5121: 1, 5122: 2, 5123: 2, 5125: 4, 5126: 4 }
 const MAX_ELEMENTS = 30_000_000
 const UNUSED: GLTF.IAccessor = { type: 'SCALAR', componentType: 5121, count: 0 }
@@ -17,19 +18,14 @@ export type Instancing = Partial<Record<'TRANSLATION' | 'ROTATION' | 'SCALE', nu
 export const instancingOf = (node: GLTF.INode | undefined) =>
   (node?.extensions?.EXT_mesh_gpu_instancing as { attributes?: Instancing } | undefined)?.attributes
 
-export function checkExtensions({ extensionsUsed = [], extensionsRequired = [] }: GLTF.IGLTF): void {
-  const all = [...extensionsUsed, ...extensionsRequired].join()
-  if (all.includes('draco'))
-    refuse('its meshes are compressed with Draco', 'Export it again. In Blender, turn off Data > Compression.')
-  if (all.includes('meshopt'))
-    refuse('its meshes are compressed with meshopt', 'Give the file as it was before it was compressed.')
-  const unknown = extensionsRequired.find((name) => !HARMLESS.test(name))
+export function checkExtensions({ extensionsRequired = [] }: GLTF.IGLTF): void {
+  const unknown = extensionsRequired.find((name) => !HARMLESS.test(name) && !COMPRESSION.test(name))
   if (unknown !== undefined) refuse(`it needs the extension ${shown(unknown)}`, 'Export it again without that.')
 }
 
-const isCount = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0
+export const isCount = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0
 
-function itemOf<Item>(list: readonly Item[] | undefined, index: unknown, kind: string): Item {
+export function itemOf<Item>(list: readonly Item[] | undefined, index: unknown, kind: string): Item {
   return (isCount(index) ? list?.[index] : undefined) ?? damaged(`there is no ${kind} ${shown(index)}`)
 }
 

@@ -85,9 +85,14 @@ function checkVersion(value: unknown): GLTF.IGLTF {
   return json
 }
 
-/** The bytes of each buffer: from the .glb file, from a data URI, or from `files`. */
-export function buffersOf({ json, chunk }: GltfFile, files: Files): Uint8Array<ArrayBuffer>[] {
+/** The bytes of each buffer: from the .glb file, from a data URI, or from `files`. Those in `unused` stay empty. */
+export function buffersOf(
+  { json, chunk }: GltfFile,
+  files: Files,
+  unused: ReadonlySet<number>,
+): Uint8Array<ArrayBuffer>[] {
   return (json.buffers ?? []).map(({ uri, byteLength }, index) => {
+    if (unused.has(index)) return new Uint8Array()
     const isInside = uri === undefined || uri.startsWith('data:')
     const bytes = uri === undefined ? chunk : isInside ? BufferUtils.createBufferFromDataURI(uri) : lookUp(files, uri)
     if (bytes === undefined) damaged(`buffer ${index} has no data`)

@@ -3,9 +3,10 @@
 import { type Accessor, type GLTF, MathUtils, type mat4, type Node, type Root, WebIO } from '@gltf-transform/core'
 import { NetError } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
+import { decompress } from './decompress.ts'
 import { checkExtensions, geometryOf, type Instancing, instancingOf } from './geometry-json.ts'
 import { damaged, NOT_SOLID, nameOf, refuse, shown } from './gltf-error.ts'
-import { buffersOf, type Files, openFile } from './gltf-file.ts'
+import { type Files, openFile } from './gltf-file.ts'
 import type { GltfLevel, GltfObject } from './gltf-level.ts'
 import { MeshBuilder, rounded, triangleCount } from './mesh-builder.ts'
 import { type Change, changesOf, pathOf } from './platform-paths.ts'
@@ -25,8 +26,8 @@ const MAX_TRIANGLES = 1_000_000
  *
  *     const arena = await readGltf(readFileSync(new URL('./arena.glb', import.meta.url)))
  *
- * Not supported: Draco or meshopt compression, more than 1,000,000 triangles, and solid objects with animated rotation,
- * bones or shape keys (morph targets).
+ * Draco compression needs the package `draco3d`, and meshopt compression needs `meshoptimizer`. Not supported: more
+ * than 1,000,000 triangles, and solid objects with animated rotation, bones or shape keys (morph targets).
  */
 export async function readGltf(file: unknown, options: GltfOptions = {}): Promise<GltfLevel> {
   checkOptions('readGltf', options)
@@ -34,8 +35,8 @@ export async function readGltf(file: unknown, options: GltfOptions = {}): Promis
   try {
     const opened = openFile(file)
     checkExtensions(opened.json)
-    const buffers = buffersOf(opened, files)
-    const json = geometryOf(opened.json, buffers)
+    const { json: plain, buffers } = await decompress(opened, files)
+    const json = geometryOf(plain, buffers)
     const resources = Object.fromEntries(buffers.map((bytes, index) => [`${index}.bin`, bytes]))
     const document = await new WebIO().readJSON({ json, resources })
     return new SceneReader(document.getRoot(), opened.json).read()

@@ -102,8 +102,6 @@ const withAccessor = (changes: object) =>
   json({ accessors: json().accessors?.map((one, at) => (at === 0 ? { ...one, ...changes } : one)) ?? [] })
 
 it.each([
-  ['Draco', json({ extensionsRequired: ['KHR_draco_mesh_compression'] })],
-  ['meshopt', json({ extensionsUsed: ['EXT_meshopt_compression'] })],
   ['needs the extension "EXT_new"', json({ extensionsRequired: ['EXT_new'] })],
   ['needs the file "a.bin"', json({ buffers: [{ uri: 'a.bin', byteLength: 72 }] })],
   ['loads nothing by itself', json({ buffers: [{ uri: 'https://level.invalid/a.bin', byteLength: 72 }] })],

@@ -30,7 +30,7 @@ export function gltfWith(json: Partial<GLTF.IGLTF> = {}, ...more: [GLTF.Accessor
 }
 
 export function glbOf({ json, bytes }: ReturnType<typeof gltfWith>): Buffer {
-  const text = JSON.stringify({ ...json, buffers: [{ byteLength: bytes.length }] })
+  const text = JSON.stringify({ ...json, buffers: json.buffers?.with(0, { byteLength: bytes.length }) })
   const padded = Buffer.from(text + ' '.repeat(-Buffer.byteLength(text) & 3))
   const words = (...numbers: number[]) => Buffer.from(Uint32Array.from(numbers).buffer)
   const head = words(0x46546c67, 2, 28 + padded.length + bytes.length, padded.length, 0x4e4f534a)
