@@ -9,7 +9,7 @@ import {
   type EnvironmentOptions,
   type ViteDevServer,
 } from 'vite'
-import type { ModuleRunner } from 'vite/module-runner'
+import type { ModuleEvaluator, ModuleRunner } from 'vite/module-runner'
 import { BUILT_GAME, BUILT_SERVER } from '../project/built-files.ts'
 import { findGameFile, type GameModule, gameModule } from '../project/game-module.ts'
 import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
@@ -91,9 +91,9 @@ function keep(environment: DevEnvironment, runner: ModuleRunner): void {
  * Loads the game's current code. Each call runs all its modules anew, so the code of a server that still runs does not
  * change.
  */
-export function importGame(environment: DevEnvironment): Promise<GameModule> {
+export function importGame(environment: DevEnvironment, evaluator?: ModuleEvaluator): Promise<GameModule> {
   const file = findGameFile(environment.config.root)
-  return importAnew(environment, file, (exported) => gameModule(exported, file))
+  return importAnew(environment, file, (exported) => gameModule(exported, file), evaluator)
 }
 
 /** Runs a file of the project anew, with all its modules. Returns what `read` makes of its exports. */
@@ -101,10 +101,11 @@ export async function importAnew<T>(
   environment: DevEnvironment,
   file: string,
   read: (exported: Readonly<Record<string, unknown>>) => T,
+  evaluator?: ModuleEvaluator,
 ): Promise<T> {
   // Otherwise the first runner turns source maps on, and off for all others when it closes.
   process.setSourceMapsEnabled(true)
-  const runner = createServerModuleRunner(environment, { hmr: false })
+  const runner = createServerModuleRunner(environment, { hmr: false, ...(evaluator && { evaluator }) })
   try {
     const module = read(await runner.import<Record<string, unknown>>(`/${file}`))
     keep(environment, runner)

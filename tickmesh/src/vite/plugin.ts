@@ -1,6 +1,6 @@
 /**
  * The Tickmesh Vite plugin. It runs the game server in the dev server's process, on the same port. When server code
- * changes, the plugin restarts the game server and reloads the clients.
+ * or a file that it reads changes, the plugin restarts the game server and reloads the clients.
  */
 
 import type { Log } from '@tickmesh/server/authors'
@@ -13,6 +13,7 @@ import { serveGame } from '../project/serve-game.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
 import { networkOptions } from './bad-network.ts'
 import { buildName } from './build-name.ts'
+import { DataFiles } from './data-files.ts'
 import { sendPageHeaders, withNonces } from './dev-headers.ts'
 import { answerAsBuilt } from './dev-paths.ts'
 import { debuggerOptions, devOptions, keepEnvLoaded, loadEnvForBuild } from './env-and-settings.ts'
@@ -39,6 +40,7 @@ interface RunningGame extends ServedGame {
 export interface DevGame {
   readonly reloader: GameReloader<GameModule, RunningGame>
   readonly pages: PageConsole
+  readonly dataFiles: DataFiles
   /** Reports an error that no code has caught. */
   uncaught(error: unknown): void
 }
@@ -106,7 +108,9 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       ],
     transform(code, id) {
       if (!isFirst) return undefined
-      return this.environment.name === GAME_ENVIRONMENT ? filesInDev(this, code, id) : prepareFirstUse(this, code, id)
+      if (this.environment.name !== GAME_ENVIRONMENT) return prepareFirstUse(this, code, id)
+      game?.dataFiles.noteNamedFiles(this, code, id)
+      return filesInDev(this, code, id)
     },
     configureServer(vite) {
       if (isFirst) keepEnvLoaded(vite)
@@ -129,11 +133,12 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
     },
     hotUpdate({ file, server, type, modules }) {
       if (game === undefined) return undefined
-      const { reloader, pages } = game
+      const { reloader, pages, dataFiles } = game
       // A page can cause an error of the server, too, by what it sends.
       if (modules.length > 0) pages.forget()
       const isOurs =
         gameEnvironmentOf(server).moduleGraph.getModulesByFile(file) !== undefined ||
+        dataFiles.needsRestart(file, type) ||
         (type !== 'update' && GAME_FILES.some((name) => normalizePath(`${server.config.root}/${name}`) === file))
       // Any new file may be the file that was missing.
       if (!isOurs && !reloader.hasFailed) return undefined
@@ -170,8 +175,9 @@ function gameIn(vite: ViteDevServer, inner: { port: number }): DevGame {
       pages.log(line)
       return own(line)
     }
+  const dataFiles = new DataFiles(root, (file) => vite.watcher.add(file))
   const reloader: DevGame['reloader'] = new GameReloader({
-    load: () => loadSaved(gameEnvironmentOf(vite)),
+    load: () => loadSaved(gameEnvironmentOf(vite), dataFiles),
     async start(module) {
       // The old server has stopped, and may have logged errors on the way.
       pages.forget()
@@ -201,25 +207,25 @@ function gameIn(vite: ViteDevServer, inner: { port: number }): DevGame {
     const message = `${String(error)}\n${UNCAUGHT}`
     if (pages.isNew(stack)) logTo(print)({ level: 'error', event: 'uncaught', message, stack })
   }
-  return { reloader, pages, uncaught }
+  return { reloader, pages, dataFiles, uncaught }
 }
 
 /**
  * Loads the game after a change. Editors may write a file in several steps, and Vite reports only the first of those that
  * follow each other closely. So code that fails is read once more.
  */
-async function loadSaved(environment: DevEnvironment): Promise<GameModule> {
+async function loadSaved(environment: DevEnvironment, dataFiles: DataFiles): Promise<GameModule> {
   try {
-    return await importAnew(environment)
+    return await importAnew(environment, dataFiles)
   } catch {
     await new Promise((resolve) => setTimeout(resolve, SAVING_MS))
-    return await importAnew(environment)
+    return await importAnew(environment, dataFiles)
   }
 }
 
-function importAnew(environment: DevEnvironment): Promise<GameModule> {
+function importAnew(environment: DevEnvironment, dataFiles: DataFiles): Promise<GameModule> {
   environment.moduleGraph.invalidateAll()
-  return importGame(environment)
+  return importGame(environment, dataFiles)
 }
 
 async function startBehindVite(module: GameModule, log: Log, network: InnerOptions): Promise<RunningGame> {

@@ -60,6 +60,37 @@ describe('tickmesh dev', () => {
     expect(await dev.exited).toBe(0)
   })
 
+  it('restarts for a file that the rules read, but not for one that they also write', { tags: ['long'] }, async () => {
+    const project = newProject()
+    project.write({
+      'maps/map.json': '{ "tileset": "words.txt" }',
+      'maps/words.txt': 'first',
+      'visits.txt': '',
+      'src/server.ts': `import fs from 'node:fs'
+        import { readFile } from 'node:fs/promises'
+        export { game } from './game.ts'
+        const { tileset } = JSON.parse(await readFile('maps/map.json', 'utf8'))
+        export const rules = {
+          onJoin(room) {
+            fs.writeFileSync('visits.txt', fs.readFileSync('visits.txt') + '.')
+            room.setAttributes({ greeting: word })
+          },
+        }
+        const word = fs.readFileSync('maps/' + tileset, 'utf8')`,
+    })
+    const dev = project.run('dev', '--port', '0', '--host', '127.0.0.1')
+    const [, address = ''] = await dev.prints(/(http:\S+)/)
+    expect(await greeting(address)).toBe('first')
+    project.write({ 'maps/words.txt': 'second' })
+    await expect.poll(() => greeting(address), { timeout: 20_000 }).toBe('second')
+    project.write({ 'maps/map.json': '{ "tileset": "new.txt" }' })
+    await dev.prints(/ENOENT.*new\.txt/)
+    expect(await greeting(address)).toBe('second')
+    project.write({ 'maps/new.txt': 'third' })
+    await expect.poll(() => greeting(address), { timeout: 20_000 }).toBe('third')
+    expect(dev.text().match(/starting its server anew/g)).toHaveLength(2)
+  })
+
   it('delays WebSockets and WebRTC by --rtt, also after a change, and with the plugin in the configuration', {
     tags: ['long'],
   }, async () => {

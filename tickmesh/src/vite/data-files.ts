@@ -1,0 +1,103 @@
+/** Tracks the files that a game's server code reads under `dev`, such as levels, so that a change restarts the server. */
+import { existsSync, statSync } from 'node:fs'
+import { posix, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { normalizePath, type Rollup } from 'vite'
+import { ESModulesEvaluator } from 'vite/module-runner'
+import { isWithin, SCRIPT } from './named-files.ts'
+import { ANCHOR_WORDS, anchorsOf, UNKNOWN } from './named-paths.ts'
+
+const FS = /^(?:node:)?fs(?:\/promises)?$/
+/** What the functions of `node:fs` do with their first and second argument. The same holds for their `Sync` twins. */
+const USES: Readonly<Record<string, readonly Use[]>> = {
+  readFile: ['read'],
+  createReadStream: ['read'],
+  openAsBlob: ['read'],
+  exists: ['read'],
+  open: ['read'],
+  readdir: ['listed'],
+  opendir: ['listed'],
+  writeFile: ['written'],
+  appendFile: ['written'],
+  createWriteStream: ['written'],
+  truncate: ['written'],
+  unlink: ['written'],
+  rm: ['written'],
+  rename: ['written', 'written'],
+  copyFile: ['read', 'written'],
+  cp: ['read', 'written'],
+}
+/** Recordings and logs grow while the server runs, and the game's own code does not write them. */
+const GROWING = /\.(?:tickmesh|log)$/
+
+type Use = 'read' | 'listed' | 'written'
+
+/** As the evaluator of Vite's module runner, it gives the game's modules a `node:fs` that reports each path. */
+export class DataFiles extends ESModulesEvaluator {
+  /** These outlive a reload, because the old code runs again if the new code fails. */
+  readonly #paths = { read: new Set<string>(), listed: new Set<string>(), written: new Set<string>() }
+  readonly #root: string
+  readonly #watch: (file: string) => void
+
+  /** Vite watches the folder `root` by itself. `watch` is called for files outside of it. */
+  constructor(root: string, watch: (file: string) => void) {
+    super()
+    this.#root = root
+    this.#watch = watch
+  }
+
+  /** False for a file that the game also writes: saving a high score must not end the match. */
+  needsRestart(file: string, change: 'create' | 'update' | 'delete'): boolean {
+    const { read, listed, written } = this.#paths
+    if (written.has(file) || GROWING.test(file)) return false
+    const changesListing = change !== 'update' && !posix.basename(file).startsWith('.')
+    return read.has(file) || (changesListing && listed.has(posix.dirname(file)))
+  }
+
+  /** Packages get the real `node:fs`. So this finds the paths that a module passes to them, as in `io.read(path)`. */
+  noteNamedFiles(context: Pick<Rollup.PluginContext, 'parse'>, code: string, id: string): void {
+    if (!SCRIPT.test(id) || !ANCHOR_WORDS.test(code)) return
+    for (const { path, by } of anchorsOf(context.parse(code), id).flatMap(({ uses }) => uses)) {
+      if (/^(?:read|load)/.test(by) && !path.includes(UNKNOWN)) this.#note('read', path)
+      if (/^(?:write|output|save)/.test(by)) this.#note('written', path)
+    }
+  }
+
+  override async runExternalModule(id: string): Promise<unknown> {
+    const module: object = await super.runExternalModule(id)
+    return FS.test(id) ? this.#observed(module) : module
+  }
+
+  #observed(fs: object): object {
+    const get = (_target: object, key: string | symbol): unknown => {
+      const value = Reflect.get(fs, key)
+      if (key === 'default' || key === 'promises') return value && this.#observed(value)
+      const name = String(key).replace(/Sync$/, '')
+      if (!Object.hasOwn(USES, name) || typeof value !== 'function') return value
+      return new Proxy(value, {
+        apply: (call, self, args: unknown[]) => {
+          const opensToWrite = name === 'open' && /^[1-9]|[wa+]/.test(flagsOf(args[1]))
+          for (const [at, use] of USES[name]?.entries() ?? []) this.#note(opensToWrite ? 'written' : use, args[at])
+          return Reflect.apply(call, self, args)
+        },
+      })
+    }
+    return new Proxy(fs, { get })
+  }
+
+  #note(use: Use, target: unknown): void {
+    const path = pathOf(target)
+    if (path === undefined || this.#paths[use].has(path)) return
+    this.#paths[use].add(path)
+    if (use === 'read' && !isWithin(path, this.#root) && existsSync(path) && statSync(path).isFile()) this.#watch(path)
+  }
+}
+
+/** The second argument of `open` may also be its callback. */
+const flagsOf = (flags: unknown) => (typeof flags === 'string' || typeof flags === 'number' ? String(flags) : 'r')
+
+/** Undefined for a file descriptor, and for what `node:fs` will refuse. */
+function pathOf(target: unknown): string | undefined {
+  if (target instanceof URL) return target.protocol === 'file:' ? normalizePath(fileURLToPath(target)) : undefined
+  return typeof target === 'string' || Buffer.isBuffer(target) ? normalizePath(resolve(String(target))) : undefined
+}
