@@ -39,8 +39,10 @@ const CROUCHING = { radius: 0.4, height: 1.25 }
 const LEGS = { run: 8, creep: 3.5, jump: 7.5 }
 const RIFLE = { reload: 8, range: 80, damage: { body: 18, head: 50 } }
 export const ROCKET = { reload: 180, life: 150, speed: 28, radius: 4.5, damage: 90, ownDamage: 25, push: 13 }
+/** How far from the level's origin a soldier can be, along each axis. */
+export const REACH = 256
 
-const [metres, speed] = [fixed(-256, 256, 1 / 256), fixed(-64, 64, 1 / 256)]
+const [metres, speed] = [fixed(-REACH, REACH, 1 / 256), fixed(-64, 64, 1 / 256)]
 const place = { x: metres, y: metres, z: metres }
 const velocity = { vx: speed, vy: speed, vz: speed }
 const aim = { yaw: angle(16), pitch: fixed(-1.625, 1.625, 1 / 8192) }
@@ -140,6 +142,11 @@ function turn(me: { yaw: number; pitch: number }, yaw: number, pitch: number): v
 
 const forward = ({ yaw, pitch }: Aim) => ({ x: -sin(yaw) * cos(pitch), y: sin(pitch), z: -cos(yaw) * cos(pitch) })
 
+/** In a wide level, a shot can end where the fields of a place cannot store it. */
+function withinReach({ x, y, z }: Place): Place {
+  return { x: clamp(x, -REACH, REACH), y: clamp(y, -REACH, REACH), z: clamp(z, -REACH, REACH) }
+}
+
 /** The first wall or living enemy in a direction. */
 function firstHit(from: Soldier | Rocket, origin: Place, { x, y, z }: Place, maxDistance: number, ctx: Context) {
   return ctx.seenBy(from).raycast3(from, x, y, z, {
@@ -158,7 +165,7 @@ function shoot(me: Soldier, { yaw, pitch }: Aim, ctx: Context): void {
   const hit = firstHit(me, eyes, way, RIFLE.range, ctx)
   const far = hit?.distance ?? RIFLE.range
   const end = { x: eyes.x + way.x * far, y: eyes.y + way.y * far, z: eyes.z + way.z * far }
-  ctx.emit('shot', { by: me.owner, ...end, hit: hit ? (hit.part ?? 'wall') : 'air' })
+  ctx.emit('shot', { by: me.owner, ...withinReach(end), hit: hit ? (hit.part ?? 'wall') : 'air' })
   const victim = hit && ctx.world.soldier.get(hit.id)?.owner
   if (!victim || !hit.part) return
   const weapon = hit.part === 'head' ? 'head' : 'rifle'
@@ -168,7 +175,7 @@ function shoot(me: Soldier, { yaw, pitch }: Aim, ctx: Context): void {
 function launch(me: Soldier, { yaw, pitch }: Aim, ctx: Context): void {
   turn(me, yaw, pitch)
   me.rocketWait = ROCKET.reload
-  const [eyes, { x, y, z }] = [eyesOf(ctx.seenBy(me).self), forward(me)]
+  const [eyes, { x, y, z }] = [withinReach(eyesOf(ctx.seenBy(me).self)), forward(me)]
   ctx.spawn('rocket', { ...eyes, team: me.team, vx: x * ROCKET.speed, vy: y * ROCKET.speed, vz: z * ROCKET.speed })
   ctx.emit('launch', eyes)
 }

@@ -13,9 +13,9 @@ import {
   Vector3,
   WebGLRenderer,
 } from 'three'
-import { GLTFLoader } from 'three/addons/loaders/GLTFLoader.js'
 import arenaUrl from '../level/arena.glb?url'
 import { type Aim, eyesOf, type Place } from './game.ts'
+import { loadGltf } from './load-gltf.ts'
 import { Gun, type SeenSoldier } from './models.ts'
 
 const [HAZE, ZENITH] = ['#fbe6cf', '#3f93ea']
@@ -53,7 +53,7 @@ export class Stage {
   }
 
   async loadLevel(): Promise<void> {
-    const { scene } = await new GLTFLoader().loadAsync(arenaUrl)
+    const { scene } = await loadGltf(arenaUrl)
     scene.traverse((object) => {
       object.castShadow = true
       object.receiveShadow = true

@@ -1,6 +1,6 @@
 import { type TestNetwork, testMatch } from 'tickmesh/testing'
 import { expect, test } from 'vitest'
-import { eyesOf, type Place } from '../src/game.ts'
+import { eyesOf, type Place, REACH } from '../src/game.ts'
 import { bots, game, KILLS_TO_WIN, rules } from '../src/server.ts'
 
 const EAST = -Math.PI / 2
@@ -130,6 +130,14 @@ test('a soldier that falls out of the level dies, and starts again', async () =>
   await match.until(() => soldierOf(ann).health === 0)
   await match.until(() => soldierOf(ann).health === 100)
   expect(match.room.attributes).toMatchObject({ blue: 0, red: 0 })
+})
+
+test('a soldier at the edge of the world can shoot beyond it', async () => {
+  const { ann, match, put } = await duel()
+  await put(ann, { x: REACH - 1, y: 20, z: 0 })
+  ann.press('rifle', { yaw: EAST, pitch: 0 })
+  await match.run(400)
+  expect(ann.events('shot')).toMatchObject([{ x: REACH, hit: 'air' }])
 })
 
 test('bots make even teams, climb to the upper floor, and score', async () => {
