@@ -26,6 +26,11 @@ test('circles and rays among thousands of walls allocate nothing, and neither do
     expect(queries[name].bytes, name).toBeLessThan(8)
 })
 
+test('boxes that run, jump and bounce among walls allocate nothing', () => {
+  // One boxed number takes 16 bytes.
+  expect(measureScript<number>(new URL('../src/world/boxes-garbage-process.ts', import.meta.url))).toBeLessThan(8)
+})
+
 test('walks and rays in a mesh allocate nothing', () => {
   // One boxed number takes 16 bytes.
   expect(measureScript<number>(new URL('../src/fights/walk-garbage-process.ts', import.meta.url))).toBeLessThan(8)

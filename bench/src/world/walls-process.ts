@@ -4,14 +4,14 @@
  */
 
 import { deflateSync } from 'node:zlib'
-import { keepOut, keepOutOfWalls, rayWalls, SeededRandom } from 'tickmesh'
+import { keepOut, keepOutOfWalls, moveBox, rayWalls, SeededRandom } from 'tickmesh'
 import { readTiled, tileAt, tileLayer, wallsOf } from 'tickmesh/tiled'
 import { cpuMicros } from '../cpu-time.ts'
 
 export interface WallFigures {
   readonly walls: number
   readonly ms: Record<'read' | 'merge' | 'index', number>
-  readonly queries: Record<'keepOutOfWalls' | 'rayWalls' | 'tileAt' | 'scan', { us: number; bytes: number }>
+  readonly queries: Record<'keepOutOfWalls' | 'moveBox' | 'rayWalls' | 'tileAt' | 'scan', { us: number; bytes: number }>
 }
 
 const SIDE = 256
@@ -39,8 +39,11 @@ const [, index] = timed(() => rayWalls(0, 0, 1, 0, 1, walls))
 class Circle {
   x = 0.5
   y = 0.5
+  vx = 0.5
+  vy = 0.5
 }
 const circle = new Circle()
+const BOX = { width: 12, height: 12, gravity: 900 }
 const results = new Float64Array(1)
 
 function perQuery(count: number, query: () => void): { us: number; bytes: number } {
@@ -68,6 +71,11 @@ const figures: WallFigures = {
   ms: { read, merge, index },
   queries: {
     keepOutOfWalls: perQuery(50_000, () => void keepOutOfWalls(circle, 6, walls)),
+    moveBox: perQuery(50_000, () => {
+      circle.vx = 200
+      circle.vy = 200
+      moveBox(circle, 1 / 60, walls, BOX)
+    }),
     rayWalls: perQuery(50_000, () => {
       results[0] = rayWalls(circle.x, circle.y, 0.6, -0.8, 400, walls)
     }),

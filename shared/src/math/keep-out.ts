@@ -10,6 +10,8 @@ export interface BoxWall {
   readonly y: number
   readonly width: number
   readonly height: number
+  /** `moveBox` collides with this wall only from above. For all other functions, it is an ordinary wall. */
+  readonly oneWay?: boolean
 }
 
 /** A round obstacle, such as a tree. */
@@ -17,6 +19,8 @@ export interface RoundWall {
   readonly x: number
   readonly y: number
   readonly radius: number
+  /** As for a `BoxWall`. */
+  readonly oneWay?: boolean
 }
 
 /** A thin wall from (ax, ay) to (bx, by). */
@@ -25,6 +29,8 @@ export interface LineWall {
   readonly ay: number
   readonly bx: number
   readonly by: number
+  /** As for a `BoxWall`. */
+  readonly oneWay?: boolean
 }
 
 export type Wall = BoxWall | RoundWall | LineWall

@@ -28,10 +28,14 @@ export interface WallOptions {
   readonly shapes?: boolean
   /** World units per pixel; 1 by default. With `1 / map.tileWidth`, a tile is one unit wide. */
   readonly scale?: number
+  /** Makes one-way platforms, which stop `moveBox` only from above. Each row of tiles is a platform. */
+  readonly oneWay?: boolean
 }
 
 export function layerObstacles(map: TiledMap, name: string | number, options: WallOptions): Obstacle[] {
-  const { scale = 1 } = options
+  const { scale = 1, oneWay = false } = options
+  if (typeof oneWay !== 'boolean')
+    throw mapError(`\`oneWay\` is ${shown(oneWay)}.`, 'Give true or false. To select the platforms, use `property`.')
   if (!(scale > 0 && Number.isFinite(scale))) throw mapError(`\`scale\` is ${scale}.`, 'Give a number above 0.')
   const layer = findLayer(map, name, undefined)
   if (layer.kind === 'image')
@@ -49,7 +53,8 @@ export function layerObstacles(map: TiledMap, name: string | number, options: Wa
         : "In Tiled, choose Map > Map Properties > Orientation > Orthogonal. Or keep the map, and let the game run on its grid as seen from above: wallsOf({ ...map, orientation: 'orthogonal', tileWidth: map.tileHeight }, layer).",
     )
   const found = layer.kind === 'tiles' ? ofTiles(map, layer, options) : ofObjects(map, layer, options)
-  return merged(found).map((obstacle) => moved(obstacle, (x, y) => ({ x: x * scale, y: y * scale }), scale, scale))
+  const joined = merged(found, !oneWay)
+  return joined.map((obstacle) => moved(obstacle, (x, y) => ({ x: x * scale, y: y * scale }), scale, scale))
 }
 
 function isSet(properties: TiledProperties | undefined, name: string): boolean {

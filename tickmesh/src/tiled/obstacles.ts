@@ -76,10 +76,11 @@ export function moved(
 }
 
 /** Joins rectangles that touch and together make a rectangle. Rows come first, so that a floor has no seams. */
-export function merged(obstacles: readonly Obstacle[]): Obstacle[] {
+export function merged(obstacles: readonly Obstacle[], joinsRows: boolean): Obstacle[] {
   const rectangles = obstacles.filter((obstacle) => obstacle.kind === 'rectangle')
   const rows = joined(rectangles, 'left', 'right', 'top', 'bottom')
-  return [...joined(rows, 'top', 'bottom', 'left', 'right'), ...obstacles.filter(({ kind }) => kind !== 'rectangle')]
+  const blocks = joinsRows ? joined(rows, 'top', 'bottom', 'left', 'right') : rows
+  return [...blocks, ...obstacles.filter(({ kind }) => kind !== 'rectangle')]
 }
 
 type Side = 'left' | 'top' | 'right' | 'bottom'

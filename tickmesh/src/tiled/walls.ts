@@ -13,7 +13,7 @@ const wayOf = (kind: string, points: readonly Point[]) =>
   kind === 'line' ? points : [...points, ...points.slice(0, 1)]
 
 /**
- * Builds collision shapes from a tile or object layer, for `keepOutOfWalls`, `rayWalls` and `keepOut`. Adjacent tiles
+ * Builds collision shapes from a tile or object layer, for `moveBox`, `keepOutOfWalls` and `rayWalls`. Adjacent tiles
  * merge into rectangles. Hidden layers work too. Call it once per map, not every tick.
  *
  *     wallsOf(map, 'walls')
@@ -25,7 +25,7 @@ const wayOf = (kind: string, points: readonly Point[]) =>
  */
 export function wallsOf(map: TiledMap, layer: string | number, options: WallOptions = {}): Wall[] {
   checkOptions('wallsOf', options)
-  return layerObstacles(map, layer, options).flatMap((obstacle): Wall | Wall[] => {
+  const walls = layerObstacles(map, layer, options).flatMap((obstacle): Wall | Wall[] => {
     if (obstacle.kind === 'rectangle') return { ...centreOf(obstacle), ...sizeOf(obstacle) }
     if (obstacle.kind === 'circle') return { ...obstacle.centre, radius: obstacle.radius }
     const way = wayOf(obstacle.kind, obstacle.points)
@@ -34,10 +34,11 @@ export function wallsOf(map: TiledMap, layer: string | number, options: WallOpti
       return { ax: from.x, ay: from.y, bx: to.x, by: to.y }
     })
   })
+  return options.oneWay ? walls.map((wall) => ({ ...wall, oneWay: true })) : walls
 }
 
-/** The options of `wallsOf`, plus the name and surface properties for every collider. */
-export interface SceneryOptions extends WallOptions, Surface {
+/** The options of `wallsOf` except `oneWay`, plus the name and surface properties for every collider. */
+export interface SceneryOptions extends Omit<WallOptions, 'oneWay'>, Surface {
   readonly name?: string
 }
 

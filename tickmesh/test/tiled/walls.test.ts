@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { rayWalls } from 'tickmesh'
+import { moveBox, rayWalls } from 'tickmesh'
 import { readTiled, sceneryOf, wallsOf } from 'tickmesh/tiled'
 import { expect, test } from 'vitest'
 import { DIAGONAL, drawn, HORIZONTAL, mapOf, objects, property, tiles, tileset, VERTICAL } from './small-maps.ts'
@@ -101,4 +101,24 @@ test('a map that is not orthogonal is read, and says how to get its walls', () =
   expect(wallsOf({ ...map, orientation: 'orthogonal', tileWidth: map.tileHeight }, 'walls')).toEqual([
     box(8, 8, 16, 16),
   ])
+})
+
+test('each row of one-way tiles is a platform, and a box walks over tiles with slopes', () => {
+  const map = readTiled(mapOf([tiles(drawn('##', '##'))]))
+  const rows = [box(16, 8, 32, 16), box(16, 24, 32, 16)]
+  expect(wallsOf(map, 'walls', { oneWay: true })).toEqual(rows.map((row) => ({ ...row, oneWay: true })))
+  expect(() => wallsOf(map, 'walls', { oneWay: 'cloud' as never })).toThrow('`oneWay` is "cloud"')
+
+  const polygon = [0, 16, 16].map((x, corner) => ({ x, y: corner === 2 ? 0 : 16 }))
+  const shapes = [
+    { x: 0, y: 0, polygon },
+    { x: 0, y: 0, width: 16, height: 16 },
+  ]
+  const described = shapes.map((shape, id) => ({ id, objectgroup: objects([shape]) }))
+  const cells = drawn('...12222', '..122222', '22222222')
+  const hill = readTiled(mapOf([tiles(cells)], { tilesets: [tileset({ tiles: described })] }))
+  const walls = wallsOf(hill, 'walls', { shapes: true })
+  const hero = { x: 8, y: 24, vx: 60, vy: 0 }
+  for (let tick = 0; tick < 100; tick++) moveBox(hero, 1 / 60, walls, { width: 12, height: 16, gravity: 900 })
+  expect(hero).toEqual({ x: expect.closeTo(108), y: expect.closeTo(-8), vx: 60, vy: 0 })
 })
