@@ -47,7 +47,14 @@ export interface EntityObjects<Entity, Drawn> {
  *       update: (image, ball) => image.setPosition(ball.x, ball.y),
  *       remove: (image) => image.destroy(),
  *     })
- *     room.onFrame((view, frame) => balls.show(view.ball, frame))
+ *     const { loop } = scene.game
+ *     room.onFrame((view, frame) => {
+ *       balls.show(view.ball, frame)
+ *       // In its own loop, Phaser would draw these positions one frame late.
+ *       loop.sleep()
+ *       loop.step(frame.nowMs)
+ *     })
+ *     room.onClose(() => loop.wake())
  *
  *     // three.js
  *     const balls = entityObjects({

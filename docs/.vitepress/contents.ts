@@ -93,6 +93,11 @@ export const parts: readonly Part[] = [
         'melee that favours the defender; dodges and invincibility frames',
       ),
       page(
+        'recipes/platformer.md',
+        'A platformer with Phaser',
+        'porting a single-player Phaser game; what replaces Arcade physics; one-way platforms',
+      ),
+      page(
         'recipes/jumping.md',
         'Jumping, and 3D',
         'heights, gravity, ground and walls; which axis is up; a complete three.js client',

@@ -73,7 +73,7 @@ export class Stage {
     this.rockets.show(view.rocket, frame)
     this.pickups.show(view.pickup, frame)
     this.debug.draw(frame.server?.player ?? [], frame.server?.rocket ?? [], nowMs)
-    if (this.loop.running) this.loop.sleep()
+    this.loop.sleep()
     this.loop.step(nowMs)
   }
 

@@ -66,10 +66,11 @@ export class Stage {
     room.onFrame((view, frame) => {
       this.#players.show(view.player, frame)
       this.#balls.show(view.ball, frame)
-      // Phaser draws now, and not by its own clock, so that the screen shows each frame at once.
-      if (loop.running) loop.sleep()
+      // In its own loop, Phaser would draw these positions one frame late.
+      loop.sleep()
       loop.step(frame.nowMs)
     })
+    room.onClose(() => loop.wake())
   }
 
   celebrate(x: number, y: number): void {

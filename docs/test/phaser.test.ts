@@ -1,0 +1,28 @@
+/** `phaser.browser.prove.test.ts` shows that this wiring draws each frame at once. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { docsFiles } from '../.vitepress/files.ts'
+
+const root = new URL('../../', import.meta.url)
+const read = (path: string) => readFileSync(new URL(path, root), 'utf8')
+const sourcesOf = (folder: string) =>
+  readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
+    .filter((file) => /\.tsx?$/.test(file))
+    .map((file) => read(`${folder}/${file}`))
+    .join('\n')
+
+test('all docs and games that draw frames with Phaser stop its loop, step it, and wake it again', () => {
+  const starters = readdirSync(new URL('examples/starters', root), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
+    .map(({ name }) => `examples/starters/${name}/src`)
+  const pages = [...docsFiles(/\.md$/).map((file) => `docs/${file}`), 'client-sdk/src/entity-objects.ts']
+  const texts = [
+    ...pages.map((path) => ({ path, text: read(path) })),
+    ...[...starters, 'examples/arena/src/page'].map((path) => ({ path, text: sourcesOf(path) })),
+  ].filter(({ text }) => /from 'phaser'|scene\.add\.image/.test(text) && text.includes('.onFrame('))
+  expect(texts.length).toBeGreaterThanOrEqual(5)
+  const isWired = (text: string) =>
+    /loop\.sleep\(\)[\s*]+(this\.)?loop\.step\(/.test(text) && text.includes('loop.wake()')
+  // The guide to maps draws its frames on a canvas, and only its tiles with Phaser.
+  expect(texts.filter(({ text }) => !isWired(text)).map(({ path }) => path)).toEqual(['docs/guide/maps.md'])
+})
