@@ -1,5 +1,6 @@
 /** What game authors import: everything of `@tickmesh/shared` but the deprecated names. */
 
+export { parentRef } from './attach/parent-ref.ts'
 export type { Grid, List, ReadonlyGrid, ReadonlyList } from './blocks/block-api.ts'
 export { list, record, textField } from './blocks/block-fields.ts'
 export { grid } from './blocks/grid.ts'

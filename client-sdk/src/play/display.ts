@@ -9,6 +9,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { drawnOrigin } from './drawn-origin.ts'
 import type { InputLatch } from './input-latch.ts'
+import { Leaving } from './leaving.ts'
 import { Playback } from './playback.ts'
 import type { Prediction } from './prediction.ts'
 import { Screen } from './screen.ts'
@@ -22,7 +23,7 @@ export class Display {
   drawnTick = 0
   readonly snapshots: SnapshotRing
   readonly prediction: Prediction
-  /** Draws the bodies of a game with `predict: 'near'`. Spectators see everything in the past, and have none. */
+  /** Draws children, and the bodies of a game with `predict: 'near'`. Spectators see everything in the past, and have none. */
   readonly near: NearDrawing | undefined
   /** The screen of another player. Undefined unless the game is `watchable`. */
   watched: WatchedScreen | undefined
@@ -42,8 +43,14 @@ export class Display {
     this.playback = new Playback(game.tickRate, game.snapshotRate)
     this.screen = new Screen(game, (view, world) => prediction.predicts(view, world), strict, snapshots.blocks)
     if (prediction.seat !== 0) {
-      this.near = nearOf(game)?.screenFor(game, prediction.seat)
-      this.screen.drawBodies = (next) => this.near?.draw(this.screen.world, this, next)
+      const near = nearOf(game)?.screenFor(game, prediction.seat)
+      const [live] = prediction.worlds
+      this.near = game.attachments?.screenFor(this, near) ?? near
+      this.screen.leaving = new Leaving(game, this)
+      this.screen.drawBodies = (next) => {
+        live?.riders?.draw(this)
+        this.near?.draw(this.screen.world, this, next)
+      }
     }
   }
 

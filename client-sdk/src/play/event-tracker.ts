@@ -60,7 +60,7 @@ export class EventTracker {
   committedTick = -1
   /** Events before this tick are too old to play. */
   oldestTick = -1
-  /** With `predict: 'near'`, says which tick the screen shows where an event happens. */
+  /** With `predict: 'near'` or a `parentRef`, says which tick the screen shows where an event happens. */
   near: NearDrawing | undefined
 
   constructor(game: CompiledGame, listener: EventListener) {

@@ -115,6 +115,10 @@ export class Prediction {
     this.#sim.context.skipsOthers
       ? this.#isOwn(type, row)
       : this.#sim.predicts(this.#sim.world.table(type.index).viewAt(row))
+  readonly #isAhead = (type: CompiledEntity, row: number): boolean =>
+    this.#game.predict === 'near'
+      ? this.predicts(this.#sim.world.table(type.index).viewAt(row), this.#sim.world)
+      : this.#isPredicted(type, row)
   readonly #isOwn = (type: CompiledEntity, row: number): boolean =>
     this.#sim.world.ints[type.base + COLUMN_OWNER * type.rows + row] === this.#sim.seat
   readonly #frames: SnapshotSource
@@ -194,7 +198,8 @@ export class Prediction {
 
   /** True if the screen draws this entity in the present. With 'near', it then moves each body to its own moment. */
   predicts(view: View, world: World): boolean {
-    return this.#game.predict === 'near' ? view.owner === this.seat : this.#sim.predicts(view, world)
+    if (this.#game.predict !== 'near') return this.#sim.predicts(view, world)
+    return this.#game.attachments?.isAhead(view, this.seat, world) ?? view.owner === this.seat
   }
 
   /**
@@ -404,8 +409,13 @@ export class Prediction {
       this.counts.resimulatedTicks += this.tick - tick
     }
     if (!wasSimulated) return
-    const slides = this.#game.predict === 'near' ? this.#isOwn : this.#isPredicted
-    const moved = this.#smoothing.onCorrection(this.#before, this.#sim.world.ints, slides, this.#isOwn, confirmed)
+    const moved = this.#smoothing.onCorrection(
+      this.#before,
+      this.#sim.world.ints,
+      this.#isAhead,
+      this.#isOwn,
+      confirmed,
+    )
     if (moved === 0) return
     if (predicted === undefined) this.counts.rollbacks++
     this.counts.corrections++

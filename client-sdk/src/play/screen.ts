@@ -21,22 +21,29 @@ import {
   World,
   worldAtStamp,
 } from '@tickmesh/shared/internal'
+import type { Leaving } from './leaving.ts'
 import type { ViewStamp } from './playback.ts'
 import type { Smoothing } from './smoothing.ts'
 
+const PAST = 0
+const PRESENT = 1
+const LEAVING = 2
+
 export class Screen {
+  /** Undefined for a spectator, who predicts nothing. */
+  leaving: Leaving | undefined
   readonly world: World
-  /** With `predict: 'near'`, replaces the bodies of a composed frame. `next` is the newer predicted world. */
+  /** Moves the bodies, children and riders of a composed frame. `next` is the newer predicted world. */
   drawBodies: ((next: Int32Array) => void) | undefined
   readonly #game: CompiledGame
-  readonly #past: World
-  readonly #present: World
+  readonly past: World
+  readonly present: World
   readonly #predicts: (view: View, world: World) => boolean
   /**
-   * The world of the last display frame. For each of its entities, `#drawnSides` says whether it was drawn from the
-   * prediction (1) or from the server's snapshots (0). `#sides` says the same for the frame that is being composed.
+   * The world of the last display frame. For each of its entities, `#drawnSides` says whether it was drawn in the
+   * PRESENT, in the PAST, or LEAVING from one to the other. `#sides` says the same for the frame that is being composed.
    */
-  readonly #drawn: Int32Array
+  readonly drawn: Int32Array
   #drawnSides: Uint8Array
   #sides: Uint8Array
 
@@ -51,9 +58,9 @@ export class Screen {
     this.#predicts = predicts
     this.world = new World(game, { strict, viewsLocked: LOCKED_SHOWN, blocks })
     blocks?.pin(this.world.ints)
-    this.#past = makePastWorld(game, false, true, blocks)
-    this.#present = makePastWorld(game, false, true, blocks)
-    this.#drawn = new Int32Array(game.worldInts)
+    this.past = makePastWorld(game, false, true, blocks)
+    this.present = makePastWorld(game, false, true, blocks)
+    this.drawn = new Int32Array(game.worldInts)
     let rows = 0
     for (const type of game.entities) rows += type.rows
     this.#drawnSides = new Uint8Array(rows)
@@ -62,7 +69,7 @@ export class Screen {
 
   /** All of them need the room's level. */
   get worlds(): readonly World[] {
-    return [this.world, this.#past, this.#present]
+    return [this.world, this.past, this.present]
   }
 
   /**
@@ -77,30 +84,28 @@ export class Screen {
     fraction: number,
     smoothing: Smoothing,
   ): boolean {
-    if (!worldAtStamp(snapshots, stamp.older, stamp.newer, stamp.fraction, this.#past)) return false
+    if (!worldAtStamp(snapshots, stamp.older, stamp.newer, stamp.fraction, this.past)) return false
     const part = Math.min(FRACTION_ONE, Math.max(0, Math.floor(fraction * FRACTION_ONE)))
     // `interpolate` copies fields that cannot change gradually, such as counters, from the first world that it gets. So
     // pass the newer one first.
-    interpolate(this.#game, after, before, FRACTION_ONE - part, this.#present)
-    saveWorld(this.world, this.#drawn)
+    interpolate(this.#game, after, before, FRACTION_ONE - part, this.present)
+    saveWorld(this.world, this.drawn)
     const drawnSides = this.#drawnSides
     this.#drawnSides = this.#sides
     this.#sides = drawnSides
-    copyWorld(this.#game, this.#past.ints, this.world.ints)
+    copyWorld(this.#game, this.past.ints, this.world.ints)
+    this.leaving?.begin(after)
     let firstRow = 0
     for (let index = 0; index < this.#game.entities.length; index++) {
       const type = this.#game.entities[index] as CompiledEntity
       if (type.grid !== undefined) this.#showGrid(type, after)
-      else {
-        this.#mergeTable(index, firstRow)
-        this.#noteSwitches(index, firstRow, smoothing)
-      }
+      else this.#mergeTable(index, firstRow, smoothing)
       firstRow += type.rows
     }
     this.world.adopt()
     smoothing.apply(this.world)
     this.drawBodies?.(after)
-    this.world.follow(this.#drawn)
+    this.world.follow(this.drawn)
     return true
   }
 
@@ -112,55 +117,55 @@ export class Screen {
     for (let row = 0; row < count; row++) copyRow(type, present, row, this.world.ints, row)
   }
 
-  /** Copies the entities of one type from the prediction or the snapshots. Both tables are sorted by id. */
-  #mergeTable(index: number, firstRow: number): void {
-    const sides = this.#sides
-    const past = this.#past.table(index)
-    const present = this.#present.table(index)
+  /**
+   * Copies the entities of one type from the prediction or the snapshots, and lets those slide that have changed sides. All
+   * tables are sorted by id.
+   */
+  #mergeTable(index: number, firstRow: number, smoothing: Smoothing): void {
+    const { drawn, leaving } = this
+    const past = this.past.table(index)
+    const present = this.present.table(index)
     const { type } = past
     const out = this.world.ints
+    const countThen = drawn[HEADER_COUNTS + index] ?? 0
     let rowPast = 0
     let rowPresent = 0
+    let then = 0
     let to = 0
     while ((rowPast < past.count || rowPresent < present.count) && to < type.max) {
-      const idPast = rowPast < past.count ? idAt(type, this.#past.ints, rowPast) : Infinity
-      const idPresent = rowPresent < present.count ? idAt(type, this.#present.ints, rowPresent) : Infinity
+      const idPast = rowPast < past.count ? idAt(type, this.past.ints, rowPast) : Infinity
+      const idPresent = rowPresent < present.count ? idAt(type, this.present.ints, rowPresent) : Infinity
       const inPresent = idPresent <= idPast
       const inPast = idPast <= idPresent
-      const predicted = this.#predicts(inPresent ? present.viewAt(rowPresent) : past.viewAt(rowPast), this.#present)
-      if (inPresent && predicted) {
-        sides[firstRow + to] = 1
-        copyRow(type, this.#present.ints, rowPresent, out, to++)
-      } else if (inPast && (inPresent || !predicted)) {
-        sides[firstRow + to] = 0
-        copyRow(type, this.#past.ints, rowPast, out, to++)
+      const id = inPresent ? idPresent : idPast
+      while (then < countThen && idAt(type, drawn, then) < id) then++
+      const was = then < countThen && idAt(type, drawn, then) === id ? this.#drawnSides[firstRow + then] : undefined
+      // No frame may have shown the entity yet, as when a hidden tab returns.
+      const wasPredicted =
+        was === undefined ? inPast && this.#predicts(past.viewAt(rowPast), this.past) : was === PRESENT
+      let side = PAST
+      let exists = inPast
+      if (this.#predicts(inPresent ? present.viewAt(rowPresent) : past.viewAt(rowPast), this.present)) {
+        side = PRESENT
+        exists = inPresent
+        if (exists) copyRow(type, this.present.ints, rowPresent, out, to)
+      } else if (leaving?.has(type, id, wasPredicted)) {
+        side = LEAVING
+        // Whatever has changed at the moment of the last frame is a correction.
+        if (was !== undefined && leaving.sample(type, id, out, to, true))
+          smoothing.onSwitch(type, id, drawn, then, out, to, true, true)
+        exists = leaving.sample(type, id, out, to, false)
+      } else if (exists) copyRow(type, this.past.ints, rowPast, out, to)
+      if (exists) {
+        const hasSwitched = side === PRESENT ? was !== undefined && was !== PRESENT : side === PAST && was === PRESENT
+        if (hasSwitched) smoothing.onSwitch(type, id, drawn, then, out, to, side === PAST)
+        else if (side === PAST && was !== undefined) smoothing.onPast(id)
+        this.#sides[firstRow + to++] = side
       }
       if (inPresent) rowPresent++
       if (inPast) rowPast++
     }
     out[HEADER_COUNTS + index] = to
-  }
-
-  /** Lets entities slide that were drawn from the snapshots and now from the prediction, or the reverse. */
-  #noteSwitches(index: number, firstRow: number, smoothing: Smoothing): void {
-    const drawn = this.#drawn
-    const drawnSides = this.#drawnSides
-    const sides = this.#sides
-    const { type } = this.world.table(index)
-    const now = this.world.ints
-    const countThen = drawn[HEADER_COUNTS + index] ?? 0
-    const countNow = now[HEADER_COUNTS + index] ?? 0
-    let then = 0
-    for (let row = 0; row < countNow; row++) {
-      const id = idAt(type, now, row)
-      while (then < countThen && idAt(type, drawn, then) < id) then++
-      if (then >= countThen) return
-      const past = sides[firstRow + row] === 0
-      if (idAt(type, drawn, then) !== id) continue
-      if (drawnSides[firstRow + then] !== sides[firstRow + row])
-        smoothing.onSwitch(type, id, drawn, then, now, row, past)
-      else if (past) smoothing.onPast(id)
-    }
   }
 }
 

@@ -39,6 +39,8 @@ export class Smoothing {
   /** How many of the player's own entities the last correction changed. */
   ownMoved = 0
   #greatest = 0
+  /** The share of each offset that the last `decay` has left. */
+  #factor = 1
 
   constructor(game: CompiledGame) {
     this.#game = game
@@ -118,7 +120,7 @@ export class Smoothing {
   /**
    * Call this when an entity was drawn from the prediction and is now drawn from the server's snapshots, or the
    * reverse. `past` is true if it is now drawn from snapshots. It slides from its place in the world `then` to its
-   * place in `now`.
+   * place in `now`. With `hasDecayed`, the slide began in the last frame.
    */
   onSwitch(
     type: CompiledEntity,
@@ -128,11 +130,14 @@ export class Smoothing {
     now: Int32Array,
     row: number,
     past: boolean,
+    hasDecayed = false,
   ): void {
     this.#offsets.delete(id)
     this.#add(type, id, then, oldRow, now, row)
     const known = this.#offsets.get(id)
-    if (known !== undefined) known.past = past
+    if (known === undefined) return
+    known.past = past
+    for (let i = 0; hasDecayed && i < known.raw.length; i++) known.raw[i] = (known.raw[i] ?? 0) * this.#factor
   }
 
   /** An entity that is drawn from snapshots must not slide when the prediction is corrected. */
@@ -146,8 +151,9 @@ export class Smoothing {
   }
 
   decay(elapsedMs: number): void {
-    if (this.#offsets.size === 0) return
     const factor = Math.exp(-elapsedMs / DECAY_MS)
+    this.#factor = factor
+    if (this.#offsets.size === 0) return
     for (const [id, { raw }] of this.#offsets) {
       let left = 0
       for (let i = 0; i < raw.length; i++) {

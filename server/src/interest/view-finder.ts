@@ -4,11 +4,12 @@
  * that it does not flicker at the edge. If the game has set no `grid`, distance does not matter.
  */
 
-import { HEADER_COUNTS, makePastWorld, type Teams, type World } from '@tickmesh/shared/internal'
+import { HEADER_COUNTS, type Links, makePastWorld, type Teams, type World } from '@tickmesh/shared/internal'
 import { addBit, hasBit, listBits, removeBit } from './bit-set.ts'
 import { Centres } from './centres.ts'
 import { ChunkFinder } from './chunk-finder.ts'
 import { EntityGroups } from './entity-groups.ts'
+import { addFamilies, removeOrphans } from './families.ts'
 import type { InterestGame } from './interest-game.ts'
 import type { RoomState } from './reads/room-state.ts'
 import { SpatialGrid } from './spatial-grid.ts'
@@ -34,6 +35,8 @@ export class ViewFinder {
   /** The clients to which `centres` and `seen` belong, in the current snapshot. */
   private centresFor: Viewer | undefined = undefined
   private seenFor: Viewer | undefined = undefined
+  /** Undefined if the game has no `parentRef`. */
+  private links: Links | undefined
   private readonly owned: EntityGroups
   private readonly grid: SpatialGrid
   private readonly chunks: ChunkFinder | undefined
@@ -79,6 +82,7 @@ export class ViewFinder {
     this.centresFor = undefined
     this.seenFor = undefined
     const { ints } = world
+    this.links = world.game.attachments?.linksOf(world)
     this.anywhere.fill(0)
     for (const { first, index, plan, always } of tables) {
       const count = ints[HEADER_COUNTS + index] ?? 0
@@ -111,7 +115,7 @@ export class ViewFinder {
     const { rule, tables, typeOf, leaveRadius } = this.setup
     const table = tables[typeOf[at] ?? 0]
     // Most clients are far away, which is much quicker to find out.
-    if (rule.grid !== undefined && table?.always === false && table.x !== undefined) {
+    if (rule.grid !== undefined && table?.always === false && table.x !== undefined && !this.links?.isLinked[at]) {
       if (this.centresFor !== viewer) this.findCentres(viewer)
       this.measure(at)
       if ((this.centres.squared[0] ?? 0) > leaveRadius * leaveRadius) return false
@@ -139,7 +143,9 @@ export class ViewFinder {
       for (let n = 0; n < this.centres.count; n++) this.chunks?.mark(this.centres, n, viewer, seen)
     }
     this.roomState?.mark(viewer, this.world.ints, seen)
+    if (this.links !== undefined) addFamilies(this.links, viewer.seat, seen)
     if (visible !== undefined) this.ask(viewer, this.allowedEarlier(viewer, map))
+    if (this.links !== undefined) removeOrphans(this.links, this.setup, viewer.seat, seen)
     const end = owned.starts[viewer.seat + 1] ?? 0
     for (let n = owned.starts[viewer.seat] ?? 0; n < end; n++) addBit(seen, owned.items[n] ?? 0)
     if (this.setup.game.teams !== undefined) this.addTeam(viewer.seat, this.setup.game.teams)
@@ -171,6 +177,8 @@ export class ViewFinder {
 
   /** True if the entity must not wait for the budget, because the page of this seat predicts it. */
   isPredicted(at: number, seat: number): boolean {
+    // A child that waits while its parent moves on would be drawn beside it.
+    if (this.links?.isLinked[at] === 1) return true
     const { neverWaits, tables, typeOf } = this.setup
     const table = tables[typeOf[at] ?? 0]
     if (neverWaits === undefined || table === undefined || table.plan.type.grid !== undefined) return false

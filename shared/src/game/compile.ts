@@ -4,6 +4,7 @@ import { checkDefinition, checkWorldSize } from '#check-definition'
 import { CHECKS_DEFINITIONS } from '#texts'
 import { hashText } from '../wire/bytes/hash.ts'
 import { adviseOn } from './advice.ts'
+import { compileAttachments } from './parent-field.ts'
 import { compileBlocks, compileEntity } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
 import {
@@ -41,6 +42,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
   const physics = definition.compilePhysics?.(entities)
   // Clients that compute the bodies of other players need all that these players hold.
   const sharesAll = physics !== undefined && definition.predict !== 'own'
+  const attachments = compileAttachments(entities, definition.predict ?? 'own', given.up)
   const unhashed = {
     id,
     build: definition.build,
@@ -63,7 +65,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     toClient: compileRecords(`${id}.messages.toClient`, definition.messages?.toClient),
     roomAttributes: definition.attributes?.room ?? {},
     playerAttributes: definition.attributes?.player ?? {},
-    predict: definition.predict ?? 'own',
+    predict: attachments?.predict ?? definition.predict ?? 'own',
     inputDelayTicks: definition.inputDelayTicks ?? 0,
     step: definition.step?.bind(definition),
     prior: definition.prior ?? '',
@@ -73,6 +75,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     ...(definition.watch && { watch: definition.watch }),
     physics,
     teams,
+    attachments,
     blocks: compileBlocks(entities),
     worldInts,
   }

@@ -16,6 +16,7 @@ import type { LevelDeclaration } from '../level/level.ts'
 import type { Hitbox } from '../math/hitbox.ts'
 import type { HitboxParts } from '../math/hitbox-parts.ts'
 import type { WatchDeclaration } from '../watch/watch-declaration.ts'
+import type { Attachments } from './attachments.ts'
 import type { CompiledPress, PressValuesCode } from './compiled-press.ts'
 import type { AnyField } from './field.ts'
 import type { MessageField } from './message-field.ts'
@@ -216,6 +217,8 @@ export interface CompiledGame {
   readonly physics?: CompiledPhysics | undefined
   /** @internal Undefined if the world has no lists, records, texts or grids. */
   readonly blocks?: GameBlocks | undefined
+  /** @internal Undefined if no field is a `parentRef`. */
+  readonly attachments?: Attachments | undefined
   /** @internal Undefined if no field is `teamOnly`. */
   readonly teams?: Teams | undefined
   /** @internal Size of a world's memory in 32-bit integers. */

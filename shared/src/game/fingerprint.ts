@@ -12,6 +12,7 @@ import type { CompiledGame } from './compiled.ts'
  */
 export function codeFingerprint(game: CompiledGame): string {
   const code = [...game.code, ...(game.physics?.code ?? []), ...(game.up ? [game.up] : [])]
+  if (game.attachments) code.push(game.attachments.code)
   // Hitboxes of one shape are left out, because released games must keep their fingerprint.
   const parts = game.entities.flatMap(({ hitbox }) => (hitbox?.kind === 'parts' ? JSON.stringify(hitbox) : []))
   const sources = [game.schemaHash, ...code, ...parts, game.predict, ...Object.values(game.opaque ?? {})].map(String)

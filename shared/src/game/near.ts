@@ -2,6 +2,7 @@
  * What the core knows of `predict: 'near'`. The code is in tickmesh/src/physics/near, and comes with a game's bodies.
  */
 import type { SnapshotSource } from '../sim/seen-world.ts'
+import type { TickInputs } from '../sim/tick-inputs.ts'
 import type { World } from '../world/world.ts'
 import type { CompiledGame } from './compiled.ts'
 
@@ -28,6 +29,8 @@ export interface NearFrame {
   /** The present of the screen in ticks: between the newest predicted tick and the next. */
   readonly drawnTick: number
   readonly advancedMs: number
+  /** Has the predicted world at `drawnTick`. */
+  readonly screen?: { readonly present: World }
 }
 
 export interface NearDrawing {
@@ -40,7 +43,7 @@ export interface NearDrawing {
 export interface NearJudging {
   /**
    * `world` is what playback showed to the player in `seat`, at the view stamp in `stamp`. Replaces its bodies. `ticks`
-   * has the worlds since then. The present is the tick before `tick`, which is being computed.
+   * has the worlds since then. The present is the tick before the one that `live` is computing.
    */
-  show(world: World, seat: number, stamp: Int32Array, ticks: SnapshotSource, tick: number): void
+  show(world: World, seat: number, stamp: Int32Array, ticks: SnapshotSource, live: World, inputs: TickInputs): void
 }

@@ -10,6 +10,7 @@ import { running, WALK_REVISION } from '../game/physics.ts'
 import { upOf } from '../game/up.ts'
 import { tan } from '../math/trig.ts'
 import type { ViewHost } from '../world/row-view.ts'
+import { noteRider } from './platform-riders.ts'
 import { runOrRecall } from './recent-strides.ts'
 import { type Solid, SolidMesh } from './solid-mesh.ts'
 import { Stride } from './stride.ts'
@@ -71,6 +72,7 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
   // `defineGame` tries each motion with an object that throws if a name is read that it lacks.
   if (FULL_TEXTS && 'world' in walker) checkInDevelopment(walker.world as ViewHost | undefined, solid, options)
   readOptions(options)
+  if (solid.platforms.length > 0) noteRider(walker, solid, options)
   stride.dt = dt
   readWalker(walker, solid)
   stride.vy -= stride.gravity * dt

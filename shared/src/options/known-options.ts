@@ -80,6 +80,7 @@ export const KNOWN_OPTIONS = {
   'openJournal': 'allowTruncated rank',
   'otherGame': 'inputDelayTicks maxRollbackTicks sample',
   'pageHeaders': 'allow cluster frameAncestors regionPorts strict',
+  'parentRef': 'steers turns',
   'parts': 'angle x y z',
   'physics.raycast': 'in maxDistance origin types',
   'pinoLog': 'level pretty stream',

@@ -69,7 +69,7 @@ export class PastWorld {
     const stamp = this.#stamp
     const { game } = this.#live
     const isNear = game.predict === 'near'
-    const seat = views === undefined && !isNear ? 0 : owner
+    const seat = views === undefined && !isNear && !game.attachments ? 0 : owner
     const isBuilt = stamp[0] === older && stamp[1] === newer && stamp[2] === fraction
     if (older >= 0 && isBuilt && this.#seat === seat) return this.#shown(this.#past)
     this.#past.level = this.#live.level
@@ -85,8 +85,9 @@ export class PastWorld {
     views?.addHidden?.(this.#past, stamp)
     if (isNear) {
       this.#near ??= nearOf(game)?.hitsFor(game)
-      this.#near?.show(this.#past, seat, stamp, this.#snapshots, this.#live.tick)
+      this.#near?.show(this.#past, seat, stamp, this.#snapshots, this.#live, this.#inputs)
     }
+    this.#live.riders?.rewind(this.#past, stamp, this.#inputs)
     this.#past.follow(before)
     return this.#shown(this.#past)
   }

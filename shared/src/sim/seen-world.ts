@@ -62,12 +62,13 @@ export function worldAtStamp(
   if (a === undefined || b === undefined) return false
   if (older !== newer) {
     interpolate(out.game, a, b, fraction, out)
-    return true
+  } else {
+    copyWorld(out.game, a, out.ints)
+    out.adopt()
+    const ticks = Math.min(fraction, MAX_EXTRAPOLATED_TICKS)
+    for (let tick = 0; tick < ticks; tick++) advanceByMotion(out, 1 / out.game.tickRate)
   }
-  copyWorld(out.game, a, out.ints)
-  out.adopt()
-  const ticks = Math.min(fraction, MAX_EXTRAPOLATED_TICKS)
-  for (let tick = 0; tick < ticks; tick++) advanceByMotion(out, 1 / out.game.tickRate)
+  if (fraction > 0) out.game.attachments?.mixed(out, a, b)
   return true
 }
 
@@ -107,9 +108,10 @@ export class SeenWorld {
   /** The entity that `ctx.seenBy` was called with. */
   declare viewer: View
   tick = 0
+  /** Returns one of the viewer's entities as its screen drew it. */
+  declare drawn: (entity: View) => View
   /** Undefined if the game has no hitbox. Its pages then do not load that code. */
   readonly #finder: HitFinder | undefined
-  readonly #drawn: (entity: View) => View
   readonly #observers: readonly QueryObserver[]
   /** The callback of the innermost running `within`. */
   #visit: Visit | undefined
@@ -124,7 +126,7 @@ export class SeenWorld {
     inputs?: TickInputs,
   ) {
     const { game } = moment
-    this.#drawn = drawn
+    this.drawn = drawn
     this.#observers = observers
     this.#inputs = inputs
     this.moment = moment
@@ -138,12 +140,12 @@ export class SeenWorld {
   }
 
   get self(): View {
-    return this.#drawn(this.viewer)
+    return this.drawn(this.viewer)
   }
 
   /** Where a ray from this entity starts. The screen of one player says nothing about where another one shoots from. */
   originOf(from: View): View {
-    return from.owner === this.viewer?.owner ? this.#drawn(from) : from
+    return from.owner === this.viewer?.owner ? this.drawn(from) : from
   }
 
   /** Reads the position from the fields that the entity's hitbox names. The next ray changes the result. */

@@ -4,6 +4,7 @@
  * same result on every machine.
  */
 import type { BlockStore } from '../blocks/block-store.ts'
+import type { Carrier } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -67,6 +68,9 @@ export class Simulation {
   readonly #predicting: boolean
   readonly #stepGuarded: (() => void) | undefined
   readonly #bodies: BodyStepper | undefined
+  readonly #carrier: Carrier | undefined
+  readonly #stepRows = (index: number, from: number, to: number): void => this.#stepTable(index, from, to)
+  readonly #stepBodies = (): void => this.#bodies?.step()
 
   constructor(game: CompiledGame, options: SimulationOptions) {
     this.game = game
@@ -88,6 +92,7 @@ export class Simulation {
     })
     this.actAsRules()
     this.#bodies = game.physics?.stepperFor(this.world, this.context)
+    this.#carrier = game.attachments?.carrierFor(this.world, this.context)
     const { guard } = options
     const stepAll = () => this.#stepEntities()
     if (guard) this.#stepGuarded = () => guard.run(stepAll, this.world)
@@ -170,6 +175,7 @@ export class Simulation {
       running.physicsRevision = outer
     }
     this.#bodies?.closeJoints()
+    this.#carrier?.carry()
     this.world.seal()
     this.actAsRules()
   }
@@ -185,14 +191,18 @@ export class Simulation {
   /** Ends the changes that game code has made outside of a step. */
   settle(): void {
     this.#bodies?.closeJoints()
+    this.#carrier?.carry()
     this.world.settle()
   }
 
   #stepEntities(): void {
     const { tables } = this.world
     if (this.#predicting && !this.context.skipsOthers) this.#lockRows()
-    for (let index = 0; index < tables.length; index++) this.#stepTable(tables[index] as Table, index)
-    this.#bodies?.step()
+    if (this.#carrier !== undefined) this.#carrier.step(this.#stepRows, this.#stepBodies)
+    else {
+      for (let index = 0; index < tables.length; index++) this.#stepTable(index, 0, this.world.settledCount(index))
+      this.#bodies?.step()
+    }
     if ((!this.#predicting || predictsAll(this.game)) && this.game.step) {
       this.context.actFor(0, 0)
       this.game.step(this.context.world, this.context)
@@ -206,7 +216,8 @@ export class Simulation {
       const count = table.type.grid !== undefined ? 0 : table.count
       for (let row = 0; row < count; row++) {
         const view = table.viewAt(row)
-        view.locked = this.predicts(view) ? UNLOCKED : LOCKED_NOT_PREDICTED
+        const isFree = this.predicts(view) || this.game.attachments?.isWritable(view, this.seat)
+        view.locked = isFree ? UNLOCKED : LOCKED_NOT_PREDICTED
       }
     }
   }
@@ -217,8 +228,9 @@ export class Simulation {
     return typeof predict !== 'function' || predict(view, this.seat, world.byName, this.world.level)
   }
 
-  /** Steps the entities that existed when the tick began, except those that are asleep. */
-  #stepTable(table: Table, index: number): void {
+  /** Steps the entities in the rows from `from` up to `to`, except those that are asleep. */
+  #stepTable(index: number, from: number, to: number): void {
+    const table = this.world.tables[index] as Table
     const { type, views } = table
     const { world, context } = this
     const predicting = this.#predicting
@@ -228,17 +240,20 @@ export class Simulation {
     const ids = type.base + COLUMN_ID * type.rows
     const owners = type.base + COLUMN_OWNER * type.rows
     const flags = type.base + COLUMN_FLAGS * type.rows
-    const count = world.settledCount(index)
-    for (let row = 0; row < count; row++) {
+    const { attachments } = this.game
+    for (let row = from; row < to; row++) {
       if (((ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) !== 0) continue
-      const seat = ints[owners + row] ?? 0
-      if (context.skipsOthers && seat !== this.seat) continue
+      const owner = ints[owners + row] ?? 0
+      if (context.skipsOthers && owner !== this.seat) continue
       const view = views[row] ?? table.viewAt(row)
       if (type.step === undefined || (predicting && view.locked !== UNLOCKED)) {
         if (!isBody) moveEntity(world, type, view, context.dt)
       } else {
+        const seat = attachments === undefined ? owner : attachments.seatOf(view)
         context.actFor(seat, ints[ids + row] ?? 0)
         type.step(view, world.inputView(seat), context)
+        // An entity that its step has given away must go on moving.
+        if (ints[owners + row] !== owner) context.hasLooked = true
       }
     }
   }

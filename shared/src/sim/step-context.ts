@@ -251,7 +251,7 @@ export class Context {
     this.#past ??= new PastWorld(this.#live, this.#inputs, this.#options, this, this.observers)
     this.unsteady = FULL_TEXTS ? 'a step calls ctx.seenBy' : 'a step'
     for (let i = 0; i < this.observers.length; i++) this.observers[i]?.rewinding?.(entity)
-    let seen = this.#past.seenBy(entity.owner, this.views)
+    let seen = this.#past.seenBy(this.game.attachments?.seatOf(entity) ?? entity.owner, this.views)
     seen.viewer = entity
     if (seen.moment === this.#live) this.hasLooked = true
     for (let i = 0; i < this.observers.length; i++) seen = this.observers[i]?.rewound?.(seen) ?? seen

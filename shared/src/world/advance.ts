@@ -19,7 +19,9 @@ export function moveEntity(world: World, type: CompiledEntity, view: View, dt: n
   if (locked > UNLOCKED) view.locked = UNLOCKED
   world.clamping = true
   try {
-    motion(view, world.heldView(world.ints[type.base + COLUMN_OWNER * type.rows + view.row] ?? 0), dt, world.level)
+    const seat =
+      world.game.attachments?.seatOf(view) ?? world.ints[type.base + COLUMN_OWNER * type.rows + view.row] ?? 0
+    motion(view, world.heldView(seat), dt, world.level)
   } finally {
     world.clamping = false
     // A `linear` motion does not use the setters.

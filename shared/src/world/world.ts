@@ -6,6 +6,7 @@
 
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
+import type { Riders } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -101,6 +102,8 @@ export class World implements TableHost {
   observer: WorldObserver | undefined
   misused: string | undefined
   hasPlatforms: boolean | undefined
+  /** @internal `walk` sets this if its mesh has platforms. */
+  declare riders: Riders | undefined
   /** @deprecated Objects follow their entities by themselves. Called before and after entities get other rows. */
   rowWatcher: { beforeSettle(table: Table): void; afterSettle(table: Table): void } | undefined
   /** Number of spawns that failed because the table was full. */

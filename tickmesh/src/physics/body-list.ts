@@ -60,16 +60,21 @@ export class BodyList {
     this.#firsts = new Int32Array(model.types.length + 1)
   }
 
-  /** Entities that were spawned in this tick first move in the next one. Without `maySlice`, no hit is foreseen. */
+  /**
+   * Entities that were spawned in this tick first move in the next one. A body with a parent is left out, because its parent
+   * moves it. Without `maySlice`, no hit is foreseen.
+   */
   read(maySlice: boolean): void {
     const { types } = this.#model
+    const { ints, game } = this.#world
     this.count = 0
     this.hasFastBodies = false
     this.pairs.length = 0
     for (let index = 0; index < types.length; index++) {
       const type = types[index] as BodyType
       const rows = this.#world.settledCount(type.entity.index)
-      for (let row = 0; row < rows; row++) if (!isDespawned(type, this.#world.ints, row)) this.#add(type, row)
+      for (let row = 0; row < rows; row++)
+        if (!isDespawned(type, ints, row) && !game.attachments?.hasParent(type.entity, ints, row)) this.#add(type, row)
       this.#firsts[index + 1] = this.count
     }
     this.#sort()

@@ -75,6 +75,10 @@ export class Body {
   travel = 0
   /** Where on the timeline the body should be shown: 0 in the present, 1 at the moment of playback. */
   wanted = 0
+  /** Bodies that joints connect have the same one. */
+  group: Body = this
+  /** True if a `parentRef` attaches it to another entity. It then touches nothing. */
+  isCarried = false
 
   constructor(of: NearType) {
     this.of = of
@@ -119,6 +123,8 @@ export class Bodies<B extends Body> {
         table.bodies[at] = table.bodies[kept] as B
         table.bodies[kept++] = body
         this.all[this.count++] = body
+        body.group = body
+        body.isCarried = false
         this.#findWay(body, timeline, past, present)
       }
       table.count = kept

@@ -136,6 +136,7 @@ function areNextTo(a: ShownBody, b: ShownBody): boolean {
   const x = b.place.x - a.place.x
   const y = b.place.y - a.place.y
   const z = b.place.z - a.place.z
+  if (a.isCarried || b.isCarried) return false
   return x * x + y * y + z * z <= far * far && a.row >= 0 && b.row >= 0 && a.of.pushes && b.of.pushes
 }
 

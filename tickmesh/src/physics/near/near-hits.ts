@@ -9,9 +9,11 @@ import {
   type NearJudging,
   type SnapshotSource,
   saveWorld,
+  type TickInputs,
   type World,
 } from '@tickmesh/shared/internal'
 import { Bodies, Body, type BodyTable, type NearType } from './bodies.ts'
+import { claimAttached, groupJoined } from './joined.ts'
 import { Reach } from './reach.ts'
 import { Timeline } from './timeline.ts'
 
@@ -30,7 +32,9 @@ export class NearHits implements NearJudging {
     this.#played = new Int32Array(game.worldInts)
   }
 
-  show(world: World, seat: number, stamp: Int32Array, ticks: SnapshotSource, tick: number): void {
+  show(world: World, seat: number, stamp: Int32Array, ticks: SnapshotSource, live: World, inputs: TickInputs): void {
+    const { tick } = live
+    live.game.attachments?.keepPlayback(world)
     const older = stamp[0] ?? 0
     const newer = stamp[1] ?? 0
     const past = (stamp[2] ?? 0) * (older === newer ? FRACTION_ONE : newer - older)
@@ -47,6 +51,10 @@ export class NearHits implements NearJudging {
     const bodies = this.#bodies
     bodies.clear()
     bodies.list(timeline, past, timeline.momentOf(newer), present, never)
+    claimAttached(bodies, live, seat)
+    // Earlier releases ignored joints here, so replays do. New journals have the result of a tick in which they count.
+    if (!inputs.isReplayed && groupJoined(bodies, timeline.worldAt(timeline.indexAt(present))))
+      inputs.isRepeatable = false
     this.#reach.choose(bodies, seat, present - past)
     for (let n = 0; n < bodies.tables.length; n++) {
       const { of, bodies: list, count } = bodies.tables[n] as BodyTable<Body>

@@ -12,8 +12,10 @@ import {
   type World,
 } from '@tickmesh/shared/internal'
 import { Bodies, type BodyTable, type NearType } from './bodies.ts'
+import { ClosedJoints } from './closed-joints.ts'
 import { FrameTimes } from './frame-times.ts'
 import { GiveWay } from './give-way.ts'
+import { claimAttached, groupJoined } from './joined.ts'
 import { Leaps } from './leaps.ts'
 import { Reach } from './reach.ts'
 import { ShownBody } from './shown-body.ts'
@@ -37,6 +39,8 @@ export class NearScreen implements NearDrawing {
   readonly #times = new FrameTimes()
   readonly #reach: Reach
   readonly #giveWay: GiveWay
+  /** Undefined in a game without joints. */
+  readonly #joints: ClosedJoints | undefined
   #drawnMs = Number.NEGATIVE_INFINITY
   #drawnTick = 0
   #pastTick = 0
@@ -51,6 +55,7 @@ export class NearScreen implements NearDrawing {
     this.#reach = new Reach(game.tickRate)
     this.#timeline = new Timeline(game.worldInts, new Leaps(types))
     this.#giveWay = new GiveWay(this.#timeline, this.#times)
+    if (types.some(({ body }) => body.joints.length > 0)) this.#joints = new ClosedJoints(types, this.#timeline)
   }
 
   draw(world: World, frame: NearFrame, next: Int32Array): void {
@@ -59,6 +64,8 @@ export class NearScreen implements NearDrawing {
     this.#passTime(frame)
     this.#fillTimeline(frame, next)
     bodies.list(this.#timeline, times.past, times.known, times.present, this.#isAhead)
+    if (frame.screen !== undefined) claimAttached(bodies, frame.screen.present, this.#seat)
+    groupJoined(bodies, next)
     this.#reach.choose(bodies, this.#seat, times.present - times.past)
     for (let n = 0; n < bodies.tables.length; n++) this.#drawTable(bodies.tables[n] as BodyTable<ShownBody>, world.ints)
     this.#giveWay.foresee(bodies, this.#seat, world.ints)
@@ -68,6 +75,7 @@ export class NearScreen implements NearDrawing {
       body.soften(times, world.ints)
     }
     this.#giveWay.separate(bodies, this.#seat, world.ints)
+    this.#joints?.close(bodies, this.#seat, world.ints)
     for (let n = 0; n < bodies.count; n++) (bodies.all[n] as ShownBody).remember(times)
     world.adopt()
   }

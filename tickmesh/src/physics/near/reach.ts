@@ -1,7 +1,8 @@
 /**
  * Decides where between the present and the past each body should be shown. The player's own bodies are in the present.
  * The longer it would take them to reach another body, the further that body is in the past. A way may lead over other
- * bodies, and the shortest counts (Dijkstra's algorithm). So bodies that touch each other get the same moment.
+ * bodies, and the shortest counts (Dijkstra's algorithm). So bodies that touch each other get the same moment,
+ * as do joined ones.
  *
  * The server judges shots by this rule. It keeps no state, and uses only arithmetic that is the same on all machines.
  */
@@ -52,6 +53,7 @@ export class Reach {
   #passOn(a: Body, left: number): void {
     for (let n = 0; n < left; n++) {
       const b = this.#open[n] as Body
+      if (b.group === a.group) b.wanted = a.wanted
       if (b.wanted <= a.wanted) continue
       const radii = a.of.radius + b.of.radius
       const speed = a.travel + b.travel + this.#pace * radii

@@ -38,6 +38,8 @@ export class ShownBody extends Body {
    * inputs.
    */
   isAtPlayer = false
+  /** True once no joint may move it any more in this frame. */
+  isPlaced = false
   /** Where the last frame drew it. */
   readonly lastPlace = new Point()
   /** Where on the timeline it is shown, as in `wanted`. */

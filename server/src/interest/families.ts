@@ -1,0 +1,32 @@
+/** A child (`parentRef`) is visible while its parent is. A player also sees what its own entities are attached to. */
+import type { Links } from '@tickmesh/shared/internal'
+import { addBit, hasBit, removeBit } from './bit-set.ts'
+import type { InterestGame } from './interest-game.ts'
+
+/** Call this before the game's `visible` rule, which may still hide a child. */
+export function addFamilies(links: Links, seat: number, seen: Int32Array): void {
+  addAncestors(links, seat, seen)
+  for (let n = 0; n < links.count; n++) {
+    const child = links.children[n] ?? 0
+    if (hasBit(seen, links.parents[child] ?? 0)) addBit(seen, child)
+  }
+}
+
+/** Call this after the `visible` rule. A child that is `always` visible stays. */
+export function removeOrphans(links: Links, { tables, typeOf }: InterestGame, seat: number, seen: Int32Array): void {
+  addAncestors(links, seat, seen)
+  for (let n = 0; n < links.count; n++) {
+    const child = links.children[n] ?? 0
+    if (!hasBit(seen, links.parents[child] ?? 0) && !tables[typeOf[child] ?? 0]?.always) removeBit(seen, child)
+  }
+}
+
+/** Adds the player's own parents and children, and all their ancestors. */
+function addAncestors(links: Links, seat: number, seen: Int32Array): void {
+  for (let n = 0; n < links.count; n++) {
+    const child = links.children[n] ?? 0
+    const parent = links.parents[child] ?? 0
+    if (links.ownerAt(parent) === seat) addBit(seen, parent)
+    if (links.ownerAt(child) === seat) for (let at = child; at >= 0; at = links.parents[at] ?? -1) addBit(seen, at)
+  }
+}

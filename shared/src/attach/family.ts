@@ -1,0 +1,86 @@
+/** A game's `parentRef` fields, and the numbering of its entities. It never changes. */
+import type { ParentField } from '../game/parent-field.ts'
+import { wrong } from '../game/checks.ts'
+import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled.ts'
+import type { Up } from '../game/up.ts'
+import { findRow } from '../world/rows.ts'
+import { PoseFields } from './pose.ts'
+
+export interface Ref {
+  readonly offset: number
+  readonly steers: boolean
+  readonly turns: boolean
+}
+
+export interface Kind {
+  readonly type: CompiledEntity
+  /** The index of the entity in row 0. */
+  readonly first: number
+  readonly refs: readonly Ref[]
+  readonly pose: PoseFields
+}
+
+export class Family {
+  /** By the index of the entity type. */
+  readonly kinds: readonly Kind[]
+  /** The types that have a `parentRef`. */
+  readonly attachable: readonly Kind[]
+  /** How many entities there can be, and how many of them can have a parent. */
+  readonly total: number
+  readonly mostChildren: number
+  readonly #typeOf: Uint16Array
+
+  constructor(entities: readonly CompiledEntity[], up: Up) {
+    let total = 0
+    this.kinds = entities.map((type) => {
+      total += type.max
+      return { type, first: total - type.max, refs: refsOf(type), pose: new PoseFields(type, up) }
+    })
+    this.attachable = this.kinds.filter(({ refs }) => refs.length > 0)
+    this.total = total
+    this.mostChildren = this.attachable.reduce((sum, { type }) => sum + type.max, 0)
+    this.#typeOf = new Uint16Array(total)
+    for (const { type, first } of this.kinds) this.#typeOf.fill(type.index, first, first + type.max)
+  }
+
+  kindAt(at: number): Kind {
+    return this.kinds[this.#typeOf[at] ?? 0] as Kind
+  }
+}
+
+function refsOf(type: CompiledEntity): Ref[] {
+  return type.fields.flatMap(({ name, field, offset }) => {
+    const { parent } = field as ParentField
+    if (parent !== undefined && field.visibility !== 'public')
+      throw wrong([
+        `${type.name}.${name} is a parentRef that is ownerOnly, teamOnly or serverOnly, but every client needs it.`,
+        'Declare it as parentRef().',
+      ])
+    return parent === undefined ? [] : { offset, steers: parent.steers, turns: parent.turns }
+  })
+}
+
+/** The first `parentRef` of a row that is set. */
+export function refOf({ refs }: Kind, ints: Int32Array, row: number): Ref | undefined {
+  for (let n = 0; n < refs.length; n++) if (ints[(refs[n] as Ref).offset + row] !== 0) return refs[n]
+  return undefined
+}
+
+/** 0 if the row has no parent. */
+export function parentIdOf(kind: Kind, ints: Int32Array, row: number): number {
+  const ref = refOf(kind, ints, row)
+  return ref === undefined ? 0 : (ints[ref.offset + row] ?? 0)
+}
+
+export function columnOf({ type }: Kind, column: number, ints: Int32Array, row: number): number {
+  return ints[type.base + column * type.rows + row] ?? 0
+}
+
+export const rowIn = ({ type }: Kind, ints: Int32Array, id: number): number =>
+  findRow(type, ints, ints[HEADER_COUNTS + type.index] ?? 0, id)
+
+/** The id of the parent that the entity `id` has in `ints`; -1 if the entity is not there. */
+export function parentIn(kind: Kind, ints: Int32Array, id: number): number {
+  const row = rowIn(kind, ints, id)
+  return row < 0 ? -1 : parentIdOf(kind, ints, row)
+}

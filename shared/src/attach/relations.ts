@@ -1,0 +1,128 @@
+/**
+ * Says at which time the parents and children of a game are shown. A screen chooses past or present for each entity, and then puts each child
+ * on its parent: its place *on* the parent is from its own time, and the parent's place is as drawn. Lag compensation does
+ * the same.
+ */
+import { COLUMN_ID, type CompiledEntity, HEADER_COUNTS, type PredictRule } from '../game/compiled.ts'
+import { saveWorld } from '../world/live-rows.ts'
+import type { Table, View, World } from '../world/world.ts'
+import { columnOf, type Family, type Kind, parentIdOf, parentIn, type Ref, refOf, rowIn } from './family.ts'
+import { Move } from './pose.ts'
+import { WorldLinks } from './world-links.ts'
+
+export class Relations {
+  readonly predict: PredictRule
+  readonly code: string
+  readonly family: Family
+  readonly #given: PredictRule
+  readonly ground: string
+  readonly #links = new WeakMap<object, WorldLinks>()
+  readonly #move = new Move()
+  /** The world of the last `keepPlayback`. */
+  played = new Int32Array(0)
+
+  constructor(family: Family, given: PredictRule, ground: string) {
+    this.family = family
+    this.#given = given
+    this.ground = ground
+    this.code = JSON.stringify([family.attachable.map(({ refs }) => refs), String(given)])
+    this.predict =
+      given === 'all' || given === 'near'
+        ? given
+        : (entity, seat, world, level) => this.#isAhead(entity as View, seat, world, level)
+  }
+
+  linksOf(world: World): WorldLinks {
+    let links = this.#links.get(world)
+    if (links === undefined) {
+      links = new WorldLinks(this.family, world)
+      this.#links.set(world, links)
+    }
+    return links.refresh()
+  }
+
+  hasParent(type: CompiledEntity, ints: Int32Array, row: number): boolean {
+    return refOf(this.family.kinds[type.index] as Kind, ints, row) !== undefined
+  }
+
+  seatOf(entity: View): number {
+    const links = this.linksOf(entity.world as World)
+    const at = links.indexOf(entity)
+    return (at < 0 ? 0 : links.drivers[at]) || entity.owner
+  }
+
+  isAhead(entity: View, seat: number, present: World): boolean {
+    return this.#isAhead(entity, seat, present.byName, present.level)
+  }
+
+  /** An unowned child is in the time of its parent. */
+  #isAhead(entity: View, seat: number, world: object, level: unknown): boolean {
+    const given = this.#given
+    if (given === 'all') return true
+    const links = this.linksOf(entity.world as World)
+    for (let at = links.indexOf(entity); at >= 0; at = links.parents[at] as number) {
+      const driver = links.drivers[at] as number
+      const owner = links.ownerAt(at)
+      if (typeof given === 'function' && given(links.viewAt(at), seat, world, level)) return true
+      if (driver !== 0) return driver === seat
+      if (owner !== 0) return owner === seat && typeof given !== 'function'
+    }
+    return false
+  }
+
+  isRootAhead(entity: View, seat: number, world: World): boolean {
+    const links = this.linksOf(world)
+    return this.isAhead(links.viewAt(links.rootOf(links.indexOf(entity))), seat, world)
+  }
+
+  isWritable(entity: View, seat: number): boolean {
+    if (seat === 0 || entity.owner !== 0) return seat !== 0 && entity.owner === seat && this.#given === 'own'
+    const { type } = (entity.world as World).byName[entity.type] as Table
+    return (this.family.kinds[type.index] as Kind).refs.length > 0
+  }
+
+  mixed(out: World, older: Int32Array, newer: Int32Array): void {
+    if (older !== newer) this.#detachChanged(out, newer)
+    else
+      for (let n = 0, links = this.linksOf(out); n < links.count; n++)
+        this.put(out, links, links.children[n] as number, older)
+  }
+
+  /** A child that has another parent in the newer snapshot is already on its way there. */
+  #detachChanged(out: World, newer: Int32Array): void {
+    const { attachable } = this.family
+    const { ints } = out
+    for (let n = 0; n < attachable.length; n++) {
+      const kind = attachable[n] as Kind
+      for (let row = 0; row < (ints[HEADER_COUNTS + kind.type.index] ?? 0); row++) {
+        const ref = refOf(kind, ints, row)
+        if (ref === undefined) continue
+        const next = parentIn(kind, newer, columnOf(kind, COLUMN_ID, ints, row))
+        if (next >= 0 && next !== ints[ref.offset + row]) ints[ref.offset + row] = 0
+      }
+    }
+  }
+
+  /** Puts a child of `world` on its parent, as it stands there in `source`. Returns false if it does not. */
+  put(world: World, links: WorldLinks, at: number, source: Int32Array | World): boolean {
+    const parentAt = links.parents[at] as number
+    const child = this.family.kindAt(at)
+    const parent = this.family.kindAt(parentAt)
+    const parentId = links.idAt(parentAt)
+    const isPlain = source instanceof Int32Array
+    const ints = isPlain ? source : source.ints
+    const row = isPlain ? rowIn(child, ints, links.idAt(at)) : source.table(child.type.index).rowOf(links.idAt(at))
+    const parentRow = isPlain ? rowIn(parent, ints, parentId) : source.table(parent.type.index).rowOf(parentId)
+    if (row < 0 || parentRow < 0 || parentIdOf(child, ints, row) !== parentId) return false
+    const { turns } = refOf(child, ints, row) as Ref
+    parent.pose.read(ints, parentRow, turns, this.#move.from)
+    parent.pose.read(world.ints, parentAt - parent.first, turns, this.#move.to)
+    child.pose.follow(parent.pose, ints, row, this.#move, world.ints, at - child.first)
+    return true
+  }
+
+  keepPlayback(seen: World): void {
+    if (this.played.length === 0) this.played = new Int32Array(seen.ints.length)
+    saveWorld(seen, this.played)
+  }
+}

@@ -1,0 +1,56 @@
+/** What the core knows of `parentRef`. The field brings the code in shared/src/attach, so other games load none of it. */
+
+/** Which entities of a world are attached to which. An entity's index counts through all tables, by their `max`. */
+export interface Links {
+  /** The first `count` entries are the entities that have a parent. A parent comes before its children. */
+  readonly children: Int32Array
+  readonly count: number
+  /** By an entity's index: the index of its parent, or -1. */
+  readonly parents: Int32Array
+  /** By an entity's index: 1 if it has a parent or a child. */
+  readonly isLinked: Uint8Array
+  ownerAt(at: number): number
+}
+
+/** Moves the children of one simulation with their parents. */
+export interface Carrier {
+  /** Calls `stepRows` for the entities that have no parent, then `stepBodies`, then `stepRows` for the children. */
+  step(stepRows: (type: number, from: number, to: number) => void, stepBodies: () => void): void
+  /** Call this after game code has run. */
+  carry(): void
+}
+
+/** Moves walkers that are drawn in the past with their platforms, which are drawn in the present. `walk` brings it. */
+export interface Riders {
+  draw(display: object): void
+  /** Does the same for lag compensation. */
+  rewind(seen: object, stamp: Int32Array, inputs: object): void
+}
+
+/** A `NearDrawing`. */
+interface Drawing {
+  draw(world: object, frame: object, next: Int32Array): void
+  shownTickOf(seat: number, values: Readonly<Record<string, unknown>>): number
+}
+
+export interface Attachments {
+  /** All that decides how children move, for the fingerprint of the game's code. */
+  readonly code: string
+  linksOf(world: object): Links
+  /** Also makes `context.seenBy` put children on their parents. */
+  carrierFor(world: object, context: object): Carrier
+  /** Returns what puts the children of a display frame on their parents, after `near` has drawn the bodies. */
+  screenFor(display: object, near: Drawing | undefined): Drawing
+  hasParent(type: object, ints: Int32Array, row: number): boolean
+  /** The seat whose inputs an entity gets: that of the child that steers it, or else its owner. */
+  seatOf(entity: object): number
+  /** True if the screen of `seat` draws the entity in the present. */
+  isAhead(entity: object, seat: number, present: object): boolean
+  /** True if the client of `seat` computes the entity wherever it draws it, so that its steps can grab it. */
+  isWritable(entity: object, seat: number): boolean
+  /** Mends the children of `out`, which was interpolated between two snapshots, or extrapolated if they are the same. */
+  mixed(out: object, older: Int32Array, newer: Int32Array): void
+  /** Lag compensation calls this before it moves bodies away from the moment of playback. */
+  keepPlayback(seen: object): void
+}
+

@@ -1,0 +1,184 @@
+/**
+ * A screen draws platforms in the present, and other players in the past. This moves each of them that is on or above a
+ * platform along with it to the present, as a child is drawn on its parent. Lag compensation does the same.
+ */
+import { addOffsets } from '../attach/offsets.ts'
+import type { Display } from '../attach/display.ts'
+import type { Riders } from '../game/attachments.ts'
+import { COLUMN_ID, type CompiledEntity, type CompiledField, HEADER_COUNTS } from '../game/compiled.ts'
+import type { TickInputs } from '../sim/tick-inputs.ts'
+import { FRACTION_ONE } from '../world/interpolate.ts'
+import { RowView } from '../world/row-view.ts'
+import { findRow } from '../world/rows.ts'
+import { discardPlaces, type Table, type View, World } from '../world/world.ts'
+import { onPath } from './level-mesh.ts'
+import type { MeshPart } from './mesh-part.ts'
+import { LENGTH, ray, shortenRay } from './mesh-ray.ts'
+import type { SolidMesh } from './solid-mesh.ts'
+
+/** A rider stays with its platform during a jump of this many of its heights. */
+const JUMP = 2
+/** On average, a screen shows the present this long before the tick of the input that it leads to. */
+const FRAME_TICKS = 1
+/** Rays go down at the middle of a rider, and at four points of its rim. */
+const RIM = [0, 0, 1, 0, -1, 0, 0, 1, 0, -1]
+
+/** The two snapshots between which a screen shows others, and how far between them. */
+const stamp = /* @__PURE__ */ new Float64Array(3)
+const shift = /* @__PURE__ */ new Float64Array(3)
+
+interface WalkerType {
+  readonly axes: readonly CompiledField[]
+  /** As `walk` was last given them. */
+  solid: SolidMesh
+  radius: number
+  height: number
+}
+
+/** Call this whenever something walks in a mesh with platforms. It does nothing for an object that is no entity. */
+export function noteRider(
+  walker: object,
+  solid: SolidMesh,
+  size: { readonly radius: number; readonly height: number },
+): void {
+  if (!(walker instanceof RowView && walker.world instanceof World)) return
+  const { world } = walker
+  world.riders ??= new PlatformRiders(world)
+  if (world.riders instanceof PlatformRiders) world.riders.note(walker as View, solid, size)
+}
+
+class PlatformRiders implements Riders {
+  readonly #world: World
+  /** By the index of the entity type. Undefined for a type that has not walked in this world. */
+  readonly #types: (WalkerType | undefined)[] = []
+  /** On a screen: the platform on which each rider was drawn in the last frame, and in this one. */
+  #drawnOn = new Map<number, MeshPart>()
+  #drawing = new Map<number, MeshPart>()
+
+  constructor(world: World) {
+    this.#world = world
+  }
+
+  note(walker: View, solid: SolidMesh, size: { readonly radius: number; readonly height: number }): void {
+    const { type } = this.#world.byName[walker.type] as Table
+    const known = this.#types[type.index] ?? this.#add(type, solid)
+    known.solid = solid
+    known.radius = size.radius
+    known.height = size.height
+  }
+
+  #add({ fields, index }: CompiledEntity, solid: SolidMesh): WalkerType {
+    const axes = ['x', 'y', 'z'].flatMap((axis) =>
+      fields.filter(({ name, field }) => name === axis && field.kind === 'fixed'),
+    )
+    const known = { axes, solid, radius: 0.5, height: 0.5 }
+    this.#types[index] = known
+    return known
+  }
+
+  draw(display: Display): void {
+    const { screen, prediction, playback, smoothing } = display
+    const { world, drawn, present } = screen
+    const last = this.#drawing
+    this.#drawing = this.#drawnOn
+    this.#drawnOn = last
+    if (this.#drawing.size > 0) this.#drawing.clear()
+    setStamp(playback.stamp.older, playback.stamp.newer, playback.stamp.fraction)
+    for (let index = 0; index < this.#types.length; index++) {
+      const walker = this.#types[index]
+      const { type, count } = world.table(index)
+      for (let row = 0; walker !== undefined && row < count; row++) {
+        const id = world.ints[type.base + COLUMN_ID * type.rows + row] ?? 0
+        const view = present.table(index).get(id)
+        if ((view !== undefined && prediction.predicts(view, present)) || screen.leaving?.entities.has(id)) continue
+        addOffsets(display, type, id, row, -1)
+        const platform = this.#carry(walker, world, row, display.drawnTick)
+        if (platform !== undefined) this.#drawing.set(id, platform)
+        const then = platform === last.get(id) ? -1 : findRow(type, drawn, drawn[HEADER_COUNTS + index] ?? 0, id)
+        if (then >= 0) smoothing.onSwitch(type, id, drawn, then, world.ints, row, true)
+        addOffsets(display, type, id, row, 1)
+      }
+    }
+  }
+
+  /** Earlier releases left riders in the past, so replays do. New journals have the result of a tick that moves one. */
+  rewind(seen: World, viewStamp: Int32Array, inputs: TickInputs): void {
+    if (inputs.isReplayed) return
+    const { tick, game } = this.#world
+    stamp.set(viewStamp)
+    for (let index = 0; index < this.#types.length; index++) {
+      const walker = this.#types[index]
+      for (let row = 0; walker !== undefined && row < seen.table(index).count; row++)
+        if (this.#carry(walker, seen, row, tick - game.inputDelayTicks - FRAME_TICKS)) inputs.isRepeatable = false
+    }
+    discardPlaces(seen)
+  }
+
+  /** Moves a walker with the platform below it, from the time in `stamp` to `tick`. Returns that platform. */
+  #carry(walker: WalkerType, world: World, row: number, tick: number): MeshPart | undefined {
+    const { ints, game } = world
+    const platform = walker.axes.length === 3 ? this.#platformBelow(walker, world, row) : undefined
+    if (platform === undefined) return undefined
+    const older = stamp[0] as number
+    const share = older === stamp[1] ? 0 : (stamp[2] as number) / FRACTION_ONE
+    shift.fill(0)
+    addOffset(platform, tick / game.tickRate, 1)
+    // The walker was interpolated between two snapshots, so its platform must be, too.
+    addOffset(platform, (older === stamp[1] ? shownTick() : older) / game.tickRate, share - 1)
+    addOffset(platform, (stamp[1] as number) / game.tickRate, -share)
+    for (let axis = 0; axis < 3; axis++) {
+      const { field, offset } = walker.axes[axis] as CompiledField
+      const raw = (ints[offset + row] ?? 0) + Math.round((shift[axis] as number) / field.step)
+      ints[offset + row] = Math.min(field.rawMax, Math.max(field.rawMin, raw))
+    }
+    return platform
+  }
+
+  /** Undefined if the fixed triangles are nearer than any platform. */
+  #platformBelow(
+    { axes, solid, radius, height }: WalkerType,
+    { ints, game }: World,
+    row: number,
+  ): MeshPart | undefined {
+    const { fixed, platforms } = solid
+    let found: MeshPart | undefined
+    ray.fill(0)
+    ray[4] = -1
+    ray[LENGTH] = radius + JUMP * height
+    onPath[3] = shownTick() / game.tickRate
+    for (let part = -1; part < platforms.length; part++) {
+      // A walker whose middle is above fixed ground of the same height stands on that ground.
+      for (let at = 0; at < (part < 0 ? 2 : RIM.length); at += 2) {
+        for (let axis = 0; axis < 3; axis++) {
+          const { field, offset } = axes[axis] as CompiledField
+          ray[axis] =
+            (ints[offset + row] ?? 0) * field.step + radius * (axis === 1 ? 1 : (RIM[at + axis / 2] as number))
+        }
+        if (!shortenRay(platforms[part] ?? fixed)) continue
+        if (part < 0) ray[LENGTH] = (ray[LENGTH] as number) - radius / 8
+        else found = platforms[part]
+      }
+    }
+    return found
+  }
+}
+
+function setStamp(older: number, newer: number, fraction: number): void {
+  stamp[0] = older
+  stamp[1] = newer
+  stamp[2] = fraction
+}
+
+/** Beyond the newest snapshot, both ticks of a stamp are the same, and its fraction counts whole ticks. */
+function shownTick(): number {
+  const older = stamp[0] as number
+  return older + (((stamp[1] as number) - older || FRACTION_ONE) * (stamp[2] as number)) / FRACTION_ONE
+}
+
+function addOffset(platform: MeshPart, seconds: number, weight: number): void {
+  onPath[3] = seconds
+  platform.place()
+  shift[0] = (shift[0] as number) + weight * platform.x
+  shift[1] = (shift[1] as number) + weight * platform.y
+  shift[2] = (shift[2] as number) + weight * platform.z
+}

@@ -1,0 +1,154 @@
+/** Tests how the server moves children with their parents, and that this survives all that a room goes through. */
+import {
+  angle,
+  defineGame,
+  fixed,
+  float32,
+  int,
+  NO_ENTITY,
+  openJournal,
+  ownerOnly,
+  parentRef,
+  Replay,
+  stick,
+} from 'tickmesh'
+import { testMatch } from 'tickmesh/testing'
+import { describe, expect, it } from 'vitest'
+import { teleportsOf } from '../../shared/src/world/rows.ts'
+import { WAYS, Yard } from '../going-on/ways.ts'
+import { kitchenGame } from './kitchen.ts'
+
+const place = fixed(-1000, 1000, 1 / 1024)
+
+function trainGame(build = 'one') {
+  return defineGame({
+    id: 'yard',
+    build,
+    tickRate: 20,
+    input: { move: stick() },
+    entities: {
+      flag: { fields: { x: fixed(-1000, 1000, 1 / 4), y: float32(), on: parentRef() } },
+      car: {
+        fields: { x: place, y: place, vx: place, heading: angle(16), seen: place, on: parentRef({ turns: true }) },
+        step(car, _input, ctx) {
+          car.x += car.vx * ctx.dt
+          car.seen = ctx.world.car.get(car.on)?.x ?? 0
+        },
+      },
+      seat: { fields: { number: int(0, 9), in: parentRef({ steers: true }) } },
+      boat: { fields: { x: place, y: place }, motion: (boat, { move }, dt) => void (boat.x += move.x * dt) },
+    },
+  })
+}
+
+async function train(length: number) {
+  const match = testMatch(trainGame(), {})
+  await match.join()
+  const cars = Array.from({ length }, (_, n) => match.room.spawn('car', { x: n }))
+  return { match, cars }
+}
+
+describe('a child', () => {
+  it('moves with a chain of parents in the same tick, steps after them, and adds its own way', async () => {
+    const { match, cars } = await train(3)
+    const [last, middle, first] = cars
+    Object.assign(last, { on: middle.id, vx: 5 })
+    middle.on = first.id
+    first.vx = 20
+    await match.run(1_000)
+    const way = first.x - 2
+    expect(way).toBeGreaterThan(15)
+    expect([middle.x, last.x, last.seen]).toEqual([1 + way, 1.25 * way, middle.x])
+  })
+
+  it('with coarser fields does not drift', async () => {
+    const { match, cars } = await train(1)
+    cars[0].vx = 1
+    const flag = match.room.spawn('flag', { on: cars[0].id })
+    await match.run(5_000)
+    expect(Math.abs(flag.x - cars[0].x)).toBeLessThanOrEqual(1 / 8)
+  })
+
+  it('is teleported and turned with its parent, unless the same code has placed it', async () => {
+    const { match, cars } = await train(3)
+    const [parent, child, placed] = cars
+    child.on = placed.on = parent.id
+    await match.run(100)
+    Object.assign(parent, { x: 100, heading: Math.PI / 2 }).teleported()
+    placed.x = 7
+    await match.run(100)
+    expect([child.x, child.y, child.heading, placed.x]).toEqual([100, 1, parent.heading, 7])
+    const { type } = match.room.world.car
+    expect(teleportsOf(type, child.ints, child.row)).toBe(teleportsOf(type, parent.ints, parent.row))
+  })
+
+  it('stays where it is when its parent is despawned, and its field is cleared', async () => {
+    const { match, cars } = await train(2)
+    cars[1].on = cars[0].id
+    await match.run(100)
+    match.room.despawn(cars[0])
+    await match.run(100)
+    expect([cars[1].on, cars[1].x, cars[1].alive]).toEqual([NO_ENTITY, 1, true])
+  })
+
+  it.each([1, 2, 5])('in a cycle of %i becomes the root if it has the lowest id', async (length) => {
+    const { match, cars } = await train(length)
+    for (const [n, car] of cars.entries()) car.on = cars[(n + 1) % length].id
+    await match.run(100)
+    expect(cars.map(({ on }) => on !== NO_ENTITY)).toEqual(cars.map((_, n) => n > 0))
+  })
+
+  it('steers its parent if it is the first of several that want to', async () => {
+    const match = testMatch(trainGame(), {})
+    const players = [await match.join(), await match.join()]
+    const boat = match.room.spawn('boat')
+    const [first] = players.map(({ seat }) => match.room.spawn('seat', { owner: seat, in: boat.id }))
+    players[0].hold({ move: { x: 1, y: 0 } })
+    players[1].hold({ move: { x: -1, y: 0 } })
+    await match.run(1_000)
+    expect(boat.x).toBeGreaterThan(0.5)
+    first.in = NO_ENTITY
+    await match.run(2_000)
+    expect(boat.x).toBeLessThan(-0.5)
+  })
+})
+
+it('a parentRef that some clients would lack is refused', () => {
+  const entities = { pot: { fields: { on: ownerOnly(parentRef()) } } }
+  expect(() => defineGame({ id: 'a', input: {}, entities })).toThrow('pot.on is a parentRef that is ownerOnly')
+})
+
+it.each(Object.keys(WAYS))('children stay on their parents after: %s', async (way) => {
+  const first = trainGame()
+  const yard = new Yard(way === 'upgrade' ? trainGame('two') : first, {}, { game: first, rules: {} })
+  await yard.join('ann')
+  yard.room.spawn('car', { x: 2, on: yard.room.spawn('car', { vx: 5 }).id })
+  yard.rig.run(500)
+  await WAYS[way].go(yard)
+  if (way === 'waking') await yard.join('bob')
+  const before = yard.room.world.car.at(0).x
+  // After an upgrade, the room waits longer for its player.
+  for (let n = 0; n < 30 && yard.room.world.car.at(0).x === before; n++) yard.rig.run(500)
+  const [parent, child] = yard.room.world.car
+  expect(parent.x).toBeGreaterThan(before)
+  expect([child.on, child.x - parent.x]).toEqual([parent.id, 2])
+})
+
+it('a recording of grabs, rides, shots and a teleport replays', async () => {
+  const game = kitchenGame()
+  const onJoin = (room, { seat }) => void room.spawn('cook', { owner: seat })
+  const onCreate = (room) => void [room.spawn('pot'), room.spawn('van')]
+  const match = testMatch(game, { onCreate, onJoin }, { record: true, network: { rttMs: 100 } })
+  const ann = await match.join()
+  ann.hold({ move: { x: 1, y: 0.5 } })
+  for (const name of ['grab', 'drive', 'shoot', 'hurl', 'grab', 'leave']) {
+    ann.press(name)
+    Object.assign(match.room.world.van.at(0), { y: 9 }).teleported()
+    await match.run(300)
+  }
+  const xsOf = ({ pot, cook, van }) => [...pot, ...cook, ...van].map(({ x }) => x)
+  const xs = xsOf(match.room.world)
+  const replay = new Replay(openJournal(match.recording(), game))
+  while (replay.step());
+  expect(xsOf(replay.world.byName)).toEqual(xs)
+})
