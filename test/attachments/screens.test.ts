@@ -1,5 +1,5 @@
 /** Tests what screens draw of entities that are attached to others. */
-import { defineGame, fixed, linear, press, stick } from 'tickmesh'
+import { defineGame, entityRef, fixed, linear, parentRef, press, stick } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { gapsOf, Kitchen, kitchenGame, wayBack } from './kitchen.ts'
@@ -188,6 +188,32 @@ it('a room with a parked passenger goes idle, and wakes when the rules move the 
   kitchen.room.world.van.at(0).x = 8
   await kitchen.lab.run(800)
   expect(frames.at(-1)?.pot[0].x).toBe(8.5)
+})
+
+it.each([
+  ['parentRef is drawn in the van', parentRef, true, []],
+  ['entityRef is reported', entityRef, false, ['Declare passenger.van as parentRef() instead of entityRef().']],
+])('a passenger that copies the place of the van in its %s', async (_, ref, isInside, remedies) => {
+  const place = fixed(-100, 100, 1 / 1024)
+  const game = defineGame({
+    id: 'bus',
+    input: {},
+    entities: {
+      passenger: {
+        fields: { x: place, van: ref() },
+        step: (passenger, _input, ctx) => void (passenger.x = ctx.world.van.get(passenger.van)?.x ?? 0),
+      },
+      van: { fields: { x: place, vx: place }, motion: linear(['x', 'vx']) },
+    },
+  })
+  const onJoin = (room, { seat }) => void room.spawn('passenger', { owner: seat, van: room.spawn('van', { vx: 10 }).id })
+  const lab = new Lab({ game, rules: { onJoin }, seed: 1 })
+  const said: string[] = []
+  let gap = 0
+  const ann = await lab.join({ path: { rttMs: 100 }, report: ({ remedy }) => said.push(remedy) })
+  ann.onFrame(({ passenger, van }) => void (gap = Math.max(gap, Math.abs(passenger.at(0).x - van.at(0).x))))
+  await lab.run(2_500)
+  expect([gap < 0.01, said]).toEqual([isInside, remedies])
 })
 
 describe('with interest', () => {

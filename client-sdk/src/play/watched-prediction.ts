@@ -1,9 +1,10 @@
-/** The prediction of a page in development. It reports fields that it predicts wrongly, presses that come too fast, and platforms that differ. */
+/** The prediction of a page in development. It reports fields that it predicts wrongly, presses that come too fast, entities that should be attached, and platforms that differ. */
 import type { CompiledGame, CompiledPress, FrameHead, SnapshotSource, World } from '@tickmesh/shared/internal'
 import type { ClientHost } from './client-host.ts'
 import type { Finding, Report } from './finding.ts'
 import { type Comparison, rowsOf } from './interference.ts'
 import { Prediction, type PredictionOptions } from './prediction.ts'
+import { Unattached } from './unattached.ts'
 import { WrongFields } from './wrong-fields.ts'
 
 /** A snapshot is compared at most this many ticks after it arrived. */
@@ -17,6 +18,7 @@ export function watchedPrediction(report: Report): typeof Prediction {
   return class WatchedPrediction extends Prediction {
     readonly #snapshots: SnapshotSource & { readonly head?: FrameHead }
     readonly #fields: WrongFields
+    readonly #unattached: Unattached
     /** For each snapshot, the tick of the snapshot before. -1 if the server lacked an input between the two. */
     readonly #earlierTicks = new Int32Array(KEPT_TICKS).fill(-1)
     readonly #tooFast = new Set<CompiledPress>()
@@ -29,6 +31,7 @@ export function watchedPrediction(report: Report): typeof Prediction {
       this.#game = game
       this.#snapshots = snapshots
       this.#fields = new WrongFields(game, seat, options.blocks, report)
+      this.#unattached = new Unattached(game, seat)
     }
 
     override get worlds(): readonly World[] {
@@ -59,6 +62,8 @@ export function watchedPrediction(report: Report): typeof Prediction {
       this.#comparedTick = tick
       if (earlier !== undefined && earlierTick >= this.firstInputTick && !this.isLate)
         this.#fields.compare({ earlier, predicted, snapshot, ticks: tick - earlierTick })
+      const apart = earlier && this.#unattached.find({ earlier, predicted, snapshot, ticks: tick - earlierTick })
+      if (apart !== undefined) report(apart)
       if (earlier !== undefined && !this.#arePlatformsReported && this.worlds.some((world) => world.hasPlatforms)) {
         const finding = findOwnClocks(this.#game, { earlier, predicted, snapshot, ticks: tick - earlierTick })
         this.#arePlatformsReported = finding !== undefined
