@@ -36,7 +36,12 @@ function trainGame(build = 'one') {
         },
       },
       seat: { fields: { number: int(0, 9), in: parentRef({ steers: true }) } },
-      boat: { fields: { x: place, y: place }, motion: (boat, { move }, dt) => void (boat.x += move.x * dt) },
+      boat: {
+        fields: { x: place, y: place },
+        motion(boat, { move }, dt) {
+          boat.x += move.x * dt
+        },
+      },
     },
   })
 }

@@ -39,7 +39,9 @@ export function kitchenGame(options = {}, onShot = (_shot: { x: number; y: numbe
           rides: parentRef({ turns: true }),
         },
         hitbox: circle(0.2),
-        motion: (cook, { move }, dt) => void (cook.x += move.x * 6 * dt),
+        motion(cook, { move }, dt) {
+          cook.x += move.x * 6 * dt
+        },
         step(cook, input, ctx) {
           if (input.leave) cook.drives = cook.rides = NO_ENTITY
           for (const van of ctx.world.van) {

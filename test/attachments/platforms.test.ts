@@ -32,9 +32,9 @@ it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and 
       },
     },
   })
-  let server
+  const rooms = []
   const onCreate = (room) => {
-    server = room
+    rooms.push(room)
     room.setLevel({ ...square(0, 0, 50), platforms: [ferry] })
   }
   const onJoin = (room, { seat }) => {
@@ -54,6 +54,7 @@ it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and 
   await lab.run(1_000)
   frames.length = 0
   await lab.run(2_500)
+  const [server] = rooms
   const across = server.world.player.at(0).x - platformAt(ferry, server.tick / 60).x
   expect(Math.max(...frames.map((frame) => Math.hypot(frame.across - across, frame.up)))).toBeLessThan(0.01)
   expect(new Set(frames.map(({ below }) => below))).toEqual(new Set([4]))

@@ -201,19 +201,22 @@ it.each([
     entities: {
       passenger: {
         fields: { x: place, van: ref() },
-        step: (passenger, _input, ctx) => void (passenger.x = ctx.world.van.get(passenger.van)?.x ?? 0),
+        step(passenger, _input, ctx) {
+          passenger.x = ctx.world.van.get(passenger.van)?.x ?? 0
+        },
       },
       van: { fields: { x: place, vx: place }, motion: linear(['x', 'vx']) },
     },
   })
-  const onJoin = (room, { seat }) => void room.spawn('passenger', { owner: seat, van: room.spawn('van', { vx: 10 }).id })
+  const onJoin = (room, { seat }) =>
+    void room.spawn('passenger', { owner: seat, van: room.spawn('van', { vx: 10 }).id })
   const lab = new Lab({ game, rules: { onJoin }, seed: 1 })
   const said: string[] = []
-  let gap = 0
+  const gaps: number[] = []
   const ann = await lab.join({ path: { rttMs: 100 }, report: ({ remedy }) => said.push(remedy) })
-  ann.onFrame(({ passenger, van }) => void (gap = Math.max(gap, Math.abs(passenger.at(0).x - van.at(0).x))))
+  ann.onFrame(({ passenger, van }) => void gaps.push(Math.abs(passenger.at(0).x - van.at(0).x)))
   await lab.run(2_500)
-  expect([gap < 0.01, said]).toEqual([isInside, remedies])
+  expect([Math.max(...gaps) < 0.01, said]).toEqual([isInside, remedies])
 })
 
 describe('with interest', () => {

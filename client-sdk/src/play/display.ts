@@ -16,15 +16,15 @@ import { Screen } from './screen.ts'
 import type { Smoothing } from './smoothing.ts'
 
 export class Display {
-  readonly playback: Playback
-  readonly screen: Screen
-  readonly smoothing: Smoothing
+  declare readonly playback: Playback
+  declare readonly screen: Screen
+  declare readonly smoothing: Smoothing
   /** The moment at which predicted entities were drawn last, in ticks. */
   drawnTick = 0
-  readonly snapshots: SnapshotRing
-  readonly prediction: Prediction
+  declare readonly snapshots: SnapshotRing
+  declare readonly prediction: Prediction
   /** Draws children, and the bodies of a game with `predict: 'near'`. Spectators see everything in the past, and have none. */
-  readonly near: NearDrawing | undefined
+  declare readonly near: NearDrawing | undefined
   /** The screen of another player. Undefined unless the game is `watchable`. */
   watched: WatchedScreen | undefined
   advancedMs = Number.NaN

@@ -81,9 +81,9 @@ export interface PredictionOptions {
 const MAX_INPUT_DELAY_TICKS = 30
 
 export class Prediction {
-  readonly inputs: InputRing
+  declare readonly inputs: InputRing
   /** The world after simulated ticks, from a little before the newest snapshot on. See `#keptEvery`. */
-  readonly results: SnapshotRing
+  declare readonly results: SnapshotRing
   readonly counts: PredictionCounts = {
     rollbacks: 0,
     resimulatedTicks: 0,
@@ -100,7 +100,7 @@ export class Prediction {
   /** The client predicts at most this far ahead of the newest snapshot. Then it waits for the next one. */
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
-  readonly backlog: PressBacklog | undefined
+  declare readonly backlog: PressBacklog | undefined
   readonly #game: CompiledGame
   readonly #sim: Simulation
   readonly #tentativeSim: Simulation

@@ -38,16 +38,16 @@ const MAX_REST_RESERVE_MS = 5
 const NOTICE_MS = 300
 
 export class RoomClient {
-  readonly snapshots: ReceivedSnapshots
-  readonly prediction: Prediction
-  readonly display: Display
+  declare readonly snapshots: ReceivedSnapshots
+  declare readonly prediction: Prediction
+  declare readonly display: Display
   /** Undefined if the game has no events. */
-  readonly events: EventTracker | undefined
-  readonly latch: InputLatch
-  readonly pressClock: PressClock
-  readonly lead: LeadController
-  readonly timeline: Timeline
-  readonly rest: Rest
+  declare readonly events: EventTracker | undefined
+  declare readonly latch: InputLatch
+  declare readonly pressClock: PressClock
+  declare readonly lead: LeadController
+  declare readonly timeline: Timeline
+  declare readonly rest: Rest
   readonly counts: PlayCounts = createCounts()
   readonly #game: CompiledGame
   readonly #tickMs: number

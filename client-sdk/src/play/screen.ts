@@ -32,18 +32,18 @@ const LEAVING = 2
 export class Screen {
   /** Undefined for a spectator, who predicts nothing. */
   leaving: Leaving | undefined
-  readonly world: World
+  declare readonly world: World
   /** Moves the bodies, children and riders of a composed frame. `next` is the newer predicted world. */
   drawBodies: ((next: Int32Array) => void) | undefined
   readonly #game: CompiledGame
-  readonly past: World
-  readonly present: World
+  declare readonly past: World
+  declare readonly present: World
   readonly #predicts: (view: View, world: World) => boolean
   /**
    * The world of the last display frame. For each of its entities, `#drawnSides` says whether it was drawn in the
    * PRESENT, in the PAST, or LEAVING from one to the other. `#sides` says the same for the frame that is being composed.
    */
-  readonly drawn: Int32Array
+  declare readonly drawn: Int32Array
   #drawnSides: Uint8Array
   #sides: Uint8Array
 
@@ -142,7 +142,7 @@ export class Screen {
       const was = then < countThen && idAt(type, drawn, then) === id ? this.#drawnSides[firstRow + then] : undefined
       // No frame may have shown the entity yet, as when a hidden tab returns.
       const wasPredicted =
-        was === undefined ? inPast && this.#predicts(past.viewAt(rowPast), this.past) : was === PRESENT
+        was === undefined ? inPast && this.#predicts(past.viewAt(rowPast), this.present) : was === PRESENT
       let side = PAST
       let exists = inPast
       if (this.#predicts(inPresent ? present.viewAt(rowPresent) : past.viewAt(rowPast), this.present)) {

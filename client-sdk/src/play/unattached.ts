@@ -33,7 +33,8 @@ export class Unattached {
     for (const child of all.values()) {
       if (child.type.motion || game.attachments?.hasParent(child.type, comparison.snapshot, child.snapshot)) continue
       for (const { name, field, offset } of child.type.fields) {
-        const parent = field.kind === 'entityRef' ? all.get(comparison.snapshot[offset + child.snapshot] ?? 0) : undefined
+        const parent =
+          field.kind === 'entityRef' ? all.get(comparison.snapshot[offset + child.snapshot] ?? 0) : undefined
         if (parent === undefined || (child.owner === this.#seat) === (parent.owner === this.#seat)) continue
         if (!follows(child, parent, comparison)) continue
         const ticks = (before.get(`${child.id} ${name}`) ?? 0) + comparison.ticks
@@ -54,7 +55,11 @@ function follows(child: Rows, parent: Rows, comparison: Comparison): boolean {
   }
   const precision = Math.max(0, ...child.type.fields.filter(isPosition).map(({ field }) => field.step))
   const way = wayOf(child)
-  return Math.hypot(...way) > 8 * precision && distanceBetween(way, wayOf(parent)) <= 2 * precision && wayOf(parent).length > 0
+  return (
+    Math.hypot(...way) > 8 * precision &&
+    distanceBetween(way, wayOf(parent)) <= 2 * precision &&
+    wayOf(parent).length > 0
+  )
 }
 
 function findingOf(field: string, child: string, parent: string): Finding {

@@ -27,4 +27,3 @@ export interface Display extends NearFrame {
     ): void
   }
 }
-

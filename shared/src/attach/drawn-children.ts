@@ -1,11 +1,12 @@
 /** Puts the children of a display frame on their parents. */
-import type { Display } from './display.ts'
+
 import { COLUMN_ID, HEADER_COUNTS } from '../game/compiled.ts'
 import type { NearDrawing, NearFrame } from '../game/near.ts'
 import type { World } from '../world/world.ts'
+import type { Display } from './display.ts'
 import { columnOf, type Kind, parentIdOf, parentIn, type Ref, refOf, rowIn } from './family.ts'
-import type { Relations } from './relations.ts'
 import { addOffsets } from './offsets.ts'
+import type { Relations } from './relations.ts'
 
 export class DrawnChildren implements NearDrawing {
   readonly #relations: Relations
@@ -60,7 +61,8 @@ export class DrawnChildren implements NearDrawing {
         const child = present.find(id)
         const parent = present.find(parentId)
         const isAhead = child !== undefined && this.#relations.isAhead(child, prediction.seat, present)
-        if (isAhead === (parent !== undefined && this.#relations.isRootAhead(parent, prediction.seat, present))) continue
+        if (isAhead === (parent !== undefined && this.#relations.isRootAhead(parent, prediction.seat, present)))
+          continue
         addOffsets(this.#display, kind.type, id, row, -1)
         smoothing.onSwitch(kind.type, id, drawn, then, world.ints, row, !isAhead)
         addOffsets(this.#display, kind.type, id, row, 1)

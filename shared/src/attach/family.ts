@@ -1,7 +1,8 @@
 /** A game's `parentRef` fields, and the numbering of its entities. It never changes. */
-import type { ParentField } from '../game/parent-field.ts'
+
 import { wrong } from '../game/checks.ts'
 import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled.ts'
+import type { ParentField } from '../game/parent-field.ts'
 import type { Up } from '../game/up.ts'
 import { findRow } from '../world/rows.ts'
 import { PoseFields } from './pose.ts'

@@ -25,5 +25,4 @@ class GameAttachments extends Relations implements CompiledAttachments {
   screenFor(display: Display, near: NearDrawing | undefined): NearDrawing {
     return new DrawnChildren(this, display, near)
   }
-
 }

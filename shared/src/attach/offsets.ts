@@ -1,7 +1,8 @@
 /** Applies or takes back the offsets with which a display smooths an entity. */
-import type { Display } from './display.ts'
+
 import type { CompiledEntity, CompiledField } from '../game/compiled.ts'
 import { wrapRawAngle } from '../game/quantize.ts'
+import type { Display } from './display.ts'
 
 /** `row` is the entity's row in the drawn world. A `sign` of -1 takes the offsets back. */
 export function addOffsets(

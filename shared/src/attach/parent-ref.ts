@@ -1,7 +1,7 @@
 /** The field that attaches an entity to another. */
 import { checkOptions } from '#check-options'
-import type { ParentField } from '../game/parent-field.ts'
 import { type EntityId, entityRef, type Field } from '../game/field.ts'
+import type { ParentField } from '../game/parent-field.ts'
 import { attachmentsOf } from './game-attachments.ts'
 
 /**

@@ -4,8 +4,8 @@ import type { StepObserver } from '../sim/step-observer.ts'
 import { copyRow } from '../world/rows.ts'
 import { discardPlaces, type View, type World } from '../world/world.ts'
 import { refOf, rowIn } from './family.ts'
-import type { Relations } from './relations.ts'
 import { Move } from './pose.ts'
+import type { Relations } from './relations.ts'
 import type { WorldLinks } from './world-links.ts'
 
 export class SeenChildren implements StepObserver {
@@ -44,7 +44,8 @@ export class SeenChildren implements StepObserver {
     const { drawn } = seen
     this.#drawn = out
     seen.drawn = (entity) =>
-      (entity.ints === this.#live.ints && this.#seenChild(entity, seen.moment, this.#relations.seatOf(seen.viewer), out)) ||
+      (entity.ints === this.#live.ints &&
+        this.#seenChild(entity, seen.moment, this.#relations.seatOf(seen.viewer), out)) ||
       drawn(entity)
   }
 
@@ -57,7 +58,8 @@ export class SeenChildren implements StepObserver {
       const at = links.children[n] as number
       const view = live.table(this.#relations.family.kindAt(at).type.index).get(links.idAt(at))
       const isAhead = view !== undefined && this.#relations.isAhead(view, seat, live)
-      if (isAhead || !this.#relations.put(seen, links, at, this.#relations.played)) this.#relations.put(seen, links, at, live)
+      if (isAhead || !this.#relations.put(seen, links, at, this.#relations.played))
+        this.#relations.put(seen, links, at, live)
     }
   }
 

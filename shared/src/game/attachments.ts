@@ -53,4 +53,3 @@ export interface Attachments {
   /** Lag compensation calls this before it moves bodies away from the moment of playback. */
   keepPlayback(seen: object): void
 }
-

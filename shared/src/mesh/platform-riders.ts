@@ -2,8 +2,9 @@
  * A screen draws platforms in the present, and other players in the past. This moves each of them that is on or above a
  * platform along with it to the present, as a child is drawn on its parent. Lag compensation does the same.
  */
-import { addOffsets } from '../attach/offsets.ts'
+
 import type { Display } from '../attach/display.ts'
+import { addOffsets } from '../attach/offsets.ts'
 import type { Riders } from '../game/attachments.ts'
 import { COLUMN_ID, type CompiledEntity, type CompiledField, HEADER_COUNTS } from '../game/compiled.ts'
 import type { TickInputs } from '../sim/tick-inputs.ts'

@@ -60,13 +60,13 @@ export class Context {
   droppedCommands = 0
   /** @internal */
   readonly observers: StepObserver[] = []
-  readonly game: CompiledGame
+  declare readonly game: CompiledGame
   // Servers that keep a copy of the room need the next five values to go on with the same random numbers and ids.
   seat = 0
   draws = 0
   secretDraws = 0
-  readonly spawned: Uint8Array
-  readonly emitted: Uint8Array
+  declare readonly spawned: Uint8Array
+  declare readonly emitted: Uint8Array
   /** The entity whose step runs. */
   entityId = 0
   #tick = 0

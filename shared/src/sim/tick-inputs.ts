@@ -14,16 +14,16 @@ export class TickInputs {
    * How often each button was pressed in this tick, at index `seat * game.presses.length + press`. Then follow the values
    * of these presses. They are not in the world, so no snapshot can show them to other players.
    */
-  readonly pressed: Int32Array
+  declare readonly pressed: Int32Array
   /** For each seat, how often its player has pressed buttons since it took the seat, including this tick. */
-  readonly pressTotals: Int32Array
+  declare readonly pressTotals: Int32Array
   /** For each seat with a press: how many ticks after the tick of its input the press is applied. */
-  readonly lateTicks: Int32Array
+  declare readonly lateTicks: Int32Array
   /** False if this tick's steps have used something that journals lack. Standbys and recordings then get its result. */
   isRepeatable = true
   /** True if these inputs come from a journal, which an earlier release may have written. */
   isReplayed = false
-  readonly stamps: Int32Array
+  declare readonly stamps: Int32Array
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: Origin | undefined
   /** Called before a step gets an entity as its screen drew it. */

@@ -60,7 +60,7 @@ export class DrawnApart {
           'DRAWN_APART',
           `entities.${names[1]}`,
           `An entity of type "${names[1]}" moves with one of type "${names[0]}" on the server, but a screen draws them up to ${distanceText(gap)} units out of place, because it shows them at different times.`,
-          "Let clients predict both or neither: set `predict` in defineGame, for example to 'all'.",
+          'Attach one to the other with a parentRef() field. Or let clients predict both or neither: set `predict` in defineGame.',
         )
   }
 

@@ -62,6 +62,8 @@ export class Problems {
 
   /** Adds what a player's client has found. Each client finds the same, with other values. */
   readonly report = (finding: Omit<Problem, 'level'>): void => {
+    // The command compares the screens itself, and `checkGame` leaves that out.
+    if (finding.code === 'DRAWN_APART') return
     const isKnown = this.list.some(({ code, where }) => code === finding.code && where === finding.where)
     if (!isKnown) this.add({ level: 'warning', ...finding })
   }
