@@ -20,7 +20,7 @@ function build() {
   const ring = new SnapshotRing(64, pond.worldInts)
   const present = worldWithBoatAt(40)
   const next = worldWithBoatAt(41)
-  const prediction = { tick: 40, present, predicts: () => true, tentative: () => next }
+  const prediction = { tick: 40, present, worlds: [], predicts: () => true, tentative: () => next }
   const display = new Display(pond, ring, prediction as unknown as Prediction, new Smoothing(pond), false)
   const receive = (tick: number, nowMs: number) => {
     ring.put(tick, worldWithBoatAt(tick))
