@@ -3,8 +3,8 @@ import { angle, bool, circle, cos, defineGame, fixed, int, NO_ENTITY, parentRef,
 import { Lab } from 'tickmesh/testing/advanced'
 
 const place = fixed(-500, 500, 1 / 1024)
-export const HAND = 0.5
-export const SEAT = 1
+const HAND = 0.5
+const SEAT = 1
 
 export function kitchenGame(options = {}, onShot = (_shot: { x: number; y: number; hit: number }) => {}) {
   return defineGame({
@@ -75,7 +75,7 @@ export function kitchenGame(options = {}, onShot = (_shot: { x: number; y: numbe
 }
 
 type Things = Record<string, number>[]
-export interface Frame {
+interface Frame {
   readonly pot: Things
   readonly cook: Things
   readonly van: Things

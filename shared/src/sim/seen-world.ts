@@ -108,7 +108,7 @@ export class SeenWorld {
   /** The entity that `ctx.seenBy` was called with. */
   declare viewer: View
   tick = 0
-  /** Returns one of the viewer's entities as its screen drew it. */
+  /** @internal Returns one of the viewer's entities as its screen drew it. */
   declare drawn: (entity: View) => View
   /** Undefined if the game has no hitbox. Its pages then do not load that code. */
   readonly #finder: HitFinder | undefined
