@@ -1,5 +1,5 @@
 /** What `tickmesh check` says about the screens: each faulty game beside its fixed twin. */
-import { defineGame, defineRules, entityRef, fixed, float32, int, linear, type Shape, stick } from 'tickmesh'
+import { defineGame, defineRules, entityRef, fixed, float32, int, linear, parentRef, type Shape, stick } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { type CheckedGame, checkGame, checkWithCopies } from '../../src/check/check-game.ts'
 import { Problems } from '../../src/check/problem.ts'
@@ -28,10 +28,11 @@ interface Towing {
   readonly lags?: boolean
   /** The trailer swings around the tractor. */
   readonly swings?: boolean
+  readonly isAttached?: boolean
 }
 
 /** Each player drives a tractor, whose trailer has no owner. */
-function towing({ predict, lags = false, swings = false }: Towing) {
+function towing({ predict, lags = false, swings = false, isAttached = false }: Towing) {
   const game = defineGame({
     id: 'towing',
     tickRate: 20,
@@ -51,7 +52,7 @@ function towing({ predict, lags = false, swings = false }: Towing) {
         },
       },
       trailer: {
-        fields: { ...at, tractor: entityRef() },
+        fields: { ...at, tractor: isAttached ? parentRef() : entityRef() },
         step(trailer, _input, { world, tick }) {
           const tractor = world.tractor.get(trailer.tractor)
           if (tractor === undefined) return
@@ -73,9 +74,10 @@ function towing({ predict, lags = false, swings = false }: Towing) {
 describe('entities that move together on the server', () => {
   it.for<Towing>([{}, { lags: true }, { swings: true }])('are named if a screen draws them apart: %o', async (how) => {
     const found = await findings(towing(how))
-    expect(found).toMatchObject(warning('DRAWN_APART', 'trailer', 'predict'))
+    expect(found).toMatchObject(warning('DRAWN_APART', 'trailer', 'parentRef()'))
     expect(found[0]?.message).toContain('"trailer" moves with one of type "tractor"')
     expect(await findings(towing({ ...how, predict: 'all' }))).toEqual([])
+    expect(await findings(towing({ ...how, isAttached: true }))).toEqual([])
   })
 
   it('are not named if they only go side by side', async () => {
