@@ -1,5 +1,6 @@
 /** Tests what screens draw of entities that are attached to others. */
-import { defineGame, entityRef, fixed, linear, parentRef, press, stick } from 'tickmesh'
+import { defineBots, defineGame, entityRef, fixed, linear, parentRef, press, stick, watchable } from 'tickmesh'
+import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { gapsOf, Kitchen, kitchenGame, wayBack } from './kitchen.ts'
@@ -217,6 +218,36 @@ it.each([
   ann.onFrame(({ passenger, van }) => void gaps.push(Math.abs(passenger.at(0).x - van.at(0).x)))
   await lab.run(2_500)
   expect([Math.max(...gaps) < 0.01, said]).toEqual([isInside, remedies])
+})
+
+it('a kill cam shows a passenger in the van that the watched player drives', async () => {
+  const kitchen = new Kitchen(kitchenGame({ watch: watchable() }))
+  const [ann, bob, cat] = [await kitchen.join(200), await kitchen.join(20), await kitchen.join(20)]
+  ann.room.press('drive')
+  bob.room.press('ride')
+  ann.move.x = 1
+  kitchen.room.players.get(3).watch(kitchen.room.players.get(1))
+  await kitchen.lab.run(1_000)
+  cat.frames.length = 0
+  await kitchen.lab.run(500)
+  expect(gapsOf(cat.frames).length).toBeGreaterThan(40)
+  expect(Math.max(...gapsOf(cat.frames))).toBeLessThan(0.01)
+})
+
+it('a direct bot sees itself in the van that it rides', async () => {
+  const game = kitchenGame()
+  const gaps: number[] = []
+  const play = ({ view }) => {
+    gaps.push(...gapsOf([{ pot: [], cook: [...view.cook], van: [...view.van] }]))
+    return { ride: true }
+  }
+  const onCreate = (room) => void room.spawn('van', { cruise: 10 })
+  const onJoin = (room, { seat }) => void room.spawn('cook', { owner: seat })
+  const match = testMatch(game, { onCreate, onJoin }, { bots: defineBots(game, { fill: 2, direct: true, play }) })
+  await match.join()
+  await match.run(2_000)
+  expect(gaps.length).toBeGreaterThan(20)
+  expect(Math.max(...gaps)).toBeLessThan(0.01)
 })
 
 describe('with interest', () => {

@@ -12,7 +12,7 @@ import { round, sum, sumEach } from '../figures.ts'
 import { problemText } from '../problem-text.ts'
 import { figuresTable, finish, heading, progress, table } from '../report.ts'
 import { parseFaults, parseNames } from './fault-names.ts'
-import { FEATURES } from './game/feature-names.ts'
+import { ALL_FEATURES } from './game/feature-names.ts'
 import { foldHashes, type Played, playSeeds } from './many-runs.ts'
 import { pairsOf, showPairs } from './pairs.ts'
 import { PLAY_COUNTS, type PlayCounts } from './play/play-counts.ts'
@@ -260,7 +260,7 @@ async function main(): Promise<void> {
     ...(machines !== undefined && { machines }),
     minutes: numberOf('minutes', values.minutes, 0.1, MAX_MINUTES, false),
     faults: parseFaults(values.faults),
-    features: values.features === undefined ? undefined : parseNames('features', FEATURES, values.features),
+    features: values.features === undefined ? undefined : parseNames('features', ALL_FEATURES, values.features),
     hasAuthority: values.authority,
     isSingle: values.single,
     hasVersions: values.versions,

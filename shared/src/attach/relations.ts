@@ -1,7 +1,7 @@
 /**
- * Says at which time the parents and children of a game are shown. A screen chooses past or present for each entity, and then puts each child
- * on its parent: its place *on* the parent is from its own time, and the parent's place is as drawn. Lag compensation does
- * the same.
+ * Says at which time the parents and children of a game are shown. A screen chooses past or present for each entity, and
+ * then puts each child on its parent: its place *on* the parent is from its own time, and the parent's place is as drawn.
+ * Lag compensation, bots and kill cams do the same.
  */
 import { COLUMN_ID, type CompiledEntity, HEADER_COUNTS, type PredictRule } from '../game/compiled.ts'
 import { saveWorld } from '../world/live-rows.ts'
@@ -119,6 +119,16 @@ export class Relations {
     parent.pose.read(world.ints, parentAt - parent.first, turns, this.#move.to)
     child.pose.follow(parent.pose, ints, row, this.#move, world.ints, at - child.first)
     return true
+  }
+
+  putAll(world: World, seat: number, past: Int32Array, present: Int32Array): void {
+    world.adopt()
+    const links = this.linksOf(world)
+    for (let n = 0; n < links.count; n++) {
+      const at = links.children[n] as number
+      if (!(this.isAhead(links.viewAt(at), seat, world) && this.put(world, links, at, present)))
+        this.put(world, links, at, past)
+    }
   }
 
   keepPlayback(seen: World): void {

@@ -50,6 +50,8 @@ export interface Attachments {
   isWritable(entity: object, seat: number): boolean
   /** Mends the children of `out`, which was interpolated between two snapshots, or extrapolated if they are the same. */
   mixed(out: object, older: Int32Array, newer: Int32Array): void
+  /** Puts the children of a view that the server has composed for `seat` on their parents. */
+  putAll(world: object, seat: number, past: Int32Array, present: Int32Array): void
   /** Lag compensation calls this before it moves bodies away from the moment of playback. */
   keepPlayback(seen: object): void
 }

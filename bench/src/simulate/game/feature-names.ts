@@ -24,8 +24,10 @@ const SHARES = {
   watch: 0.35,
 } as const
 
-export type FeatureName = keyof typeof SHARES
-export const FEATURES = Object.keys(SHARES) as readonly FeatureName[]
+export type FeatureName = keyof typeof SHARES | 'attachments'
+export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
+/** No seed chooses `attachments`, because that would change the runs in which the seeded bugs are found. */
+export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments']
 
 export interface FeatureChoice {
   /** If left out, the seed chooses. */
@@ -38,7 +40,7 @@ export interface FeatureChoice {
 
 export function featuresOf(seed: number, { features, hasVersions, hasSaves }: FeatureChoice): FeatureName[] {
   const random = new SeededRandom(hash32(seed, 0xfea7, 0, 0))
-  const chosen = features ?? FEATURES.filter((name) => random.next() < SHARES[name])
+  const chosen: readonly FeatureName[] = features ?? FEATURES.filter((name) => random.next() < SHARES[name])
   const isAdded = (name: FeatureName) => (name === 'versions' ? hasVersions : name === 'saves' && hasSaves)
-  return FEATURES.filter((name) => chosen.includes(name) || isAdded(name))
+  return ALL_FEATURES.filter((name) => chosen.includes(name) || isAdded(name))
 }

@@ -3,6 +3,7 @@ import { defineGame, type Game } from '@tickmesh/shared'
 import { type BuildName, buildOf } from './builds.ts'
 import { type Feature, type MakeFeature, merge } from './feature.ts'
 import type { FeatureName } from './feature-names.ts'
+import { attachments } from './features/attachments.ts'
 import { belongings } from './features/belongings.ts'
 import { bodies } from './features/bodies.ts'
 import { core } from './features/core.ts'
@@ -52,6 +53,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   // The other features' steps must be done with a hero before it is replaced.
   deaths: [deaths],
   watch: [watch],
+  attachments: [attachments],
 }
 
 export function makeGame(

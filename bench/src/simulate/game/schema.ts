@@ -9,6 +9,7 @@ import {
   level,
   list,
   ownerOnly,
+  parentRef,
   press,
   type ReadonlyWorldView,
   record,
@@ -163,6 +164,12 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
     // A hero may be replaced twice in a tick, and despawned entities keep their rows until it ends.
     deaths: { entities: { hero: { max: 3 * SEATS } } },
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
+    attachments: {
+      entities: {
+        cart: { max: 1, fields: { x: place(), y: place() } },
+        load: { max: 1, fields: { x: place(), y: place(), on: parentRef() } },
+      },
+    },
   }
 }
 

@@ -154,6 +154,8 @@ export class PastScreens implements EventSource {
     this.#copySeats(truth)
     for (let index = 0; index < this.#layout.types.length; index++)
       this.#mergeTable(this.#layout.types[index] as TypePlan, truth, screen, tick)
+    this.world.level = this.#seen.level
+    this.#game.attachments?.putAll(this.world, screen.seat, this.#seen.ints, truth)
     this.#listEvents(screen, tick)
     return true
   }

@@ -83,6 +83,7 @@ export class BotView {
     for (let index = 0; index < game.entities.length; index++)
       this.#mergeTable(game.entities[index] as CompiledEntity, past, composed)
     this.world.load(composed)
+    game.attachments?.putAll(this.world, this.#player.seat, past, this.#match.sim.world.ints)
     return true
   }
 
