@@ -24,13 +24,14 @@ export class Crease {
 
   /** Makes the shape's deepest wall the first one. The walker must be pushed out of it before `meet`. */
   begin(shape: WalkerShape): void {
-    this.#outX = shape.outX
-    this.#outZ = shape.outZ
-    this.#lean = shape.lean
+    this.#outX = shape.contact.outX
+    this.#outZ = shape.contact.outZ
+    this.#lean = shape.contact.lean
   }
 
   /** Takes the shape's deepest wall as the second one. A walker stands in a walkable crease, and slides down a steep one. */
-  meet({ outX, outZ, lean, depth, steepest }: WalkerShape): 'none' | 'walkable' | 'steep' {
+  meet({ contact, steepest }: WalkerShape): 'none' | 'walkable' | 'steep' {
+    const { outX, outZ, lean, depth } = contact
     if (this.#outX * outX + this.#outZ * outZ >= 0 || this.#lean + lean < LEAST_LEAN) return 'none'
     // The crease runs along the cross product of the two normals, each of which is (outX, lean, outZ).
     const lineX = this.#lean * outZ - this.#outZ * lean

@@ -135,7 +135,7 @@ export class Stride {
     if (wantedHeight > height + shape.slack) {
       this.#lookAround(fixed)
       shape.findDeepestWall(this.#near)
-      if (shape.depth > (shape.radius - shape.innerRadius) / 2) shape.height = height
+      if (shape.contact.depth > (shape.radius - shape.innerRadius) / 2) shape.height = height
     }
     const most = CROUCH_SPEED * shape.radius * this.dt
     shape.height = Math.min(Math.max(shape.height, height - most), height + most)
@@ -285,7 +285,7 @@ export class Stride {
       if (isOnFloor) shape.y = shape.floor
       if (shape.ceiling <= shape.y + shape.step + shape.slack) return false
       shape.findDeepestWall(near)
-      const isPushed = this.isRevised && shape.depth > 0 && !(isInCrease && shape.depth <= shape.slack)
+      const isPushed = this.isRevised && shape.contact.depth > 0 && !(isInCrease && shape.contact.depth <= shape.slack)
       if (isPushed) shape.findLean()
       const kind = isPushed && pushes > 0 ? crease.meet(shape) : 'none'
       if (isPushed) crease.begin(shape)
@@ -306,7 +306,10 @@ export class Stride {
         }
       }
       // A walker that runs against a wall gets no slack, or it would shake. A walker that stands is left in peace.
-      if (shape.depth <= shape.slack && (shape.depth === 0 || pushes > 0 || (shape.way === 0 && !feelsWalls))) {
+      if (
+        shape.contact.depth <= shape.slack &&
+        (shape.contact.depth === 0 || pushes > 0 || (shape.way === 0 && !feelsWalls))
+      ) {
         this.x = near.x
         this.y = shape.y
         this.z = near.z
@@ -322,12 +325,12 @@ export class Stride {
         wayX += crease.x
         wayZ += crease.z
       } else {
-        wayX += shape.outX * shape.depth
-        wayZ += shape.outZ * shape.depth
+        wayX += shape.contact.outX * shape.contact.depth
+        wayZ += shape.contact.outZ * shape.contact.depth
       }
-      const against = Math.min(0, vx * shape.outX + vz * shape.outZ)
-      vx -= against * shape.outX
-      vz -= against * shape.outZ
+      const against = Math.min(0, vx * shape.contact.outX + vz * shape.contact.outZ)
+      vx -= against * shape.contact.outX
+      vz -= against * shape.contact.outZ
     }
     return false
   }
@@ -341,7 +344,7 @@ export class Stride {
     this.#lookAround(fixed)
     shape.findDeepestWall(this.#near)
     shape.findLean()
-    this.grounded = shape.depth > 0 && shape.depth <= this.#give * Math.min(1, 2 * shape.lean)
+    this.grounded = shape.contact.depth > 0 && shape.contact.depth <= this.#give * Math.min(1, 2 * shape.contact.lean)
     if (this.grounded) return
     exits.fromX = x
     exits.fromY = this.#near.middle
@@ -368,12 +371,12 @@ export class Stride {
     this.#lookAround(fixed)
     shape.findDeepestWall(this.#near)
     this.vx = this.vy = this.vz = 0
-    const { wall, distance } = shape
+    const { wall, distance } = shape.contact
     if (wall === undefined) return
     if (distance > 0 || wall.steepness > shape.steepest) {
-      const push = Math.min(shape.depth, distance / 2 + (shape.radius - shape.innerRadius) / 2)
-      this.x += shape.outX * push
-      this.z += shape.outZ * push
+      const push = Math.min(shape.contact.depth, distance / 2 + (shape.radius - shape.innerRadius) / 2)
+      this.x += shape.contact.outX * push
+      this.z += shape.contact.outZ * push
     } else if (wall.low < this.#near.middle) this.y += this.#give
   }
 }

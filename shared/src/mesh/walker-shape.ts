@@ -6,6 +6,17 @@
 import type { MeshPart } from './mesh-part.ts'
 import type { NearTriangle, NearTriangles } from './near-triangles.ts'
 
+class WallContact {
+  /** How far the deepest wall reaches into the cylinder, how far it is from the axis, and the direction away from it. */
+  depth = 0
+  distance = 0
+  outX = 0
+  outZ = 0
+  wall: NearTriangle | undefined = undefined
+  /** How far that wall recedes for each unit that the walker rises. 0 if it is upright. */
+  lean = 0
+}
+
 export class WalkerShape {
   /** The height of the feet. */
   y = 0
@@ -29,14 +40,8 @@ export class WalkerShape {
   ground: MeshPart | undefined = undefined
   ceiling = 0
 
-  /** How far the deepest wall reaches into the cylinder, how far it is from the axis, and the direction away from it. */
-  depth = 0
-  distance = 0
-  outX = 0
-  outZ = 0
-  wall: NearTriangle | undefined = undefined
-  /** How far that wall recedes for each unit that the walker rises. 0 if it is upright. */
-  lean = 0
+  /** The result of `findDeepestWall` and `findLean`. */
+  readonly contact = new WallContact()
 
   /** The results of `#touch`: the height of the touched point, and that of the feet or the head. */
   #touchY = 0
@@ -118,31 +123,32 @@ export class WalkerShape {
   findDeepestWall({ list, count }: NearTriangles): void {
     const bottom = this.y + this.step + this.slack
     const top = this.y + this.height - this.slack
-    this.depth = 0
-    this.wall = undefined
+    this.contact.depth = 0
+    this.contact.wall = undefined
     for (let index = 0; index < count; index++) {
       const triangle = list[index] as NearTriangle
-      if (triangle.high <= bottom || triangle.low >= top || this.radius - triangle.gap <= this.depth) continue
+      if (triangle.high <= bottom || triangle.low >= top || this.radius - triangle.gap <= this.contact.depth) continue
       this.#meetOutline(triangle, this.#cut(triangle))
     }
   }
 
   /** Measures `lean`, by lifting the cylinder a little. That also holds where it touches an edge, and not a face. */
   findLean(): void {
-    const { wall, y, depth, distance, outX, outZ } = this
-    this.lean = 0
+    const { y } = this
+    const { wall, depth, distance, outX, outZ } = this.contact
+    this.contact.lean = 0
     if (wall === undefined) return
     const lift = this.slack / 64
     this.y += lift
     const size = this.#cut(wall)
-    this.depth = -this.radius
+    this.contact.depth = -this.radius
     this.#meetOutline(wall, size)
-    if (size > 0) this.lean = (depth - this.depth) / lift
+    if (size > 0) this.contact.lean = (depth - this.contact.depth) / lift
     this.y = y
-    this.depth = depth
-    this.distance = distance
-    this.outX = outX
-    this.outZ = outZ
+    this.contact.depth = depth
+    this.contact.distance = distance
+    this.contact.outX = outX
+    this.contact.outZ = outZ
   }
 
   /** Writes the triangle's outline, and returns how many numbers it has. */
@@ -196,16 +202,16 @@ export class WalkerShape {
     if (distance < 1e-9 || (allTurns > 1e-9 && Math.abs(turn) > allTurns * (1 - 1e-9))) distance = 0
     let depth = this.radius - distance
     if (triangle.steepness <= this.steepest) depth = this.innerRadius - distance
-    if (depth <= this.depth) return
+    if (depth <= this.contact.depth) return
     if (distance === 0) {
       nearX = -triangle.normalX
       nearZ = -triangle.normalZ
     }
     const length = Math.sqrt(nearX * nearX + nearZ * nearZ) + 1e-100
-    this.wall = triangle
-    this.depth = depth
-    this.distance = distance
-    this.outX = -nearX / length
-    this.outZ = -nearZ / length
+    this.contact.wall = triangle
+    this.contact.depth = depth
+    this.contact.distance = distance
+    this.contact.outX = -nearX / length
+    this.contact.outZ = -nearZ / length
   }
 }
