@@ -1,5 +1,5 @@
 /** Tests that other players stand on a mesh's moving platform, on the screen and for shots. */
-import { bool, defineGame, fixed, int, level, platformAt, press, solidMesh, stick, walk } from 'tickmesh'
+import { bool, defineGame, fixed, int, level, parentRef, platformAt, press, solidMesh, stick, walk } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
 
@@ -68,4 +68,62 @@ it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and 
   move.x = 1
   await lab.run(1_200)
   expect(Math.max(...frames.slice(1).map(({ x }, n) => Math.abs(x - frames[n].x)))).toBeLessThan(0.45)
+})
+
+/** A monster that only the server steps stands on the ferry, and wears a hat. Returns both as drawn and as judged. */
+async function shootAtMonster(revision?: number) {
+  const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) }
+  const stand = (entity, ctx) => {
+    entity.tick = ctx.tick
+    walk(entity, ctx.dt, solidMesh(ctx.level), { radius: 0.4, height: 1.8 })
+  }
+  const placesIn = ({ monster, hat }) => [monster.at(0)?.x, hat.at(0)?.x]
+  const result = { drawn: [0], judged: [0], across: 0 }
+  const game = defineGame({
+    id: 'ferry',
+    up: 'y',
+    level: level(),
+    input: { shoot: press() },
+    entities: {
+      monster: { fields: walker, step: (monster, _input, ctx) => stand(monster, ctx) },
+      hat: { fields: { x: place, y: place, z: place, wearer: parentRef() } },
+      player: {
+        fields: walker,
+        step(player, { shoot }, ctx) {
+          stand(player, ctx)
+          if (shoot && !ctx.predicting) result.judged = placesIn(ctx.seenBy(player).world)
+        },
+      },
+    },
+  })
+  const onCreate = (room) => {
+    room.setLevel({ ...square(0, 0, 50), platforms: [ferry] })
+    const monster = room.spawn('monster', { y: 5.05 })
+    room.spawn('hat', { y: 7, wearer: monster.id })
+    if (revision !== undefined) monster.world.physicsRevision = revision
+  }
+  const onJoin = (room, { seat }) => void room.spawn('player', { owner: seat, x: 20 })
+  const lab = new Lab({ game, rules: { onCreate, onJoin }, seed: 1 })
+  const ann = await lab.join({ path: { rttMs: 200 } })
+  let last = result
+  ann.onFrame((view, { tick }) => {
+    last = { ...result, drawn: placesIn(view), across: (view.monster.at(0)?.x ?? 0) - platformAt(ferry, tick / 60).x }
+  })
+  await lab.run(1_000)
+  const { drawn, across } = last
+  ann.press('shoot')
+  await lab.run(300)
+  return { across, errors: drawn.map((x, n) => Math.abs(x - result.judged[n])) }
+}
+
+it('a rider that no client predicts, and its child, are drawn and rewound on the platform', async () => {
+  const { across, errors } = await shootAtMonster()
+  for (const error of errors) expect(error).toBeLessThan(4 / 60)
+  expect(Math.abs(across)).toBeLessThan(0.2)
+})
+
+it('in the room of an earlier release, riders stay in the past, where that release judges them', async () => {
+  const { across, errors } = await shootAtMonster(1)
+  for (const error of errors) expect(error).toBeLessThan(4 / 60)
+  expect(Math.abs(across)).toBeGreaterThan(0.5)
 })

@@ -29,8 +29,6 @@ export class SeenChildren implements StepObserver {
     const seat = this.#relations.seatOf(viewer)
     if (this.#drawn === undefined) this.#drawChildren(seen)
     if (this.#loads !== moment.loads) {
-      // With 'near', that was done before the bodies were moved.
-      if (live.game.predict !== 'near') this.#relations.keepPlayback(moment)
       this.#rewind(moment, live, seat)
       this.#loads = moment.loads
     }

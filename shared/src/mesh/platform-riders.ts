@@ -7,6 +7,7 @@ import type { Display } from '../attach/display.ts'
 import { addOffsets } from '../attach/offsets.ts'
 import type { Riders } from '../game/attachments.ts'
 import { COLUMN_ID, type CompiledEntity, type CompiledField, HEADER_COUNTS } from '../game/compiled.ts'
+import { WALK_REVISION } from '../game/physics.ts'
 import type { TickInputs } from '../sim/tick-inputs.ts'
 import { FRACTION_ONE } from '../world/interpolate.ts'
 import { RowView } from '../world/row-view.ts'
@@ -30,7 +31,8 @@ const shift = /* @__PURE__ */ new Float64Array(3)
 
 interface WalkerType {
   readonly axes: readonly CompiledField[]
-  /** As `walk` was last given them. */
+  hasWalked: boolean
+  /** As `walk` was last given them: for this type, or else for any. */
   solid: SolidMesh
   radius: number
   height: number
@@ -44,37 +46,35 @@ export function noteRider(
 ): void {
   if (!(walker instanceof RowView && walker.world instanceof World)) return
   const { world } = walker
-  world.riders ??= new PlatformRiders(world)
+  // The server may be of an earlier release, which judges riders in the past.
+  if (world.physicsRevision < WALK_REVISION) return
+  world.riders ??= new PlatformRiders(world, solid)
   if (world.riders instanceof PlatformRiders) world.riders.note(walker as View, solid, size)
 }
 
 class PlatformRiders implements Riders {
   readonly #world: World
-  /** By the index of the entity type. Undefined for a type that has not walked in this world. */
-  readonly #types: (WalkerType | undefined)[] = []
+  /** By the index of the entity type. A client does not step all types that walk, so the fields decide which these are. */
+  readonly #types: readonly (WalkerType | undefined)[]
   /** On a screen: the platform on which each rider was drawn in the last frame, and in this one. */
   #drawnOn = new Map<number, MeshPart>()
   #drawing = new Map<number, MeshPart>()
 
-  constructor(world: World) {
+  constructor(world: World, solid: SolidMesh) {
     this.#world = world
+    this.#types = world.game.entities.map((type) => walkerTypeOf(type, solid))
   }
 
   note(walker: View, solid: SolidMesh, size: { readonly radius: number; readonly height: number }): void {
     const { type } = this.#world.byName[walker.type] as Table
-    const known = this.#types[type.index] ?? this.#add(type, solid)
-    known.solid = solid
-    known.radius = size.radius
-    known.height = size.height
-  }
-
-  #add({ fields, index }: CompiledEntity, solid: SolidMesh): WalkerType {
-    const axes = ['x', 'y', 'z'].flatMap((axis) =>
-      fields.filter(({ name, field }) => name === axis && field.kind === 'fixed'),
-    )
-    const known = { axes, solid, radius: 0.5, height: 0.5 }
-    this.#types[index] = known
-    return known
+    for (let index = 0; index < this.#types.length; index++) {
+      const known = this.#types[index]
+      if (known === undefined || (known.hasWalked && index !== type.index)) continue
+      known.hasWalked = index === type.index
+      known.solid = solid
+      known.radius = size.radius
+      known.height = size.height
+    }
   }
 
   draw(display: Display): void {
@@ -118,7 +118,7 @@ class PlatformRiders implements Riders {
   /** Moves a walker with the platform below it, from the time in `stamp` to `tick`. Returns that platform. */
   #carry(walker: WalkerType, world: World, row: number, tick: number): MeshPart | undefined {
     const { ints, game } = world
-    const platform = walker.axes.length === 3 ? this.#platformBelow(walker, world, row) : undefined
+    const platform = this.#platformBelow(walker, world, row)
     if (platform === undefined) return undefined
     const older = stamp[0] as number
     const share = older === stamp[1] ? 0 : (stamp[2] as number) / FRACTION_ONE
@@ -162,6 +162,14 @@ class PlatformRiders implements Riders {
     }
     return found
   }
+}
+
+function walkerTypeOf({ fields }: CompiledEntity, solid: SolidMesh): WalkerType | undefined {
+  const axes = ['x', 'y', 'z'].flatMap((axis) =>
+    fields.filter(({ name, field }) => name === axis && field.kind === 'fixed'),
+  )
+  const canWalk = axes.length === 3 && fields.some(({ name }) => name === 'grounded')
+  return canWalk ? { axes, hasWalked: false, solid, radius: 0.5, height: 0.5 } : undefined
 }
 
 function setStamp(older: number, newer: number, fraction: number): void {

@@ -83,6 +83,7 @@ export class PastWorld {
     stamp[1] = newer
     stamp[2] = fraction
     views?.addHidden?.(this.#past, stamp)
+    game.attachments?.keepPlayback(this.#past)
     if (isNear) {
       this.#near ??= nearOf(game)?.hitsFor(game)
       this.#near?.show(this.#past, seat, stamp, this.#snapshots, this.#live, this.#inputs)

@@ -34,7 +34,6 @@ export class NearHits implements NearJudging {
 
   show(world: World, seat: number, stamp: Int32Array, ticks: SnapshotSource, live: World, inputs: TickInputs): void {
     const { tick } = live
-    live.game.attachments?.keepPlayback(world)
     const older = stamp[0] ?? 0
     const newer = stamp[1] ?? 0
     const past = (stamp[2] ?? 0) * (older === newer ? FRACTION_ONE : newer - older)
