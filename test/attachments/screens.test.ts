@@ -1,5 +1,5 @@
 /** Tests what screens draw of entities that are attached to others. */
-import { defineBots, defineGame, entityRef, fixed, linear, parentRef, press, stick, watchable } from 'tickmesh'
+import { defineBots, defineGame, entityRef, fixed, int, linear, parentRef, press, stick, watchable } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
@@ -265,6 +265,34 @@ describe('with interest', () => {
     cook.at(1).isSecret = true
     await kitchen.lab.run(300)
     expect(seenBy(ann)).toEqual([0, 1, 1])
+  })
+
+  it('sendToViewers reaches those who see a child, also before its first snapshot', async () => {
+    const visible = (_room, _viewer, entity) => entity.isSecret !== true
+    const game = kitchenGame({ messages: { toClient: { boils: { round: int(0, 9) } } } })
+    const kitchen = new Kitchen(game, { interest: { ...INTEREST.interest, visible } })
+    const players = [await kitchen.join(20), await kitchen.join(20)]
+    const heard = players.map(({ room }) => {
+      const rounds: number[] = []
+      room.onMessage('boils', ({ round }) => rounds.push(round))
+      return rounds
+    })
+    const { room } = kitchen
+    const [pot, ann, bob] = [room.world.pot.at(0), room.world.cook.at(0), room.world.cook.at(1)]
+    Object.assign(pot, { carrier: bob.id, x: 200 })
+    room.sendToViewers(pot, 'boils', { round: 1 })
+    pot.x = 0
+    bob.isSecret = true
+    room.sendToViewers(pot, 'boils', { round: 2 })
+    ann.rides = bob.id
+    room.sendToViewers(pot, 'boils', { round: 3 })
+    bob.rides = ann.id
+    room.sendToViewers(pot, 'boils', { round: 4 })
+    await kitchen.lab.run(100)
+    expect(heard).toEqual([
+      [1, 3, 4],
+      [1, 2, 3, 4],
+    ])
   })
 
   it('a player sees what it rides, whatever `visible` says', async () => {

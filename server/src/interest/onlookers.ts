@@ -17,6 +17,11 @@ interface OnlookerSources {
   warn(problem: string): void
 }
 
+interface Onlooker {
+  readonly seat: number
+  readonly forRules: object
+}
+
 export class Onlookers {
   private readonly setup: InterestGame
   private readonly sources: OnlookerSources
@@ -37,25 +42,52 @@ export class Onlookers {
   }
 
   /** Returns the players who see the entity. `type` is the index of its type. */
-  among<P extends { readonly seat: number; readonly forRules: object }>(
+  among<P extends Onlooker>(players: readonly P[], type: number, entity: View): readonly P[] {
+    const { world } = this.sources
+    const { attachments, entities } = world.game
+    if (attachments === undefined) return this.byRule(players, type, entity)
+    // As in families.ts: a child is visible while its parent is, and a player sees what its entities are attached to.
+    const lines = world.tables.flatMap((table) =>
+      table.type.grid !== undefined
+        ? []
+        : [...table]
+            .filter(({ owner, row }) => owner !== 0 && attachments.hasParent(table.type, world.ints, row))
+            .map((child) => ({ seat: child.owner, line: attachments.lineOf(child) })),
+    )
+    let seeing: readonly P[] | undefined
+    for (const member of attachments.lineOf(entity)) {
+      const index = entities.findIndex(({ name }) => name === member.type)
+      const allowed = new Set(this.byRule(players, index, member, seeing))
+      const attached = new Set(lines.filter(({ line }) => line.includes(member)).map(({ seat }) => seat))
+      seeing = players.filter((player) => allowed.has(player) || attached.has(player.seat))
+    }
+    return seeing ?? []
+  }
+
+  /** For a child, `ofParent` has the players who see its parent. They count instead of the distance. */
+  private byRule<P extends Onlooker>(
     players: readonly P[],
     type: number,
     entity: View,
+    ofParent?: readonly P[],
   ): readonly P[] {
     const { rule, tables } = this.setup
     const table = tables[type]
     if (table === undefined || table.always) return players
     const teams = table.teamColumns.length > 0 ? this.setup.game.teams : undefined
     const room = this.sources.room()
-    if (rule.grid !== undefined) {
+    const isMeasured = rule.grid !== undefined && ofParent === undefined
+    if (isMeasured) {
       this.reader.read(table, entity)
       this.centres.target.set(this.reader.box)
       if (rule.center === undefined) this.measureFromOwned()
     }
-    return players.filter(({ seat, forRules }) => {
+    return players.filter((player) => {
+      const { seat, forRules } = player
       if (entity.owner === seat || teams?.together(this.sources.world.ints, seat, entity.owner)) return true
+      if (ofParent?.includes(player) === false) return false
       const isNeeded = entity.owner === 0 && this.sources.roomState.isNeeded({ seat, forRules }, table)
-      if (rule.grid !== undefined && !isNeeded && !this.isNear(seat, forRules, table, entity.id)) return false
+      if (isMeasured && !isNeeded && !this.isNear(seat, forRules, table, entity.id)) return false
       return rule.visible === undefined || rule.visible(room, forRules, entity) === true
     })
   }

@@ -45,6 +45,17 @@ export class Relations {
     return refOf(this.family.kinds[type.index] as Kind, ints, row) !== undefined
   }
 
+  lineOf<Entity extends object>(entity: Entity): Entity[] {
+    const line: object[] = []
+    const world = (entity as View).world as World
+    for (let at = entity as View | undefined; at !== undefined && !line.includes(at); ) {
+      line.unshift(at)
+      const { type } = world.byName[at.type] as Table
+      at = world.find(parentIdOf(this.family.kinds[type.index] as Kind, at.ints, at.row))
+    }
+    return line as Entity[]
+  }
+
   seatOf(entity: View): number {
     const links = this.linksOf(entity.world as World)
     const at = links.indexOf(entity)

@@ -42,6 +42,8 @@ export interface Attachments {
   /** Returns what puts the children of a display frame on their parents, after `near` has drawn the bodies. */
   screenFor(display: object, near: Drawing | undefined): Drawing
   hasParent(type: object, ints: Int32Array, row: number): boolean
+  /** The entity and its ancestors, from the root down. Unlike `linksOf`, this includes changes since the world settled. */
+  lineOf<Entity extends object>(entity: Entity): Entity[]
   /** The seat whose inputs an entity gets: that of the child that steers it, or else its owner. */
   seatOf(entity: object): number
   /** True if the screen of `seat` draws the entity in the present. */
@@ -52,6 +54,6 @@ export interface Attachments {
   mixed(out: object, older: Int32Array, newer: Int32Array): void
   /** Puts the children of a view that the server has composed for `seat` on their parents. */
   putAll(world: object, seat: number, past: Int32Array, present: Int32Array): void
-  /** Lag compensation calls this before it moves bodies away from the moment of playback. */
+  /** Lag compensation calls this before it moves bodies and riders away from the moment of playback. */
   keepPlayback(seen: object): void
 }
