@@ -29,7 +29,7 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
   ? {
       [LOCKED_NOT_PREDICTED]: [
         'this client does not predict the entity, so only the server can change it',
-        "Let clients predict it: set `predict` in defineGame, for example to 'all'. Or declare a command, and ask the server by ctx.command(...).",
+        "Let clients predict it: set `predict` in defineGame, for example to 'all'. Or declare a command, and ask the server by ctx.command(...). For an unowned item that players carry, give it a parentRef() field.",
       ],
       [LOCKED_PAST]: [
         'entities of the past cannot be changed',

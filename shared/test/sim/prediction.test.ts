@@ -97,7 +97,7 @@ describe('an entity that is not predicted', () => {
 
   it('is read-only in development', () => {
     expect(() => play('own', 2, touch)).toThrow(
-      /READ_ONLY: one\.hp was written, but this client does not predict the entity.*set `predict` in defineGame.*ctx\.command/,
+      /READ_ONLY: one\.hp was written, but this client does not predict the entity.*set `predict` in defineGame.*ctx\.command.*parentRef/,
     )
     expect(() => play('own', 2, (me, ctx) => ctx.despawn(others(me, ctx)))).toThrow(/READ_ONLY: one was despawned/)
     expect(() => play('own', 2, (me, ctx) => ctx.move(others(me, ctx)))).toThrow(/READ_ONLY: one was moved/)
