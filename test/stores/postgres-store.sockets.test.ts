@@ -61,7 +61,9 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     const { visit, server } = await savingServer(url, { databaseConnections: 2 })
     await Promise.all(['ann', 'bob', 'cy', 'di', 'ed', 'flo'].map((name) => visit(name)))
     await Promise.all(Array.from({ length: 50 }, () => server.accounts?.export('ann')))
-    expect(await postgres.sql(`SELECT 1 FROM pg_stat_activity WHERE datname = 'few'`)).toHaveLength(2)
+    // The second connection may still be opening.
+    const connections = `SELECT 1 FROM pg_stat_activity WHERE datname = 'few' AND backend_type = 'client backend'`
+    await vi.waitFor(async () => expect(await postgres.sql(connections)).toHaveLength(2), 10_000)
     await expect(savingServer(url, { databaseConnections: 1 })).rejects.toThrow('from 2 to 100')
     const store = await open(url)
     await Promise.all(Array.from({ length: 50 }, askerOf(() => store).room))
