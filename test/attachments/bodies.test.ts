@@ -81,3 +81,53 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
     expect(xs.at(-1)).toBeGreaterThan(12)
   })
 })
+
+/** A porter runs with a pot on a long pole. Returns how far the pot trails on its screen, and how far from there a shot finds it. */
+async function shootAtPot(revision: number) {
+  const joints = [{ kind: 'fixed', to: 'held', at: { x: 0, y: -4 }, atOther: { x: 0, y: 4 } }]
+  let judged = Number.NaN
+  const game = defineGame({
+    id: 'pole',
+    input: { shoot: press() },
+    entities: {
+      porter: {
+        fields: { ...physics.fields },
+        body: ball(0.4, { mass: 20, turns: false }),
+        step(porter, { shoot }, ctx) {
+          porter.vx = 6
+          if (shoot && !ctx.predicting) judged = ctx.seenBy(porter).world.pot.at(0).x
+        },
+      },
+      pot: { fields: { ...physics.fields, held: entityRef() }, body: ball(0.2, { mass: 2, turns: false, joints }) },
+    },
+  })
+  const onCreate = (room) => {
+    room.spawn('pot', { y: 8 }).world.physicsRevision = revision
+  }
+  const onJoin = (room, { seat }) => {
+    room.world.pot.at(0).held = room.spawn('porter', { owner: seat }).id
+  }
+  const lab = new Lab({ game, rules: { onCreate, onJoin }, seed: 1 })
+  const ann = await lab.join({ path: { rttMs: 200 } })
+  let last = { pot: Number.NaN, porter: Number.NaN }
+  ann.onFrame(({ pot, porter }) => {
+    last = { pot: pot.at(0)?.x, porter: porter.at(0)?.x }
+  })
+  await lab.run(1_500)
+  const drawn = last
+  ann.press('shoot')
+  await lab.run(300)
+  return { trail: drawn.porter - drawn.pot, error: Math.abs(drawn.pot - judged) }
+}
+
+it('a joined body is drawn and judged in the present of its holder', async () => {
+  const { trail, error } = await shootAtPot(4)
+  expect(Math.abs(trail)).toBeLessThan(0.05)
+  expect(error).toBeLessThan(0.2)
+})
+
+it('in the room of an earlier release, a joined body is drawn and judged in the past, as by that release', async () => {
+  const { trail, error } = await shootAtPot(3)
+  expect(trail).toBeGreaterThan(0.5)
+  expect(error).toBeLessThan(0.2)
+})

@@ -16,6 +16,11 @@ export function checksSupport(world: World): boolean {
   return world.physicsRevision >= 3
 }
 
+/** From revision 4 on, `predict: 'near'` draws and judges joined bodies at the same moment. */
+export function keepsJoinedTogether(world: World): boolean {
+  return world.physicsRevision >= 4
+}
+
 /** For the solver, which knows no world. */
 export function isMendedJob(job: Int32Array): boolean {
   return (job[JOB_REVISION] ?? 0) >= 2

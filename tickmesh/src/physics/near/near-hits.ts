@@ -12,6 +12,7 @@ import {
   type TickInputs,
   type World,
 } from '@tickmesh/shared/internal'
+import { keepsJoinedTogether } from '../revision.ts'
 import { Bodies, Body, type BodyTable, type NearType } from './bodies.ts'
 import { claimAttached, groupJoined } from './joined.ts'
 import { Reach } from './reach.ts'
@@ -52,8 +53,8 @@ export class NearHits implements NearJudging {
     bodies.list(timeline, past, timeline.momentOf(newer), present, never)
     claimAttached(bodies, live, seat)
     // Earlier releases ignored joints here, so replays do. New journals have the result of a tick in which they count.
-    if (!inputs.isReplayed && groupJoined(bodies, timeline.worldAt(timeline.indexAt(present))))
-      inputs.isRepeatable = false
+    const countsJoints = keepsJoinedTogether(live) && !inputs.isReplayed
+    if (countsJoints && groupJoined(bodies, timeline.worldAt(timeline.indexAt(present)))) inputs.isRepeatable = false
     this.#reach.choose(bodies, seat, present - past)
     for (let n = 0; n < bodies.tables.length; n++) {
       const { of, bodies: list, count } = bodies.tables[n] as BodyTable<Body>

@@ -11,6 +11,7 @@ import {
   type NearFrame,
   type World,
 } from '@tickmesh/shared/internal'
+import { keepsJoinedTogether } from '../revision.ts'
 import { Bodies, type BodyTable, type NearType } from './bodies.ts'
 import { ClosedJoints } from './closed-joints.ts'
 import { FrameTimes } from './frame-times.ts'
@@ -65,7 +66,8 @@ export class NearScreen implements NearDrawing {
     this.#fillTimeline(frame, next)
     bodies.list(this.#timeline, times.past, times.known, times.present, this.#isAhead)
     if (frame.screen !== undefined) claimAttached(bodies, frame.screen.present, this.#seat)
-    groupJoined(bodies, next)
+    const countsJoints = keepsJoinedTogether(world)
+    if (countsJoints) groupJoined(bodies, next)
     this.#reach.choose(bodies, this.#seat, times.present - times.past)
     for (let n = 0; n < bodies.tables.length; n++) this.#drawTable(bodies.tables[n] as BodyTable<ShownBody>, world.ints)
     this.#giveWay.foresee(bodies, this.#seat, world.ints)
@@ -75,7 +77,7 @@ export class NearScreen implements NearDrawing {
       body.soften(times, world.ints)
     }
     this.#giveWay.separate(bodies, this.#seat, world.ints)
-    this.#joints?.close(bodies, this.#seat, world.ints)
+    if (countsJoints) this.#joints?.close(bodies, this.#seat, world.ints)
     for (let n = 0; n < bodies.count; n++) (bodies.all[n] as ShownBody).remember(times)
     world.adopt()
   }
