@@ -12,12 +12,22 @@ export function addFamilies(links: Links, seat: number, seen: Int32Array): void 
   }
 }
 
-/** Call this after the `visible` rule. A child that is `always` visible stays. */
-export function removeOrphans(links: Links, { tables, typeOf }: InterestGame, seat: number, seen: Int32Array): void {
+/** Call this after the `visible` rule. A child stays if it is `always` visible, or a teammate's with `teamOnly` fields. */
+export function removeOrphans(
+  links: Links,
+  setup: InterestGame,
+  ints: Int32Array,
+  seat: number,
+  seen: Int32Array,
+): void {
+  const { game, tables, typeOf } = setup
   addAncestors(links, seat, seen)
   for (let n = 0; n < links.count; n++) {
     const child = links.children[n] ?? 0
-    if (!hasBit(seen, links.parents[child] ?? 0) && !tables[typeOf[child] ?? 0]?.always) removeBit(seen, child)
+    const table = tables[typeOf[child] ?? 0]
+    if (hasBit(seen, links.parents[child] ?? 0) || table?.always) continue
+    const isOfTeam = table?.teamColumns.length !== 0 && game.teams?.together(ints, seat, links.ownerAt(child))
+    if (!isOfTeam) removeBit(seen, child)
   }
 }
 

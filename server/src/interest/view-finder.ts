@@ -143,12 +143,17 @@ export class ViewFinder {
       for (let n = 0; n < this.centres.count; n++) this.chunks?.mark(this.centres, n, viewer, seen)
     }
     this.roomState?.mark(viewer, this.world.ints, seen)
-    if (this.links !== undefined) addFamilies(this.links, viewer.seat, seen)
+    const { teams } = this.setup.game
+    if (this.links !== undefined) {
+      // Teammates come first, so that their children are added, and `visible` is asked about those.
+      if (teams !== undefined) this.addTeam(viewer.seat, teams)
+      addFamilies(this.links, viewer.seat, seen)
+    }
     if (visible !== undefined) this.ask(viewer, this.allowedEarlier(viewer, map))
-    if (this.links !== undefined) removeOrphans(this.links, this.setup, viewer.seat, seen)
+    if (teams !== undefined) this.addTeam(viewer.seat, teams)
+    if (this.links !== undefined) removeOrphans(this.links, this.setup, this.world.ints, viewer.seat, seen)
     const end = owned.starts[viewer.seat + 1] ?? 0
     for (let n = owned.starts[viewer.seat] ?? 0; n < end; n++) addBit(seen, owned.items[n] ?? 0)
-    if (this.setup.game.teams !== undefined) this.addTeam(viewer.seat, this.setup.game.teams)
     this.count = listBits(seen, this.place)
   }
 
