@@ -18,6 +18,9 @@ const OUTDATED = [
   'rests although an input once came late',
   // It holds a key for exactly 1/60 s from the edge of a tick, and expects that only one tick samples it.
   'loses no key that crosses the announcement of its rest',
+  // They expect an error for compressed files, which are now read.
+  'a file is refused with its cause: Draco',
+  'a file is refused with its cause: meshopt',
 ]
 
 const CONFIG = `export default {
