@@ -97,6 +97,7 @@ export function helloOf<S extends Shape>(
     takesPieces: true,
     takesRests: true,
     takesGroups: true,
+    drawsCarried: true,
     ...(game.watch && { takesWatch: true }),
     followsQueries: true,
     maySwitch: options.link === 'auto' || undefined,

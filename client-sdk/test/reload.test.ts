@@ -204,6 +204,7 @@ describe('the hello of a client', () => {
         'countsOn',
         'countsWarnings',
         'create',
+        'drawsCarried',
         'followsQueries',
         'game',
         'heard',

@@ -330,6 +330,7 @@ export class Admission {
       takesRests: takesRests === true,
       takesGroups: takesGroups === true,
       takesWatch: hello.takesWatch === true,
+      drawsCarried: hello.drawsCarried === true,
       maySwitch: hello.maySwitch === true,
       groupTicks: 1,
       level: game.level && new LevelUpload(hello.level),

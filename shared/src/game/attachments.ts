@@ -23,8 +23,10 @@ export interface Carrier {
 /** Moves walkers that are drawn in the past with their platforms, which are drawn in the present. `walk` brings it. */
 export interface Riders {
   draw(display: object): void
-  /** Does the same for lag compensation. */
-  rewind(seen: object, stamp: Int32Array, inputs: object): void
+  /** Does the same for lag compensation, if the client in `seat` draws them so. */
+  rewind(seen: object, seat: number, stamp: Int32Array, inputs: object): void
+  /** Moves all riders from the moment of a view stamp to `tick`. Returns true if there are any. */
+  carryAll(seen: object, stamp: Int32Array, tick: number): boolean
 }
 
 /** A `NearDrawing`. */

@@ -103,16 +103,22 @@ class PlatformRiders implements Riders {
   }
 
   /** Earlier releases left riders in the past, so replays do. New journals have the result of a tick that moves one. */
-  rewind(seen: World, viewStamp: Int32Array, inputs: TickInputs): void {
-    if (inputs.isReplayed) return
+  rewind(seen: World, seat: number, viewStamp: Int32Array, inputs: TickInputs): void {
+    if (inputs.isReplayed || inputs.drawsPast?.[seat] === 1) return
     const { tick, game } = this.#world
+    if (this.carryAll(seen, viewStamp, tick - game.inputDelayTicks - FRAME_TICKS)) inputs.isRepeatable = false
+  }
+
+  carryAll(seen: World, viewStamp: Int32Array, tick: number): boolean {
+    let hasRiders = false
     stamp.set(viewStamp)
     for (let index = 0; index < this.#types.length; index++) {
       const walker = this.#types[index]
       for (let row = 0; walker !== undefined && row < seen.table(index).count; row++)
-        if (this.#carry(walker, seen, row, tick - game.inputDelayTicks - FRAME_TICKS)) inputs.isRepeatable = false
+        if (this.#carry(walker, seen, row, tick)) hasRiders = true
     }
     discardPlaces(seen)
+    return hasRiders
   }
 
   /** Moves a walker with the platform below it, from the time in `stamp` to `tick`. Returns that platform. */

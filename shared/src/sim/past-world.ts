@@ -67,9 +67,9 @@ export class PastWorld {
     const newer = stamps[at + 1] ?? -1
     const fraction = stamps[at + 2] ?? 0
     const stamp = this.#stamp
-    const { game } = this.#live
+    const { game, riders } = this.#live
     const isNear = game.predict === 'near'
-    const seat = views === undefined && !isNear && !game.attachments ? 0 : owner
+    const seat = views === undefined && !isNear && !game.attachments && !riders ? 0 : owner
     const isBuilt = stamp[0] === older && stamp[1] === newer && stamp[2] === fraction
     if (older >= 0 && isBuilt && this.#seat === seat) return this.#shown(this.#past)
     this.#past.level = this.#live.level
@@ -88,7 +88,7 @@ export class PastWorld {
       this.#near ??= nearOf(game)?.hitsFor(game)
       this.#near?.show(this.#past, seat, stamp, this.#snapshots, this.#live, this.#inputs)
     }
-    this.#live.riders?.rewind(this.#past, stamp, this.#inputs)
+    riders?.rewind(this.#past, seat, stamp, this.#inputs)
     this.#past.follow(before)
     return this.#shown(this.#past)
   }

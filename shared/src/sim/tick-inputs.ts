@@ -24,6 +24,11 @@ export class TickInputs {
   /** True if these inputs come from a journal, which an earlier release may have written. */
   isReplayed = false
   declare readonly stamps: Int32Array
+  /**
+   * On a server: 1 for each seat whose client leaves riders of platforms and joined bodies in the past. Journals lack
+   * this: a replay judges all seats that way, and has the result of each tick in which a seat was judged otherwise.
+   */
+  declare drawsPast: Uint8Array | undefined
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: Origin | undefined
   /** Called before a step gets an entity as its screen drew it. */

@@ -51,12 +51,13 @@ export interface Screen {
   gap: number
 }
 
-/** What is kept for each seat and tick: the view stamp, and 1 if the player has pressed something. */
+/** What is kept for each seat and tick: the view stamp, 1 if the player has pressed something, and its `drawsPast`. */
 const OLDER = 0
 const NEWER = 1
 const FRACTION = 2
 const PRESSED = 3
-const WIDTH = 4
+const DRAWS_PAST = 4
+const WIDTH = 5
 /** An entity that moves by fewer steps of a field in a tick does not show well when it was drawn. */
 const LEAST_WAY = 8
 
@@ -83,6 +84,10 @@ export class PastScreens implements EventSource {
   /** With interest management, the present of others may be hidden from the player, so only its own entities count. */
   readonly #predict: Exclude<CompiledGame['predict'], 'near'>
   readonly #seen: World
+  /** The view stamp of `#seen`. */
+  readonly #seenStamp = new Int32Array(STAMP_WIDTH)
+  /** `#seen` before its riders were moved. Made when it is first needed. */
+  #played: Int32Array | undefined
   /** Only for a `predict` function. */
   readonly #present: World
   /** A screen is drawn from two snapshots. */
@@ -130,6 +135,8 @@ export class PastScreens implements EventSource {
       for (let n = 0; n < STAMP_WIDTH; n++) row[seat * WIDTH + n] = inputs.stamps[seat * STAMP_WIDTH + n] ?? -1
       row[seat * WIDTH + PRESSED] = inputs.hasPress(seat) ? 1 : 0
     }
+    for (let seat = 1; seat < this.#game.seatRows; seat++)
+      row[seat * WIDTH + DRAWS_PAST] = inputs.drawsPast?.[seat] ?? 0
   }
 
   /**
@@ -150,12 +157,13 @@ export class PastScreens implements EventSource {
     }
     this.acts = stamps[at + PRESSED] === 1
     this.#estimateOwnLag(screen)
+    const played = stamps[at + DRAWS_PAST] === 1 ? this.#seen.ints : this.#carryRiders(tick)
     if (typeof this.#predict === 'function') this.#present.load(truth)
     this.#copySeats(truth)
     for (let index = 0; index < this.#layout.types.length; index++)
       this.#mergeTable(this.#layout.types[index] as TypePlan, truth, screen, tick)
     this.world.level = this.#seen.level
-    this.#game.attachments?.putAll(this.world, screen.seat, this.#seen.ints, truth)
+    this.#game.attachments?.putAll(this.world, screen.seat, played, truth)
     this.#listEvents(screen, tick)
     return true
   }
@@ -164,7 +172,20 @@ export class PastScreens implements EventSource {
     if (older < 0 || !worldAtStamp(this.#source, older, newer, fraction, this.#seen)) return false
     const beyond = older === newer ? fraction * FRACTION_ONE : fraction * (newer - older)
     this.viewLag = Math.max(0, (tick - older) * FRACTION_ONE - beyond)
+    this.#seenStamp[OLDER] = older
+    this.#seenStamp[NEWER] = newer
+    this.#seenStamp[FRACTION] = fraction
     return true
+  }
+
+  /** Moves riders with their platforms, as the screen did. Returns the world from before, which has their children's offsets. */
+  #carryRiders(tick: number): Int32Array {
+    const { riders } = this.#sim.world
+    if (riders === undefined) return this.#seen.ints
+    this.#played ??= new Int32Array(this.#game.worldInts)
+    copyWorld(this.#game, this.#seen.ints, this.#played)
+    riders.carryAll(this.#seen, this.#seenStamp, tick - this.ownLag / FRACTION_ONE)
+    return this.#played
   }
 
   /**

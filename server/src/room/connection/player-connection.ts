@@ -37,6 +37,8 @@ interface Client {
   groupTicks?: number
   /** The client can show the screen of another player. */
   takesWatch?: boolean
+  /** The client draws riders of mesh platforms and joined bodies with what carries them. Direct bots do not. */
+  drawsCarried?: boolean
   /** The client may switch its transport during play. */
   maySwitch?: boolean
   level?: LevelUpload | undefined

@@ -58,6 +58,7 @@ export class Match {
     const guard = development ? new DeterminismGuard() : undefined
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
     this.sim.publicSeed = publicSeed
+    this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
     this.sim.world.mixesKeys = development
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim

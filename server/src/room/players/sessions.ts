@@ -16,6 +16,8 @@ export interface WhoNote {
   readonly botIndex?: number
   /** The tick in which it got its seat. Older shards do not say it. */
   readonly firstTick?: number
+  /** From the hello of its latest connection. The note is repeated when this changes; older shards ignore that. */
+  readonly drawsCarried?: boolean
 }
 
 export interface AwayNote {
@@ -45,7 +47,7 @@ export type SessionNote =
 
 export interface KeptSession {
   readonly seat: number
-  readonly who: WhoNote
+  who: WhoNote
   secrets: SecretHashes
   away: AwayNote | null
   kicked?: string
@@ -104,6 +106,8 @@ function apply(sessions: Map<unknown, KeptSession>, note: SessionNote): void {
     sessions.set(seat, { seat, who: note[2], secrets: { known: null, newest: null }, ...none })
   }
   if (session === undefined) return
+  if (note[0] === 'who' && session.who.id === note[2].id && session.who.drawsCarried !== note[2].drawsCarried)
+    session.who = { ...session.who, drawsCarried: note[2].drawsCarried === true }
   if (note[0] === 'gone') sessions.delete(seat)
   if (note[0] === 'secrets') session.secrets = { known: note[2], newest: note[3] }
   if (note[0] === 'away') session.away = note[2]

@@ -35,6 +35,7 @@ interface Noted {
   /** Until when the player's seat is kept, on the room's clock; undefined: the player is connected. */
   awayUntilMs: number | undefined
   played: boolean
+  drawsCarried: boolean
   applied: number
   said: number
 }
@@ -83,7 +84,8 @@ export class KeptPlayers implements RoomPart {
 
   #introduce(notes: Note[], player: ServerPlayer): Noted {
     notes.push(['who', player.seat, whoIs(player, this.#options.log)])
-    return { player, secretChanges: 0, awayUntilMs: undefined, played: false, applied: 0, said: 0 }
+    const drawsCarried = player.connection.client.drawsCarried === true
+    return { player, secretChanges: 0, awayUntilMs: undefined, played: false, drawsCarried, applied: 0, said: 0 }
   }
 
   /** Adds notes about what `known` lacks, and updates it. */
@@ -91,6 +93,10 @@ export class KeptPlayers implements RoomPart {
     const { player } = known
     const { seat, who, input, messages, connection } = player
     const { pass } = who
+    if ((connection.client.drawsCarried === true) !== known.drawsCarried) {
+      known.drawsCarried = !known.drawsCarried
+      notes.push(['who', seat, whoIs(player, this.#options.log)])
+    }
     if (pass !== undefined && pass.secretChanges !== known.secretChanges) {
       known.secretChanges = pass.secretChanges
       const secrets = pass.secrets()
@@ -153,6 +159,8 @@ export class KeptPlayers implements RoomPart {
       sinceTick: away.sinceTick ?? match.tick + 1,
     }
     made = seats.restore(seat, newcomer, session, absence ?? undefined)
+    // The inputs that came with the room may be used before the client's next hello.
+    made.connection.client.drawsCarried = who.drawsCarried === true
     made.snapshots.firstTick = who.firstTick ?? match.tick
     const row = new Int32Array(match.game.inputWidth)
     readSeatRow(match.game, match.sim.world.ints, seat, row)
@@ -180,7 +188,7 @@ export class KeptPlayers implements RoomPart {
 }
 
 /** Data that cannot be packed are left out, and are lost if another shard takes the room over. */
-function whoIs({ id, who, snapshots }: ServerPlayer, log: Log): WhoNote {
+function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log): WhoNote {
   const { identity, options, ticketId, travelId, isBot, botIndex } = who
   const isTold = isPackable([identity ?? null])
   if (!isTold) {
@@ -197,6 +205,7 @@ function whoIs({ id, who, snapshots }: ServerPlayer, log: Log): WhoNote {
     ...(travelId === undefined ? {} : { travelId }),
     ...(isBot === true ? { isBot } : {}),
     ...(botIndex === undefined ? {} : { botIndex }),
+    ...(connection.client.drawsCarried === true ? { drawsCarried: true } : {}),
   }
 }
 

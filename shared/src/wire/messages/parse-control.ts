@@ -158,6 +158,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     takesRests: flag,
     takesGroups: flag,
     takesWatch: flag,
+    drawsCarried: flag,
     followsQueries: flag,
     script: textOf(MAX_SCRIPT_LENGTH),
     build: textOf(MAX_BUILD_NAME),

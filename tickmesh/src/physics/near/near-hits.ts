@@ -53,7 +53,7 @@ export class NearHits implements NearJudging {
     bodies.list(timeline, past, timeline.momentOf(newer), present, never)
     claimAttached(bodies, live, seat)
     // Earlier releases ignored joints here, so replays do. New journals have the result of a tick in which they count.
-    const countsJoints = keepsJoinedTogether(live) && !inputs.isReplayed
+    const countsJoints = keepsJoinedTogether(live) && !inputs.isReplayed && inputs.drawsPast?.[seat] !== 1
     if (countsJoints && groupJoined(bodies, timeline.worldAt(timeline.indexAt(present)))) inputs.isRepeatable = false
     this.#reach.choose(bodies, seat, present - past)
     for (let n = 0; n < bodies.tables.length; n++) {
