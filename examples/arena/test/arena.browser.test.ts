@@ -196,14 +196,16 @@ describe('the arena in Chromium', () => {
   })
 
   it('stops on Ctrl-C with exit code 0, and tells the players why', async () => {
-    expect(await example.stop()).toBe(0)
-    for (const page of [ada, bob]) {
-      await page.waitForFunction(
+    // The clients soon try to join again, which replaces the note. So watch from before the server has exited.
+    const notes = [ada, bob].map((page) =>
+      page.waitForFunction(
         () => document.querySelector('.note')?.textContent?.includes('SERVER_STOPPING'),
         undefined,
         PATIENCE,
-      )
-    }
+      ),
+    )
+    const [code] = await Promise.all([example.stop(), ...notes])
+    expect(code).toBe(0)
     await keepScreenshot(ada, 'arena-lost')
   })
 })
