@@ -39,11 +39,11 @@ import { runZoneTrial, type Zone, zoneOf } from './zones.ts'
 
 export interface RunSettings extends SingleSettings {
   readonly shards: number
-  /** Puts the shards on this many physical machines, three or more (zones.ts). By default each has its own. */
+  /** Puts the shards on this many physical machines, three or more (zones.ts). By default, one per shard. */
   readonly machines?: number | undefined
   /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
   readonly hasAuthority?: boolean
-  /** Runs a single server with `keepMatches` instead of a cluster. Of the named faults, it has only `crash`. */
+  /** Runs a single server with `keepMatches` instead of a cluster. It supports only the fault `crash`. */
   readonly isSingle?: boolean
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.

@@ -9,7 +9,7 @@ import { type Region, spreadUrls } from './region-list.ts'
 
 /** The shortest of these round trips counts, because a busy page or network only ever adds time. */
 const ROUND_TRIPS = 3
-/** Of a region with many URLs, this many are dialled at once. */
+/** The maximum number of a region's URLs that the client dials at once. */
 const MAX_DIALLED = 3
 
 export interface Prober {

@@ -9,7 +9,7 @@ export const MODES = 10
 const MATCH_MS = 300_000
 /** The share of seats whose player leaves during the match. */
 const LEAVERS = 0.5
-/** How long a player is in the lobby before it asks for a match, and how long a refused player waits unless it is told. */
+/** A player's time in the lobby before it asks for a match. Also the retry delay if a refusal has no `retryAfterMs`. */
 const BROWSE_MS = 1_000
 const ASK_AGAIN_MS = 250
 const STEP_MS = 10

@@ -30,7 +30,7 @@ export class Listing {
   readonly people = new People()
   readonly #entries: Pick<AllShardEntries, 'of'>
   readonly #options: ListingOptions
-  /** By id, the entries of the rooms that several shards list, as during a migration. */
+  /** Maps a room's id to its entries if several shards list the room, as during a migration. */
   readonly #contested = new Map<string, readonly ListedRoom[]>()
   readonly #counts = new Map<ShardId, RoomCount>()
   #total = NO_ROOMS
