@@ -1,5 +1,5 @@
 /** `phaser.browser.prove.test.ts` shows that this wiring draws each frame at once. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { docsFiles } from '../.vitepress/files.ts'
 
@@ -12,9 +12,9 @@ const sourcesOf = (folder: string) =>
     .join('\n')
 
 test('all docs and games that draw frames with Phaser stop its loop, step it, and wake it again', () => {
-  const starters = readdirSync(new URL('examples/starters', root), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
-    .map(({ name }) => `examples/starters/${name}/src`)
+  const starters = readdirSync(new URL('examples/starters', root))
+    .map((name) => `examples/starters/${name}/src`)
+    .filter((folder) => existsSync(new URL(folder, root)))
   const pages = [...docsFiles(/\.md$/).map((file) => `docs/${file}`), 'client-sdk/src/entity-objects.ts']
   const texts = [
     ...pages.map((path) => ({ path, text: read(path) })),
