@@ -18,8 +18,9 @@ export interface JoinOptions<S extends Shape> {
   /** Id of the room; `'main'` by default. The server creates it if it does not exist. */
   readonly room?: string
   /**
-   * With a list of regions: the one to join in, even if it is down or full. By default the nearest that has room. A
-   * room's code, and the home of a persistent room, take precedence.
+   * The region to join, if you pass a list of regions. The client does not fall back to another region if this one is
+   * down or full. By default, it picks the nearest region that is not full. This option is ignored if the room's invite
+   * code names a region, or if the room is persistent and has another home region.
    */
   readonly region?: string | undefined
   /**

@@ -18,7 +18,10 @@ import { joinPatiently } from './session/join-again.ts'
 /** @internal `redial` opens another link when the first one is lost. Without it, a lost link ends the room. */
 export interface JoinOverOptions<S extends Shape> extends JoinOptions<S> {
   readonly redial?: Redial
-  /** Gets the mistakes that the client finds in the game, such as a prediction that stays wrong. Built pages find none. */
+  /**
+   * Called for each mistake that the client finds in the game, such as a constant misprediction. Production builds do
+   * not run these checks.
+   */
   readonly report?: Report | undefined
 }
 

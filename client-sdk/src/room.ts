@@ -174,7 +174,7 @@ export interface Room<S extends Shape> {
   ): Unsubscribe
   /**
    * Called for each message of this name from the game's server code. Messages that arrive before their first listener
-   * wait for it: up to 8,192, which is enough while a page loads.
+   * wait for it: up to 8,192, which is enough while the client loads.
    */
   onMessage<Name extends keyof S['toClient'] & string>(
     name: Name,

@@ -57,8 +57,8 @@ export interface Server<S extends Shape = Shape> {
   /** Clears the statistics of how late ticks began, to start a new measurement. */
   resetLateness(): void
   /**
-   * For an app with `attachTo`: answers a request for the game's page with the option `handleRequest`. A shard also gets
-   * files of other builds from other shards. Calls `next`, if given, when the page has no such file.
+   * For an app with `attachTo`: answers a request for a file of the client with the option `handleRequest`. A shard
+   * also gets files of other builds from other shards. Calls `next`, if given, when there is no such file.
    *
    *     app.use('/play', server.answerPage)
    */

@@ -81,8 +81,8 @@ export class NetError extends Error {
 }
 
 /**
- * Throws INTERNAL if a condition that Tickmesh relies on does not hold. Also active in production, where
- * pages leave out a text that is written as `FULL_TEXTS && '…'`.
+ * Throws INTERNAL if a condition that Tickmesh relies on does not hold. Also active in production, where clients leave
+ * out a message that is written as `FULL_TEXTS && '…'`.
  */
 export function assert(condition: boolean, invariant: string | false): asserts condition {
   if (!condition)

@@ -21,12 +21,15 @@ export interface LobbyOptions {
   readonly auth?: string | (() => string | Promise<string>)
   /** The secret of a guest, as for `join`. */
   readonly guest?: string
-  /** With a list of regions: the one to enter, even if it is down or full. By default the nearest that has room. */
+  /**
+   * The region whose lobby to connect to, if you pass a list of regions. The client does not fall back to another
+   * region if this one is down or full. By default, it picks the nearest region that is not full.
+   */
   readonly region?: string | undefined
   /** Which rooms to show at first; any by default. Change it with `setFilter`. */
   readonly filter?: LobbyFilter
   /**
-   * What the server keeps up to date: all by default. Name only what you show, because each costs bandwidth. Other
+   * The lists to subscribe to; all by default. Name only those that you show, because each list costs bandwidth. Other
    * lists stay empty. `rooms` includes `counts`. For matchmaking, parties and chat, `[]` is enough.
    */
   readonly lists?: readonly ('rooms' | 'counts' | 'present')[]
@@ -88,8 +91,8 @@ export interface Lobby {
   /** Your id in the list `present`. It stays the same when the lobby reconnects, and when the page is reloaded. */
   readonly you: string
   /**
-   * With a list of regions: the one whose rooms, people and chat you see. It changes when `joinParty` gets a code of
-   * another region. The listeners then get that region's lists, and `you` is new.
+   * The region whose rooms, players and chat you see, if you passed a list of regions. It changes when you call
+   * `joinParty` with a code from another region. The listeners then get that region's lists, and `you` has a new id.
    */
   readonly region?: string | undefined
   /** False while the lobby reconnects. */

@@ -37,7 +37,7 @@ export interface ClientHost extends Scheduler {
   isAway(): boolean
   /** A random number from 0 to below 1, for waits between attempts to connect. The game never depends on it. */
   random(): number
-  /** Tells the developer about a mistake in the page, in the console. */
+  /** Warns the developer, in the console, about a mistake in the client code. */
   warn?(problem: string): void
   /** Undefined where there is no page, as in Node. */
   readonly page?: ClientPage | undefined

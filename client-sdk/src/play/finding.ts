@@ -1,4 +1,4 @@
-/** How a page in development tells the author about a mistake in the game that does not stop play. */
+/** A mistake in the game that does not stop play, as a client reports it in development. */
 
 export interface Finding {
   /** A short, stable name, as `tickmesh check` prints it. */

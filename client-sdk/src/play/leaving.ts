@@ -25,7 +25,10 @@ type Frame = NearFrame & { readonly prediction: { readonly seat: number } }
 export class Leaving {
   readonly #game: CompiledGame
   readonly #frame: Frame
-  /** By id: the tick of the release, and the ticks at which the last frame and this frame draw the entity. */
+  /**
+   * The entities that are returning from predicted to interpolated time, by id. `since` is the tick at which the player
+   * let go of the entity. `last` and `moment` are its render ticks in the previous and the current display frame.
+   */
   readonly entities = new Map<number, { readonly since: number; last: number; moment: number }>()
   #next: Int32Array | undefined
   #lastTick = 0

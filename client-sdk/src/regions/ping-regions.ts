@@ -5,8 +5,8 @@ import { realWorld } from './region-world.ts'
 import type { Regions } from './regions-api.ts'
 
 /**
- * Measures the round trip to each region, in at most four seconds. The nearest comes first. A region that is down or
- * has no connection left comes last, without `pingMs`. Pass the player's choice to `lobby` or `join` as `region`.
+ * Measures the round trip to each region, in at most four seconds. The nearest comes first. A region that is down or is
+ * at its connection limit comes last, without `pingMs`. Pass the player's choice to `lobby` or `join` as `region`.
  *
  *     for (const { region, pingMs } of await pingRegions(regions)) addButton(region, pingMs ?? 'offline')
  */

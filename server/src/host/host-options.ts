@@ -63,18 +63,21 @@ export interface HostOptions {
    * default, 1,000 at most.
    */
   readonly maxRewindMs?: number
-  /** Knows the files of the game's page, so that the log can name pages of another version. */
+  /** Knows the files of the built client, so that the log can point out clients of another version. */
   readonly handleRequest?: { readonly hasFile?: (name: string) => boolean }
   /** Limits for clients, such as messages per second. Each has a default that suits a public server. */
   readonly limits?: Partial<Limits>
-  /** The `room.options` of rooms that no lobby has made. For tests, and for a server in a page. */
+  /** The `room.options` of rooms that were not created through a lobby. For tests, and for a server in the browser. */
   readonly roomOptions?: Readonly<Record<string, unknown>> | undefined
-  /** The default of `rules.groupsTicks`. False for tests, and for a server in a page, which have no CPU time to save. */
+  /**
+   * The default of `rules.groupsTicks`. False for tests, and for a server in the browser, which have no CPU time to
+   * save.
+   */
   readonly groupsTicks?: boolean
   /** The most rooms at a time; 1,000 by default. */
   readonly maxRooms?: number
   /**
-   * How long a room without players is kept, in ms; 5,000 by default. A room in which nobody ever played ends after 1 s
+   * How long a room without players is kept, in ms; 5,000 by default. A room that never had a player ends after 1 s
    * at most, or after 5 minutes if it was made with attributes. A private room for friends also waits 5 minutes for
    * players who have lost the connection.
    */

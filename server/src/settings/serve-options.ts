@@ -62,15 +62,15 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /**
    * The `http.Server` or `https.Server` of your app, which may listen already or later. The game then opens no port, and
    * takes only its own `path`: health checks and metrics are below it, such as `/tickmesh/metrics`. The app keeps all
-   * other requests and WebSockets, and passes those for the page to `server.answerPage`. The options `port`, `tls` and
-   * `transport` have no effect.
+   * other requests and WebSockets, and passes requests for the client's files to `server.answerPage`. The options
+   * `port`, `tls` and `transport` have no effect.
    */
   readonly attachTo?: NetServer
   /** The URL path at which clients connect; `/tickmesh` by default. */
   readonly path?: string
   /**
-   * Answers all HTTP requests that the server does not handle itself, such as for the game's page. By default these get
-   * 404. If it throws or its promise rejects, that one request gets 500. So return or await the promises that you
+   * Answers all HTTP requests that the server does not handle itself, such as for the client's files. By default these
+   * get 404. If it throws or its promise rejects, that one request gets 500. So return or await the promises that you
    * start: an unhandled error ends the process, and with it all matches.
    */
   readonly handleRequest?: PageHandler

@@ -10,7 +10,7 @@ import { type Ban, databaseAway } from './store-api.ts'
 export interface BanOptions {
   /** How long the ban lasts, in ms; for ever by default. */
   readonly ms?: number | undefined
-  /** What the player is told: at most 200 characters. */
+  /** The reason that the player sees: at most 200 characters. */
   readonly reason?: string | undefined
 }
 

@@ -7,7 +7,7 @@ import type { ReadonlyGrid } from './block-api.ts'
 import { GridView } from './grid-view.ts'
 
 export interface WatchCellsOptions<Cell> {
-  /** Called for each cell when the page first gets it, and whenever its value has changed. */
+  /** Called for each cell when the client first receives it, and whenever its value has changed. */
   cell(x: number, y: number, value: Cell): void
   /**
    * Called after `cell`, with a rectangle around a group of such cells. Use it for `putImageData`.

@@ -34,7 +34,7 @@ export interface JournalWriterOptions {
   readonly history: SnapshotRing
   readonly secretSeed: number
   readonly room: string
-  /** When the recording begins, as a text for people, such as an ISO date. */
+  /** When the recording begins, as a human-readable string, such as an ISO date. */
   readonly startedAt?: string
   /** Returns the players and attributes at this moment, as notes. Called for each keyframe. */
   readonly state: () => readonly JournalNote[]

@@ -182,7 +182,7 @@ export class Replica {
     return !this.diverged
   }
 
-  /** Goes on to `tick`, over ticks that change nothing. The present world becomes the snapshot of each of them. */
+  /** Advances to `tick`, skipping ticks that change nothing. The current world becomes the snapshot of each of them. */
   skipTo(tick: number): void {
     const { sim, history } = this
     for (let at = Math.max(this.tick, tick - history.capacity) + 1; at <= tick; at++) history.put(at, sim.world.ints)
@@ -200,7 +200,7 @@ export class Replica {
 
   /**
    * Finds out where this copy differs from the original. `state` is what the original's `JournalStream.stateAt`
-   * returned for the current tick. Returns a text with the first difference, or undefined if there is none. Throws
+   * returned for the current tick. Returns a description of the first difference, or undefined if there is none. Throws
    * JournalError `corrupt` if `state` is damaged.
    */
   explain(state: Uint8Array): string | undefined {

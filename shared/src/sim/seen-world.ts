@@ -37,11 +37,14 @@ export interface SnapshotSource {
 export interface SeatViews {
   /** Returns the snapshots of one player's client. The next call overwrites the result. */
   of(seat: number): SnapshotSource
-  /** Adds the entities that interest has hidden from the page to `past`, the world of its screen at this view stamp. */
+  /**
+   * Adds the entities that interest has hidden from the client to `past`, the world that the client rendered at this
+   * view stamp.
+   */
   addHidden?(past: World, stamp: Int32Array): void
 }
 
-/** If no new snapshot arrives, a client goes on moving the entities for at most this many ticks. */
+/** If no new snapshot arrives, a client extrapolates the entities for at most this many ticks. */
 export const MAX_EXTRAPOLATED_TICKS = 64
 
 const ANY_RAY: RayQuery = /* @__PURE__ */ Object.freeze({})
@@ -110,7 +113,7 @@ export class SeenWorld {
   tick = 0
   /** @internal Returns one of the viewer's entities as its screen drew it. */
   declare drawn: (entity: View) => View
-  /** Undefined if the game has no hitbox. Its pages then do not load that code. */
+  /** Undefined if the game has no hitbox. Its clients then do not load that code. */
   readonly #finder: HitFinder | undefined
   readonly #observers: readonly QueryObserver[]
   /** The callback of the innermost running `within`. */

@@ -45,7 +45,7 @@ export interface SimulationOptions {
   readonly development: boolean
   /**
    * For development: makes functions such as `Math.sin` throw, whose results differ between machines. The guard is
-   * passed in, so that production pages do not have to load it.
+   * passed in, so that production clients do not have to load it.
    */
   readonly guard?: DeterminismGuard | undefined
   readonly snapshots: SnapshotSource

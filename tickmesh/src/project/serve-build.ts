@@ -14,8 +14,8 @@ export interface ServeBuildOptions extends ServeOptions {
 }
 
 /**
- * Serves the game that `tickmesh build` has written to `dist`, as `tickmesh start` does: with its build name, page, bots,
- * `options` and `.env` files.
+ * Serves the game that `tickmesh build` has written to `dist`, as `tickmesh start` does: with its build name, client,
+ * bots, `options` and `.env` files.
  *
  *     const server = await serveBuild({ attachTo: app.listen(8080) })
  *     app.use('/play', server.answerPage)

@@ -18,7 +18,7 @@ export interface PageServer {
 const ALLOW_ORIGIN = 'Access-Control-Allow-Origin'
 
 /**
- * Lists the folder of a built page once, and returns a function that answers requests for its files:
+ * Lists the folder of a built client once, and returns a function that answers requests for its files:
  *
  *     await serve(game, rules, { port: 8080, handleRequest: servePage('dist/page', { strict: false }) })
  *
@@ -27,7 +27,7 @@ const ALLOW_ORIGIN = 'Access-Control-Allow-Origin'
  * lacks. A shard of a cluster then asks the others.
  *
  * - Browsers keep a file for a year only if the bundler put a hash into its name. The build lists these in
- *   `.tickmesh.json`, in the page's folder. For all other files, such as those of `public/`, browsers ask each time,
+ *   `.tickmesh.json`, in the client's folder. For all other files, such as those of `public/`, browsers ask each time,
  *   and get 304 if the content is the same.
  * - Text, WebAssembly and models are sent with gzip. Video and audio can be fetched in parts.
  * - Dot files are never served, except the folder `.well-known`.

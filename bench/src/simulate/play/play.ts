@@ -26,6 +26,7 @@ import { RunStage, type StageOptions } from './run-stage.ts'
 
 export interface PlayOptions extends StageOptions, PlayerOptions, Pick<Surroundings, 'trace' | 'network' | 'rules'> {
   readonly openSqlite: OpenSqlite
+  /** True if simulated clients play in the rooms. */
   readonly isPlayed: boolean
   /** True if the machines' clocks run several percent too fast or too slow. */
   readonly wildClocks: boolean

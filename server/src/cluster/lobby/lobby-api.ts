@@ -21,7 +21,7 @@ export interface ListedRoom {
   readonly players: number
   readonly maxPlayers: number
   /**
-   * Text, numbers and booleans to filter by, such as `mode`, `map`, `skill` or `code`. At most 1 kB when encoded.
+   * Strings, numbers and booleans to filter by, such as `mode`, `map`, `skill` or `code`. At most 1 kB when encoded.
    */
   readonly attributes: Readonly<Record<string, string | number | boolean>>
   /** The shards with a live copy of the room, which could continue it. For display only. Left out if there are none. */
@@ -54,7 +54,7 @@ export interface Presence {
   readonly name: string
   /** `lobby`, or empty for a party member who has lost the connection, and may come back. */
   readonly where: string
-  /** The version of the game that this person's page has. Shards of earlier releases do not tell it. */
+  /** The game version of this player's client. Shards with an earlier Tickmesh do not report it. */
   readonly version?: string
 }
 
@@ -131,8 +131,9 @@ export interface LobbyApi {
   set(key: string, value: unknown): void
   get(key: string): unknown
   /**
-   * Bans an IP address or a player on all shards. For a player, `subject` is the player's identity if that is a text or
-   * a number, or else the `id` in it. Banned clients are removed. For a ban that outlasts a restart, use `server.ban`.
+   * Bans an IP address or a player on all shards. For a player, `subject` is the player's identity if that is a string
+   * or a number, or else the `id` in it. Banned clients are removed. For a ban that outlasts a restart, use
+   * `server.ban`.
    */
   ban(subject: string): void
   unban(subject: string): void

@@ -30,7 +30,7 @@ import { dotKey } from './version-vector.ts'
 
 export interface LobbyOptions {
   readonly life: ShardId
-  /** Returns the XXH32 hash of a text. */
+  /** Returns the XXH32 hash of a string. */
   readonly hash: TextHash
   /** Returns 32 random bits. */
   readonly random: () => number

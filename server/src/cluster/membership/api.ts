@@ -39,7 +39,7 @@ export type Bootstrap =
 
 export interface MembershipOptions {
   readonly cluster: string
-  /** A shard does not use a record of `authority` that belongs to another region. */
+  /** The shard's region. A shard does not use a tie-breaker (`authority`) record that belongs to another region. */
   readonly region?: string | undefined
   readonly life: ShardId
   readonly self: SelfDescription
@@ -122,7 +122,7 @@ export interface ZoneStatus {
   readonly name: string
   readonly members: number
   readonly voters: number
-  /** Whether the other zones have too few voters to go on without this one. */
+  /** Whether the other zones have too few voters to form a majority without this zone. */
   readonly isCritical: boolean
 }
 

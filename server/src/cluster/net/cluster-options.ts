@@ -55,7 +55,7 @@ export interface ClusterOptions {
   /** A folder in which the shard remembers the members of the cluster over restarts. */
   readonly dataDir?: string
   /**
-   * What fails together with this shard: its machine, rack or availability zone. Voters are spread over the zones, and
+   * This shard's failure domain: its machine, rack or availability zone. Voters are spread over the zones, and
    * standbys are in other zones, if possible. By default the host name. A container has a host name of its own, so give
    * it the name of its machine. An empty string means that the zone is unknown.
    */

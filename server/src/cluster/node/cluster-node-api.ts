@@ -39,7 +39,7 @@ export const LEFT = 'left'
 
 export interface ClusterNodeOptions {
   readonly cluster: string
-  /** A shard does not use a record of `authority` that belongs to another region. */
+  /** The shard's region. A shard does not use a tie-breaker (`authority`) record that belongs to another region. */
   readonly region?: string | undefined
   readonly life: ShardId
   readonly self: SelfDescription
@@ -64,7 +64,7 @@ export interface ClusterNodeOptions {
   readonly wallMs: () => number
   /** How many players this shard can take; by default its weight. Only tools show it, and it limits nothing. */
   readonly capacity?: number
-  /** Computes XXH32, a fast hash, of a text. */
+  /** Computes XXH32, a fast hash, of a string. */
   readonly hash: (text: string) => number
   /** Identifies the game's code. A standby with other code gets states instead of inputs. */
   readonly build?: string

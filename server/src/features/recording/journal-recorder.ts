@@ -11,7 +11,7 @@ import type { Stepper } from '../../room/match/match.ts'
 /** @internal */
 export interface Recording {
   readonly sink: JournalSink
-  /** When the recording began, as a text for people, such as an ISO date. */
+  /** When the recording began, as a human-readable string, such as an ISO date. */
   readonly startedAt: string
 }
 

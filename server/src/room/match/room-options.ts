@@ -41,7 +41,9 @@ export interface RoomOptions {
   readonly restartMs?: number | undefined
   /** In a cluster: the number of the room's owner. It also grows if a move fails and the room stays here. */
   epoch?: EpochTriple | undefined
-  /** Plain data that the client gave when it created the room in the lobby. A lasting room wakes with its saved data. */
+  /**
+   * Plain data that the client gave when it created the room in the lobby. A persistent room wakes with its saved data.
+   */
   created?: Readonly<Record<string, unknown>> | undefined
   /** Returns false while this shard has no lease, so another shard may run the room. Called often, so it must be fast. */
   readonly mayAct?: (() => boolean) | undefined

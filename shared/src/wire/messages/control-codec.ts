@@ -12,8 +12,8 @@ import { findUnsendable } from './unsendable.ts'
 export type { Decoded }
 
 /**
- * Throws BAD_ARGUMENT or TOO_LARGE if `value` cannot be sent. A text that was cut in the middle of an emoji can: the half
- * becomes U+FFFD.
+ * Throws BAD_ARGUMENT or TOO_LARGE if `value` cannot be sent. A string that was cut in the middle of an emoji can be
+ * sent: the lone surrogate becomes U+FFFD.
  */
 export function encodeControl(value: unknown, limits: ControlLimits = CONTROL_LIMITS): Uint8Array {
   let bytes: Uint8Array

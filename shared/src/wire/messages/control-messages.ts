@@ -61,11 +61,11 @@ export interface HelloMessage {
   /** True if the client understands `prior` messages. */
   readonly takesPriors?: boolean
   /**
-   * The name of the page's script, such as `index-4f2a.js`. Bundlers put a hash of the code into it, so it tells pages of
-   * an earlier version.
+   * The name of the client's script, such as `index-4f2a.js`. Bundlers put a hash of the code into it, so it identifies
+   * clients of an earlier version.
    */
   readonly script?: string
-  /** The build name of the page's game. A page without a name may play on every build of its schema. */
+  /** The build name of the client's game. A client without a build name may play on every build of its schema. */
   readonly build?: string
   /** The `created` of an earlier welcome. Used only if the server has to create the room. */
   readonly created?: PlainObject

@@ -9,7 +9,7 @@ import { CODING_FLOAT, type SnapshotLayout, type TypePlan } from './snapshot-lay
 import { moveLinear, moveRows } from './snapshot-motion.ts'
 
 /**
- * Returns whether clients can go on moving entities of this type while the server sends no updates. They cannot if the
+ * Returns whether clients can extrapolate entities of this type while the server sends no updates. They cannot if the
  * type has a float field, because floats are never predicted.
  */
 export function goesOnByItself(plan: TypePlan): boolean {
