@@ -136,7 +136,7 @@ groups:
         for: 2m
         labels: { severity: ticket }
         annotations:
-          summary: "The authority of {{ $labels.instance }} is away or cannot vote. Matches go on, but a cluster of two cannot fail over."
+          summary: "The authority of {{ $labels.instance }} is away or cannot vote. Matches continue, but a cluster of two cannot fail over."
           action: Ask for /readyz on the shard's own machine. It says why. All shards need the same --authority.
 
       - alert: TickmeshClusterSplit
@@ -168,7 +168,7 @@ groups:
         for: 1m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} cannot write to its disk. Matches go on, but would not survive a restart of all shards."
+          summary: "{{ $labels.instance }} cannot write to its disk. Matches continue, but would not survive a restart of all shards."
           action: Free space under --data-dir and --journal-dir, or mend their rights.
 
       - alert: TickmeshDatabase
@@ -176,5 +176,5 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "The database of {{ $labels.instance }} is away. Matches go on, but nothing is saved, and players cannot join."
+          summary: "The database of {{ $labels.instance }} is away. Matches continue, but nothing is saved, and players cannot join."
           action: Ask for /readyz on the server's own machine. It says why. Do not restart the server, or it loses what is not saved.

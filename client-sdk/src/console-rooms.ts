@@ -18,7 +18,7 @@ export function showInConsole(room: ShownRoom, warn: (problem: string) => void):
   const twin = rooms.find((other) => other.id === id && other.url === url && other.seat > 0)
   if (twin !== undefined && seat > 0)
     warn(
-      `this page has joined the room "${id}" twice, so it has two players there, on the seats ${twin.seat} and ${seat}. If that was a double click, disable the button while \`join\` runs, or cancel the first \`join\` by its \`signal\`.`,
+      `this client joined the room "${id}" twice, so it has two players there, in the seats ${twin.seat} and ${seat}. If that was a double click, disable the button while \`join\` runs, or cancel the first \`join\` by its \`signal\`.`,
     )
   rooms.push(room)
   room.onClose(() => void rooms.splice(rooms.indexOf(room), 1))

@@ -19,8 +19,8 @@ export interface JoinOptions<S extends Shape> {
   readonly room?: string
   /**
    * The region to join, if you pass a list of regions. The client does not fall back to another region if this one is
-   * down or full. By default, it picks the nearest region that is not full. This option is ignored if the room's invite
-   * code names a region, or if the room is persistent and has another home region.
+   * down or full. By default, it picks the nearest region that is not full. This option is ignored if the room's code
+   * or link names a region, or if the room is persistent and has another home region.
    */
   readonly region?: string | undefined
   /**

@@ -213,7 +213,7 @@ function misfitOf({ seat, tickRate, maxPlayers }: Welcome, game: Game, isSpectat
   if (maxPlayers === game.maxPlayers && tickRate === game.tickRate) return undefined
   return new NetError(
     'SCHEMA_MISMATCH',
-    `the server runs ${tickRate} ticks a second for ${maxPlayers} players, this page ${game.tickRate} for ${game.maxPlayers}.`,
+    `the server runs ${tickRate} ticks/s for ${maxPlayers} players, this client ${game.tickRate} for ${game.maxPlayers}.`,
     'Reload the page, or deploy both from one build.',
   )
 }

@@ -239,4 +239,4 @@ export class LiveRoom {
   }
 }
 
-if (FULL_TEXTS) nameHabits(LiveRoom.prototype, 'a page', 'room')
+if (FULL_TEXTS) nameHabits(LiveRoom.prototype, 'a client', 'room')

@@ -96,7 +96,7 @@ describe('a room', () => {
       }
     })
     await lab.run(60)
-    expect(String(errors[0])).toMatch(/READ_ONLY: boat\.x was written, but a page cannot change.*room\.send/)
+    expect(String(errors[0])).toMatch(/READ_ONLY: boat\.x was written, but a client cannot change.*room\.send/)
   })
 
   it('tells the server when the player leaves, and stops', async () => {

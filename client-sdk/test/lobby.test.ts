@@ -511,7 +511,7 @@ describe('a lobby whose server restarts', () => {
     const error = await entering
     expect([(error as NetError).code, String(error)]).toEqual([
       'SERVER_STOPPING',
-      expect.stringContaining('The server is stopping. The page tried again for 2000 ms.'),
+      expect.stringContaining('The server is stopping. The client retried for 2000 ms.'),
     ])
   })
 })

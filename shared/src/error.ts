@@ -61,9 +61,11 @@ export class NetError extends Error {
   readonly remedy: string
   /** The problem and what to do about it. `message` is the same text with the code in front. */
   readonly text: string
-  /** Set if a busy server has refused a join or a lobby request, and has said after how many ms to try again. */
+  /**
+   * How long to wait before retrying, in ms. Set if a busy server refused a join or a lobby request, and gave a delay.
+   */
   declare retryAfterMs?: number | undefined
-  /** Set with JOIN_REFUSED if the room is persistent, and runs in another region: the name of that region. */
+  /** The home region of a persistent room. Set with JOIN_REFUSED, if the client tried to join in another region. */
   declare region?: string | undefined
 
   constructor(code: NetErrorCode, problem: string, remedy = '') {

@@ -113,7 +113,7 @@ export async function lobbyOver<S extends Shape>(
     live.close(
       refusal === undefined
         ? { code: 'TIMED_OUT', message: `the lobby sent no list of rooms within ${timeoutMs} ms. Try again.` }
-        : { ...refusal, message: `${refusal.message} The page tried again for ${timeoutMs} ms.` },
+        : { ...refusal, message: `${refusal.message} The client retried for ${timeoutMs} ms.` },
     )
   })
   const abort = (): void => live.close(CANCELLED)

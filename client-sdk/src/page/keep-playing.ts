@@ -23,7 +23,7 @@ export interface KeepPlayingOptions<S extends Shape> extends JoinOptions<S> {
 }
 
 const RETRY_MS = 120_000
-const UNKNOWN = { code: 'INTERNAL', message: 'This page has an error.' } as const
+const UNKNOWN = { code: 'INTERNAL', message: 'The game has an error.' } as const
 
 /**
  * Joins a room, and calls `play` with it. After a server restart or `room.travel`, the player joins a new room, and

@@ -19,7 +19,7 @@ export function leftoverObserver(game: CompiledGame, host: ClientHost): RoomObse
       if (host.now() <= leftoverFromMs || warned.has(game)) return
       warned.add(game)
       host.warn?.(
-        `room.${call}("${name}") was called on an ended room, but the page has joined the next one. Remove each listener when its room ends: room.onClose(input.onPress(…)).`,
+        `room.${call}("${name}") was called on an ended room, but the client joined the next one. Remove each listener when its room ends: room.onClose(input.onPress(…)).`,
       )
     },
   }

@@ -42,10 +42,10 @@ export function watchPage(game: CompiledGame, room: LiveRoom, hasSample: boolean
   const stopWaiting = host.at(patientUntilMs, () => {
     if (!hasSample && game.levels.length > 0)
       warn(
-        `this page never sets the input "${game.levels[0]?.name}". Join with the option sample: () => ({ ${game.levels[0]?.name} }).`,
+        `this client never sets the input "${game.levels[0]?.name}". Join with the option sample: () => ({ ${game.levels[0]?.name} }).`,
       )
     if (room.protocol.loop.frameListeners.size === 0 && game.entities.length > 0)
-      warn('this page has joined, but draws nothing. Draw the entities in room.onFrame((view) => { … }).')
+      warn('this client joined, but draws nothing. Draw the entities in room.onFrame((view) => { … }).')
   })
   const ownEntities = () =>
     JSON.stringify(

@@ -89,7 +89,7 @@ export class RegionPicker {
       storage.setItem(this.#key, isSure ? `${nearest.region.name} ${nearest.pingMs} ${wallMs() + REMEMBERED_MS}` : '')
       if (nearest !== undefined && !isSure)
         host.warn?.(
-          `no answer from the region ${missing.join(', ')}. It is down or full, or its --origins lack this page.`,
+          `no answer from the region ${missing.join(', ')}. It is down or full, or its --origins lack this site.`,
         )
     })
     return probes

@@ -20,7 +20,7 @@ import { problemText, scrubber } from './scrubber.ts'
 export function replayOnJoin(source: RecordingSource, options: PlayRecordingOptions = {}): void {
   if (!IN_DEVELOPMENT)
     throw new NetError('BAD_STATE', 'replayOnJoin() works only under a dev server.', 'In a build, use playRecording().')
-  let note = addBar(element('div', 'status', 'The recording plays as soon as this page joins a room.'))
+  let note = addBar(element('div', 'status', 'The recording plays once this client joins a room.'))
   const join = async <S extends Shape>(game: Game<S>, asked: HandshakeOptions<S>): Promise<ReplayRoom<S>> => {
     const seat = asked.spectate === undefined ? {} : { seat: 0 }
     const again = () => join(game, asked)

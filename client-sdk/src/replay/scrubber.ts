@@ -56,7 +56,7 @@ export function scrubber<S extends Shape>(room: ReplayRoom<S>, options: Scrubber
   const fold = button('fold', 'Hide', () => setText(fold, bar.classList.toggle('small') ? 'Replay' : 'Hide'))
   const bar = addBar(play, time, track.root, skip, element('div', 'speeds', ...speeds), choice.root, fold, status)
   play.title = KEYS_TEXT
-  skip.title = 'The room rested here, so nothing happens.'
+  skip.title = 'The room was idle here. Nothing happens.'
   choice.root.hidden = !seats
 
   function update(): void {

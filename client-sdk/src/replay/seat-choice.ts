@@ -16,7 +16,7 @@ export class SeatChoice {
   constructor(room: Followable) {
     const { root } = this
     this.#room = room
-    root.title = 'Whose page to show'
+    root.title = 'Whose view to show'
     root.addEventListener('change', () => {
       room.follow(Number(root.value))
       root.blur()

@@ -67,7 +67,7 @@ export function joinPatiently<Joined>(
   if (!(retryMs > 0)) return join()
   let isTold = false
   const tell = ({ message }: NetError) => {
-    if (!isTold) host.warn?.(`${message} The page keeps trying to join.`)
+    if (!isTold) host.warn?.(`${message} The client keeps trying.`)
     isTold = true
   }
   return keepJoining(host, join, {

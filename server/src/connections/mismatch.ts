@@ -51,7 +51,7 @@ export function otherVersion(
   isMovingOn: boolean,
   hasSeat = false,
 ): CloseReason {
-  const problem = `the room "${room}" ${ROOM_OF_OTHER_VERSION} than this page.`
+  const problem = `the room "${room}" ${ROOM_OF_OTHER_VERSION} than this client.`
   if (isMovingOn) return { code: 'NOT_READY', message: `${problem} It is about to move on. Try again in a second.` }
   if (hasSeat) return { code: 'SCHEMA_MISMATCH', message: `${problem} Your seat is kept. Reload the page.` }
   return resume === undefined

@@ -52,7 +52,7 @@ function matches(entry: string, origin: string): boolean {
 export function readOrigins(allowed: AllowedOrigins): AllowedOrigins {
   if (allowed === '*') return allowed
   const remedy =
-    'Use a list with only scheme, host and port, as in ["https://game.example"], or "*" instead of a list for all pages. In an entry, a * may stand only for subdomains, as in "https://*.game.example".'
+    'Use a list with only scheme, host and port, as in ["https://game.example"], or "*" instead of a list to allow all origins. In an entry, a * may stand only for subdomains, as in "https://*.game.example".'
   if (typeof allowed === 'string') throw new NetError('BAD_ARGUMENT', `\`origins\` is "${allowed}".`, remedy)
   return allowed.map((given) => {
     const origin = given === 'null' ? given : originOf(given)
@@ -77,7 +77,7 @@ export function uselessOrigins(allowed: AllowedOrigins): string[] {
   const entries = readOrigins(allowed)
   return (entries === '*' ? [] : entries).flatMap((entry) => {
     const cause = whyNeverMatches(entry)
-    return cause === undefined ? [] : [`"${entry}" in the option "origins" matches no page. ${cause}`]
+    return cause === undefined ? [] : [`"${entry}" in the option "origins" matches no origin. ${cause}`]
   })
 }
 

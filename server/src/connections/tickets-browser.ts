@@ -15,7 +15,7 @@ export function signTicket(_request: TicketRequest, _keys: TicketKeys, _nowMs: n
 function refuse(): never {
   throw new NetError(
     'BAD_ARGUMENT',
-    'a server that runs in a page accepts no tickets.',
+    'a server that runs in the browser accepts no tickets.',
     'Leave out the option "tickets", or serve the game with Node.',
   )
 }

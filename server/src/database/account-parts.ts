@@ -31,7 +31,7 @@ export interface AccountParts {
 /** Throws BAD_ARGUMENT. */
 export function checked(text: unknown, what = 'account'): string {
   if (typeof text === 'string' && isStorableName(text)) return text
-  throw new NetError('BAD_ARGUMENT', `the ${what} is ${JSON.stringify(text)}.`, 'Pass a text of 1 to 200 letters.')
+  throw new NetError('BAD_ARGUMENT', `the ${what} is ${JSON.stringify(text)}.`, 'Pass a string of 1 to 200 characters.')
 }
 
 /** A server that has only a file of bans can read these two, too. */

@@ -20,7 +20,7 @@ const SOON_MS = 14 * DAY_MS
 /** Tools renew certificates when a third of their time is left. Some are good for only a few days or hours. */
 const SOON_SHARE = 0.25
 const TIMEOUT_MS = 5_000
-const REFUSED = 'Browsers refuse to connect, so nobody can play.'
+const REFUSED = 'Browsers refuse to connect, so players cannot join.'
 /** Only the server's own certificate was sent. */
 const NO_CHAIN = 'UNABLE_TO_VERIFY_LEAF_SIGNATURE'
 /** A chain was sent, but whoever signed its last certificate is unknown here. */

@@ -64,7 +64,7 @@ function* checkBootstrapList(
     if (joins)
       yield warning('FOUND_WITHOUT_THIS', message, 'This shard waits until others have formed the cluster.', remedy)
     else {
-      const effect = 'This shard has no --join either, so it waits for ever, and nobody can play on it.'
+      const effect = 'This shard has no --join either, so it waits forever, and accepts no players.'
       yield problem('FOUND_WITHOUT_THIS', message, effect, remedy)
     }
   } else if (missing.length * 2 >= names.length)

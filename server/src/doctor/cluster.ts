@@ -22,7 +22,7 @@ import { checkDistance, checkZones } from './placement.ts'
 import { askSeed, checkSeed, type SeedAnswer, SeedPings, type SeenSeed, type SeenShard } from './seed.ts'
 import { atPath } from './url-answers.ts'
 
-const CANNOT_START = 'The shard does not start, so nobody can play on it.'
+const CANNOT_START = 'The shard does not start, so players cannot join it.'
 const MAX_SEEDS = 16
 const PRIVATE = new AddressSet(['private', 'linklocal'])
 
@@ -55,7 +55,7 @@ export async function* checkCluster(
     if (needsSeed && !isRunning && found.length > 0 && found.every(({ code }) => code === 'SEED_AWAY')) {
       const message = 'None of the shards in --join answers, and this shard may not start a cluster.'
       const remedy = 'Start one of them, correct --join, or set --found to the names of the first shards.'
-      yield problem('NO_SEED', message, 'It waits for them, and nobody can play on it.', remedy)
+      yield problem('NO_SEED', message, 'It waits for them, and accepts no players until then.', remedy)
     }
     const answers = seeds.map(({ tcp }) => tcp)
     if (isRunning && checked.port > 0) answers.push(await askSeed(joinAddress(localHost(host), checked.port), keyring))

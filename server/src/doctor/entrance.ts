@@ -16,10 +16,10 @@ import { checkReadiness, findRunningServer } from './running-server.ts'
 import { type StandIn, startStandIn } from './stand-in.ts'
 import { atPath, type PublicServer, pageOf } from './url-answers.ts'
 
-const NO_START = 'The server does not start, so nobody can play.'
+const NO_START = 'The server does not start, so players cannot join.'
 const WAY_UNCHECKED = warning(
   'WAY_UNCHECKED',
-  'The way that players take was not checked, because there is no --public-url.',
+  'The network path from players to the server was not checked, because there is no --public-url.',
   'Mistakes of proxies, certificates and names stay hidden.',
   'Run this again with the address of the page, such as --public-url https://game.example.',
 )

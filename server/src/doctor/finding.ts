@@ -37,7 +37,7 @@ export function problem(code: string, message: string, effect: string, remedy: s
 
 /** Makes a problem of an error. Errors of Tickmesh say themselves what to do. */
 export function problemOf(code: string, error: unknown, effect: string): Finding {
-  if (!(error instanceof NetError)) return problem(code, messageOf(error), effect, 'Mend what the message names.')
+  if (!(error instanceof NetError)) return problem(code, messageOf(error), effect, 'Fix the error in the message.')
   const { text, remedy } = error
   const message = text.slice(0, text.length - remedy.length).trim()
   return problem(code, `${message.slice(0, 1).toUpperCase()}${message.slice(1)}`, effect, remedy)

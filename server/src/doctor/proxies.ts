@@ -69,7 +69,7 @@ export function checkTrustedRanges(trusted: readonly string[], isDirect: boolean
   return warning(
     'TRUSTS_EVERYBODY',
     message,
-    `${effect} Only a firewall that lets in nobody but the proxy prevents that.`,
+    `${effect} To prevent that, use a firewall that admits only the proxy.`,
     remedy,
   )
 }
@@ -103,7 +103,7 @@ export function checkMetrics(
   return warning(
     'METRICS_CLOSED',
     'Only programs on this machine can read /metrics, and none that come through the proxy.',
-    'None, but a Prometheus on another machine gets an error, and nobody hears of trouble.',
+    'None, but a Prometheus on another machine gets an error, so you get no alerts.',
     'Set --metrics-token-file, and give Prometheus the token. If it runs on this machine, all is well.',
   )
 }

@@ -47,7 +47,7 @@ export async function* checkPublicUrl(
     yield warning(
       'PUBLIC_URL_UNENCRYPTED',
       `The public URL ${url} has no TLS.`,
-      'Browsers let no page connect that was loaded by https, and everybody on the way can read and change what players do.',
+      'Browsers block the connection from an https page, and anyone on the network path can read and change the game traffic.',
       'Put a proxy with a certificate in front, or set --tls-cert-file and --tls-key-file. Then begin --public-url with wss://.',
     )
   // This machine's own clock says nothing about itself.

@@ -53,7 +53,7 @@ export function troubleIn(answer: string): string | undefined {
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [/^starting/, 'Run this again in a few seconds.'],
   [/^(draining|closed)/, 'It is about to end. Start it again, unless another server takes its place.'],
-  [/^not in the cluster/, 'Start the other shards, and mend what this check says about them.'],
+  [/^not in the cluster/, 'Start the other shards, and fix the problems that this check reports for them.'],
   [/^full/, 'Raise --max-connections if the machine has time for more players, or add a server.'],
   [
     /^overloaded/,
@@ -71,7 +71,7 @@ export function checkReadiness(notReady: string, trouble?: string): Finding {
   }
   if (trouble === undefined) return ok('READY', 'The server runs, and takes new players.')
   if (DATABASE_AWAY.test(trouble)) {
-    const effect = 'Matches go on, but nothing is saved, and players cannot join.'
+    const effect = 'Matches continue, but nothing is saved, and players cannot join.'
     const remedy =
       'Bring the database back, or give it room to write. Do not restart the server, or it loses what is not saved.'
     return problem('DATABASE_AWAY', `The server runs, but ${trouble}.`, effect, remedy)

@@ -119,7 +119,7 @@ export async function askSeed(address: ClusterAddress, keyring: Keyring): Promis
 }
 
 export function checkSeed({ address, tcp, udp }: SeenSeed, cluster: string): Finding {
-  const alone = 'This shard cannot join, so nobody can play on it.'
+  const alone = 'This shard cannot join, so it accepts no players.'
   const between = `Open port ${address.split(':').at(-1)} for UDP and TCP, in both directions between every two shards.`
   if (tcp.kind === 'shards') {
     const other = tcp.shards.find((shard) => shard.cluster !== cluster)

@@ -20,7 +20,7 @@ export interface PublicServer {
   arrived(mark: string): Promise<ArrivedVisit | undefined>
 }
 
-export const NOBODY = 'Nobody can connect by this URL.'
+export const NOBODY = 'Players cannot connect through this URL.'
 
 /** Whether a proxy answered that it has no server to which it could pass a request. */
 export function isProxyWithoutServer(answer: Answer): boolean {
@@ -40,7 +40,7 @@ export function leadsElsewhere(url: URL, count: number, server: PublicServer): F
       'PUBLIC_URL_UNSURE',
       `${url} leads to ${others}. That is right while this server takes no new players: ${notReady}.`,
       'None, if it leads here, too, as soon as this server is ready.',
-      'Mend what NOT_READY says, and run this again.',
+      'Fix the problem that NOT_READY reports, and run this again.',
     )
   const remedies = {
     alone: 'Otherwise correct --public-url, or the address in the configuration of the proxy.',
@@ -66,7 +66,7 @@ export async function notTickmesh(url: URL, answer: Answer, server: PublicServer
   }
   if (status >= 300 && status < 400) {
     const message = `${url} answers with a redirect to ${String(headers.location)}.`
-    const effect = 'Browsers follow no redirects when they open a WebSocket, so nobody can connect.'
+    const effect = 'Browsers follow no redirects when they open a WebSocket, so players cannot connect.'
     const remedy = `Set --public-url to the address at the end, or let the proxy pass on ${url.pathname} without a redirect.`
     return problem('PUBLIC_URL_REDIRECT', message, effect, remedy)
   }
@@ -79,13 +79,13 @@ export async function notTickmesh(url: URL, answer: Answer, server: PublicServer
     const { port, notReady } = server
     const message = `The proxy at ${url.host} passes nothing on to this server: it answers ${status}.`
     const remedy = notReady
-      ? `Proxies do that while a server takes no new players. Mend what NOT_READY says, and run this again.`
+      ? `Proxies do that while a server takes no new players. Fix the problem that NOT_READY reports, and run this again.`
       : `Compare the server's address in the proxy's configuration with this machine and port ${port}. If they agree, ${healthCheck(port)} The proxy's log says more.`
     return problem('PUBLIC_URL_NO_SERVER', message, NOBODY, remedy)
   }
   if ((await openWebSocket(url, ask)).status === 101) {
     const message = `A server takes WebSockets at ${url}, but it cannot be checked whether it is this one: POST ${url.pathname}/visit is answered with ${status}.`
-    const effect = 'Players who are refused do not see why, and nobody can connect by WebRTC.'
+    const effect = 'Players who are refused do not see why, and WebRTC connections fail.'
     const remedy = `Let the proxy pass on everything that begins with ${url.pathname}. WebRTC and error messages need that, too.`
     return warning('PUBLIC_URL_UNSURE', message, effect, remedy)
   }

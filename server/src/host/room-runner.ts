@@ -184,7 +184,7 @@ export class RoomRunner {
   private endAwaitedRoom(): boolean {
     for (const room of this.rooms.values()) {
       if (!room.end.isOnlyAwaited(room.seats)) continue
-      this.end(room, { code: 'ROOM_CLOSED', message: 'Nobody has joined this room, and the server is full.' })
+      this.end(room, { code: 'ROOM_CLOSED', message: 'No player has joined this room, and the server is full.' })
       return true
     }
     return false

@@ -52,7 +52,7 @@ export class ChatCheck {
     try {
       const answer = await Promise.race([hook?.(line), tooLate])
       if (answer === false) return ''
-      if (typeof answer !== 'string') throw new Error(`it returned ${answer}. Return a text or false.`)
+      if (typeof answer !== 'string') throw new Error(`it returned ${answer}. Return a string or false.`)
       return safeLine(answer.slice(0, MAX_LOBBY_TEXT).replace(/\p{Cs}/gu, ''))
     } catch (error) {
       log(failureLine('chat-hook-failed', 'a chat line was refused, because the hook lobby.chat failed', error, {}))

@@ -56,7 +56,7 @@ export class LobbyVersions {
   /** Throws if a page cannot play in a room of this shard. A reload helps only a page that is outdated. */
   refuseOther(room: string, owner: ShardId, version: string | undefined): void {
     if (this.runs(owner, version)) return
-    const problem = `the room "${room}" ${ROOM_OF_OTHER_VERSION} than this page.`
+    const problem = `the room "${room}" ${ROOM_OF_OTHER_VERSION} than this client.`
     if (this.isOutdated(version)) throw new NetError('SCHEMA_MISMATCH', problem, 'Reload the page.')
     throw new NetError('ROOM_FULL', problem, 'Join another room, or try again when its match has ended.')
   }

@@ -15,7 +15,7 @@ import { type ItemChanges, isEmpty, SentItems } from './sent-items.ts'
 const MAX_AT_ONCE = 100
 const NO_ROOMS: RoomCount = { rooms: 0, players: 0 }
 
-/** What all lists read during one update. */
+/** The data that all room lists share during one update. */
 export interface RoomSource {
   readonly lobby: LobbyApi
   readonly versions: LobbyVersions

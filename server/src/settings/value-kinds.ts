@@ -22,7 +22,7 @@ export function isList({ shape }: ValueKind): boolean {
 }
 
 export function text(shape: string): ValueKind {
-  return { shape, allowed: 'a text', read: (given) => given }
+  return { shape, allowed: 'a string', read: (given) => given }
 }
 
 /** A file or folder. */
@@ -150,7 +150,7 @@ function split(given: string, between: RegExp): string[] {
 /** Web pages, as browsers name them: `https://game.example` also for `https://game.example/`. */
 export const origins: ValueKind = {
   shape: 'URL,...',
-  allowed: '* or a list of pages such as https://game.example',
+  allowed: '* or a list of origins such as https://game.example',
   read(given) {
     const items = split(given, /,/)
     return items.length === 1 && items[0] === '*' ? '*' : readOriginsFlag(items)

@@ -25,7 +25,11 @@ export class Boards {
   /** Rejects with BAD_ARGUMENT or NOT_READY. */
   async read(board: string, identity: unknown, limit = 10): Promise<Board> {
     if (typeof board !== 'string' || !isStorableName(board))
-      throw new NetError('BAD_ARGUMENT', 'this is no name of a leaderboard.', 'Use a text of 1 to 200 letters.')
+      throw new NetError(
+        'BAD_ARGUMENT',
+        'this is not a valid leaderboard name.',
+        'Use a string of 1 to 200 characters.',
+      )
     if (!Number.isInteger(limit) || limit < 1 || limit > MAX_BOARD_ENTRIES)
       throw new NetError('BAD_ARGUMENT', `the leaderboard's limit is ${limit}.`, `Use 1 to ${MAX_BOARD_ENTRIES}.`)
     const account = accountOf(identity) ?? ''

@@ -80,7 +80,7 @@ export class Database implements Store {
     this.#failedMs.set(kind, this.#timer.nowMs())
     if (this.problem === undefined) {
       this.#awaySinceMs = this.#timer.nowMs()
-      const message = `the database is away: ${problem}. Matches go on, but nothing is saved, and players cannot join.`
+      const message = `the database is away: ${problem}. Matches continue, but nothing is saved, and players cannot join.`
       this.#log({ level: 'error', event: 'database-away', message })
     }
     this.problem = problem

@@ -69,7 +69,7 @@ export class Identities {
     if (login?.isAnonymous) return this.#enterAnonymously(login, guest, patience)
     if (login !== undefined) return this.#logIn(login, guest, patience)
     if (loginCheck?.allowsGuests === false) throw noGuests()
-    if (guest === undefined) throw refusal('this page is too old to have an account.', 'Reload the page.')
+    if (guest === undefined) throw refusal('this client is too old to have an account.', 'Reload the page.')
     const secret = await this.#validSecret(guest, patience)
     return { identity: { id: this.#accountOf('guest', secret), isGuest: true }, guest: secret }
   }

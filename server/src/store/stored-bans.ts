@@ -125,10 +125,10 @@ export class StoredBans {
 export function checkedBan(subject: string, { ms = Number.POSITIVE_INFINITY, reason = '' }: BanOptions): Ban {
   const refusal = (problem: string, remedy: string) => new NetError('BAD_ARGUMENT', problem, remedy)
   if (!isStorableName(subject))
-    throw refusal('this is no account or address.', "Pass a player's identity, or a text of 1 to 200 characters.")
+    throw refusal('this is no account or address.', "Pass a player's identity, or a string of 1 to 200 characters.")
   if (typeof ms !== 'number' || !(ms > 0))
     throw refusal(`a ban cannot last ${ms} ms.`, 'Pass a number above 0, or leave `ms` out to ban for ever.')
   if (typeof reason !== 'string' || (reason !== '' && !isStorableName(reason)))
-    throw refusal("the ban's reason cannot be stored.", 'Pass a text of at most 200 characters.')
+    throw refusal("the ban's reason cannot be stored.", 'Pass a string of at most 200 characters.')
   return { subject, ms: ms > CENTURY_MS ? null : Math.ceil(ms), reason }
 }

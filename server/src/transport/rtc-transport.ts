@@ -110,7 +110,7 @@ export class RtcTransport {
     this.#iceServers = new RtcIceServers(options.webrtc.iceServers ?? [], (error) =>
       this.#report(
         'iceServers',
-        () => `The function webrtc.iceServers failed: ${messageOf(error)}. The server goes on with the former list.`,
+        () => `The function webrtc.iceServers failed: ${messageOf(error)}. The server keeps using the previous list.`,
       ),
     )
   }

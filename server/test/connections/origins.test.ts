@@ -76,6 +76,6 @@ describe('--origins', () => {
 
   it.each(['wss://example.com', '*.example.com', 'https://example.com/game', 'https://a.example,b', 'https://', ','])(
     'refuses %s',
-    (text) => expect(() => flag(text)).toThrow('a list of pages such as https://game.example'),
+    (text) => expect(() => flag(text)).toThrow('a list of origins such as https://game.example'),
   )
 })

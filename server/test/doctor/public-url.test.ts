@@ -182,7 +182,7 @@ test('blames no proxy for leaving out a server that takes no new players', async
   expect(findings.at(-1)).toMatchObject({ level: 'warning', code: 'PUBLIC_URL_UNSURE' })
   expect(findings.at(-1)?.message).toContain('overloaded: 1 of 1 rooms')
   const none = await check('wss://game.example', { visits: [answer(503)] }, server)
-  expect(none.findings.at(-1)?.remedy).toContain('Mend what NOT_READY says')
+  expect(none.findings.at(-1)?.remedy).toContain('Fix the problem that NOT_READY reports')
 })
 
 test.each([

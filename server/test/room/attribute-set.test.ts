@@ -9,7 +9,7 @@ describe('attributes', () => {
     )
     const ofRoom = new AttributeSet({ name: '' }, 'room')
     expect(() => ofRoom.merge({ name: 'x'.repeat(17_000) })).toThrow(
-      /room\.attributes\.name contains a text of more than/,
+      /room\.attributes\.name contains a string of more than/,
     )
     expect(attributes.now).toEqual({ name: '' })
     expect(attributes.changed).toBe(false)

@@ -238,7 +238,7 @@ describe('an effect', () => {
     expect(() => room().effect('toString')).toThrow(/has no function/)
     expect(() => room().effect('score', () => {})).toThrow(/the data of "score" is/)
     expect(() => room().effect('score', 'x'.repeat(70_000))).toThrow(/70005 bytes, but at most 65536/)
-    expect(() => room().effect('score', 1, { key: '' })).toThrow(/a text of 0 characters/)
+    expect(() => room().effect('score', 1, { key: '' })).toThrow(/a string of 0 characters/)
     for (let n = 0; n < 4_000; n++) room().effect('score', n)
     expect(() => room().effect('score', 'lost')).toThrow(/4000 unfinished effects/)
     expect(server.lines.at(-1)?.message).toMatch(/rules\.effects\.score was given up.* Its data: "lost"$/)

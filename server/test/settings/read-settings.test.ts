@@ -134,7 +134,10 @@ describe('settings', () => {
       '--trusted-proxies is "10.0.0", but it must be a list of IP addresses, ranges such as',
     ],
     ['--cluster a --join http://b:7946', '--join is "http://b:7946", but it must be a list of names or IP addresses'],
-    ['--origins game.example', '--origins is "game.example", but it must be * or a list of pages such as https://game'],
+    [
+      '--origins game.example',
+      '--origins is "game.example", but it must be * or a list of origins such as https://game',
+    ],
     ['--colour red', '--colour is no flag. --help lists all flags.'],
     ['-p 80', '-p is no flag.'],
     ['--lobby maybe', '"maybe" belongs to no flag.'],

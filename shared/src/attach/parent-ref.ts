@@ -5,7 +5,7 @@ import type { ParentField } from '../game/parent-field.ts'
 import { attachmentsOf } from './game-attachments.ts'
 
 /**
- * Attaches an entity to the entity whose id the field has, as an item to a hand or a passenger to a van. `NO_ENTITY`
+ * A field with the id of the entity's parent. It attaches an item to a hand, or a passenger to a van. `NO_ENTITY`
  * detaches it. A child moves with its parent, steps after it, and is drawn on it on every screen.
  *
  *     pot: { fields: { x: place, y: place, carrier: parentRef() } },

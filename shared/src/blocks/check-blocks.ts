@@ -63,7 +63,7 @@ export function checkGrids({ id, grids = {}, entities }: UntypedDefinition): voi
   if (bytes <= MAX_BYTES) return
   const [largest] = sizes.sort((a, b) => b.bytes - a.bytes)
   throw wrong([
-    `the lists, texts and grids of ${id} can take ${bytes} bytes in one snapshot, but ${MAX_BYTES} are the most. "${largest?.name}" takes the largest part.`,
+    `the lists, texts and grids of ${id} can take ${bytes} bytes in one snapshot, but the limit is ${MAX_BYTES}. "${largest?.name}" takes the largest part.`,
     'Lower `max` of the entity type, the length of its lists, or the range of the values.',
   ])
 }

@@ -97,7 +97,7 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
     ])
   }
   if (build !== undefined && (typeof build !== 'string' || build === '' || build.length > MAX_BUILD_NAME))
-    throw wrong([`${id}.build is "${String(build)}".`, `Give a text of 1 to ${MAX_BUILD_NAME} characters.`])
+    throw wrong([`${id}.build is "${String(build)}".`, `Use a string of 1 to ${MAX_BUILD_NAME} characters.`])
   checkWhole(`${id}.tickRate`, tickRate, 1, 240)
   checkWhole(`${id}.snapshotRate`, snapshotRate, 1, 240)
   if (tickRate % snapshotRate !== 0) {
@@ -164,7 +164,7 @@ function checkPressValues(place: string, values: Readonly<Record<string, AnyFiel
     if (PRESS_KINDS.includes(field?.kind) && field.visibility === 'public') continue
     throw wrong([
       `${place}.${name} cannot be a value of a press.`,
-      'Use bool(), int(...), fixed(...), angle(...), enumeration(...) or entityRef(), without ownerOnly or serverOnly. For a text or a list, send a message.',
+      'Use bool(), int(...), fixed(...), angle(...), enumeration(...) or entityRef(), without ownerOnly or serverOnly. For a string or list, send a message.',
     ])
   }
   return fields.length

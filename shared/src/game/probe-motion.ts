@@ -64,7 +64,7 @@ function unknownName(place: string, name: string | symbol, known: readonly strin
     `${place} uses "${String(name)}", which does not exist or is not available to motions.`,
     name === 'teleported'
       ? 'Call it in the step, after ctx.move(entity), if the entity has jumped.'
-      : `Use one of: ${known.join(', ')}. Only a step can read presses, lists, records and texts.`,
+      : `Use one of: ${known.join(', ')}. Only a step can read presses, lists, records and strings.`,
   ])
 }
 

@@ -2,7 +2,7 @@
 import { NetError } from '../error.ts'
 import { MAX_LEVEL_DEPTH, MAX_LEVEL_JSON_BYTES } from './level-limits.ts'
 
-const PLAIN = 'Use only objects, arrays, finite numbers, texts, booleans and null. Make other things with perLevel.'
+const PLAIN = 'Use only objects, arrays, finite numbers, strings, booleans and null. Derive the rest with perLevel.'
 
 /** Throws an error that names the place. As in JSON, a property may be undefined, and is then left out. */
 export function checkLevel(data: unknown): asserts data is object {

@@ -90,6 +90,6 @@ function refuseAbove(most: number, { length }: Uint8Array, form: string): void {
   throw new NetError(
     'TOO_LARGE',
     `the level has ${length} bytes ${form}, but ${most} are the most.`,
-    'Leave out what only the page draws, and let the page load that as a file. Or split the level into several rooms.',
+    'Leave out purely visual data, and let the client load that as a file. Or split the level into several rooms.',
   )
 }

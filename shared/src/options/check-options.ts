@@ -69,8 +69,8 @@ function warnOnce({ where, problem, remedy }: Advice): void {
 }
 
 /** Makes the names of other frameworks warn on the objects of a class. They stay undefined, and can still be set. */
-export function nameHabits(prototype: object, of: 'the rules' | 'a page', owner: 'room' | 'player'): void {
-  const habits = owner === 'player' ? PLAYER_HABITS : { ...HABITS, ...(of === 'a page' && PAGE_HABITS) }
+export function nameHabits(prototype: object, of: 'the rules' | 'a client', owner: 'room' | 'player'): void {
+  const habits = owner === 'player' ? PLAYER_HABITS : { ...HABITS, ...(of === 'a client' && PAGE_HABITS) }
   for (const [name, remedy] of Object.entries(habits)) {
     if (name in prototype) continue
     const where = `${owner}.${name}`

@@ -32,7 +32,7 @@ export function timersInSteps({ code, entities }: CompiledGame): Advice[] {
   return places.flatMap((where, at): Advice | [] => {
     const timer = /\bset(Interval|Timeout)\b/.exec(String(code[at]).replace(COMMENTS_AND_TEXTS, ' '))
     if (timer === null) return []
-    const problem = `${where} calls ${timer[0]}. Pages compute a tick several times, and cannot roll a timer back.`
+    const problem = `${where} calls ${timer[0]}. Clients simulate a tick repeatedly, and cannot roll a timer back.`
     const remedy = 'Count ticks in a field: if (entity.wait > 0) entity.wait -= 1.'
     return { code: 'GLOBAL_TIMER', where, problem, remedy }
   })

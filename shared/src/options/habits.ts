@@ -2,9 +2,9 @@
 
 const EACH_TICK = 'Code for each tick is `onTick(room)` in the rules, or the `step` of an entity type.'
 const STATE =
-  'Declare `entities` and `attributes` in defineGame. Rules use room.world and room.setAttributes. Pages read them in room.onFrame and room.onAttributes.'
+  'Declare `entities` and `attributes` in defineGame. Rules use room.world and room.setAttributes. Clients read them in room.onFrame and room.onAttributes.'
 const MESSAGES = 'Declare the message in `messages.toServer` of defineGame, and handle it in `messages` of the rules.'
-const SEAT = 'Use the seat: `player.seat` in the rules, `room.seat` in a page.'
+const SEAT = 'Use the seat: `player.seat` in the rules, `room.seat` in a client.'
 const SNAPSHOTS = 'Set `snapshotRate` in defineGame.'
 const LISTING = 'Use room.list in the rules, and room.setSeats to keep players out.'
 
@@ -32,11 +32,11 @@ export const HABITS: Readonly<Record<string, string>> = {
   roomId: 'A room has its name in room.id. `join` takes it as the option `room`.',
   clock: 'Time is room.tick. For timers, the rules have room.schedule and room.scheduleEvery.',
   onAuth: 'Give `authenticate` or `logins` to serve.',
-  onDrop: 'Use `onDisconnect` in the rules, and room.onConnection in a page.',
+  onDrop: 'Use `onDisconnect` in the rules, and room.onConnection in a client.',
   onBeforeShutdown: 'Use `onDrain` in the rules.',
   allowReconnection: 'Players reconnect by themselves. The option `graceMs` of serve says for how long.',
   autoDispose: 'An empty room ends by itself. The option `roomIdleMs` of serve says when.',
-  disconnect: 'Use room.close in the rules, and room.leave in a page.',
+  disconnect: 'Use room.close in the rules, and room.leave in a client.',
 }
 
 /** For the `room` of a page. */

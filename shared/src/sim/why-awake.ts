@@ -7,13 +7,14 @@ import { describeDifference } from './sync-test.ts'
 const REMEDIES: readonly (readonly [reason: RegExp, remedy: string])[] = [
   [
     /onTick/,
-    'Its players do rest. If onTick only reacts to changes, set `rests: true` in the rules. For times, use timers.',
+    'Its players are idle. If onTick only reacts to changes, set `rests: true` in the rules. For times, use timers.',
   ],
-  [/ctx\.tick|random/, 'Do that only while something goes on, or use a timer of the rules.'],
-  [/interest/, 'With interest, only empty rooms rest.'],
+  [/ctx\.tick|random/, 'Do that only while something happens, or use a timer of the rules.'],
+  [/interest/, 'With interest, only empty rooms stop ticking.'],
 ]
 const CHANGES = 'the world changes'
-const USUAL_REMEDY = 'That is fine for a game that never waits. Otherwise let things stand still while nobody plays.'
+const USUAL_REMEDY =
+  'That is fine for a game that never waits. Otherwise keep the world unchanged while all players are idle.'
 
 /** Adds to the room's own `reason` the first value that its newest tick has changed. */
 export function whyAwake(

@@ -247,7 +247,7 @@ function hideOnClients(proto: object, makers: PartMaker[], name: string, { place
           place,
           FULL_TEXTS && [
             `${place} is a server-only field, but a client read it.`,
-            'Read it in the rules, or in a step if ctx.predicting is false. If a page must show it, use ownerOnly or a public field.',
+            'Read it in the rules, or in a step if ctx.predicting is false. If clients must see it, use ownerOnly or a public field.',
           ],
         )
       }

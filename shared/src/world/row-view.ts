@@ -37,7 +37,7 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
       ],
       [LOCKED_INPUT]: ['inputs cannot be changed', 'Copy the value, and change the copy.'],
       [LOCKED_SHOWN]: [
-        'a page cannot change the entities that it shows',
+        'a client cannot change the entities it renders',
         "Change them in a step, or in the server's rules. To ask the server, use room.send(...).",
       ],
       [LOCKED_GONE]: [

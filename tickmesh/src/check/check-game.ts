@@ -93,7 +93,7 @@ export async function checkWithCopies(
       if (note !== undefined) problems.add(note)
     }
   } catch (error) {
-    problems.threw(where, error, { level: 'error', remedy: 'Mend the code that the stack names.' })
+    problems.threw(where, error, { level: 'error', remedy: 'Fix the code that the stack trace points to.' })
   }
   return problems.list.filter(({ code }) => isCommand || !ONLY_IN_COMMAND.includes(code))
 }

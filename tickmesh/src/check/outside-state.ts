@@ -81,7 +81,7 @@ export function watchForOtherRooms(
       if (difference !== undefined)
         return moduleState(
           difference,
-          `A step or motion reads a variable of a module, which all rooms share and no page gets. After ${otherRoom} has opened, in the first room`,
+          `A step or motion reads a variable of a module, which all rooms share and no client receives. After ${otherRoom} has opened, in the first room`,
         )
     }
     return undefined

@@ -16,7 +16,7 @@ const HOOKS = [
   ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
 ]
 const TABLES = ['commands', 'messages', 'timers', 'effects']
-const MEND: Verdict = { level: 'error', remedy: 'Mend the code that the stack names.' }
+const MEND: Verdict = { level: 'error', remedy: 'Fix the code that the stack trace points to.' }
 
 export class WatchedGame {
   readonly game: Game

@@ -84,7 +84,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
         skip: readCount(flags.skip, '--skip', 0, 10_000, 0),
       })
       const timed = entries.map(({ atMs, ...entry }) => ({ at: new Date(atMs).toISOString(), ...entry }))
-      return lines(timed, 'The record has no such entries.')
+      return lines(timed, 'The audit log has no such entries.')
     },
   },
 }

@@ -24,13 +24,13 @@ const TARGETS = `Name one of these, as in "npx tickmesh deploy fly":
   fly       Fly.io
   railway   Railway
   render    Render
-  zip       the page for itch.io and other portals`
+  zip       the client, for itch.io and other portals`
 
 export async function run(args: readonly string[]): Promise<number> {
   const { values, names } = readArguments(args, FLAGS, 1)
   const [target = ''] = names
   const host = HOSTS.get(target)
-  if (host === undefined && target !== 'zip') throw new ProjectError(`Where shall the game go? ${TARGETS}`)
+  if (host === undefined && target !== 'zip') throw new ProjectError(`Missing or unknown target. ${TARGETS}`)
   if (host === undefined && (values.origins !== undefined || values.postgres))
     throw new ProjectError('--origins and --postgres are settings of the server. Give them to the target that runs it.')
   const project = await readProject()

@@ -114,7 +114,7 @@ function networkText(network: DevNetwork): string {
   const values = `${rttMs} ms round trip; each way up to ${jitterMs} ms jitter and ${lossPct} % loss`
   const lines = [`  Bad network: ${labelParts(network, values).join(', ')}.`]
   if (lossPct > 0) lines.push('  Over a WebSocket, a lost packet comes 200 ms late. Over WebRTC, it is gone.')
-  return [...lines, '  It slows all players of the game, but not bots or the files of the page.', ''].join('\n')
+  return [...lines, '  It slows all players of the game, but not bots or file downloads.', ''].join('\n')
 }
 
 interface Addresses {

@@ -22,9 +22,9 @@ interface Trial {
 }
 
 const FLAGS = { json: FLAG, recordings: TEXT, saves: FLAG, ...DATABASE_FLAGS } as const
-const UNNOTICED = 'it is the same version. Matches go on, and players notice nothing.'
+const UNNOTICED = 'it is the same version. Matches continue, and players notice nothing.'
 const OUTLOOKS: Readonly<Record<Outlook['matches'], string>> = {
-  'go-on': 'it is the same version, so pages do not reload.',
+  'go-on': 'it is the same version, so clients do not reload.',
   end: 'running matches end on their version, and players reload afterwards.',
   'move-on': 'running matches move on. Players reload, and are back in their seats.',
   'some-move-on': 'running matches move on if they fit. The others end on their version.',

@@ -31,7 +31,7 @@ WORKDIR /game
 ENV CI=true${program.includes('yarn') ? ' YARN_NODE_LINKER=node-modules' : ''}
 COPY . .
 RUN ${program} ${install}
-# The build sees no .env file. Set the public values of the page here, as in: ENV VITE_TITLE="Boats"
+# The build sees no .env file. Set the client's public variables here, as in: ENV VITE_TITLE="Boats"
 ${values.map(envLine).join('')}RUN ${packageFile.scripts?.build === undefined ? `node ${TICKMESH}` : `${program} run`} build
 RUN ${prune}
 

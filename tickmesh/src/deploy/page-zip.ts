@@ -20,7 +20,7 @@ export async function zipPage(project: Project, flags: Flags): Promise<{ file: s
   const texts = [...files].flatMap(([name, bytes]) => (/\.(?:html|m?js|css)$/.test(name) ? `${bytes}` : [])).join()
   if (!texts.includes(server))
     throw new ProjectError(
-      `The page would not join ${server}. Where it joins, give this as the address: import.meta.env.VITE_SERVER_URL || 'tickmesh'`,
+      `The client would not join ${server}. Where it joins, give this as the address: import.meta.env.VITE_SERVER_URL || 'tickmesh'`,
     )
   const tops = new Set([...files.keys()].map((name) => name.replace(/(?<=\/).*/, '')))
   const absolute = [...tops].filter((top) => [...'"\'`('].some((before) => texts.includes(`${before}/${top}`)))
@@ -30,10 +30,10 @@ export async function zipPage(project: Project, flags: Flags): Promise<{ file: s
     steps: [
       ...beyondItchLimits(files),
       ...absolute.map(
-        (top) => `The page names "/${top}", which a portal will not find. Write "./${top}", and zip again.`,
+        (top) => `The client refers to "/${top}", which a portal will not find. Write "./${top}", and zip again.`,
       ),
-      'Let the server accept the portal\'s pages. For itch.io, add this to your command "tickmesh deploy" for the server, or to "tickmesh start": --origins "https://*.itch.zone"\n     For other portals, see node_modules/tickmesh/docs/guide/portals.md',
-      `Release this version of the game at ${server}. The server refuses pages of other versions.`,
+      'Let the server accept the portal\'s origin. For itch.io, add this to your command "tickmesh deploy" for the server, or to "tickmesh start": --origins "https://*.itch.zone"\n     For other portals, see node_modules/tickmesh/docs/guide/portals.md',
+      `Deploy this version of the game at ${server}. The server refuses clients of other versions.`,
       `Upload ${file}. On itch.io, choose the kind "HTML", and "This file will be played in the browser".`,
     ],
   }

@@ -110,5 +110,5 @@ function readOrigins(given: string, own: '*' | readonly string[] = []): string {
   const { origins = [] } = readSettings([`--origins=${given}`], {})
   const list = origins === '*' || own === '*' ? '*' : [...new Set([...own, ...origins])].join()
   if (/^[\w.,:/*[\]-]+$/.test(list)) return list
-  throw new ProjectError(`The origins are ${list}. Give addresses of pages, such as "https://*.itch.zone".`)
+  throw new ProjectError(`The origins are ${list}. Give each as scheme and host, such as "https://*.itch.zone".`)
 }

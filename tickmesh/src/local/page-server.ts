@@ -89,7 +89,7 @@ export function pageServer<S extends Shape>(
     connect,
     close() {
       stopWatching()
-      const close = () => host?.close({ code: 'SERVER_STOPPING', message: 'the page has closed its server.' })
+      const close = () => host?.close({ code: 'SERVER_STOPPING', message: 'the client stopped its server.' })
       close()
       // `join` reports it if the server could not start.
       loading?.then(close).then(() => host?.finished(), close)

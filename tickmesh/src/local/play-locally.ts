@@ -31,7 +31,7 @@ export async function playLocally<S extends Shape>(
     room.onClose(({ code }) => code === 'TRAVEL' || server.close())
     room.joinDestination = async (next, given) =>
       own(await joinDestination(next, given), () =>
-        Promise.reject(new NetError('ROOM_CLOSED', "The page's server has ended.")),
+        Promise.reject(new NetError('ROOM_CLOSED', 'The local server has ended.')),
       )
     room.joinAgain = async (asked) => {
       await room.leave()

@@ -36,7 +36,7 @@ export function serveWithPage(module: GameModule, options: InnerOptions, folder:
   const page = framedBy({ cluster: hasOtherHosts, ...module.page }, options.frameAncestors)
   if (options.handleRequest !== undefined && options.frameAncestors !== undefined)
     console.warn(
-      '--frame-ancestors has no effect, because your own handleRequest serves the page. Send the header there.',
+      '--frame-ancestors has no effect, because your own handleRequest serves the client. Send the header there.',
     )
   const all: InnerOptions = { ...options, isRtcOptional: module.options.webrtc === 'auto' }
   return serveGame({ ...module, options: all }, { handleRequest: options.handleRequest ?? servePage(folder, page) })

@@ -36,7 +36,7 @@ export function useRequest<S extends Shape, Name extends RequestName<S>>(
       show(WAITING)
       try {
         if (room === undefined)
-          throw new NetError('BAD_STATE', 'The page is not in a room.', 'Wait until it has joined.')
+          throw new NetError('BAD_STATE', 'The client is not in a room.', 'Wait until it has joined.')
         const answer = await room.request(name, values, options)
         show({ ...NOT_ASKED, answer })
         return answer

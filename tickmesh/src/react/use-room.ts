@@ -46,8 +46,8 @@ const RETRY_MS = 120_000
 
 /**
  * Joins a room on mount, and leaves it on unmount. Switches rooms when the URL, the lobby reservation, `options.room` or
- * `options.region` changes. `options.sample` sees the component's latest props and state. The hook retries automatically while the
- * server is restarting or full, and follows `room.travel` to other rooms of the same game.
+ * `options.region` changes. `options.sample` sees the component's latest props and state. The hook retries
+ * automatically while the server is restarting or full, and follows `room.travel` to other rooms of the same game.
  *
  *     function Match({ name }: { name: string }) {
  *       const { room, error, joinAgain } = useRoom(game, '/tickmesh', { options: { name } })

@@ -38,7 +38,7 @@ export async function showRecording(showing: Showing): Promise<ViteDevServer> {
     await vite.close()
     if (error.message.includes('already in use'))
       throw new ProjectError(`Port ${port} is taken by another program. Choose another one, or none.`)
-    throw new ProjectError(`The page cannot be served at "${host}" (${error.message}). Check --host and --port.`)
+    throw new ProjectError(`The client cannot be served at "${host}" (${error.message}). Check --host and --port.`)
   })
 }
 

@@ -73,7 +73,7 @@ function releaser(machine: Machine, folder: string): () => void {
       machine.log({ level: 'info', event: 'roll-started', message: `Shards with the build in ${build.folder} start.` })
       await machine.supervisor.rolling
     } catch (error) {
-      machine.log({ level: 'error', event: 'roll-failed', message: `The old build goes on. ${messageOf(error)}` })
+      machine.log({ level: 'error', event: 'roll-failed', message: `The old build keeps running. ${messageOf(error)}` })
     }
   }
   return () => {

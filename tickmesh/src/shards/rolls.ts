@@ -75,7 +75,10 @@ export const rollSideBySide: Roll = async (fleet, build) => {
   if (!(await becomeReady(fleet, fresh))) {
     for (const shard of fresh) fleet.forget(shard)
     if (!fleet.isStopping())
-      fleet.say('The new build did not become ready, so the old one goes on. Mend it, and send SIGHUP again.', FAILED)
+      fleet.say(
+        'The new build did not become ready, so the old one keeps running. Fix the new build, and send SIGHUP again.',
+        FAILED,
+      )
     return false
   }
   const old = fleet.shards().filter((shard) => shard.build !== build)

@@ -12,7 +12,7 @@ try {
   if (client !== undefined) await builder.build(client)
 } catch (error) {
   const { message, stack } = explainError(error, process.cwd())
-  console.error(`The page for friends cannot be built.\n${message}\n${stack}`)
+  console.error(`The client for --share cannot be built.\n${message}\n${stack}`)
   process.exitCode = 1
 }
 // A plugin may have left something open.

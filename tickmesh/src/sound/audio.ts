@@ -23,7 +23,7 @@ function standIn(): AudioContext {
       if (!hasSound && typeof name === 'string' && NEEDS_SOUND.test(name))
         throw new NetError(
           'BAD_STATE',
-          `audio.${name} needs an AudioContext, and only pages have one.`,
+          `audio.${name} needs an AudioContext, and only browsers have one.`,
           'Use audio in code that runs in the browser, such as an effect of React.',
         )
       const real = hasSound && name in AudioContext.prototype ? audioContext() : context

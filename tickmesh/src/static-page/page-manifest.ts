@@ -26,6 +26,6 @@ export function readManifest(folder: string): PageManifest {
     if (typeof base !== 'string' || !Array.isArray(hashed)) throw new Error('it lacks "base" or "hashed"')
     return { base, hashed }
   } catch (error) {
-    throw new NetError('BAD_ARGUMENT', `${file} cannot be read (${error}).`, 'Build the page again.')
+    throw new NetError('BAD_ARGUMENT', `${file} cannot be read (${error}).`, 'Build the client again.')
   }
 }

@@ -54,7 +54,7 @@ export class JsonPart {
 
   text(key: string, fallback?: string): string {
     const value = this.values[key] ?? fallback
-    if (typeof value !== 'string') throw this.wrong(key, 'a text')
+    if (typeof value !== 'string') throw this.wrong(key, 'a string')
     return value
   }
 

@@ -59,7 +59,7 @@ export class CellReader {
     const { data } = block.values
     const count = area.width * area.height
     if (typeof data === 'string') return { ...area, cells: fromBase64(data, count, block.place, layer) }
-    if (!Array.isArray(data)) throw block.wrong('data', 'a list or a text')
+    if (!Array.isArray(data)) throw block.wrong('data', 'a list or a string')
     if (data.length !== count) throw wrongLength(block.place, data.length, count)
     const wrong = data.findIndex((cell) => typeof cell !== 'number' || cell !== cell >>> 0)
     if (wrong >= 0)

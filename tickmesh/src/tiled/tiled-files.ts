@@ -45,7 +45,7 @@ function parseText(whole: string, kind: Kind, place: string): unknown {
   if (/^[^{\n]*\.(?:tm[jx]|ts[jx]|json)$/i.test(text))
     throw mapError(`Got the path ${shown(text)} for ${place}.`, 'Read or fetch the file, and give its content.')
   if (text.slice(0, 8).includes('\0'))
-    throw mapError(`The file of ${place} is UTF-16, but was read as UTF-8.`, 'Give its bytes instead of a text.')
+    throw mapError(`The file of ${place} is UTF-16, but was read as UTF-8.`, 'Give its bytes instead of a string.')
   try {
     return JSON.parse(text)
   } catch (error) {

@@ -67,8 +67,8 @@ function disagreement(one: Names, other: Names): string | undefined {
   if (isShared && differing === undefined) return undefined
   const files = differing === undefined ? [...new Set([...one.values(), ...other.values()])] : [differing]
   return files.length === 1
-    ? `Page and server got different code from ${files[0]} and its imports, so the server would refuse the page. If a file changed during the build, build again. If a \`define\` or a virtual module differs between the two, give defineGame a \`build\` of your own.`
-    : `Page and server define the game in different files, so the server would refuse the page: ${files.join(', ')}. Import the game from one file, or give each defineGame the same \`build\`.`
+    ? `Client and server got different code from ${files[0]} and its imports, so the server would refuse the client. If a file changed during the build, build again. If a \`define\` or a virtual module differs between the two, give defineGame a \`build\` of your own.`
+    : `Client and server define the game in different files, so the server would refuse the client: ${files.join(', ')}. Import the game from one file, or give each defineGame the same \`build\`.`
 }
 
 /** The arguments of the calls of Tickmesh's `defineGame`, but for those with a `build` of their own. */

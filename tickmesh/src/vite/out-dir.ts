@@ -16,7 +16,7 @@ export function pageOutput(config: UserConfig, command: 'build' | 'serve'): Buil
   const overlaps = isWithin(folder, server) || isWithin(server, folder) || isWithin(folder, page)
   if (overlaps && command === 'build')
     throw new ProjectError(
-      `build.outDir is "${outDir}", which overlaps with ${BUILT_SERVER} or ${BUILT_PAGE}. Give the page a folder of its own, such as "build".`,
+      `build.outDir is "${outDir}", which overlaps with ${BUILT_SERVER} or ${BUILT_PAGE}. Give the client a folder of its own, such as "build".`,
     )
   // Vite decides whether it may empty this folder.
   return { outDir }
@@ -47,7 +47,7 @@ export function copyToDist(own: UserConfig): Plugin {
         const { root, build, logger } = this.environment.config
         const [folder, copy] = [resolve(root, build.outDir), resolve(root, BUILT_PAGE)]
         if (resolve(root, own.build?.outDir ?? BUILT_PAGE) === resolve(root, 'dist'))
-          logger.warn(`build.outDir is dist, but that has the server's code, too. So the page is in ${BUILT_PAGE}.`)
+          logger.warn(`build.outDir is dist, but that has the server's code, too. So the client is in ${BUILT_PAGE}.`)
         if (folder === copy) return
         rmSync(copy, { recursive: true, force: true })
         cpSync(folder, copy, { recursive: true, dereference: true })

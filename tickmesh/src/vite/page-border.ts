@@ -30,8 +30,8 @@ function chainTo(id: string, importersOf: Next, isStart: (id: string) => boolean
 
 function refusal(entry: string, importers: readonly string[], root: string): string {
   const chain = [...importers.map((id) => posix.relative(root, id.replace(/\?.*/, ''))), entry].join(' → ')
-  return `The page imports "${entry}", which runs only in Node: ${chain}
-Move the code that needs it into src/server.ts, and do not import that file in the page. For types, write "import type". To run the rules in the page, use playLocally of "tickmesh/local".`
+  return `The client imports "${entry}", which runs only in Node: ${chain}
+Move the code that needs it into src/server.ts, and do not import that file in the client. For types, write "import type". To run the rules in the browser, use playLocally of "tickmesh/local".`
 }
 
 /** Under the dev server, such an import fails once a browser asks for it. Vite then shows the error in its overlay. */

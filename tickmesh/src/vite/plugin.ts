@@ -52,7 +52,7 @@ export interface PluginOptions {
 
 const NAME = 'tickmesh'
 const UNCAUGHT =
-  'No code caught this error, so it would end "tickmesh start". If it stays after you mend it, a timer of the old code still runs: start "tickmesh dev" anew.'
+  'No code caught this error, so it would end "tickmesh start". If it stays after you fix it, a timer of the old code still runs: restart "tickmesh dev".'
 /** How long an editor may take to write a file. */
 const SAVING_MS = 200
 

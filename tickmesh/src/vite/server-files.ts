@@ -157,7 +157,7 @@ function warnOfEmptyValues({ root, env, define = {}, logger }: ResolvedConfig): 
         const remedy = 'Write new URL(path, import.meta.url), with the path from this file.'
         if (!/\bread(?:File|dir)/.test(code)) return
         for (const [, path] of code.matchAll(/from ["']([^"']+\?url)["']/g))
-          warn(`"${path}" gives an address for a page, and no path that the server can read. ${remedy}`)
+          warn(`"${path}" gives a URL for the browser, not a path that the server can read. ${remedy}`)
         for (const [, path] of code.matchAll(/\bread(?:File|dir)(?:Sync)?\(["'`]((?:\.\/)?src\/[^"'`]*)/g))
           warn(`"${path}" is missing on a machine that has only dist. ${remedy}`)
       },

@@ -32,7 +32,10 @@ export interface PlayOptions extends StageOptions, PlayerOptions, Pick<Surroundi
   readonly wildClocks: boolean
   /** Adds a database even if the game saves nothing. */
   readonly needsDatabase?: boolean
-  /** Chooses the machine for a new connection, as a host's proxy does. By default, the URL names it. */
+  /**
+   * Picks the machine that gets a new connection, like a hosting provider's load balancer. Without this function, a
+   * client connects to the machine in its URL.
+   */
   route?(): PlayedMachine
 }
 

@@ -158,7 +158,7 @@ export class RecordKeeper {
     this.#problem = problem.replace(/\.$/, '')
     if (this.#isReportedAway || this.status(nowMs).awayMs === 0) return
     this.#isReportedAway = true
-    const effect = 'Matches go on. But a cluster of two cannot fail over, and no new cluster can start'
+    const effect = 'Matches continue. But a cluster of two cannot fail over, and no new cluster can start'
     this.#note('authority-away', `the authority ${this.#link.name} cannot be used: ${this.#problem}. ${effect}`)
   }
 

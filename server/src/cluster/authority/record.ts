@@ -50,7 +50,7 @@ export function readRecord(value: string | undefined, cluster: string, region?: 
     return { format: FORMAT, cluster, writes: 0, beat: 0, view: { generation: 0, number: 0 }, voters: [], writers: [] }
   const found = parse(parseJson(value))
   if (found === undefined)
-    return 'it holds a text that this version of Tickmesh has not written. Use another key, or update this shard'
+    return 'it holds a value that this version of Tickmesh has not written. Use another key, or update this shard'
   if (found.cluster !== cluster) return `it belongs to the cluster "${found.cluster}". Give each cluster its own key`
   // A cluster gets its region in a rolling update, so shards with and without one share the record.
   if (region !== undefined && (found.region ?? region) !== region)

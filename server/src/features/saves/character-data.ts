@@ -177,7 +177,7 @@ function checkJson(value: unknown, path: (string | number)[]): void {
     const what = typeof value === 'number' || value === undefined ? value : `a ${Object(value).constructor?.name}`
     wrong(
       `the character's ${path.join('.')} is ${what}, which cannot be saved.`,
-      'Use only finite numbers, texts, booleans, null, arrays and plain objects.',
+      'Use only finite numbers, strings, booleans, null, arrays and plain objects.',
     )
   }
   for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value)) {

@@ -40,7 +40,7 @@ const REPLACED: CloseReason = {
 const NO_ACCOUNT: CloseReason = {
   code: 'UNAUTHENTICATED',
   message:
-    'This game saves its players, but you have no account. The identity, or its `id`, must be a number, or a text of 1 to 200 letters.',
+    'This game saves its players, but you have no account. The identity, or its `id`, must be a number, or a string of 1 to 200 characters.',
 }
 const NOT_LOADED: CloseReason = { code: 'ROOM_LOST', message: 'The game saves its players from now on. Join again.' }
 

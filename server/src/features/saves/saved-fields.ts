@@ -53,7 +53,7 @@ export function savedFieldsOf({ game, rules }: SavingGame): SavedField[] {
   }
   const bytes = fields.reduce((sum, { field, name }) => sum + mostBytesOf(field, name), 0)
   if (bytes > MAX_BYTES)
-    wrong(`can take ${bytes} bytes as JSON.`, `Declare shorter lists or texts, of at most ${MAX_BYTES}.`)
+    wrong(`can take ${bytes} bytes as JSON.`, `Declare shorter lists or strings, of at most ${MAX_BYTES}.`)
   return fields
 }
 

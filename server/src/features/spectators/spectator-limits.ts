@@ -46,7 +46,7 @@ export function spectatorLimits(given: Partial<SpectatorLimits> | undefined): Sp
     )
   }
   if (!(Number.isInteger(max) && max >= 1 && max <= MOST_SPECTATORS)) {
-    const remedy = `Set it to a whole number from 1 to ${MOST_SPECTATORS}, or leave \`spectators\` out if nobody may watch.`
+    const remedy = `Set it to a whole number from 1 to ${MOST_SPECTATORS}, or leave \`spectators\` out to allow no spectators.`
     throw new NetError('BAD_ARGUMENT', `spectators.max is ${max}.`, remedy)
   }
   return limits

@@ -82,7 +82,7 @@ export class Agones {
     if (this.isAway) return
     this.isAway = true
     const why = messageOf(error)
-    const message = `a request to the sidecar of Agones at port ${this.sidecar.port} failed: ${why}. Matches go on. This is normal while the pod starts. If it lasts, read the log of the container agones-gameserver-sidecar.`
+    const message = `a request to the sidecar of Agones at port ${this.sidecar.port} failed: ${why}. Matches continue. This is normal while the pod starts. If it lasts, read the log of the container agones-gameserver-sidecar.`
     this.log({ level: 'warn', event: 'agones-away', message })
   }
 

@@ -86,5 +86,5 @@ function noticeOf(args: Args): { readonly message: string; readonly ms: number }
 function textOf(args: Args, name: string): string {
   const text = args[name] ?? ''
   if (typeof text === 'string' && text.length <= MAX_TEXT_LENGTH) return text.trim()
-  throw new NetError('BAD_ARGUMENT', `"${name}" must be a text of at most ${MAX_TEXT_LENGTH} characters.`)
+  throw new NetError('BAD_ARGUMENT', `"${name}" must be a string of at most ${MAX_TEXT_LENGTH} characters.`)
 }

@@ -69,10 +69,10 @@ export function packedBytes(data: unknown): number {
 /** Returns the key as standbys get it. Throws BAD_ARGUMENT if it is no text, is empty or too long. */
 export function checkedKey(key: unknown): string {
   if (typeof key === 'string' && key.length > 0 && key.length <= MAX_KEY_LENGTH) return wellFormed(key)
-  const what = typeof key === 'string' ? `a text of ${key.length} characters` : `${typeof key} (${String(key)})`
+  const what = typeof key === 'string' ? `a string of ${key.length} characters` : `${typeof key} (${String(key)})`
   throw new NetError(
     'BAD_ARGUMENT',
     `the key of an effect is ${what}, which is not allowed.`,
-    `Use a text of 1 to ${MAX_KEY_LENGTH} characters, such as the id of a player: String(player.identity).`,
+    `Use a string of 1 to ${MAX_KEY_LENGTH} characters, such as the id of a player: String(player.identity).`,
   )
 }

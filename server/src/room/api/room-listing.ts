@@ -44,7 +44,7 @@ export function checkedListing(before: KeptListing | undefined, change: RoomList
     throw new (typeof bad[1] === 'string' ? LimitError : NetError)(
       'BAD_ARGUMENT',
       `the listing attribute "${bad[0]}" is not allowed.`,
-      `Use a name of 1 to ${MAX_NAME_LENGTH} characters, and as value a boolean, a finite number, or a text of up to ${MAX_TEXT_LENGTH} characters.`,
+      `Use a name of 1 to ${MAX_NAME_LENGTH} characters, and as value a boolean, a finite number, or a string of up to ${MAX_TEXT_LENGTH} characters.`,
     )
   }
   const bytes = encodeControl(attributes).length

@@ -637,8 +637,8 @@ export type Rules<S extends Shape = Shape> = {
   readonly lasting?: boolean | ((room: string) => boolean)
   /**
    * The region in which a persistent room runs, such as `(id) => (id === 'harbour' ? 'us' : 'eu')`. Servers of other
-   * regions send its players there. By default, and for `undefined`, the first region that wakes the room stays its home.
-   * A server without `region` ignores this.
+   * regions redirect the room's players there. By default, or if this returns `undefined`, the room's home is the first
+   * region that loads it. A server without `region` ignores this.
    */
   readonly homeRegion?: string | ((room: string) => string | undefined)
   /**

@@ -49,5 +49,5 @@ export function refuseUnfit(replica: RoomReplica, next: NextVersion): void {
   const why = refusalOf(replica, next)
   if (why === undefined) return
   const remedy = 'Run rules that can continue it, or let the match end where it is.'
-  throw new NetError('SCHEMA_MISMATCH', `the match cannot go on with this shard's rules: ${why}.`, remedy)
+  throw new NetError('SCHEMA_MISMATCH', `the match cannot resume with this shard's rules: ${why}.`, remedy)
 }

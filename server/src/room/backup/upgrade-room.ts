@@ -98,7 +98,7 @@ export function upgraderOf(next: NextVersion): Upgrader {
     isNeeded: (keyframe) => needsUpgrade(next.game, keyframe),
     upgrade(keyframe, records = []) {
       if (HAS_SHARDS) return upgradeRoom(next, keyframe, records)
-      throw new UpgradeRefusal('a server in a page takes no matches of other versions')
+      throw new UpgradeRefusal('a server in the browser cannot resume matches of other versions')
     },
   }
 }

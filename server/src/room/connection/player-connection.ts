@@ -69,7 +69,7 @@ export function packToClient(message: object): Uint8Array {
 const DESTINATIONS = new WeakMap<CloseReason, Travel>()
 
 export function travelReason(to: Travel): CloseReason {
-  const reason = { code: 'TRAVEL', message: `The game goes on in the room "${to.room}".` } as const
+  const reason = { code: 'TRAVEL', message: `The game continues in the room "${to.room}".` } as const
   DESTINATIONS.set(reason, to)
   return reason
 }

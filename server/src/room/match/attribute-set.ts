@@ -107,7 +107,7 @@ function sizeOf(place: string, attribute: Values): number {
     return encodeControl(attribute, SERVER_CONTROL_LIMITS).length - 1
   } catch (error) {
     if (!(error instanceof NetError) || error.code !== 'TOO_LARGE') throw error
-    const problem = `${place} contains a text of more than ${SERVER_CONTROL_LIMITS.maxStringBytes} bytes.`
+    const problem = `${place} contains a string of more than ${SERVER_CONTROL_LIMITS.maxStringBytes} bytes.`
     throw new LimitError('BAD_ARGUMENT', problem, 'Shorten it. Send large data as messages, in pieces.')
   }
 }

@@ -24,7 +24,7 @@ interface TeamMember {
 
 const WARNINGS = {
   'team-not-shared':
-    'player.team was set, but the game has no teamOnly field. So steps and pages do not learn it. Declare a field with teamOnly(...), or keep the team in an attribute.',
+    'player.team was set, but the game has no teamOnly field. So steps and clients cannot read the team. Declare a field with teamOnly(...), or keep the team in an attribute.',
   'ranked-teams-dealt':
     'player.team was changed before a ranked match began. The match is rated with these teams, which may be less fair than those of the queue. If room.ranked is set, only read player.team.',
   'ranked-team-kept':

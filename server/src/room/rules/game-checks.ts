@@ -62,7 +62,7 @@ export class GameChecks {
     const place = `${name}()`
     if (this.logged.has(place)) return
     this.logged.add(place)
-    const problem = `rules.${name} reached a limit and was stopped there. The match goes on. This is logged once in a room. The cause`
+    const problem = `rules.${name} reached a limit and was stopped there. The match continues. This is logged once in a room. The cause`
     log(failureLine('limit-reached', problem, error, { room, ...(player === undefined ? {} : { player }) }))
   }
 

@@ -110,7 +110,7 @@ export class Hooks {
         ...where,
       })
     const event = name === 'onJoin' ? 'join-rule-failed' : isMessage(name) ? 'message-rule-failed' : 'hook-failed'
-    log(failureLine(event, `rules.${name} failed. The match goes on, but fix the function. The cause`, error, where))
+    log(failureLine(event, `rules.${name} failed. The match continues, but fix the function. The cause`, error, where))
   }
 
   private tooLate(name: string, player: ServerPlayer | undefined): void {

@@ -193,7 +193,7 @@ function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log): WhoN
   const isTold = isPackable([identity ?? null])
   if (!isTold) {
     const message =
-      '`authenticate` returned something that is not plain data. It is lost if another shard takes this room over. Return only plain objects, arrays, texts, numbers and booleans.'
+      '`authenticate` returned something that is not plain data. It is lost if another shard takes this room over. Return only plain objects, arrays, strings, numbers and booleans.'
     log({ level: 'warn', event: 'identity-not-plain', message, player: id })
   }
   return {

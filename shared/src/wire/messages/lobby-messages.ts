@@ -285,16 +285,16 @@ export function parseLobbyHello(value: unknown): Parsed<LobbyHello> {
   if (!isObject(value) || value.t !== 'lobby') return refuse('it must be a hello to the lobby')
   const { protocol, game, schema, build, name, auth, guest, resume } = value
   if (!isWhole(protocol, 0, 0xffff)) return refuse('lobby.protocol must be a whole number from 0 to 65535')
-  if (!isText(game, 40)) return refuse('lobby.game must be a text of up to 40 characters')
+  if (!isText(game, 40)) return refuse('lobby.game must be a string of up to 40 characters')
   if (!isWhole(schema, 0, 0xffff_ffff)) return refuse('lobby.schema must be a whole number from 0 to 4294967295')
   if (build !== undefined && !isText(build, MAX_BUILD_NAME))
-    return refuse(`lobby.build must be a text of up to ${MAX_BUILD_NAME} characters`)
+    return refuse(`lobby.build must be a string of up to ${MAX_BUILD_NAME} characters`)
   if (name !== undefined && !isText(name, MAX_LOBBY_NAME))
-    return refuse(`lobby.name must be a text of up to ${MAX_LOBBY_NAME} characters`)
-  if (auth !== undefined && !isText(auth, 8192)) return refuse('lobby.auth must be a text of up to 8192 characters')
-  if (guest !== undefined && !isText(guest, 256)) return refuse('lobby.guest must be a text of up to 256 characters')
+    return refuse(`lobby.name must be a string of up to ${MAX_LOBBY_NAME} characters`)
+  if (auth !== undefined && !isText(auth, 8192)) return refuse('lobby.auth must be a string of up to 8192 characters')
+  if (guest !== undefined && !isText(guest, 256)) return refuse('lobby.guest must be a string of up to 256 characters')
   if (resume !== undefined && !isText(resume, MAX_RESUME_LENGTH))
-    return refuse(`lobby.resume must be a text of up to ${MAX_RESUME_LENGTH} characters`)
+    return refuse(`lobby.resume must be a string of up to ${MAX_RESUME_LENGTH} characters`)
   const filter = value.filter === undefined ? {} : parseLobbyFilter(value.filter)
   if (filter === undefined) return refuseFilter(value.filter)
   const wanted: unknown = value.lists
@@ -311,7 +311,7 @@ export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessa
   if (asks && !isWhole(q, 0, 0xffff_ffff)) return refuse(`${t}.q must be a whole number from 0 to 4294967295`)
   if (attributes !== undefined && !isLobbyAttributes(attributes))
     return refuse(
-      `its attributes must be at most ${MAX_FILTER_ATTRIBUTES} numbers, booleans and texts of up to ${MAX_VALUE_LENGTH} characters`,
+      `its attributes must be at most ${MAX_FILTER_ATTRIBUTES} numbers, booleans and strings of up to ${MAX_VALUE_LENGTH} characters`,
     )
   if (room !== undefined && !isRoomId(room)) return refuse('its room must be 1 to 64 letters, digits, "_" and "-"')
   if ((t === 'say' || t === 'listen') && !isLobbyChannel(channel))
@@ -393,7 +393,7 @@ function parseNamed(
   { name, limit }: Readonly<Record<string, unknown>>,
   q: number,
 ): Parsed<LobbyClientMessage> {
-  if (!isText(name, 200)) return refuse(`${t}.name must be a text of up to 200 characters`)
+  if (!isText(name, 200)) return refuse(`${t}.name must be a string of up to 200 characters`)
   if (t === 'queue' || limit === undefined) return accept({ t, q, name })
   if (isWhole(limit, 1, MAX_BOARD_ENTRIES)) return accept({ t, q, name, limit })
   return refuse(`board.limit must be a whole number from 1 to ${MAX_BOARD_ENTRIES}`)
@@ -402,7 +402,7 @@ function parseNamed(
 function parseParty({ act, code }: Readonly<Record<string, unknown>>, q: number): Parsed<LobbyClientMessage> {
   if (act !== 'create' && act !== 'join' && act !== 'leave') return refuse('party.act must be create, join or leave')
   if (code !== undefined && !isText(code, MAX_CODE_LENGTH))
-    return refuse(`party.code must be a text of up to ${MAX_CODE_LENGTH} characters`)
+    return refuse(`party.code must be a string of up to ${MAX_CODE_LENGTH} characters`)
   if (act === 'join' && code === undefined) return refuse('party.code must be the code of the party to join')
   return accept({ t: 'party', q, act, ...given({ code }) })
 }

@@ -130,7 +130,7 @@ type Demand = readonly [check: Check<unknown>, what: string]
 function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Demand>> {
   const flag: Demand = [optional(isBoolean), 'a boolean']
   const object: Demand = [optional(isPlainObject), 'a plain object']
-  const textOf = (most: number): Demand => [optional(text(most)), `a text of up to ${most} characters`]
+  const textOf = (most: number): Demand => [optional(text(most)), `a string of up to ${most} characters`]
   return {
     protocol: [whole(0, 0xffff), 'a whole number from 0 to 65535'],
     game: [isGameId, '1 to 40 of a-z, 0-9 and "-", and not begin with "-"'],

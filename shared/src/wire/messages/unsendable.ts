@@ -23,7 +23,7 @@ const OF_TICKMESH = /^(?:EntityRow|Flags|ListView|Table|Input|Parts|RulesPlayer)
 
 const REMEDIES: Readonly<Record<string, string>> = {
   Date: 'Use its getTime().',
-  Map: 'Use texts as its keys.',
+  Map: 'Use strings as keys.',
   Set: 'Use an array: [...set].',
   Uint8Array: 'Use an array: [...bytes].',
   undefined: 'Use null, or leave it out.',

@@ -120,7 +120,7 @@ test('the error for attributes that are not plain data names the place', () => {
   expect([new Card(), new Map([['a', 1]]), new Map([[1, 1]]), new Uint8Array(2), new Set()].map(refusalOf)).toEqual([
     'hand[1] is a Card. Use a plain object with the properties that you need, such as {x, y}.',
     'hand[1] is a Map. Use Object.fromEntries(map).',
-    'hand[1] is a Map. Use texts as its keys.',
+    'hand[1] is a Map. Use strings as keys.',
     'hand[1] is a Uint8Array. Use an array: [...bytes].',
     'hand[1] is a Set. Use an array: [...set].',
   ])

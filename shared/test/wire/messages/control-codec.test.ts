@@ -100,10 +100,7 @@ describe('control messages', () => {
         { friends: [{ at: new Float32Array(2) }] },
         'options.friends[0].at is a Float32Array, which cannot be sent. Use a plain object',
       ],
-      [
-        { 'two words': new Map([[1, 2]]) },
-        'options["two words"] is a Map, which cannot be sent. Use texts as its keys.',
-      ],
+      [{ 'two words': new Map([[1, 2]]) }, 'options["two words"] is a Map, which cannot be sent. Use strings as keys.'],
       [{ seen: new Set() }, 'options.seen is a Set, which cannot be sent. Use an array'],
       [{ list: [1, undefined] }, 'options.list[1] is undefined, which cannot be sent. Use null'],
       [{ score: Number.NaN }, 'options.score is NaN, which cannot be sent.'],
