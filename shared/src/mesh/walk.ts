@@ -9,7 +9,8 @@ import { NetError } from '../error.ts'
 import { running, WALK_REVISION } from '../game/physics.ts'
 import { upOf } from '../game/up.ts'
 import { tan } from '../math/trig.ts'
-import type { ViewHost } from '../world/row-view.ts'
+import { RowView, type ViewHost } from '../world/row-view.ts'
+import { World } from '../world/world.ts'
 import { noteRider } from './platform-riders.ts'
 import { runOrRecall } from './recent-strides.ts'
 import { type Solid, SolidMesh } from './solid-mesh.ts'
@@ -83,7 +84,9 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
       'The entity needs the public fields x, y, z, vx, vy, vz and grounded.',
     )
   runOrRecall(stride, solid)
-  for (let index = 0; index < WRITERS.length; index++) WRITERS[index]?.(walker)
+  if (stride.isRevised && walker instanceof RowView && walker.world instanceof World && !walker.world.clamping)
+    writeClamped(walker, walker.world)
+  else writeWalker(walker)
 }
 
 function refuse(problem: string, remedy: string): never {
@@ -147,6 +150,23 @@ function checkInDevelopment(world: ViewHost | undefined, { platforms }: SolidMes
  * not inlined, so each of these has its own five.
  */
 const WRITERS = [writePlace, writeVelocity, writeState]
+
+function writeWalker(walker: Walker): void {
+  for (let index = 0; index < WRITERS.length; index++) WRITERS[index]?.(walker)
+}
+
+/**
+ * Clamps to the fields' ranges outside a motion, too. A game cannot foresee all results: a jump uphill starts faster
+ * than the game has set, and may land faster.
+ */
+function writeClamped(walker: Walker, world: World): void {
+  world.clamping = true
+  try {
+    writeWalker(walker)
+  } finally {
+    world.clamping = false
+  }
+}
 
 function writePlace(walker: Walker): void {
   walker.x = stride.x

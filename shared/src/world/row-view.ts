@@ -71,7 +71,7 @@ export interface ViewHost {
   readonly floats: Float32Array
   /** True in development: a value that is out of range, or a write that is not allowed, throws an error. */
   readonly strict: boolean
-  /** True while a `motion` function runs: values that leave a field's range are then clamped, even in development. */
+  /** True while a `motion` runs or `walk` writes: values that leave a field's range are clamped, even in development. */
   readonly clamping: boolean
   /** True on clients, which do not know server-only fields. */
   readonly hidesServerFields: boolean
