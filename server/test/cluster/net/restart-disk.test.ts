@@ -45,6 +45,7 @@ beforeEach(() => {
 })
 
 afterEach(async () => {
+  vi.useRealTimers()
   faults.clear()
   for (const folder of folders.splice(0)) await folder.close()
   await rm(dir, { recursive: true, force: true })
@@ -216,8 +217,11 @@ describe("an ended room's journal", () => {
 
   it('is left to the next server if a stopping shard gives its work up', async () => {
     const { folder, finish } = await ended()
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     folder.keep()
-    await new Promise((resolve) => setTimeout(resolve, 250))
+    vi.advanceTimersByTime(250)
+    // Virtual time now stands still, so this returns only if keep() has stopped waiting for the work.
+    await folder.close()
     finish()
     await folder.close()
     expect(ticksFound()).toEqual([0])
