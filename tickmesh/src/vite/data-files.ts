@@ -36,6 +36,8 @@ type Use = 'read' | 'listed' | 'written'
 export class DataFiles extends ESModulesEvaluator {
   /** These outlive a reload, because the old code runs again if the new code fails. */
   readonly #paths = { read: new Set<string>(), listed: new Set<string>(), written: new Set<string>() }
+  /** The version of each file just before the newest code first read it. */
+  readonly #versions = new Map<string, string>()
   readonly #root: string
   readonly #watch: (file: string) => void
 
@@ -52,6 +54,26 @@ export class DataFiles extends ESModulesEvaluator {
     if (written.has(file) || GROWING.test(file)) return false
     const changesListing = change !== 'update' && !posix.basename(file).startsWith('.')
     return read.has(file) || (changesListing && listed.has(posix.dirname(file)))
+  }
+
+  /** Call this before the game's code is loaded again. */
+  forgetVersions(): void {
+    this.#versions.clear()
+  }
+
+  /** Call this before a file is read, so that a write during the read counts as a later version. */
+  noteVersion(file: string): void {
+    if (!this.#versions.has(file)) this.#versions.set(file, versionOf(file))
+  }
+
+  /** True if the newest code has read the file, and the file has changed since. */
+  isStale(file: string): boolean {
+    return this.#versions.has(file) && this.#versions.get(file) !== versionOf(file)
+  }
+
+  /** True if the newest code has already read this version. A listing of the file's folder could still be older. */
+  isCurrent(file: string): boolean {
+    return this.#versions.get(file) === versionOf(file) && !this.#paths.listed.has(posix.dirname(file))
   }
 
   /** Packages get the real `node:fs`. So this finds the paths that a module passes to them, as in `io.read(path)`. */
@@ -87,9 +109,20 @@ export class DataFiles extends ESModulesEvaluator {
 
   #note(use: Use, target: unknown): void {
     const path = pathOf(target)
-    if (path === undefined || this.#paths[use].has(path)) return
+    if (path === undefined) return
+    if (use === 'read') this.noteVersion(path)
+    if (this.#paths[use].has(path)) return
     this.#paths[use].add(path)
     if (use === 'read' && !isWithin(path, this.#root) && existsSync(path) && statSync(path).isFile()) this.#watch(path)
+  }
+}
+
+function versionOf(file: string): string {
+  try {
+    const { ino, size, mtimeMs, ctimeMs } = statSync(file)
+    return `${ino} ${size} ${mtimeMs} ${ctimeMs}`
+  } catch {
+    return 'missing'
   }
 }
 

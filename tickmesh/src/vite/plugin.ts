@@ -7,7 +7,14 @@ import type { Log } from '@tickmesh/server/authors'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import { NetError } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { type DevEnvironment, normalizePath, type Plugin, type UserConfig, type ViteDevServer } from 'vite'
+import {
+  type DevEnvironment,
+  type HotUpdateOptions,
+  normalizePath,
+  type Plugin,
+  type UserConfig,
+  type ViteDevServer,
+} from 'vite'
 import { findGameFile, GAME_FILES, type GameModule } from '../project/game-module.ts'
 import { serveGame } from '../project/serve-game.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
@@ -106,6 +113,9 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         ...filesInBuild(name, config),
         name === 'client' && borderInBuild(),
       ],
+    load(id) {
+      if (this.environment.name === GAME_ENVIRONMENT) game?.dataFiles.noteVersion(id)
+    },
     transform(code, id) {
       if (!isFirst) return undefined
       if (this.environment.name !== GAME_ENVIRONMENT) return prepareFirstUse(this, code, id)
@@ -131,26 +141,36 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         return { html: withNonces(html), tags: [consoleScript(server.config.base)] }
       },
     },
-    hotUpdate({ file, server, type, modules }) {
-      if (game === undefined) return undefined
-      const { reloader, pages, dataFiles } = game
-      // A page can cause an error of the server, too, by what it sends.
-      if (modules.length > 0) pages.forget()
-      const isOurs =
-        gameEnvironmentOf(server).moduleGraph.getModulesByFile(file) !== undefined ||
-        dataFiles.needsRestart(file, type) ||
-        (type !== 'update' && GAME_FILES.some((name) => normalizePath(`${server.config.root}/${name}`) === file))
-      // Any new file may be the file that was missing.
-      if (!isOurs && !reloader.hasFailed) return undefined
-      if (this.environment.name === GAME_ENVIRONMENT) void (isOurs ? reloader.reload() : reloader.retry())
-      // The pages reload when the new server is there.
-      return []
+    hotUpdate(update) {
+      return game && fileChanged(game, update, this.environment.name)
     },
     async closeBundle() {
       await reloaders.get(this.environment)?.close()
     },
   }
   return plugin
+}
+
+/** Vite calls this once for each environment. An empty list keeps it from updating the pages. */
+function fileChanged(game: DevGame, { file, server, type, modules }: HotUpdateOptions, environment: string) {
+  const { reloader, pages, dataFiles } = game
+  // A page can cause an error of the server, too, by what it sends.
+  if (modules.length > 0) pages.forget()
+  const isCode =
+    gameEnvironmentOf(server).moduleGraph.getModulesByFile(file) !== undefined ||
+    (type !== 'update' && GAME_FILES.some((name) => normalizePath(`${server.config.root}/${name}`) === file))
+  const isOurs = isCode || dataFiles.needsRestart(file, type)
+  // Any new file may be the file that was missing.
+  if (!isOurs && !reloader.hasFailed) return undefined
+  if (environment === GAME_ENVIRONMENT) {
+    // An event can arrive after a reload has already read the change.
+    if (isCode || (isOurs && !dataFiles.isCurrent(file))) void reloader.reload()
+    else if (reloader.hasFailed) void reloader.retry()
+    // For 50 ms after an event, Vite drops those of the same file. So the reload may read a half-written file.
+    if (isOurs) setTimeout(() => dataFiles.isStale(file) && reloader.reload(), SAVING_MS).unref()
+  }
+  // The pages reload when the new server is there.
+  return []
 }
 
 /** Returns the game that the dev server runs now. Vite makes a new one when it restarts. */
@@ -225,6 +245,7 @@ async function loadSaved(environment: DevEnvironment, dataFiles: DataFiles): Pro
 
 function importAnew(environment: DevEnvironment, dataFiles: DataFiles): Promise<GameModule> {
   environment.moduleGraph.invalidateAll()
+  dataFiles.forgetVersions()
   return importGame(environment, dataFiles)
 }
 
