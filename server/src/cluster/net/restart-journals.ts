@@ -289,8 +289,8 @@ export class RestartJournals implements JournalStore {
     this.#rooms.delete(room)
     if (this.#isKept) return this.#finish(writing)
     if (finished !== undefined) writing.file.flush()
-    this.#finish(writing, async (stopped) => {
-      const why = await Promise.race([finished, stopped])
+    const remove = async (waited: Promise<unknown>) => {
+      const why = await waited
       if (why === 'closed') return
       if (why === 'replaced')
         this.#note(
@@ -301,7 +301,8 @@ export class RestartJournals implements JournalStore {
         const path = this.#path(room, ending)
         await rm(path, { force: true }).catch((error: unknown) => this.#notDeleted(path, error))
       }
-    })
+    }
+    this.#finish(writing, remove, finished)
   }
 
   async shelved(room: string, last?: MovingRoom): Promise<void> {
@@ -334,14 +335,16 @@ export class RestartJournals implements JournalStore {
   }
 
   /** Closes the file, and then runs its last job. */
-  #finish({ room, file }: Writing, job?: (stopped: Promise<'replaced' | 'closed'>) => unknown): void {
+  #finish({ room, file }: Writing, job?: (waited: Promise<unknown>) => unknown, finished?: Promise<void>): void {
     const before = this.#endings.get(room)
     let stop: Ending['stopWaiting'] = () => {}
     const stopped = new Promise<'replaced' | 'closed'>((resolve) => {
       stop = resolve
     })
+    // The race starts before the queued writes end. Otherwise work that is given up meanwhile would count as finished.
+    const waited = Promise.race([finished, stopped])
     file.close()
-    file.queue(() => job?.(stopped))
+    file.queue(() => job?.(waited))
     const stopWaiting: Ending['stopWaiting'] = (why) => {
       before?.stopWaiting(why)
       stop(why)

@@ -227,6 +227,16 @@ describe("an ended room's journal", () => {
     expect(ticksFound()).toEqual([0])
   })
 
+  it('is left to the next server if its work is given up while its last write still runs', async () => {
+    const { folder, finish } = await ended()
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    folder.keep()
+    vi.advanceTimersByTime(250)
+    finish()
+    await folder.close()
+    expect(ticksFound()).toEqual([0])
+  })
+
   it.each([true, false])('makes way for a new match, which is logged unless it finishes: %s', async (finishes) => {
     const { folder, finish } = await ended()
     const old = readFileSync(join(dir, 'den.journal'))
