@@ -133,6 +133,32 @@ describe('watching another player', () => {
     expect(first.frames.at(-1)?.heroes[0]).toMatchObject({ owner: 1, ammo: 11 })
   })
 
+  it('shows two late shots in a frame each, although the server ran them in consecutive ticks', async () => {
+    let isCut = false
+    const tapClient = (link: Link): Link => {
+      const send = link.send.bind(link)
+      link.send = (lane, bytes) => void (isCut || send(lane, bytes))
+      return link
+    }
+    const { lab, first, join, player } = await play(1, {}, { displayHz: 10 })
+    const killer = await join({ path: { rttMs: 60, ordered: false }, displayHz: 60, tapClient })
+    await lab.run(1_000)
+    const aimed: unknown[] = []
+    isCut = true
+    for (const waitMs of [80, 90]) {
+      aimed.push(expect.closeTo(killer.frames.at(-1)?.viewTick ?? 0, 1))
+      killer.room.press('fire')
+      await lab.run(waitMs)
+    }
+    isCut = false
+    await lab.run(300)
+    const shownIn: number[] = []
+    first.room.onEvent('shot', (_, { watched }) => void (watched && shownIn.push(first.frames.length)))
+    player(1).watch(player(2), { msAgo: 1_000 })
+    await lab.run(1_200)
+    expect(shownIn.map((frame) => first.frames[frame]?.viewTick)).toEqual(aimed)
+  })
+
   it('plays the events that the watched player gets, in place of those near the watcher', async () => {
     const { lab, room, first, others, player } = await play(4, NEAR)
     room.emit('boom', { x: 100, y: 100 })

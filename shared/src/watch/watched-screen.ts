@@ -67,6 +67,9 @@ const OWN_LAG_TICKS = 2
 /** Shots that follow each other faster than this may share a display frame, or a slow display would fall behind. */
 const LEAST_DISPLAY_HZ = 20
 
+/** The server runs late shots in consecutive ticks, so only their views show how far apart they were fired. */
+const ticksBetween = (a: Frame, b: Frame): number => Math.max(b.dueTick - a.dueTick, b.viewTick - a.viewTick)
+
 /** Returns undefined unless the game is `watchable`. */
 export function watchedScreenOf(game: CompiledGame, listener: ScreenListener, strict: boolean) {
   return game.watch && new (game.watch.Screen as typeof WatchedScreen)(game, listener, strict)
@@ -191,7 +194,7 @@ export class WatchedScreen implements ScreenListener {
       const isCut = next.watching !== this.#shown?.watching
       // The last shot of a watch gets a display frame of its own. So does each shot that has waited in a stall.
       const acting = this.#acting === wasActing ? undefined : this.#acting
-      if (acting && (isCut || (next.acts && next.dueTick - acting.dueTick > this.#game.tickRate / LEAST_DISPLAY_HZ)))
+      if (acting && (isCut || (next.acts && ticksBetween(acting, next) > this.#game.tickRate / LEAST_DISPLAY_HZ)))
         return
       if (isCut) {
         this.#acting = undefined
