@@ -5,6 +5,10 @@
  *
  * A shot compares the killer's frame at the click with the frame in which the kill cam plays the shot's event. Any other
  * frame is compared with the killer's two frames around the same `viewTick`.
+ *
+ * If a burst of losses makes inputs late, the server moves the killer by a guess, and judges its shots from there until the
+ * client has been corrected. The kill cam shows the server's version. So shots around late inputs have rows of their own,
+ * and every shot is also compared with the ray that the server cast.
  */
 import type { FrameView } from '@tickmesh/client'
 import { angle, axis, cos, defineGame, fixed, int, press, SeededRandom, sin, sphere, watchable } from '@tickmesh/shared'
@@ -21,6 +25,9 @@ const DISTANCE = 15
 const WIDTH = 6
 const MS_AGO = 1_500
 const SECONDS = 30
+const GOAL_CM = 2
+/** A shot counts as around late inputs if the killer learns of one within this time, before or after the click. */
+const AROUND_LATE_MS = 500
 const NETWORKS = [
   { name: 'WebSocket', link: 'ordered', lossPct: 0 },
   { name: 'datagrams, 2 % loss', link: 'datagram', lossPct: 2 },
@@ -34,7 +41,7 @@ const game = defineGame({
   watch: watchable({ maxMsAgo: MS_AGO }),
   input: { strafe: axis(), ...aim, click: press({ ...aim, shotNumber }) },
   events: { shot: { shotNumber } },
-  commands: { hit: {} },
+  commands: { hit: {}, cast: { shotNumber, ...aim, headZ: place } },
   entities: {
     player: {
       max: 2,
@@ -49,7 +56,10 @@ const game = defineGame({
         Object.assign(player, { yaw, pitch })
         if (!input.click) return
         ctx.emit('shot', { shotNumber: input.click.shotNumber })
-        const hit = ctx.seenBy(player).raycast3(player, cos(yaw) * cos(pitch), sin(pitch), sin(yaw) * cos(pitch))
+        const seen = ctx.seenBy(player)
+        const headZ = (seen.world.player.ownedBy(VICTIM)?.z ?? 0) - seen.self.z
+        ctx.command('cast', { shotNumber: input.click.shotNumber, yaw, pitch, headZ })
+        const hit = seen.raycast3(player, cos(yaw) * cos(pitch), sin(pitch), sin(yaw) * cos(pitch))
         if (hit) ctx.command('hit')
       },
     },
@@ -64,9 +74,16 @@ interface Crosshair {
   readonly above: number
 }
 
+interface Click {
+  readonly atMs: number
+  readonly drawn: Crosshair | undefined
+  /** The crosshair of the server's ray. */
+  cast?: Omit<Crosshair, 'viewTick'>
+}
+
 interface Result {
-  /** How far the two crosshairs are apart, in cm. */
-  readonly shots: number[]
+  /** How far the kill cam's crosshair is from the killer's and from the server's, in cm. */
+  readonly shots: { fromKiller: number; fromServer: number; isAroundLate: boolean }[]
   readonly frames: number[]
   bytes: number
   seconds: number
@@ -80,8 +97,9 @@ function lineOf({ player }: FrameView<Shape>) {
   return { eye, toHead: Math.atan2(dz, dx), distance: Math.hypot(dx, dz) }
 }
 
-const apartCm = (a: Omit<Crosshair, 'viewTick'>, b: Crosshair) =>
-  100 * Math.hypot(a.beside - b.beside, a.above - b.above)
+/** A shot that plays without its picture counts as missed by far. */
+const apartCm = (a: Omit<Crosshair, 'viewTick'> | undefined, b: Crosshair | undefined) =>
+  a && b ? 100 * Math.hypot(a.beside - b.beside, a.above - b.above) : Number.POSITIVE_INFINITY
 
 function crosshairAt(frames: readonly Crosshair[], viewTick: number) {
   const at = frames.findLastIndex((frame) => frame.viewTick <= viewTick)
@@ -91,12 +109,16 @@ function crosshairAt(frames: readonly Crosshair[], viewTick: number) {
   return { beside: a.beside + (b.beside - a.beside) * share, above: a.above + (b.above - a.above) * share }
 }
 
-async function play(condition: Condition, displayHz: number, seconds: number, seed: number, result: Result) {
-  const lab = new Lab<Shape>({
+function labOf(seed: number, clicks: readonly Click[]) {
+  return new Lab<Shape>({
     game,
     rules: {
       onJoin: (room, { seat }) => void room.spawn('player', { owner: seat, x: DISTANCE * seat }),
       commands: {
+        cast(_, { shotNumber, yaw, pitch, headZ }) {
+          const [click, distance] = [clicks[shotNumber], Math.hypot(DISTANCE, headZ)]
+          if (click) click.cast = { beside: (yaw - Math.atan2(headZ, DISTANCE)) * distance, above: pitch * distance }
+        },
         hit({ players }) {
           const victim = players.get(VICTIM)
           if (victim?.watching === undefined) victim?.watch(players.get(KILLER), { msAgo: MS_AGO })
@@ -107,6 +129,11 @@ async function play(condition: Condition, displayHz: number, seconds: number, se
     development: false,
     groupsTicks: true,
   })
+}
+
+async function play(condition: Condition, displayHz: number, seconds: number, seed: number, result: Result) {
+  const clicks: Click[] = []
+  const lab = labOf(seed, clicks)
   const random = new SeededRandom(seed)
   const repeat = (leastMs: number, mostMs: number, run: () => void): void =>
     void lab.scheduler.at(lab.scheduler.now() + leastMs + random.next() * (mostMs - leastMs), () => {
@@ -132,7 +159,11 @@ async function play(condition: Condition, displayHz: number, seconds: number, se
   }
   const [killer, victim] = [await join(), await join()]
   const drawn: Crosshair[] = []
+  const late = { count: 0, atMs: [] as number[] }
   killer.room.onFrame((view, { nowMs, viewTick }) => {
+    const { lateInputs } = killer.room.stats
+    if (lateInputs > late.count) late.atMs.push(nowMs)
+    late.count = lateInputs
     const line = lineOf(view)
     if (line === undefined) return
     const [beside, above] = [0.2 * Math.sin(nowMs / 170), 0.1 * Math.sin(nowMs / 230)]
@@ -140,26 +171,35 @@ async function play(condition: Condition, displayHz: number, seconds: number, se
     drawn.push({ viewTick, beside, above })
   })
   await lab.run(3_000)
-  const clicks: (Crosshair | undefined)[] = []
   repeat(150, 350, () => {
     const { yaw, pitch } = killer.held
-    killer.room.press('click', { yaw, pitch, shotNumber: clicks.push(drawn.at(-1)) - 1 })
+    const shotNumber = clicks.push({ atMs: lab.scheduler.now(), drawn: drawn.at(-1) }) - 1
+    killer.room.press('click', { yaw, pitch, shotNumber })
   })
   const played: number[] = []
+  const shownShots: [Click | undefined, Crosshair | undefined][] = []
   victim.room.onEvent('shot', ({ shotNumber }, { watched }) => void (watched && played.push(shotNumber)))
   victim.room.onFrame((view, { watching, viewTick }) => {
     const line = watching && lineOf(view)
     const shots = played.splice(0).map((number) => clicks[number])
-    // A shot that plays without its picture counts as missed by far.
-    if (line === undefined) return void result.shots.push(...shots.map(() => Number.POSITIVE_INFINITY))
-    const { eye, toHead, distance } = line
-    const shown = { viewTick, beside: (eye.yaw - toHead) * distance, above: eye.pitch * distance }
-    for (const click of shots) result.shots.push(click ? apartCm(click, shown) : Number.POSITIVE_INFINITY)
+    const shown = line && {
+      viewTick,
+      beside: (line.eye.yaw - line.toHead) * line.distance,
+      above: line.eye.pitch * line.distance,
+    }
+    for (const click of shots) shownShots.push([click, shown])
+    if (shown === undefined) return
     const then = shots.length === 0 ? crosshairAt(drawn, viewTick) : undefined
     if (then !== undefined) result.frames.push(apartCm(then, shown))
     result.seconds += 1 / displayHz
   })
   await lab.run(seconds * 1000)
+  for (const [click, shown] of shownShots)
+    result.shots.push({
+      fromKiller: apartCm(click?.drawn, shown),
+      fromServer: apartCm(click?.cast, shown),
+      isAroundLate: late.atMs.some((atMs) => click && Math.abs(atMs - click.atMs) <= AROUND_LATE_MS),
+    })
 }
 
 function quantile(values: readonly number[], share: number) {
@@ -175,8 +215,21 @@ export async function measure({ seed, isQuick }: FightSettings): Promise<FightRo
     const result: Result = { shots: [], frames: [], bytes: 0, seconds: 0 }
     for (const [n, { rttMs, displayHz }] of matches.entries())
       await play({ rttMs, jitterMs: 10, lossPct, link }, displayHz, seconds, seed * 100 + n, result)
+    const { shots } = result
+    const fromServer = shots.map((shot) => shot.fromServer)
+    const fromKiller = shots.map((shot) => shot.fromKiller)
+    const inTime = shots.filter((shot) => !shot.isAroundLate).map((shot) => shot.fromKiller)
+    const off = shots.filter((shot) => shot.isAroundLate && shot.fromKiller > GOAL_CM)
     rows.push(
-      { what: `${name}: from the killer's crosshair, worst shot`, ...quantile(result.shots, 1), atMost: 2 },
+      { what: `${name}: from the server's ray, worst shot`, ...quantile(fromServer, 1), atMost: GOAL_CM },
+      { what: `${name}: from the killer's crosshair, worst shot`, ...quantile(fromKiller, 1) },
+      { what: `${name}: the same, without shots around late inputs`, ...quantile(inTime, 1), atMost: GOAL_CM },
+      {
+        what: `${name}: shots around late inputs, over ${GOAL_CM} cm off`,
+        value: off.length,
+        unit: '',
+        of: shots.length,
+      },
       { what: `${name}: between shots, median`, ...quantile(result.frames, 0.5) },
       { what: `${name}: between shots, 95 % of the frames`, ...quantile(result.frames, 0.95) },
       { what: `${name}: sent to the watcher`, value: round(result.bytes / result.seconds, 0), unit: 'B/s' },
