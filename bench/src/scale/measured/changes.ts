@@ -9,8 +9,16 @@ const SEEKERS_PER_SECOND = 10
 const PATIENCE_MS = 60_000
 const AFTERMATH_MS = 1_000
 
-/** Takes the median of the shards, because a pause of the garbage collector, which all of them share, hits a few. */
+/**
+ * Measures each shard's longest call. All shards share one heap, over 1 GB at 100 shards, and its garbage collection
+ * counts towards the call that it interrupts. So the figure is that of a join without a major collection:
+ *
+ * - A full collection runs first. At a join, 100 shards allocate 30 MB of typed arrays for their hash rings, and V8
+ *   starts a major collection after 64 MB of those. It would mark the heap of all shards, in steps within their calls.
+ * - Minor collections still count. They hit some of the shards, so the figure is the median of the shards.
+ */
 export function measureJoin(fleet: Fleet) {
+  gc?.()
   const before = [...fleet.shards]
   fleet.resetSpent()
   const joiner = fleet.add('one-more')
