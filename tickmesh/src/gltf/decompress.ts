@@ -31,6 +31,13 @@ const DRACO_TYPES: Readonly<Record<number, Extract<keyof DecoderModule, `DT_${st
   5126: 'DT_FLOAT32',
 }
 
+/** Whether a meshopt filter can decode items of this size. */
+function fitsFilter(filter: string, byteStride: number): boolean {
+  if (filter === 'OCTAHEDRAL' || filter === 'COLOR') return byteStride === 4 || byteStride === 8
+  if (filter === 'QUATERNION') return byteStride === 8
+  return filter === 'NONE' || (filter === 'EXPONENTIAL' && byteStride % 4 === 0)
+}
+
 const meshoptOf = ({ extensions }: GLTF.IBufferView) =>
   (extensions?.KHR_meshopt_compression ?? extensions?.EXT_meshopt_compression) as MeshoptView | undefined
 
@@ -92,7 +99,7 @@ async function decodeMeshopt(file: PlainFile): Promise<void> {
   file.json.bufferViews = file.json.bufferViews.map((view) => {
     const compressed = meshoptOf(view)
     if (compressed === undefined) return view
-    const { count, byteStride, mode, filter } = compressed
+    const { count, byteStride, mode, filter = 'NONE' } = compressed
     // The decoder does not check these, and would write outside its buffers.
     const isValid =
       mode === 'ATTRIBUTES'
@@ -100,6 +107,8 @@ async function decodeMeshopt(file: PlainFile): Promise<void> {
         : (byteStride === 2 || byteStride === 4) && (mode === 'INDICES' || (mode === 'TRIANGLES' && count % 3 === 0))
     if (!isValid || !isCount(count))
       damaged(`meshopt data has the mode ${shown(mode)}, with ${shown(count)} items of ${shown(byteStride)} bytes`)
+    if (!fitsFilter(filter, byteStride))
+      damaged(`meshopt data has the filter ${shown(filter)} for items of ${byteStride} bytes`)
     const decoded = file.addBuffer(count * byteStride, (bytes) =>
       decoder.decodeGltfBuffer(bytes, count, byteStride, file.bytesAt(compressed), mode, filter),
     )
@@ -118,12 +127,13 @@ function decodeDraco(file: PlainFile, primitive: GLTF.IMeshPrimitive, draco: Dec
   const status = decoder.DecodeBufferToMesh(buffer, mesh)
   if (!status.ok()) damaged(`Draco reports ${shown(status.error_msg())}`)
 
-  const addAccessor = (accessor: GLTF.IAccessor, write: (byteLength: number, pointer: number) => void): number => {
+  const addAccessor = (accessor: GLTF.IAccessor, write: (byteLength: number, pointer: number) => unknown): number => {
     const { count, type, componentType } = accessor
     const byteLength = count * Accessor.getElementSize(type) * Accessor.getComponentSize(componentType)
     const view = file.addBuffer(byteLength, (bytes) => {
       const pointer = draco._malloc(byteLength)
-      write(byteLength, pointer)
+      // The decoder returns false if it fails, although its declarations say void.
+      if (!write(byteLength, pointer)) damaged(`Draco data does not fit the type ${componentType}`)
       bytes.set(draco.HEAPU8.subarray(pointer, pointer + byteLength))
       draco._free(pointer)
     })
@@ -147,6 +157,10 @@ function decodeDraco(file: PlainFile, primitive: GLTF.IMeshPrimitive, draco: Dec
       decoder.GetAttributeDataArrayForAllPoints(mesh, attribute, draco[type], ...target),
     )
     primitive.attributes = { POSITION }
+  } else if (primitive.attributes.POSITION !== undefined) {
+    // Positions may stay uncompressed. But an accessor without data reads as zeros, and the mesh would not be solid.
+    const { bufferView, sparse } = itemOf(accessors, primitive.attributes.POSITION, 'accessor')
+    if (bufferView === undefined && sparse === undefined) damaged('Draco data has no positions')
   }
   for (const object of [mesh, buffer, decoder]) draco.destroy(object)
 }

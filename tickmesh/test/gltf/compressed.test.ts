@@ -37,15 +37,27 @@ it('the fallback file of meshopt is not needed', async () => {
 it.each([
   ['no buffer view 7', withDraco(plain, { bufferView: 7 })],
   ['Draco attribute 7 has no positions', withDraco(plain, { attributes: { POSITION: 7 } })],
+  ['Draco data has no positions', withDraco(plain, { attributes: {} })],
   ['Draco reports', { json: { ...files.Draco.json, bufferViews: [{ buffer: 0, byteLength: 20 }] } }],
   ['does not fit into buffer 0', withMeshopt(plain, { byteLength: 1e6 })],
   ['Malformed buffer data', withMeshopt(plain, { byteLength: 20 })],
   ['the mode "NEW"', withMeshopt(plain, { mode: 'NEW' })],
   ['items of 1000 bytes', withMeshopt(plain, { byteStride: 1000 })],
+  ['the filter "NEW"', withMeshopt(plain, { filter: 'NEW' })],
+  ['the filter "OCTAHEDRAL" for items of 12 bytes', withMeshopt(plain, { filter: 'OCTAHEDRAL' })],
+  ['the filter "QUATERNION" for items of 12 bytes', withMeshopt(plain, { filter: 'QUATERNION' })],
   ['bytes when decompressed', withMeshopt(plain, { count: 1e9 })],
 ])('a compressed file is refused with its cause: %s', async (cause, file) => {
   const refusal = { code: 'BAD_ARGUMENT', text: expect.stringContaining(cause) }
   await expect(readGltf((await file).json)).rejects.toMatchObject(refusal)
+})
+
+it('Draco positions that do not fit the type of their accessor are refused', async () => {
+  const bytes = Buffer.from(plain.bytes)
+  bytes.writeFloatLE(1000, 0)
+  const { json } = await withDraco({ ...plain, bytes })
+  const accessors = json.accessors?.with(0, { type: 'VEC3', componentType: 5121, count: 4 })
+  await expect(readGltf({ ...json, accessors })).rejects.toThrow('Draco data does not fit the type 5121')
 })
 
 it('compressed data with a changed byte gives a valid mesh or an error, and the next file is read', async () => {
