@@ -28,7 +28,7 @@ async function built(page: string, sourcemap = false) {
   })
   const files = [result].flat().flatMap((one) => ('output' in one ? one.output : []))
   const code = files.map((file) => (file.type === 'chunk' ? file.code : '')).join('')
-  return { code, warnings: warnings.filter((text) => text.startsWith('The page')).join('\n') }
+  return { code, warnings: warnings.filter((text) => /^The (page|client)/.test(text)).join('\n') }
 }
 
 it('a page that imports the server fails to build, with the chain of imports', async () => {
