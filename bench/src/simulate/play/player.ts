@@ -161,6 +161,8 @@ export class SimPlayer implements Visitor {
     this.#ground.refused(this, code)
     if (code === 'SCHEMA_MISMATCH') this.#reload()
     if (code === 'JOIN_REFUSED' || code === 'ROOM_FULL' || code === 'ROOM_NOT_FOUND') this.#giveUp(roomId)
+    // A player's next join creates a lost room again, but a spectator never creates a room.
+    if (code === 'ROOM_LOST' && this.isSpectator) this.#giveUp(roomId)
     this.#again()
   }
 
