@@ -348,7 +348,7 @@ export class ClusterNode {
     const gone = this.#recoveringRooms.ownersGone(membership, before)
     this.lobby.viewInstalled(membership, before, nowMs)
     this.#recoveringRooms.viewInstalled(membership, gone, takeoverFromMs, nowMs)
-    this.rooms.viewInstalled(membership, before, takeoverFromMs, nowMs)
+    this.rooms.viewInstalled(membership, before, takeoverFromMs, nowMs, gone)
     this.rooms.ownersGone(gone)
     this.standby.viewInstalled(membership, nowMs)
     this.#mover.viewInstalled(membership, nowMs)

@@ -105,7 +105,14 @@ export class Ownership implements Protocol<RoomMessage> {
     )
   }
 
-  viewInstalled(membership: Membership, _before: Membership | undefined, takeoverFromMs: number, nowMs: number): void {
+  /** `gone`: the rooms of removed shards, as the lobby lists them. */
+  viewInstalled(
+    membership: Membership,
+    _before: Membership | undefined,
+    takeoverFromMs: number,
+    nowMs: number,
+    gone: readonly RoomClaim[] = [],
+  ): void {
     const last = this.#installed
     if (this.#hasLeft || (last !== undefined && compareMemberships(membership, last.membership) <= 0)) return
     const installed: Installed = {
@@ -119,6 +126,9 @@ export class Ownership implements Protocol<RoomMessage> {
     this.#coordinator = coordinator
     this.#owner.viewInstalled()
     this.#locations.forgetPlaces()
+    // The claims pass these rooms on to their new coordinators.
+    for (const { id, epoch } of gone)
+      if (last !== undefined && isUnknownToCoordinator(id, last, installed)) coordinator.rooms.lose(id, epoch)
     this.#claim(installed, coordinator, nowMs)
     this.#reassignments.stop()
     coordinator.decide(nowMs)
@@ -336,6 +346,14 @@ export class Ownership implements Protocol<RoomMessage> {
     if (to === this.#context.shardId) this.#receive(to, body, nowMs)
     else this.#host.send(to, { view: idOf(membership), ...body }, laneOf(body))
   }
+}
+
+/**
+ * Whether one change of membership has removed the room's coordinator and added its new one, as when a shard restarts.
+ * The old coordinator then hands nothing over, and the new coordinator's lobby is still empty.
+ */
+function isUnknownToCoordinator(id: string, before: Installed, now: Installed): boolean {
+  return !now.shardIds.has(before.ring.coordinatorOf(id)) && !before.shardIds.has(now.ring.coordinatorOf(id))
 }
 
 /** Messages that can be too long for a datagram are sent by stream, and so are those that are never repeated. */

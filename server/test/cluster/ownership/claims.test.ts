@@ -143,6 +143,30 @@ describe('lost rooms', () => {
     expect(found).toEqual([{ kind: 'lost' }])
   })
 
+  it.each([
+    ['is reported once if no shard has a copy', false, 'lost'],
+    ['resumes if a shard has a copy', true, 'there'],
+  ])('after a new shard has replaced its owner and coordinator, a room %s', (_, hasCopy, kind) => {
+    const rig = started()
+    const members = [...REST, 5]
+    const id = idWith({ members: ALL, home: 4 }, { members, home: 5 })
+    rig.create(0, { id })
+    rig.run(100)
+    if (hasCopy) rig.hold(2, id, 10)
+    rig.kill(4)
+    rig.add()
+    // The new shard's lobby is empty.
+    rig.install(members, { by: [5] })
+    const listed = [{ id, epoch: { generation: 1, view: 1, k: 1 } }]
+    for (const shard of REST) rig.shard(shard).rooms.viewInstalled(rig.view, undefined, rig.nowMs, rig.nowMs, listed)
+    rig.run(500)
+    const found = rig.locate(0, id)
+    rig.run(100)
+    expect(found).toMatchObject([{ kind }])
+    expect(rig.shards.flatMap(({ lost }) => lost)).toEqual(hasCopy ? [] : [id])
+    expect(rig.violations).toEqual([])
+  })
+
   it('are remembered up to 10,000', () => {
     const rig = new Rig(2)
     rig.install([0])
