@@ -124,9 +124,13 @@ export class StandbyShard implements StandbyState {
     return nowMs - Math.min(this.#log.timeOf(this.tick + 1) ?? this.#progressMs, nowMs)
   }
 
+  get #needsConfirmation(): boolean {
+    return this.state === 'holding' && this.isOpen && !this.isKnowing
+  }
+
   /** Tells the standby that its copy is complete, if it does not know. The next tick would, but a resting room has none. */
   confirm(nowMs: number): void {
-    if (this.state !== 'holding' || !this.isOpen || this.isKnowing || nowMs - this.#confirmedMs < RETRY_MS) return
+    if (!this.#needsConfirmation || nowMs - this.#confirmedMs < RETRY_MS) return
     this.#confirmedMs = nowMs
     this.#sendRecords(this.#sentTo + 1, [])
   }
@@ -260,6 +264,9 @@ export class StandbyShard implements StandbyState {
         return false
       }
       this.#sendRun()
+    } else if (this.#needsConfirmation) {
+      // No tick has followed the keyframe, for example because the room has ended. Its last effects wait for the answer.
+      this.confirm(nowMs)
     } else return false
     return true
   }

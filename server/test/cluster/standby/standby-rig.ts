@@ -96,6 +96,8 @@ export interface ToyRoom {
   restsUntil?: number | undefined
   /** How many ticks have passed since the rest began. */
   skipped: number
+  /** The room runs no more ticks, but keeps its standbys. */
+  hasEnded?: boolean
 }
 
 export class Shard extends SimulatedProcess {
@@ -160,6 +162,7 @@ export class Shard extends SimulatedProcess {
   #planTick(): void {
     this.at((Math.floor(this.nowMs / TICK_MS) + 1) * TICK_MS, (nowMs) => {
       for (const [id, room] of this.rooms) {
+        if (room.hasEnded === true) continue
         if (room.mayRest && room.tick + room.skipped + 1 < (room.restsUntil ?? 0)) {
           room.skipped++
           continue

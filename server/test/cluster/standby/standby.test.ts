@@ -238,6 +238,16 @@ describe('standby', () => {
     rig.run(3_000)
     expect(room.tick - room.heldTo).toBeLessThanOrEqual(3)
   })
+
+  it('commits the last ticks of a room that has ended before its standby got a copy', () => {
+    const rig = new Rig(2)
+    const room = rig.open(0, 'a', 1, 108)
+    room.hasEnded = true
+    rig.run(1_000)
+    expect(room.heldTo).toBe(108)
+    expect(rig.shard(1).standby.held.get('a')).toMatchObject({ tick: 108, isHolder: true })
+    expect(rig.violations).toEqual([])
+  })
 })
 
 describe('a takeover', () => {
