@@ -1,6 +1,7 @@
 import { SERVER_UPDATING } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { coinRules } from '../../bench/src/saves/coins/coin-game.ts'
+import { purseIn } from '../../bench/src/saves/coins/coin-census.ts'
+import { coinRules, hasAct } from '../../bench/src/saves/coins/coin-game.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 const RENDER = { sharesDatabase: true, hasVolume: false }
@@ -41,6 +42,23 @@ describe('on a volume', () => {
     await rig.run(2_000)
     expect(closed).toMatchObject([{ code: 'RESUME_REFUSED', message: expect.stringContaining('new version') }])
     expect((await rig.join('trader-0', 'cave-1')).open).toBe(true)
+  })
+
+  it('a room that waits for its players after a crash saves when the server stops, and keeps their seats', async () => {
+    const { rig, old, ann } = await playing({}, { graceMs: 0 })
+    await rig.finish(ann.request('act', { act: 1, isDurable: false }))
+    old.kill()
+    const isSaved = () => hasAct(purseIn(rig.database.rows, 'trader-0'), 1)
+    const next = rig.start({ graceMs: 0 })
+    rig.route = () => old
+    await rig.finish(next.keeper.resumeStored())
+    expect(isSaved()).toBe(false)
+    expect(await next.stop()).toBeLessThan(2_000)
+    expect(isSaved()).toBe(true)
+    const last = rig.start({ graceMs: 0 })
+    rig.route = () => last
+    await rig.run(5_000, () => isBack(ann))
+    expect(isBack(ann)).toBe(true)
   })
 
   it('a room that crashes the server twice is dropped, and the others resume', async () => {

@@ -47,6 +47,8 @@ export class JournaledRooms {
   unfinished = 0
   readonly #parts: JournalParts
   readonly #rooms = new Map<string, { readonly epoch: RoomEpoch; readonly stream: RoomStandbyStream }>()
+  /** Rooms that have resumed after a crash, and so may have changes that the database lacks. */
+  readonly #crashed = new WeakSet<ServerRoom>()
 
   constructor(parts: JournalParts) {
     this.#parts = parts
@@ -92,6 +94,15 @@ export class JournaledRooms {
   /** Call this when another server has the rooms. */
   dropStored(): void {
     for (const { id } of this.stored) this.#parts.journals?.drop(id)
+  }
+
+  /** Call this before the rooms save for a stop. A room cannot save while it waits for its players, because no tick runs. */
+  letCrashedRoomsSave(): void {
+    for (const room of this.#parts.host().runner.rooms.values()) {
+      if (!this.#crashed.has(room) || room.saves === undefined || room.time.state !== 'waiting') continue
+      room.seats.returning.cancel()
+      room.lifecycle.goOn(true)
+    }
   }
 
   /** Stops all rooms, and tells all clients to reconnect. Each of `writes` resolves when a journal is written. */
@@ -147,6 +158,8 @@ export class JournaledRooms {
         )
         // Its players cannot connect before the last room is back, so the wait for them begins only then.
         room.seats.returning.cancel()
+        // A clean stop stores only a keyframe.
+        if (journal.records.length > 0) this.#crashed.add(room)
         waits.set(room, replica.isUpgraded ? RELOAD_WAIT_MS : RESTART_WAIT_MS)
       } catch (error) {
         this.#giveUp(options, stored, error)

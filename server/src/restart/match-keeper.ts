@@ -189,6 +189,7 @@ export class MatchKeeper implements RoomKeeper {
   async #leave(): Promise<void> {
     const { host, handover, timer } = this.#parts
     this.#state = 'leaving'
+    this.#rooms.letCrashedRoomsSave()
     const settled = settleRooms(host().runner.rooms.values(), timer)
     await within(timer, SETTLE_MS, Promise.all([settled, handover && this.#look(handover)]))
     const { stopped, writes } = this.#rooms.stopAll(this.#vacate)
