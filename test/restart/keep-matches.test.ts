@@ -61,6 +61,24 @@ describe('on a volume', () => {
     expect(isBack(ann)).toBe(true)
   })
 
+  it('a room also saves at the stop if a second crash has left only a keyframe in its journal', async () => {
+    const { rig, old, ann } = await playing()
+    await rig.finish(ann.request('act', { act: 1, isDurable: false }))
+    old.kill()
+    rig.route = () => old
+    const isSaved = () => hasAct(purseIn(rig.database.rows, 'trader-0'), 1)
+    const second = rig.start()
+    await rig.finish(second.keeper.resumeStored())
+    await rig.run(500)
+    second.kill()
+    const third = rig.start()
+    expect(third.journals.load('town').records).toEqual([])
+    await rig.finish(third.keeper.resumeStored())
+    expect(isSaved()).toBe(false)
+    await third.stop()
+    expect(isSaved()).toBe(true)
+  })
+
   it('a room that crashes the server twice is dropped, and the others resume', async () => {
     let isPoisoned = false
     const rules = { ...coinRules(), onTick: ({ id }) => void (isPoisoned && id === 'cave-1' && rig.route().kill()) }

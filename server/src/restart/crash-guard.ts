@@ -35,6 +35,11 @@ export class CrashGuard implements CrashWatch {
     this.#blameUntilMs = timer.nowMs() + BLAME_MS
   }
 
+  /** Whether the previous process has crashed while it ran the rooms. False after `stop`. */
+  get followsCrash(): boolean {
+    return this.#found.crashes > 0
+  }
+
   start(): void {
     if (this.#crashes > 0) return
     const { crashes, room } = this.#found

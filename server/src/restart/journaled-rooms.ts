@@ -158,8 +158,8 @@ export class JournaledRooms {
         )
         // Its players cannot connect before the last room is back, so the wait for them begins only then.
         room.seats.returning.cancel()
-        // A clean stop stores only a keyframe.
-        if (journal.records.length > 0) this.#crashed.add(room)
+        // A clean stop stores only a keyframe. So does a crash just after a keyframe, or during the wait for players.
+        if (journal.records.length > 0 || crashes?.followsCrash === true) this.#crashed.add(room)
         waits.set(room, replica.isUpgraded ? RELOAD_WAIT_MS : RESTART_WAIT_MS)
       } catch (error) {
         this.#giveUp(options, stored, error)
