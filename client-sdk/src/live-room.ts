@@ -109,11 +109,15 @@ export class LiveRoom {
     this.client = client
     const serverWorld = new World(game, { hidesServerFields: true, blocks: snapshots.blocks })
     let loadedTick = -1
+    let loadedFrames = 0
     this.debug = {
       get server() {
         const newest = snapshots.find(snapshots.newestTick)
-        if (newest !== undefined && loadedTick !== snapshots.newestTick) serverWorld.load(newest)
+        // After a failover or a restart, the same tick can arrive again with another world.
+        const isLoaded = loadedTick === snapshots.newestTick && loadedFrames === client.counts.frames
+        if (newest !== undefined && !isLoaded) serverWorld.load(newest)
         loadedTick = snapshots.newestTick
+        loadedFrames = client.counts.frames
         return serverWorld.byName
       },
       get serverNowMs() {

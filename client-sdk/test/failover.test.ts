@@ -102,6 +102,28 @@ describe('a room whose shard dies', () => {
     expect(Math.min(...(lab.b.players[0]?.inputs ?? []).map(({ tick }) => tick))).toBe(committedTick + 1)
   })
 
+  it("shows the new shard's snapshot in `debug.server`, even if the old shard sent one of the same tick", async () => {
+    const lab = new PondShards()
+    const room = await lab.play()
+    const { snapshots } = room.client
+    const newestY = () => room.debug.server.boat.ownedBy(room.seat)?.y
+    lab.a.behind = 6
+    await lab.run(500)
+    lab.a.die()
+    await lab.run(300)
+    const lostTick = snapshots.newestTick
+    expect(newestY()).not.toBe(77)
+    lab.b.will = (sim) => {
+      const boat = sim.world.byName.boat?.viewAt(0)
+      if (boat !== undefined) boat.y = 77
+    }
+    lab.b.goOnFrom(lab.a, lab.a.tick - 6, SECOND, 120)
+    await lab.run(70)
+    expect(snapshots.newestTick).toBeLessThan(lostTick)
+    for (let ms = 0; ms < 1_000 && snapshots.newestTick < lostTick; ms++) await lab.run(1)
+    expect({ tick: snapshots.newestTick, y: newestY() }).toEqual({ tick: lostTick, y: 77 })
+  })
+
   it('dials at once if the next shard dies soon after it took over', async () => {
     const lab = new PondShards()
     await lab.play()
