@@ -337,6 +337,7 @@ export class ClusterServer {
           else if (running.size > 0) lease.freeze()
         },
         viewInstalled: ({ members }, before) => {
+          this.#attachLobby(host)
           if (before === undefined) this.#finder.joined()
           const urls = members.map(({ url }) => url)
           this.#pageHosts.membersChanged(urls, performance.now())
@@ -352,11 +353,16 @@ export class ClusterServer {
         note,
       },
     })
+    this.#attachLobby(host)
     this.#listing = setInterval(() => {
-      this.#lobbyService.attach(this.#lobby.parties, (...asked) => host.holdSeats(...asked))
       rooms.list()
       this.#runtime?.wake()
     }, LIST_EVERY_MS)
+  }
+
+  /** A shard that rejoins has a new node. It can get rooms, and requests for their seats, once it is a member. */
+  #attachLobby(host: RoomHost): void {
+    this.#lobbyService.attach(this.#lobby.parties, (...asked) => host.holdSeats(...asked))
   }
 
   #openJournals(note: NoteEvent): void {
