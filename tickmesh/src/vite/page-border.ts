@@ -34,28 +34,25 @@ function refusal(entry: string, importers: readonly string[], root: string): str
 Move the code that needs it into src/server.ts, and do not import that file in the client. For types, write "import type". To run the rules in the browser, use playLocally of "tickmesh/local".`
 }
 
-/** Under the dev server, such an import fails once a browser asks for it. Vite then shows the error in its overlay. */
-export function borderInDev(isOn: () => boolean): Pick<Plugin, 'resolveId' | 'load'> {
+/** Under the dev server, such an import resolves to a module that `throwIfRefused` does not load. */
+export function borderInDev(isOn: () => boolean): NonNullable<Plugin['resolveId']> {
   return {
-    resolveId: {
-      order: 'pre',
-      filter: { id: SERVER_ENTRY },
-      handler(entry, importer) {
-        return isOn() && this.environment.name === 'client' ? `${REFUSED}${entry}:${importer}` : undefined
-      },
-    },
-    load: {
-      filter: { id: new RegExp(`^${REFUSED}`) },
-      handler(id) {
-        const [, entry = '', importer = ''] = /^(.*?):(.*)/.exec(id.slice(REFUSED.length)) ?? []
-        const { moduleGraph, config } = this.environment as DevEnvironment
-        const importersOf = (of: string) =>
-          [...(moduleGraph.getModuleById(of)?.importers ?? [])].flatMap((one) => one.id ?? [])
-        const chain = chainTo(importer, importersOf, (one) => importersOf(one).length === 0) ?? [importer]
-        throw Object.assign(new Error(refusal(entry, chain, config.root)), { stack: '' })
-      },
+    order: 'pre',
+    filter: { id: SERVER_ENTRY },
+    handler(entry, importer) {
+      return isOn() && this.environment.name === 'client' ? `${REFUSED}${entry}:${importer}` : undefined
     },
   }
+}
+
+/** Call this when a module is loaded. Vite shows the error in its overlay. */
+export function throwIfRefused({ moduleGraph, config }: DevEnvironment, id: string): void {
+  if (!id.startsWith(REFUSED)) return
+  const [, entry = '', importer = ''] = /^(.*?):(.*)/.exec(id.slice(REFUSED.length)) ?? []
+  const importersOf = (of: string) =>
+    [...(moduleGraph.getModuleById(of)?.importers ?? [])].flatMap((one) => one.id ?? [])
+  const chain = chainTo(importer, importersOf, (one) => importersOf(one).length === 0) ?? [importer]
+  throw Object.assign(new Error(refusal(entry, chain, config.root)), { stack: '' })
 }
 
 /** A build is judged by what is left in its bundle. So one file may have the game and code that only the server uses. */

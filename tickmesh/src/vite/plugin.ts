@@ -30,7 +30,7 @@ import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from '.
 import { GameReloader } from './game-reloader.ts'
 import { hideSecrets } from './hide-secrets.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
-import { borderInBuild, borderInDev } from './page-border.ts'
+import { borderInBuild, borderInDev, throwIfRefused } from './page-border.ts'
 import { consoleScript, PageConsole } from './page-console.ts'
 import { firstUseInBuild, prepareFirstUse } from './prepare-first-use.ts'
 import { requireRapier } from './require-rapier.ts'
@@ -79,7 +79,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
   const building: Plugin = { name: NAME, ...requireRapier }
   const plugin: Plugin = {
     ...building,
-    ...borderInDev(() => game !== undefined),
+    resolveId: borderInDev(() => game !== undefined),
     api: () => game,
     async config(config, { command }) {
       const plugins: readonly unknown[] = config.plugins ?? []
@@ -114,6 +114,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         name === 'client' && borderInBuild(),
       ],
     load(id) {
+      throwIfRefused(this.environment as DevEnvironment, id)
       if (this.environment.name === GAME_ENVIRONMENT) game?.dataFiles.noteVersion(id)
     },
     transform(code, id) {
