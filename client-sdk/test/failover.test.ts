@@ -4,6 +4,8 @@
  */
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../scripts/rounds.ts'
+import type { Room } from '../src/index.ts'
+import type { Pond } from './pond-game.ts'
 import { A, B, PondShards, SECOND } from './pond-shards.ts'
 
 /** How far the boat moves in one display frame at most. */
@@ -106,7 +108,7 @@ describe('a room whose shard dies', () => {
     const lab = new PondShards()
     const room = await lab.play()
     const { snapshots } = room.client
-    const newestY = () => room.debug.server.boat.ownedBy(room.seat)?.y
+    const newestY = () => (room as unknown as Room<Pond>).debug.server.boat.ownedBy(room.seat)?.y
     lab.a.behind = 6
     await lab.run(500)
     lab.a.die()
@@ -115,7 +117,7 @@ describe('a room whose shard dies', () => {
     expect(newestY()).not.toBe(77)
     lab.b.will = (sim) => {
       const boat = sim.world.byName.boat?.viewAt(0)
-      if (boat !== undefined) boat.y = 77
+      if (boat !== undefined) Object.assign(boat, { y: 77 })
     }
     lab.b.goOnFrom(lab.a, lab.a.tick - 6, SECOND, 120)
     await lab.run(70)
