@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 
-const NO_SOURCES = /^(\..*|node_modules|dist)$/
+const NO_SOURCES = /^(\..*|node_modules|test-output|dist)$/
 const COMMENT_LINE = /^ *(\/\/|\/?\*).*$/gm
 const FILE_IN_STRING = /(?<![\w./-])[\w./-]+\.(tsx?|mjs|js)(?=['"`?])/g
 const VARIABLE = 'FULL_ROUNDS'
