@@ -1,7 +1,7 @@
 /**
- * Leads an entity that the player has let go, such as a thrown item, from the present back to playback. It stays in the
- * present until playback has passed the release. Then its time runs slower until playback catches up. So it never moves
- * backwards, as it would if it slid to its place in the past.
+ * Moves an entity that the player has released, such as a thrown item, from predicted time back to interpolated time. The
+ * entity stays predicted until interpolation has passed the tick of the release. Then its time runs slower until
+ * interpolation catches up. Smoothing it to its interpolated position instead would move it backwards.
  */
 import {
   COLUMN_OWNER,

@@ -1,7 +1,7 @@
 /**
- * Lists the places to try for a walker that is stuck in the fixed triangles, best first. First come the places that its
- * middle reaches without crossing a triangle, from near to far. Then come those behind the back of a triangle, which
- * is the way out of a solid. The front of a triangle is the way into a wall, so it stays closed.
+ * Depenetration: lists the positions to try for a character that is stuck in static geometry, best first. First come
+ * those that its centre reaches without crossing a triangle, from near to far. Then come those that it reaches through a
+ * back face, which leads out of a solid. It never crosses a front face, which leads into a wall.
  */
 import type { MeshPart } from './mesh-part.ts'
 import { LENGTH, ray, shortenRay } from './mesh-ray.ts'

@@ -1,6 +1,6 @@
 /**
- * A screen draws platforms in the present, and other players in the past. This moves each of them that is on or above a
- * platform along with it to the present, as a child is drawn on its parent. Lag compensation does the same.
+ * A client renders moving platforms at predicted time, but interpolates remote players. This code shifts each remote
+ * player on or above a platform by the platform's movement between those times. Lag compensation does the same.
  */
 
 import type { Display } from '../attach/display.ts'
