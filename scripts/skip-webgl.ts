@@ -1,18 +1,31 @@
 /**
  * Without a graphics card, a WebGL frame takes up to a second on all cores. Clients then miss their time limits, and
  * starve the server. So tests that read no pixels skip the draw calls, and render only the frames of screenshots.
+ * Phaser's canvas renderer, which the examples use in place of slow WebGL, is skipped too. Other 2D canvases are drawn.
  */
 import type { Browser, Page } from 'playwright-core'
 
-const SKIP_DRAW_CALLS = `
+const SKIP_DRAW_CALLS = `{
   globalThis.skipsWebGl = true
-  for (const { prototype } of [WebGLRenderingContext, WebGL2RenderingContext])
-    for (const name of Object.keys(prototype).filter((name) => /^(clear$|blit|draw(Arrays|Elements))/.test(name))) {
-      const draw = prototype[name]
-      prototype[name] = function (...args) {
+  const skip = (target, names) => {
+    for (const name of names) {
+      const draw = target[name]
+      target[name] = function (...args) {
         if (!globalThis.skipsWebGl) draw.apply(this, args)
       }
-    }`
+    }
+  }
+  for (const { prototype } of [WebGLRenderingContext, WebGL2RenderingContext])
+    skip(prototype, Object.keys(prototype).filter((name) => /^(clear$|blit|draw(Arrays|Elements))/.test(name)))
+  const { getContext } = HTMLCanvasElement.prototype
+  HTMLCanvasElement.prototype.getContext = function (kind, options) {
+    const context = getContext.call(this, kind, options)
+    // Phaser passes this option for the canvas that it shows, and not for textures.
+    if (context && kind === '2d' && options?.desynchronized !== undefined)
+      skip(context, ['clearRect', 'fillRect', 'strokeRect', 'fill', 'stroke', 'drawImage', 'save', 'restore', 'setTransform'])
+    return context
+  }
+}`
 
 const RENDER_TWO_FRAMES = `globalThis.skipsWebGl && !document.hidden && (async () => {
   globalThis.skipsWebGl = false

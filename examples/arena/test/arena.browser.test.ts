@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { skipWebGl } from '../../../scripts/skip-webgl.ts'
+import { playerColor } from '../src/page/palette.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 interface Fighter {
@@ -16,6 +17,7 @@ interface Fighter {
 
 interface Score {
   readonly name: string
+  readonly color: number
   readonly kills: number
   readonly deaths: number
 }
@@ -23,6 +25,7 @@ interface Score {
 /** The part of `window.__arena` that this test uses: see ../src/page/hooks.ts. */
 interface Hooks {
   readonly state: string
+  readonly room: { onFrame(listener: () => void): () => void }
   fighters(): readonly Fighter[]
   scores(): readonly Score[]
   screenOf(x: number, y: number): { readonly x: number; readonly y: number }
@@ -96,6 +99,38 @@ async function shootAt(page: Page, name: string, done: () => Promise<boolean>): 
     await page.mouse.down()
   }
   await page.mouse.up()
+}
+
+/** Makes the browser's software WebGL pass for a GPU. */
+const PRETEND_GPU = `{
+  const { getContext } = HTMLCanvasElement.prototype
+  HTMLCanvasElement.prototype.getContext = function (kind, options) {
+    return getContext.call(this, kind, { ...options, failIfMajorPerformanceCaveat: false })
+  }
+  const { getParameter } = WebGLRenderingContext.prototype
+  WebGLRenderingContext.prototype.getParameter = function (name) {
+    const value = getParameter.call(this, name)
+    return typeof value === 'string' ? value.replaceAll('SwiftShader', 'GeForce') : value
+  }
+}`
+
+/** Renders one frame. Returns the renderer, and the colour of a fighter's body, to the left of its helmet. */
+function drawnBody(page: Page, name: string): Promise<{ renderer: string; rgb: number[] }> {
+  return page.evaluate(async (wanted) => {
+    const arena = window.__arena
+    Object.assign(window, { skipsWebGl: false })
+    // WebGL can only be read in the frame in which it was drawn.
+    await new Promise<void>((resolve) => arena.room.onFrame(() => resolve()))
+    Object.assign(window, { skipsWebGl: true })
+    const fighter = arena.fighters().find((shown) => shown.name === wanted)
+    const scene = document.querySelector<HTMLCanvasElement>('#scene canvas')
+    const copy = document.createElement('canvas').getContext('2d')
+    if (fighter === undefined || scene === null || copy === null) throw new Error(`the page does not show ${wanted}`)
+    const { x, y } = arena.screenOf(fighter.x - 13, fighter.y)
+    copy.drawImage(scene, -Math.floor(x), -Math.floor(y))
+    const rgb = [...copy.getImageData(0, 0, 1, 1).data.slice(0, 3)]
+    return { renderer: scene.getContext('2d') === null ? 'WebGL' : 'a canvas', rgb }
+  }, name)
 }
 
 describe('the arena in Chromium', () => {
@@ -193,6 +228,35 @@ describe('the arena in Chromium', () => {
     const scores = await ada.evaluate(() => window.__arena.scores())
     expect(scores.map(({ name }) => name).sort()).toEqual(['Ada', 'Bob'])
     await keepScreenshot(bob, 'arena-rejoined')
+  })
+
+  it('does not draw on its canvas in tests that skip rendering', async () => {
+    const pixel = await ada.evaluate(() => {
+      const context = document.querySelector<HTMLCanvasElement>('#scene canvas')?.getContext('2d')
+      context?.putImageData(new ImageData(Uint8ClampedArray.of(255, 0, 255, 255), 1), 0, 0)
+      const read = () => [...(context?.getImageData(0, 0, 1, 1).data ?? [])]
+      return new Promise<void>((resolve) => window.__arena.room.onFrame(() => resolve())).then(read)
+    })
+    expect(pixel).toEqual([255, 0, 255, 255])
+  })
+
+  it.each([
+    ['a canvas', 'without a GPU', ''],
+    ['WebGL', 'with a GPU', PRETEND_GPU],
+  ])("draws a fighter in its player's colour with %s on a machine %s", async (expected, _machine, script) => {
+    await bob.addInitScript({ content: script })
+    await bob.goto(example.url)
+    await waitForFighters(bob, ['Bob'])
+    // The gun must not cover the left side.
+    await bob.mouse.move(799, 300)
+    const { renderer, rgb } = await drawnBody(bob, 'Bob')
+    expect(renderer).toBe(expected)
+    const scores = await bob.evaluate(() => window.__arena.scores())
+    const color = playerColor(scores.find(({ name }) => name === 'Bob')?.color ?? Number.NaN)
+    // The body is shaded, so only the proportions of red, green and blue are compared.
+    const proportions = (channels: number[]) => channels.map((channel) => channel / Math.hypot(...channels))
+    const wanted = proportions([color >> 16, (color >> 8) & 255, color & 255])
+    for (const [i, drawn] of proportions(rgb).entries()) expect(Math.abs(drawn - (wanted[i] ?? 0))).toBeLessThan(0.1)
   })
 
   it('stops on Ctrl-C with exit code 0, and tells the players why', async () => {

@@ -5,6 +5,7 @@
 import Phaser from 'phaser'
 import { depth } from './depth.ts'
 import { palette } from './palette.ts'
+import { tinted } from './textures.ts'
 
 type Emitter = Phaser.GameObjects.Particles.ParticleEmitter
 const TRACER_SPEED = 5200
@@ -39,7 +40,8 @@ interface NumberLabel {
 
 export class Effects {
   private readonly scene: Phaser.Scene
-  private readonly sparks: Emitter
+  /** One emitter for each colour. */
+  private readonly sparkEmitters = new Map<number, Emitter>()
   private readonly smoke: Emitter
   private readonly embers: Emitter
   private readonly tracers: Tracer[] = []
@@ -48,33 +50,21 @@ export class Effects {
 
   constructor(scene: Phaser.Scene) {
     this.scene = scene
-    this.sparks = scene.add
-      .particles(0, 0, 'spark', {
-        speed: { min: 60, max: 340 },
-        lifespan: { min: 120, max: 380 },
-        scale: { start: 0.5, end: 0 },
-        alpha: { start: 1, end: 0 },
-        blendMode: 'ADD',
-        emitting: false,
-      })
-      .setDepth(depth.sparks)
     this.smoke = scene.add
-      .particles(0, 0, 'smoke', {
+      .particles(0, 0, tinted(scene, 'smoke', palette.smoke), {
         speed: { min: 4, max: 40 },
         lifespan: { min: 350, max: 900 },
         scale: { start: 0.22, end: 0.75 },
         alpha: { start: 0.4, end: 0 },
-        tint: 0x56607c,
         emitting: false,
       })
       .setDepth(depth.trails)
     this.embers = scene.add
-      .particles(0, 0, 'spark', {
+      .particles(0, 0, tinted(scene, 'spark', palette.fire), {
         speed: { min: 0, max: 26 },
         lifespan: { min: 140, max: 320 },
         scale: { start: 0.85, end: 0 },
         alpha: { start: 0.9, end: 0 },
-        tint: palette.fire,
         blendMode: 'ADD',
         emitting: false,
       })
@@ -82,8 +72,11 @@ export class Effects {
   }
 
   tracer(fromX: number, fromY: number, toX: number, toY: number, color: number): void {
-    const image = this.scene.add.image(fromX, fromY, 'streak').setOrigin(1, 0.5).setBlendMode(Phaser.BlendModes.ADD)
-    image.setDepth(depth.sparks).setTint(color).setVisible(false)
+    const image = this.scene.add
+      .image(fromX, fromY, tinted(this.scene, 'streak', color))
+      .setOrigin(1, 0.5)
+      .setBlendMode(Phaser.BlendModes.ADD)
+    image.setDepth(depth.sparks).setVisible(false)
     const angle = Math.atan2(toY - fromY, toX - fromX)
     image.setRotation(angle)
     const distance = Math.hypot(toX - fromX, toY - fromY)
@@ -94,8 +87,7 @@ export class Effects {
 
   /** Shows sparks, such as where a bullet hits a wall. There are more of them if it hits a player (`isFlesh`). */
   impact(x: number, y: number, color: number, isFlesh: boolean): void {
-    this.sparks.setParticleTint(color)
-    this.sparks.explode(isFlesh ? 10 : 6, x, y)
+    this.sparks(color).explode(isFlesh ? 10 : 6, x, y)
     this.fade('glow', x, y, { color, lifeMs: 130, fromScale: 0.35, toScale: 0.12, alpha: 0.9 })
   }
 
@@ -108,8 +100,7 @@ export class Effects {
     this.fade('glow', x, y, { color: palette.fireCore, lifeMs: 170, fromScale: 1.2, toScale: 2.6, alpha: 1 })
     this.fade('glow', x, y, { color: palette.fire, lifeMs: 420, fromScale: 2.4, toScale: 1.2, alpha: 0.8 })
     this.fade('ring', x, y, { color: palette.fireCore, lifeMs: 330, fromScale: 0.25, toScale: 1.75, alpha: 0.75 })
-    this.sparks.setParticleTint(palette.fireCore)
-    this.sparks.explode(26, x, y)
+    this.sparks(palette.fireCore).explode(26, x, y)
     for (let i = 0; i < 8; i++)
       this.smoke.emitParticleAt(x + (Math.random() - 0.5) * 60, y + (Math.random() - 0.5) * 60, 1)
     this.scorch(x, y, 1.2)
@@ -118,21 +109,19 @@ export class Effects {
   death(x: number, y: number, color: number): void {
     this.fade('ring', x, y, { color, lifeMs: 480, fromScale: 0.15, toScale: 1.3, alpha: 0.9 })
     this.fade('glow', x, y, { color, lifeMs: 380, fromScale: 1.8, toScale: 0.4, alpha: 1 })
-    this.sparks.setParticleTint(color)
-    this.sparks.explode(34, x, y)
+    this.sparks(color).explode(34, x, y)
     this.scorch(x, y, 0.7)
   }
 
   dash(x: number, y: number, angle: number, color: number): void {
     this.fade('ring', x, y, { color, lifeMs: 260, fromScale: 0.1, toScale: 0.5, alpha: 0.7 })
-    this.sparks.setParticleTint(color)
-    for (let i = 0; i < 9; i++) this.sparks.emitParticleAt(x - Math.cos(angle) * i * 5, y - Math.sin(angle) * i * 5, 1)
+    const sparks = this.sparks(color)
+    for (let i = 0; i < 9; i++) sparks.emitParticleAt(x - Math.cos(angle) * i * 5, y - Math.sin(angle) * i * 5, 1)
   }
 
   heal(x: number, y: number): void {
     this.fade('ring', x, y, { color: palette.heal, lifeMs: 420, fromScale: 0.2, toScale: 0.7, alpha: 0.9 })
-    this.sparks.setParticleTint(palette.heal)
-    this.sparks.explode(14, x, y)
+    this.sparks(palette.heal).explode(14, x, y)
   }
 
   damage(x: number, y: number, amount: number, zoom: number): void {
@@ -184,6 +173,21 @@ export class Effects {
       this.labels.splice(0, this.labels.length, ...this.labels.filter((entry) => !over.includes(entry)))
   }
 
+  private sparks(color: number): Emitter {
+    const known = this.sparkEmitters.get(color)
+    if (known !== undefined) return known
+    const emitter = this.scene.add.particles(0, 0, tinted(this.scene, 'spark', color), {
+      speed: { min: 60, max: 340 },
+      lifespan: { min: 120, max: 380 },
+      scale: { start: 0.5, end: 0 },
+      alpha: { start: 1, end: 0 },
+      blendMode: 'ADD',
+      emitting: false,
+    })
+    this.sparkEmitters.set(color, emitter)
+    return emitter.setDepth(depth.sparks)
+  }
+
   private fade(
     key: string,
     x: number,
@@ -192,8 +196,7 @@ export class Effects {
   ): void {
     const { color, ...rest } = options
     const image = this.scene.add
-      .image(x, y, key)
-      .setTint(color)
+      .image(x, y, tinted(this.scene, key, color))
       .setBlendMode(Phaser.BlendModes.ADD)
       .setDepth(depth.sparks)
     image.setScale(rest.fromScale).setAlpha(rest.alpha)

@@ -7,7 +7,8 @@ import Phaser from 'phaser'
 import type { FighterView } from '../arena-room.ts'
 import { MUZZLE, player } from '../tuning.ts'
 import { depth } from './depth.ts'
-import { mix, palette, playerColor } from './palette.ts'
+import { palette, playerColor } from './palette.ts'
+import { tinted } from './textures.ts'
 
 const BODY_SCALE = 0.47
 const FLASH_MS = 110
@@ -23,6 +24,7 @@ interface Sprites {
   readonly shadow: Phaser.GameObjects.Image
   readonly glow: Phaser.GameObjects.Image
   readonly body: Phaser.GameObjects.Image
+  readonly hurt: Phaser.GameObjects.Image
   readonly gear: Phaser.GameObjects.Image
   readonly muzzle: Phaser.GameObjects.Image
   readonly name: Phaser.GameObjects.Text
@@ -31,6 +33,7 @@ interface Sprites {
   /** Time of the display frame in which the fighter last shot, in ms. */
   shotAt: number
   shownName: string
+  shownColor: number | undefined
 }
 
 export class Fighters {
@@ -42,8 +45,8 @@ export class Fighters {
     this.bars = scene.add.graphics().setDepth(depth.bars)
     this.sprites = entityObjects({
       create: () => addSprites(scene),
-      remove({ shadow, glow, body, gear, muzzle, name }) {
-        for (const part of [shadow, glow, body, gear, muzzle, name]) part.destroy()
+      remove({ shadow, glow, body, hurt, gear, muzzle, name }) {
+        for (const part of [shadow, glow, body, hurt, gear, muzzle, name]) part.destroy()
       },
     })
   }
@@ -69,16 +72,15 @@ export class Fighters {
     const recoil = sinceShot < RECOIL_MS ? 5 * (1 - sinceShot / RECOIL_MS) : 0
     const hurt = sinceHurt < FLASH_MS ? 1 - sinceHurt / FLASH_MS : 0
 
+    if (sprites.shownColor !== color) {
+      sprites.glow.setTexture(tinted(sprites.glow.scene, 'glow', color))
+      sprites.body.setTexture(tinted(sprites.body.scene, 'body', color))
+      sprites.shownColor = color
+    }
     sprites.shadow.setPosition(view.x + 4, view.y + 8)
-    sprites.glow
-      .setPosition(view.x, view.y)
-      .setTint(color)
-      .setAlpha(own ? 0.5 : 0.3)
-    sprites.body
-      .setPosition(view.x, view.y)
-      .setTint(hurt > 0 ? mix(color, 0xffffff, hurt) : color)
-      .setScale(BODY_SCALE * (1 + 0.12 * hurt))
-    sprites.body.setTintMode(hurt > 0.7 ? Phaser.TintModes.FILL : Phaser.TintModes.MULTIPLY)
+    sprites.glow.setPosition(view.x, view.y).setAlpha(own ? 0.5 : 0.3)
+    sprites.body.setPosition(view.x, view.y).setScale(BODY_SCALE * (1 + 0.12 * hurt))
+    sprites.hurt.setPosition(view.x, view.y).setScale(sprites.body.scale).setAlpha(hurt)
     sprites.gear.setPosition(view.x - Math.cos(aim) * recoil, view.y - Math.sin(aim) * recoil).setRotation(aim)
     const flash = sinceShot < MUZZLE_MS
     sprites.muzzle.setVisible(flash)
@@ -151,14 +153,18 @@ function addSprites(scene: Phaser.Scene): Sprites {
     .setResolution(window.devicePixelRatio || 1)
   name.setStroke('#0a0e1a', 4)
   return {
-    shadow: image('shadow', depth.shadows).setScale(0.78).setTint(0x000000).setAlpha(0.55),
+    shadow: image(tinted(scene, 'shadow', palette.shadow), depth.shadows)
+      .setScale(0.78)
+      .setAlpha(0.55),
     glow: image('glow', depth.shadows).setScale(1.0).setBlendMode(Phaser.BlendModes.ADD),
     body: image('body', depth.fighters).setScale(BODY_SCALE),
+    hurt: image('hurt', depth.fighters).setAlpha(0),
     gear: image('gear', depth.fighters + 1).setScale(0.45),
     muzzle: image('flash', depth.sparks).setOrigin(0, 0.5).setBlendMode(Phaser.BlendModes.ADD).setVisible(false),
     name,
     hurtAt: -1000,
     shotAt: -1000,
     shownName: '',
+    shownColor: undefined,
   }
 }

@@ -1,5 +1,5 @@
 /** Draws what never moves: the floor with its grid and markings, the walls and their shadows. */
-import type Phaser from 'phaser'
+import Phaser from 'phaser'
 import {
   BORDER,
   borderWalls,
@@ -16,6 +16,8 @@ import { paintTexture } from './textures.ts'
 
 const TILE = 80
 const SIDE = 12
+/** Below this zoom, the floor's thin lines break up without smoothing. */
+const MIN_UNSMOOTHED_ZOOM = 0.75
 
 function paintTiles(canvas: CanvasRenderingContext2D): void {
   canvas.fillStyle = css(palette.floor)
@@ -126,13 +128,18 @@ function drawEdge(graphics: Phaser.GameObjects.Graphics, wall: Wall): void {
   )
 }
 
-function drawTop(graphics: Phaser.GameObjects.Graphics, wall: Wall): void {
-  const left = wall.x - wall.halfWidth
-  const top = wall.y - wall.halfHeight
-  const width = wall.halfWidth * 2
-  const height = wall.halfHeight * 2
-  graphics.fillGradientStyle(palette.wallTopLight, palette.wallTopLight, palette.wallTop, palette.wallTop)
-  graphics.fillRect(left + 1.5, top + 1.5, width - 3, height - 3)
+/** The top of a wall is a stretched picture, because Phaser's own gradients need WebGL. */
+function paintTop(canvas: CanvasRenderingContext2D, width: number, height: number): void {
+  const light = canvas.createLinearGradient(0, 0, 0, height)
+  light.addColorStop(0, css(palette.wallTopLight))
+  light.addColorStop(1, css(palette.wallTop))
+  canvas.fillStyle = light
+  canvas.fillRect(0, 0, width, height)
+}
+
+function addTop(scene: Phaser.Scene, { x, y, halfWidth, halfHeight }: Wall): void {
+  const top = scene.add.image(x, y, 'wall-top').setDepth(depth.walls)
+  top.setDisplaySize(halfWidth * 2 - 3, halfHeight * 2 - 3)
 }
 
 function drawInset(graphics: Phaser.GameObjects.Graphics, wall: Wall): void {
@@ -146,17 +153,33 @@ function drawInset(graphics: Phaser.GameObjects.Graphics, wall: Wall): void {
   )
 }
 
+/**
+ * Without a GPU, smoothing the floor is the slowest part of a frame. So the canvas draws it unsmoothed, and scrolls it
+ * by whole pixels, which keeps its lines from flickering.
+ */
+function snapToPixels(
+  floor: Phaser.GameObjects.Image,
+  { scrollX, scrollY, zoom }: Phaser.Cameras.Scene2D.Camera,
+): void {
+  const { LINEAR, NEAREST } = Phaser.Textures.FilterMode
+  floor.texture.setFilter(zoom < MIN_UNSMOOTHED_ZOOM ? LINEAR : NEAREST)
+  floor.setPosition(scrollX - Math.round(scrollX * zoom) / zoom, scrollY - Math.round(scrollY * zoom) / zoom)
+}
+
 export function drawGround(scene: Phaser.Scene): void {
   paintTexture(scene, 'floor', WORLD_WIDTH, WORLD_HEIGHT, (canvas) => {
     paintTiles(canvas)
     paintMarkings(canvas)
     paintShadows(canvas)
   })
-  scene.add.image(0, 0, 'floor').setOrigin(0).setDepth(depth.floor)
+  const floor = scene.add.image(0, 0, 'floor').setOrigin(0).setDepth(depth.floor)
+  if (scene.renderer.type === Phaser.CANVAS) scene.events.on('prerender', () => snapToPixels(floor, scene.cameras.main))
   const graphics = scene.add.graphics().setDepth(depth.walls)
   const walls = [...borderWalls, ...innerWalls]
   for (const wall of walls) drawSide(graphics, wall)
   for (const wall of walls) drawEdge(graphics, wall)
-  for (const wall of walls) drawTop(graphics, wall)
-  for (const wall of innerWalls) drawInset(graphics, wall)
+  paintTexture(scene, 'wall-top', 1, 60, paintTop)
+  for (const wall of walls) addTop(scene, wall)
+  const insets = scene.add.graphics().setDepth(depth.walls)
+  for (const wall of innerWalls) drawInset(insets, wall)
 }

@@ -6,7 +6,7 @@
  *     ?name=Ada&auto=1       joins at once
  *     ?room=match-3          joins this room, without the lobby
  *     ?link=websocket        or `webrtc` or `auto`: what carries the match
- *     ?quality=low           for machines without a graphics card
+ *     ?quality=low           draws on a 2D canvas, as without a GPU; `full` draws with WebGL
  *     ?spectate=10           watches instead, ten seconds behind
  *     ?delay=50&loss=0.02    makes the network worse: see net-panel.ts
  */
@@ -150,8 +150,7 @@ async function start(): Promise<void> {
   const canvasPlace = document.querySelector<HTMLElement>('#scene')
   const panels = document.querySelector<HTMLElement>('#panels')
   if (canvasPlace === null || panels === null) throw new Error('index.html has no element #scene or #panels. Add both.')
-  const quality = new URLSearchParams(window.location.search).get('quality') === 'low' ? 'low' : 'full'
-  const stage = await startScene(canvasPlace, quality)
+  const stage = await startScene(canvasPlace)
   const parts = {
     stage,
     hud: new Hud(),

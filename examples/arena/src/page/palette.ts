@@ -21,6 +21,8 @@ export const palette = {
   tracer: 0xffd98a,
   fire: 0xff8a3d,
   fireCore: 0xffe3a3,
+  smoke: 0x56607c,
+  shadow: 0x000000,
   server: 0xff4fd8,
   rewound: 0xffe14f,
   drawn: 0x5eead4,
@@ -38,11 +40,4 @@ export function playerColor(index: number): number {
 
 export function css(color: number, alpha = 1): string {
   return `rgba(${color >> 16}, ${(color >> 8) & 255}, ${color & 255}, ${alpha})`
-}
-
-/** Mixes two colours: `share` 0 gives the first, 1 the second. */
-export function mix(from: number, to: number, share: number): number {
-  const channel = (shift: number) =>
-    Math.round(((from >> shift) & 255) * (1 - share) + ((to >> shift) & 255) * share) << shift
-  return channel(16) | channel(8) | channel(0)
 }

@@ -5,16 +5,20 @@ import type { PickupView, RocketView } from '../arena-room.ts'
 import { depth } from './depth.ts'
 import type { Effects } from './effects.ts'
 import { palette } from './palette.ts'
+import { tinted } from './textures.ts'
 
 interface Sprites {
   readonly icon: Phaser.GameObjects.Image
   readonly glow: Phaser.GameObjects.Image
 }
 
-function addSprites(scene: Phaser.Scene, texture: string, tint: number, at: number): Sprites {
+function addSprites(scene: Phaser.Scene, texture: string, color: number, at: number): Sprites {
   return {
     icon: scene.add.image(0, 0, texture).setDepth(at + 1),
-    glow: scene.add.image(0, 0, 'glow').setTint(tint).setBlendMode(Phaser.BlendModes.ADD).setDepth(at),
+    glow: scene.add
+      .image(0, 0, tinted(scene, 'glow', color))
+      .setBlendMode(Phaser.BlendModes.ADD)
+      .setDepth(at),
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import type { EntityObjects, FrameInfo } from '@tickmesh/client'
 import Phaser from 'phaser'
+import { hasFastWebGl } from 'tickmesh/canvas'
 import type { ArenaView, PickupView, RocketView } from '../arena-room.ts'
 import { DebugLayer } from './debug-layer.ts'
 import { Effects } from './effects.ts'
@@ -107,26 +108,22 @@ class ArenaScene extends Phaser.Scene {
 }
 
 /**
- * Starts Phaser in `parent`, at the screen's full resolution. `low` quality turns antialiasing off, for machines
- * without a graphics card.
+ * Starts Phaser in `parent`, at the screen's full resolution. It draws with WebGL if there is a GPU, and on a 2D canvas
+ * otherwise. In the page's URL, `?quality=full` chooses WebGL, and `?quality=low` the canvas.
  */
-export function startScene(parent: HTMLElement, quality: 'full' | 'low'): Promise<Stage> {
-  const isLow = quality === 'low'
+export function startScene(parent: HTMLElement): Promise<Stage> {
+  const quality = new URLSearchParams(window.location.search).get('quality')
+  const usesWebGl = quality === 'full' || (quality !== 'low' && hasFastWebGl())
   const ratio = () => Math.min(2, window.devicePixelRatio || 1)
   return new Promise((resolve) => {
     const game = new Phaser.Game({
-      type: Phaser.AUTO,
+      type: usesWebGl ? Phaser.AUTO : Phaser.CANVAS,
       parent,
       backgroundColor: palette.void,
       width: window.innerWidth * ratio(),
       height: window.innerHeight * ratio(),
       scale: { mode: Phaser.Scale.NONE, zoom: 1 / ratio() },
-      render: {
-        antialias: true,
-        antialiasGL: !isLow,
-        maxTextures: isLow ? 1 : -1,
-        powerPreference: 'high-performance',
-      },
+      render: { powerPreference: 'high-performance' },
       fps: { smoothStep: false },
       audio: { noAudio: true },
       input: { keyboard: false, mouse: false, touch: false, gamepad: false },

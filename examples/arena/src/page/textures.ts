@@ -1,17 +1,37 @@
 /**
- * Paints all pictures of the scene at run time, so that nothing is downloaded. White pictures get their colour where
- * they are used.
+ * Paints all pictures of the scene at run time, so that nothing is downloaded. White pictures get their colour from
+ * `tinted`.
  */
-import type Phaser from 'phaser'
+import Phaser from 'phaser'
 import { css, palette } from './palette.ts'
 
 type Paint = (canvas: CanvasRenderingContext2D, width: number, height: number) => void
+
+/** Blurry pictures, and their tinted copies. They look the same without smoothing, which is slow on a canvas. */
+const BLURRY = /^(glow|smoke|shadow|scorch)\b/
 
 export function paintTexture(scene: Phaser.Scene, key: string, width: number, height: number, paint: Paint): void {
   const texture = scene.textures.createCanvas(key, width, height)
   if (texture === null) return
   paint(texture.context, width, height)
   texture.refresh()
+  if (scene.renderer.type === Phaser.CANVAS && BLURRY.test(key)) texture.setFilter(Phaser.Textures.FilterMode.NEAREST)
+}
+
+/**
+ * Returns the key of a copy of a picture, multiplied by `color`. Phaser's own tints need WebGL. Copies are never freed,
+ * so pass only the colours of palette.ts.
+ */
+export function tinted(scene: Phaser.Scene, key: string, color: number): string {
+  const tintedKey = `${key}-${color}`
+  if (scene.textures.exists(tintedKey)) return tintedKey
+  const { context, width, height } = scene.textures.get(key) as Phaser.Textures.CanvasTexture
+  const pixels = context.getImageData(0, 0, width, height)
+  const { data } = pixels
+  const factors = [color >> 16, (color >> 8) & 255, color & 255, 255]
+  for (let i = 0; i < data.length; i++) data[i] = ((data[i] ?? 0) * (factors[i % 4] ?? 0)) / 255
+  paintTexture(scene, tintedKey, width, height, (canvas) => canvas.putImageData(pixels, 0, 0))
+  return tintedKey
 }
 
 function radial(stops: readonly (readonly [number, number])[]): Paint {
@@ -53,6 +73,9 @@ const body: Paint = (canvas, width, height) => {
   canvas.arc(x, y, 37, 0, Math.PI * 2)
   canvas.stroke()
 }
+
+/** Covers the body of a fighter who has just been hit. */
+const hurt: Paint = (canvas, width, height) => disc(canvas, width / 2, height / 2, 43, 'white')
 
 /** Gun barrel, helmet and visor, which turn with the aim. Points to the right. Not tinted. */
 const gear: Paint = (canvas, width, height) => {
@@ -217,6 +240,7 @@ export function paintTextures(scene: Phaser.Scene): void {
     ]),
   )
   paintTexture(scene, 'body', 96, 96, body)
+  paintTexture(scene, 'hurt', 96, 96, hurt)
   paintTexture(scene, 'gear', 160, 96, gear)
   paintTexture(scene, 'rocket', 56, 28, rocketBody)
   paintTexture(scene, 'medkit', 72, 72, medkit)

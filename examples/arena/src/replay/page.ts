@@ -1,6 +1,6 @@
 /**
  * The replay page: the viewer chooses a recording and watches it, drawn by the same scene as a match. `?file=name`
- * opens one of the server's recordings. `?quality=low` is for machines without a graphics card.
+ * opens one of the server's recordings. `?quality` chooses the renderer: see `startScene`.
  */
 import { playRecording } from '@tickmesh/client/replay'
 import { NetError } from '@tickmesh/shared'
@@ -31,7 +31,7 @@ async function start(): Promise<void> {
   const panels = document.querySelector<HTMLElement>('#panels')
   if (surface === null || panels === null) throw new Error('replay.html has no element #scene or #panels. Add both.')
   const asked = new URLSearchParams(window.location.search)
-  const stage = await startScene(surface, asked.get('quality') === 'low' ? 'low' : 'full')
+  const stage = await startScene(surface)
   const boards = new Boards()
   const chooser = new Chooser()
   const hooks = new ReplayHooks()
