@@ -11,15 +11,26 @@ const sourcesOf = (folder: string) =>
     .map((file) => read(`${folder}/${file}`))
     .join('\n')
 
+const starters = readdirSync(new URL('examples/starters', root))
+  .map((name) => `examples/starters/${name}/src`)
+  .filter((folder) => existsSync(new URL(folder, root)))
+const pages = [...docsFiles(/\.md$/).map((file) => `docs/${file}`), 'client-sdk/src/entity-objects.ts']
+const withPhaser = [
+  ...pages.map((path) => ({ path, text: read(path) })),
+  ...[...starters, 'examples/arena/src/page'].map((path) => ({ path, text: sourcesOf(path) })),
+].filter(({ text }) => /from 'phaser'|scene\.add\.image/.test(text))
+
+test('all docs and games that start Phaser choose the canvas without a GPU, and use no colours that need WebGL', () => {
+  const texts = withPhaser.filter(({ text }) => text.includes('new Phaser.Game('))
+  expect(texts.length).toBeGreaterThanOrEqual(5)
+  for (const { path, text } of texts) {
+    expect(/hasFastWebGl\(\).*\? Phaser\.AUTO : Phaser\.CANVAS/s.test(text), path).toBe(true)
+    expect(text.match(/\.set\w*Tint\w*\(|\btint:|GradientStyle\(/g), path).toBeNull()
+  }
+})
+
 test('all docs and games that draw frames with Phaser stop its loop, step it, and wake it again', () => {
-  const starters = readdirSync(new URL('examples/starters', root))
-    .map((name) => `examples/starters/${name}/src`)
-    .filter((folder) => existsSync(new URL(folder, root)))
-  const pages = [...docsFiles(/\.md$/).map((file) => `docs/${file}`), 'client-sdk/src/entity-objects.ts']
-  const texts = [
-    ...pages.map((path) => ({ path, text: read(path) })),
-    ...[...starters, 'examples/arena/src/page'].map((path) => ({ path, text: sourcesOf(path) })),
-  ].filter(({ text }) => /from 'phaser'|scene\.add\.image/.test(text) && text.includes('.onFrame('))
+  const texts = withPhaser.filter(({ text }) => text.includes('.onFrame('))
   expect(texts.length).toBeGreaterThanOrEqual(5)
   const isWired = (text: string) =>
     /loop\.sleep\(\)[\s*]+(this\.)?loop\.step\(/.test(text) && text.includes('loop.wake()')

@@ -3,6 +3,8 @@ import type Phaser from 'phaser'
 import { pitch, radius } from './pitch.ts'
 
 const WHITE = 0xffffff
+const TEAMS = { blue: 0x3b82f6, red: 0xef4444 }
+export const CONFETTI = [0xfacc15, WHITE, 0x4ade80, 0xf472b6]
 
 /** Twice as large as they are shown, so that they stay sharp. */
 export function paintTextures(scene: Phaser.Scene): void {
@@ -11,13 +13,16 @@ export function paintTextures(scene: Phaser.Scene): void {
     draw(pen)
     pen.generateTexture(name, size, size).destroy()
   }
-  // The player is white here, and gets the colour of the team as a tint.
   const player = 2 * radius.player
-  paint('player', 2 * player, (pen) => {
-    pen.fillStyle(0x999999).fillCircle(player, player, player)
-    pen.fillStyle(0xdddddd).fillCircle(player, player, player - 5)
-    pen.fillStyle(WHITE).fillCircle(player - 3, player - 5, player - 12)
-  })
+  // Each colour has its own picture, because Phaser's canvas renderer ignores tints.
+  for (const [team, color] of Object.entries(TEAMS)) {
+    paint(team, 2 * player, (pen) => {
+      pen.fillStyle(color).fillCircle(player, player, player)
+      pen.fillStyle(0x000000, 0.4).fillCircle(player, player, player)
+      pen.fillStyle(color, 0.67).fillCircle(player, player, player - 5)
+      pen.fillStyle(color).fillCircle(player - 3, player - 5, player - 12)
+    })
+  }
   paint('eyes', 2 * player, (pen) => {
     for (const x of [player - 12, player + 12]) {
       pen.fillStyle(WHITE).fillCircle(x, player, 9)
@@ -34,7 +39,7 @@ export function paintTextures(scene: Phaser.Scene): void {
       pen.fillCircle(ball + 0.8 * ball * Math.cos(angle), ball + 0.8 * ball * Math.sin(angle), ball / 5)
     }
   })
-  paint('paper', 10, (pen) => pen.fillStyle(WHITE).fillRect(0, 2, 10, 6))
+  for (const color of CONFETTI) paint(`paper-${color}`, 10, (pen) => pen.fillStyle(color).fillRect(0, 2, 10, 6))
 }
 
 export function drawPitch(pen: Phaser.GameObjects.Graphics): void {

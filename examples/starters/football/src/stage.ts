@@ -1,20 +1,22 @@
 /** Draws the match with Phaser. */
 import Phaser from 'phaser'
+import { hasFastWebGl } from 'tickmesh/canvas'
 import { type EntityOf, entityObjects, type FrameInfo, type RoomOf } from 'tickmesh/client'
 import type { game } from './game.ts'
-import { drawPitch, paintTextures } from './pictures.ts'
+import { CONFETTI, drawPitch, paintTextures } from './pictures.ts'
 import { pitch, radius } from './pitch.ts'
 
 type Player = EntityOf<typeof game, 'player'>
 type Ball = EntityOf<typeof game, 'ball'>
 
-const COLORS = { blue: 0x3b82f6, red: 0xef4444 }
 /** How much one sees beyond the lines. */
 const MARGIN = { ends: pitch.net + 15, sides: 40 }
 
 export function startStage(): Promise<Stage> {
   return new Promise((resolve) => {
     new Phaser.Game({
+      // Without a GPU, Phaser's canvas renderer is much faster than WebGL.
+      type: hasFastWebGl() ? Phaser.AUTO : Phaser.CANVAS,
       backgroundColor: 0x166534,
       // The stage sets the right size as soon as it exists.
       scale: { mode: Phaser.Scale.NONE, width: 1, height: 1 },
@@ -32,7 +34,7 @@ export function startStage(): Promise<Stage> {
 
 export class Stage {
   readonly #scene: Phaser.Scene
-  readonly #confetti: Phaser.GameObjects.Particles.ParticleEmitter
+  readonly #confetti: Phaser.GameObjects.Particles.ParticleEmitter[]
   /** On upright screens the pitch is turned to the left, so that it fills them. */
   #turn = 0
   #room: RoomOf<typeof game> | undefined
@@ -41,15 +43,16 @@ export class Stage {
     this.#scene = scene
     paintTextures(scene)
     drawPitch(scene.add.graphics())
-    this.#confetti = scene.add.particles(0, 0, 'paper', {
-      emitting: false,
-      speed: { min: 50, max: 500 },
-      rotate: { start: 0, end: 720 },
-      alpha: { start: 1, end: 0 },
-      lifespan: 2500,
-      tint: [0xfacc15, 0xffffff, 0x4ade80, 0xf472b6],
-    })
-    this.#confetti.setDepth(3)
+    this.#confetti = CONFETTI.map((color) =>
+      scene.add.particles(0, 0, `paper-${color}`, {
+        emitting: false,
+        speed: { min: 50, max: 500 },
+        rotate: { start: 0, end: 720 },
+        alpha: { start: 1, end: 0 },
+        lifespan: 2500,
+      }),
+    )
+    for (const emitter of this.#confetti) emitter.setDepth(3)
     this.#fit()
     window.addEventListener('resize', () => this.#fit())
   }
@@ -74,16 +77,16 @@ export class Stage {
   }
 
   celebrate(x: number, y: number): void {
-    this.#confetti.explode(150, x, y)
+    for (const emitter of this.#confetti) emitter.explode(38, x, y)
     this.#scene.cameras.main.shake(250, 0.006)
   }
 
   readonly #players = entityObjects({
-    create: ({ owner }: Player, { own }: FrameInfo) => {
+    create: ({ owner, team }: Player, { own }: FrameInfo) => {
       const { add } = this.#scene
       const shadow = add.ellipse(5, 5, 2 * radius.player, 2 * radius.player, 0x000000, 0.3)
       const ring = add.circle(0, 0, radius.player + 5).setStrokeStyle(3, 0xfde047, owner === own ? 1 : 0)
-      const body = add.image(0, 0, 'player').setScale(0.5)
+      const body = add.image(0, 0, team).setScale(0.5)
       const eyes = add.image(0, 0, 'eyes').setScale(0.5)
       const name = add.text(0, -radius.player - 8, '', { fontFamily: 'system-ui', fontSize: 15, fontStyle: 'bold' })
       name.setOrigin(0.5, 1).setResolution(3).setShadow(0, 1, '#000a', 3)
@@ -91,7 +94,7 @@ export class Stage {
     },
     update: ({ all, body, eyes, ring, name }, player) => {
       all.setPosition(player.x, player.y).setRotation(-this.#turn)
-      body.setTint(COLORS[player.team])
+      body.setTexture(player.team)
       // Players look where they run.
       const look = new Phaser.Math.Vector2(player.vx, player.vy).rotate(this.#turn).scale(0.025)
       eyes.setPosition(look.x, look.y)
