@@ -21,7 +21,7 @@ export interface Chart {
 /** Late inputs, missing snapshots, corrections and replays are counted over this many samples: about ten seconds. */
 const WINDOW_SLOTS = 156
 /** Losses, late inputs and missing snapshots are shown in red from this percentage on, because players notice them. */
-const BAD_PERCENT = 1
+export const BAD_PERCENT = 1
 /** The top of the traffic scale is at least this, in kB/s. */
 const LEAST_RATE = 1
 

@@ -4,6 +4,7 @@ import { addStyle } from '../page/add-style.ts'
 import type { RoomStats } from '../stats.ts'
 import type { BadNetwork } from './bad-network.ts'
 import { Canvas } from './canvas.ts'
+import { FrameRate } from './frame-rate.ts'
 import { History } from './history.ts'
 import { Sliders } from './sliders.ts'
 import { styleSheet } from './style.ts'
@@ -61,6 +62,8 @@ class Overlay implements NetGraph {
   readonly element = document.createElement('div')
   private readonly room: GraphedRoom
   private readonly history = new History()
+  private readonly frameRate = new FrameRate()
+  private readonly warning = document.createElement('div')
   private readonly canvas: Canvas
   private readonly sliders: Sliders | undefined
   private readonly key: string
@@ -74,7 +77,8 @@ class Overlay implements NetGraph {
     this.sliders = options.network === undefined ? undefined : new Sliders(options.network)
     const shadow = this.element.attachShadow({ mode: 'open' })
     addStyle(shadow, styleSheet)
-    shadow.append(this.canvas.element)
+    this.warning.className = 'warning'
+    shadow.append(this.warning, this.canvas.element)
     if (this.sliders !== undefined) shadow.append(this.sliders.root)
     this.element.className = 'tickmesh-net-graph'
     this.element.hidden = options.open === false
@@ -82,6 +86,7 @@ class Overlay implements NetGraph {
     parent.append(this.element)
     addEventListener('keydown', this.onKey)
     addEventListener('resize', this.onResize)
+    document.addEventListener('visibilitychange', this.onVisibilityChange)
     this.onResize()
     this.frame = requestAnimationFrame(this.onFrame)
   }
@@ -108,6 +113,7 @@ class Overlay implements NetGraph {
     cancelAnimationFrame(this.frame)
     removeEventListener('keydown', this.onKey)
     removeEventListener('resize', this.onResize)
+    document.removeEventListener('visibilitychange', this.onVisibilityChange)
     this.element.remove()
   }
 
@@ -130,9 +136,13 @@ class Overlay implements NetGraph {
     this.canvas.draw(this.room.open)
   }
 
+  private readonly onVisibilityChange = (): void => this.frameRate.reset()
+
   private readonly onFrame = (nowMs: number): void => {
     this.frame = requestAnimationFrame(this.onFrame)
     if (this.room.open && this.history.record(this.room.stats, nowMs) && this.shown) this.canvas.draw(true)
     else if (!this.room.open && this.shown && this.canvas.live) this.canvas.draw(false)
+    if (document.hidden || !this.room.open) this.frameRate.reset()
+    if (this.frameRate.count(nowMs)) this.warning.textContent = this.frameRate.warning(this.history)
   }
 }

@@ -25,6 +25,7 @@ export const styleSheet = `
   -webkit-user-select: none !important;
 }
 :host([hidden]), [hidden] { display: none !important; }
+.warning:not(:empty) { margin-bottom: 5px; color: #ff5d6c; }
 canvas { display: block; width: 100%; }
 fieldset {
   all: unset;

@@ -165,6 +165,20 @@ describe('the net graph on a page', () => {
     expect([await call('hide'), await call('toggle'), await call('show')]).toEqual([false, true, true])
   })
 
+  it('warns of slow frames, but not in a hidden tab', async () => {
+    await page.goto(url)
+    // Each frame seems to take 200 ms.
+    await page.evaluate(`{
+      const request = requestAnimationFrame
+      let nowMs = Math.ceil(performance.now())
+      globalThis.requestAnimationFrame = (run) => request(() => run((nowMs += 200)))
+    }`)
+    const warning = () => page.locator(`${GRAPH} .warning`).textContent()
+    await expect.poll(warning, { timeout: 30_000 }).toContain('5 fps: slow frames')
+    await page.evaluate("void Object.defineProperty(document, 'hidden', { value: true })")
+    await expect.poll(warning, { timeout: 30_000 }).toBe('')
+  })
+
   it('has more sliders if the link has datagrams', async () => {
     await page.goto(`${url}/?datagrams`)
     await page.locator(`${GRAPH} canvas`).waitFor()
