@@ -9,6 +9,7 @@ import {
   openJournal,
   ownerOnly,
   parentRef,
+  placeIndex,
   Replay,
   stick,
 } from 'tickmesh'
@@ -87,6 +88,35 @@ describe('a child', () => {
     expect(teleportsOf(type, child.ints, child.row)).toBe(teleportsOf(type, parent.ints, parent.row))
   })
 
+  it('is teleported only once if the same code teleports it and its parent', async () => {
+    const { match, cars } = await train(2)
+    cars[1].on = cars[0].id
+    await match.run(100)
+    for (const car of cars) car.teleported()
+    await match.run(100)
+    const [ofParent, ofChild] = cars.map(({ ints, row }) => teleportsOf(match.room.world.car.type, ints, row))
+    expect(ofChild).toBe(ofParent)
+  })
+
+  it('without `turns` keeps its offset when its parent turns', async () => {
+    const { match, cars } = await train(1)
+    const flag = match.room.spawn('flag', { x: 3, on: cars[0].id })
+    await match.run(100)
+    Object.assign(cars[0], { x: 10, heading: Math.PI / 2 })
+    await match.run(100)
+    expect([flag.x, flag.y]).toEqual([13, 0])
+  })
+
+  it('does not follow a parent that the rules move as they detach it', async () => {
+    const { match, cars } = await train(2)
+    cars[1].on = cars[0].id
+    await match.run(100)
+    cars[1].on = NO_ENTITY
+    cars[0].x = 50
+    await match.run(100)
+    expect(cars[1].x).toBe(1)
+  })
+
   it('stays where it is when its parent is despawned, and its field is cleared', async () => {
     const { match, cars } = await train(2)
     cars[1].on = cars[0].id
@@ -115,6 +145,51 @@ describe('a child', () => {
     first.in = NO_ENTITY
     await match.run(2_000)
     expect(boat.x).toBeLessThan(-0.5)
+  })
+})
+
+describe('a crate that a truck carries 20 units in a tick', () => {
+  /** `drive` runs in the truck's step, after it has moved. Without other crates, queries would not use the index. */
+  async function haul(drive, stepCrate = () => {}) {
+    const step = (truck, _input, { world }) => {
+      if (truck.x >= 100) return
+      truck.x += 20
+      drive(truck, world)
+    }
+    const crate = { max: 16, fields: { x: place, y: place, on: parentRef() }, index: placeIndex(4), step: stepCrate }
+    const entities = { crate, truck: { fields: { x: place, y: place }, step } }
+    const game = defineGame({ id: 'haul', tickRate: 20, input: {}, entities })
+    const match = testMatch(game, {})
+    await match.join()
+    for (let n = 0; n < 10; n++) match.room.spawn('crate', { x: 5 * n, y: 50 })
+    const carried = match.room.spawn('crate', { on: match.room.spawn('truck').id })
+    await match.run(500)
+    return carried
+  }
+
+  it('is found at its new place by `within`, in the same tick', async () => {
+    const counts = new Set()
+    // The truck's query builds the index before the crate moves.
+    const buildIndex = (_truck, world) => world.crate.within(0, 0, 1, () => {})
+    await haul(buildIndex, ({ x, y }, _input, { world }) => {
+      let count = 0
+      world.crate.within(x, y, 1, () => count++)
+      counts.add(count)
+    })
+    expect([...counts]).toEqual([1])
+  })
+
+  it.each([
+    ['follows a last time if a step detaches it', () => NO_ENTITY, false, 60],
+    ['stays behind if a step detaches it and teleports the truck', () => NO_ENTITY, true, 40],
+    ['stays behind if a step gives it another parent', (world) => world.crate.at(0).id, false, 40],
+  ])('%s', async (_, parentIn, teleports, x) => {
+    const crate = await haul((truck, world) => {
+      if (truck.x !== 60) return
+      world.crate.at(10).on = parentIn(world)
+      if (teleports) truck.teleported()
+    })
+    expect(crate.x).toBe(x)
   })
 })
 

@@ -166,6 +166,54 @@ describe('after a crash without a volume', () => {
   })
 })
 
+describe('the journals that a crash has left on a volume', () => {
+  it.each(['stop', 'kill'])('are deleted if a server on another volume came in between, until its %s', async (end) => {
+    const { rig, old, ann } = await playing(RENDER)
+    old.kill()
+    void ann.leave()
+    const between = rig.start()
+    await newcomerMs(rig)
+    await between[end]()
+    expect(old.files.has('town')).toBe(true)
+    const back = rig.start({ volumeOf: old })
+    await newcomerMs(rig)
+    expect([old.files.has('town'), back.host.rooms.has('town')]).toEqual([false, false])
+  })
+
+  it('resume, and the rooms of the handover before the crash do not arrive again', async () => {
+    const { rig } = await playing(RENDER)
+    const next = rig.start()
+    const bob = await rig.join('trader-1', 'cave-1')
+    await rig.run(500)
+    next.kill()
+    rig.start({ volumeOf: next })
+    await rig.run(5_000, () => isBack(bob))
+    expect([isBack(bob), rig.violations]).toEqual([true, []])
+  })
+})
+
+it('rooms that fill several parts arrive whole, and their parts are then deleted from the database', async () => {
+  const rig = hostsRig(RENDER)
+  const written = []
+  const line = (store) => ({
+    ask(name, given, done) {
+      if (name === 'writeHandover') written.push({ ...given, store })
+      store.ask(name, given, done)
+    },
+  })
+  const old = rig.start({ line })
+  await rig.join('trader-0', 'town')
+  const noise = () => Array.from({ length: 2_000 }, () => rig.random.uint32().toString(36)).join('')
+  const created = Array.from({ length: 8 }, noise)
+  for (const [at, text] of created.entries()) old.host.runner.openRoom(`big-${at}`, { created: { text } })
+  const next = rig.start()
+  await newcomerMs(rig)
+  expect(created.filter((text, at) => next.host.rooms.get(`big-${at}`)?.options.text !== text).length).toBe(0)
+  const read = ({ name, part, store }) => new Promise((done) => store.ask('readHandover', { name, part }, done))
+  const left = await rig.finish(Promise.all(written.map(read)))
+  expect(left.map(({ result }) => result.length)).toEqual([0, 0])
+})
+
 it('an older server does not take the rooms from a newer one that stalls', async () => {
   const { rig, old, ann } = await playing(RENDER)
   const next = rig.start()

@@ -31,11 +31,11 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
   onTestFinished(() => database.close())
   const volumes = []
 
-  /** `line` wraps the server's connection to the database. */
-  function start({ game = coinGame, rules = coinRules(), line = (store) => store, ...options } = {}) {
+  /** `line` wraps the server's connection to the database. With `volumeOf`, it gets the volume of that earlier server. */
+  function start({ game = coinGame, rules = coinRules(), line = (store) => store, volumeOf, ...options } = {}) {
     const index = servers.length
     volumes.push({ id: `v${index}`, files: new Map(), note: { crashes: 0 } })
-    const disk = volumes[hasVolume ? 0 : index]
+    const disk = volumes[volumeOf?.index ?? (hasVolume ? 0 : index)]
     const startedMs = time.now()
     const alive = (run) => server.isAlive && run()
     // Each process has a clock of its own.
@@ -71,6 +71,7 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
       host,
       keeper,
       journals,
+      files: disk.files,
       links: [],
       isAlive: true,
       kill() {

@@ -8,8 +8,13 @@ import { memberOf, membershipOf } from '../ownership/test-membership.ts'
 import { type Machine, Rig } from './rig.ts'
 
 /** One member for each letter, which names its zone. A space is an unknown zone. */
-function membersIn(zones: string): Member[] {
-  return [...zones].map((zone, at) => memberOf(at, { zone: zone.trim(), since: at }))
+function membersIn(zones: string, draining: readonly number[] = []): Member[] {
+  return [...zones].map((zone, at) => memberOf(at, { zone: zone.trim(), since: at, draining: draining.includes(at) }))
+}
+
+/** The indices of the members that do not vote. */
+function leftOut(members: readonly Member[], voters: readonly string[]): number[] {
+  return members.flatMap(({ life }, at) => (voters.includes(life) ? [] : [at]))
 }
 
 function zonesOf(members: readonly Member[], voters: readonly string[]): string[] {
@@ -64,6 +69,35 @@ describe('the choice of voters', () => {
     const members = membersIn(zones)
     const voters = members.slice(0, 7).map(({ life }) => life)
     expect(spreadVoters(members, voters, hasAuthority)).toBeUndefined()
+  })
+
+  it.each([
+    ['the oldest members', 'aaaaaaaaa', [], [7, 8]],
+    ['members that do not drain', 'aaaaaaaaa', [0, 3], [0, 3]],
+    ['the oldest of the draining members', 'aaaaaaaaa', [0, 3, 5], [3, 5]],
+    ['a draining member if its zone has no other', 'aaaaaaaab', [8], [6, 7]],
+  ])('gives free places to %s', (_name, zones, draining, expected) => {
+    const members = membersIn(zones, draining)
+    expect(leftOut(members, chooseVoters(members.toReversed(), []))).toEqual(expected)
+  })
+
+  it.each([
+    ['from the youngest voter to the oldest member', [], [6, 8]],
+    ['from a draining voter to a member that does not drain', [2, 7], [2, 7]],
+  ])('moves a place to another zone: %s', (_name, draining, expected) => {
+    const members = membersIn('aaaaaaabb', draining)
+    const voters = members.slice(0, 7).map(({ life }) => life)
+    expect(leftOut(members, spreadVoters(members, voters) ?? [])).toEqual(expected)
+  })
+
+  it('keeps voters that are young or drain, and sorts them by id', () => {
+    const members = membersIn('aaaaaaaaa', [4])
+    const voters = members.slice(2).map(({ life }) => life)
+    expect(chooseVoters(members.toReversed(), voters)).toEqual(voters.toSorted())
+  })
+
+  it('does not reduce the number of voters while a zone is unknown', () => {
+    expect(chooseVoters(membersIn('aaaab '), [])).toHaveLength(6)
   })
 
   it('swaps no voter while a member is suspected', () => {
