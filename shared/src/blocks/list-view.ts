@@ -108,7 +108,7 @@ class ListView implements List<unknown> {
     const { length } = this
     const { width, max } = this.#column.type
     const count = items.length
-    if (FULL_TEXTS && length + count > max) this.#view.world.watchWrite?.(this.#view, this.#column.place, items, 'full')
+    if (length + count > max) this.#view.world.watchWrite?.(this.#view, this.#column.place, items, 'full')
     if (!this.#has(index, length + 1) || length + count > max) return false
     // In development, a wrong item throws before the list has changed.
     if (this.#view.world.strict) for (let n = 0; n < count; n++) this.#convert(items[n])
@@ -135,7 +135,7 @@ class ListView implements List<unknown> {
   update(index: number, changes: unknown): void {
     if (!this.#has(index, this.length)) return
     const { type, place } = this.#column
-    if (FULL_TEXTS) this.#view.world.watchWrite?.(this.#view, place, changes, 'item')
+    this.#view.world.watchWrite?.(this.#view, place, changes, 'item')
     const { words } = blockOf(this.#view, this.#column)
     this.#put(index, type.items.convert(changes, this.#view.world.strict, place, words, index * type.width))
   }
@@ -167,7 +167,7 @@ class ListView implements List<unknown> {
     const { type } = this.#column
     const all = Array.isArray(items) ? items : this.#arrayOf(items)
     // The arrays of a character are frozen.
-    if (FULL_TEXTS && (all.length > type.max || Object.isFrozen(all)))
+    if (all.length > type.max || Object.isFrozen(all))
       this.#view.world.watchWrite?.(this.#view, this.#column.place, all)
     if (all.length > type.max) tooLong(this.#view, this.#column, all.length, 'items')
     const count = Math.min(all.length, type.max)
@@ -186,7 +186,7 @@ class ListView implements List<unknown> {
   #convert(item: unknown): Int32Array {
     // In development, `convert` throws, unless any value fits.
     if (item === undefined) this.#view.world.misused = this.#column.place
-    if (FULL_TEXTS) this.#view.world.watchWrite?.(this.#view, this.#column.place, item, 'item')
+    this.#view.world.watchWrite?.(this.#view, this.#column.place, item, 'item')
     return this.#column.type.items.convert(item, this.#view.world.strict, this.#column.place)
   }
 

@@ -14,7 +14,7 @@ export function defineRecord(proto: object, name: string, column: ListColumn, ma
     block: column.type,
     make: (source) => recordOf(source, column),
     assign(_, value, view) {
-      if (FULL_TEXTS) view.world.watchWrite?.(view, column.place, value)
+      view.world.watchWrite?.(view, column.place, value)
       const words = column.type.items.convert(value, view.world.strict, column.place, blockOf(view, column).words)
       draftOf(view, column, 1)?.words.set(words)
     },
@@ -32,7 +32,7 @@ function recordOf(source: FieldSource, column: ListColumn): object {
       get: () => Object.freeze(fromRaw(field, blockOf(source.view, column).words[at] ?? 0)),
       set(value: unknown) {
         const { view } = source
-        if (FULL_TEXTS) view.world.watchWrite?.(view, place, value)
+        view.world.watchWrite?.(view, place, value)
         const raw = toRaw(field, value, view.world.strict, place)
         const draft = draftOf(view, column, 1)
         if (draft !== undefined) draft.words[at] = raw

@@ -62,7 +62,7 @@ function writeNumber(view: RowView, column: NumberColumn): void {
   const raw = (column.written[0] as number) / column.step + ROUNDING - ROUNDING
   if (!view.locked && raw >= column.rawMin && raw <= column.rawMax) view.ints[column.offset + view.row] = raw
   else {
-    if (FULL_TEXTS) view.world.watchWrite?.(view, column.place, column.written[0])
+    view.world.watchWrite?.(view, column.place, column.written[0])
     writeRarely(view, column, raw)
   }
 }
@@ -168,7 +168,7 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
     set(this: RowView, value: string) {
       if (this.locked && refuse(this, place)) return
       const raw = rawOf.get(value)
-      if (FULL_TEXTS && raw === undefined) this.world.watchWrite?.(this, place, value)
+      if (raw === undefined) this.world.watchWrite?.(this, place, value)
       if (raw !== undefined) store(this, offset, raw)
       else if (this.world.strict) {
         throw mistake(
@@ -215,7 +215,7 @@ function defineFlags(proto: object, name: string, { place, field, offset }: Colu
     offset,
     make: (source) => new Flags(source),
     assign(_, value: Readonly<Record<string, boolean | undefined>>, view) {
-      if (FULL_TEXTS) view.world.watchWrite?.(view, place, value)
+      view.world.watchWrite?.(view, place, value)
       let bits = view.ints[offset + view.row] ?? 0
       for (let bit = 0; bit < field.names.length; bit++) {
         const wanted = value[field.names[bit] ?? '']

@@ -87,7 +87,7 @@ export interface ViewHost {
   misused?: string | undefined
   /** In development, `walk` sets this if its mesh has platforms. */
   hasPlatforms?: boolean | undefined
-  /** Only on servers, so calls stand behind FULL_TEXTS. It gets the writes that may be clamped, cut or replaced. */
+  /** Only on servers, also that of an offline game. It gets the writes that may be clamped, cut or replaced. */
   readonly watchWrite?: WriteWatch | undefined
   /** @internal */
   readonly observer?: WorldObserver | undefined
@@ -136,8 +136,7 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
       'Get the entity itself by its `id`.',
     )
   if (view.locked === LOCKED_RESTING) view.world.wake?.()
-  if (FULL_TEXTS && view.locked === LOCKED_GONE && !view.world.strict)
-    return !view.world.observer?.acceptsLateWrite(view, place)
+  if (view.locked === LOCKED_GONE && !view.world.strict) return !view.world.observer?.acceptsLateWrite(view, place)
   if (!(view.locked > UNLOCKED && view.world.strict)) return view.locked > UNLOCKED
   const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']
   throw new NetError('READ_ONLY', `${place} was ${action}, but ${why}.`, remedy)
