@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { switchedBehaviour } from './build-switches.ts'
 import { brokenLinks } from './doc-links.ts'
 import { optionProblems, TABLE } from './known-options.ts'
 import { largeFiles, largeTypes } from './large-parts.ts'
@@ -119,6 +120,10 @@ const rules: readonly Rule[] = [
     name: 'types and lint rules are never switched off in sources',
     check: (files) =>
       files.filter(({ path }) => sources.test(path)).flatMap((file) => matches(file, file.lines, switchedOff)),
+  },
+  {
+    name: 'FULL_TEXTS and CHECKS_DEFINITIONS choose only texts and checks, as build-switches.ts defines them',
+    check: (files) => files.filter(({ path }) => sources.test(path)).flatMap(switchedBehaviour),
   },
   {
     name: 'no file contains a path or registry of one machine',

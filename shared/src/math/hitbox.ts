@@ -138,7 +138,7 @@ export type Hitbox = Hitbox2 | Hitbox3
  * these fields.
  */
 export function circle<R extends Measure = number>(radius: R, placement: Placement2 = {}): Made<CircleHitbox, R> {
-  size('circle', 'radius', radius)
+  checkSize('circle', 'radius', radius)
   return placed2(circleQueries, { kind: 'circle', radius }, placement)
 }
 
@@ -151,8 +151,8 @@ export function box<W extends Measure = number, H extends Measure = number>(
   height: H,
   placement: Placement2 = {},
 ): Made<BoxHitbox, W | H> {
-  size('box', 'width', width)
-  size('box', 'height', height)
+  checkSize('box', 'width', width)
+  checkSize('box', 'height', height)
   return placed2(boxQueries, { kind: 'box', width, height }, placement)
 }
 
@@ -165,9 +165,9 @@ export function capsule<L extends Measure = number, R extends Measure = number>(
   radius: R,
   placement: Placement2 = {},
 ): Made<CapsuleHitbox, L | R> {
-  size('capsule', 'length', length)
-  size('capsule', 'radius', radius)
-  tipToTip('capsule', 'length', length, radius)
+  checkSize('capsule', 'length', length)
+  checkSize('capsule', 'radius', radius)
+  checkTipToTip('capsule', 'length', length, radius)
   return placed2(capsuleQueries, { kind: 'capsule', length, radius }, placement)
 }
 
@@ -176,7 +176,7 @@ export function capsule<L extends Measure = number, R extends Measure = number>(
  * units of these fields.
  */
 export function sphere<R extends Measure = number>(radius: R, placement: Placement3 = {}): Made<SphereHitbox, R> {
-  size('sphere', 'radius', radius)
+  checkSize('sphere', 'radius', radius)
   return placed3(sphereQueries, { kind: 'sphere', radius }, placement)
 }
 
@@ -191,9 +191,9 @@ export function box3<W extends Measure = number, H extends Measure = number, D e
   depth: D,
   placement: Placement3 = {},
 ): Made<Box3Hitbox, W | H | D> {
-  size('box3', 'width', width)
-  size('box3', 'height', height)
-  size('box3', 'depth', depth)
+  checkSize('box3', 'width', width)
+  checkSize('box3', 'height', height)
+  checkSize('box3', 'depth', depth)
   return placed3(box3Queries, { kind: 'box3', width, height, depth }, placement)
 }
 
@@ -206,9 +206,9 @@ export function capsule3<H extends Measure = number, R extends Measure = number>
   radius: R,
   placement: Placement3 = {},
 ): Made<Capsule3Hitbox, H | R> {
-  size('capsule3', 'height', height)
-  size('capsule3', 'radius', radius)
-  tipToTip('capsule3', 'height', height, radius)
+  checkSize('capsule3', 'height', height)
+  checkSize('capsule3', 'radius', radius)
+  checkTipToTip('capsule3', 'height', height, radius)
   return placed3(capsule3Queries, { kind: 'capsule3', height, radius }, placement)
 }
 
@@ -228,7 +228,8 @@ function placed3<H>(queries: Queries3, sizes: Sizes, placement: Placement3): H {
 
 function placed<H>(queries: Queries2 | Queries3, own: Readonly<Record<string, unknown>>): H {
   if (CHECKS_DEFINITIONS)
-    for (const name of ['x', 'y', 'z', 'angle']) if (own[name] !== undefined) field(String(own.kind), name, own[name])
+    for (const name of ['x', 'y', 'z', 'angle'])
+      if (own[name] !== undefined) checkFieldName(String(own.kind), name, own[name])
   return Object.freeze(Object.assign(Object.create(queries, { finder: { value: finder } }), own))
 }
 
@@ -244,7 +245,7 @@ const SMALLEST_SIZE = 1e-9
 const LARGEST_SIZE = 1e9
 
 /** `parts` and `defineGame` check the sizes that follow fields. */
-function size(shape: string, name: string, value: Measure): void {
+function checkSize(shape: string, name: string, value: Measure): void {
   checkOptions('a size', value)
   if (!CHECKS_DEFINITIONS) return
   if (typeof value === 'number' ? value >= SMALLEST_SIZE && value <= LARGEST_SIZE : value) return
@@ -255,7 +256,7 @@ function size(shape: string, name: string, value: Measure): void {
   )
 }
 
-function tipToTip(shape: string, name: string, whole: Measure, radius: Measure): void {
+function checkTipToTip(shape: string, name: string, whole: Measure, radius: Measure): void {
   if (!CHECKS_DEFINITIONS || typeof whole !== 'number' || typeof radius !== 'number' || whole >= 2 * radius) return
   throw new NetError(
     'BAD_DEFINITION',
@@ -264,7 +265,7 @@ function tipToTip(shape: string, name: string, whole: Measure, radius: Measure):
   )
 }
 
-function field(shape: string, name: string, value: unknown): void {
+function checkFieldName(shape: string, name: string, value: unknown): void {
   if (!CHECKS_DEFINITIONS || (typeof value === 'string' && value !== '')) return
   throw new NetError(
     'BAD_DEFINITION',
