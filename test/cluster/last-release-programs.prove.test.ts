@@ -1,4 +1,4 @@
-/** Runs the recipes and public-API tests of the last release, unchanged, against today's packages. */
+/** Runs the recipes and public-API tests of earlier releases, unchanged, against today's packages. */
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
@@ -6,30 +6,34 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { readSources } from '../../scripts/same-in-both-modes.ts'
 import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { type Sources, testFilesIn } from '../../scripts/test-files.ts'
-import { hasLastRelease, unpackPrograms } from './last-release/peers.ts'
+import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, unpackPrograms } from './last-release/peers.ts'
 
 const PATHS = ['README.md', 'docs', 'examples/starters', 'test', 'tickmesh/test']
 const IMPORT = /(?<=from '|import\(')[^']+/g
 /** Inner entries, and what tests use to start or bundle the repository's own files. */
 const NOT_PUBLIC = /^#|\/(internal|host)$|^@tickmesh\/(bench|example)|^(node:child_process|vite|esbuild)$/
-/** Names of tests. Each needs a reason why no user's program is affected. Empty this list after a release. */
-const OUTDATED = [
-  // Its setup needs the jitter of one seed to make an input late. With today's input lead, none is late.
-  'rests although an input once came late',
-  // It holds a key for exactly 1/60 s from the edge of a tick, and expects that only one tick samples it.
-  'loses no key that crosses the announcement of its rest',
-  // They expect an error for compressed files, which are now read.
-  'a file is refused with its cause: Draco',
-  'a file is refused with its cause: meshopt',
-]
+/** Names of tests, by release. Each needs a reason why no user's program is affected. */
+const OUTDATED: Record<string, readonly string[]> = {
+  // They mock a dependency of Tickmesh. That has no effect here, because Node loads the packages.
+  [LAST_RELEASE]: ['the error says how to install .* if a file needs it'],
+  [OLDER_RELEASE]: [
+    // Its setup needs the jitter of one seed to make an input late. With today's input lead, none is late.
+    'rests although an input once came late',
+    // It holds a key for exactly 1/60 s from the edge of a tick, and expects that only one tick samples it.
+    'loses no key that crosses the announcement of its rest',
+    // They expect an error for compressed files, which are now read.
+    'a file is refused with its cause: Draco',
+    'a file is refused with its cause: meshopt',
+  ],
+}
 
-const CONFIG = `export default {
+const configOf = (outdated: readonly string[] = []) => `export default {
   cacheDir: '.cache',
   ssr: { resolve: { conditions: ['source', 'node'] } },
   test: {
     isolate: false,
     maxWorkers: 1,
-    testNamePattern: /^(?!.*(${OUTDATED.join('|')}))/,
+    testNamePattern: /^${outdated.map((name) => `(?!.*${name})`).join('')}/,
     execArgv: ${JSON.stringify(SOURCE_FLAGS)},
     server: { deps: { external: [${/\/(shared|server|client-sdk|tickmesh)\/src\/.*\.ts$/}] } },
     setupFiles: ['./scripts/equal-bytes.ts', './scripts/fixed-seed.ts'],
@@ -38,24 +42,27 @@ const CONFIG = `export default {
   },
 }`
 
-/** The packages' sources are not unpacked, so a test that imports one of their files is not public. */
-function isPublic(test: string, sources: Sources): boolean {
+/**
+ * Returns the code of a test and of the files that it imports, or undefined if the test is not public. The packages'
+ * sources are not unpacked, so a test that imports one of their files is not public.
+ */
+function publicCode(test: string, sources: Sources): string | undefined {
   const files = new Set([test])
   for (const file of files) {
     const text = sources.get(file)
-    if (text === undefined) return false
+    if (text === undefined) return undefined
     for (const name of text.match(IMPORT) ?? []) {
-      if (NOT_PUBLIC.test(name)) return false
+      if (NOT_PUBLIC.test(name)) return undefined
       if (/^\..*\.(tsx?|m?js)$/.test(name)) files.add(posix.join(file, '..', name))
     }
   }
-  return true
+  return [...files].map((file) => sources.get(file)).join()
 }
 
 /** Returns Vitest's output if the run fails. */
-function failureOf(folder: string, files: readonly string[]): Promise<string | undefined> {
+function failureOf(release: string, folder: string, files: readonly string[]): Promise<string | undefined> {
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
-  writeFileSync(join(folder, 'vitest.config.js'), CONFIG)
+  writeFileSync(join(folder, 'vitest.config.js'), configOf(OUTDATED[release]))
   const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--silent', '--configLoader=native', ...files]
   const options = { cwd: folder, env: { ...process.env, FULL_ROUNDS: 'no' } }
   return new Promise((resolve) => {
@@ -66,25 +73,28 @@ function failureOf(folder: string, files: readonly string[]): Promise<string | u
   })
 }
 
-describe.skipIf(!hasLastRelease)("with today's packages, the last release's", () => {
+describe.skipIf(!hasLastRelease).each([OLDER_RELEASE, LAST_RELEASE])("with today's packages, %s's", (release) => {
   it('recipes and guides compile, play and pass their tests', async () => {
     // The test only reads these sources, for the examples in their comments.
-    const folder = unpackPrograms([...PATHS, 'shared/src', 'client-sdk/src', 'tickmesh/src'])
-    const failure = await failureOf(folder, ['docs/test/guide.test.ts'])
+    const folder = unpackPrograms(release, [...PATHS, 'shared/src', 'client-sdk/src', 'tickmesh/src'])
+    const failure = await failureOf(release, folder, ['docs/test/guide.test.ts'])
     if (failure !== undefined) expect.fail(failure)
   })
 
   it('tests of the public API pass', async () => {
-    const folder = unpackPrograms(PATHS)
+    const folder = unpackPrograms(release, PATHS)
     const sources = readSources(folder)
     const files = testFilesIn(sources)
       .filter(
         ({ path, needs, tier }) =>
-          /^(tickmesh\/)?test\//.test(path) && needs === 'nothing' && tier !== 'prove' && isPublic(path, sources),
+          /^(tickmesh\/)?test\//.test(path) && needs === 'nothing' && tier !== 'prove' && publicCode(path, sources),
       )
       .map(({ path }) => path)
     expect(files.length).toBeGreaterThanOrEqual(20)
-    const failure = await failureOf(folder, files)
+    // A test that is the same in both releases runs only once.
+    const later: Sources = release === LAST_RELEASE ? new Map() : readSources(unpackPrograms(LAST_RELEASE, PATHS))
+    const own = files.filter((path) => publicCode(path, sources) !== publicCode(path, later))
+    const failure = await failureOf(release, folder, own)
     if (failure !== undefined) expect.fail(failure)
   })
 })

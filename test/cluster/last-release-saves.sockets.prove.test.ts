@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../scripts/servers.mjs'
 import { startPostgres } from '../stores/postgres-process.ts'
-import { hasLastRelease, startPeer, unpackLastRelease } from './last-release/peers.ts'
+import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, startPeer, unpackPeer } from './last-release/peers.ts'
 
 type Peer = ReturnType<typeof startPeer>
 
@@ -28,13 +28,14 @@ async function emptyDatabase(isPostgres: boolean): Promise<string> {
 it.runIf(hasLastRelease).for([
   { name: 'SQLite with a supervisor of the last release', supervisor: 'last' },
   { name: 'SQLite with a supervisor of this release', supervisor: 'this' },
+  { name: 'SQLite with a supervisor of an older release', supervisor: 'last', release: OLDER_RELEASE },
   { name: 'PostgreSQL', supervisor: undefined },
 ])(
   'characters, a lasting world, leaderboards and bans survive an update of Tickmesh and its rollback, on $name',
   { timeout: 400_000 },
-  async ({ supervisor }, { skip }) => {
+  async ({ supervisor, release = LAST_RELEASE }, { skip }) => {
     skip(supervisor === undefined && findServer('postgres') === undefined)
-    const last = unpackLastRelease('saving-peer.mjs')
+    const last = unpackPeer(release, 'saving-peer.mjs')
     const database = await emptyDatabase(supervisor === undefined)
     const pages = startPeer(last)
     const wages: number[] = []

@@ -2,7 +2,7 @@
 /** Pages and shards of the last release of Tickmesh play together with today's, in both roles. */
 import { expect, it } from 'vitest'
 import { rounds } from '../../scripts/rounds.ts'
-import { hasLastRelease, startPeer, unpackLastRelease } from './last-release/peers.ts'
+import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, startPeer, unpackPeer } from './last-release/peers.ts'
 
 const PATIENCE = { timeout: 40_000, interval: 100 }
 const ROOM = 'duel'
@@ -50,17 +50,20 @@ async function useLobby(leader: Peer, friend: Peer, urls: readonly string[]): Pr
  * `npm run prove` gives each release both roles, and CI only the first. In CI, too, pages of both releases play on shards
  * of both, matches move both ways, and each release takes over from the other.
  */
-const inEachRole = <Role>(...roles: [Role, Role]) => roles.slice(0, rounds(1, 2))
+const inEachRole = <Role>(...roles: Role[]) => roles.slice(0, rounds(1, roles.length))
 
-it.runIf(hasLastRelease).each(inEachRole(['the last release', 'this one'], ['this release', 'the last one']))(
+const TODAY = 'this release'
+const [LAST, OLDER] = [LAST_RELEASE.slice(0, 8), OLDER_RELEASE.slice(0, 8)]
+const programOf = (release: string) => (release === TODAY ? undefined : unpackPeer(release))
+
+it.runIf(hasLastRelease).each(inEachRole([LAST, TODAY], [TODAY, LAST], [OLDER, TODAY]))(
   'a shard of %s shares lobby and matches with two of %s, moves a match there and back, and is outlived by it',
-  async (founder) => {
-    const old = unpackLastRelease()
-    const [one, other] = founder === 'the last release' ? [old, undefined] : [undefined, old]
+  async (founder, joiner) => {
+    const [one, other] = [programOf(founder), programOf(joiner)]
     const [first, second, third] = [startPeer(one), startPeer(other), startPeer(other)]
     const [ada, bo] = [startPeer(other), startPeer(one)]
     const isOld = async (peer: Peer) => (await peer.call<string>('source')).includes('tickmesh-release-')
-    expect([await isOld(first), await isOld(second)]).toEqual([one === old, other === old])
+    expect([await isOld(first), await isOld(second)]).toEqual([founder !== TODAY, joiner !== TODAY])
     const { url, address } = await serve(first, 'first', [])
     await ada.call('join', url, ROOM)
     await bo.call('join', url, ROOM)
@@ -112,11 +115,11 @@ it.runIf(hasLastRelease).each(inEachRole(['the last release', 'this one'], ['thi
   150_000,
 )
 
-it.runIf(hasLastRelease).each(inEachRole('the last release', 'this release'))(
-  'a match with bodies that a shard of %s began is continued by its standby of the other release',
-  async (founder) => {
-    const old = unpackLastRelease()
-    const [one, other] = founder === 'the last release' ? [old, undefined] : [undefined, old]
+// The older release comes first, because it has another revision of the physics.
+it.runIf(hasLastRelease).each(inEachRole([OLDER, TODAY], [TODAY, OLDER], [LAST, TODAY], [TODAY, LAST]))(
+  'a match with bodies that a shard of %s began is continued by its standby of %s',
+  async (founder, joiner) => {
+    const [one, other] = [programOf(founder), programOf(joiner)]
     const [first, second, third] = [startPeer(one, 'bodies'), startPeer(other, 'bodies'), startPeer(other, 'bodies')]
     const pages = [startPeer(one, 'bodies'), startPeer(other, 'bodies')]
     const { url, address } = await serve(first, 'first', [])
@@ -141,10 +144,10 @@ it.runIf(hasLastRelease).each(inEachRole('the last release', 'this release'))(
   150_000,
 )
 
-it.runIf(hasLastRelease).each(inEachRole('the last release', 'this release'))(
+it.runIf(hasLastRelease).each(inEachRole(LAST, TODAY))(
   'a resting room gets a standby of %s, rests on, and keeps its timer through a takeover',
   async (release) => {
-    const other = release === 'the last release' ? unpackLastRelease() : undefined
+    const other = programOf(release)
     const [first, second, third, page] = [startPeer(), startPeer(other), startPeer(other), startPeer()]
     const { url, address } = await serve(first, 'first', [])
     await page.call('beCalm')
@@ -167,11 +170,11 @@ it.runIf(hasLastRelease).each(inEachRole('the last release', 'this release'))(
   150_000,
 )
 
-it.runIf(hasLastRelease).each(inEachRole('this release', 'the last release'))(
+it.runIf(hasLastRelease).each(inEachRole(TODAY, LAST))(
   'in a busy room on a shard of %s, pages of both releases send their inputs in groups',
   async (release) => {
-    const old = unpackLastRelease()
-    const shard = startPeer(release === 'this release' ? undefined : old, 'busy')
+    const old = programOf(LAST)
+    const shard = startPeer(programOf(release), 'busy')
     const [oldPage, newPage] = [startPeer(old, 'busy'), startPeer(undefined, 'busy')]
     const { url } = await serve(shard, 'first', [])
     for (const page of [oldPage, newPage]) await page.call('join', url, ROOM)

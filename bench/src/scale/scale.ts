@@ -6,7 +6,12 @@ import { cpSync, rmSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { hasLastRelease, LAST_RELEASE, unpackRelease } from '../../../test/cluster/last-release/release-sources.ts'
+import {
+  hasLastRelease,
+  LAST_RELEASE,
+  OLDER_RELEASE,
+  unpackRelease,
+} from '../../../test/cluster/last-release/release-sources.ts'
 import { html } from '../../../tickmesh/src/bench/report-page/html.ts'
 import { Child } from '../child.ts'
 import { option, readOptions } from '../options.ts'
@@ -17,10 +22,11 @@ import { type Figures, rowsOf, type ScaleRun } from './scale-result.ts'
 
 const SIZES = [3, 10, 30, 100]
 const PHASES = ['steady', 'join', 'death', 'update', 'calls', 'ranked', 'crowd'] as const
+const RELEASES = { last: LAST_RELEASE, '22f92827': OLDER_RELEASE }
 const OPTIONS = {
   shards: option.number(undefined, 3, 200),
   only: option.list(PHASES),
-  builds: option.list(['this', 'last'], ['this']),
+  builds: option.list(['this', 'last', '22f92827'], ['this']),
   html: option.text,
   profile: option.text,
 }
@@ -35,8 +41,12 @@ export async function run(args: readonly string[]): Promise<void> {
   const flags = options.profile === undefined ? FLAGS : [...FLAGS, '--cpu-prof', `--cpu-prof-dir=${options.profile}`]
   const builds = new Map<string, URL>()
   if (options.builds.includes('this')) builds.set('this build', new URL('./', import.meta.url))
-  const release = options.builds.includes('last') ? benchOnLastRelease() : undefined
-  if (release !== undefined) builds.set(LAST_RELEASE.slice(0, 8), pathToFileURL(join(release, 'bench/src/scale/')))
+  const releases: string[] = []
+  for (const name of options.builds.filter((build) => build !== 'this')) {
+    const release = benchOn(RELEASES[name])
+    releases.push(release)
+    builds.set(RELEASES[name].slice(0, 8), pathToFileURL(join(release, 'bench/src/scale/')))
+  }
   heading('scale: real cluster nodes in virtual time, without games and sockets')
   const runs: ScaleRun[] = []
   try {
@@ -47,18 +57,17 @@ export async function run(args: readonly string[]): Promise<void> {
         runs.push({ build, ...size, figures: await measure(child, build, size, options.only) })
       }
   } finally {
-    if (release !== undefined) rmSync(dirname(release), { recursive: true, force: true })
+    for (const release of releases) rmSync(dirname(release), { recursive: true, force: true })
   }
   table(rowsOf(runs))
   if (options.html !== undefined) await writePage(options.html, runs)
   finish(args, { runs })
 }
 
-/** Returns a folder with the sources of the last release, and today's bench. */
-function benchOnLastRelease(): string {
-  if (!hasLastRelease)
-    throw new Error(`--builds last needs the commit ${LAST_RELEASE}. Run git fetch --unshallow to get it.`)
-  const release = unpackRelease(LAST_RELEASE)
+/** Returns a folder with the sources of a release, and today's bench. */
+function benchOn(commit: string): string {
+  if (!hasLastRelease) throw new Error(`--builds needs the commit ${commit}. Run git fetch --unshallow to get it.`)
+  const release = unpackRelease(commit)
   for (const path of ['scale/measured', 'parent.ts'])
     cpSync(new URL(`../${path}`, import.meta.url), join(release, 'bench/src', path), { recursive: true })
   return release

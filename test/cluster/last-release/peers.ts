@@ -1,13 +1,13 @@
-/** Starts peer.mjs on the sources of the last release, or on today's. */
+/** Starts peer.mjs on the sources of a release, or on today's. */
 import { fork } from 'node:child_process'
 import { cpSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
-import { extract, hasLastRelease, LAST_RELEASE, unpackRelease } from './release-sources.ts'
+import { extract, hasLastRelease, LAST_RELEASE, OLDER_RELEASE, unpackRelease } from './release-sources.ts'
 
-export { hasLastRelease, LAST_RELEASE }
+export { hasLastRelease, LAST_RELEASE, OLDER_RELEASE }
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const today = fileURLToPath(new URL('peer.mjs', import.meta.url))
@@ -25,16 +25,16 @@ export function folderOfRelease(commit: string): string {
   return folder
 }
 
-/** Returns the path of the program beside the last release's packages. It finds all other packages in today's node_modules. */
-export function unpackLastRelease(program = 'peer.mjs'): string {
-  const path = join(folderOfRelease(LAST_RELEASE), program)
+/** Returns the path of the program beside a release's packages. It finds all other packages in today's node_modules. */
+export function unpackPeer(commit: string, program = 'peer.mjs'): string {
+  const path = join(folderOfRelease(commit), program)
   cpSync(new URL(program, import.meta.url), path)
   return path
 }
 
-/** Returns a folder with these paths of the last release. Without its packages, their names resolve to today's. */
-export function unpackPrograms(paths: readonly string[]): string {
-  const release = extract(LAST_RELEASE, paths)
+/** Returns a folder with these paths of a release. Without its packages, their names resolve to today's. */
+export function unpackPrograms(commit: string, paths: readonly string[]): string {
+  const release = extract(commit, paths)
   unpacked.set(release, release)
   symlinkSync(join(root, 'node_modules'), join(release, 'node_modules'))
   return release

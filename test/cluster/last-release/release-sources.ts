@@ -6,13 +6,15 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** After a release, write its commit here. */
-export const LAST_RELEASE = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
+export const LAST_RELEASE = 'be14f7d30274598b3f38e19d747232a168438e34'
+/** It has physics revision 3, does not spread voters over zones, and limits the requests of other shards. */
+export const OLDER_RELEASE = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const PACKAGES = { shared: 'shared', server: 'server', client: 'client-sdk' }
 
-/** False in a clone without history. */
-export const hasLastRelease = spawnSync('git', ['cat-file', '-e', LAST_RELEASE], { cwd: root }).status === 0
+/** False in a clone that lacks the history of these releases. */
+export const hasLastRelease = spawnSync('git', ['cat-file', '-e', OLDER_RELEASE], { cwd: root }).status === 0
 
 /** Returns a new folder with these paths of a commit. The caller deletes its parent folder. */
 export function extract(commit: string, paths: readonly string[]): string {

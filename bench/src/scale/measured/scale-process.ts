@@ -1,5 +1,5 @@
 /**
- * Measures one size of cluster. This folder also runs on the sources of the last release, so it may use only what both
+ * Measures one size of cluster. This folder also runs on the sources of earlier releases, so it may use only what all
  * have.
  */
 import { answerParent } from '../../parent.ts'

@@ -61,6 +61,11 @@ describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
     expect([world.physicsRevision, tick > 120]).toEqual([3, true])
   })
 
+  it('of the release be14f7d3 replays with revision 4', () => {
+    const { world, tick } = replayToEnd(released(dimensions, 'be14f7d3'), game)
+    expect([world.physicsRevision, tick > 120]).toEqual([4, true])
+  })
+
   it('of a new room replays with revision 4', { tags: ['long'] }, async () => {
     const { world } = replayToEnd(await recordWorkshop(dimensions), game)
     expect(world.physicsRevision).toBe(4)
@@ -83,6 +88,12 @@ describe('a game that calls walk', () => {
     const { world, tick } = replayToEnd(bytes, game)
     expect([world.physicsRevision, tick > 120, walked(world) < 5]).toEqual([1, true, true])
     expect(() => replayToEnd(withRevision(bytes, game, 4), game)).toThrow(/gave another result/)
+  })
+
+  it('replays a recording of be14f7d3 with revision 4', () => {
+    const bytes = new Uint8Array(readFileSync(new URL('be14f7d3-ravine.tickmesh', import.meta.url)))
+    const { world } = replayToEnd(bytes, game)
+    expect([world.physicsRevision, walked(world) > 10]).toEqual([4, true])
   })
 
   it('replays a new recording with revision 4', async () => {
