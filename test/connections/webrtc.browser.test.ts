@@ -9,7 +9,7 @@ import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { freePort } from '../../scripts/free-ports.ts'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { DISABLE_FEATURES, launchChromium } from '../../scripts/launch-chromium.ts'
 import { findServer } from '../../scripts/servers.mjs'
 import { blockedUdp } from '../../server/test/transport/blocked-udp.ts'
 import { PortMapping } from '../../server/test/transport/port-mapping.ts'
@@ -80,7 +80,7 @@ async function expectPlay(server: Server<Duel>, { stats }: Playing): Promise<voi
 describe('WebRTC in Chromium', () => {
   beforeAll(async () => {
     browser = await launchChromium(
-      '--disable-features=WebRtcHideLocalIpsWithMdns',
+      `${DISABLE_FEATURES},WebRtcHideLocalIpsWithMdns`,
       '--allow-loopback-in-peer-connection',
     )
     await buildPage()
