@@ -7,6 +7,7 @@ import { freePort } from '../../../scripts/free-ports.ts'
 import { run, Servers } from './commands.ts'
 import { otherProgram } from './other-programs.ts'
 import { PackedPackage } from './packed-package.ts'
+import { runStarterTests } from './starter-tests.ts'
 
 const SLOW = 600_000
 export const WITH_RAPIER = ['crates', 'football', 'racers']
@@ -42,7 +43,7 @@ export function installerSuite(name: 'pnpm' | 'Yarn 1' | 'Yarn 4' | 'Bun', games
       // Racers reads its inputs only after the countdown.
       const seconds = starter === 'racers' ? '6' : '1'
       expect(await run(game, [...installer, 'run', 'check', '--seconds', seconds])).toContain('No problem found.')
-      await run(game, [...installer, 'run', 'test'])
+      await runStarterTests(game, [...installer, 'run', 'test'])
     }
     const port = await freePort()
     const url = await servers.serve(game, port, [

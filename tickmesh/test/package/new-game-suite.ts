@@ -20,6 +20,7 @@ import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { ownAddresses } from '../../../server/src/transport/rtc-reach.ts'
 import { run, Servers } from './commands.ts'
 import { putTarball } from './packed-package.ts'
+import { runStarterTests } from './starter-tests.ts'
 
 const SLOW = 600_000
 const WITH_WEBRTC = ['crates', 'football', 'land', 'racers', 'strike']
@@ -269,7 +270,7 @@ export function newGameSuite(starter: string): void {
     await run(game, ['npx', 'tsc', '--noEmit', '-p', '.'])
     const { problems } = JSON.parse(await run(game, ['npx', 'tickmesh', 'check', '--json']))
     expect(problems.filter(({ level }: { level: string }) => level !== 'note')).toEqual([])
-    await run(game, ['npm', 'test'])
+    await runStarterTests(game, ['npm', 'test', '--'])
     const further = await mkdtemp(join(folder, 'further-'))
     await run(game, ['npx', 'tickmesh', 'new', join(further, 'game'), '--starter', starter])
   })
