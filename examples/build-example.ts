@@ -1,30 +1,63 @@
 /**
  * Runs `tickmesh build` for the arena and for hello. A server never writes a build that another one reads: it uses that
- * of `npm run build`, or makes one for itself.
+ * of `npm run build`, or gets a copy of its own. A hash of the sources says whether a build is up to date.
  */
 import { execFile } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, utimesSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
-import { BUILT_GAME, BUILT_SERVER } from '../tickmesh/src/project/built-files.ts'
+import { deserialize, serialize } from 'node:v8'
+import { hashOf, writeAtomically } from '../scripts/loader/cache.mjs'
+import { BUILT_SERVER } from '../tickmesh/src/project/built-files.ts'
 import { isRunning } from '../tickmesh/src/project/is-running.ts'
 
 // These paths start at an example's folder, which may be in another checkout.
 const COMMAND = '../../tickmesh/src/cli/main.ts'
 const LOADER = '../../scripts/load-sources.mjs'
-const FRAMEWORK = ['../../shared/src', '../../client-sdk/src', '../../tickmesh/src', '../../package-lock.json']
+const CACHE = '../../node_modules/.cache/tickmesh-examples'
+const FRAMEWORK = [
+  ...['shared', 'server', 'client-sdk', 'tickmesh'].flatMap((name) => [`${name}/src`, `${name}/package.json`]),
+  'package-lock.json',
+  'tsconfig.base.json',
+].map((path) => `../../${path}`)
+const HASH_FILE = `${BUILT_SERVER}/sources.hash`
 /** The paths in `tsconfig.json` would be wrong in a copy. Vite finds the original in a parent folder. */
 const NOT_COPIED = new Set(['dist', 'node_modules', 'test', 'data', '.turbo', 'tsconfig.json'])
 
+const sourcesOf = (root: string) => readdirSync(root).filter((name) => !NOT_COPIED.has(name))
+
+/** Returns the path and the content of each file at or below `path`. */
+function filesAt(root: string, path: string): [string, Buffer][] {
+  const stats = statSync(join(root, path), { throwIfNoEntry: false })
+  if (stats?.isDirectory()) return readdirSync(join(root, path)).flatMap((name) => filesAt(root, `${path}/${name}`))
+  return stats?.isFile() ? [[path, readFileSync(join(root, path))]] : []
+}
+
+function hashOfSources(root: string): string {
+  return hashOf([...sourcesOf(root), 'tsconfig.json', ...FRAMEWORK].flatMap((path) => filesAt(root, path)).flat())
+}
+
+const isBuiltFrom = (project: string, hash: string) => filesAt(project, HASH_FILE)[0]?.[1].toString() === hash
+
 /** Builds the example in `root`, or a copy of it, into its `dist`. */
-export async function buildExample(root: string, project = root): Promise<void> {
-  const startedAt = new Date()
+export async function buildExample(root: string, project = root, hash = hashOfSources(root)): Promise<void> {
   const loader = pathToFileURL(join(root, LOADER)).href
   const args = ['--conditions=source', '--import', loader, join(root, COMMAND), 'build']
+  rmSync(join(project, HASH_FILE), { force: true })
   await promisify(execFile)(process.execPath, args, { cwd: project, env: { ...process.env, NODE_ENV: 'production' } })
-  // An edit during the build must count as newer than the build.
-  utimesSync(join(project, BUILT_SERVER, BUILT_GAME), startedAt, startedAt)
+  // After an edit during the build, the result may match neither version of the sources.
+  if (hashOfSources(root) === hash) writeFileSync(join(project, HASH_FILE), hash)
 }
 
 /**
@@ -33,20 +66,23 @@ export async function buildExample(root: string, project = root): Promise<void> 
  */
 export async function builtExample(root: string): Promise<string> {
   if (!existsSync(join(root, COMMAND))) return root
-  const sources = readdirSync(root).filter((name) => !NOT_COPIED.has(name))
-  const builtMs = statSync(join(root, BUILT_SERVER, BUILT_GAME), { throwIfNoEntry: false })?.mtimeMs ?? 0
-  if (![...sources, ...FRAMEWORK].some((name) => hasChanged(join(root, name), builtMs))) return root
+  const hash = hashOfSources(root)
+  if (isBuiltFrom(root, hash)) return root
   const copy = temporaryFolder(join(root, 'dist'))
-  for (const name of sources) cpSync(join(root, name), join(copy, name), { recursive: true })
+  for (const name of sourcesOf(root)) cpSync(join(root, name), join(copy, name), { recursive: true })
+  // The cache has the last build of each example. Vite writes these variables into the client.
+  const cache = join(root, CACHE, `${basename(root)}-${process.version}`)
+  const variables = Object.entries(process.env).filter(([name]) => name.startsWith('VITE_'))
+  const key = hashOf([hash, ...variables.flat().map(String)])
+  const cached: { key?: string; files?: [string, Buffer][] } = existsSync(cache) ? deserialize(readFileSync(cache)) : {}
+  if (cached.key === key) {
+    for (const [path, content] of cached.files ?? []) writeAtomically(join(copy, path), content)
+    return copy
+  }
   if (process.stdout.isTTY) console.log('Building …')
-  await buildExample(root, copy)
+  await buildExample(root, copy, hash)
+  if (isBuiltFrom(copy, hash)) writeAtomically(cache, serialize({ key, files: filesAt(copy, 'dist') }))
   return copy
-}
-
-function hasChanged(path: string, sinceMs: number): boolean {
-  const stats = statSync(path, { throwIfNoEntry: false })
-  if (stats === undefined || stats.ctimeMs >= sinceMs) return true
-  return stats.isDirectory() && readdirSync(path).some((name) => hasChanged(join(path, name), sinceMs))
 }
 
 /** The folder is inside the checkout, so that imports find its packages. Also deletes the folders of killed processes. */

@@ -1,4 +1,5 @@
 /** Starts and controls a child process of a bench. The child's end is `parent.ts`. */
+import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { Worker } from '../../tickmesh/src/bench/workers.ts'
 import type { Functions } from '../../tickmesh/src/shards/calls.ts'
 
@@ -16,10 +17,8 @@ interface ChildOptions {
   readonly command?: readonly string[] | undefined
 }
 
-/** With this loader, a shard starts in half the time that tsx takes. */
-const LOADER = new URL('../../scripts/load-sources.mjs', import.meta.url).href
 /** Node flags that every child process gets, even if a test started the parent process without them. */
-const FLAGS = ['--conditions=source', '--expose-gc', '--import', LOADER]
+const FLAGS = [...SOURCE_FLAGS, '--expose-gc']
 /** A script that is JavaScript already runs without the loader, which takes memory. */
 const BUILT_FLAGS = ['--expose-gc']
 const START_TIMEOUT_MS = 120_000

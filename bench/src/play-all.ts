@@ -1,4 +1,5 @@
 /** Plays matches in several processes at once. The results do not depend on which process plays which match. */
+import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { shareOut, Worker } from '../../tickmesh/src/bench/workers.ts'
 
 /** Each process runs `file`, which answers `play`. If one process fails, all are ended, and the promise rejects. */
@@ -8,7 +9,7 @@ export async function playAll<Play extends (task: never) => unknown, Report = Aw
   processes: number,
   onDone: (report: Report) => void = () => {},
 ): Promise<Report[]> {
-  const options = { execArgv: ['--conditions=source', '--import', 'tsx'] }
+  const options = { execArgv: SOURCE_FLAGS }
   const workers = tasks
     .slice(0, processes)
     .map(() => new Worker<{ play(task: unknown): unknown }>('playing', file, options))

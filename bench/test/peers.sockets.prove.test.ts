@@ -18,11 +18,13 @@ const node = (args: string) => promisify(execFile)(process.execPath, args.split(
 const canRun = (id: string) => !id.endsWith('-uws') || whyNot('uWebSockets.js') === undefined
 
 async function bench<Row>(options: string): Promise<Row[]> {
-  const { stdout } = await node(`--conditions=source --import tsx bench/src/main.ts peers ${options} --json`)
+  const { stdout } = await node(
+    `--conditions=source --import ./scripts/load-sources.mjs bench/src/main.ts peers ${options} --json`,
+  )
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}').servers
 }
 
-beforeAll(() => node(`--conditions=source --import tsx --eval ${INSTALL}`), TIMEOUT_MS)
+beforeAll(() => node(`--conditions=source --import ./scripts/load-sources.mjs --eval ${INSTALL}`), TIMEOUT_MS)
 
 it('on every server, real clients see all moves of the other players', { timeout: TIMEOUT_MS }, async () => {
   const ids = CONTENDER_IDS.filter(canRun)

@@ -7,6 +7,7 @@
  * '...'`.
  */
 
+import { spawnSync } from 'node:child_process'
 import { writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -94,6 +95,13 @@ export async function run(args: readonly string[]): Promise<void> {
   if (file === undefined || constant === undefined) {
     console.error('usage: npm run bench -- train <module> <file> <constant>')
     process.exitCode = 1
+    return
+  }
+  if (!process.execArgv.includes('tsx')) {
+    // The user's module may leave out file extensions or rely on its tsconfig.json, which only tsx supports.
+    const main = fileURLToPath(new URL('../main.ts', import.meta.url))
+    const command = ['--conditions=source', '--import', 'tsx', main, 'train', modulePath, file, constant]
+    process.exitCode = spawnSync(process.execPath, command, { stdio: 'inherit' }).status ?? 1
     return
   }
   const module = (await import(pathToFileURL(resolve(modulePath)).href)) as {

@@ -1,8 +1,8 @@
 /** Which build a server of an example gets. The checkout is a small fake, whose `tickmesh build` copies one file. */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { buildExample, builtExample } from '../../build-example.ts'
 
 const BUILT = 'dist/server/game.mjs'
@@ -27,7 +27,7 @@ function example(): string {
 
 const builtIn = (folder: string) => readFileSync(join(folder, BUILT), 'utf8')
 
-it('servers that start at once get a build each, and leave none for later servers', async () => {
+it('servers that start at once get a build each, and leave the folder of `npm run build` alone', async () => {
   const root = example()
   const folders = await Promise.all([builtExample(root), builtExample(root)])
   expect(folders.map(builtIn)).toEqual(['first', 'first'])
@@ -35,11 +35,9 @@ it('servers that start at once get a build each, and leave none for later server
   expect(existsSync(join(root, BUILT))).toBe(false)
 })
 
-it('a server uses the result of `npm run build` if no source is newer', async () => {
+it('a server uses the result of `npm run build` if no source has changed', async () => {
   const root = example()
   await buildExample(root)
-  // The sources were written in the same millisecond.
-  utimesSync(join(root, BUILT), new Date(), new Date())
   expect(await builtExample(root)).toBe(root)
 })
 
@@ -53,3 +51,15 @@ it.for(['src/game.ts', '../../shared/src/index.ts'])(
     expect(builtIn(root)).toBe('first')
   },
 )
+
+it('a later server gets the cached build, unless a source or a variable of Vite has changed', async () => {
+  const root = example()
+  await builtExample(root)
+  writeFileSync(join(root, 'src/game.ts'), 'other')
+  expect(builtIn(await builtExample(root))).toBe('other')
+  writeFileSync(join(root, '../../scripts/load-sources.mjs'), 'throw new Error("built again")')
+  expect(builtIn(await builtExample(root))).toBe('other')
+  vi.stubEnv('VITE_SERVER_URL', 'ws://game.test')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  await expect(builtExample(root)).rejects.toThrow('built again')
+})

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
+import { UNBUNDLED_FLAGS } from '../../../scripts/source-flags.ts'
 import { audio, playSound } from '../../src/sound/index.ts'
 import { ENTRIES } from './entries.ts'
 
@@ -10,7 +10,7 @@ it('importing any entry in Node leaves no global, variable, listener, timer or h
   tags: ['long'],
 }, async () => {
   const program = fileURLToPath(new URL('import-in-node.mjs', import.meta.url))
-  const { stdout } = await promisify(execFile)(process.execPath, [...SOURCE_FLAGS, program, ...ENTRIES])
+  const { stdout } = await promisify(execFile)(process.execPath, [...UNBUNDLED_FLAGS, program, ...ENTRIES])
   expect(JSON.parse(stdout)).toEqual([])
 })
 

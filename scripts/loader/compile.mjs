@@ -1,0 +1,38 @@
+/** Removes the types from one file. */
+import { existsSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { CACHE, hashOf, sourceMapComment, writeAtomically } from './cache.mjs'
+
+export const COMPILER_OPTIONS = { target: 'node20', typescript: { onlyRemoveTypeImports: true } }
+const COMPILER = JSON.stringify([COMPILER_OPTIONS, createRequire(import.meta.url)('rolldown/package.json').version])
+
+/**
+ * No tsconfig.json is read, because the sources of an earlier release come without theirs.
+ * @param {string} path
+ * @param {string} source
+ * @param {Record<string, string>} define expressions to replace
+ */
+export async function compile(path, source, define = {}) {
+  const { transformSync } = await import('rolldown/utils')
+  const options = { ...COMPILER_OPTIONS, define, sourcemap: true }
+  const { code, map, errors } = transformSync(path, source, { ...options, tsconfig: false })
+  if (errors.length > 0) throw new SyntaxError(errors.map(({ message }) => message).join('\n'))
+  return { code, map: map ?? null }
+}
+
+/** @param {string} path */
+export async function compileWithCache(path) {
+  const source = readFileSync(path, 'utf8')
+  const file = join(CACHE, `${hashOf([COMPILER, path, source])}.js`)
+  if (!existsSync(file)) {
+    const { code, map } = await compile(path, source)
+    writeAtomically(
+      `${file}.map`,
+      JSON.stringify({ ...map, sources: [pathToFileURL(path)], sourcesContent: undefined }),
+    )
+    writeAtomically(file, code + sourceMapComment(path, `${file}.map`))
+  }
+  return readFileSync(file, 'utf8')
+}

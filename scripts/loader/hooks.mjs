@@ -1,0 +1,77 @@
+/** The hooks that load-sources.mjs registers. The packages' sources come from the build, and other files one by one. */
+import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { deserialize } from 'node:v8'
+import { PACKAGES, readBuildInputs } from './build-inputs.mjs'
+import { sourceMapOf } from './cache.mjs'
+import { compileWithCache } from './compile.mjs'
+
+const IN_PACKAGE = new RegExp(String.raw`^(.+)[\\/](?:${PACKAGES.join('|')})[\\/]src[\\/]`)
+
+/** @type {{ isBundled: boolean, sourceMaps?: import('node:worker_threads').MessagePort }} */
+let options = { isBundled: true }
+
+/** @param {typeof options} given */
+export function initialize(given) {
+  options = given
+}
+
+/** @type {Map<string, string>} */
+const built = new Map()
+/** A test may load an earlier release beside this checkout. */
+const checkouts = new Set()
+
+/**
+ * Builds in another process, so that the bundler's memory and threads do not stay in this one.
+ * @param {string} root
+ */
+function build(root) {
+  const args = [fileURLToPath(new URL('build.mjs', import.meta.url)), root]
+  const env = { ...process.env, NODE_OPTIONS: '' }
+  const { status, stdout, stderr, error } = spawnSync(process.execPath, args, { env, encoding: 'utf8' })
+  if (status !== 0) throw new Error(`The sources in ${root} cannot be built.\n${error?.message ?? stderr}`)
+  return stdout
+}
+
+/** @param {string} path */
+function builtModule(path) {
+  const root = IN_PACKAGE.exec(path)?.[1]
+  if (root !== undefined && !checkouts.has(root) && existsSync(join(root, 'tsconfig.base.json'))) {
+    const { file } = readBuildInputs(root)
+    for (const [name, code] of deserialize(readFileSync(existsSync(file) ? file : build(root)))) built.set(name, code)
+    checkouts.add(root)
+  }
+  return built.get(path)
+}
+
+/** @type {import('node:module').LoadHook} */
+export async function load(url, context, nextLoad) {
+  const { protocol, pathname, search } = new URL(url)
+  if (protocol !== 'file:' || !/\.tsx?$/.test(pathname)) return nextLoad(url, context)
+  const path = fileURLToPath(url)
+  // An import with a query asks for a new instance of the module.
+  const source = (options.isBundled && search === '' && builtModule(path)) || (await compileWithCache(path))
+  const map = sourceMapOf(source)
+  if (map !== undefined) options.sourceMaps?.postMessage({ url, map })
+  return { format: 'module', source, shortCircuit: true }
+}
+
+/** @type {Map<string, import('node:module').ResolveFnOutput>} */
+const resolved = new Map()
+
+/**
+ * Node asks the file system again for each import of a file, and most files are imported many times.
+ * @type {import('node:module').ResolveHook}
+ */
+export async function resolve(specifier, context, nextResolve) {
+  const { parentURL = '' } = context
+  if (!parentURL.endsWith('.ts')) return nextResolve(specifier, context)
+  const key = specifier.startsWith('.') ? new URL(specifier, parentURL).href : `${specifier} in ${dirname(parentURL)}`
+  // Chunks exist only in the build.
+  if (key.endsWith('.chunk.ts')) return { url: key, shortCircuit: true }
+  const found = resolved.get(key) ?? (await nextResolve(specifier, context))
+  resolved.set(key, found)
+  return { ...found, shortCircuit: true }
+}

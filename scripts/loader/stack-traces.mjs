@@ -1,0 +1,48 @@
+/**
+ * Makes stack traces name the sources. Node's `--enable-source-maps` reads every map when its module loads, which
+ * slows each start, and adds to the memory that benches measure. Here a map is read when a trace needs it.
+ */
+import { readFileSync } from 'node:fs'
+import { SourceMap } from 'node:module'
+import { fileURLToPath } from 'node:url'
+import { receiveMessageOnPort } from 'node:worker_threads'
+
+/** @param {import('node:worker_threads').MessagePort} port gets the URLs of each loaded module and of its map */
+export function mapStackTraces(port) {
+  /** @type {Map<string, URL | SourceMap>} */
+  const maps = new Map()
+
+  /** @param {string} url */
+  function mapOf(url) {
+    for (let got = receiveMessageOnPort(port); got !== undefined; got = receiveMessageOnPort(port))
+      maps.set(got.message.url, new URL(got.message.map, got.message.url))
+    const known = maps.get(url)
+    if (!(known instanceof URL)) return known
+    try {
+      const map = new SourceMap(JSON.parse(readFileSync(known, 'utf8')))
+      maps.set(url, map)
+      return map
+    } catch {
+      // The cache was cleared, or the process has no file descriptors left. That must not hide the original error.
+      return undefined
+    }
+  }
+
+  const format = Error.prepareStackTrace
+  Error.prepareStackTrace = (error, sites) => {
+    /** @type {string} */
+    let trace = format(error, sites)
+    for (const site of sites) {
+      const [url, line, column] = [site.getFileName() ?? '', site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1]
+      const place = `${url}:${line}:${column}`
+      // If Node's own source maps are on, they have replaced the place already.
+      /** @type {Partial<import('node:module').SourceMapping> | undefined} */
+      const entry = trace.includes(place) ? mapOf(url)?.findEntry(line - 1, column - 1) : undefined
+      const { originalSource, originalLine = 0, originalColumn = 0 } = entry ?? {}
+      if (originalSource === undefined) continue
+      const source = `${fileURLToPath(originalSource)}:${originalLine + 1}:${originalColumn + 1}`
+      trace = trace.replace(place, () => source)
+    }
+    return trace
+  }
+}
