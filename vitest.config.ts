@@ -7,16 +7,17 @@
  * | `long` | `test:long` | the tests with the tag `long` |
  * | `prove` | `prove` | all tests, with all their rounds. scripts/prove starts Vitest |
  * | `prove-rest` | `prove:rest` | the same, without the files that `npm test` has run in the same way |
+ * | `ci-quick` | `test -- --mode ci-quick` | only the files that `prove-rest` leaves out |
+ * | `ci-0` to `ci-9` | `prove -- --ci 0` | the other quick tests, the long ones, and that tenth of `prove` |
  */
 import { realpathSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { defaultServerConditions } from 'vite'
 import { defineConfig, type TestUserConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { restOf } from './scripts/prove/plan.ts'
-import { readSources } from './scripts/same-in-both-modes.ts'
-import { SOURCE_FLAGS } from './scripts/source-flags.ts'
-import { projectOf, type TestFile, testFilesIn } from './scripts/test-files.ts'
+import { longPartOfCi, quickPartOfCi, restOf, tenthOf } from './scripts/prove/plan.ts'
+import { SOURCE_FLAGS, UNBUNDLED_FLAGS } from './scripts/source-flags.ts'
+import { projectOf, readSources, type TestFile, testFilesIn } from './scripts/test-files.ts'
 
 /**
  * Quick tests over sockets that take many seconds. They start first, so that no core is idle while the last of them runs.
@@ -30,12 +31,23 @@ process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.nat
 const cores = availableParallelism()
 const CORES_PER_CLUSTER = 2
 
-function filesOf(mode: string): TestFile[] {
+interface Plan {
+  readonly files: readonly TestFile[]
+  /** The files that run with all their rounds. */
+  readonly inFull?: readonly TestFile[]
+  readonly tags?: 'long' | '!long'
+}
+
+function planOf(mode: string): Plan {
   const sources = readSources(import.meta.dirname)
   const files = testFilesIn(sources)
-  if (mode === 'prove') return files
-  if (mode === 'long') return files.filter(({ tier }) => tier === 'mixed' || tier === 'long')
-  return mode === 'prove-rest' ? restOf(sources) : files.filter(({ tier }) => tier === 'quick' || tier === 'mixed')
+  const tenth = Number(/^ci-(\d)$/.exec(mode)?.[1])
+  if (tenth >= 0) return { files: longPartOfCi(sources, tenth), inFull: tenthOf(sources, tenth) }
+  if (mode === 'ci-quick') return { files: quickPartOfCi(sources), tags: '!long' }
+  if (mode === 'prove') return { files, inFull: files }
+  if (mode === 'prove-rest') return { files: restOf(sources), inFull: files }
+  if (mode === 'long') return { files: files.filter(({ tier }) => tier === 'mixed' || tier === 'long'), tags: 'long' }
+  return { files: files.filter(({ tier }) => tier === 'quick' || tier === 'mixed'), tags: '!long' }
 }
 
 /** A worker ends when the next file belongs to another project. */
@@ -57,80 +69,91 @@ class SlowFirst extends BaseSequencer {
   }
 }
 
+/**
+ * Each test brings a new game, so V8 optimizes the same functions again and again, for over a third of the CPU time.
+ * With these flags it optimizes later and less. No core is free for parallel garbage collection, either.
+ */
+const FOR_SHORT_RUNS = [
+  '--no-turbo-inlining',
+  // Later versions have Maglev, a cheaper compiler, in place of this flag.
+  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : []),
+  '--wasm-tiering-budget=100000000',
+  '--no-flush-bytecode',
+  '--single-threaded-gc',
+]
 const PACKAGE_SOURCES = /\/(shared|server|client-sdk|tickmesh|bench)\/src\/.*\.ts$/
 
 /**
- * Files share a process and its modules, because to load them anew would take longer than most tests do. Node loads the
- * packages' sources itself: under Vitest's loader, each use of an import calls a getter, and ticks take a third longer.
- * A watching Vitest must load them, or it would not notice changes.
+ * Node loads the packages itself. Under Vitest's loader, that takes several times as long, each use of an
+ * import calls a getter, and ticks take a third longer. A watching Vitest must load them, or it would not notice changes.
  */
-const sharingAProcess = (moreFlags: readonly string[], loadedByNode: RegExp): TestUserConfig => ({
-  isolate: false,
-  execArgv: [...SOURCE_FLAGS, '--enable-source-maps', '--min-semi-space-size=32', ...moreFlags],
-  server: { deps: { external: process.argv.includes('run') ? [loadedByNode] : [] } },
+const loadedByNode = (files: RegExp, flags: readonly string[]): TestUserConfig => ({
+  execArgv: [...flags, '--enable-source-maps', '--min-semi-space-size=32'],
+  server: { deps: { external: process.argv.includes('run') ? [files] : [] } },
 })
 
-const realTimeLimits: TestUserConfig = {
-  // By default `expect.poll` gives up after a second, which a busy machine can lose at any time.
-  expect: { poll: { timeout: 10_000 } },
-  // These limits only end a test that hangs. On a slow machine, a test that starts four programs takes half a minute.
-  testTimeout: 120_000,
-  hookTimeout: 120_000,
-}
-
-/** The projects of one step run at the same time. */
-function stepsOf(mode: string): Record<string, TestUserConfig>[] {
-  const isQuick = mode === 'test'
-  const proves = mode.startsWith('prove')
-  // On a busy machine, a test in real time can run into a limit. CI tries it once more, but not in `npm run prove`.
-  const inRealTime = { ...realTimeLimits, retry: process.env.CI === undefined || proves ? 0 : 1 }
-  // In `npm run prove`, these tests get only the time that the others leave. A search has a budget instead.
-  const limitMs = process.env.SEARCH_SEED !== undefined ? 0 : proves ? 1_200_000 : 240_000
-  const inVirtualTime = { ...realTimeLimits, testTimeout: limitMs, hookTimeout: limitMs }
-  // Quick tests end before V8's inlining has saved the time that it takes.
-  const flags = isQuick ? ['--no-turbo-inlining'] : []
-  const sharing = sharingAProcess(flags, PACKAGE_SOURCES)
-  // Vitest would take long to transform the hundreds of quick files, so Node loads those, too.
-  const unit = isQuick ? sharingAProcess(flags, /\.ts$/) : sharing
-  return [
-    {
-      unit: { ...inVirtualTime, ...unit },
-      starters: { ...inVirtualTime, ...sharing },
-      mocking: inVirtualTime,
-      computing: { ...inVirtualTime, retry: inRealTime.retry },
-    },
+/** The options of the project that runs a file. Projects with the same `groupOrder` run at the same time. */
+function optionsOf(file: TestFile, { tags }: Plan, hasAllRounds: boolean): TestUserConfig {
+  const [kind, isQuick] = [projectOf(file), tags === '!long']
+  // In the lanes of `npm run prove`, these tests get only the time that the others leave. A search has a budget instead.
+  const limitMs = process.env.SEARCH_SEED !== undefined ? 0 : tags === undefined ? 1_200_000 : 240_000
+  const computing = { testTimeout: limitMs, hookTimeout: limitMs, sequence: { groupOrder: 0 } }
+  // Files share a process and its modules, because to load them anew would take longer than most tests do.
+  const isolate = file.mocksModules
+  const ofKind: Record<typeof kind, TestUserConfig> = {
+    unit: { ...computing, isolate },
+    starters: { ...computing, isolate },
+    computing,
     // The quick tests over sockets mostly wait.
-    { sockets: { ...inRealTime, ...sharing, maxWorkers: isQuick ? 3 * cores : cores } },
+    sockets: { sequence: { groupOrder: 1 }, isolate, maxWorkers: isQuick ? 3 * cores : cores },
     // A long one may run a whole cluster, whose shards lose their leases if they get no core.
-    { 'long-sockets': { ...inRealTime, maxWorkers: Math.ceil(cores / CORES_PER_CLUSTER) } },
-    { waiting: inRealTime },
-    { browser: { ...inRealTime, maxWorkers: isQuick ? cores : 1 } },
-  ]
-}
-
-export default defineConfig(({ mode }) => {
-  const files = filesOf(mode)
-  const proves = mode.startsWith('prove')
-  const common = {
+    'long-sockets': { sequence: { groupOrder: 2 }, maxWorkers: Math.ceil(cores / CORES_PER_CLUSTER) },
+    waiting: { sequence: { groupOrder: 3 } },
+    browser: { sequence: { groupOrder: 4 }, maxWorkers: isQuick ? cores : 1 },
+  }
+  // Vitest would take long to transform the hundreds of quick files, so Node loads those, too.
+  const forNode = isQuick && kind === 'unit' ? /\.ts$/ : PACKAGE_SOURCES
+  // Tests in virtual time start only one process for each core, so they can afford the modules as they are published.
+  const loader = file.needs === 'nothing' ? UNBUNDLED_FLAGS : SOURCE_FLAGS
+  return {
     pool: 'forks',
     setupFiles: ['./scripts/equal-bytes.ts', './scripts/fixed-seed.ts'],
     // Read by scripts/rounds.ts.
-    env: { FULL_ROUNDS: proves ? 'yes' : 'no' },
+    env: { FULL_ROUNDS: hasAllRounds ? 'yes' : 'no' },
     tags: [{ name: 'long', description: 'Runs in CI and in `npm run prove`, but not in `npm test`.' }],
+    // The tests of the slow starters are long without a tag.
+    ...(tags !== undefined && kind !== 'starters' && { tagsFilter: [tags] }),
+    // By default `expect.poll` gives up after a second, which a busy machine can lose at any time.
+    expect: { poll: { timeout: 10_000 } },
+    // These limits only end a test that hangs. On a slow machine, a test that starts four programs takes half a minute.
+    testTimeout: 120_000,
+    hookTimeout: 120_000,
+    // On a busy machine, a test in real time can run into a limit. CI tries it once more, but not in its tenth of `prove`.
+    retry: process.env.CI === undefined || hasAllRounds || file.needs === 'nothing' ? 0 : 1,
+    ...(!file.mocksModules && loadedByNode(forNode, [...loader, ...(isQuick ? FOR_SHORT_RUNS : [])])),
+    ...ofKind[kind],
   }
-  const projects = stepsOf(mode).flatMap((step, groupOrder) =>
-    Object.entries(step).map(([name, options]) => {
-      const include = files.filter((file) => projectOf(file) === name).map(({ path }) => path)
-      // The tests of the slow starters are long without a tag.
-      const filter = proves || name === 'starters' ? {} : { tagsFilter: [mode === 'long' ? 'long' : '!long'] }
-      return {
-        // Packages run from their sources. Vitest reads the conditions for Node code here, not under `resolve`.
-        ssr: { resolve: { conditions: ['source', ...defaultServerConditions] } },
-        test: { ...common, ...filter, ...options, name, include, sequence: { groupOrder } },
-      }
-    }),
-  )
-  const reporters = ['default', './scripts/tally-reporter.ts']
-  // By default Vitest leaves one core idle, which is half of a machine with two.
-  return { test: { reporters, sequence: { sequencer: proves ? GivenOrder : SlowFirst }, maxWorkers: cores, projects } }
+}
+
+export default defineConfig(({ mode }) => {
+  const plan = planOf(mode)
+  const inFull = new Set(plan.inFull?.map(({ path }) => path))
+  const byName = new Map<string, TestUserConfig & { name: string; include: string[] }>()
+  for (const file of plan.files) {
+    const hasAllRounds = inFull.has(file.path)
+    const name = `${projectOf(file)}${file.mocksModules ? '-mocking' : ''}${hasAllRounds ? '-full' : ''}`
+    const project = byName.get(name) ?? { ...optionsOf(file, plan, hasAllRounds), name, include: [] }
+    byName.set(name, { ...project, include: [...project.include, file.path] })
+  }
+  // Packages run from their sources. Vitest reads the conditions for Node code here, not under `resolve`.
+  const ssr = { resolve: { conditions: ['source', ...defaultServerConditions] } }
+  return {
+    test: {
+      projects: [...byName.values()].map((test) => ({ ssr, test })),
+      reporters: ['default', './scripts/tally-reporter.ts'],
+      sequence: { sequencer: plan.tags === undefined ? GivenOrder : SlowFirst },
+      // By default Vitest leaves one core idle, which is half of a machine with two.
+      maxWorkers: cores,
+    },
+  }
 })

@@ -13,11 +13,12 @@ export type ServerProgram =
   | 'consul'
   | 'kube-apiserver'
 
+export const SERVER_PROGRAMS: readonly ServerProgram[]
 /** Returns the path of a program, if this machine has it. */
+export function locateServer(name: ServerProgram): string | undefined
+/** The same, for tests and benches. Throws if `npm run prove` has not tried to install the program. */
 export function findServer(name: ServerProgram): string | undefined
 /** Returns the environment in which these programs find their libraries. */
 export function serverEnvironment(): NodeJS.ProcessEnv
 /** Unpacks the programs that this machine lacks, and returns the paths of all that it has then. */
-export function ensureServers(names?: Exclude<ServerProgram, 'consul' | 'kube-apiserver'>[]): string[]
-/** Installs the programs that Debian lacks if there is a `micromamba`, and returns the paths of those that exist then. */
-export function ensureCondaServers(): string[]
+export function ensureServers(names?: readonly ServerProgram[]): string[]

@@ -34,6 +34,9 @@ const conda = fileURLToPath(new URL('../node_modules/.cache/tickmesh-conda', imp
 /** @typedef {keyof typeof PACKAGES} DebianProgram */
 /** @typedef {DebianProgram | keyof typeof CONDA_PACKAGES} ServerProgram */
 
+const DEBIAN_PROGRAMS = /** @type {DebianProgram[]} */ (Object.keys(PACKAGES))
+export const SERVER_PROGRAMS = /** @type {ServerProgram[]} */ (Object.keys({ ...PACKAGES, ...CONDA_PACKAGES }))
+
 const variableOf = (/** @type {ServerProgram} */ name) => `${name.toUpperCase().replace('-', '_')}_PATH`
 
 /** @param {ServerProgram} name */
@@ -56,12 +59,22 @@ function postgresFolders(root) {
  * @param {ServerProgram} name
  * @returns {string | undefined}
  */
-export function findServer(name) {
+export function locateServer(name) {
   const folders = ['/usr/sbin', '/usr/bin'].flatMap((folder) => [folder, join(unpacked, folder)])
-  if (name in CONDA_PACKAGES) folders.push(join(conda, 'bin'))
+  if (name in CONDA_PACKAGES) folders.push(join(conda, name, 'bin'))
   if (name === 'postgres') folders.push(...postgresFolders('/'), ...postgresFolders(unpacked))
   const candidates = [...candidatesInPath([name]), ...folders.map((folder) => join(folder, name))]
   return configuredProgram(variableOf(name), remedy(name)) ?? candidates.find(isExecutable)
+}
+
+/**
+ * Like `locateServer`, for tests and benches. Throws if `npm run prove` has not tried to install the program.
+ * @param {ServerProgram} name
+ */
+export function findServer(name) {
+  if (process.env.PLANNED_PROGRAMS?.split(',').includes(name) === false)
+    throw new Error(`The test plan lacks ${name}. Write '${name}' as a string in the test file or in its rig.`)
+  return locateServer(name)
 }
 
 /**
@@ -129,26 +142,24 @@ function unpackWithNewLists(names) {
 }
 
 /**
- * Unpacks the programs that this machine lacks. If that fails, it prints what to do.
- * @param {DebianProgram[]} names
+ * Gets the programs that this machine lacks: from Debian, or from conda-forge if there is a `micromamba`. If that fails,
+ * it prints what to do.
+ * @param {readonly ServerProgram[]} names
  */
-export function ensureServers(names = /** @type {DebianProgram[]} */ (Object.keys(PACKAGES))) {
-  const lacking = () => names.filter((name) => findServer(name) === undefined)
-  for (const name of lacking()) unpack(PACKAGES[name], [])
+export function ensureServers(names = DEBIAN_PROGRAMS) {
+  const lacking = () => names.filter((name) => locateServer(name) === undefined)
+  const lackingOf = (/** @type {Record<string, string>} */ packages) =>
+    Object.entries(packages).filter(([program]) => lacking().some((name) => name === program))
+  for (const [, name] of lackingOf(PACKAGES)) unpack(name, [])
   // The machine's lists of packages may be missing, or so old that the files in them are gone.
-  unpackWithNewLists(lacking().map((name) => PACKAGES[name]))
+  unpackWithNewLists(lackingOf(PACKAGES).map(([, name]) => name))
+  const create = ['create', '--yes', '--quiet', '--override-channels', '-c', 'conda-forge', '--prefix']
+  if (candidatesInPath(['micromamba']).some(isExecutable))
+    for (const [program, name] of lackingOf(CONDA_PACKAGES))
+      runLoudly('servers', 'micromamba', [...create, join(conda, program), name])
   for (const name of lacking())
     console.error(`[servers] there is no ${name}, so tests that need a real one will be skipped. ${remedy(name)}`)
-  return names.map(findServer).filter((path) => path !== undefined)
-}
-
-/** Installs the programs that Debian lacks, if there is a `micromamba`. */
-export function ensureCondaServers() {
-  const names = /** @type {ServerProgram[]} */ (Object.keys(CONDA_PACKAGES))
-  const create = ['create', '--yes', '--quiet', '--prefix', conda, '--override-channels', '-c', 'conda-forge']
-  if (!names.every(findServer) && candidatesInPath(['micromamba']).some(isExecutable))
-    runLoudly('servers', 'micromamba', [...create, ...Object.values(CONDA_PACKAGES)])
-  return names.map(findServer).filter((path) => path !== undefined)
+  return names.map(locateServer).filter((path) => path !== undefined)
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(ensureServers().join('\n'))

@@ -3,8 +3,7 @@
  * Prepares a clone: installs the npm packages if they are missing, or if they were installed for another lock file,
  * platform or version of Node. npm scripts that need packages run this first. It may import only Node's own modules.
  * `--browser` also installs a Chromium for the browser tests. `--servers` unpacks the proxies, `promtool`, etcd,
- * PostgreSQL, PgBouncer and Serf, which the long tests run. `--serf` unpacks only Serf. `--other-browsers` installs Firefox
- * and WebKitGTK. `--wine` installs Wine and Windows' Node. `--conda` gets Consul and Kubernetes' API server.
+ * PostgreSQL, PgBouncer and Serf, which the long tests run. `npm run prove` installs what its own tests need.
  */
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -12,9 +11,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ensureChromium } from './chromium.mjs'
-import { ensureOtherBrowsers } from './other-browsers.mjs'
-import { ensureCondaServers, ensureServers } from './servers.mjs'
-import { ensureWine } from './wine.mjs'
+import { ensureServers } from './servers.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const stampFile = join(root, 'node_modules', '.tickmesh-setup')
@@ -81,13 +78,7 @@ try {
   if (!isReady) install()
   if (process.platform === 'win32') provideExec()
   if (process.argv.includes('--browser')) console.log(`[setup] browser: ${ensureChromium()}`)
-  if (process.argv.includes('--serf')) console.log(`[setup] serf: ${ensureServers(['serf'])[0] ?? 'none'}`)
   if (process.argv.includes('--servers')) console.log(`[setup] servers: ${ensureServers().join(', ')}`)
-  if (process.argv.includes('--conda'))
-    console.log(`[setup] from conda-forge: ${ensureCondaServers().join(', ') || 'none'}`)
-  if (process.argv.includes('--other-browsers'))
-    console.log(`[setup] other browsers: ${ensureOtherBrowsers().join(', ') || 'none'}`)
-  if (process.argv.includes('--wine')) console.log(`[setup] wine: ${ensureWine() ?? 'ready'}`)
 } catch (error) {
   console.error(`[setup] ${error instanceof Error ? error.message : error}`)
   process.exitCode = 1

@@ -1,8 +1,11 @@
 /** Sorts the test files by what they say about themselves, for vitest.config.ts and `npm run prove`. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join, posix } from 'node:path'
 
 /** The text of each source file, by its path from the repository's root. */
 export type Sources = ReadonlyMap<string, string>
 
+const NO_SOURCES = /^(\..*|node_modules|test-output|dist)$/
 const LONG_FILE = /(\/\/|\*) *@module-tag long\b/
 const LONG_TEST = /\btags: \['long'\]/
 const MOCKS_MODULES = /\bvi\.(mock|doMock|resetModules)\(/
@@ -28,6 +31,16 @@ export interface TestFile {
   readonly mocksModules: boolean
 }
 
+export function readSources(root: string, folder = '', sources = new Map<string, string>()): Sources {
+  for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
+    const path = posix.join(folder, entry.name)
+    if (NO_SOURCES.test(entry.name) || path === 'lib') continue
+    if (entry.isDirectory()) readSources(root, path, sources)
+    else if (/\.(tsx?|mjs|js)$/.test(path)) sources.set(path, readFileSync(join(root, path), 'utf8'))
+  }
+  return sources
+}
+
 function tierOf(path: string, text: string): TestFile['tier'] {
   if (path.endsWith('.prove.test.ts')) return 'prove'
   if (LONG_FILE.test(text) || SLOW_STARTERS.test(path)) return 'long'
@@ -45,10 +58,10 @@ export function testFilesIn(sources: Sources): TestFile[] {
     }))
 }
 
-/** The project of vitest.config.ts that runs a file. */
-export function projectOf({ path, tier, needs, mocksModules }: TestFile): string {
+/** The kind of project in vitest.config.ts that runs a file. */
+export function projectOf({ path, tier, needs, mocksModules }: TestFile) {
   if (SLOW_STARTERS.test(path)) return 'starters'
-  if (needs === 'nothing') return mocksModules ? 'mocking' : 'unit'
+  if (needs === 'nothing') return 'unit'
   if (COMPUTING.test(path)) return 'computing'
   if (needs === 'browser') return 'browser'
   if ((tier === 'quick' || tier === 'mixed') && !mocksModules) return 'sockets'

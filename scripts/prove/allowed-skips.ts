@@ -1,6 +1,6 @@
 /** The tests that `npm run prove` may skip, and why. Any other skip fails the run. */
 import { spawnSync } from 'node:child_process'
-import { findServer, type ServerProgram } from '../servers.mjs'
+import { locateServer, type ServerProgram } from '../servers.mjs'
 
 /** The pattern is tried on a test's path and name. */
 type AllowedSkip = readonly [tests: RegExp, reason: string, appliesHere?: boolean]
@@ -8,7 +8,7 @@ type AllowedSkip = readonly [tests: RegExp, reason: string, appliesHere?: boolea
 const without = (program: ServerProgram, tests: RegExp): AllowedSkip => [
   tests,
   `There is no ${program}.`,
-  findServer(program) === undefined,
+  locateServer(program) === undefined,
 ]
 
 const SKIPS: readonly AllowedSkip[] = [

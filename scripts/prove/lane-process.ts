@@ -9,7 +9,7 @@ import type { FileResult } from './results.ts'
 
 export type LaneMessage = { readonly started: string } | { readonly result: FileResult; readonly details: string }
 
-const [paths = []]: string[][] = await once(process, 'message')
+const [{ paths, mode }] = (await once(process, 'message')) as [{ paths: string[]; mode: string }]
 const send = (message: LaneMessage) => new Promise<void>((resolve) => process.send?.(message, () => resolve()))
 const pathOf = (file: string): string => posix.relative(vitest.config.root, file)
 let lastFile = ''
@@ -19,9 +19,11 @@ function textOf({ stack, message, diff = '', cause }: Summary['errors'][number])
   return `${stack ?? message}\n${diff}${cause ? `\nCaused by: ${textOf(cause)}` : ''}`
 }
 
-function sendResult(file: string, seconds: number, { counts, failures, skips, errors }: Summary): Promise<void> {
+function sendResult(file: string, seconds: number, summary: Summary, hasAllRounds = false): Promise<void> {
+  const { counts, failures, skips, secondTries, errors } = summary
   const details = stripVTControlCharacters(errors.map(textOf).join('\n'))
-  return send({ result: { path: pathOf(file), seconds, passed: counts.passed, failures, skips }, details })
+  const result = { path: pathOf(file), seconds, passed: counts.passed, failures, skips, secondTries, hasAllRounds }
+  return send({ result, details })
 }
 
 /** An error outside of tests fails the file that it names, or else the one that started or ended last. */
@@ -42,16 +44,17 @@ const reporter: Reporter = {
     return send({ started: pathOf(moduleId) })
   },
   async onTestModuleEnd(module) {
-    const summary = new Summary(reasonOfSkip)
+    const hasAllRounds = module.project.config.env?.FULL_ROUNDS !== 'no'
+    const summary = new Summary(hasAllRounds ? reasonOfSkip : undefined)
     summary.addModule(module)
     lastFile = module.moduleId
-    await sendResult(lastFile, secondsOf(module), summary)
+    await sendResult(lastFile, secondsOf(module), summary, hasAllRounds)
     await sendUnhandledErrors()
   },
 }
 
 Object.assign(process.env, { TEST: 'true', VITEST: 'true', NODE_ENV: process.env.NODE_ENV ?? 'test' })
-const vitest = await createVitest('test', { mode: 'prove', watch: false, reporters: ['verbose', reporter] })
+const vitest = await createVitest('test', { mode, watch: false, reporters: ['verbose', reporter] })
 
 /** The first call lets the running tests end and clean up. The second one kills their workers. */
 function cancel(): void {

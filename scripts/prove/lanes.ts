@@ -23,9 +23,10 @@ function laneOf(file: TestFile): Lane {
   return file.needs === 'nothing' || projectOf(file) === 'computing' ? 'computing' : file.needs
 }
 
-/** Resolves when all lanes have ended. Each writes Vitest's own output to a log. */
+/** Resolves when all lanes have ended. Each writes Vitest's own output to a log. vitest.config.ts lists the modes. */
 export async function runLanes(
   files: readonly TestFile[],
+  mode: string,
   onMessage: (message: LaneMessage) => void,
   signal?: AbortSignal,
 ): Promise<void> {
@@ -39,7 +40,7 @@ export async function runLanes(
     if (child.pid !== undefined) setPriority(child.pid, Math.min(19, getPriority() + NICENESS[lane]))
     const stop = () => child.connected && child.disconnect()
     signal?.addEventListener('abort', stop)
-    child.on('message', onMessage).send(paths)
+    child.on('message', onMessage).send({ paths, mode })
     await Promise.all([once(child, 'exit'), once(child, 'disconnect')])
     signal?.removeEventListener('abort', stop)
   }

@@ -2,34 +2,42 @@
 import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { watchCheckout } from '../checkout.ts'
-import { readSources } from '../same-in-both-modes.ts'
 import { Summary, slowestOf } from '../tally-reporter.ts'
-import { type TestFile, testFilesIn } from '../test-files.ts'
+import { readSources, type TestFile, testFilesIn } from '../test-files.ts'
 import type { LaneMessage } from './lane-process.ts'
 import { runLanes } from './lanes.ts'
+import { installProgramsFor } from './needed-programs.ts'
 import { isForVitest, readOptions } from './options.ts'
-import { longestFirst, restOf, searchesOf, tenthOf } from './plan.ts'
+import { longestFirst, longPartOfCi, restOf, searchesOf, tenthOf } from './plan.ts'
 import { type FileResult, OUTPUT_FOLDER, Results } from './results.ts'
 
 type Options = ReturnType<typeof readOptions>
 
 const root = process.cwd()
+const sources = readSources(root)
 const results = new Results(root)
 const summary = new Summary()
 const print = (line: string) => process.stdout.write(`${line}\n`)
 const elapsed = () => new Date(performance.now()).toISOString().slice(11, 19)
 
-function count({ passed = 0, failures = [], skips = [] }: Partial<FileResult>): void {
+function count({ passed = 0, failures = [], skips = [], secondTries = [] }: Partial<FileResult>): void {
   summary.counts.passed += passed
   summary.counts.failed += failures.length
   summary.counts.skipped += skips.length
   summary.failures.push(...failures)
   summary.skips.push(...skips)
+  summary.secondTries.push(...secondTries)
   for (const line of failures) print(line)
 }
 
 /** Runs files, prints the progress, and returns the results. */
-async function run(files: readonly TestFile[], onResult?: (result: FileResult) => void, signal?: AbortSignal) {
+async function run(
+  files: readonly TestFile[],
+  mode: string,
+  onResult?: (result: FileResult) => void,
+  signal?: AbortSignal,
+) {
+  installProgramsFor(files, sources)
   const ended = new Map<string, FileResult>()
   const running = new Set<string>()
   /** Files that ran while the checkout changed. A resumed run must not take them as passed. */
@@ -68,7 +76,7 @@ async function run(files: readonly TestFile[], onResult?: (result: FileResult) =
     running.delete(path)
   }
 
-  await runLanes(files, onMessage, signal)
+  await runLanes(files, mode, onMessage, signal)
   checkCheckout()
   const missing = files.filter(({ path }) => !ended.has(path))
   if (signal?.aborted) print(`The time is up, with ${missing.length} of ${files.length} files unfinished.`)
@@ -76,7 +84,7 @@ async function run(files: readonly TestFile[], onResult?: (result: FileResult) =
   return [...ended.values()]
 }
 
-async function prove(files: readonly TestFile[], { names, fresh, failed }: Options): Promise<void> {
+async function prove(files: readonly TestFile[], { names, fresh, failed, ci }: Options): Promise<void> {
   const passes = files.flatMap(({ path }) => results.passOf(path, failed ? 'any sources' : 'these sources') ?? [])
   const startsOver = fresh || (!failed && (names.length > 0 || passes.length === files.length))
   const kept = startsOver ? [] : passes
@@ -87,6 +95,7 @@ async function prove(files: readonly TestFile[], { names, fresh, failed }: Optio
   results.forget(left.map(({ path }) => path))
   const ended = await run(
     longestFirst(left, (path) => results.secondsOf(path)),
+    ci === undefined ? 'prove' : `ci-${ci}`,
     (result) => results.add(result),
   )
   print(
@@ -105,31 +114,38 @@ async function search(files: readonly TestFile[], budgetMs: number, givenSeed?: 
     process.env.SEARCH_SEED = String(seed)
     // The seed picks the first file, so that short searches do not all leave out the same ones.
     const first = seed % files.length
-    for (const { path, failures } of await run([...files.slice(first), ...files.slice(0, first)], undefined, signal))
+    const rotated = [...files.slice(first), ...files.slice(0, first)]
+    for (const { path, failures } of await run(rotated, 'prove', undefined, signal))
       if (failures.length > 0) print(`To repeat the failure: npm run prove -- --search 2h --seed ${seed} ${path}`)
   } while (givenSeed === undefined && !signal.aborted && summary.counts.failed === 0)
 }
 
-function filesOf({ names, rest, tenth, searchMs }: Options): TestFile[] {
-  const sources = readSources(root)
-  const choose = searchMs !== undefined ? searchesOf : rest ? restOf : testFilesIn
+function planOf({ rest, tenth, ci, searchMs }: Options): TestFile[] {
+  if (searchMs !== undefined) return searchesOf(sources)
+  if (ci !== undefined) return longPartOfCi(sources, ci)
+  if (tenth !== undefined) return tenthOf(sources, tenth)
+  return rest ? restOf(sources) : testFilesIn(sources)
+}
+
+function named(files: readonly TestFile[], names: readonly string[]): TestFile[] {
   const parts = names.map((name) => name.replace(root, '.').replaceAll('\\', '/').replace(/^\.\//, '').toLowerCase())
-  const isNamed = ({ path }: TestFile) => parts.length === 0 || parts.some((part) => path.includes(part))
-  const files = (tenth === undefined ? choose(sources) : tenthOf(sources, tenth)).filter(isNamed)
-  if (files.length === 0) throw new Error(`No test file of this run has "${names.join('" or "')}" in its path.`)
-  return files
+  return files.filter(({ path }) => parts.length === 0 || parts.some((part) => path.includes(part)))
+}
+
+async function runPlainVitest(given: readonly string[]): Promise<number> {
+  const mode = given.includes('--rest') ? 'prove-rest' : 'prove'
+  const args = ['run', '--mode', mode, ...given.filter((arg) => arg !== '--rest')]
+  const { parseCLI } = await import('vitest/node')
+  const names = parseCLI(['vitest', ...args]).filter.map((name) => name.replace(/:\d+$/, ''))
+  installProgramsFor(named(testFilesIn(sources), names), sources)
+  return spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', ...args], { stdio: 'inherit' }).status ?? 1
 }
 
 async function main(args: string[]): Promise<number> {
-  if (isForVitest(args)) {
-    const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--mode', args.includes('--rest') ? 'prove-rest' : 'prove']
-    return (
-      spawnSync(process.execPath, [...vitest, ...args.filter((arg) => arg !== '--rest')], { stdio: 'inherit' })
-        .status ?? 1
-    )
-  }
+  if (isForVitest(args)) return runPlainVitest(args)
   const options = readOptions(args)
-  const files = filesOf(options)
+  const files = named(planOf(options), options.names)
+  if (files.length === 0) throw new Error(`No test file of this run has "${options.names.join('" or "')}" in its path.`)
   await (options.searchMs === undefined ? prove(files, options) : search(files, options.searchMs, options.seed))
   process.stdout.write(summary.text)
   return summary.counts.failed === 0 && summary.counts.passed > 0 ? 0 : 1

@@ -6,6 +6,7 @@ const OPTIONS = {
   fresh: { type: 'boolean' },
   failed: { type: 'boolean' },
   tenth: { type: 'string' },
+  ci: { type: 'string' },
   search: { type: 'string' },
   seed: { type: 'string' },
 } as const
@@ -24,14 +25,16 @@ function numberIn(name: string, text: string | undefined, form: RegExp, remedy: 
 
 export function readOptions(args: string[]) {
   const { values, positionals: names } = parseArgs({ args, options: OPTIONS, allowPositionals: true })
-  const { tenth, search, seed, ...switches } = values
+  const { tenth, ci, search, seed, ...switches } = values
   if (seed !== undefined && search === undefined) throw new Error('--seed needs --search. Other runs have fixed seeds.')
-  if (search !== undefined && (tenth !== undefined || Object.keys(switches).length > 0))
+  if (search !== undefined && ((tenth ?? ci) !== undefined || Object.keys(switches).length > 0))
     throw new Error('--search takes only --seed and names of files.')
+  if (ci !== undefined && tenth !== undefined) throw new Error('--ci includes its tenth. Leave out --tenth.')
   return {
     ...switches,
     names,
     tenth: numberIn('tenth', tenth, /^\d$/, 'a number from 0 to 9'),
+    ci: numberIn('ci', ci, /^\d$/, 'a number from 0 to 9'),
     searchMs: numberIn('search', search, /^[1-9]\d{0,2}[sm]$|^[1-9]\d?h$/, 'a time such as 90s, 30m or 2h'),
     seed: numberIn('seed', seed, /^\d{1,9}$/, 'the number that the search printed'),
   }

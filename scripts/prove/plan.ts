@@ -1,10 +1,11 @@
 /** Chooses the files of a run, and their order. */
-import { sameInBothModes } from '../same-in-both-modes.ts'
 import { projectOf, type Sources, type TestFile, testFilesIn } from '../test-files.ts'
+import { Reach } from './reach.ts'
 
 /** The files that take minutes, roughly the longest first. */
 const LONGEST = `same-bits- installers- deploying. deployed- ways-to-build. console.browser.prove windows. image.browser
   peers.sockets new-game- git-url. readme.sockets outlive. last-release simulate releases.`.split(/\s+/)
+const USES_ROUNDS = /FULL_ROUNDS|scripts\/rounds\.ts/
 const SEARCHES = /from 'fast-check'|\bsearch(Rounds|Seeds?)\(/
 
 function rankOf({ path, tier }: TestFile): number {
@@ -19,10 +20,18 @@ export function longestFirst(files: readonly TestFile[], secondsOf?: (path: stri
   return files.toSorted((a, b) => seconds(b) - seconds(a) || rankOf(a) - rankOf(b) || (name(a) < name(b) ? -1 : 1))
 }
 
+/** The files in which `npm run prove` does more than `npm test` and `test:long` together. In doubt, a file counts. */
+function withMoreInProve(sources: Sources): TestFile[] {
+  const hasRounds = new Reach(sources).filesReaching((_path, code) => code.includes('FULL_ROUNDS'))
+  // Packages are imported by their names, which `Reach` does not follow.
+  const isEverywhere = [...sources].some(([path, text]) => path.includes('/src/') && USES_ROUNDS.test(text))
+  return testFilesIn(sources).filter(({ path, tier }) => tier === 'prove' || hasRounds.has(path) || isEverywhere)
+}
+
 /** All files but those that `npm test` runs in the same way. */
 export function restOf(sources: Sources): TestFile[] {
-  const same = new Set(sameInBothModes(sources))
-  return testFilesIn(sources).filter(({ path, tier }) => tier !== 'quick' || !same.has(path))
+  const more = new Set(withMoreInProve(sources).map(({ path }) => path))
+  return testFilesIn(sources).filter(({ path, tier }) => tier !== 'quick' || more.has(path))
 }
 
 /**
@@ -30,9 +39,19 @@ export function restOf(sources: Sources): TestFile[] {
  * first, so that the tenths take about equally long.
  */
 export function tenthOf(sources: Sources, tenth: number): TestFile[] {
-  const same = new Set(sameInBothModes(sources))
-  const rest = longestFirst(testFilesIn(sources).filter(({ path }) => !same.has(path)))
-  return rest.filter((_, at) => Math.min(at % 20, 19 - (at % 20)) === tenth)
+  return longestFirst(withMoreInProve(sources)).filter((_, at) => Math.min(at % 20, 19 - (at % 20)) === tenth)
+}
+
+/** The first half of CI's plan, for `npm test`: the files that it runs exactly as `npm run prove` would. */
+export function quickPartOfCi(sources: Sources): TestFile[] {
+  const rest = new Set(restOf(sources).map(({ path }) => path))
+  return testFilesIn(sources).filter(({ path }) => !rest.has(path))
+}
+
+/** The second half: all other files with quick or long tests, and one tenth, which runs with all its rounds. */
+export function longPartOfCi(sources: Sources, tenth: number): TestFile[] {
+  const drawn = new Set(tenthOf(sources, tenth).map(({ path }) => path))
+  return restOf(sources).filter(({ path, tier }) => tier !== 'prove' || drawn.has(path))
 }
 
 export function searchesOf(sources: Sources): TestFile[] {

@@ -1,7 +1,7 @@
 /** The last result and time of each test file. They are kept on disk, so that an interrupted run can continue. */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { hashOfFiles, sourcePaths } from '../checkout.ts'
+import { versionsOfTests } from './versions.ts'
 
 export const OUTPUT_FOLDER = 'test-output/prove'
 
@@ -13,6 +13,10 @@ export interface FileResult {
   readonly failures: readonly string[]
   /** The reason of each skipped test. */
   readonly skips: readonly string[]
+  /** One line for each test that CI had to retry. */
+  readonly secondTries: readonly string[]
+  /** CI runs most files with fewer rounds. Such a pass does not count for `npm run prove`. */
+  readonly hasAllRounds: boolean
 }
 
 export class Results {
@@ -25,15 +29,7 @@ export class Results {
     this.#file = join(root, OUTPUT_FOLDER, 'results.json')
     mkdirSync(dirname(this.#file), { recursive: true })
     this.#byPath = existsSync(this.#file) ? JSON.parse(readFileSync(this.#file, 'utf8')) : {}
-    // A change to a test file voids only its own result. The starters' tests are also part of the package.
-    const isTest = (path: string) => path.endsWith('.test.ts')
-    const paths = sourcePaths(root)
-    const shared = hashOfFiles(
-      root,
-      paths.filter((path) => !isTest(path) || path.startsWith('examples/starters/')),
-    )
-    const versionOf = (path: string) => `${process.version} ${shared} ${hashOfFiles(root, [path])}`
-    this.#versions = new Map(paths.filter(isTest).map((path) => [path, versionOf(path)]))
+    this.#versions = versionsOfTests(root)
   }
 
   secondsOf(path: string): number | undefined {
@@ -54,7 +50,8 @@ export class Results {
   }
 
   add(result: FileResult): void {
-    this.#byPath[result.path] = { ...result, version: this.#versions.get(result.path) }
+    const version = result.hasAllRounds ? this.#versions.get(result.path) : undefined
+    this.#byPath[result.path] = { ...result, version }
     this.#save()
   }
 

@@ -35,6 +35,8 @@ it('reads its own options, and leaves the others to Vitest', () => {
 it.each([
   ['--search 30', 'such as 90s'],
   ['--tenth 10', 'from 0 to 9'],
+  ['--ci all', 'from 0 to 9'],
+  ['--ci 1 --tenth 2', 'includes its tenth'],
   ['--seed 1', 'needs --search'],
   ['--search 1m --failed', 'takes only'],
 ])('refuses %s', (line, remedy) => {

@@ -61,6 +61,13 @@ it('fails on an unlisted skip, a second try, a changed checkout, a stray error a
   expect(printed).toMatch(/exit 1$/)
 })
 
+it('a pass with fewer rounds, as in CI, may take a second try, and is not kept', async () => {
+  const { write, prove } = checkout({ a: "let n = 0; it('is flaky', { retry: 1 }, () => expect(++n).toBe(2))" })
+  write('vitest.config.mjs', "export default { test: { globals: true, env: { FULL_ROUNDS: 'no' } } }")
+  expect(await prove()).toMatch(/passed only at the second try.*is flaky.*exit 0/s)
+  expect(await prove(['--failed'])).toContain('Running 1 files')
+})
+
 it('a search prints the command that repeats its failure', async () => {
   const { prove } = checkout({ a: `${SEARCH}it('finds', () => expect.fail('case ' + process.env.SEARCH_SEED))` })
   const [, found, args = ''] = /(case \d+).*npm run prove -- ([^\n]*)/s.exec(await prove(['--search', '1h'])) ?? []

@@ -3,9 +3,8 @@ import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { readSources } from '../../scripts/same-in-both-modes.ts'
 import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
-import { type Sources, testFilesIn } from '../../scripts/test-files.ts'
+import { readSources, type Sources, testFilesIn } from '../../scripts/test-files.ts'
 import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, unpackPrograms } from './last-release/peers.ts'
 
 const PATHS = ['README.md', 'docs', 'examples/starters', 'test', 'tickmesh/test']

@@ -15,13 +15,9 @@ const clone = ownCheckout()
 const servers = new Servers()
 /** The one file of tests that these runs need, to show that they start. */
 const QUICK_FILE = 'scripts/test/readme-commands'
-/** Any program will do, because `QUICK_FILE` starts none. Without these, `npm run prove` would install the programs. */
-const PROGRAMS = Object.fromEntries(
-  ['FIREFOX', 'WEBKIT', 'XVFB', 'CONSUL', 'KUBE_APISERVER'].map((name) => [`${name}_PATH`, process.execPath]),
-)
 
 async function runsTests(command: string): Promise<void> {
-  const printed = await run(clone, withArguments(command, QUICK_FILE), { ...PROGRAMS, NO_WINE: '1' })
+  const printed = await run(clone, withArguments(command, QUICK_FILE))
   expect(printed).toMatch(/tests: [1-9]\d* passed, 0 failed/)
 }
 
