@@ -50,10 +50,14 @@ describe('a game with a great max', () => {
     expect(buffers.overwritten()).toBe(0)
   })
 
-  it.each([false, true])('writes no unused row on server or client (development: %s)', async (development) => {
-    const { first, buffers } = await play({ max: 1_600, alive: 10 }, development, 1_500)
-    expect(first.debug.server.unit.count).toBe(10)
-    expect(buffers.count()).toBeGreaterThan(100)
-    expect(buffers.overwritten()).toBe(0)
-  })
+  it.each([false, true])(
+    'writes no unused row on server or client (development: %s)',
+    { tags: ['long'] },
+    async (development) => {
+      const { first, buffers } = await play({ max: 1_600, alive: 10 }, development, 1_500)
+      expect(first.debug.server.unit.count).toBe(10)
+      expect(buffers.count()).toBeGreaterThan(100)
+      expect(buffers.overwritten()).toBe(0)
+    },
+  )
 })

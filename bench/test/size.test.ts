@@ -7,11 +7,11 @@ import { buildPage, COLYSEUS_GZIP_BYTES, gzipInAll } from '../src/size/size.ts'
 const MAX_DOTS_GZIP_BYTES = 78_500
 const HINT = '`npm run bench -- size --all` lists the modules'
 
-it("the minimal client is smaller than Colyseus' SDK with prediction", async () => {
+it("the minimal client is smaller than Colyseus' SDK with prediction", { tags: ['long'] }, async () => {
   expect(gzipInAll(await buildPage('minimal')), HINT).toBeLessThan(COLYSEUS_GZIP_BYTES)
 })
 
-it('the starter dots stays within its size budget', async () => {
+it('the starter dots stays within its size budget', { tags: ['long'] }, async () => {
   expect(gzipInAll(await buildPage('dots')), HINT).toBeLessThan(MAX_DOTS_GZIP_BYTES)
 })
 

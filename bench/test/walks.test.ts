@@ -7,11 +7,11 @@ import { countFailedWalks } from '../src/fights/random-walks.ts'
 import { walkingGame } from '../src/fights/walking-game.ts'
 import { walkAlone } from '../src/fights/walks.ts'
 
-it('no random walk leads through a wall or a floor', () => {
+it('no random walk leads through a wall or a floor', { tags: ['long'] }, () => {
   expect(countFailedWalks(searchRounds(30, 90, 3_000), searchSeed(7))).toBe(0)
 })
 
-it('a page predicts walking among obstacles and platforms without corrections', async () => {
+it('a page predicts walking among obstacles and platforms without corrections', { tags: ['long'] }, async () => {
   const { corrections, metres } = await walkAlone(100, 60, 4, 1)
   expect(metres).toBeGreaterThan(5)
   expect(corrections).toBe(0)

@@ -172,7 +172,7 @@ describe('a page whose match moves on to the new version', () => {
     expect([visit.room?.resumed, placeBeforeReload(visit.tab.host)]).toEqual([true, undefined])
   })
 
-  it('reloads by itself at each of many releases', async () => {
+  it('reloads by itself at each of many releases', { tags: ['long'] }, async () => {
     const visit = await playing('ended')
     for (let release = 0; release < 5; release++) await visit.moveOn(0, 6_000)
     expect([visit.reloadsMs.length, visit.room?.resumed]).toEqual([5, true])

@@ -20,28 +20,32 @@ async function playing(options: JoinOptions<Pond> = {}, graceMs = 15_000) {
 }
 
 describe('a page that the browser keeps while the player is elsewhere', () => {
-  it.each([false, true])('plays on as the same player (resumeAfterReload: %s)', async (resumeAfterReload) => {
-    const { lab, tab, room, links, ends, player } = await playing({ resumeAfterReload })
-    const before = player()
-    tab.followLink()
-    await lab.run(50)
-    expect({ closed: links[0]?.closedWith, away: before?.away }).toEqual({ closed: 'CONNECTION_LOST', away: true })
-    await lab.run(10_000)
-    tab.goBack()
-    await lab.run(1_000)
-    expect({ open: room.open, state: room.connection.state, same: player() === before, ends }).toEqual({
-      open: true,
-      state: 'connected',
-      same: true,
-      ends: [],
-    })
-    const { drawnFrames } = room.stats
-    room.press('fire')
-    await lab.run(1_000)
-    expect(room.stats.drawnFrames).toBeGreaterThan(drawnFrames + 50)
-    expect(before?.applied[0]).toBe(1)
-    expect(tab.kept.size).toBe(0)
-  })
+  it.each([false, true])(
+    'plays on as the same player (resumeAfterReload: %s)',
+    { tags: ['long'] },
+    async (resumeAfterReload) => {
+      const { lab, tab, room, links, ends, player } = await playing({ resumeAfterReload })
+      const before = player()
+      tab.followLink()
+      await lab.run(50)
+      expect({ closed: links[0]?.closedWith, away: before?.away }).toEqual({ closed: 'CONNECTION_LOST', away: true })
+      await lab.run(10_000)
+      tab.goBack()
+      await lab.run(1_000)
+      expect({ open: room.open, state: room.connection.state, same: player() === before, ends }).toEqual({
+        open: true,
+        state: 'connected',
+        same: true,
+        ends: [],
+      })
+      const { drawnFrames } = room.stats
+      room.press('fire')
+      await lab.run(1_000)
+      expect(room.stats.drawnFrames).toBeGreaterThan(drawnFrames + 50)
+      expect(before?.applied[0]).toBe(1)
+      expect(tab.kept.size).toBe(0)
+    },
+  )
 
   it.each([
     ['is no longer kept', 15_000, 30_000, 'RESUME_REFUSED'],

@@ -18,6 +18,7 @@ describe('a room whose shard dies', () => {
     ['datagrams', false, -2],
   ])(
     'continues from the last committed tick, over %s: nothing jumps, no clock runs backwards, each press and message counts once',
+    { tags: ['long'] },
     async (_name, ordered, clockErrorMs) => {
       const lab = new PondShards([B], clockErrorMs)
       const room = await lab.play({}, { ordered })
@@ -61,7 +62,7 @@ describe('a room whose shard dies', () => {
     },
   )
 
-  it('plays each effect once, whether or not the old shard had already reported it', async () => {
+  it('plays each effect once, whether or not the old shard had already reported it', { tags: ['long'] }, async () => {
     for (let beforeMs = 0; beforeMs <= 300; beforeMs += rounds(60, 20)) {
       const lab = new PondShards()
       const room = await lab.play()
@@ -178,7 +179,7 @@ describe('a room whose shard dies', () => {
     expect(lab.dials).toHaveLength(3)
   })
 
-  it('stays on its shard if that was only unreachable for a moment', async () => {
+  it('stays on its shard if that was only unreachable for a moment', { tags: ['long'] }, async () => {
     const lab = new PondShards()
     const room = await lab.play()
     const old = lab.dials[0]?.link
@@ -196,7 +197,7 @@ describe('a room whose shard dies', () => {
   it.each([
     [4_000, {}],
     [6_000, { silenceMs: 6_000 }],
-  ])('counts as lost after %i ms of silence, with the options %o', async (silenceMs, options) => {
+  ])('counts as lost after %i ms of silence, with the options %o', { tags: ['long'] }, async (silenceMs, options) => {
     const lab = new PondShards()
     await lab.play(options)
     const dialsToA = () => lab.dials.filter(({ url }) => url === A).length
@@ -221,7 +222,7 @@ describe('a room whose shard dies', () => {
     expect(lab.states[0]?.state).toBe('reconnecting')
   })
 
-  it('is looked for later each time that its shard turns out to be only slow', async () => {
+  it('is looked for later each time that its shard turns out to be only slow', { tags: ['long'] }, async () => {
     const lab = new PondShards()
     await lab.play()
     const old = lab.dials[0]?.link
@@ -291,7 +292,9 @@ describe('a room whose shard dies', () => {
   })
 })
 
-it('a slow connection does not count as silent: neither a long delay nor rare snapshots cause a stall', async () => {
+it('a slow connection does not count as silent: neither a long delay nor rare snapshots cause a stall', {
+  tags: ['long'],
+}, async () => {
   for (const path of [{ up: { delayMs: 300 }, down: { delayMs: 300 } }, { thinned: true }]) {
     const lab = new PondShards()
     const room = await lab.play({}, path)
@@ -340,6 +343,7 @@ describe('a room that moves to another shard', () => {
     ['datagrams', 2, false],
   ])(
     'keeps its player without a stall, a jump or a late input over %s, because the client connects to the new shard in advance',
+    { tags: ['long'] },
     async (_name, clockErrorMs, ordered) => {
       const { lab, room, press, presses } = await moves(true, clockErrorMs, ordered)
       expect(lab.b.waiting).toHaveLength(1)
@@ -441,7 +445,9 @@ describe('a room that moves to another shard', () => {
     expect(lab.a.players.map(({ applied }) => applied[0])).toContain(presses.made)
   })
 
-  it('stays where it is if the move is cancelled, and the client closes the link to the new shard', async () => {
+  it('stays where it is if the move is cancelled, and the client closes the link to the new shard', {
+    tags: ['long'],
+  }, async () => {
     for (const end of ['told', 'hung up'] as const) {
       const { lab, room } = await moves(true)
       if (end === 'told') lab.a.players[0]?.tell({ t: 'moving', url: '' })

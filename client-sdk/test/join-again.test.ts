@@ -67,7 +67,7 @@ describe('a page whose server was started again', () => {
   it.each([
     ['within the grace time', 5_000, 'RESUME_REFUSED'],
     ['a minute later', MINUTE_MS, 'CONNECTION_LOST'],
-  ])('%s gets back in as a new player, with the same options', async (_when, downMs, code) => {
+  ])('%s gets back in as a new player, with the same options', { tags: ['long'] }, async (_when, downMs, code) => {
     const lab = new Restarts({ graceMs: 15_000 })
     const room = await lab.play({ room: 'bay', options: { name: 'Ada' } })
     const codes: string[] = []
@@ -91,7 +91,7 @@ describe('a page whose server was started again', () => {
     expect(server.players).toHaveLength(1)
   })
 
-  it('stops trying after two minutes, and at once if the page cancels it', async () => {
+  it('stops trying after two minutes, and at once if the page cancels it', { tags: ['long'] }, async () => {
     const lab = new Restarts()
     const room = await lab.play()
     lab.stop()
@@ -115,7 +115,7 @@ describe('a page whose server was started again', () => {
     expect(lab.dials).toHaveLength(length)
   })
 
-  it('waits longer each time if the room ends whenever it has joined', async () => {
+  it('waits longer each time if the room ends whenever it has joined', { tags: ['long'] }, async () => {
     const lab = new Restarts()
     const playOn = (room: Room<Pond>) => void room.onClose(() => room.joinAgain().then(playOn))
     playOn(await lab.play())

@@ -240,7 +240,7 @@ describe('a room', () => {
     expect(Math.min(...known)).toBeGreaterThanOrEqual(0)
   })
 
-  it('gives access to the newest server state, whether it is drawn or not', async () => {
+  it('gives access to the newest server state, whether it is drawn or not', { tags: ['long'] }, async () => {
     const lab = new PondLab()
     const { room } = await lab.join({ sample: () => ({ move: { x: 1, y: 0 } }) })
     await lab.run(500)

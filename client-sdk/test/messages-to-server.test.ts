@@ -78,7 +78,7 @@ describe('messages to the server', () => {
     [240, 30],
     [20, 4_000],
   ] as const)
-    it(`of ${size} bytes keep the limits of older servers at ${tickRate} ticks a second`, () => {
+    it(`of ${size} bytes keep the limits of older servers at ${tickRate} ticks a second`, { tags: ['long'] }, () => {
       const messages = new MessagesToServer(tickRate, 0)
       const count = size > 1_000 ? 300 : 5_000
       for (let n = 0; n < count; n++) messages.keep(new Uint8Array(size))

@@ -160,7 +160,7 @@ describe('a lost link', () => {
     expect(said).toEqual(Array.from({ length: 300 }, (_, n) => `${n}`))
   })
 
-  it('loses no input and no press, and late inputs after it do not change the lead', async () => {
+  it('loses no input and no press, and late inputs after it do not change the lead', { tags: ['long'] }, async () => {
     for (const fate of ['ordered', 'datagrams'] as const) {
       const { lab, room, player, link, breakLink } = await resumable(always(fate))
       const { leadMs } = room.stats
@@ -213,7 +213,7 @@ describe('a silent link', () => {
     expect(closed).toEqual(['RESUME_REFUSED'])
   })
 
-  it('is kept if it works again before another one is open', async () => {
+  it('is kept if it works again before another one is open', { tags: ['long'] }, async () => {
     const { lab, room, link, states, dials } = await resumable(always('fails'))
     link.dead = true
     await lab.run(6_000)
@@ -281,7 +281,7 @@ describe('a client that is replaced', () => {
     expect({ closed, dials: dials.length }).toEqual({ closed: ['REPLACED'], dials: 0 })
   })
 
-  it('by its own newer link tries again if that link got no welcome', async () => {
+  it('by its own newer link tries again if that link got no welcome', { tags: ['long'] }, async () => {
     let welcomed = 0
     const lab = new PondLab({ graceMs: GRACE_MS })
     const { room, player, link, dials } = await lab.join({ fate: () => 'ordered' })

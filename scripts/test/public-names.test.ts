@@ -46,7 +46,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(root, { recursive: true }))
 
-it('the list has the values, types and public members of each public entry', () => {
+it('the list has the values, types and public members of each public entry', { tags: ['long'] }, () => {
   expect(read('public-names.txt').trim().split('\n').slice(4)).toEqual([
     '[tickmesh]',
     'type Code: full, no room',
@@ -96,14 +96,16 @@ it.each([
   ],
   ['tickmesh/server/cluster: the type Shard.port is new', 'tickmesh/cluster.ts', '{', '{ port: number;'],
   ['@tickmesh/shared/maps: the entry is new', 'shared/package.json', './internal', './maps'],
-] as const)('the check says "%s" until the list is updated', (message, file, from, to) => {
+] as const)('the check says "%s" until the list is updated', { tags: ['long'] }, (message, file, from, to) => {
   change(file, from, to)
   expect(publicNameProblems(root)).toEqual([expect.stringMatching(`${message}.*npm run names`)])
   expect(addPublicNames(root)).toEqual([])
   expect(publicNameProblems(root)).toEqual([])
 })
 
-it('a new member needs a mention or a mark, and neither `npm run names` nor a line in the list gets around that', () => {
+it('a new member needs a mention or a mark, and neither `npm run names` nor a line in the list gets around that', {
+  tags: ['long'],
+}, () => {
   const refusal = [expect.stringMatching(/^tickmesh: the type Room.kick is public, but no page mentions it.*@internal/)]
   change('tickmesh/room.ts', 'send', 'kick() {};\n/** @internal */\nmute() {}; send')
   expect(addPublicNames(root)).toEqual(refusal)

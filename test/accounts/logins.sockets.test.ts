@@ -38,7 +38,7 @@ async function mockIssuer() {
   return { issuer, paths }
 }
 
-it('a login by OIDC adopts the guest, whose lobby then cannot open the account', async () => {
+it('a login by OIDC adopts the guest, whose lobby then cannot open the account', { tags: ['long'] }, async () => {
   const { issuer, paths } = await mockIssuer()
   const { identity, visit, logged } = await served({ database: 'memory', lobby: true, logins: { ...OWN, issuer } })
   const hall = await visit({ guest })

@@ -43,7 +43,7 @@ async function play(kind: 'fixed' | 'hinge', rttMs: number, onJoin, measure) {
 }
 
 describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
-  it.each(['fixed', 'hinge'] as const)('a %s joint is closed on both screens', async (kind) => {
+  it.each(['fixed', 'hinge'] as const)('a %s joint is closed on both screens', { tags: ['long'] }, async (kind) => {
     const gaps: number[] = []
     const onJoin = (room, { seat }) => {
       const { id } = room.spawn('porter', { owner: seat, y: seat === 1 ? 0 : -1.5 })
@@ -58,7 +58,9 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
     expect(Math.max(...gaps)).toBeLessThan(0.01)
   })
 
-  it('a body with a parent touches nothing, stays on it, and flies on when it is thrown', async () => {
+  it('a body with a parent touches nothing, stays on it, and flies on when it is thrown', {
+    tags: ['long'],
+  }, async () => {
     const gaps: number[] = []
     const xs: number[] = []
     const onJoin = (room, { seat }) => {

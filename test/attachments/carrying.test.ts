@@ -198,7 +198,7 @@ it('a parentRef that some clients would lack is refused', () => {
   expect(() => defineGame({ id: 'a', input: {}, entities })).toThrow('pot.on is a parentRef that is ownerOnly')
 })
 
-it.each(Object.keys(WAYS))('children stay on their parents after: %s', async (way) => {
+it.each(Object.keys(WAYS))('children stay on their parents after: %s', { tags: ['long'] }, async (way) => {
   const first = trainGame()
   const yard = new Yard(way === 'upgrade' ? trainGame('two') : first, {}, { game: first, rules: {} })
   await yard.join('ann')

@@ -112,7 +112,7 @@ it('a rider is judged for each client as it draws it, and the recording replays'
   expect(await replayed()).toEqual(leads)
 })
 
-it("the seat's latest connection counts", async () => {
+it("the seat's latest connection counts", { tags: ['long'] }, async () => {
   const { lab, shoot } = recordedLab(ferryGame, ferryRules)
   const links: Link[] = []
   const tapClient = (link: Link) => {
@@ -138,20 +138,26 @@ it('a direct bot is judged in the past, where it sees riders', async () => {
   expect(Math.abs(bot.lead)).toBeLessThan(0.1)
 })
 
-it.each([false, true])('a kill cam shows a rider as its subject drew it (earlier client: %s)', async (isEarlier) => {
-  const { lab, room } = recordedLab(ferryGame, ferryRules)
-  await lab.join({ path, tapClient: asEarlier(() => isEarlier) })
-  const watcher = await lab.join({ path })
-  let off = Number.NaN
-  watcher.onFrame(({ monster }, { tick, viewTick }) => {
-    off = (monster.at(0)?.x ?? 0) - platformAt(ferry, (isEarlier ? viewTick : tick) / 60).x
-  })
-  room().players.get(2).watch(room().players.get(1))
-  await lab.run(1_500)
-  expect(Math.abs(off)).toBeLessThan(0.1)
-})
+it.each([false, true])(
+  'a kill cam shows a rider as its subject drew it (earlier client: %s)',
+  { tags: ['long'] },
+  async (isEarlier) => {
+    const { lab, room } = recordedLab(ferryGame, ferryRules)
+    await lab.join({ path, tapClient: asEarlier(() => isEarlier) })
+    const watcher = await lab.join({ path })
+    let off = Number.NaN
+    watcher.onFrame(({ monster }, { tick, viewTick }) => {
+      off = (monster.at(0)?.x ?? 0) - platformAt(ferry, (isEarlier ? viewTick : tick) / 60).x
+    })
+    room().players.get(2).watch(room().players.get(1))
+    await lab.run(1_500)
+    expect(Math.abs(off)).toBeLessThan(0.1)
+  },
+)
 
-it('a joined body is judged for each client as it draws it, and the recording replays', async () => {
+it('a joined body is judged for each client as it draws it, and the recording replays', {
+  tags: ['long'],
+}, async () => {
   const physics = physics2d({})
   const ball = (options) => physics.body({ shape: { kind: 'circle', radius: 0.3 }, turns: false, ...options })
   const joints = [{ kind: 'fixed', to: 'held', at: { x: 0, y: -4 }, atOther: { x: 0, y: 4 } }]

@@ -38,17 +38,21 @@ async function scouts() {
 }
 
 describe('a teammate that is visible only for its teamOnly field', () => {
-  it.each([false, true])('shows its children, except secret ones (hidden by `visible`: %s)', async (isSecret) => {
-    const { room, mate, seen } = await scouts()
-    mate.isSecret = isSecret
-    const bag = room.spawn('thing', { x: 300, parent: mate.id })
-    const tag = room.spawn('thing', { x: 300, parent: bag.id })
-    const bug = room.spawn('thing', { x: 300, parent: mate.id, isSecret: true })
-    const wire = room.spawn('thing', { x: 300, parent: bug.id })
-    expect(await seen(mate, bag, tag, bug, wire)).toEqual([true, true, true, false, false])
-    room.players.get(2).team = 2
-    expect(await seen(mate, bag, tag)).toEqual([false, false, false])
-  })
+  it.each([false, true])(
+    'shows its children, except secret ones (hidden by `visible`: %s)',
+    { tags: ['long'] },
+    async (isSecret) => {
+      const { room, mate, seen } = await scouts()
+      mate.isSecret = isSecret
+      const bag = room.spawn('thing', { x: 300, parent: mate.id })
+      const tag = room.spawn('thing', { x: 300, parent: bag.id })
+      const bug = room.spawn('thing', { x: 300, parent: mate.id, isSecret: true })
+      const wire = room.spawn('thing', { x: 300, parent: bug.id })
+      expect(await seen(mate, bag, tag, bug, wire)).toEqual([true, true, true, false, false])
+      room.players.get(2).team = 2
+      expect(await seen(mate, bag, tag)).toEqual([false, false, false])
+    },
+  )
 
   it.each([false, true])('reveals neither its parent nor its siblings (secret parent: %s)', async (isSecret) => {
     const { room, mate, seen } = await scouts()

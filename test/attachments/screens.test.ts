@@ -12,33 +12,37 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
     ['', {}, {}],
     [', with interest', {}, INTEREST],
     [", with predict: 'all'", { predict: 'all' }, {}],
-  ])('a pot on a passenger in a van is in its place in every frame%s', async (_, options, rules) => {
-    const kitchen = new Kitchen(kitchenGame(options), rules)
-    const { lab } = kitchen
-    const [ann, bob, cat] = [await kitchen.join(rttMs), await kitchen.join(rttMs), await kitchen.join(rttMs)]
-    const spectator = await kitchen.join(rttMs, { spectateMs: 0 })
-    bob.room.press('grab')
-    for (bob.move.x of [1, -1, 0]) await lab.run(300)
-    ann.room.press('drive')
-    bob.room.press('ride')
-    for (const [x, y] of [
-      [1, 0],
-      [0.7, 0.7],
-      [-1, 0],
-      [0, 0],
-    ]) {
-      Object.assign(ann.move, { x, y })
-      await lab.run(500)
-    }
-    for (const { frames } of [ann, bob, cat, spectator]) {
-      expect(gapsOf(frames).length).toBeGreaterThan(300)
-      expect(Math.max(...gapsOf(frames))).toBeLessThan(0.01)
-      expect(Math.max(...frames.map(({ van }) => van[0]?.x ?? 0))).toBeGreaterThan(5)
-    }
-    expect(kitchen.findings).toEqual([])
-  })
+  ])(
+    'a pot on a passenger in a van is in its place in every frame%s',
+    { tags: ['long'] },
+    async (_, options, rules) => {
+      const kitchen = new Kitchen(kitchenGame(options), rules)
+      const { lab } = kitchen
+      const [ann, bob, cat] = [await kitchen.join(rttMs), await kitchen.join(rttMs), await kitchen.join(rttMs)]
+      const spectator = await kitchen.join(rttMs, { spectateMs: 0 })
+      bob.room.press('grab')
+      for (bob.move.x of [1, -1, 0]) await lab.run(300)
+      ann.room.press('drive')
+      bob.room.press('ride')
+      for (const [x, y] of [
+        [1, 0],
+        [0.7, 0.7],
+        [-1, 0],
+        [0, 0],
+      ]) {
+        Object.assign(ann.move, { x, y })
+        await lab.run(500)
+      }
+      for (const { frames } of [ann, bob, cat, spectator]) {
+        expect(gapsOf(frames).length).toBeGreaterThan(300)
+        expect(Math.max(...gapsOf(frames))).toBeLessThan(0.01)
+        expect(Math.max(...frames.map(({ van }) => van[0]?.x ?? 0))).toBeGreaterThan(5)
+      }
+      expect(kitchen.findings).toEqual([])
+    },
+  )
 
-  it('a grab and a throw show in the next frame, and the pot never moves backwards', async () => {
+  it('a grab and a throw show in the next frame, and the pot never moves backwards', { tags: ['long'] }, async () => {
     const kitchen = new Kitchen()
     const { room, move, frames } = await kitchen.join(rttMs)
     move.x = 1
@@ -56,7 +60,9 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
     expect(frames.at(-1)?.pot[0].x).toBe(kitchen.room.world.pot.at(0).x)
   })
 
-  it('a driver steers a van that it does not own without delay, and the van stays when it leaves', async () => {
+  it('a driver steers a van that it does not own without delay, and the van stays when it leaves', {
+    tags: ['long'],
+  }, async () => {
     const kitchen = new Kitchen()
     const [ann] = [await kitchen.join(rttMs), await kitchen.join(rttMs)]
     ann.room.press('drive')
@@ -75,7 +81,7 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
     expect([...kitchen.room.world.van].map(({ owner }) => owner)).toEqual([0])
   })
 
-  it('of two players who grab at once, one gets the pot, and both screens agree', async () => {
+  it('of two players who grab at once, one gets the pot, and both screens agree', { tags: ['long'] }, async () => {
     const kitchen = new Kitchen()
     const players = [await kitchen.join(rttMs), await kitchen.join(rttMs)]
     for (const [n, { room, move }] of players.entries()) {
@@ -93,7 +99,7 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
     }
   })
 
-  it('shots from and at a passenger are judged where the shooter drew it', async () => {
+  it('shots from and at a passenger are judged where the shooter drew it', { tags: ['long'] }, async () => {
     const shots = []
     const kitchen = new Kitchen(kitchenGame({}, (shot) => shots.push(shot)))
     const [ann, bob] = [await kitchen.join(rttMs), await kitchen.join(rttMs)]
@@ -110,7 +116,7 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
     expect(shots[1].hit).toBe(drawn.id)
   })
 
-  it('an entity that a step gives away goes on without a parentRef, too', async () => {
+  it('an entity that a step gives away goes on without a parentRef, too', { tags: ['long'] }, async () => {
     const place = fixed(-100, 100, 1 / 1024)
     const game = defineGame({
       id: 'bowling',
@@ -141,7 +147,7 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
   })
 })
 
-it('a passenger that leaves a moving van slides to its own time', async () => {
+it('a passenger that leaves a moving van slides to its own time', { tags: ['long'] }, async () => {
   const kitchen = new Kitchen()
   const { room, frames } = await kitchen.join(200)
   kitchen.room.world.van.at(0).cruise = 10
@@ -180,7 +186,7 @@ it('a hazard that `predict` names is drawn where the server judges it', async ()
   expect(Math.abs(gaps[0])).toBeLessThan(10 / 60)
 })
 
-it('a room with a parked passenger goes idle, and wakes when the rules move the van', async () => {
+it('a room with a parked passenger goes idle, and wakes when the rules move the van', { tags: ['long'] }, async () => {
   const kitchen = new Kitchen()
   const { room, frames } = await kitchen.join(60)
   for (const name of ['grab', 'ride']) room.press(name)
@@ -220,7 +226,7 @@ it.each([
   expect([Math.max(...gaps) < 0.01, said]).toEqual([isInside, remedies])
 })
 
-it('a kill cam shows a passenger in the van that the watched player drives', async () => {
+it('a kill cam shows a passenger in the van that the watched player drives', { tags: ['long'] }, async () => {
   const kitchen = new Kitchen(kitchenGame({ watch: watchable() }))
   const [ann, bob, cat] = [await kitchen.join(200), await kitchen.join(20), await kitchen.join(20)]
   ann.room.press('drive')

@@ -24,11 +24,15 @@ async function fullFramesAfter(ticksAfterSnapshot: number, played = BATTERY) {
   return match.players.map(({ stats }) => stats.eventTicksUntold > 0)
 }
 
-it.each([0, 1])('a client gets only changes if the owner dies %d ticks after a snapshot', async (ticks) => {
-  expect(await fullFramesAfter(ticks)).toEqual([false, false, false, false])
-})
+it.each([0, 1])(
+  'a client gets only changes if the owner dies %d ticks after a snapshot',
+  { tags: ['long'] },
+  async (ticks) => {
+    expect(await fullFramesAfter(ticks)).toEqual([false, false, false, false])
+  },
+)
 
-it('a client gets a full frame if it sees only a part of the world', async () => {
+it('a client gets a full frame if it sees only a part of the world', { tags: ['long'] }, async () => {
   const rules = { ...BATTERY.rules, interest: { visible: () => true } }
   expect(await fullFramesAfter(0, { ...BATTERY, rules })).toEqual([true, true, true, true])
 })
@@ -74,7 +78,7 @@ describe('a player gets each event once', () => {
     return { cluster, expectAll }
   }
 
-  it('through planned moves', async () => {
+  it('through planned moves', { tags: ['long'] }, async () => {
     const { cluster, expectAll } = await listening(1000 / 60)
     for (let n = 0; n < 2; n++) {
       expect(await cluster.move()).toBe('moved')
@@ -90,7 +94,7 @@ describe('a player gets each event once', () => {
     await expectAll()
   })
 
-  it.each([20, 150])('if a resting room is taken over %d ms before a timer is due', async (ms) => {
+  it.each([20, 150])('if a resting room is taken over %d ms before a timer is due', { tags: ['long'] }, async (ms) => {
     const { cluster, expectAll } = await listening(2_000)
     const room = cluster.owner.server.host.runner.roomNamed('main')
     await cluster.run((room?.time.dueMs(240) ?? 0) - cluster.owner.nowMs - ms)

@@ -26,7 +26,7 @@ async function shopping(more: (sleep: (ms: number) => Promise<void>) => Rules<Sh
   return { cluster, room, calls, ask, coins }
 }
 
-it('overlapping requests are all answered, and applied once, through three moves', async () => {
+it('overlapping requests are all answered, and applied once, through three moves', { tags: ['long'] }, async () => {
   const { cluster, calls, ask, coins } = await shopping()
   const asked: Promise<unknown>[] = []
   let isAsking = true
@@ -43,7 +43,7 @@ it('overlapping requests are all answered, and applied once, through three moves
   expect([calls.buy, coins()]).toEqual([asked.length, 1_000 - asked.length])
 })
 
-it('a move waits for a slow request, while requests that need no waiting go on', async () => {
+it('a move waits for a slow request, while requests that need no waiting go on', { tags: ['long'] }, async () => {
   const { cluster, room, ask, coins } = await shopping()
   await cluster.until(room.request('ring'))
   const asked = ask(3_000)
@@ -57,7 +57,9 @@ it('a move waits for a slow request, while requests that need no waiting go on',
   expect([coins(), room.stats.moves]).toEqual([999, 1])
 })
 
-it('a move waits five seconds at most, and the page then learns at once that no answer comes', async () => {
+it('a move waits five seconds at most, and the page then learns at once that no answer comes', {
+  tags: ['long'],
+}, async () => {
   const { cluster, calls, ask, coins } = await shopping()
   const asked = ask(9_000)
   await cluster.run(100)
@@ -83,7 +85,7 @@ it('a drain that has little time does not wait for long', async () => {
   expect(cluster.nowMs - fromMs).toBeLessThan(1_500)
 })
 
-it('requests that were left to the next shard run here if the move is called off', async () => {
+it('requests that were left to the next shard run here if the move is called off', { tags: ['long'] }, async () => {
   const { cluster, ask } = await shopping()
   const asked = [ask(3_000)]
   await cluster.run(100)
@@ -95,7 +97,7 @@ it('requests that were left to the next shard run here if the move is called off
   expect(await cluster.until(Promise.all([moved, ...asked]))).toEqual(['aborted', { coins: 999 }, { coins: 998 }])
 })
 
-it('a move waits for an async timer, but not for an onTick that never leaves a gap', async () => {
+it('a move waits for an async timer, but not for an onTick that never leaves a gap', { tags: ['long'] }, async () => {
   const { cluster, coins } = await shopping((sleep) => ({
     onCreate: (room) => void room.schedule('tax', 1_000),
     onTick: ({ players }) => (players.size > 0 ? sleep(100) : undefined),
@@ -112,7 +114,7 @@ it('a move waits for an async timer, but not for an onTick that never leaves a g
   expect(cluster.nowMs - fromMs).toBeLessThan(2_500)
 })
 
-it('an upgrade waits for a request', async () => {
+it('an upgrade waits for a request', { tags: ['long'] }, async () => {
   const { cluster, ask, coins } = await shopping(undefined, makeShop('next'))
   const asked = ask(3_000)
   await cluster.run(100)

@@ -61,7 +61,7 @@ describe('a resting room', () => {
   it.each([
     ['the takeover takes long', 0, 6_000],
     ["the new owner's clock is far ahead", 60_000, 100],
-  ])('skips no timer if %s', async (_case, clockErrorMs, afterMs) => {
+  ])('skips no timer if %s', { tags: ['long'] }, async (_case, clockErrorMs, afterMs) => {
     const match = await resting(clockErrorMs)
     await match.fail(afterMs)
     expect(match.room?.tick).toBe(BELL_TICK - 1)
@@ -71,6 +71,7 @@ describe('a resting room', () => {
 
   it.each([100, 700, 1_500])(
     'loses no press that is made as its owner dies, if the takeover takes %i ms',
+    { tags: ['long'] },
     async (ms) => {
       const match = await resting()
       match.players[0]?.press('tap')

@@ -39,6 +39,7 @@ async function start(rttMs: number) {
 
 it.each(chosenRows([10, 200], (rttMs) => rttMs === 200))(
   'a planned move makes no grouped input late, with a round trip of %i ms',
+  { tags: ['long'] },
   async (rttMs) => {
     const { match, second } = await start(rttMs)
     const before = match.players.map(({ stats: { lateInputs, ownCorrections } }) => ({ lateInputs, ownCorrections }))

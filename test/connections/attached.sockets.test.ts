@@ -39,23 +39,27 @@ async function greetingAt(url: string): Promise<string> {
   return String(reason)
 }
 
-it.each(['before', 'after'])('an app keeps the WebSockets that it adds %s, and outlives the game', async (when) => {
-  const { http, get, ws } = await listen()
-  if (when === 'before') greet(http)
-  const server = await attach(http)
-  if (when === 'after') greet(http)
-  expect(http.listenerCount('upgrade')).toBe(1)
-  const room = await join(duel, server.url)
-  const ended = new Promise((resolve) => room.onClose(({ code }) => resolve(code)))
-  expect([await greetingAt(ws), await greetingAt(`${ws}/chat`)]).toEqual(['app /', 'app /chat'])
-  for (const path of ['/metrics', '/healthz', '/dashboard', '/rtc', '/api/origin', '/tickmesh/other'])
-    expect(await get(path)).toBe(`app ${path} `)
-  expect(await get('/tickmesh/readyz')).toBe('ready\n')
-  await server.drain({ timeoutMs: 0 })
-  expect(await ended).toBe('SERVER_STOPPING')
-  expect(await get('/tickmesh/readyz')).toBe('app /tickmesh/readyz ')
-  expect(await greetingAt(`${ws}/tickmesh`)).toBe('app /tickmesh')
-})
+it.each(['before', 'after'])(
+  'an app keeps the WebSockets that it adds %s, and outlives the game',
+  { tags: ['long'] },
+  async (when) => {
+    const { http, get, ws } = await listen()
+    if (when === 'before') greet(http)
+    const server = await attach(http)
+    if (when === 'after') greet(http)
+    expect(http.listenerCount('upgrade')).toBe(1)
+    const room = await join(duel, server.url)
+    const ended = new Promise((resolve) => room.onClose(({ code }) => resolve(code)))
+    expect([await greetingAt(ws), await greetingAt(`${ws}/chat`)]).toEqual(['app /', 'app /chat'])
+    for (const path of ['/metrics', '/healthz', '/dashboard', '/rtc', '/api/origin', '/tickmesh/other'])
+      expect(await get(path)).toBe(`app ${path} `)
+    expect(await get('/tickmesh/readyz')).toBe('ready\n')
+    await server.drain({ timeoutMs: 0 })
+    expect(await ended).toBe('SERVER_STOPPING')
+    expect(await get('/tickmesh/readyz')).toBe('app /tickmesh/readyz ')
+    expect(await greetingAt(`${ws}/tickmesh`)).toBe('app /tickmesh')
+  },
+)
 
 it.each(['http', 'https'])('an %s app without WebSockets gets a request with Upgrade as a plain one', async (kind) => {
   const pem = (name: string) => readFileSync(new URL(`../../server/test/transport/test-${name}.pem`, import.meta.url))

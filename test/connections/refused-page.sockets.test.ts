@@ -77,7 +77,7 @@ describe.each(['ws', 'uWebSockets.js'] as const)('a server on %s', (transport) =
     await first.leave()
   })
 
-  it('says so to a player whom another server has sent to it', async () => {
+  it('says so to a player whom another server has sent to it', { tags: ['long'] }, async () => {
     const url = await start({ maxConnections: 0 })
     const other = new WebSocketServer({ host: '127.0.0.1', port: 0 })
     await new Promise((resolve) => other.once('listening', resolve))

@@ -104,26 +104,30 @@ describe("with link: 'auto'", () => {
     { groupsTicks: true },
     { graceMs: 0 },
     { hasStandby: true },
-  ])('the switch to WebRTC loses no input, event or message, and the game does not notice it: %o', async (setup) => {
-    const { lab, room, told, shots } = await play(setup)
-    const ticks: number[] = []
-    const said: number[] = []
-    room.onEvent('ticked', ({ n }) => ticks.push(n))
-    room.onMessage('said', ({ n }) => said.push(n))
-    const { link, lateInputs, ownCorrections, starvedFrames } = room.stats
-    expect(link).toBe('websocket')
-    const sent = Array.from({ length: 40 }, (_, n) => n)
-    for (const n of sent) {
-      room.press('fire')
-      room.send('say', { n })
-      await lab.run(55)
-    }
-    await lab.run(1_000)
-    expect(room.stats).toMatchObject({ link: 'webrtc', reconnects: 0, lateInputs, ownCorrections, starvedFrames })
-    expect({ told, said, shots: shots() }).toEqual({ told: [], said: sent, shots: sent.length })
-    expect(ticks.length).toBeGreaterThan(150)
-    expect(ticks).toEqual(ticks.map((_, n) => (ticks[0] ?? 0) + n))
-  })
+  ])(
+    'the switch to WebRTC loses no input, event or message, and the game does not notice it: %o',
+    { tags: ['long'] },
+    async (setup) => {
+      const { lab, room, told, shots } = await play(setup)
+      const ticks: number[] = []
+      const said: number[] = []
+      room.onEvent('ticked', ({ n }) => ticks.push(n))
+      room.onMessage('said', ({ n }) => said.push(n))
+      const { link, lateInputs, ownCorrections, starvedFrames } = room.stats
+      expect(link).toBe('websocket')
+      const sent = Array.from({ length: 40 }, (_, n) => n)
+      for (const n of sent) {
+        room.press('fire')
+        room.send('say', { n })
+        await lab.run(55)
+      }
+      await lab.run(1_000)
+      expect(room.stats).toMatchObject({ link: 'webrtc', reconnects: 0, lateInputs, ownCorrections, starvedFrames })
+      expect({ told, said, shots: shots() }).toEqual({ told: [], said: sent, shots: sent.length })
+      expect(ticks.length).toBeGreaterThan(150)
+      expect(ticks).toEqual(ticks.map((_, n) => (ticks[0] ?? 0) + n))
+    },
+  )
 
   it('an idle player switches, too', async () => {
     const { lab, room, told, shots } = await play({ isIdle: true })
@@ -134,7 +138,9 @@ describe("with link: 'auto'", () => {
     expect({ told, shots: shots() }).toEqual({ told: [], shots: 1 })
   })
 
-  it('a client falls back to a WebSocket when UDP stops, and returns when it passes again', async () => {
+  it('a client falls back to a WebSocket when UDP stops, and returns when it passes again', {
+    tags: ['long'],
+  }, async () => {
     const { lab, room, net } = await play()
     await lab.run(2_000)
     expect(room.stats.link).toBe('webrtc')
@@ -151,15 +157,19 @@ describe("with link: 'auto'", () => {
     ['hasUdp', 10],
     ['hasUdp', 50],
     ['hasUdpDown', 10],
-  ] as const)('a player keeps its seat if %s turns false %i ms into the switch', async (path, afterMs) => {
-    const { lab, room, net, shots } = await play()
-    await lab.run(100 + 6 * 80 + afterMs)
-    net[path] = false
-    await lab.run(2_000)
-    room.press('fire')
-    await lab.run(500)
-    expect({ link: room.stats.link, shots: shots() }).toEqual({ link: 'websocket', shots: 1 })
-  })
+  ] as const)(
+    'a player keeps its seat if %s turns false %i ms into the switch',
+    { tags: ['long'] },
+    async (path, afterMs) => {
+      const { lab, room, net, shots } = await play()
+      await lab.run(100 + 6 * 80 + afterMs)
+      net[path] = false
+      await lab.run(2_000)
+      room.press('fire')
+      await lab.run(500)
+      expect({ link: room.stats.link, shots: shots() }).toEqual({ link: 'websocket', shots: 1 })
+    },
+  )
 
   it('a player is back within 3 s if both connections die during the switch', async () => {
     const { lab, room, net } = await play()
@@ -188,7 +198,7 @@ describe('a client on WebRTC, in a room with a standby', () => {
     expect(net.standbyDials).toBe(1)
   })
 
-  it('keeps its connection through short stalls, and dials only at the first', async () => {
+  it('keeps its connection through short stalls, and dials only at the first', { tags: ['long'] }, async () => {
     const { lab, room, net, told } = await play({ hasStandby: true })
     for (let n = 0; n < 4; n++) {
       await lab.run(2_500)
@@ -199,13 +209,17 @@ describe('a client on WebRTC, in a room with a standby', () => {
     expect({ told, dials: net.standbyDials }).toEqual({ told: [], dials: 1 })
   })
 
-  it.each([20, 80])('falls back within 1.5 s when UDP stops, at a round trip of %i ms', async (rttMs) => {
-    const { lab, room, net } = await play({ hasStandby: true, rttMs })
-    await lab.run(2_000)
-    net.hasUdp = false
-    await lab.run(1_500)
-    expect(room.stats.link).toBe('websocket')
-  })
+  it.each([20, 80])(
+    'falls back within 1.5 s when UDP stops, at a round trip of %i ms',
+    { tags: ['long'] },
+    async (rttMs) => {
+      const { lab, room, net } = await play({ hasStandby: true, rttMs })
+      await lab.run(2_000)
+      net.hasUdp = false
+      await lab.run(1_500)
+      expect(room.stats.link).toBe('websocket')
+    },
+  )
 
   it('does not dial while it is idle, or when it wakes', async () => {
     const { lab, room, net } = await play({ hasStandby: true, isIdle: true, rttMs: 250 })
@@ -229,7 +243,7 @@ describe('a silent WebSocket', () => {
     expect(shots()).toBe(1)
   })
 
-  it.each([1_200, 3_000])('that only stalls for %i ms stays in use', async (stallMs) => {
+  it.each([1_200, 3_000])('that only stalls for %i ms stays in use', { tags: ['long'] }, async (stallMs) => {
     const { lab, room, net, told } = await play({ link: 'websocket' })
     net.stalledUntilMs = lab.scheduler.now() + stallMs
     await lab.run(6_000)

@@ -12,7 +12,7 @@ import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 let server: Server<Duel> | undefined
 afterEach(() => server?.close())
 
-it('a match runs over WebRTC, and ends with the reason that the server gives', async () => {
+it('a match runs over WebRTC, and ends with the reason that the server gives', { tags: ['long'] }, async () => {
   server = await serve(duel, duelRules, { host: '127.0.0.1', log: () => {}, webrtc: true })
   const room = await join(duel, server.url, { link: 'auto' })
   const ended = new Promise((resolve) => room.onClose(({ code }) => resolve(code)))

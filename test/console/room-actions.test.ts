@@ -255,7 +255,7 @@ describe('a notice', () => {
     expect([ann.notices, bob.notices, late.notices]).toEqual([both, both, []])
   })
 
-  it('that is taken back while a page has no link goes when the page is back', async () => {
+  it('that is taken back while a page has no link goes when the page is back', { tags: ['long'] }, async () => {
     const { lab, net, join, act, idOf } = start()
     const links: Link[] = []
     const tapServer = (link: Link) => links[links.push(link) - 1]
@@ -303,21 +303,25 @@ it.each(['plays', 'is paused', 'has lost its link'])('a kicked page that %s lear
   expect([...room().forRules.players.keys()]).toEqual([2])
 })
 
-it.each(['runs', 'is paused'])('a closed room that %s is saved, and no standby brings it back', async (how) => {
-  const yard = new Yard()
-  const { client, player } = await yard.join('ann')
-  const { owner, room } = yard
-  if (how === 'is paused') runOn(owner.server.host, 'room.pause')
-  room.spawn('box', { size: 7 })
-  yardPurse.change(player, (data) => void Object.assign(data, { gold: 5 }))
-  runOn(owner.server.host, 'room.close', { reason: 'Maintenance.' })
-  expect(() => runOn(owner.server.host, 'room.close')).toThrow('closing already')
-  yard.rig.run(1_000)
-  expect(client.closed).toEqual({ code: 'ROOM_CLOSED', message: 'Maintenance.' })
-  yard.rig.stop(owner)
-  yard.rig.run(8_000)
-  expect(yard.rig.shards.filter((shard) => shard.server.host.runner.rooms.size > 0)).toEqual([])
-  yard.open(1)
-  const again = await yard.join('ann')
-  expect([yardPurse.of(again.player), [...yard.room.world.box][0]?.size]).toEqual([{ gold: 5 }, 7])
-})
+it.each(['runs', 'is paused'])(
+  'a closed room that %s is saved, and no standby brings it back',
+  { tags: ['long'] },
+  async (how) => {
+    const yard = new Yard()
+    const { client, player } = await yard.join('ann')
+    const { owner, room } = yard
+    if (how === 'is paused') runOn(owner.server.host, 'room.pause')
+    room.spawn('box', { size: 7 })
+    yardPurse.change(player, (data) => void Object.assign(data, { gold: 5 }))
+    runOn(owner.server.host, 'room.close', { reason: 'Maintenance.' })
+    expect(() => runOn(owner.server.host, 'room.close')).toThrow('closing already')
+    yard.rig.run(1_000)
+    expect(client.closed).toEqual({ code: 'ROOM_CLOSED', message: 'Maintenance.' })
+    yard.rig.stop(owner)
+    yard.rig.run(8_000)
+    expect(yard.rig.shards.filter((shard) => shard.server.host.runner.rooms.size > 0)).toEqual([])
+    yard.open(1)
+    const again = await yard.join('ann')
+    expect([yardPurse.of(again.player), [...yard.room.world.box][0]?.size]).toEqual([{ gold: 5 }, 7])
+  },
+)

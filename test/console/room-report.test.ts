@@ -208,7 +208,7 @@ describe('the report of a room', () => {
     expect(await play(true)).toEqual(await play(false))
   })
 
-  it('stays small for a large room, and reaches every entity by pages', async () => {
+  it('stays small for a large room, and reaches every entity by pages', { tags: ['long'] }, async () => {
     const onCreate = (room) => {
       for (let n = 0; n < 3_000; n++) room.spawn('ant', { x: n % 100 })
       room.spawn('queen')

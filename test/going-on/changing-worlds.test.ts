@@ -140,7 +140,7 @@ const SMALLER = [
 ]
 
 describe.each(SMALLER)('a version that cannot hold %s (%#)', (what, changes) => {
-  it('sets that aside, and the version before gets it back', () => {
+  it('sets that aside, and the version before gets it back', { tags: ['long'] }, () => {
     const next = changed(changes)
     expect(cutsOf(next)).toEqual([`${what} aside`])
     const after = through(SAVED, next)

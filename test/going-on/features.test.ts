@@ -116,7 +116,9 @@ it('each feature of a room has a case here', () => {
   expect(Object.keys(FEATURES)).toEqual(readdirSync(folder).filter((name) => !name.includes('.')))
 })
 
-it('all features work after the room was idle, has migrated and has failed over, and end with it', async () => {
+it('all features work after the room was idle, has migrated and has failed over, and end with it', {
+  tags: ['long'],
+}, async () => {
   const match = await openMatch()
   const { cluster, core } = match
   await cluster.run(8_000)

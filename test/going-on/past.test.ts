@@ -58,7 +58,9 @@ async function checked(clip: PastClip, game) {
 }
 
 describe('the past of a room', () => {
-  it('shows each of the last 30 s as it was, in any order, however long the match goes on', async () => {
+  it('shows each of the last 30 s as it was, in any order, however long the match goes on', {
+    tags: ['long'],
+  }, async () => {
     const { lab, join, core } = dots(2)
     await join()
     const past = pastOf(core().backup)
@@ -120,7 +122,7 @@ describe('the past of a room', () => {
   it.each([
     [100_000, 'memory'],
     [100, 'too-large'],
-  ])('with %i bytes, stays within them and says "%s"', async (mostBytes, shorter) => {
+  ])('with %i bytes, stays within them and says "%s"', { tags: ['long'] }, async (mostBytes, shorter) => {
     const keepLess = (backup) => {
       backup.parts.features.add(new RoomPast(backup.parts, mostBytes))
       keepPast(backup)
@@ -139,7 +141,7 @@ describe('the past of a room', () => {
     expect(await clip.at(clip.lastTick, atOnce, intsOf)).toEqual([...core().match.sim.world.ints])
   })
 
-  it('without the option, is kept only while a console looks, and clips end', async () => {
+  it('without the option, is kept only while a console looks, and clips end', { tags: ['long'] }, async () => {
     const { lab, join, core } = dots(1, { keepPast: undefined })
     await join()
     await lab.run(1_000)
@@ -200,34 +202,38 @@ describe('the past of a room', () => {
 
 describe('shots in the past', () => {
   const interest = { visible: () => true }
-  it.each([{}, { interest }])('have what the step saw, and where the target was, with %j', async (rules) => {
-    const judged = new Map<string, unknown>()
-    const game = makeDuel((shooter, predicting, seen, hit) => {
-      const other = [...seen].find(({ id }) => id !== shooter.id)
-      if (predicting || other === undefined) return
-      const { match } = core()
-      const real = match.history.find(match.tick - 1)
-      const { offset, field } = game.entities[0].fields[0]
-      const x = real[offset + (other.id < shooter.id ? 0 : 1)] * field.step
-      judged.set(`${match.tick} ${shooter.id}`, { seen: [other.x, other.y, 0], x, isHit: hit === other.id })
-    })
-    const { lab, join, core } = open(game, { ...duelRules, ...rules }, { development: true, syncTest: true })
-    await join({ path: { rttMs: 120 }, sample: () => ({ aim: 0 }), displayHz: 60 }).then(async (ann) => {
-      await join({ sample: pilot(3, { fire: 0, rocket: 0 }).sample })
-      for (let n = 0; n < 12; n++) await lab.run(150).then(() => ann.press('fire'))
-    })
-    await lab.run(300)
-    const { shots } = pastOf(core().backup).hold()
-    const noted = shots.map(({ tick, by, targets: [{ seen, real, hit }] }) => [
-      `${tick} ${by.id}`,
-      { seen, x: real[0], isHit: hit !== undefined },
-    ])
-    expect(noted).toEqual([...judged])
-    expect(noted).toHaveLength(12)
-    expect(shots.some(({ targets: [{ seen, real }] }) => Math.abs(seen[0] - real[0]) > 5)).toBe(true)
-    expect(shots[5].tick - shots[5].seenTick).toBeGreaterThan(7)
-    expect(shots[5].queries).toMatchObject([{ direction: [1, 0, 0] }])
-  })
+  it.each([{}, { interest }])(
+    'have what the step saw, and where the target was, with %j',
+    { tags: ['long'] },
+    async (rules) => {
+      const judged = new Map<string, unknown>()
+      const game = makeDuel((shooter, predicting, seen, hit) => {
+        const other = [...seen].find(({ id }) => id !== shooter.id)
+        if (predicting || other === undefined) return
+        const { match } = core()
+        const real = match.history.find(match.tick - 1)
+        const { offset, field } = game.entities[0].fields[0]
+        const x = real[offset + (other.id < shooter.id ? 0 : 1)] * field.step
+        judged.set(`${match.tick} ${shooter.id}`, { seen: [other.x, other.y, 0], x, isHit: hit === other.id })
+      })
+      const { lab, join, core } = open(game, { ...duelRules, ...rules }, { development: true, syncTest: true })
+      await join({ path: { rttMs: 120 }, sample: () => ({ aim: 0 }), displayHz: 60 }).then(async (ann) => {
+        await join({ sample: pilot(3, { fire: 0, rocket: 0 }).sample })
+        for (let n = 0; n < 12; n++) await lab.run(150).then(() => ann.press('fire'))
+      })
+      await lab.run(300)
+      const { shots } = pastOf(core().backup).hold()
+      const noted = shots.map(({ tick, by, targets: [{ seen, real, hit }] }) => [
+        `${tick} ${by.id}`,
+        { seen, x: real[0], isHit: hit !== undefined },
+      ])
+      expect(noted).toEqual([...judged])
+      expect(noted).toHaveLength(12)
+      expect(shots.some(({ targets: [{ seen, real }] }) => Math.abs(seen[0] - real[0]) > 5)).toBe(true)
+      expect(shots[5].tick - shots[5].seenTick).toBeGreaterThan(7)
+      expect(shots[5].queries).toMatchObject([{ direction: [1, 0, 0] }])
+    },
+  )
 
   const looks = {
     'finds a new entity in a circle': (seen, me) => seen.within(me.x, me.y, me.reach, () => {}),

@@ -167,6 +167,7 @@ describe.each(ALL_WAYS)('by %s', (way) => {
   // A room that ends is what goes to sleep.
   it.each(chosenRows(names, isChosen).filter((name) => name !== 'CLOSING' || way !== 'waking'))(
     '%s goes on as long as it lasts',
+    { tags: ['long'] },
     async (name) => {
       const { yard, check, before } = await goOn(way, CASES[name])
       expect(yard.core).not.toBe(before)
@@ -177,27 +178,31 @@ describe.each(ALL_WAYS)('by %s', (way) => {
   it.each([
     ['timer', 'TIMERS', { timers: { chime() {} } }, 'no rules.timers.ring any more'],
     ['effect', 'EFFECTS', { effects: { mail() {} } }, 'no rules.effects.post any more'],
-  ] as const)('rules that lack the function of a running %s never lose it', async (_, name, changes, why) => {
-    const { yard, before } = await goOn(way, CASES[name], WAYS[way].game, changes)
-    if (way === 'upgrade' || way === 'waking')
-      return expect(yard.log).toMatch(/set aside.*1 × (timers.ring|effects.post)|3 × timers.ring/)
-    const core = yard.owner?.server.host.runner.roomNamed('main')
-    expect(core === undefined || core === before || core.match.tick === 0).toBe(true)
-    expect(yard.log).toContain(why)
-  })
+  ] as const)(
+    'rules that lack the function of a running %s never lose it',
+    { tags: ['long'] },
+    async (_, name, changes, why) => {
+      const { yard, before } = await goOn(way, CASES[name], WAYS[way].game, changes)
+      if (way === 'upgrade' || way === 'waking')
+        return expect(yard.log).toMatch(/set aside.*1 × (timers.ring|effects.post)|3 × timers.ring/)
+      const core = yard.owner?.server.host.runner.roomNamed('main')
+      expect(core === undefined || core === before || core.match.tick === 0).toBe(true)
+      expect(yard.log).toContain(why)
+    },
+  )
 })
 
 describe.each(['upgrade', 'restart'] as const)('a release that adds the first teamOnly field, by %s', (way) => {
   const game = yardGame({ build: 'two', hasTeams: true })
 
-  it('keeps the teams, and tells them to steps and pages', async () => {
+  it('keeps the teams, and tells them to steps and pages', { tags: ['long'] }, async () => {
     const { yard, check } = await goOn(way, CASES.TEAMS, game)
     await check(true)
     const { game: compiled, ints } = yard.core.match.sim.world
     expect(compiled.teams?.of(ints, 2)).toBe(7)
   })
 
-  it('is refused if the rules have kept a text in player.team', async () => {
+  it('is refused if the rules have kept a text in player.team', { tags: ['long'] }, async () => {
     const give: Case = async (yard) => {
       Object.assign((await yard.join('bob')).player, { team: 'red' })
       return () => {}
@@ -224,30 +229,38 @@ describe('the Timer of a named timer', () => {
     return { yard, timer }
   }
 
-  it.each(['moved away and back', 'slept'])('stops it after the room has %s, and no other timer', async (how) => {
-    const { yard, timer } = await ringing()
-    if (how === 'slept') {
-      yard.sleep()
-      yard.open()
-      await yard.join('ann')
-    } else {
-      yard.move()
-      yard.rig.run(1_000)
-      yard.move(yard.rig.shards[0])
-    }
-    yard.room.schedule('ring', 5_000, 'new')
-    timer.cancel()
-    timer.cancel()
-    yard.rig.run(7_000)
-    expect(yard.calls).toEqual(['ring new'])
-  })
+  it.each(['moved away and back', 'slept'])(
+    'stops it after the room has %s, and no other timer',
+    { tags: ['long'] },
+    async (how) => {
+      const { yard, timer } = await ringing()
+      if (how === 'slept') {
+        yard.sleep()
+        yard.open()
+        await yard.join('ann')
+      } else {
+        yard.move()
+        yard.rig.run(1_000)
+        yard.move(yard.rig.shards[0])
+      }
+      yard.room.schedule('ring', 5_000, 'new')
+      timer.cancel()
+      timer.cancel()
+      yard.rig.run(7_000)
+      expect(yard.calls).toEqual(['ring new'])
+    },
+  )
 
-  it.each(['move', 'sleep'] as const)('names the remedy while the room is out of reach after a %s', async (way) => {
-    const { yard, timer } = await ringing()
-    yard[way]()
-    timer.cancel()
-    expect(yard.log).toContain('Call room.unschedule("ring")')
-  })
+  it.each(['move', 'sleep'] as const)(
+    'names the remedy while the room is out of reach after a %s',
+    { tags: ['long'] },
+    async (way) => {
+      const { yard, timer } = await ringing()
+      yard[way]()
+      timer.cancel()
+      expect(yard.log).toContain('Call room.unschedule("ring")')
+    },
+  )
 })
 
 it('a move does not reserve the seat of an earlier traveller again', async () => {
@@ -266,6 +279,7 @@ it('a move does not reserve the seat of an earlier traveller again', async () =>
 
 it.each(['move', 'failover', 'restart'] as const)(
   'a player who is kicked in the last tick before a %s stays out',
+  { tags: ['long'] },
   async (way) => {
     const yard = new Yard()
     await yard.join('ann')

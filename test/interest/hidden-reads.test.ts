@@ -51,7 +51,7 @@ describe('a predicted step that needs what interest hides', () => {
     ['ctx.world.mud.get(…)', (_, { world }) => world.mud.get(499, 0), 'cellSize of 10'],
     ['a loop over ctx.world.card', (_, { world }) => [...world.card][0]?.speed, 'card has no fields "x" and "y"'],
     ['a loop over ctx.world.pole', (_, { world }) => [...world.pole][0]?.speed, 'interest.extents'],
-  ])('is named once, with its read: %s', async (read, speedOf, hint) => {
+  ])('is named once, with its read: %s', { tags: ['long'] }, async (read, speedOf, hint) => {
     const warnings = await warningsOf(dungeon(speedOf))
     expect(warnings).toEqual([expect.stringContaining(`entities.hero.step uses ${read}, but`)])
     expect(warnings[0]).toContain('So the page predicts a wrong hero.y.')
@@ -144,7 +144,7 @@ describe('no warning comes for a step that', () => {
         return 0
       },
     ],
-  ])('%s', async (_, speedOf) => {
+  ])('%s', { tags: ['long'] }, async (_, speedOf) => {
     expect(await warningsOf(dungeon(speedOf))).toEqual([])
   })
 

@@ -122,7 +122,7 @@ describe.each([
     ['by a ray', { onFire: ray }],
     ['by a bullet that uses seenBy', { onFlight: hitIn((bullet, ctx) => ctx.seenBy(bullet).world) }],
     ['by a bullet that uses ctx.world', { onFlight: hitIn((_, ctx) => ctx.world) }],
-  ])('%s', async (_, shot) => {
+  ])('%s', { tags: ['long'] }, async (_, shot) => {
     expect(await hunt({ animals: [animal], ...shot })).toEqual({ hits: [animal.x], warnings: [], drawn: [] })
   })
 })
@@ -134,12 +134,12 @@ describe.each<[string, Partial<Hunt>]>([
   ['a blast', { onFire: blast }],
   ['a bullet', { onFlight: hitIn((bullet, ctx) => ctx.seenBy(bullet).world) }],
 ])('%s', (_, shot) => {
-  it('passes through a hidden animal with hitsHidden: false', async () => {
+  it('passes through a hidden animal with hitsHidden: false', { tags: ['long'] }, async () => {
     const interest = { ...VIEW, hitsHidden: false }
     expect(await hunt({ animals: [IN_BUSH, { x: 80 }], interest, ...shot })).toMatchObject({ hits: [80], warnings: [] })
   })
 
-  it('warns a game without hitsHidden once, and only if it hits a hidden animal', async () => {
+  it('warns a game without hitsHidden once, and only if it hits a hidden animal', { tags: ['long'] }, async () => {
     const warningsOf = async (...animals: Animal[]) => (await hunt({ animals, interest: UNDECIDED, ...shot })).warnings
     expect(await warningsOf(IN_BUSH, IN_BUSH)).toEqual([expect.stringContaining('hitsHidden')])
     expect(await warningsOf({ x: 20 }, { x: 200, hides: true })).toEqual([])

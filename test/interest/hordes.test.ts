@@ -49,7 +49,7 @@ describe('an army', () => {
     expect(ann.messages('shout')).toHaveLength(1)
   })
 
-  it('sees an entity that lives for one tick, however many of them are out of sight', async () => {
+  it('sees an entity that lives for one tick, however many of them are out of sight', { tags: ['long'] }, async () => {
     const match = testMatch(game, {
       ...rules,
       onTick(room) {
@@ -132,24 +132,24 @@ describe('400 monsters without a motion', () => {
     return { uneven, drawn, stats: ann.room.stats }
   }
 
-  it('walk evenly within half of the default budget', async () => {
+  it('walk evenly within half of the default budget', { tags: ['long'] }, async () => {
     const { uneven, stats } = await watch({})
     expect(uneven).toBe(0)
     expect(stats.bytesIn / 3).toBeLessThan(2000)
   })
 
-  it('walk evenly while other updates wait', async () => {
+  it('walk evenly while other updates wait', { tags: ['long'] }, async () => {
     expect((await watch({ bats: 200 })).uneven).toBe(0)
   })
 
-  it('are hit where they were drawn, while packets are lost and other updates wait', async () => {
+  it('are hit where they were drawn, while packets are lost and other updates wait', { tags: ['long'] }, async () => {
     const { drawn, stats } = await watch({ bats: 200, loss: 0.1 })
     expect(stats.framesLost).toBeGreaterThan(0)
     expect(stats.checkFailures).toBe(0)
     expect(judged.map((places) => drawn.has(places))).toEqual([true])
   })
 
-  it('still wait for a budget that the author has set', async () => {
+  it('still wait for a budget that the author has set', { tags: ['long'] }, async () => {
     expect((await watch({ budget: 4000 })).uneven).toBeGreaterThan(0.5)
   })
 })

@@ -73,6 +73,7 @@ describe.each([
 
   it.each(chosenRows(['kill', 'drain'] as const, (fault) => (fault === 'drain') === (name === 'at once')))(
     'goes on with the room after a %s of its shard, and clients do not get it again',
+    { tags: ['long'] },
     async (fault) => {
       const match = await playing(version)
       const { room, tap, rig } = match
@@ -142,7 +143,7 @@ describe('in an upgrade', () => {
     expect(match.levelThere() === match.room.level).toBe(true)
   })
 
-  it('the rules can convert the level', async () => {
+  it('the rules can convert the level', { tags: ['long'] }, async () => {
     const convert = { level: (old: Lane, { build }: { build: string }) => ({ ...old, speed: build.length }) }
     const match = await playing(versionOf('old', laneOf(9), true), versionOf('new', laneOf(1), convert))
     match.drain()

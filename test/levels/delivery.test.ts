@@ -23,7 +23,7 @@ describe('a client gets a large level', () => {
       ] as const,
       (_, at) => at === 1,
     ),
-  )('once, over %s with losses, and not again when it reconnects', async (_name, lossy) => {
+  )('once, over %s with losses, and not again when it reconnects', { tags: ['long'] }, async (_name, lossy) => {
     const [lab, tap] = [labOf(), new PieceTap()]
     const room = await lab.join({ path: lossy, redials: () => lossy, tapClient: tap.wrap, sample: () => RIGHT })
     expect(strangersLevel(tap.pieces, inflateRawSync)).toEqual(room.level)

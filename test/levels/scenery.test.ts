@@ -42,7 +42,9 @@ const rulesWith = (pitFor: (room: string) => Pit) =>
     onJoin: (room, player) => room.spawn('ball', { owner: player.seat, y: 2 }),
   })
 
-it('bodies, rays and contacts of each room meet only the scenery of its level, on the server and in predictions', async () => {
+it('bodies, rays and contacts of each room meet only the scenery of its level, on the server and in predictions', {
+  tags: ['long'],
+}, async () => {
   const pits: Record<string, Pit> = {
     high: { floor: 0, thickness: 1, group: 'rock' },
     low: { floor: -2, thickness: 1, group: 'rock' },

@@ -18,7 +18,9 @@ function withRooms(count: number) {
 const idsOf = (items: readonly { readonly id: string }[]) => items.map(({ id }) => id)
 
 describe('a list of rooms', () => {
-  it('shows the first rooms of its filter after any changes, also when most rooms have gone', async () => {
+  it('shows the first rooms of its filter after any changes, also when most rooms have gone', {
+    tags: ['long'],
+  }, async () => {
     const { rig, lobby, random, put } = withRooms(900)
     const filters: LobbyFilter[] = [
       {},
@@ -81,7 +83,9 @@ describe('a list of rooms', () => {
 })
 
 describe('a client of a large lobby', () => {
-  it('gets less than 2 kB a second however much changes, and ends with the same lists as a new client', async () => {
+  it('gets less than 2 kB a second however much changes, and ends with the same lists as a new client', {
+    tags: ['long'],
+  }, async () => {
     const { rig, lobby, random, put } = withRooms(1_200)
     const tab = new Tab()
     const filter = { limit: 30 }
@@ -105,7 +109,9 @@ describe('a client of a large lobby', () => {
       expect([rooms, counts, idsOf(present).sort()]).toEqual([fresh.rooms, fresh.counts, idsOf(fresh.present).sort()])
   })
 
-  it('gets no update that is much larger than its list, however many lists new clients have got meanwhile', async () => {
+  it('gets no update that is much larger than its list, however many lists new clients have got meanwhile', {
+    tags: ['long'],
+  }, async () => {
     const { rig, lobby, put } = withRooms(1_200)
     const tab = new Tab()
     const options = { filter: { limit: 30 }, lists: ['rooms'] } as const

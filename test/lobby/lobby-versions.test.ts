@@ -138,7 +138,9 @@ describe('a party during a release', () => {
     expect(await net.get(match)).toMatchObject({ code: 'SCHEMA_MISMATCH' })
   })
 
-  it('is called before it hears of a new version, or gets no old room, whenever the old shard drains', async () => {
+  it('is called before it hears of a new version, or gets no old room, whenever the old shard drains', {
+    tags: ['long'],
+  }, async () => {
     const outcomes = new Set<string>()
     for (let drainMs = 0; drainMs <= 300; drainMs += 20) {
       const { net, ada, bo } = await party('old', 'old')

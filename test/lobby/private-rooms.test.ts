@@ -7,7 +7,9 @@ const MINUTE_MS = 60_000
 describe.each(chosenRows([1, 2], (count) => count === 2))(
   'on %i shards, a room that a player makes for friends',
   (count) => {
-    it('stays private and keeps its mode until somebody joins, while the link is sent around', async () => {
+    it('stays private and keeps its mode until somebody joins, while the link is sent around', {
+      tags: ['long'],
+    }, async () => {
       const net = new LobbyShards(count)
       const [ada, cy] = [await net.open(new Tab(), [0]), await net.open(new Tab(), [count - 1])]
       const { room } = await net.get(ada.create({ room: 'friends', attributes: { private: true, mode: 'duel' } }))
@@ -38,7 +40,7 @@ describe.each(chosenRows([1, 2], (count) => count === 2))(
       expect(host.rooms.has(room)).toBe(false)
     })
 
-    it('ends if nobody has joined for five minutes', async () => {
+    it('ends if nobody has joined for five minutes', { tags: ['long'] }, async () => {
       const net = new LobbyShards(count)
       const ada = await net.open(new Tab(), [0])
       const { room } = await net.get(ada.create({ code: true }))

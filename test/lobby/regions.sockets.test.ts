@@ -48,7 +48,7 @@ async function play(place: LobbyPlace) {
   return room
 }
 
-it('friends of two regions meet by a room code and by a party code', async () => {
+it('friends of two regions meet by a room code and by a party code', { tags: ['long'] }, async () => {
   const { regions } = await startBoth({}, { wrapLink: (link) => link })
   const [ada, bob] = await Promise.all([enter(regions, { region: 'eu' }), enter(regions, { region: 'us-east' })])
   const place = await bob.create({ code: true })

@@ -61,11 +61,15 @@ const grid = { radius: 50, around: ['hero'] } as const
 describe('bullets that live for one tick', () => {
   const shot = { ticks: 1, isSecret: false }
 
-  it.each([{}, { groupsTicks: true }])('are all drawn, for one more snapshot each: %o', async (rules) => {
-    const { drawn, moreFrames } = await shoot(rules, shot)
-    expect(drawn).toBe(SHOTS)
-    expect(moreFrames).toBeLessThan(SHOTS)
-  })
+  it.each([{}, { groupsTicks: true }])(
+    'are all drawn, for one more snapshot each: %o',
+    { tags: ['long'] },
+    async (rules) => {
+      const { drawn, moreFrames } = await shoot(rules, shot)
+      expect(drawn).toBe(SHOTS)
+      expect(moreFrames).toBeLessThan(SHOTS)
+    },
+  )
 
   it('are all drawn over datagrams', async () => {
     expect((await shoot({}, shot, false)).drawn).toBe(SHOTS)

@@ -71,7 +71,7 @@ describe.each([
     [1, 300],
     [4, 700],
     [1, 2_500],
-  ])('2 s after %i stalls of %i ms', async (stalls, ms) => {
+  ])('2 s after %i stalls of %i ms', { tags: ['long'] }, async (stalls, ms) => {
     const { lab, line, expectNormalPlay } = await start(ordered)
     for (let stall = 0; stall < stalls; stall++) {
       line.stalledUntilMs = lab.scheduler.now() + ms
@@ -81,16 +81,20 @@ describe.each([
     await expectNormalPlay(2_000)
   })
 
-  it.each(['up', 'down'] as const)("1.5 s after another device's %sload begins, and after it ends", async (way) => {
-    const { lab, line, expectNormalPlay } = await start(ordered)
-    for (const queueMs of [140, 0]) {
-      line[way] = queueMs
-      await lab.run(1_500)
-      await expectNormalPlay(2_000)
-    }
-  })
+  it.each(['up', 'down'] as const)(
+    "1.5 s after another device's %sload begins, and after it ends",
+    { tags: ['long'] },
+    async (way) => {
+      const { lab, line, expectNormalPlay } = await start(ordered)
+      for (const queueMs of [140, 0]) {
+        line[way] = queueMs
+        await lab.run(1_500)
+        await expectNormalPlay(2_000)
+      }
+    },
+  )
 
-  it('while the clock follows a path that has become asymmetric', async () => {
+  it('while the clock follows a path that has become asymmetric', { tags: ['long'] }, async () => {
     const { lab, line, expectNormalPlay } = await start(ordered)
     line.down = 100
     await lab.run(9_000)

@@ -115,7 +115,7 @@ describe('server and clients in edge cases', () => {
     expect(room.stats.leadMs).toBeLessThan(500)
   })
 
-  it('a client predicts 240 ticks a second over 300 ms without stalling', async () => {
+  it('a client predicts 240 ticks a second over 300 ms without stalling', { tags: ['long'] }, async () => {
     const game = makeBeater(240, 20, 2)
     const lab = new Lab<Beater>({ game, rules: beaterRules, seed: 6 })
     const room = await lab.join({ path: { rttMs: 300 }, options: { name: 'Ada' } })

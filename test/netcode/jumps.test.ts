@@ -52,7 +52,9 @@ describe('screens', () => {
     ['that show what is near', nearby],
   ] as const)
     for (const ordered of chosenRows([true, false], (isOrdered) => isOrdered === (which === rules)))
-      it(`${name}, ${ordered ? 'over a WebSocket' : 'over datagrams'}, show no jump as a slide, and no angle that turns back`, async () => {
+      it(`${name}, ${ordered ? 'over a WebSocket' : 'over datagrams'}, show no jump as a slide, and no angle that turns back`, {
+        tags: ['long'],
+      }, async () => {
         const lab = new Lab({ game, rules: which, seed: 3, graceMs: 10_000 })
         const path = { rttMs: 80, jitterMs: 30, ordered, loss: ordered ? 0 : 0.05 }
         const page = await lab.join({ path, redials: () => path })

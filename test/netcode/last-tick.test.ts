@@ -95,7 +95,9 @@ const ALL = ['goal 7', 'score', 'won']
 describe('what happens in the last tick of a match', () => {
   for (const [link, [name, path]] of LINKS.entries())
     for (const [display, displayHz] of [60, 0].entries())
-      it(`is seen and heard before onClose, over ${name}, ${displayHz === 0 ? 'without' : 'with'} a display`, async () => {
+      it(`is seen and heard before onClose, over ${name}, ${displayHz === 0 ? 'without' : 'with'} a display`, {
+        tags: ['long'],
+      }, async () => {
         for (const endTick of chosenRows([120, 121, 122], (_, at) => at === (link + display) % 3)) {
           const lab = new Lab({ game, rules: rulesWith((room) => room.close(), endTick), seed: endTick })
           const pages = [witness(await lab.join({ path, displayHz })), witness(await lab.join({ path, displayHz }))]
@@ -110,7 +112,7 @@ describe('what happens in the last tick of a match', () => {
         }
       })
 
-  it('reaches a player whom the rules remove in this tick', async () => {
+  it('reaches a player whom the rules remove in this tick', { tags: ['long'] }, async () => {
     for (const endTick of [120, 121, 122]) {
       const end = (room: Room<Goal>) => {
         const second = room.players.get(2)
@@ -154,7 +156,7 @@ describe('what happens in the last tick of a match', () => {
     }
   })
 
-  it('reaches spectators, who see it later', async () => {
+  it('reaches spectators, who see it later', { tags: ['long'] }, async () => {
     for (const spectateMs of [0, 1_000])
       for (const endTick of chosenRows([180, 181, 182], (tick) => (spectateMs === 0 ? tick === 181 : tick !== 181))) {
         const rules = rulesWith((room) => room.close(), endTick)
@@ -211,7 +213,7 @@ describe('what happens in the last tick of a match', () => {
     expect(sorted(heard)).toEqual([...ALL, 'ROOM_CLOSED'])
   })
 
-  it('is not lost if the server dies then, and a standby ends the match', async () => {
+  it('is not lost if the server dies then, and a standby ends the match', { tags: ['long'] }, async () => {
     for (const endTick of [120, 121, 122]) {
       const rules = rulesWith((room) => room.close(), endTick)
       const lab = new Lab({ game, rules, seed: 1 })

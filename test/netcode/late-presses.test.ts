@@ -82,7 +82,7 @@ describe.each([
   })
 
   const pages: object[] = ordered ? [{}, { displayHz: 0 }] : [{ inputDelayTicks: 2 }]
-  it.each(pages)('nothing that a pen drew vanishes, and nothing jumps ahead: %o', async (page) => {
+  it.each(pages)('nothing that a pen drew vanishes, and nothing jumps ahead: %o', { tags: ['long'] }, async (page) => {
     const { lab, room, uplink, onServer } = await start(ordered, page)
     const frames: { points: number; dots: number; x: number }[] = []
     room.onFrame(

@@ -126,7 +126,9 @@ async function pressThrough(stallsMs: readonly number[], gapMs: number, setting:
 describe.each([undefined, 'waits', 'passes on'] as const)('a player whose server is late (standby: %s)', (standby) => {
   const setting = standby === undefined ? {} : { standby }
 
-  it('keeps its link and all presses through a stall of 3 s, and its page is told of no lost link', async () => {
+  it('keeps its link and all presses through a stall of 3 s, and its page is told of no lost link', {
+    tags: ['long'],
+  }, async () => {
     const { states, dials } = await pressThrough([3_000], 0, setting)
     expect(states).toEqual([])
     expect(dials).toEqual(standby === undefined ? [''] : ['', STANDBY])
@@ -176,27 +178,31 @@ it('a page keeps its presses if a late snapshot comes before the notice that the
 it.each([
   [200, 3],
   [1_000, 30],
-])('a player loses no press while its server stalls for up to %i ms, again and again', async (mostMs, gapMs) => {
-  const { lab, server, got, join } = lateLab()
-  const room = await join({ path: { rttMs: 1 } })
-  await lab.run(1_000)
-  let seed = mostMs
-  const upTo = (most: number) => {
-    seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31
-    return Math.ceil((most * seed) / 2 ** 31)
-  }
-  const endMs = lab.scheduler.now() + 30_000
-  const places = Array.from({ length: 120 }, (_, n) => n)
-  for (const n of places) lab.scheduler.at(lab.scheduler.now() + 250 * n, () => room.press('go', { n }))
-  while (lab.scheduler.now() < endMs) {
-    await server.standsStill(() => lab.run(upTo(mostMs)))
-    await lab.run(upTo(gapMs))
-  }
-  await lab.run(4_000)
-  expect(got.places).toEqual(places)
-  // The first delays are too short to explain anything.
-  expect(got.troubles.length).toBeLessThan(10)
-})
+])(
+  'a player loses no press while its server stalls for up to %i ms, again and again',
+  { tags: ['long'] },
+  async (mostMs, gapMs) => {
+    const { lab, server, got, join } = lateLab()
+    const room = await join({ path: { rttMs: 1 } })
+    await lab.run(1_000)
+    let seed = mostMs
+    const upTo = (most: number) => {
+      seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31
+      return Math.ceil((most * seed) / 2 ** 31)
+    }
+    const endMs = lab.scheduler.now() + 30_000
+    const places = Array.from({ length: 120 }, (_, n) => n)
+    for (const n of places) lab.scheduler.at(lab.scheduler.now() + 250 * n, () => room.press('go', { n }))
+    while (lab.scheduler.now() < endMs) {
+      await server.standsStill(() => lab.run(upTo(mostMs)))
+      await lab.run(upTo(gapMs))
+    }
+    await lab.run(4_000)
+    expect(got.places).toEqual(places)
+    // The first delays are too short to explain anything.
+    expect(got.troubles.length).toBeLessThan(10)
+  },
+)
 
 describe('the time for which the server stands still', () => {
   const limits = { idleMs: 1_500, stuckMs: 1_000, handshakeMs: 1_000 }
@@ -299,7 +305,7 @@ it('a player whose link has died comes back at once, although its server is late
 it.each([
   ['a player', {}],
   ['a spectator', { spectateMs: 0 }],
-])('%s whose snapshots are too old to play with acknowledges them, and stays', async (_, role) => {
+])('%s whose snapshots are too old to play with acknowledges them, and stays', { tags: ['long'] }, async (_, role) => {
   const { lab, got, dials, join } = lateLab({ limits: { stuckMs: 4_000 } })
   if ('spectateMs' in role) await join()
   const room = await join({ path: { rttMs: 2_400 }, ...role })

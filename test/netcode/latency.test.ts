@@ -58,7 +58,7 @@ describe.each([60, 20])('at %i Hz, others see a press almost as early as possibl
     await expectLeastLatency()
   })
 
-  it('five seconds after the page and the server have stuttered for a second', async () => {
+  it('five seconds after the page and the server have stuttered for a second', { tags: ['long'] }, async () => {
     const { lab, lateMs, presser, viewer, expectLeastLatency } = await start(tickRate)
     await lab.run(1_000)
     for (const who of ['server', 'page'] as const) {

@@ -85,7 +85,9 @@ class Match {
 }
 
 describe('a prior that the server learns', () => {
-  it('makes frames smaller during the first match, while an older page in the room plays on without it', async () => {
+  it('makes frames smaller during the first match, while an older page in the room plays on without it', {
+    tags: ['long'],
+  }, async () => {
     const match = new Match()
     const [newer, older] = [await match.join(), await match.join({ tapClient: asOlderPage })]
     await match.join()

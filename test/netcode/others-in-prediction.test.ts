@@ -81,6 +81,7 @@ describe('a client whose steps have not looked at the world yet', () => {
     ['the rules', 0, 0],
   ])(
     'moves others less, and shows the same once %s make a step look (%i frames a second, delay %i)',
+    { tags: ['long'] },
     async (...how) => {
       const late = await play(false, ...how)
       const always = await play(true, ...how)

@@ -103,15 +103,19 @@ describe('inputs that other players hold', () => {
     ["predict: 'all'", 'all', {}],
     ['a function, on a lossy path', () => true, { ordered: false }],
     ['interest', 'all', { hasInterest: true }],
-  ])('show in every frame with %s, and only those that steps read are sent', async (_name, predict, setup) => {
-    const { lab, bob, watch, got, sentInputs } = await start(predict, setup)
-    const messages = got.length
-    expect(await watch(500)).toEqual([GUARDING])
-    expect([got.length, sentInputs()]).toEqual([messages, ['block', 'lean', 'stance']])
-    bob.holds = NEUTRAL
-    await lab.run(500)
-    expect(await watch(200)).toEqual([RELAXED])
-  })
+  ])(
+    'show in every frame with %s, and only those that steps read are sent',
+    { tags: ['long'] },
+    async (_name, predict, setup) => {
+      const { lab, bob, watch, got, sentInputs } = await start(predict, setup)
+      const messages = got.length
+      expect(await watch(500)).toEqual([GUARDING])
+      expect([got.length, sentInputs()]).toEqual([messages, ['block', 'lean', 'stance']])
+      bob.holds = NEUTRAL
+      await lab.run(500)
+      expect(await watch(200)).toEqual([RELAXED])
+    },
+  )
 
   it('are not sent if a function predicts no step that reads them', async () => {
     const { got } = await start((entity, seat) => entity.owner === seat)

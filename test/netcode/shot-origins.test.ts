@@ -161,7 +161,7 @@ describe('a ray starts where the screen drew the shooter', () => {
     ['with an input delay', { inputDelayTicks: 4 }],
     ['for held fire on a link that leaves out unchanged inputs', { held: true }],
     ['for held fire with an input delay', { held: true, inputDelayTicks: 4 }],
-  ])('%s, and the page predicts the same bits', async (_, options) => {
+  ])('%s, and the page predicts the same bits', { tags: ['long'] }, async (_, options) => {
     const { origins, drawn, corrections, judged } = await play(options)
     expect(origins).toEqual(drawn)
     expect(judged.filter(({ y, realY }) => y !== realY).length).toBeGreaterThan(judged.length / 2)
@@ -199,20 +199,24 @@ describe('a ray starts at the shooter itself', () => {
     ['if the server does not take origins', { tapServer: asOlderServer }],
     ['if the page has a longer input delay than the game', { pageDelayTicks: 5 }],
     ['if the shooter has teleported since the frame', { twist: 'teleport', displayHz: 0 }],
-  ])('%s, and the page predicts that', async (_, options) => {
+  ])('%s, and the page predicts that', { tags: ['long'] }, async (_, options) => {
     const { judged, shots } = await play(options)
     expect(judged.map(({ y }) => y)).toEqual(judged.map(({ realY }) => realY))
     expect(shots.page).toEqual(shots.server)
   })
 
-  it.each([false, true])('if that is its `origin`, and held fire then sends no origins; 3D: %s', async (in3D) => {
-    const sent: unknown[] = []
-    const tap: Options['tap'] = (link, game) =>
-      changingOrigins(link, game, (origin) => (sent[sent.length] = [...origin]))
-    const { judged } = await play({ in3D, ownOrigin: true, held: true, tap })
-    expect(judged.map(({ y }) => y)).toEqual(judged.map(({ realY }) => realY))
-    expect(sent).toEqual([])
-  })
+  it.each([false, true])(
+    'if that is its `origin`, and held fire then sends no origins; 3D: %s',
+    { tags: ['long'] },
+    async (in3D) => {
+      const sent: unknown[] = []
+      const tap: Options['tap'] = (link, game) =>
+        changingOrigins(link, game, (origin) => (sent[sent.length] = [...origin]))
+      const { judged } = await play({ in3D, ownOrigin: true, held: true, tap })
+      expect(judged.map(({ y }) => y)).toEqual(judged.map(({ realY }) => realY))
+      expect(sent).toEqual([])
+    },
+  )
 
   it('while a correction lets a standing shooter slide, and the page predicts that', async () => {
     const { judged, drawn, shots } = await play({ twist: 'push', stands: true, path: { rttMs: 10 } })
@@ -226,10 +230,14 @@ describe('a page that claims other origins', () => {
     return (link, game) => changingOrigins(link, game, (origin) => origin.map((int, at) => (at % 2 ? raw : int)))
   }
 
-  it.each([2 ** 31 - 1, -(2 ** 31), 0x7fc00000])('gains nothing by the value %i while it stands', async (raw) => {
-    const { origins } = await play({ stands: true, floats: raw === 0x7fc00000, tap: claiming(raw) })
-    expect(origins).toEqual(origins.map(() => ({ y: 0, eye: 0 })))
-  })
+  it.each([2 ** 31 - 1, -(2 ** 31), 0x7fc00000])(
+    'gains nothing by the value %i while it stands',
+    { tags: ['long'] },
+    async (raw) => {
+      const { origins } = await play({ stands: true, floats: raw === 0x7fc00000, tap: claiming(raw) })
+      expect(origins).toEqual(origins.map(() => ({ y: 0, eye: 0 })))
+    },
+  )
 
   it('gains nothing by a float so large that the way of a tick is lost in rounding', async () => {
     // Doubles just above 2^52 are whole numbers, so subtracting a way of 0.75 takes away 1.
@@ -242,12 +250,16 @@ describe('a page that claims other origins', () => {
     expect(Math.max(...gains)).toBeLessThanOrEqual(3 * 0.75)
   })
 
-  it.each([100, -100])('gains at most the way of one tick towards %i m while it runs', async (metres) => {
-    const tap: Options['tap'] = (link, game) =>
-      changingOrigins(link, game, (origin) => origin.map((int, at) => (at === 3 ? metres / STEP : int)))
-    const { judged, origins, drawn } = await play({ tap, held: true })
-    expect(origins).not.toEqual(drawn)
-    // Honest screens draw the shooter up to two ticks before its place.
-    expect(Math.max(...judged.map(({ y, realY }) => Math.abs(y - realY)))).toBe(3 * WAY)
-  })
+  it.each([100, -100])(
+    'gains at most the way of one tick towards %i m while it runs',
+    { tags: ['long'] },
+    async (metres) => {
+      const tap: Options['tap'] = (link, game) =>
+        changingOrigins(link, game, (origin) => origin.map((int, at) => (at === 3 ? metres / STEP : int)))
+      const { judged, origins, drawn } = await play({ tap, held: true })
+      expect(origins).not.toEqual(drawn)
+      // Honest screens draw the shooter up to two ticks before its place.
+      expect(Math.max(...judged.map(({ y, realY }) => Math.abs(y - realY)))).toBe(3 * WAY)
+    },
+  )
 })

@@ -37,7 +37,7 @@ const CASES: Record<string, StallPlan> = {
   'an idle room fails over': { mayIdle: true, event: 'failover', takeoverMs: 1_500, stalls: [] },
 }
 
-it.each(Object.entries(CASES))('no press is lost if %s', async (_, plan) => {
+it.each(Object.entries(CASES))('no press is lost if %s', { tags: ['long'] }, async (_, plan) => {
   const { made, lost } = await lostPresses(plan)
   expect(made).toBeGreaterThan(5)
   expect(lost).toEqual(NONE)

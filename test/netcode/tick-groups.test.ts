@@ -99,7 +99,9 @@ function asOlderPage(link: Link): Link {
 }
 
 describe('a room whose players aim all the time', () => {
-  it('runs 60 ticks in 20 wake-ups, from 20 messages of each player, with the same lead', async () => {
+  it('runs 60 ticks in 20 wake-ups, from 20 messages of each player, with the same lead', {
+    tags: ['long'],
+  }, async () => {
     const [grouped, single] = [new Match(), new Match({ groupsTicks: false })]
     const [[fast], [usual]] = [await grouped.start(), await single.start()]
     const { troubles } = grouped
@@ -112,7 +114,9 @@ describe('a room whose players aim all the time', () => {
     expect(grouped.lab.host.runner.loop.lateness.max).toBeLessThan(1)
   })
 
-  it('applies inputs, presses, messages, timers, joins and leaves in the same ticks as with single ticks', async () => {
+  it('applies inputs, presses, messages, timers, joins and leaves in the same ticks as with single ticks', {
+    tags: ['long'],
+  }, async () => {
     const play = async (groupsTicks: boolean) => {
       const log: string[] = []
       const match: Match = new Match({
@@ -208,7 +212,7 @@ describe('a room whose players aim all the time', () => {
   it.each([
     [3, 20],
     [5, 60],
-  ])('with ticks that take %i ms wakes %i times a second', async (tickMs, wakes) => {
+  ])('with ticks that take %i ms wakes %i times a second', { tags: ['long'] }, async (tickMs, wakes) => {
     let spentMs = 0
     const match: Match = new Match({
       onTick() {
@@ -256,7 +260,7 @@ describe('a room whose players aim all the time', () => {
     expect(match.troubles.slice(0, 2)).toEqual(troubles)
   })
 
-  it('takes single inputs from an older page, and few from a player who does not aim', async () => {
+  it('takes single inputs from an older page, and few from a player who does not aim', { tags: ['long'] }, async () => {
     const match = new Match()
     await match.start({ tapClient: asOlderPage })
     const quiet = await match.join()
@@ -292,7 +296,7 @@ describe('a room whose players aim all the time', () => {
   it.each([
     ['spectators', {}],
     ['players who see only their surroundings', { interest: { grid: { x: 'x', y: 'y', radius: 50 } } }],
-  ] as const)('sends %s each snapshot when it is due', async (name, rules) => {
+  ] as const)('sends %s each snapshot when it is due', { tags: ['long'] }, async (name, rules) => {
     const match = new Match(rules, { groupsTicks: true, spectators: {} })
     const [ada, bo] = await match.start()
     const rooms = name === 'spectators' ? [await match.lab.join({ path, spectateMs: 110 })] : [ada.room, bo.room]
@@ -317,29 +321,37 @@ describe('a room whose players aim all the time', () => {
     expect(match.nowMs - (match.ranMs[standby.heldTick + 3] ?? 0)).toBeLessThan(path.rttMs / 2 + TICK_MS + 5)
   })
 
-  it.each([0, 1, 2])('uses the last press before an upgrade, made in tick %i of a group', async (phase) => {
-    const match = new Match()
-    const [{ room }] = await match.start()
-    await match.lab.run(phase * TICK_MS)
-    const { lifecycle } = match.room
-    lifecycle.closeInputs(match.nowMs)
-    await match.lab.run(path.rttMs / 2 - 1)
-    room.press('fire')
-    await match.lab.runUntil(() => lifecycle.closeInputs(match.nowMs) <= match.nowMs, 2_000)
-    expect(match.room.time.groupTicks).toBe(3)
-    expect([...(match.lab.host.rooms.get('main')?.world.turret ?? [])].map(({ shots }) => shots)).toEqual([1, 0])
-  })
+  it.each([0, 1, 2])(
+    'uses the last press before an upgrade, made in tick %i of a group',
+    { tags: ['long'] },
+    async (phase) => {
+      const match = new Match()
+      const [{ room }] = await match.start()
+      await match.lab.run(phase * TICK_MS)
+      const { lifecycle } = match.room
+      lifecycle.closeInputs(match.nowMs)
+      await match.lab.run(path.rttMs / 2 - 1)
+      room.press('fire')
+      await match.lab.runUntil(() => lifecycle.closeInputs(match.nowMs) <= match.nowMs, 2_000)
+      expect(match.room.time.groupTicks).toBe(3)
+      expect([...(match.lab.host.rooms.get('main')?.world.turret ?? [])].map(({ shots }) => shots)).toEqual([1, 0])
+    },
+  )
 
   it.each([
     [60, 30, 30],
     [60, 10, 20],
     [120, 20, 40],
     [20, 10, 20],
-  ])('wakes with %i ticks and %i snapshots %i times a second', async (tickRate, snapshotRate, wakes) => {
-    const match = new Match({}, { groupsTicks: true, game: makeTurrets(tickRate, snapshotRate) })
-    await match.start()
-    expect(await match.second()).toEqual({ ticks: tickRate, wakes, messages: [wakes, wakes] })
-  })
+  ])(
+    'wakes with %i ticks and %i snapshots %i times a second',
+    { tags: ['long'] },
+    async (tickRate, snapshotRate, wakes) => {
+      const match = new Match({}, { groupsTicks: true, game: makeTurrets(tickRate, snapshotRate) })
+      await match.start()
+      expect(await match.second()).toEqual({ ticks: tickRate, wakes, messages: [wakes, wakes] })
+    },
+  )
 
   it('has single ticks in a test, unless its rules ask for groups', async () => {
     const [usual, asking] = [new Match({}, {}), new Match({ groupsTicks: true }, {})]

@@ -27,6 +27,7 @@ async function perSecond({ lab }: Pick<WalkMatch, 'lab'>, walker: Walker, second
 describe('a player on an ordered link', () => {
   it.each(['keys', 'clicks', 'nothing'] as const)(
     'who plays with %s uploads at most 200 B/s, gets every frame, and sees in each tick what the server assumes',
+    { tags: ['long'] },
     async (style) => {
       const { lab, walker, player } = await start({ style })
       const { tick, stats } = walker.room
@@ -58,12 +59,14 @@ describe('a player on an ordered link', () => {
     },
   )
 
-  it('uploads little with a slow screen, too', async () => {
+  it('uploads little with a slow screen, too', { tags: ['long'] }, async () => {
     const { lab, walker } = await start({ style: 'clicks', displayHz: 22 })
     expect((await perSecond({ lab }, walker, 4)).bytes).toBeLessThanOrEqual(200)
   })
 
-  it('has its keys released within 250 ms when its link dies, and within 150 ms if it was aiming', async () => {
+  it('has its keys released within 250 ms when its link dies, and within 150 ms if it was aiming', {
+    tags: ['long'],
+  }, async () => {
     const heldForMs = async (style: 'nothing' | 'aims') => {
       const link = new FrozenLink(false)
       const { lab, walker, room } = await start({ style, tapClient: link.tap })
@@ -86,7 +89,9 @@ describe('a player on an ordered link', () => {
     expect(await heldForMs('aims')).toBe(150)
   })
 
-  it('has a late change and a late press applied once, and is not told that its step is wrong', async () => {
+  it('has a late change and a late press applied once, and is not told that its step is wrong', {
+    tags: ['long'],
+  }, async () => {
     const link = new FrozenLink(false)
     const findings: unknown[] = []
     const options = { tapClient: link.tap, development: true, report: (finding: unknown) => findings.push(finding) }
@@ -120,7 +125,7 @@ describe('a player on an ordered link', () => {
   it.each([
     ['an ordered link', true, 4, 6],
     ['datagrams', false, 59, 121],
-  ])('sends each tick at first when it comes back over %s', async (_name, ordered, least, most) => {
+  ])('sends each tick at first when it comes back over %s', { tags: ['long'] }, async (_name, ordered, least, most) => {
     const links: Link[] = []
     const tapServer = (link: Link) => links[links.push(link) - 1] ?? link
     const { lab, walker, player } = await start({ tapServer, redials: () => ({ ...path, ordered }) })
@@ -139,7 +144,7 @@ it.each([
   ['over datagrams', { path: { ...path, ordered: false } }],
   ['whose hello does not ask for more', { sendsAll: true }],
   ['who aims', { style: 'aims' }],
-] as const)('a player %s sends each tick', async (_name, options) => {
+] as const)('a player %s sends each tick', { tags: ['long'] }, async (_name, options) => {
   const { lab, walker } = await start(options)
   expect((await perSecond({ lab }, walker, 1)).messages).toBeGreaterThanOrEqual(58)
 })

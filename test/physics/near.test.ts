@@ -74,7 +74,7 @@ describe("with predict: 'near', a screen shows", () => {
   it.each([
     ['a spectator', { spectateMs: 0 }],
     ['a player without a body', {}],
-  ])('all bodies in the past to %s', async (_, options) => {
+  ])('all bodies in the past to %s', { tags: ['long'] }, async (_, options) => {
     const match = new YardMatch(undefined, {}, { spectators: { maxDelayMs: 1_000 } })
     await match.join(HOME)
     const screen = await match.join(undefined, options)
@@ -112,7 +112,7 @@ describe("with predict: 'near', a screen shows", () => {
     expect(changes(near)).toBeLessThanOrEqual(2)
   })
 
-  it('a near ball vanish in the present, and not come back with playback', async () => {
+  it('a near ball vanish in the present, and not come back with playback', { tags: ['long'] }, async () => {
     const match = new YardMatch()
     const screen = await match.join(HOME)
     const lastTick = await match.onServer((room) => room.spawn('ball', { y: 34, lastTick: room.tick + 60 }).lastTick)
@@ -121,7 +121,7 @@ describe("with predict: 'near', a screen shows", () => {
     expect(screen.frames.findLast(({ balls }) => balls.length > 0)?.tick).toBeCloseTo(lastTick - 0.5, -0.3)
   })
 
-  it('a teleported ball jump, and a ball that the rules have moved slide', async () => {
+  it('a teleported ball jump, and a ball that the rules have moved slide', { tags: ['long'] }, async () => {
     const match = new YardMatch()
     const screen = await match.join(HOME)
     await match.onServer((room) => [room.spawn('ball', { y: 34 }), room.spawn('ball', { y: -34 })].length)
@@ -139,7 +139,7 @@ describe("with predict: 'near', a screen shows", () => {
     expect(slid.at(-1)).toBe(60)
   })
 
-  it('a kicked ball moving from the next frame on, ever faster up to its speed', async () => {
+  it('a kicked ball moving from the next frame on, ever faster up to its speed', { tags: ['long'] }, async () => {
     const match = new YardMatch()
     const screen = await match.join(HOME)
     await match.onServer((room) => room.spawn('ball', { x: 34 }))
@@ -172,7 +172,7 @@ describe("with predict: 'near', an event plays once", () => {
     return ticks
   }
 
-  it("when the screen shows its player's body at its tick", async () => {
+  it("when the screen shows its player's body at its tick", { tags: ['long'] }, async () => {
     const match = new YardMatch()
     const screens = [await match.join(HOME), await match.join({ x: 41, y: 0 }), await match.join({ x: 3_000, y: 0 })]
     const late = screens.map((screen) => lateness(screen, 'waved'))
@@ -184,7 +184,7 @@ describe("with predict: 'near', an event plays once", () => {
     expect(late).toEqual([[0], [0], [expect.closeTo(tick - viewTick, -0.6)]])
   })
 
-  it('when the screen shows its place at its tick', async () => {
+  it('when the screen shows its place at its tick', { tags: ['long'] }, async () => {
     const match = new YardMatch()
     const screen = await match.join(HOME)
     const late = lateness(screen, 'burst')
@@ -197,7 +197,7 @@ describe("with predict: 'near', an event plays once", () => {
     expect(late).toEqual([0, expect.closeTo(tick - viewTick, -0.6)])
   })
 
-  it('or never, if it was predicted wrongly and the screen had not reached it', async () => {
+  it('or never, if it was predicted wrongly and the screen had not reached it', { tags: ['long'] }, async () => {
     const match = new YardMatch()
     const screen = await match.join(HOME)
     const late = lateness(screen, 'burst')

@@ -103,7 +103,7 @@ describe('a teleport is one jump', () => {
   it.each([
     ['near', 'without'],
     ['3D', 'with'],
-  ] as const)('for the other player in `testMatch`: %s, %s `teleported()`', async (kind, call) => {
+  ] as const)('for the other player in `testMatch`: %s, %s `teleported()`', { tags: ['long'] }, async (kind, call) => {
     const match = testMatch(gameOf(kind), {}, { network: { rttMs: 80 } })
     const [ann, bob] = [await match.join(), await match.join()]
     match.room.spawn('ball', { owner: bob.seat, x: HOME, y: 60 })
@@ -153,7 +153,7 @@ describe('a teleport is one jump', () => {
 describe.each(['near', 'no bodies'] as const)('with %s, a predicted teleport', (kind) => {
   const own = { owner: 1, y: 60 }
 
-  it('jumps again if the server has chosen another place', async () => {
+  it('jumps again if the server has chosen another place', { tags: ['long'] }, async () => {
     const { placesOf, plan, until, change } = await watch(kind, 'good', 60)
     const places = await placesOf(own, async () => {
       await until(plan(2_000) - 1)

@@ -97,18 +97,22 @@ it('the last team wins when the seat of its opponent is no longer kept', async (
   expect(await trends()).toEqual([-1, 1])
 })
 
-it.each([false, true])('a second tab is no leaver (the first has lost its connection: %s)', async (isAway) => {
-  const { match, calls, join } = start(DUEL)
-  const ann = await join('ann')
-  await join('bob')
-  if (isAway) ann.disconnect()
-  await match.run(200)
-  await expect(join('ann')).rejects.toMatchObject({ code: 'NOT_READY' })
-  await match.run(500)
-  await join('ann')
-  await match.run(11_000)
-  expect(calls).toEqual(['team 1', 'team 2', 'start', 'team 1'])
-})
+it.each([false, true])(
+  'a second tab is no leaver (the first has lost its connection: %s)',
+  { tags: ['long'] },
+  async (isAway) => {
+    const { match, calls, join } = start(DUEL)
+    const ann = await join('ann')
+    await join('bob')
+    if (isAway) ann.disconnect()
+    await match.run(200)
+    await expect(join('ann')).rejects.toMatchObject({ code: 'NOT_READY' })
+    await match.run(500)
+    await join('ann')
+    await match.run(11_000)
+    expect(calls).toEqual(['team 1', 'team 2', 'start', 'team 1'])
+  },
+)
 
 it('a match is called off if a player does not come', async () => {
   const { match, join, trends } = start(DUEL)
@@ -201,6 +205,7 @@ const RATING_RULES: Rules = { onLeave: rateForOther }
 
 it.each(Object.keys(together).flatMap((how) => [[how, {}] as const, [how, RATING_RULES] as const]))(
   'no rating changes if all players %s together (rules: %o)',
+  { tags: ['long'] },
   async (how, rules) => {
     const started = start(DUEL, { server: { graceMs: 2_000 } }, rules)
     const { match, calls, trends } = started

@@ -7,7 +7,7 @@ const WEBSOCKET = { rttMs: 60 }
 const LOSSY = { rttMs: 150, jitterMs: 30, loss: 0.05, ordered: false }
 
 describe('a still room', () => {
-  it('runs a tick in ten seconds, and exchanges a few messages with each player', async () => {
+  it('runs a tick in ten seconds, and exchanges a few messages with each player', { tags: ['long'] }, async () => {
     const { ann, join, work, room, lab } = await tableWith()
     const ben = await join({ displayHz: 60, sample: () => ({ aim: 1 }) })
     let frames = 0
@@ -35,7 +35,7 @@ describe('a still room', () => {
     expect(ann.attributes.said).toBe(7)
   })
 
-  it('keeps ticking for onTick while its players rest, unless the rules let it rest', async () => {
+  it('keeps ticking for onTick while its players rest, unless the rules let it rest', { tags: ['long'] }, async () => {
     const ticking = await tableWith({ onTick() {} })
     const resting = await tableWith({ onTick() {}, rests: true })
     const awake = await tableWith({ rests: false })
@@ -128,7 +128,7 @@ describe('code outside of a tick wakes the room', () => {
     ],
     ['a kick', (_, room) => room.kick(room.players.get(1), 'Go.'), (_, page) => !page.open],
     ['the end', (_, room) => room.close(), (_, page) => !page.open],
-  ])('by %s', async (_, change, hasArrived) => {
+  ])('by %s', { tags: ['long'] }, async (_, change, hasArrived) => {
     const { ann, work, timeUntil, room } = await tableWith()
     const pawn = room.world.pawn.at(0)
     await work(3_500)
@@ -206,7 +206,7 @@ describe('a resting player', () => {
     expect(ben.client.prediction.counts.ownCorrections).toBe(1)
   })
 
-  it('loses no key that crosses the announcement of its rest', async () => {
+  it('loses no key that crosses the announcement of its rest', { tags: ['long'] }, async () => {
     const { join, work, room } = await tableWith()
     const held = { right: false }
     const ben = await join({ path: { rttMs: 100 }, sample: () => held })
@@ -242,6 +242,7 @@ describe('a resting player', () => {
   // A refusal comes later, too.
   it.each(chosenRows(ANSWERS, ([name]) => name !== 'a later answer'))(
     'gets %s, a message and an attribute at any moment around the start of a rest',
+    { tags: ['long'] },
     async (_, answer) => {
       const ask = (room) => {
         room.setAttributes({ said: room.attributes.said + 1 })

@@ -93,20 +93,24 @@ describe('a stop', () => {
     [300, true],
     [900, true],
     [5_000, false],
-  ])('takes under 2 s, and an async hook of %i ms finishes (%s) or is logged', async (ms, finishes) => {
-    const { rig, old, rules, inTick, sleep } = await playing()
-    await inTick(async (room) => {
-      await sleep(ms)
-      room.setAttributes({ isPaid: true })
-    })
-    expect(await old.stop()).toBeLessThan(1_800)
-    const next = rig.start({ rules })
-    await rig.run(2_000)
-    expect(next.host.rooms.get('cave-1').attributes.isPaid === true).toBe(finishes)
-    expect(rig.lines.filter(({ event }) => event === 'work-unfinished')).toMatchObject(
-      finishes ? [] : [{ room: 'cave-1', message: expect.stringContaining('room.effect') }],
-    )
-  })
+  ])(
+    'takes under 2 s, and an async hook of %i ms finishes (%s) or is logged',
+    { tags: ['long'] },
+    async (ms, finishes) => {
+      const { rig, old, rules, inTick, sleep } = await playing()
+      await inTick(async (room) => {
+        await sleep(ms)
+        room.setAttributes({ isPaid: true })
+      })
+      expect(await old.stop()).toBeLessThan(1_800)
+      const next = rig.start({ rules })
+      await rig.run(2_000)
+      expect(next.host.rooms.get('cave-1').attributes.isPaid === true).toBe(finishes)
+      expect(rig.lines.filter(({ event }) => event === 'work-unfinished')).toMatchObject(
+        finishes ? [] : [{ room: 'cave-1', message: expect.stringContaining('room.effect') }],
+      )
+    },
+  )
 
   it('applies the messages that it has held back, if their match ends meanwhile', async () => {
     const { rig, old, ann, inTick, sleep } = await playing()

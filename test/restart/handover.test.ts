@@ -63,7 +63,9 @@ describe('with a slow database', () => {
     expect([isBack(ann), rig.violations]).toEqual([true, []])
   })
 
-  it('a newcomer waits under 3 s, and the server stops within 2 s, although saves hang', async () => {
+  it('a newcomer waits under 3 s, and the server stops within 2 s, although saves hang', {
+    tags: ['long'],
+  }, async () => {
     let isSlow = false
     const slow = (rig) => slowLine(rig, (name) => (isSlow && name === 'save' ? 2_900 : 60))
     const { rig, ann } = await playing(RENDER, slow)
@@ -89,7 +91,7 @@ describe('with a slow database', () => {
         time.at(time.now() + 6_000, line.takeAway(false, 0))
       },
     ],
-  ])('a living server keeps its matches if the database %s', async (_, trouble) => {
+  ])('a living server keeps its matches if the database %s', { tags: ['long'] }, async (_, trouble) => {
     const { rig, ann } = await playing(RENDER)
     trouble(rig)
     rig.start()
@@ -101,26 +103,30 @@ describe('with a slow database', () => {
     expect([isBack(ann), rig.violations, messagesOf(rig, 'handover-unanswered')]).toEqual([true, [], []])
   })
 
-  it.each([1, 2, 3, 4, 5, 6])('the matches move if the answer to request %i of each server is lost', async (lost) => {
-    let isCounting = false
-    const lossy = () => {
-      let count = 0
-      const line = (store) => ({
-        ask(name, given, done) {
-          const isLost = isCounting && name.endsWith('Handover') && ++count === lost
-          store.ask(name, given, isLost ? () => {} : done)
-        },
-      })
-      return { line }
-    }
-    const { rig, ann } = await playing(RENDER, lossy)
-    isCounting = true
-    rig.start(lossy())
-    await newcomerMs(rig)
-    await rig.run(5_000, () => isBack(ann))
-    expect([isBack(ann), rig.violations]).toEqual([true, []])
-    expect(messagesOf(rig, 'matches-stored')).toEqual([expect.stringContaining('1 of 1 matches are stored in the')])
-  })
+  it.each([1, 2, 3, 4, 5, 6])(
+    'the matches move if the answer to request %i of each server is lost',
+    { tags: ['long'] },
+    async (lost) => {
+      let isCounting = false
+      const lossy = () => {
+        let count = 0
+        const line = (store) => ({
+          ask(name, given, done) {
+            const isLost = isCounting && name.endsWith('Handover') && ++count === lost
+            store.ask(name, given, isLost ? () => {} : done)
+          },
+        })
+        return { line }
+      }
+      const { rig, ann } = await playing(RENDER, lossy)
+      isCounting = true
+      rig.start(lossy())
+      await newcomerMs(rig)
+      await rig.run(5_000, () => isBack(ann))
+      expect([isBack(ann), rig.violations]).toEqual([true, []])
+      expect(messagesOf(rig, 'matches-stored')).toEqual([expect.stringContaining('1 of 1 matches are stored in the')])
+    },
+  )
 
   it('a stopping server that is asked while it stores its rooms does not count as dead', async () => {
     const slow = (rig) => slowLine(rig, (name) => (name === 'writeHandover' ? 2_900 : 0))
@@ -167,18 +173,22 @@ describe('after a crash without a volume', () => {
 })
 
 describe('the journals that a crash has left on a volume', () => {
-  it.each(['stop', 'kill'])('are deleted if a server on another volume came in between, until its %s', async (end) => {
-    const { rig, old, ann } = await playing(RENDER)
-    old.kill()
-    void ann.leave()
-    const between = rig.start()
-    await newcomerMs(rig)
-    await between[end]()
-    expect(old.files.has('town')).toBe(true)
-    const back = rig.start({ volumeOf: old })
-    await newcomerMs(rig)
-    expect([old.files.has('town'), back.host.rooms.has('town')]).toEqual([false, false])
-  })
+  it.each(['stop', 'kill'])(
+    'are deleted if a server on another volume came in between, until its %s',
+    { tags: ['long'] },
+    async (end) => {
+      const { rig, old, ann } = await playing(RENDER)
+      old.kill()
+      void ann.leave()
+      const between = rig.start()
+      await newcomerMs(rig)
+      await between[end]()
+      expect(old.files.has('town')).toBe(true)
+      const back = rig.start({ volumeOf: old })
+      await newcomerMs(rig)
+      expect([old.files.has('town'), back.host.rooms.has('town')]).toEqual([false, false])
+    },
+  )
 
   it('resume, and the rooms of the handover before the crash do not arrive again', async () => {
     const { rig } = await playing(RENDER)

@@ -96,16 +96,20 @@ describe('on a volume', () => {
   it.each([
     [2_000, false],
     [12_000, true],
-  ])('after five crashes outside any room, %i ms apart, the match resumes: %s', async (ms, resumes) => {
-    const { rig, ann } = await playing()
-    for (let crashes = 0; crashes < 5; crashes++) {
-      expect(ann.open).toBe(true)
-      rig.route().kill()
-      rig.start()
-      await rig.run(ms)
-    }
-    expect(ann.open).toBe(resumes)
-  })
+  ])(
+    'after five crashes outside any room, %i ms apart, the match resumes: %s',
+    { tags: ['long'] },
+    async (ms, resumes) => {
+      const { rig, ann } = await playing()
+      for (let crashes = 0; crashes < 5; crashes++) {
+        expect(ann.open).toBe(true)
+        rig.route().kill()
+        rig.start()
+        await rig.run(ms)
+      }
+      expect(ann.open).toBe(resumes)
+    },
+  )
 
   it('a match resumes although the database was away during the stop', async () => {
     const { rig, old, ann } = await playing({ sharesDatabase: true })

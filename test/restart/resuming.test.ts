@@ -37,20 +37,26 @@ describe('a single server', () => {
     { saves: true, by: 1, resumes: true },
     { saves: true, by: 2, resumes: false },
     { saves: false, by: 2, resumes: true },
-  ])('refuses a replay only if it differs and the game saves: %o', async ({ saves, by, resumes }) => {
-    const { drift, ...version } = drifting({ saves })
-    const rig = hostsRig()
-    const old = rig.start(version)
-    const ann = await rig.join('ann', 'lake', version.game)
-    await rig.run(1_000)
-    old.kill()
-    drift.by = by
-    rig.start(version)
-    await rig.run(3_000)
-    expect([ann.open, givenUp(rig.lines)]).toEqual([resumes, resumes ? [] : PAY])
-  })
+  ])(
+    'refuses a replay only if it differs and the game saves: %o',
+    { tags: ['long'] },
+    async ({ saves, by, resumes }) => {
+      const { drift, ...version } = drifting({ saves })
+      const rig = hostsRig()
+      const old = rig.start(version)
+      const ann = await rig.join('ann', 'lake', version.game)
+      await rig.run(1_000)
+      old.kill()
+      drift.by = by
+      rig.start(version)
+      await rig.run(3_000)
+      expect([ann.open, givenUp(rig.lines)]).toEqual([resumes, resumes ? [] : PAY])
+    },
+  )
 
-  it('resumes many rooms in slices, and each waits for its players only from the last slice on', async () => {
+  it('resumes many rooms in slices, and each waits for its players only from the last slice on', {
+    tags: ['long'],
+  }, async () => {
     const { game, rules } = drifting({ saves: false })
     const version = { game, rules: { onCreate: () => {} } }
     const rig = hostsRig()
@@ -132,7 +138,7 @@ describe('shards', () => {
     { by: 1, keeps: true, note: { crashes: 2, room: 'lake' }, resumes: false },
     { by: 1, keeps: true, note: { crashes: 2, room: 'other' }, resumes: true },
     { by: 1, keeps: true, note: { crashes: 5 }, resumes: false },
-  ])('check a journal as a single server does: %j', ({ by, keeps, note, resumes }) => {
+  ])('check a journal as a single server does: %j', { tags: ['long'] }, ({ by, keeps, note, resumes }) => {
     const version = drifting()
     const journal = journalOf(version)
     version.drift.by = by
@@ -242,12 +248,14 @@ describe('shards', () => {
       ['a room with characters', {}, [5]],
       ['a room that keeps entities, but not their saved fields,', { keepEntities: true }, [0, 5]],
       ['a persistent world', { lasting: true }, [5]],
-    ])('%s comes back as its hooks left it, and they run once', async (_, more, gold) => {
+    ])('%s comes back as its hooks left it, and they run once', { tags: ['long'] }, async (_, more, gold) => {
       const calls = ['onLeave', 'onDispose', 'bye']
       expect(await restarted(more)).toEqual({ calls, own: [{ gems: 3, gold: 5 }], chest: 0, gold })
     })
 
-    it('a room whose last save fails comes back as it was before, so no gem is lost or doubled', async () => {
+    it('a room whose last save fails comes back as it was before, so no gem is lost or doubled', {
+      tags: ['long'],
+    }, async () => {
       const { own, chest } = await restarted({}, { isSaved: false })
       expect(own.at(-1).gems + chest).toBe(3)
     })

@@ -41,7 +41,9 @@ function mine({ host, server, rules: more } = {}) {
 }
 
 describe.each(['stop', 'kill'])('after a %s and a gap of a minute', (end) => {
-  it('a player without a grace period is back in its seat, twice, also if it comes after the others', async () => {
+  it('a player without a grace period is back in its seat, twice, also if it comes after the others', {
+    tags: ['long'],
+  }, async () => {
     const { rig, calls, start } = mine({ server: { graceMs: 0 } })
     start()
     let isCut = false
@@ -61,29 +63,33 @@ describe.each(['stop', 'kill'])('after a %s and a gap of a minute', (end) => {
     expect(calls).toEqual(['join 1', 'join 2'])
   })
 
-  it.each([0, 15_000])('a page that was reloaded meanwhile is back in its seat, with graceMs %i', async (graceMs) => {
-    const { rig, calls, start } = mine({ server: { graceMs } })
-    start()
-    const hides = new Set()
-    const onHide = (run) => hides.add(run) && (() => hides.delete(run))
-    const tab = { ...openTab(() => rig.time.now()), onHide }
-    const load = (dial) => {
-      const host = { ...rig.clientHost(), page: tab }
-      return rig.finish(connectAndJoin(game, 'ws://game', { auth: 'ann', resumeAfterReload: true }, host, dial))
-    }
-    let isUnloaded = false
-    await load(() => (isUnloaded ? new Promise(() => {}) : rig.dial()))
-    await rig.run(1_000)
-    await rig.route()[end]()
-    await rig.run(1_000)
-    for (const hide of [...hides]) hide(false)
-    isUnloaded = true
-    await expect(load(rig.dial)).rejects.toMatchObject({ code: 'CONNECT_FAILED' })
-    await rig.run(60_000)
-    start()
-    expect((await load(rig.dial)).resumed).toBe(true)
-    expect(calls).toEqual(['join 1'])
-  })
+  it.each([0, 15_000])(
+    'a page that was reloaded meanwhile is back in its seat, with graceMs %i',
+    { tags: ['long'] },
+    async (graceMs) => {
+      const { rig, calls, start } = mine({ server: { graceMs } })
+      start()
+      const hides = new Set()
+      const onHide = (run) => hides.add(run) && (() => hides.delete(run))
+      const tab = { ...openTab(() => rig.time.now()), onHide }
+      const load = (dial) => {
+        const host = { ...rig.clientHost(), page: tab }
+        return rig.finish(connectAndJoin(game, 'ws://game', { auth: 'ann', resumeAfterReload: true }, host, dial))
+      }
+      let isUnloaded = false
+      await load(() => (isUnloaded ? new Promise(() => {}) : rig.dial()))
+      await rig.run(1_000)
+      await rig.route()[end]()
+      await rig.run(1_000)
+      for (const hide of [...hides]) hide(false)
+      isUnloaded = true
+      await expect(load(rig.dial)).rejects.toMatchObject({ code: 'CONNECT_FAILED' })
+      await rig.run(60_000)
+      start()
+      expect((await load(rig.dial)).resumed).toBe(true)
+      expect(calls).toEqual(['join 1'])
+    },
+  )
 })
 
 it('without a grace period, a lost connection still frees the seat at once', async () => {
@@ -98,22 +104,26 @@ it('without a grace period, a lost connection still frees the seat at once', asy
   expect(ann.open).toBe(false)
 })
 
-it.each([0, 20, 40])('a request whose async handler ends %i ms later keeps its effect in a deploy', async (ms) => {
-  const buy = (rig) => async (room, player) => {
-    await new Promise((resolve) => rig.time.at(rig.time.now() + 200 + ms, resolve))
-    room.world.miner.ownedBy(player.seat).bought++
-  }
-  const { rig, room, start } = mine({ rules: (rig) => ({ messages: { buy: buy(rig) } }) })
-  start()
-  const ann = await rig.join('ann', 'main', game)
-  const answer = ann.request('buy')
-  await rig.run(100)
-  await rig.route().stop()
-  start()
-  await rig.finish(answer)
-  await rig.run(1_000)
-  expect(room().world.miner.ownedBy(1).bought).toBe(1)
-})
+it.each([0, 20, 40])(
+  'a request whose async handler ends %i ms later keeps its effect in a deploy',
+  { tags: ['long'] },
+  async (ms) => {
+    const buy = (rig) => async (room, player) => {
+      await new Promise((resolve) => rig.time.at(rig.time.now() + 200 + ms, resolve))
+      room.world.miner.ownedBy(player.seat).bought++
+    }
+    const { rig, room, start } = mine({ rules: (rig) => ({ messages: { buy: buy(rig) } }) })
+    start()
+    const ann = await rig.join('ann', 'main', game)
+    const answer = ann.request('buy')
+    await rig.run(100)
+    await rig.route().stop()
+    start()
+    await rig.finish(answer)
+    await rig.run(1_000)
+    expect(room().world.miner.ownedBy(1).bought).toBe(1)
+  },
+)
 
 it('a player who is still joining during a stop does not count as a lost save', async () => {
   const character = defineCharacter({ initial: { gold: 0 } })
@@ -163,22 +173,26 @@ it('a keyframe between two ticks has no answer whose changes it lacks', async ()
   expect(session()).toBeGreaterThan(before)
 })
 
-it.each([1, 2, 3, 4])('a match survives a kill at answer %i of its handover on one volume', async (count) => {
-  const { rig, start } = mine({ host: { sharesDatabase: true } })
-  start()
-  const ann = await rig.join('ann', 'main', game)
-  await rig.route().stop()
-  let answers = 0
-  const line = (store) => ({
-    ask: (name, given, done) =>
-      store.ask(name, given, (answer) => (name !== 'bans' && ++answers === count ? next.kill() : done(answer))),
-  })
-  const next = start({ line })
-  await rig.run(2_000, () => !next.isAlive)
-  start()
-  await rig.run(2_000)
-  expect([next.isAlive, ann.open, ann.connection.state]).toEqual([false, true, 'connected'])
-})
+it.each([1, 2, 3, 4])(
+  'a match survives a kill at answer %i of its handover on one volume',
+  { tags: ['long'] },
+  async (count) => {
+    const { rig, start } = mine({ host: { sharesDatabase: true } })
+    start()
+    const ann = await rig.join('ann', 'main', game)
+    await rig.route().stop()
+    let answers = 0
+    const line = (store) => ({
+      ask: (name, given, done) =>
+        store.ask(name, given, (answer) => (name !== 'bans' && ++answers === count ? next.kill() : done(answer))),
+    })
+    const next = start({ line })
+    await rig.run(2_000, () => !next.isAlive)
+    start()
+    await rig.run(2_000)
+    expect([next.isAlive, ann.open, ann.connection.state]).toEqual([false, true, 'connected'])
+  },
+)
 
 describe.each([true, false])('bots with direct: %s', (direct) => {
   async function inRound(options) {
@@ -220,7 +234,7 @@ describe.each([true, false])('bots with direct: %s', (direct) => {
     ['a stop', {}, (old) => old.stop()],
     ['a kill', {}, (old) => old.kill()],
     ['a handover', { sharesDatabase: true, hasVolume: false }, (old) => old.stop()],
-  ])('play on in their seats after %s in the middle of a round', async (_, host, end) => {
+  ])('play on in their seats after %s in the middle of a round', { tags: ['long'] }, async (_, host, end) => {
     const { rig, calls, room, seats, ann, startWithBots } = await inRound({ host })
     const miners = () => [1, 3, 4].map((seat) => room().world.miner.ownedBy(seat))
     for (let round = 0; round < 2; round++) {
@@ -239,7 +253,7 @@ describe.each([true, false])('bots with direct: %s', (direct) => {
     }
   })
 
-  it('keep their saved fields, which their new characters follow', async () => {
+  it('keep their saved fields, which their new characters follow', { tags: ['long'] }, async () => {
     const character = defineCharacter({ initial: { gold: 0 } })
     const { rig, room, startWithBots } = await inRound({
       rules: () => ({ character, savedFields: { miner: ['gold'] } }),
@@ -253,7 +267,7 @@ describe.each([true, false])('bots with direct: %s', (direct) => {
     expect(character.of(room().players.get(3)).gold).toBe(gold)
   })
 
-  it('leave if the next server has no bots', async () => {
+  it('leave if the next server has no bots', { tags: ['long'] }, async () => {
     const { rig, calls, start } = await inRound()
     await rig.route().stop()
     start()

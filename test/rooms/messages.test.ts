@@ -51,7 +51,7 @@ describe('a page that sends a whole drawing in one go', () => {
     ['a WebSocket', ORDERED],
     ['WebRTC', DATAGRAMS],
   ] as const)
-    it(`over ${name} has all of it applied, once and in order, within seconds`, async () => {
+    it(`over ${name} has all of it applied, once and in order, within seconds`, { tags: ['long'] }, async () => {
       const { lab, built, ends, send } = await build(1, path)
       send(0, 100)
       await lab.run(300)
@@ -62,7 +62,7 @@ describe('a page that sends a whole drawing in one go', () => {
       expect(built).toEqual(numbersTo(5_000))
     })
 
-  it('plays on meanwhile: its inputs are not late', async () => {
+  it('plays on meanwhile: its inputs are not late', { tags: ['long'] }, async () => {
     const { lab, room, send } = await build(2, ORDERED)
     await lab.run(2_000)
     const before = room.stats.lateInputs
@@ -80,7 +80,7 @@ describe('a page that sends a whole drawing in one go', () => {
     expect(built).toEqual(numbersTo(3_000))
   })
 
-  it('hears when too many wait, and loses none of them', async () => {
+  it('hears when too many wait, and loses none of them', { tags: ['long'] }, async () => {
     const { lab, built, links, send } = await build(4, ORDERED)
     links[0]?.close(LOST)
     expect(() => send(0, 20_000)).toThrow('TOO_FAST')
@@ -146,7 +146,9 @@ describe('messages in both directions', () => {
     }
   })
 
-  it('arrive once and in order if the shard dies in the middle, and another continues the room', async () => {
+  it('arrive once and in order if the shard dies in the middle, and another continues the room', {
+    tags: ['long'],
+  }, async () => {
     const said: number[] = []
     const shards = twoShards({ messages: { say: (_room, _player, { n, text }) => void said.push(n + Number(text)) } })
     const { scheduler } = shards.first

@@ -48,7 +48,9 @@ describe('a recorded match', () => {
     expect(replay.players.get(1)?.attributes.name).toBe('P1')
   })
 
-  it('has the same world, events and attributes at a tick, whether the replay steps or jumps to it', () => {
+  it('has the same world, events and attributes at a tick, whether the replay steps or jumps to it', {
+    tags: ['long'],
+  }, () => {
     const straight = new Replay(journal)
     const jumping = new Replay(journal)
     const at = [1100, 30, 601, 600, 599, 1400, 0, 1201, 900, 905]

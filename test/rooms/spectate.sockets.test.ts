@@ -12,7 +12,7 @@ async function served(options: Parameters<typeof serve<Duel>>[2]): Promise<strin
   return server.url
 }
 
-it('a spectator sees the match to its end, half a second after the players', async () => {
+it('a spectator sees the match to its end, half a second after the players', { tags: ['long'] }, async () => {
   const url = await served({ spectators: { maxDelayMs: 1_000 } })
   const player = await join(duel, url)
   const spectator = await spectate(duel, url, { delayMs: 500 })

@@ -186,7 +186,7 @@ describe('a spectator', () => {
     expect(spectator.stats.checkFailures).toBe(0)
   })
 
-  it('takes no seat, predicts nothing, and can neither press nor send', async () => {
+  it('takes no seat, predicts nothing, and can neither press nor send', { tags: ['long'] }, async () => {
     const match = new Match(35)
     await match.start()
     const spectator = await match.watch(0)
@@ -303,7 +303,7 @@ describe('the client of a spectator', () => {
     expect(Math.max(...late)).toBeLessThanOrEqual(3.5)
   })
 
-  it('sends little: one acknowledgement for each frame', async () => {
+  it('sends little: one acknowledgement for each frame', { tags: ['long'] }, async () => {
     const match = new Match(45)
     await match.start()
     const spectator = await match.watch(0)
@@ -317,7 +317,9 @@ describe('the client of a spectator', () => {
 })
 
 describe('the beginning and the end of a watched match', () => {
-  it('a room younger than the delay is shown from its beginning, as soon as the delay has passed', async () => {
+  it('a room younger than the delay is shown from its beginning, as soon as the delay has passed', {
+    tags: ['long'],
+  }, async () => {
     const match = new Match(39)
     await match.start()
     const born = match.lab.scheduler.now()
@@ -327,7 +329,9 @@ describe('the beginning and the end of a watched match', () => {
     expect(spectator.stats.serverTick).toBeLessThan(6)
   })
 
-  it('a spectator who waits for a young room sees it to its end, even if it ended meanwhile', async () => {
+  it('a spectator who waits for a young room sees it to its end, even if it ended meanwhile', {
+    tags: ['long'],
+  }, async () => {
     const match = new Match(40)
     await match.start()
     await match.run(1_000)
@@ -348,7 +352,7 @@ describe('the beginning and the end of a watched match', () => {
     expect(endMs).toBeGreaterThan(6_000)
   })
 
-  it('a spectator sees the end after its delay, while the room id is already free', async () => {
+  it('a spectator sees the end after its delay, while the room id is already free', { tags: ['long'] }, async () => {
     const match = new Match(41)
     await match.start()
     await match.run(3_500)
@@ -374,7 +378,7 @@ describe('the beginning and the end of a watched match', () => {
     expect(late.stats.serverTick).toBe(lastTick)
   })
 
-  it('a server that stops disconnects delayed spectators at once', async () => {
+  it('a server that stops disconnects delayed spectators at once', { tags: ['long'] }, async () => {
     const match = new Match(42)
     await match.start()
     await match.run(3_500)
@@ -388,7 +392,9 @@ describe('the beginning and the end of a watched match', () => {
     expect(code).toBe('SERVER_STOPPING')
   })
 
-  it('a server that stops while spectators still watch an ended match leaves nothing running', async () => {
+  it('a server that stops while spectators still watch an ended match leaves nothing running', {
+    tags: ['long'],
+  }, async () => {
     const match = new Match(43)
     await match.start()
     await match.run(3_500)

@@ -53,7 +53,9 @@ const say = (room: Room, entity: Parameters<Room['despawn']>[0], line: string) =
   room.sendToViewers(entity, 'said', { line })
 
 describe('an entity with an extent', () => {
-  it('is seen once a part of its box is within the radius, and until all of it is beyond leaveRadius', async () => {
+  it('is seen once a part of its box is within the radius, and until all of it is beyond leaveRadius', {
+    tags: ['long'],
+  }, async () => {
     const { ann, act } = await castle(NEAR)
     await act((room) => room.spawn('wall', { x: 3000 }))
     const seen: number[] = []

@@ -112,7 +112,7 @@ async function play(count: number, rules: Rules<Shape> = {}, options: Partial<La
 }
 
 describe('watching another player', () => {
-  it.each([false, true])('shows its view, and its private fields only with secrets: %s', async (secrets) => {
+  it.each([false, true])('shows its view, and its private fields only with secrets: %s', LONG, async (secrets) => {
     const { lab, room, first, player } = await play(4, NEAR)
     player(1).watch(player(4), { secrets })
     await lab.run(300)
@@ -133,7 +133,7 @@ describe('watching another player', () => {
     expect(first.frames.at(-1)?.heroes[0]).toMatchObject({ owner: 1, ammo: 11 })
   })
 
-  it('shows two late shots in a frame each, although the server ran them in consecutive ticks', async () => {
+  it('shows two late shots in a frame each, although the server ran them in consecutive ticks', LONG, async () => {
     let isCut = false
     const tapClient = (link: Link): Link => {
       const send = link.send.bind(link)
@@ -159,7 +159,7 @@ describe('watching another player', () => {
     expect(shownIn.map((frame) => first.frames[frame]?.viewTick)).toEqual(aimed)
   })
 
-  it('plays the events that the watched player gets, in place of those near the watcher', async () => {
+  it('plays the events that the watched player gets, in place of those near the watcher', LONG, async () => {
     const { lab, room, first, others, player } = await play(4, NEAR)
     room.emit('boom', { x: 100, y: 100 })
     player(1).watch(player(4))
@@ -381,23 +381,27 @@ describe('a kill cam', () => {
     },
   )
 
-  it.each([{}, NEAR])('plays on when the killer has left, but shows no other player of its seat: %j', async (rules) => {
-    const { lab, room, first, others, join, player } = await play(2, rules)
-    const replace = async (page: Page | undefined, ammo: number) => {
-      await page?.room.leave()
-      await lab.run(100)
-      const next = await join()
-      Object.assign(room.world.hero.ownedBy(2) ?? {}, { ammo })
-      await lab.run(600)
-      return next
-    }
-    Object.assign(room.world.hero.ownedBy(2) ?? {}, { ammo: 50 })
-    const killer = await replace(others[0], 12)
-    player(1).watch(player(2), { msAgo: 3_000, forMs: 9_000, secrets: true })
-    await replace(killer, 70)
-    await lab.run(800)
-    expect(first.watched.length).toBeGreaterThan(15)
-    expect(new Set(first.watched.map(({ heroes }) => heroes[1]?.ammo))).toEqual(new Set([12]))
-    expect([player(1).watching, first.frames.at(-1)?.watching]).toEqual([undefined, undefined])
-  })
+  it.each([{}, NEAR])(
+    'plays on when the killer has left, but shows no other player of its seat: %j',
+    LONG,
+    async (rules) => {
+      const { lab, room, first, others, join, player } = await play(2, rules)
+      const replace = async (page: Page | undefined, ammo: number) => {
+        await page?.room.leave()
+        await lab.run(100)
+        const next = await join()
+        Object.assign(room.world.hero.ownedBy(2) ?? {}, { ammo })
+        await lab.run(600)
+        return next
+      }
+      Object.assign(room.world.hero.ownedBy(2) ?? {}, { ammo: 50 })
+      const killer = await replace(others[0], 12)
+      player(1).watch(player(2), { msAgo: 3_000, forMs: 9_000, secrets: true })
+      await replace(killer, 70)
+      await lab.run(800)
+      expect(first.watched.length).toBeGreaterThan(15)
+      expect(new Set(first.watched.map(({ heroes }) => heroes[1]?.ammo))).toEqual(new Set([12]))
+      expect([player(1).watching, first.frames.at(-1)?.watching]).toEqual([undefined, undefined])
+    },
+  )
 })

@@ -97,6 +97,7 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
 
   it.each(inTurns<'requests' | 'answers'>('requests', 'answers'))(
     'a standby continues a save whose %s were lost',
+    { tags: ['long'] },
     async (loses) => {
       const cluster = await new Cluster({ lasting }).play()
       cluster.watch.loses = loses
@@ -112,7 +113,7 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
 
   it.each(
     inTurns<[string, typeof town]>(['a planned move', town], ['an upgrade', townGame({ build: 'two', mostWorth: 99 })]),
-  )('%s carries unsaved changes, and migrates the characters', async (_, game) => {
+  )('%s carries unsaved changes, and migrates the characters', { tags: ['long'] }, async (_, game) => {
     const cluster = await new Cluster({ lasting }, { character: newer }, game).play()
     // After an upgrade, the room waits for its pages to reload.
     expect(cluster.move(game === town ? 500 : 10_500)).toEqual(['moved'])
@@ -122,6 +123,7 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
 
   it.each(inTurns(town, townGame({ build: 'two' })))(
     'a shard of build $build with older characters gets no match',
+    { tags: ['long'] },
     async (game) => {
       const cluster = await new Cluster({ lasting, character: newer }, { character: purse }, game).play(newer)
       const epoch = cluster.owner.rooms.epochOf('main')
@@ -132,21 +134,23 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
     },
   )
 
-  it('a match stays if a migration fails on the next shard', async () => {
+  it('a match stays if a migration fails on the next shard', { tags: ['long'] }, async () => {
     const character = defineCharacter({ initial: {}, migrations: [() => JSON.parse('{')] })
     const cluster = await new Cluster({ lasting }, { character }).play()
     expect(cluster.move()).not.toContain('moved')
     expectGoesOn(cluster)
   })
 
-  it('a journal continues the run, without half of a change between two ticks', async () => {
+  it('a journal continues the run, without half of a change between two ticks', { tags: ['long'] }, async () => {
     const cluster = await new Cluster({ lasting }).play()
     drop(cluster.room, 2)
     restart(cluster, keyframeOf(cluster))
     expectGoesOn(cluster)
   })
 
-  it('a journal that is older than the database writes nothing, and the player joins again', async () => {
+  it('a journal that is older than the database writes nothing, and the player joins again', {
+    tags: ['long'],
+  }, async () => {
     const cluster = await new Cluster({ lasting }).play()
     const keyframe = keyframeOf(cluster)
     drop(cluster.room, 2)
@@ -175,20 +179,24 @@ async function asleep(): Promise<Cluster> {
   return cluster
 }
 
-it.each([0, 2_000])('a standby continues a room %i ms after its last player has left', async (ms) => {
-  const cluster = new Cluster({ lasting: false })
-  cluster.open()
-  const client = await cluster.join()
-  drop(cluster.room, 3)
-  client.control({ t: 'leave' })
-  cluster.rig.run(100 + ms)
-  cluster.kill()
-  for (let n = 0; n < 50 && !cluster.rig.describe().includes('room-taken-over'); n++) cluster.rig.run(100)
-  await cluster.join()
-  drop(cluster.room, 1)
-  cluster.rig.run(2_500)
-  expect([coinsIn(cluster.room), cluster.watch.gold]).toEqual([[3, 1], 6])
-})
+it.each([0, 2_000])(
+  'a standby continues a room %i ms after its last player has left',
+  { tags: ['long'] },
+  async (ms) => {
+    const cluster = new Cluster({ lasting: false })
+    cluster.open()
+    const client = await cluster.join()
+    drop(cluster.room, 3)
+    client.control({ t: 'leave' })
+    cluster.rig.run(100 + ms)
+    cluster.kill()
+    for (let n = 0; n < 50 && !cluster.rig.describe().includes('room-taken-over'); n++) cluster.rig.run(100)
+    await cluster.join()
+    drop(cluster.room, 1)
+    cluster.rig.run(2_500)
+    expect([coinsIn(cluster.room), cluster.watch.gold]).toEqual([[3, 1], 6])
+  },
+)
 
 it('standbys and journals follow a room that wakes', async () => {
   const cluster = await asleep()
@@ -203,6 +211,7 @@ it('standbys and journals follow a room that wakes', async () => {
 
 it.each(['the next join', 'its journal'])(
   'a room whose shard dies while it waits for its world wakes by %s',
+  { tags: ['long'] },
   async (by) => {
     const cluster = await asleep()
     cluster.watch.loses = 'requests'

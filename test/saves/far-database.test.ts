@@ -61,7 +61,7 @@ const saveOf = (id: string, length = 0): Save => ({
   rows: [{ key: id, hold: 1, frees: false, mayBeFree: false, content: { version: 0, data: 'x'.repeat(length) } }],
 })
 
-it('beside 100 saving rooms, a join takes under 2 s, and saves and renewals keep up', async () => {
+it('beside 100 saving rooms, a join takes under 2 s, and saves and renewals keep up', { tags: ['long'] }, async () => {
   const { start, store, run, clock, state, messages } = farDatabase()
   const server = start('far', { store, hasGuests: true })
   async function timeJoin(room: string): Promise<number> {

@@ -68,7 +68,9 @@ function start(database?: LabOptions<never>['database']) {
   }
 }
 
-it('a large world is packed, woken and copied in slices, and no list is packed or read twice', async () => {
+it('a large world is packed, woken and copied in slices, and no list is packed or read twice', {
+  tags: ['long'],
+}, async () => {
   const first = start()
   await first.open()
   expect([first.count('packed'), first.watch.worldWrites]).toEqual([[CHESTS, true], 1])

@@ -32,17 +32,23 @@ async function release(
   }
 }
 
-it.each(['move', 'kill', 'restart'] as const)('after a %s, unsaved fields are migrated once', async (way) => {
-  const { yard, knight, saved } = await release(declared, { ...declared, character: tenth })
-  knight().gold = 2_000
-  knight().bag.pop()
-  yard.rig.run(200)
-  yard[way]()
-  expect(knight().gold).toBe(200)
-  expect(saved()).toEqual({ ...RICH, gold: 200, bag: RICH.bag.slice(0, 1) })
-})
+it.each(['move', 'kill', 'restart'] as const)(
+  'after a %s, unsaved fields are migrated once',
+  { tags: ['long'] },
+  async (way) => {
+    const { yard, knight, saved } = await release(declared, { ...declared, character: tenth })
+    knight().gold = 2_000
+    knight().bag.pop()
+    yard.rig.run(200)
+    yard[way]()
+    expect(knight().gold).toBe(200)
+    expect(saved()).toEqual({ ...RICH, gold: 200, bag: RICH.bag.slice(0, 1) })
+  },
+)
 
-it('in an upgrade, the migration alone converts a saved field, even if the old value does not fit', async () => {
+it('in an upgrade, the migration alone converts a saved field, even if the old value does not fit', {
+  tags: ['long'],
+}, async () => {
   const knight = (old: Readonly<Record<string, unknown>>, next: { gold: number; hp: number }) => {
     next.hp = next.gold / 4
     next.gold = Number(old.gold) / 100
@@ -55,7 +61,9 @@ it('in an upgrade, the migration alone converts a saved field, even if the old v
   expect(match.saved()).toEqual({ ...RICH, gold: 200 })
 })
 
-it('a field that is no longer saved keeps its last value, and a newly saved one begins as for a player who was offline', async () => {
+it('a field that is no longer saved keeps its last value, and a newly saved one begins as for a player who was offline', {
+  tags: ['long'],
+}, async () => {
   const savedFields = { knight: [...ALL.filter((name) => name !== 'gold'), 'hp' as const] }
   const { yard, knight, saved } = await release(declared, {
     ...declared,
@@ -68,7 +76,7 @@ it('a field that is no longer saved keeps its last value, and a newly saved one 
   expect(saved()).toEqual({ ...RICH, gold: 2_000, hp: 9 })
 })
 
-it('a game that has copied by hand can declare its fields and migrate in one release', async () => {
+it('a game that has copied by hand can declare its fields and migrate in one release', { tags: ['long'] }, async () => {
   const { yard, hasMoved, saved } = await release(byHand(), { ...declared, character: tenth })
   yard.move()
   expect([hasMoved(), saved()]).toEqual([true, { ...RICH, gold: 100 }])

@@ -26,21 +26,25 @@ it('a player who goes from region to region takes the character along, also betw
   expect(ends).toEqual([['REPLACED'], ['REPLACED'], ['REPLACED'], []])
 })
 
-it.each([0, 200, 400, 600])('a player who joins two regions within %i ms never plays in both', async (gapMs) => {
-  const { eu, us, run } = twoRegions()
-  const playing = () => [eu, us].flatMap(({ lab }) => [...(lab.host.rooms.get('match')?.players.values() ?? [])])
-  const joins = [us.join('ann', 'match'), run(gapMs).then(() => eu.join('ann', 'match'))].map((one) =>
-    one.catch(String),
-  )
-  for (let ms = 0; ms < 5_000; ms += 10) {
-    await run(10)
-    expect(playing().length).toBeLessThan(2)
-  }
-  await Promise.all(joins)
-  expect(playing()).toHaveLength(1)
-})
+it.each([0, 200, 400, 600])(
+  'a player who joins two regions within %i ms never plays in both',
+  { tags: ['long'] },
+  async (gapMs) => {
+    const { eu, us, run } = twoRegions()
+    const playing = () => [eu, us].flatMap(({ lab }) => [...(lab.host.rooms.get('match')?.players.values() ?? [])])
+    const joins = [us.join('ann', 'match'), run(gapMs).then(() => eu.join('ann', 'match'))].map((one) =>
+      one.catch(String),
+    )
+    for (let ms = 0; ms < 5_000; ms += 10) {
+      await run(10)
+      expect(playing().length).toBeLessThan(2)
+    }
+    await Promise.all(joins)
+    expect(playing()).toHaveLength(1)
+  },
+)
 
-it('after a region has crashed, another one gets the last save', async () => {
+it('after a region has crashed, another one gets the last save', { tags: ['long'] }, async () => {
   const { eu, us, run } = twoRegions()
   await eu.join('ann', 'match')
   spend(eu.room('match'))
@@ -53,7 +57,7 @@ it('after a region has crashed, another one gets the last save', async () => {
   expect(goldIn(us.room('match'))).toEqual([9])
 })
 
-it('a region that was cut off cannot save over what the player has done in another', async () => {
+it('a region that was cut off cannot save over what the player has done in another', { tags: ['long'] }, async () => {
   const { eu, us, run, memory } = twoRegions()
   const { closed } = await eu.join('ann', 'match')
   await us.join('bob', 'match')
@@ -92,7 +96,9 @@ it('of two regions that wake a new room at once, one becomes its home', async ()
   expect(joins).toMatchObject([{ status: 'fulfilled' }, { reason: homeIs('eu') }])
 })
 
-it('the rules can name the home, and so move a world out of a region that has crashed', async () => {
+it('the rules can name the home, and so move a world out of a region that has crashed', {
+  tags: ['long'],
+}, async () => {
   const { eu, start, run } = twoRegions({ ...townRules, homeRegion: () => undefined })
   await eu.join('ann')
   drop(eu.room(), 3)

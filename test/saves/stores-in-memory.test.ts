@@ -29,7 +29,7 @@ it('a player of a test finds its character after leaving and after a restart, an
   expect(visits).toEqual([1, 2, 1, 3, 3])
 })
 
-it('checkGame and testUpgrade play a game that saves', async () => {
+it('checkGame and testUpgrade play a game that saves', { tags: ['long'] }, async () => {
   const { rules } = inn()
   expect(await checkGame({ game, rules }, { seconds: 1 })).toEqual([])
   const match = testMatch(game, rules, { record: true })

@@ -14,7 +14,7 @@ const single = (seed: number, minutes = 0.4) =>
 const LONG = { tags: ['long'] }
 
 describe('a simulated single server', () => {
-  it('keeps its matches through a deploy', async () => {
+  it('keeps its matches through a deploy', LONG, async () => {
     const { violations, single: counts } = await runSimulation({ ...single(3, 0.28), features: [], faults: [] })
     expect(violations).toEqual([])
     expect(counts?.resumedAfterStop).toBeGreaterThan(0)

@@ -37,7 +37,9 @@ async function usedFile() {
   return { file, holding }
 }
 
-it('when an account is deleted, no byte of it is left in the file, and a backup under way stays whole', async () => {
+it('when an account is deleted, no byte of it is left in the file, and a backup under way stays whole', {
+  tags: ['long'],
+}, async () => {
   const { file, holding } = await usedFile()
   const owner = await openSqliteFile({ where: file, endsRuns: true })
   const send = (name: Request['name'], given: unknown) =>

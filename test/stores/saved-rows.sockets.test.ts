@@ -29,7 +29,7 @@ async function read(file: string): Promise<string[]> {
   return rows
 }
 
-it('a file of an earlier release, and one that a crash has left, stay as they are', async () => {
+it('a file of an earlier release, and one that a crash has left, stay as they are', { tags: ['long'] }, async () => {
   const earlier = await earlierFile(`INSERT INTO tickmesh_saved (key, data) VALUES ('ann', 'saved'), ('new', NULL)`)
   const [running, crashed] = [newPath(), newPath()]
   await using(SQLITE, running, ({ play }) => play('ann', 'saved').then(() => copyFile(running, crashed)))

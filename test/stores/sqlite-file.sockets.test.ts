@@ -37,7 +37,7 @@ describe('an operation that the owner of the file does not know', () => {
     return operatorRequests(store, timer)
   }
 
-  it('is refused, and other requests are answered', async () => {
+  it('is refused, and other requests are answered', LONG, async () => {
     const file = newFile()
     const owner = await openStore(file, { endsRuns: true })
     onTestFinished(() => owner.close())

@@ -113,7 +113,7 @@ afterAll(async () => {
   vi.unstubAllGlobals()
 })
 
-it('useRooms follows a travel into another game, also on a server in the page', async () => {
+it('useRooms follows a travel into another game, also on a server in the page', { tags: ['long'] }, async () => {
   const field = defineGame({ id: 'field', input: {}, entities: {} })
   const sendsOn = defineRules(field, {
     onJoin: (room, player) => void room.travel(player, { game: 'kites', room: 'sky' }),
@@ -238,7 +238,9 @@ describe('useRoom', () => {
     expect(inside()).toEqual({ main: ['Ada'] })
   })
 
-  it('asks the player before it joins a fourth time, if the room ends at once each time', async () => {
+  it('asks the player before it joins a fourth time, if the room ends at once each time', {
+    tags: ['long'],
+  }, async () => {
     const match = await show(
       () =>
         useRoom(

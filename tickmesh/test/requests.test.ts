@@ -158,7 +158,7 @@ it('the diff names what has changed in a request', () => {
   expect(detailsOf(request(three), three)).toEqual(['request → message'])
 })
 
-it('useRequest shows what has become of the newest request in a local room', async () => {
+it('useRequest shows what has become of the newest request in a local room', { tags: ['long'] }, async () => {
   const room = await playLocally(game, rules)
   const buy = await hooked((props: { room?: Room<Stall> }) => useRequest(props.room, 'buy'), {})
   const soon = () => expect.poll(() => buy.now, { timeout: 20_000 })

@@ -11,7 +11,7 @@ async function played(ordered: boolean, down: ImpairmentOptions, forMs = 30_000)
 }
 
 describe('the stats of a room', () => {
-  it('contain the share of snapshots that a lossy link lost', async () => {
+  it('contain the share of snapshots that a lossy link lost', { tags: ['long'] }, async () => {
     const { stats } = await played(false, { loss: 0.1, seed: 3 })
     expect(stats.lossPct).toBeGreaterThan(6)
     expect(stats.lossPct).toBeLessThan(14)
@@ -20,13 +20,13 @@ describe('the stats of a room', () => {
     expect(stats.framesLost / all).toBeLessThan(0.12)
   })
 
-  it('do not count reordered or repeated snapshots as lost', async () => {
+  it('do not count reordered or repeated snapshots as lost', { tags: ['long'] }, async () => {
     const { stats } = await played(false, { jitterMs: 30, reorder: 0.2, reorderMs: 120, duplicate: 0.2, seed: 4 })
     expect(stats.framesLost).toBeLessThanOrEqual(3)
     expect(stats.lossPct).toBeLessThan(2)
   })
 
-  it('report no loss on an ordered link, where a lost packet only causes a delay', async () => {
+  it('report no loss on an ordered link, where a lost packet only causes a delay', { tags: ['long'] }, async () => {
     const { stats } = await played(true, { loss: 0.05, seed: 5 }, 10_000)
     expect(stats.framesLost).toBe(0)
     expect(stats.lossPct).toBe(0)

@@ -28,6 +28,7 @@ describe('the server time on a client, after ten seconds', () => {
     { shape: 'exponential', meanMs: 50, p99: 1.5 },
   ] as const)(
     'is within $p99 ms in 99 % of cases, with $shape jitter of $meanMs ms on average each way and 5 % loss',
+    { tags: ['long'] },
     ({ shape, meanMs, p99 }) => {
       const path = symmetric({ delayMs: 50, jitterMs: meanMs, jitterShape: shape, loss: 0.05, lossBurst: 3 })
       for (const seed of SEEDS) {

@@ -161,7 +161,9 @@ describe('events on a client', () => {
     expect(heard).toHaveLength(1)
   })
 
-  it('keeps at most 512 waiting events, counts those that it drops, and forgets old confirmations', () => {
+  it('keeps at most 512 waiting events, counts those that it drops, and forgets old confirmations', {
+    tags: ['long'],
+  }, () => {
     const { heard, events } = tracker()
     for (let n = 0; n < 600; n++) events.onServer(logOf([n, key(n % 1000, 2)]), n)
     expect(heard).toHaveLength(0)

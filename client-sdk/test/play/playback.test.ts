@@ -45,7 +45,7 @@ function run(delayOf: (n: number) => number | undefined, seconds = 20): Run {
 }
 
 describe('playback', () => {
-  it('never runs backwards, however snapshots arrive and whatever the clock does', () => {
+  it('never runs backwards, however snapshots arrive and whatever the clock does', { tags: ['long'] }, () => {
     const random = new SeededRandom(3)
     const playback = new Playback(60, 20)
     let last = -1
@@ -68,7 +68,7 @@ describe('playback', () => {
     expect(starved).toBe(0)
   })
 
-  it('follows a step in the delay at 75 % to 125 % of the normal speed', () => {
+  it('follows a step in the delay at 75 % to 125 % of the normal speed', { tags: ['long'] }, () => {
     const { moments, delays } = run((n) => (n < 100 ? 30 : n < 200 ? 130 : 30), 50)
     expect(Math.max(...delays)).toBeGreaterThan(150)
     expect(delays.at(-1)).toBeLessThan(100)
@@ -86,7 +86,9 @@ describe('playback', () => {
     expect(starved / moments.length).toBeLessThan(0.005)
   })
 
-  it('makes view stamps from snapshots that arrived, exact to 1/256 of the gap between them', () => {
+  it('makes view stamps from snapshots that arrived, exact to 1/256 of the gap between them', {
+    tags: ['long'],
+  }, () => {
     const { moments, stamps } = run((n) => (n % 7 === 3 ? undefined : 40))
     let checked = 0
     stamps.forEach((stamp, n) => {

@@ -81,6 +81,7 @@ describe('prediction', () => {
 
   it.each([3, 4])(
     'keeps few results of a large world, and a correction %i ticks after a snapshot slides',
+    { tags: ['long'] },
     async (ticks) => {
       const game = makePond('own', 60, 16_000)
       const lab = new PondLab({}, game)
@@ -221,7 +222,9 @@ describe('prediction', () => {
     expect(seen.filter(({ ms, shots }) => ms > (first?.ms ?? 0) && shots !== 1)).toEqual([])
   })
 
-  it('reads the input devices in each display frame, and shows a press in the same one', async () => {
+  it('reads the input devices in each display frame, and shows a press in the same one', {
+    tags: ['long'],
+  }, async () => {
     const lab = new PondLab()
     let fire = false
     const { room, host } = await lab.join({
@@ -248,7 +251,7 @@ describe('prediction', () => {
     expect(room.stats.eventsPredicted).toBe(20)
   })
 
-  it('stamps a press with the frame that was on the screen before it', async () => {
+  it('stamps a press with the frame that was on the screen before it', { tags: ['long'] }, async () => {
     const lab = new PondLab()
     let wanted = false
     const drawn: string[] = []
@@ -334,7 +337,7 @@ describe('prediction', () => {
     expect([...new Set(xs)]).toEqual([40, -400])
   })
 
-  it("predicts all entities with 'all', or those that a function selects", async () => {
+  it("predicts all entities with 'all', or those that a function selects", { tags: ['long'] }, async () => {
     for (const predict of ['all', (entity: { type: string }) => entity.type === 'boat'] as const) {
       const game = makePond(predict)
       const lab = new PondLab({}, game)

@@ -23,7 +23,7 @@ function densest(inputs: readonly { atMs: number }[]): number {
 }
 
 describe('a client on a bad network', () => {
-  it('plays each event once, even if frames are lost, repeated and reordered', async () => {
+  it('plays each event once, even if frames are lost, repeated and reordered', { tags: ['long'] }, async () => {
     const lab = new PondLab()
     const one = await lab.join(ROUGH)
     const two = await lab.join({ ...ROUGH, up: { ...ROUGH.up, seed: 31 }, down: { ...ROUGH.down, seed: 32 } })
@@ -41,7 +41,7 @@ describe('a client on a bad network', () => {
     expect(one.room.open).toBe(true)
   })
 
-  it('ends with the same world as the server, and counts no late input twice', async () => {
+  it('ends with the same world as the server, and counts no late input twice', { tags: ['long'] }, async () => {
     const lab = new PondLab()
     let still = false
     const { room, player } = await lab.join({
@@ -169,26 +169,30 @@ describe('a client after a pause', () => {
   it.each([
     ['two seconds', 2_000],
     ['ten seconds', 10_000],
-  ])('of %s in which the page was frozen sends no burst of inputs, and is in time again', async (_name, gapMs) => {
-    const lab = new PondLab()
-    const client = await lab.join({ sample: () => ({ move: { x: 1, y: 0 } }) })
-    await lab.run(2000)
-    client.host.frozenUntilMs = lab.scheduler.now() + gapMs
-    await lab.run(gapMs)
-    const fromMs = lab.server.now()
-    await lab.run(3000)
-    const after = arrivals(client, fromMs + 50)
-    expect(densest(after)).toBeLessThanOrEqual(12)
-    expect(after.length).toBeLessThan(3 * 60 + 15)
-    const last = arrivals(client, fromMs + 1500)
-    expect(last.length).toBeGreaterThan(80)
-    expect(client.room.stats.marginMs).toBeGreaterThan(0)
-    expect(client.room.stats.marginMs).toBeLessThan(40)
-    expect(client.room.stats.stalls).toBeLessThan(5)
-    const corrected = client.room.stats.corrections
-    await lab.run(1000)
-    expect(client.room.stats.corrections).toBe(corrected)
-  })
+  ])(
+    'of %s in which the page was frozen sends no burst of inputs, and is in time again',
+    { tags: ['long'] },
+    async (_name, gapMs) => {
+      const lab = new PondLab()
+      const client = await lab.join({ sample: () => ({ move: { x: 1, y: 0 } }) })
+      await lab.run(2000)
+      client.host.frozenUntilMs = lab.scheduler.now() + gapMs
+      await lab.run(gapMs)
+      const fromMs = lab.server.now()
+      await lab.run(3000)
+      const after = arrivals(client, fromMs + 50)
+      expect(densest(after)).toBeLessThanOrEqual(12)
+      expect(after.length).toBeLessThan(3 * 60 + 15)
+      const last = arrivals(client, fromMs + 1500)
+      expect(last.length).toBeGreaterThan(80)
+      expect(client.room.stats.marginMs).toBeGreaterThan(0)
+      expect(client.room.stats.marginMs).toBeLessThan(40)
+      expect(client.room.stats.stalls).toBeLessThan(5)
+      const corrected = client.room.stats.corrections
+      await lab.run(1000)
+      expect(client.room.stats.corrections).toBe(corrected)
+    },
+  )
 
   it('of an hour without frames is in time again', { tags: ['long'] }, async () => {
     const lab = new PondLab()
@@ -229,6 +233,7 @@ describe('a client after a pause', () => {
 
   it.each(chosenRows([1, 2, 3, 4, 5, 6, 7, 8], (ms) => ms % 3 === 1))(
     'in which its local clock moved by only %d ms finds the server time again on a lossy path',
+    { tags: ['long'] },
     async (ms) => {
       const lab = new PondLab()
       const client = await lab.join(ROUGH)
@@ -321,7 +326,7 @@ describe('a client', () => {
     expect(room.debug.server.boat.at(0).x).toBeGreaterThan(x + 80)
   })
 
-  it("plays others' events when it draws the tick in which they happened", async () => {
+  it("plays others' events when it draws the tick in which they happened", { tags: ['long'] }, async () => {
     const lab = new PondLab()
     const one = await lab.join()
     const two = await lab.join()
@@ -346,7 +351,9 @@ describe('a client', () => {
     expect(viewTick).toBeGreaterThan(0)
   })
 
-  it('draws other players exactly where the server finds them with the same view stamp', async () => {
+  it('draws other players exactly where the server finds them with the same view stamp', {
+    tags: ['long'],
+  }, async () => {
     const lab = new PondLab()
     const one = await lab.join({ displayHz: 144 })
     await lab.join({ sample: () => ({ move: { x: Math.cos(lab.server.tick / 20), y: 1 } }) })
@@ -369,7 +376,7 @@ describe('a client', () => {
     expect(checked).toBeGreaterThan(200)
   })
 
-  it('keeps its inputs in time, with a margin of a few milliseconds', async () => {
+  it('keeps its inputs in time, with a margin of a few milliseconds', { tags: ['long'] }, async () => {
     const lab = new PondLab({ clockOffsetMs: 1e6 })
     const { room, player } = await lab.join({ up: { delayMs: 70, jitterMs: 5, jitterShape: 'uniform', seed: 2 } })
     await lab.run(20_000)
@@ -392,7 +399,7 @@ describe('a client', () => {
     expect(client.display.smoothing.size).toBe(0)
   })
 
-  it('never throws on random bytes, and does not accept them as newer frames', async () => {
+  it('never throws on random bytes, and does not accept them as newer frames', { tags: ['long'] }, async () => {
     const lab = new PondLab()
     const { client, player, host } = await lab.join()
     await lab.run(500)

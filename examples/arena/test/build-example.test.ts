@@ -27,7 +27,9 @@ function example(): string {
 
 const builtIn = (folder: string) => readFileSync(join(folder, BUILT), 'utf8')
 
-it('servers that start at once get a build each, and leave the folder of `npm run build` alone', async () => {
+it('servers that start at once get a build each, and leave the folder of `npm run build` alone', {
+  tags: ['long'],
+}, async () => {
   const root = example()
   const folders = await Promise.all([builtExample(root), builtExample(root)])
   expect(folders.map(builtIn)).toEqual(['first', 'first'])
@@ -43,6 +45,7 @@ it('a server uses the result of `npm run build` if no source has changed', async
 
 it.for(['src/game.ts', '../../shared/src/index.ts'])(
   'a server builds for itself after a change of %s',
+  { tags: ['long'] },
   async (path) => {
     const root = example()
     await buildExample(root)
@@ -52,7 +55,9 @@ it.for(['src/game.ts', '../../shared/src/index.ts'])(
   },
 )
 
-it('a later server gets the cached build, unless a source or a variable of Vite has changed', async () => {
+it('a later server gets the cached build, unless a source or a variable of Vite has changed', {
+  tags: ['long'],
+}, async () => {
   const root = example()
   await builtExample(root)
   writeFileSync(join(root, 'src/game.ts'), 'other')

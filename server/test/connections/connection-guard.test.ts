@@ -162,7 +162,7 @@ describe('the connection guard', () => {
     ])
   })
 
-  it('forgets addresses without connections, so that its table stays small', () => {
+  it('forgets addresses without connections, so that its table stays small', { tags: ['long'] }, () => {
     const guard = keep({ maxAddresses: 100 })
     let nowMs = 0
     for (let n = 0; n < 5_000; n++) {

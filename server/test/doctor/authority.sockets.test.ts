@@ -19,7 +19,7 @@ it('says that two shards survive if the store answers, and writes nothing', asyn
   expect(await findingsWith({ name: 'own', read, replace })).toEqual(['ok AUTHORITY', 'ok SHARDS'])
 })
 
-it('reports an etcd that is silent or stopped, and promises nothing', async () => {
+it('reports an etcd that is silent or stopped, and promises nothing', { tags: ['long'] }, async () => {
   const etcd = createServer().listen(0, '127.0.0.1')
   onTestFinished(() => void etcd.close())
   await once(etcd, 'listening')

@@ -32,7 +32,7 @@ async function fullServer(options: Partial<HostOptions> = {}) {
 }
 
 describe('in a rush', () => {
-  it('a server lets in what it holds, and gives each of the others a time of its own', async () => {
+  it('a server lets in what it holds, and gives each of the others a time of its own', { tags: ['long'] }, async () => {
     const busy = new BusyServer(60)
     const crowd = busy.rush(240)
     await busy.run(3_000)

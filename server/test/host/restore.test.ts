@@ -27,7 +27,9 @@ const shotsOf = (shards: TwoShards, server: TwoShards['first']): number[] =>
   [...shards.room(server).world.walker].map(({ shots }) => shots)
 
 describe('a room whose shard died', () => {
-  it('continues at the next tick with the same world, attributes, messages, timers, effects and random numbers', () => {
+  it('continues at the next tick with the same world, attributes, messages, timers, effects and random numbers', {
+    tags: ['long'],
+  }, () => {
     const effects: string[] = []
     const numbers: number[] = []
     const said: string[] = []
@@ -244,7 +246,7 @@ describe('a room whose shard died', () => {
     expect(second.host.stats.players).toBe(2)
   })
 
-  it('counts each press once, whichever inputs arrived before the failure', () => {
+  it('counts each press once, whichever inputs arrived before the failure', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 20, maxLength: 60 }),

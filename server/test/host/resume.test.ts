@@ -273,7 +273,7 @@ describe('a player who loses the connection', () => {
     expect(calls).toEqual(['join 1', 'leave 1 KICKED'])
   })
 
-  it('gets every message of a silence that is as long as the server allows', () => {
+  it('gets every message of a silence that is as long as the server allows', { tags: ['long'] }, () => {
     const onTick = (room: Room<Walkers>): void => {
       if (room.tick % 60 === 0) room.broadcast('said', { text: 'tick', seat: 0 })
     }
@@ -319,7 +319,7 @@ describe('a player who loses the connection', () => {
     }
   })
 
-  it('gets the newest 4,096 of the messages that the game sent meanwhile', () => {
+  it('gets the newest 4,096 of the messages that the game sent meanwhile', { tags: ['long'] }, () => {
     const { server, room } = start()
     const one = server.join()
     drop(server, one)
@@ -506,7 +506,9 @@ interface Actor {
 }
 
 describe('any sequence of joins, losses, resumes and leaves', () => {
-  it('never gives a player two links or a seat two players, and each player joins and leaves once', () => {
+  it('never gives a player two links or a seat two players, and each player joins and leaves once', {
+    tags: ['long'],
+  }, () => {
     const deed = fc.record({
       who: fc.nat({ max: 5 }),
       what: fc.constantFrom('join', 'lose', 'resume', 'wrong', 'again', 'leave', 'talk', 'wait', 'grace'),

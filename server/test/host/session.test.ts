@@ -142,7 +142,7 @@ describe('the limits of one connection', () => {
     expect(client.closed?.code).toBe('TOO_LARGE')
   })
 
-  it('allow 240 messages a second for a minute', () => {
+  it('allow 240 messages a second for a minute', { tags: ['long'] }, () => {
     const server = start()
     const client = server.join()
     for (let n = 0; n < 240 * 60; n++) {
@@ -153,7 +153,7 @@ describe('the limits of one connection', () => {
     expect(client.closed).toBeUndefined()
   })
 
-  it('drop a client that sends random bytes, while another client plays on', () => {
+  it('drop a client that sends random bytes, while another client plays on', { tags: ['long'] }, () => {
     const server = start()
     const good = server.join()
     let dropped = 0

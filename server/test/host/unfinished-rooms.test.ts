@@ -133,11 +133,11 @@ async function isFreed(rules: Partial<Rules<Walkers>>): Promise<boolean> {
   return room.deref() === undefined
 }
 
-it('a room that saved when it ended does not stay in memory until another room ends', async () => {
+it('a room that saved when it ended does not stay in memory until another room ends', { tags: ['long'] }, async () => {
   expect(await isFreed({ onDispose: async () => {} })).toBe(true)
 })
 
-it('a room does not stay in memory while the server tries again to save its scores', async () => {
+it('a room does not stay in memory while the server tries again to save its scores', { tags: ['long'] }, async () => {
   const save = () => Promise.reject(new Error('no database'))
   expect(await isFreed({ onDispose: (room) => room.effect('save'), effects: { save } })).toBe(true)
 })

@@ -112,7 +112,7 @@ it.each<[string, Formation]>([
   ['at a diagonal front', (_, a, b) => [at(90 * a - 20 * b, 90 * a), at(90 * a + 55 + 30 * b, 90 * a)]],
   ['besieged from just out of sight', (_, a, b) => [around(a, 10 * b), around(b, 61 + a)]],
   ['on one spot, with a distant scout', (n, a) => [at(n === 0 ? 1e5 : 0, 0), around(a, 51)]],
-])('the work grows in proportion to the size of an army %s', (_, formation) => {
+])('the work grows in proportion to the size of an army %s', { tags: ['long'] }, (_, formation) => {
   const [few = 0, many = 0] = [100, 1_600].map((size) => {
     const random = new SeededRandom(1)
     const pairs = Array.from({ length: size }, (_, n) => formation(n, random.next(), random.next()))

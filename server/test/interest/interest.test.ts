@@ -96,7 +96,7 @@ describe('interest', () => {
     expect(shortened).toBeGreaterThan(200)
   })
 
-  it('sends everything unchanged if everything is visible and the budget is large', () => {
+  it('sends everything unchanged if everything is visible and the budget is large', { tags: ['long'] }, () => {
     const rule = { visible: () => true, budgetBytesPerSecond: 1_000_000 }
     const lab = new InterestLab({ rule, seed: 5, clients: 3, loss: 0 })
     let told = 0
@@ -116,7 +116,9 @@ describe('interest', () => {
     expect(told).toBeGreaterThan(50)
   })
 
-  it('shows an entity within the radius, and keeps showing it up to the leave radius, but no further', () => {
+  it('shows an entity within the radius, and keeps showing it up to the leave radius, but no further', {
+    tags: ['long'],
+  }, () => {
     const lab = new InterestLab({
       rule: { grid: { ...grid, leaveRadius: 330 }, budgetBytesPerSecond: 1e6 },
       seed: 2,
@@ -148,7 +150,9 @@ describe('interest', () => {
     expect(kept).toBeGreaterThan(100)
   })
 
-  it('sends a client only events that are near it, that come from something it sees, or that have no place', () => {
+  it('sends a client only events that are near it, that come from something it sees, or that have no place', {
+    tags: ['long'],
+  }, () => {
     const lab = new InterestLab({
       rule: { grid: { ...grid, leaveRadius: 290 } },
       seed: 6,
@@ -228,7 +232,7 @@ describe('interest', () => {
     expect(worstTicks).toBeGreaterThan(6)
   })
 
-  it('delays entities with a higher priority less', () => {
+  it('delays entities with a higher priority less', { tags: ['long'] }, () => {
     const priority = (_room: object, _viewer: object, entity: object) =>
       (entity as { id: number }).id % 2 === 0 ? 10 : 1
     const rule = { grid: { ...grid, radius: 400 }, budgetBytesPerSecond: 1_150, maxStalenessMs: 500, priority }
@@ -274,7 +278,7 @@ const hill = defineGame({
 })
 
 describe('a room with interest', () => {
-  it('encodes a body once for teammates who see the same', () => {
+  it('encodes a body once for teammates who see the same', { tags: ['long'] }, () => {
     const server = new TestServer(hill, {
       interest: { visible: (_room, { seat }, entity) => entity.type === 'hiker' && entity.team === seat % 2 },
       onJoin: (room, { seat }) => void room.spawn('hiker', { owner: seat, x: 500, team: seat % 2 }),

@@ -382,7 +382,9 @@ describe('a visitor', () => {
     client.link.close({ code: 'LEFT', message: '' })
   })
 
-  it('that is silent stays, because its browser answers the pings of the server, also without the code of the page', async () => {
+  it('that is silent stays, because its browser answers the pings of the server, also without the code of the page', {
+    tags: ['long'],
+  }, async () => {
     const rig = new Rig()
     const client = await rig.visit()
     await rig.run(10 * 60_000)

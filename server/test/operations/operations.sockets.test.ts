@@ -31,7 +31,7 @@ const TOKEN = 'a-token-that-nobody-guesses'
 
 for (const transport of ['ws', 'uWebSockets.js'] as const) {
   describe(`health and metrics over ${transport}`, () => {
-    it('reports that the process is alive, and that it is ready until it drains', async () => {
+    it('reports that the process is alive, and that it is ready until it drains', { tags: ['long'] }, async () => {
       const server = await start({ transport })
       expect(await ask(server, '/healthz')).toMatchObject({ status: 200, text: 'ok\n' })
       expect(await ask(server, '/readyz')).toMatchObject({ status: 200, text: 'ready\n' })

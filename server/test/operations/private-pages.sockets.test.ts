@@ -78,7 +78,7 @@ describe('the dashboard of a shard with private rooms', () => {
     return (await fetch(`http://127.0.0.1:${shard.port}/dashboard/state.json`, { headers })).text()
   }
 
-  it('shows their ids nowhere if it has no token', async () => {
+  it('shows their ids nowhere if it has no token', { tags: ['long'] }, async () => {
     const json = await stateText(true)
     for (const secret of SECRETS) expect(json).not.toContain(secret)
     const { rooms }: DashboardState = JSON.parse(json)
@@ -86,7 +86,7 @@ describe('the dashboard of a shard with private rooms', () => {
     expect(rooms.map(({ id }) => id).sort()).toEqual([hidden, hidden, 'plaza'])
   })
 
-  it('shows their ids to a reader with the token', async () => {
+  it('shows their ids to a reader with the token', { tags: ['long'] }, async () => {
     const json = await stateText({ token: TOKEN }, { Authorization: `Bearer ${TOKEN}` })
     for (const secret of SECRETS) expect(json).toContain(secret)
   })

@@ -354,7 +354,9 @@ describe('an async function that is called again while it still waits', () => {
 })
 
 describe('what rules do for a player who has left', () => {
-  it('has no effect and throws nothing, but in development the log names each function once', () => {
+  it('has no effect and throws nothing, but in development the log names each function once', {
+    tags: ['long'],
+  }, () => {
     const late: Player<Walkers>[] = []
     const { server, room, calls } = start(
       () => ({

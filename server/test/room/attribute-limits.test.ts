@@ -62,7 +62,7 @@ it('a chat of many short lines ends no match when it has too many values', () =>
   expect(logged('limit-reached')).toEqual([expect.stringMatching('onTick .*more than 4000 values.*Shorten')])
 })
 
-it('a save that has become too large ends no match', () => {
+it('a save that has become too large ends no match', { tags: ['long'] }, () => {
   const save = (length: number) => (room: Room<Words>) =>
     room.effect(
       'save',
@@ -94,7 +94,7 @@ it('attributes that fill three quarters of their limit are named in the log once
   ])
 })
 
-it('a newcomer to a full room of 32 gets all attributes, each as large as it may be', () => {
+it('a newcomer to a full room of 32 gets all attributes, each as large as it may be', { tags: ['long'] }, () => {
   const { server, clients, room } = serve({
     onJoin: (_room, player) => player.setAttributes({ notes: ['x'.repeat(6_000)] }),
   })

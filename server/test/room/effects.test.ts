@@ -244,7 +244,7 @@ describe('an effect', () => {
     expect(server.lines.at(-1)?.message).toMatch(/rules\.effects\.score was given up.* Its data: "lost"$/)
   })
 
-  it('that hangs is named when there is no place for others', () => {
+  it('that hangs is named when there is no place for others', { tags: ['long'] }, () => {
     const { server, room } = protectedRoom({ effects: { load: () => new Promise(() => {}), save: () => {} } })
     const player = server.join()
     room().effect('load')

@@ -32,7 +32,7 @@ function listening(options: Partial<HostOptions> = {}, game = walkers) {
 }
 
 describe('many messages at once', () => {
-  it('are all applied, once and in order, within seconds', () => {
+  it('are all applied, once and in order, within seconds', { tags: ['long'] }, () => {
     const { server, heard, say } = listening()
     const client = server.join()
     say(client, 0, 5_000)
@@ -41,7 +41,9 @@ describe('many messages at once', () => {
     expect(heard).toEqual(numbersTo(5_000))
   })
 
-  it('are spread over ticks of any length, and delay neither inputs nor the messages of others', () => {
+  it('are spread over ticks of any length, and delay neither inputs nor the messages of others', {
+    tags: ['long'],
+  }, () => {
     for (const tickRate of [5, 60, 240]) {
       const { server, heard, perTick, say } = listening(
         {},

@@ -57,7 +57,7 @@ describe('a client that', () => {
     expect(stats.clampedStamps).toBeLessThan(50)
   })
 
-  it('presses in every tick is reported, and one that presses as fast as a human is not', () => {
+  it('presses in every tick is reported, and one that presses as fast as a human is not', { tags: ['long'] }, () => {
     const hand = play(600, (client, tick, n) => client.input(tick, RIGHT, [n % 4 === 0 ? 1 : 0]))
     expect(hand.of('press-too-fast')).toEqual([])
     const script = play(600, (client, tick) => client.input(tick, RIGHT, [1]))

@@ -29,7 +29,9 @@ function folder(): string {
   return path
 }
 
-test('three shards with a key form one membership, get leases, find each other’s rooms, and notice when one leaves', async () => {
+test('three shards with a key form one membership, get leases, find each other’s rooms, and notice when one leaves', {
+  tags: ['long'],
+}, async () => {
   const a = await startShard(ends, { name: 'a', keys: [KEY] })
   const b = await startShard(ends, { name: 'b', keys: [KEY], join: [a.address], found: 'join' })
   const c = await startShard(ends, {
@@ -73,7 +75,9 @@ test('a process that is stopped for half a second stays a member, and a killed o
   expect([a, b].every((shard) => shard.mayAct())).toBe(true)
 })
 
-test('a shard whose cluster code fails loses its lease at once, and starts again with a new shard id', async () => {
+test('a shard whose cluster code fails loses its lease at once, and starts again with a new shard id', {
+  tags: ['long'],
+}, async () => {
   const shardIds: string[] = []
   const lost: boolean[] = []
   let failNow = false
@@ -162,7 +166,7 @@ test('a shard whose data folder is gone stays in its cluster, and says that it c
   ])
 })
 
-test('a restarted shard uses its saved membership to start with a higher generation', async () => {
+test('a restarted shard uses its saved membership to start with a higher generation', { tags: ['long'] }, async () => {
   const dataDir = folder()
   const first = await startShard(ends, { name: 'a', dataDir })
   await eventually('a lease', () => first.mayAct())

@@ -14,7 +14,7 @@ const inBackground = endingsInBackground()
 
 afterEach(() => shard && inBackground(shard.close()))
 
-it('a question that no room can answer does not take the shard out of its cluster', async () => {
+it('a question that no room can answer does not take the shard out of its cluster', { tags: ['long'] }, async () => {
   const cluster = { cluster: 'alone', name: 'a', port: 0, keys: [Buffer.alloc(32, 7).toString('base64')] }
   shard = await serve(walkers, walkerRules, {
     host: '127.0.0.1',

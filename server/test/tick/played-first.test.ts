@@ -50,24 +50,28 @@ function serverProcess() {
 it.each([
   [1, 0.5],
   [200, 0.05],
-])('%i played rooms lose no tick beside 2,000 empty ones that would need four cores', (count, workMs) => {
-  const { machine, loop, played, empty } = serverProcess()
-  const rooms = played(count, workMs)
-  const others = empty(2_000, 0.033)
-  machine.pass(3_000)
-  for (const { ticks, shifts, mostLateMs } of rooms) {
-    expect(ticks).toBeGreaterThanOrEqual(179)
-    expect(shifts).toBe(0)
-    expect(mostLateMs).toBeLessThan(3)
-  }
-  expect(loop.lateness.count).toBe(rooms.reduce((sum, { ticks }) => sum + ticks, 0))
-  expect(machine.longestRunMs).toBeLessThan(4)
-  // The empty rooms get all the time that is left, in turns, and leave no tick out.
-  const leftMs = 3_000 * (1 - (count * workMs * 60) / 1000)
-  expect(others.reduce((sum, { ticks }) => sum + ticks * 0.033, 0)).toBeGreaterThan(0.9 * leftMs)
-  expect(others.every(({ ticks, lastTick }) => ticks >= 6 && ticks === lastTick)).toBe(true)
-  expect(others.every(({ shifts, mostLateMs }) => shifts === 0 && mostLateMs === 0)).toBe(true)
-})
+])(
+  '%i played rooms lose no tick beside 2,000 empty ones that would need four cores',
+  { tags: ['long'] },
+  (count, workMs) => {
+    const { machine, loop, played, empty } = serverProcess()
+    const rooms = played(count, workMs)
+    const others = empty(2_000, 0.033)
+    machine.pass(3_000)
+    for (const { ticks, shifts, mostLateMs } of rooms) {
+      expect(ticks).toBeGreaterThanOrEqual(179)
+      expect(shifts).toBe(0)
+      expect(mostLateMs).toBeLessThan(3)
+    }
+    expect(loop.lateness.count).toBe(rooms.reduce((sum, { ticks }) => sum + ticks, 0))
+    expect(machine.longestRunMs).toBeLessThan(4)
+    // The empty rooms get all the time that is left, in turns, and leave no tick out.
+    const leftMs = 3_000 * (1 - (count * workMs * 60) / 1000)
+    expect(others.reduce((sum, { ticks }) => sum + ticks * 0.033, 0)).toBeGreaterThan(0.9 * leftMs)
+    expect(others.every(({ ticks, lastTick }) => ticks >= 6 && ticks === lastTick)).toBe(true)
+    expect(others.every(({ shifts, mostLateMs }) => shifts === 0 && mostLateMs === 0)).toBe(true)
+  },
+)
 
 it('a long tick of an empty room does not start shortly before a played room is due', () => {
   const { machine, played, empty } = serverProcess()
@@ -100,7 +104,7 @@ it('an empty room whose ticks are longer than their interval does not keep the o
   expect(other?.ticks).toBeGreaterThan(60)
 })
 
-it('a starved room runs at once when it is roused, on a schedule that holds from then on', () => {
+it('a starved room runs at once when it is roused, on a schedule that holds from then on', { tags: ['long'] }, () => {
   const { machine, loop, empty } = serverProcess()
   const rooms = empty(2_000, 0.1)
   machine.pass(4_000)

@@ -51,7 +51,9 @@ describe('dial()', () => {
     expect((await dialled(server.url, { link: 'webrtc' })).kind).toBe('webrtc')
   })
 
-  it('fails if UDP packets do not arrive, and the server frees the peers and warns once', async () => {
+  it('fails if UDP packets do not arrive, and the server frees the peers and warns once', {
+    tags: ['long'],
+  }, async () => {
     const events: string[] = []
     const log: ServeOptions['log'] = ({ event }) => void events.push(event)
     const server = await start({ webrtc: await blockedUdp(), limits: { handshakeMs: 1_000 }, log })

@@ -96,7 +96,7 @@ describe.each(['ws', 'uWebSockets.js'] as const)('HTTP with %s', (name) => {
   })
 
   const large = randomBytes(5_000_000)
-  it.each(['of known length', 'in pieces'])('delivers 5 MB completely, %s', async (kind) => {
+  it.each(['of known length', 'in pieces'])('delivers 5 MB completely, %s', { tags: ['long'] }, async (kind) => {
     const front = await start((_incoming, response) => {
       if (kind === 'of known length') response.setHeader('Content-Length', large.length)
       let at = 0
@@ -242,7 +242,7 @@ describe.each(['ws', 'uWebSockets.js'] as const)('HTTP with %s', (name) => {
     },
   )
 
-  it('finishes running requests when it closes, and cuts one that never ends', async () => {
+  it('finishes running requests when it closes, and cuts one that never ends', { tags: ['long'] }, async () => {
     let finish: (() => void) | undefined
     const front = await listenForTest(name, (incoming, response) => {
       if (incoming.url === '/never') response.write('x')
@@ -283,7 +283,9 @@ async function slowly(url: string): Promise<Uint8Array> {
 }
 
 describe('HTTP with uWebSockets.js', () => {
-  it('limits the memory for clients that do not read: it cuts the oldest, and a client that reads gets everything', async () => {
+  it('limits the memory for clients that do not read: it cuts the oldest, and a client that reads gets everything', {
+    tags: ['long'],
+  }, async () => {
     const page = Buffer.alloc(8_000_000, 120)
     let cut = 0
     const front = await listenForTest('uWebSockets.js', (incoming, response) => {

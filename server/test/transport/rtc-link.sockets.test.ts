@@ -118,7 +118,7 @@ describe('the WebRTC transport', () => {
     ['a datagram that is too large', (peer) => peer.send('datagram', new Uint8Array(16_385)), 'TOO_LARGE'],
     ['nothing more, because its peer vanished', (peer) => peer.free(), 'CONNECTION_LOST'],
   ]
-  it.each(misdeeds)('closes only the connection that sent %s', async (_name, act, code) => {
+  it.each(misdeeds)('closes only the connection that sent %s', { tags: ['long'] }, async (_name, act, code) => {
     const neighbour = await connectWebRtc(server.url(), { scheduler })
     const atNeighbour = new Recorder(neighbour)
     const peer = await rawPeer(server)

@@ -1,3 +1,4 @@
+// @module-tag long
 /** A server on a platform for which `node-datachannel` has no build. */
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { type LogLine, serve } from '../../src/index.ts'

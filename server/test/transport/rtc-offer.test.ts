@@ -66,7 +66,7 @@ describe('a WebRTC offer', () => {
     expect(writeOffer(offer, true).match(/a=candidate/g)).toHaveLength(1)
   })
 
-  it('is written again from checked values only, whatever it contained', () => {
+  it('is written again from checked values only, whatever it contained', { tags: ['long'] }, () => {
     const lines = CHROMIUM.split('\r\n')
     const rubbish = fc.oneof(
       fc.string(),

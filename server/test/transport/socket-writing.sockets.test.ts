@@ -25,7 +25,9 @@ async function pair() {
 describe('frames that are written without the stream', () => {
   beforeEach(({ skip }) => skip(IS_WINDOWS, 'Sockets of Windows have no file descriptor.'))
 
-  it('arrive as those written through the stream do, also when the buffer of the system fills up', async () => {
+  it('arrive as those written through the stream do, also when the buffer of the system fills up', {
+    tags: ['long'],
+  }, async () => {
     const received = async (isDirect: boolean) => {
       const { client, socket } = await pair()
       const descriptor = isDirect ? descriptorOf(socket) : -1

@@ -97,7 +97,7 @@ describe('the link over uWebSockets.js', () => {
     expect(socket.calls).toEqual(['send'])
   })
 
-  it('never mixes, drops or reorders messages, however many are sent in a turn', async () => {
+  it('never mixes, drops or reorders messages, however many are sent in a turn', { tags: ['long'] }, async () => {
     const sends = fc.array(fc.record({ of: fc.nat(3), length: fc.integer({ min: 12, max: 300_000 }) }), {
       maxLength: 40,
     })

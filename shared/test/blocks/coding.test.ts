@@ -130,7 +130,7 @@ function damaged(bytes: Uint8Array, random: SeededRandom): Uint8Array {
 }
 
 describe('lists, texts and grids in snapshots and journals', () => {
-  it('arrive as they are, whatever has changed', () => {
+  it('arrive as they are, whatever has changed', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const [sim, copy, { world, take }, random] = [server(), server(), client(), new SeededRandom(seed)]
@@ -151,7 +151,7 @@ describe('lists, texts and grids in snapshots and journals', () => {
     )
   })
 
-  it('never make a decoder throw when they are damaged, and leave the baseline as it was', () => {
+  it('never make a decoder throw when they are damaged, and leave the baseline as it was', { tags: ['long'] }, () => {
     const [sim, copy, { world, take }, random] = [server(), server(), client(), new SeededRandom(searchSeed(3))]
     const reader = new DifferenceReader(game, copy.world.blocks)
     const empty = sim.world.ints.slice()

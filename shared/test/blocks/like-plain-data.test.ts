@@ -126,7 +126,7 @@ describe('lists, records, flags and texts', () => {
     ['rules', false],
     ['steps', true],
     ['steps', false],
-  ])('do what plain data does, in %s (development: %s)', (where, development) => {
+  ])('do what plain data does, in %s (development: %s)', { tags: ['long'] }, (where, development) => {
     const move = fc.tuple(fc.constantFrom(...Object.keys(IDIOMS)), fc.boolean(), fc.nat(99), fc.nat(), fc.nat())
     fc.assert(
       fc.property(fc.array(fc.array(move, { maxLength: 6 }), { maxLength: 6 }), (ticks) => {

@@ -149,7 +149,7 @@ describe('a journal', () => {
     }
   })
 
-  it('that ends in zeros, as after a power cut, counts as cut where they begin', () => {
+  it('that ends in zeros, as after a power cut, counts as cut where they begin', { tags: ['long'] }, () => {
     const parts = partsOf(short)
     for (let cut = 0; cut < short.length - 4; cut += rounds(3, 1)) {
       const bytes = new Uint8Array(short.length + (cut % 2) * 4096)

@@ -77,7 +77,9 @@ describe('a replica', () => {
     expect([100, 99].map((tick) => replica.history.find(tick) !== undefined)).toEqual([true, false])
   })
 
-  it('equals its owner in each tick, from any keyframe and with any mix of records, and can continue the match exactly', () => {
+  it('equals its owner in each tick, from any keyframe and with any mix of records, and can continue the match exactly', {
+    tags: ['long'],
+  }, () => {
     const check = (seed: number, from: number, follow: number, modes: 'inputs' | 'states' | 'mixed') => {
       const owner = new LivelySim(seed)
       const random = new SeededRandom(seed)
@@ -167,7 +169,7 @@ describe('a replica', () => {
     expect(stateOf(replica)).toEqual(before)
   })
 
-  it('throws nothing but JournalError for damaged data, and recovers with a sound keyframe', () => {
+  it('throws nothing but JournalError for damaged data, and recovers with a sound keyframe', { tags: ['long'] }, () => {
     const { owner } = followed(7, 50, 'inputs')
     const keyframe = owner.stream.keyframe(owner.notesAt(50))
     const state = owner.stream.stateAt(50) as Uint8Array

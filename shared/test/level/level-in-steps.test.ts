@@ -16,7 +16,7 @@ function isFrozen(value: unknown): boolean {
 
 const tilesOf = (length: number, kinds: number) => Array.from({ length }, (_, at) => (at * at) % kinds)
 
-it('a large level is the same JSON in steps as at once, in both directions', () => {
+it('a large level is the same JSON in steps as at once, in both directions', { tags: ['long'] }, () => {
   const property = fc.property(fc.jsonValue({ maxDepth: 2 }), fc.nat(), (value, salt) => {
     const odd = [value, '"\\],[{é😀', -0, 1e21, -1.5, [], {}, { gone: undefined }]
     const large = [salt, ...tilesOf(5_000, 900), ...Array(150).fill(odd)]

@@ -103,7 +103,7 @@ describe('a level is refused', () => {
     expect(() => packLevel(given)).toThrow(text)
   })
 
-  it('if it is too large', () => {
+  it('if it is too large', { tags: ['long'] }, () => {
     expect(() => packLevel({ text: 'a'.repeat(MAX_LEVEL_JSON_BYTES) })).toThrow(/TOO_LARGE.*33554432 are the most/)
   })
 

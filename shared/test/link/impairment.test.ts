@@ -42,7 +42,7 @@ describe('the impairment model', () => {
     [0.1, 6],
     [0.02, undefined],
     [0.3, undefined],
-  ])('loses the share %f, in bursts of mean length %s', (loss, lossBurst) => {
+  ])('loses the share %f, in bursts of mean length %s', { tags: ['long'] }, (loss, lossBurst) => {
     const lost = datagrams({ loss, ...(lossBurst === undefined ? {} : { lossBurst }) }, 400_000).map(
       (delay) => delay === NEVER,
     )
@@ -117,7 +117,9 @@ function freezesOf(model: Impairment, untilMs: number, stepMs = 1): { fromMs: nu
 }
 
 describe('freezes of the impairment model', () => {
-  it('come at exponential intervals with the configured mean, and last exactly as long as configured', () => {
+  it('come at exponential intervals with the configured mean, and last exactly as long as configured', {
+    tags: ['long'],
+  }, () => {
     const model = new Impairment({ seed: 3, freezeEveryMs: 2_000, freezeMs: 300 })
     const found = freezesOf(model, 10_000_000)
     expect(found.every(({ fromMs, toMs }) => toMs - fromMs > 298 && toMs - fromMs <= 300)).toBe(true)

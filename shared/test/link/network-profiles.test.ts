@@ -17,7 +17,7 @@ it.each([
   ['lte-driving', 25, 14.8],
   ['5g', 22, 0.2],
   ['starlink', 19, 0.2],
-])('the profile %s has the statistics of its recordings', (name, medianMs, stalledPct) => {
+])('the profile %s has the statistics of its recordings', { tags: ['long'] }, (name, medianMs, stalledPct) => {
   const delays = delaysOf(name, 1).filter(Number.isFinite).sort()
   const median = delays[delays.length >> 1] ?? 0
   const stalled = (100 * delays.filter((ms) => ms > median + 50).length) / delays.length

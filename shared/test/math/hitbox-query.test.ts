@@ -27,7 +27,7 @@ const solid: readonly [string, fc.Arbitrary<Hitbox3>][] = [
 ]
 
 describe.each(flat)('queries against a %s', (_, hitboxes) => {
-  test('find the first point that a ray meets, as sampling along the ray does', () => {
+  test('find the first point that a ray meets, as sampling along the ray does', { tags: ['long'] }, () => {
     const answers = { hit: 0, miss: 0, inside: 0 }
     const origin = fc.oneof(
       fc.tuple(place, place),
@@ -63,7 +63,9 @@ describe.each(flat)('queries against a %s', (_, hitboxes) => {
     )
   })
 
-  test('find an overlap with a circle exactly if its centre is within its radius of the shape', () => {
+  test('find an overlap with a circle exactly if its centre is within its radius of the shape', {
+    tags: ['long'],
+  }, () => {
     const answers = [0, 0]
     fc.assert(
       fc.property(hitboxes, angle, place, place, real(0, 60), (hitbox, turn, x, y, radius) => {
@@ -92,7 +94,7 @@ describe.each(flat)('queries against a %s', (_, hitboxes) => {
 })
 
 describe.each(solid)('queries against a %s', (_, hitboxes) => {
-  test('find the first point that a ray meets, as sampling along the ray does', () => {
+  test('find the first point that a ray meets, as sampling along the ray does', { tags: ['long'] }, () => {
     const answers = { hit: 0, miss: 0, inside: 0 }
     const target = fc.tuple(aim, aim, aim)
     const origin = fc.oneof(
@@ -132,7 +134,9 @@ describe.each(solid)('queries against a %s', (_, hitboxes) => {
     )
   })
 
-  test('find an overlap with a sphere exactly if its centre is within its radius of the shape', () => {
+  test('find an overlap with a sphere exactly if its centre is within its radius of the shape', {
+    tags: ['long'],
+  }, () => {
     const answers = [0, 0]
     fc.assert(
       fc.property(hitboxes, angle, place, place, place, real(0, 90), (hitbox, turn, x, y, z, radius) => {

@@ -127,7 +127,7 @@ describe.each([0, 1 / 256, 0.1, 1])('with positions in steps of %s', (step) => {
     expect(new Set(last.map(({ vx }) => vx))).toEqual(new Set([120, -120]))
   })
 
-  test('no speed takes a box out of a room of thin walls, or across a wall in it', () => {
+  test('no speed takes a box out of a room of thin walls, or across a wall in it', { tags: ['long'] }, () => {
     const place = fc.integer({ min: -1000, max: 1000 }).map((tenths) => tenths / 10)
     const size = fc.integer({ min: 0, max: 40 })
     const anyWall = fc.oneof(

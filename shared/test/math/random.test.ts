@@ -92,7 +92,7 @@ describe('hash32 and hashRandom', () => {
     }
   })
 
-  test('stay in [0, 1) for extreme arguments', () => {
+  test('stay in [0, 1) for extreme arguments', { tags: ['long'] }, () => {
     for (let i = 0; i < 10_000; i++) {
       const x = hashRandom(i, -i, 2 ** 31 + i, 2 ** 40 + i)
       expect(x >= 0 && x < 1).toBe(true)

@@ -6,7 +6,7 @@ import { box, floor, merged, placed, playground } from './shapes.ts'
 
 const FAR = Number.POSITIVE_INFINITY
 
-it('a ray finds the same triangle through the tree as by trying each', () => {
+it('a ray finds the same triangle through the tree as by trying each', { tags: ['long'] }, () => {
   const random = new SeededRandom(1)
   const mesh = playground(random)
   const each = Array.from({ length: mesh.triangles.length / 3 }, (_, n) =>

@@ -131,7 +131,7 @@ describe('a hitbox with parts', () => {
     expect([visits(1, 5), visits(0, 0.5), visits(3, 0.5)]).toEqual([[[2, 'unit', 'head']], [[2, 'unit', 'body']], []])
   })
 
-  it('is found by `within` wherever a ray hits it, with and without an index', () => {
+  it('is found by `within` wherever a ray hits it, with and without an index', { tags: ['long'] }, () => {
     const near = fc.integer({ min: -40, max: 40 }).map((n) => n / 8)
     const size = fc.integer({ min: 0, max: 32 }).map((n) => n / 8)
     const unit = fc.record({

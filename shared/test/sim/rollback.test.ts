@@ -62,7 +62,7 @@ function advance(match: Match, tick: number, inputs: readonly Played[]): void {
 }
 
 describe('a simulation', () => {
-  it('with equal inputs has equal hashes over 200 ticks', () => {
+  it('with equal inputs has equal hashes over 200 ticks', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(fc.integer(), (seed) => {
         const inputs = inputsOf(seed)
@@ -81,7 +81,7 @@ describe('a simulation', () => {
     )
   })
 
-  it('that rolls back and computes again reaches the same state as one that never did', () => {
+  it('that rolls back and computes again reaches the same state as one that never did', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(
         fc.integer(),

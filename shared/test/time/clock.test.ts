@@ -116,6 +116,7 @@ describe('the clock filter', () => {
 
   it.each([-200, 200])(
     'measures a drift of %i ppm within 20 ppm after 40 s and 2 ppm after five minutes, and follows it',
+    { tags: ['long'] },
     (driftPpm) => {
       const session = new Session({ ...steady, jitterMs: 10, driftPpm })
       session.run(20)
@@ -209,7 +210,7 @@ describe('the clock filter', () => {
     expect(filter.resets).toBe(1)
   })
 
-  it('does not mistake a change of route for drift', () => {
+  it('does not mistake a change of route for drift', { tags: ['long'] }, () => {
     const session = new Session({ ...steady, upMs: 10, downMs: 10, jitterMs: 1 })
     session.run(45)
     expect(Math.abs(session.filter.estimate(session.nowMs)?.driftPpm ?? 1e9)).toBeLessThan(20)

@@ -110,7 +110,9 @@ describe('a client written only from PROTOCOL.md', () => {
       expect(schemaHash(game)).toBe(game.schemaHash)
   })
 
-  it('decodes bodies and tails of any world against any baseline, with trends, motions and events', () => {
+  it('decodes bodies and tails of any world against any baseline, with trends, motions and events', {
+    tags: ['long'],
+  }, () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -168,7 +170,9 @@ describe('a client written only from PROTOCOL.md', () => {
     for (const status of ['ok', 'malformed', 'check-failed']) expect(seen.get(status)).toBeGreaterThan(40)
   })
 
-  it('follows a match from a full frame on, each frame built on the last, with heads and tails', () => {
+  it('follows a match from a full frame on, each frame built on the last, with heads and tails', {
+    tags: ['long'],
+  }, () => {
     const history = new SnapshotRing(128, duel.worldInts)
     const sim = new Simulation(duel, { side: 'server', development: true, snapshots: history })
     const random = new SeededRandom(5)
@@ -223,7 +227,7 @@ describe('a client written only from PROTOCOL.md', () => {
     expect(happened).toBeGreaterThan(30)
   })
 
-  it('reads any head of a frame', () => {
+  it('reads any head of a frame', { tags: ['long'] }, () => {
     const random = new SeededRandom(8)
     const bytes = new Uint8Array(64)
     for (let round = 0; round < 3000; round++) {
@@ -328,7 +332,7 @@ describe('a client written only from PROTOCOL.md', () => {
     }
   })
 
-  it('interpolates two snapshots to exactly the world to which the server rewinds', () => {
+  it('interpolates two snapshots to exactly the world to which the server rewinds', { tags: ['long'] }, () => {
     for (let seed = 0; seed < 150; seed++) {
       const random = new SeededRandom(seed)
       const game = games[seed % 3] as CompiledGame

@@ -17,7 +17,7 @@ const game = defineGame({
 })
 const change = fc.tuple(fc.constantFrom('spawn', 'spawn', 'despawn', 'settle', 'save', 'load'), fc.nat(1_100))
 
-it('an object shows the same entity after any spawns, despawns and rollbacks', () => {
+it('an object shows the same entity after any spawns, despawns and rollbacks', { tags: ['long'] }, () => {
   const check = (isClient: boolean, changes: readonly (readonly [string, number])[]) => {
     const world = new World(game, { hidesServerFields: isClient })
     const table = world.table(1)
@@ -41,7 +41,7 @@ it('an object shows the same entity after any spawns, despawns and rollbacks', (
   })
 })
 
-it('a load finds the one entity that is gone among many with ids in a row', () => {
+it('a load finds the one entity that is gone among many with ids in a row', { tags: ['long'] }, () => {
   for (let gone = 1; gone <= 100; gone++) {
     const [world, other] = [new World(game), new World(game)]
     const kept = Array.from({ length: 100 }, (_, n) => world.spawn(0, n + 1, 0))

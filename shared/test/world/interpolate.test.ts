@@ -57,7 +57,7 @@ describe('interpolation', () => {
     expect([p.hp, p.armed, p.mode, p.target, p.state.shield]).toEqual([10, false, 'idle', 5, true])
   })
 
-  it('turns angles the shorter way: from +3.1 to -3.1 does not pass 0', () => {
+  it('turns angles the shorter way: from +3.1 to -3.1 does not pass 0', { tags: ['long'] }, () => {
     for (let fraction = 0; fraction < FRACTION_ONE; fraction++) {
       for (const [from, to] of [
         [3.1, -3.1],
@@ -155,7 +155,7 @@ describe('interpolation', () => {
     )
   })
 
-  it('stays between the two values, and moves on with the fraction', () => {
+  it('stays between the two values, and moves on with the fraction', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(fieldsOfPlayer, fieldsOfPlayer, fc.nat(254), (before, after, fraction) => {
         const [now, next] = [player(before, after, fraction), player(before, after, fraction + 1)]

@@ -33,7 +33,9 @@ function differences(a: Int32Array, b: Int32Array): number[] {
 }
 
 describe('copyWorld', () => {
-  it('gives the same memory as a copy of everything, whether tables grow, shrink or overflow', () => {
+  it('gives the same memory as a copy of everything, whether tables grow, shrink or overflow', {
+    tags: ['long'],
+  }, () => {
     fc.assert(
       fc.property(fc.array(spawns, { maxLength: 4 }), (worlds) => {
         const to = new Int32Array(game.worldInts)
@@ -57,7 +59,7 @@ describe('copyWorld', () => {
 })
 
 describe('comparing worlds', () => {
-  it('finds the same first difference as a look at everything', () => {
+  it('finds the same first difference as a look at everything', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(spawns, spawns, fc.boolean(), fc.nat(), (one, other, isAlike, pick) => {
         const worlds = [worldWith(one), worldWith(isAlike ? one : other)] as const

@@ -106,7 +106,9 @@ const numbers = fc.constantFrom<Fields[string]>(place, place, int(-40, 40), floa
 const SEARCH = { numRuns: searchRounds(60, 180, 5000), endOnFailure: true }
 
 describe('within', () => {
-  it('visits what a loop visits, in its order, while visitors move, spawn, despawn, throw and ask again', () => {
+  it('visits what a loop visits, in its order, while visitors move, spawn, despawn, throw and ask again', {
+    tags: ['long'],
+  }, () => {
     const property = fc.property(numbers, cells, starts, scripts, (field, cell, start, script) => {
       const run = (ask: (world: World) => Ask, more = {}) => {
         const world = worldOf({ x: field, y: field }, more)
@@ -119,7 +121,7 @@ describe('within', () => {
     fc.assert(property, SEARCH)
   })
 
-  it('finds the same hitboxes with an index as without', () => {
+  it('finds the same hitboxes with an index as without', { tags: ['long'] }, () => {
     const hitboxes = fc.constantFrom<Hitbox>(
       circle(1.5),
       circle(1, { y: 'z' }),

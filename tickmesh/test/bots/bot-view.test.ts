@@ -60,7 +60,7 @@ describe.each([
   ['without interest management', plain],
   ['with interest management', withInterest],
 ])('%s', (_name, rules) => {
-  it('a bot costs one step and one `play` per tick, and no snapshot or timer', async () => {
+  it('a bot costs one step and one `play` per tick, and no snapshot or timer', { tags: ['long'] }, async () => {
     const lab = new Lab({ game, rules, seed: 1, development: false, groupsTicks: true, limits: { idleMs: 1_000 } })
     let timers = 0
     const scheduler = lab.clientHost(0, 0, (run) => {
@@ -112,7 +112,9 @@ describe.each([
     expect(lags.slice(0, 2)).toEqual([game.ticksPerSnapshot, 0])
   })
 
-  it('a running bot hits the small running target that it aims at, and reads no server-only field', async () => {
+  it('a running bot hits the small running target that it aims at, and reads no server-only field', {
+    tags: ['long'],
+  }, async () => {
     const lucks = new Set<unknown>()
     const bots = defineBots(game, {
       direct: true,

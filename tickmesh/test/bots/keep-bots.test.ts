@@ -246,7 +246,9 @@ const turnRules = defineRules(turns, {
   },
 })
 
-it('bots play a game of turns: they read the attributes, remember their cards, and send one message a turn', async () => {
+it('bots play a game of turns: they read the attributes, remember their cards, and send one message a turn', {
+  tags: ['long'],
+}, async () => {
   const seen = new Set<string>()
   let most = 0
   const bots = defineBots(turns, {
@@ -289,7 +291,7 @@ it('a bot that sends a message in each tick is held back, stays in the room, and
   expect(String(errors[0])).toContain('more than 50 messages within 5 s, so "throwDice" was dropped')
 })
 
-it('bots neither come nor go while the game says so, but people still get in', async () => {
+it('bots neither come nor go while the game says so, but people still get in', { tags: ['long'] }, async () => {
   let isRound = false
   const { lab, count } = matchWith({ ...still, fill: 3, mayChange: () => !isRound })
   const ann = await lab.join({ path })
@@ -313,7 +315,9 @@ it('bots neither come nor go while the game says so, but people still get in', a
 
 const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 
-it('a private room waits for friends of a player whose phone is locked, and their bots are back at once', async () => {
+it('a private room waits for friends of a player whose phone is locked, and their bots are back at once', {
+  tags: ['long'],
+}, async () => {
   let isRound = false
   const { lab, count } = matchWith({ ...still, mayChange: () => !isRound })
   lab.host.runner.openRoom('main', { created: { private: true, mode: 'duel' } })

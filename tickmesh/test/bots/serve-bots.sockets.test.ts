@@ -24,7 +24,9 @@ const rules = defineRules(game, {
   onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat, x: 100 }),
 })
 
-it('bots play on a real server that admits nobody without a token, and make place for people', async () => {
+it('bots play on a real server that admits nobody without a token, and make place for people', {
+  tags: ['long'],
+}, async () => {
   const show = vi.spyOn(console, 'error').mockImplementation(() => {})
   let calls = 0
   const bots = defineBots(game, {

@@ -69,7 +69,7 @@ describe('checkGame', () => {
     ])
   })
 
-  it('names the forbidden function that a step calls, and what to use', async () => {
+  it('names the forbidden function that a step calls, and what to use', { tags: ['long'] }, async () => {
     const [problem, ...others] = await problemsIn((dot) => {
       dot.aim = Math.atan2(1, dot.x)
     })
@@ -101,7 +101,7 @@ describe('checkGame', () => {
     expect(await problemsOf({ game: step, rules: rulesFor(asyncStep) })).toContain('warning ASYNC entities.dot.step')
   })
 
-  it('names the field and the value that leaves its range', async () => {
+  it('names the field and the value that leaves its range', { tags: ['long'] }, async () => {
     const [, problem] = await checkGame(faulty, { seconds: 4 })
     expect(problem).toMatchObject({
       code: 'OUT_OF_RANGE',
@@ -264,7 +264,7 @@ describe('checkGame, for a game with bodies', () => {
   })
 })
 
-it('checkGame plays the hooks of rules that are an instance of a class', async () => {
+it('checkGame plays the hooks of rules that are an instance of a class', { tags: ['long'] }, async () => {
   class Rules {
     onTick(): void {
       throw new Error('no such map')

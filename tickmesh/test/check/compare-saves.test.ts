@@ -177,21 +177,25 @@ const EXPECTED: Record<string, string> = {
   'a declared rename of a value': 'ground.soil none | unchanged converted | ok safe',
 }
 
-it.each(Object.keys(EDITS))('says what happens to saves with %s, and a server agrees', async (name) => {
-  const next = version(EDITS[name])
-  const { saves } = compareVersions(OLD, next)
-  const database = { name: '', ...(await tried(next)) }
-  const { ok, isRollbackSafe } = judgeSaves(saves, database)
-  const changes = saves.release.map(({ place, harm }) => `${place} ${harm}`).join(', ')
-  const verdicts = `${ok ? 'ok' : 'stop'} ${isRollbackSafe ? 'safe' : 'unsafe'}`
-  expect([changes, verdictsOf(database.release), verdicts].join(' | ')).toBe(EXPECTED[name])
+it.each(Object.keys(EDITS))(
+  'says what happens to saves with %s, and a server agrees',
+  { tags: ['long'] },
+  async (name) => {
+    const next = version(EDITS[name])
+    const { saves } = compareVersions(OLD, next)
+    const database = { name: '', ...(await tried(next)) }
+    const { ok, isRollbackSafe } = judgeSaves(saves, database)
+    const changes = saves.release.map(({ place, harm }) => `${place} ${harm}`).join(', ')
+    const verdicts = `${ok ? 'ok' : 'stop'} ${isRollbackSafe ? 'safe' : 'unsafe'}`
+    expect([changes, verdictsOf(database.release), verdicts].join(' | ')).toBe(EXPECTED[name])
 
-  const released = await visit(next, ROWS)
-  expect(released.isIn).toBe(!verdictsOf(database.release).includes('refused'))
-  // The trial takes each row that loads as saved, also that of a player who is refused for another reason.
-  if (!released.isIn) return
-  expect((await visit(OLD, released.rows)).isIn).toBe(!verdictsOf(database.rollback).includes('refused'))
-})
+    const released = await visit(next, ROWS)
+    expect(released.isIn).toBe(!verdictsOf(database.release).includes('refused'))
+    // The trial takes each row that loads as saved, also that of a player who is refused for another reason.
+    if (!released.isIn) return
+    expect((await visit(OLD, released.rows)).isIn).toBe(!verdictsOf(database.rollback).includes('refused'))
+  },
+)
 
 it('matches of the same version cannot go back to a build with fewer migrations', () => {
   const { release, rollback } = compareVersions(OLD, version(migration(same)))

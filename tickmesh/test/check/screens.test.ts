@@ -72,15 +72,19 @@ function towing({ predict, lags = false, swings = false, isAttached = false }: T
 }
 
 describe('entities that move together on the server', () => {
-  it.for<Towing>([{}, { lags: true }, { swings: true }])('are named if a screen draws them apart: %o', async (how) => {
-    const found = await findings(towing(how))
-    expect(found).toMatchObject(warning('DRAWN_APART', 'trailer', 'parentRef()'))
-    expect(found[0]?.message).toContain('"trailer" moves with one of type "tractor"')
-    expect(await findings(towing({ ...how, predict: 'all' }))).toEqual([])
-    expect(await findings(towing({ ...how, isAttached: true }))).toEqual([])
-  })
+  it.for<Towing>([{}, { lags: true }, { swings: true }])(
+    'are named if a screen draws them apart: %o',
+    { tags: ['long'] },
+    async (how) => {
+      const found = await findings(towing(how))
+      expect(found).toMatchObject(warning('DRAWN_APART', 'trailer', 'parentRef()'))
+      expect(found[0]?.message).toContain('"trailer" moves with one of type "tractor"')
+      expect(await findings(towing({ ...how, predict: 'all' }))).toEqual([])
+      expect(await findings(towing({ ...how, isAttached: true }))).toEqual([])
+    },
+  )
 
-  it('are not named if they only go side by side', async () => {
+  it('are not named if they only go side by side', { tags: ['long'] }, async () => {
     const game = defineGame({
       id: 'lanes',
       tickRate: 20,
@@ -142,13 +146,17 @@ describe('an entity that moves evenly on the server', () => {
     ['only after a jump', { stride: 1, teleports: true }, { stride: 1 }],
     ['budgetBytesPerSecond', { stride: 1, ants: 30, budget: 100 }, { stride: 1, ants: 30, budget: Infinity }],
     ['not in the rules', { stride: 1, predictedIn: 'rules' }, { stride: 1, predictedIn: 'step' }],
-  ])('is named if it stutters on a screen, with the remedy "%s"', async ([remedy, faulty, twin]) => {
-    const found = (await findings(marching(faulty))).filter(({ code }) => code !== 'STAYS_MISPREDICTED')
-    expect(found).toMatchObject(warning('STUTTERS', 'ant', remedy))
-    expect(await findings(marching(twin))).toEqual([])
-  })
+  ])(
+    'is named if it stutters on a screen, with the remedy "%s"',
+    { tags: ['long'] },
+    async ([remedy, faulty, twin]) => {
+      const found = (await findings(marching(faulty))).filter(({ code }) => code !== 'STAYS_MISPREDICTED')
+      expect(found).toMatchObject(warning('STUTTERS', 'ant', remedy))
+      expect(await findings(marching(twin))).toEqual([])
+    },
+  )
 
-  it('is not named if it is meant to move in steps', async () => {
+  it('is not named if it is meant to move in steps', { tags: ['long'] }, async () => {
     expect(await findings(marching({ x: int(...pixels), stride: 1 }))).toEqual([])
     expect(await findings(marching({ x: fixed(...pixels, 0.5, { smooth: false }) }))).toEqual([])
   })
@@ -195,6 +203,7 @@ function jumping({ x = place, isOwn = false, crawl = 0, jump = 30, teleports = f
 describe('an entity that jumps on the server', () => {
   it.for<Jumping>([{}, { crawl: 0.25 }, { isOwn: true }, { x: float32() }])(
     'is named if a screen draws it on the way: %o',
+    { tags: ['long'] },
     async (how) => {
       expect(await findings(jumping(how))).toMatchObject(warning('SLIDES_ACROSS_JUMP', 'frog', 'frog.teleported()'))
       expect(await findings(jumping({ ...how, teleports: true }))).toEqual([])
@@ -206,7 +215,9 @@ describe('an entity that jumps on the server', () => {
     expect(await findings(jumping({ x: int(-500, 500) }))).toEqual([])
   })
 
-  it('is named by the command, but not by checkGame, so that the tests of a working game still pass', async () => {
+  it('is named by the command, but not by checkGame, so that the tests of a working game still pass', {
+    tags: ['long'],
+  }, async () => {
     const checked = jumping({}) as unknown as CheckedGame<Shape>
     const copies = { forServer: async () => checked, forPage: async () => checked.game }
     const found = await checkWithCopies(checked, copies, { seconds: SECONDS })

@@ -45,7 +45,7 @@ it('a finding has its line and column, also behind letters of several bytes', ()
   expect(adviceOn('// 🙂 é\n  room.attributes.score = 1')).toMatchObject([{ place: 'src/server.ts:2:3' }])
 })
 
-it('checkGame names what development warns of', async () => {
+it('checkGame names what development warns of', { tags: ['long'] }, async () => {
   const attributes = { room: { chat: [] as string[], score: 0 } }
   const game = defineGame({ id: 'warned', tickRate: 10, input: {}, entities: {}, attributes })
   const rules = defineRules(game, {

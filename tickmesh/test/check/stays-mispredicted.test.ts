@@ -65,7 +65,7 @@ describe('a prediction that stays wrong', () => {
     expect(warnings[0]).toMatch(/variable outside the world.*interest.*rules/s)
   })
 
-  it('is reported on a bad network, too', async () => {
+  it('is reported on a bad network, too', { tags: ['long'] }, async () => {
     const match = matchOf(gameWith(driftsOnServer), undefined, BAD)
     ;(await match.join()).hold(RIGHT)
     await match.run(8_000)
@@ -106,7 +106,7 @@ describe('an honest wrong prediction is not reported:', () => {
   it.each([
     ['one player pushes another along', {}],
     ['two players push against each other', LEFT],
-  ])('%s', async (_, held) => {
+  ])('%s', { tags: ['long'] }, async (_, held) => {
     const match = matchOf(gameWith(), pushApart)
     const [ann, bob] = [await match.join(), await match.join()]
     ann.hold(RIGHT)
@@ -128,18 +128,22 @@ describe('an honest wrong prediction is not reported:', () => {
     expect(warnings).toEqual([])
   })
 
-  it.each([{}, BAD])('the rules move the player now and then, and count its age (%o)', async (network) => {
-    const onTick: Tick = ({ world, tick }) => {
-      for (const hero of world.hero) {
-        hero.age++
-        if (tick % 4 === 0) hero.x -= 10
+  it.each([{}, BAD])(
+    'the rules move the player now and then, and count its age (%o)',
+    { tags: ['long'] },
+    async (network) => {
+      const onTick: Tick = ({ world, tick }) => {
+        for (const hero of world.hero) {
+          hero.age++
+          if (tick % 4 === 0) hero.x -= 10
+        }
       }
-    }
-    const match = matchOf(gameWith(), onTick, network)
-    ;(await match.join()).hold(RIGHT)
-    await match.run(8_000)
-    expect(warnings).toEqual([])
-  })
+      const match = matchOf(gameWith(), onTick, network)
+      ;(await match.join()).hold(RIGHT)
+      await match.run(8_000)
+      expect(warnings).toEqual([])
+    },
+  )
 
   it('inputs are late or lost, and the player reconnects', async () => {
     const match = matchOf(gameWith(), undefined, { ...BAD, loss: 0.4 })

@@ -29,7 +29,9 @@ const rules = defineRules(game, {
 const sample = (): object => ({ sprint: true })
 const checked = { game, rules, bots: defineBots(game, { fill: 0, play: sample }) } as unknown as CheckedGame<Shape>
 
-it("the command names undeclared fields of rules and steps, and a bot's undeclared input", async () => {
+it("the command names undeclared fields of rules and steps, and a bot's undeclared input", {
+  tags: ['long'],
+}, async () => {
   const copies = { forServer: async () => checked, forPage: async () => checked.game }
   const problems = await checkWithCopies(checked, copies, { seconds: 1 })
   expect(problems.flatMap(({ level, code, where }) => (level === 'note' ? [] : `${code} ${where}`)).sort()).toEqual([
@@ -41,7 +43,7 @@ it("the command names undeclared fields of rules and steps, and a bot's undeclar
   ])
 })
 
-it('checkGame leaves them out, so that the tests of a working game still pass', async () => {
+it('checkGame leaves them out, so that the tests of a working game still pass', { tags: ['long'] }, async () => {
   expect(await checkGame(checked, { seconds: 1 })).toEqual([])
 })
 

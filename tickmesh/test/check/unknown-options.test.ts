@@ -24,7 +24,7 @@ async function named(run: () => unknown): Promise<string[]> {
 afterEach(() => vi.restoreAllMocks())
 
 describe('an unknown name', () => {
-  it('is found for each option of each function, if a letter is doubled', () => {
+  it('is found for each option of each function, if a letter is doubled', { tags: ['long'] }, () => {
     for (const [key, names] of Object.entries(KNOWN_OPTIONS))
       for (const name of names.split(' ').filter((one) => one !== '*')) {
         const [call, ...path] = key.split('>') as [Call, ...string[]]
@@ -144,7 +144,7 @@ describe('a habit from Colyseus', () => {
   })
 })
 
-it('checkGame lists a hook that is never called', async () => {
+it('checkGame lists a hook that is never called', { tags: ['long'] }, async () => {
   expect(await checkGame({ game, rules: { onUpdate() {} } as never }, { seconds: 1 })).toMatchObject([
     { level: 'warning', code: 'UNKNOWN_OPTION', where: 'defineRules.onUpdate' },
   ])

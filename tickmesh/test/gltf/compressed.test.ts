@@ -60,7 +60,9 @@ it('Draco positions that do not fit the type of their accessor are refused', asy
   await expect(readGltf({ ...json, accessors })).rejects.toThrow('Draco data does not fit the type 5121')
 })
 
-it('compressed data with a changed byte gives a valid mesh or an error, and the next file is read', async () => {
+it('compressed data with a changed byte gives a valid mesh or an error, and the next file is read', {
+  tags: ['long'],
+}, async () => {
   const random = new SeededRandom(1)
   for (const file of [files.Draco, files.meshopt]) {
     for (let round = 0; round < 20; round++) {

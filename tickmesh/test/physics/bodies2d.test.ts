@@ -23,7 +23,7 @@ function top(options, bodies, more = {}) {
 }
 
 describe('a body', () => {
-  it('falls as gravity says, lands, and comes to rest', () => {
+  it('falls as gravity says, lands, and comes to rest', { tags: ['long'] }, () => {
     const { physics, add, run } = top({ gravity, scenery: [ground] }, { ball: { shape: circle(0.5) } })
     const ball = add('ball', { y: 20 })
     run(60)
@@ -36,6 +36,7 @@ describe('a body', () => {
 
   it.each([1, 3, 6.5, 10, 20, 47, 150])(
     'bounces off a thin wall at %d m/s with the declared part of its speed',
+    { tags: ['long'] },
     (speed) => {
       const wall = {
         shape: {
@@ -55,19 +56,23 @@ describe('a body', () => {
     },
   )
 
-  it.each([2, 9, 25])('does not enter another one that it meets at %d m/s, and both keep their momentum', (speed) => {
-    for (let start = 0; start < 1; start += 0.13) {
-      const { add, run } = top(
-        {},
-        { ball: { shape: circle(0.12), bounce: 1 }, player: { shape: circle(0.2), mass: 9 } },
-      )
-      const ball = add('ball', { x: -0.32 - ((5 + start) * speed) / 60, vx: speed })
-      const player = add('player')
-      run(12, () => expect(player().x - ball().x).toBeGreaterThan(0.32 - 0.012))
-      expect((ball().vx + 9 * player().vx) / speed).toBeCloseTo(1, 1)
-      expect(ball().vx / speed).toBeCloseTo(-0.8, 1)
-    }
-  })
+  it.each([2, 9, 25])(
+    'does not enter another one that it meets at %d m/s, and both keep their momentum',
+    { tags: ['long'] },
+    (speed) => {
+      for (let start = 0; start < 1; start += 0.13) {
+        const { add, run } = top(
+          {},
+          { ball: { shape: circle(0.12), bounce: 1 }, player: { shape: circle(0.2), mass: 9 } },
+        )
+        const ball = add('ball', { x: -0.32 - ((5 + start) * speed) / 60, vx: speed })
+        const player = add('player')
+        run(12, () => expect(player().x - ball().x).toBeGreaterThan(0.32 - 0.012))
+        expect((ball().vx + 9 * player().vx) / speed).toBeCloseTo(1, 1)
+        expect(ball().vx / speed).toBeCloseTo(-0.8, 1)
+      }
+    },
+  )
 
   it('does not bounce off a body that it passes closely', () => {
     for (let start = 0; start < 1; start += 0.13) {
@@ -82,7 +87,7 @@ describe('a body', () => {
     }
   })
 
-  it('keeps its speed without drag, and stops with a weak one', () => {
+  it('keeps its speed without drag, and stops with a weak one', { tags: ['long'] }, () => {
     const { add, run } = top({}, { free: { shape: circle(1) }, slowed: { shape: circle(1), drag: 0.2 } })
     const [free, slowed] = [add('free', { vx: 0.75, spin: 2 }), add('slowed', { y: 9, vx: 0.75 })]
     run(900)

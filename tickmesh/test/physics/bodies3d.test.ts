@@ -33,7 +33,7 @@ it.each([
   expect(physics.isResting(thing())).toBe(true)
 })
 
-it('a tower of ten crates stands, and a heavy ball topples it', () => {
+it('a tower of ten crates stands, and a heavy ball topples it', { tags: ['long'] }, () => {
   const bodies = {
     crate: { shape: box(1, 1, 1), mass: 20 },
     ball: { shape: { kind: 'sphere', radius: 0.3 }, mass: 100 },

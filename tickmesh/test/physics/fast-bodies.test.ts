@@ -58,7 +58,7 @@ function testFastBodies(dimensions: number) {
       ['that flies toward it', { toward: 40, radius: 0.04 }],
       ['at 10 ticks a second', { tickRate: 10 }],
       ['in pixels', { metre: 50, tickRate: 30 }],
-    ])('hits a ball %s in each swing, and does not enter it', (_name, options) => {
+    ])('hits a ball %s in each swing, and does not enter it', { tags: ['long'] }, (_name, options) => {
       for (const { part, depth } of swingStraight(options)) {
         expect(part).toBeCloseTo(1, 1)
         expect(depth).toBeLessThan(0.1)
@@ -70,7 +70,7 @@ function testFastBodies(dimensions: number) {
       ['fast', {}],
       ['and is thin', { spin: 60, radius: 0.02, width: 0.02 }],
       ['at 20 ticks a second', { tickRate: 20, radius: 0.05 }],
-    ])('that turns about its end %s hits a ball in each swing', (_name, options) => {
+    ])('that turns about its end %s hits a ball in each swing', { tags: ['long'] }, (_name, options) => {
       for (const part of swingRound(options)) expect(part).toBeCloseTo(1, 1)
     })
 
@@ -82,7 +82,7 @@ function testFastBodies(dimensions: number) {
       expect(angleOf(bat())).toBeCloseTo(2, 1)
     })
 
-    it('wakes and hits a ball that rests on the ground', () => {
+    it('wakes and hits a ball that rests on the ground', { tags: ['long'] }, () => {
       const newTop = game(
         { bat: { kind, shape: box(0.1, 1) }, ball: { shape: round(0.1) } },
         { gravity: vector(0, -10), scenery: [{ shape: box(40, 1, 0, -0.6) }] },
@@ -121,22 +121,30 @@ function testFastBodies(dimensions: number) {
       expect(second().x).toBeGreaterThan(first().x)
     })
 
-    it.each(['scenery', 'a fixed body'])('never presses a ball through a thin wall of %s', (wall) => {
-      const shape = box(0.02, 9, 1.01)
-      const newTop = game(
-        { bat: { kind, shape: box(0.1, 1) }, ball: { shape: round(0.1), bounce: 0.8 }, wall: { kind: 'fixed', shape } },
-        { scenery: wall === 'scenery' ? [{ shape }] : [] },
-      )
-      for (const speed of [10, 30, 60]) {
-        for (const phase of PHASES) {
-          const { add, run } = newTop()
-          if (wall !== 'scenery') add('wall')
-          add('bat', { x: -0.2 - phase / 2, vx: speed })
-          const ball = add('ball', { x: 0.3 })
-          run(2 + 120 / speed, () => expect(ball().x).toBeLessThan(1))
+    it.each(['scenery', 'a fixed body'])(
+      'never presses a ball through a thin wall of %s',
+      { tags: ['long'] },
+      (wall) => {
+        const shape = box(0.02, 9, 1.01)
+        const newTop = game(
+          {
+            bat: { kind, shape: box(0.1, 1) },
+            ball: { shape: round(0.1), bounce: 0.8 },
+            wall: { kind: 'fixed', shape },
+          },
+          { scenery: wall === 'scenery' ? [{ shape }] : [] },
+        )
+        for (const speed of [10, 30, 60]) {
+          for (const phase of PHASES) {
+            const { add, run } = newTop()
+            if (wall !== 'scenery') add('wall')
+            add('bat', { x: -0.2 - phase / 2, vx: speed })
+            const ball = add('ball', { x: 0.3 })
+            run(2 + 120 / speed, () => expect(ball().x).toBeLessThan(1))
+          }
         }
-      }
-    })
+      },
+    )
 
     it('and the ball hear of a hit once, with its speed', () => {
       const hits = []

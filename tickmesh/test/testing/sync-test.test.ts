@@ -67,7 +67,7 @@ describe('syncTest', () => {
     expect(unreached).toEqual(['rules.timers.close'])
   })
 
-  it('fails with the error that the rules throw', async () => {
+  it('fails with the error that the rules throw', { tags: ['long'] }, async () => {
     const broken = defineRules(tag.game, {
       ...tag.rules,
       onTick: ({ tick }) => {

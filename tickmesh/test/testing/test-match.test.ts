@@ -7,7 +7,9 @@ import { bots, game, rules } from './tag-game.ts'
 const BAD = { rttMs: 100, loss: 0.05 }
 
 describe('testMatch', () => {
-  it('plays ten seconds on a bad network, and both players end with what the server has', async () => {
+  it('plays ten seconds on a bad network, and both players end with what the server has', {
+    tags: ['long'],
+  }, async () => {
     const match = testMatch(game, rules, { seed: 1, network: BAD })
     const ann = await match.join({ options: { name: 'Ann' } })
     const ben = await match.join({ options: { name: 'Ben' } })
@@ -35,7 +37,7 @@ describe('testMatch', () => {
     expect(ben.state('dot')).toEqual(known)
   })
 
-  it('shows a player only what has happened, even if the test then ends it', async () => {
+  it('shows a player only what has happened, even if the test then ends it', { tags: ['long'] }, async () => {
     const counting = defineGame({
       id: 'counting',
       tickRate: 30,
@@ -115,7 +117,7 @@ describe('testMatch', () => {
     expect(ben.attributes).toEqual({ name: 'Ben', shouts: 1 })
   })
 
-  it('gives the same match for the same seed', async () => {
+  it('gives the same match for the same seed', { tags: ['long'] }, async () => {
     const play = async () => {
       const match = testMatch(game, rules, { seed: 7, network: { ...BAD, jitterMs: 40, link: 'webrtc' }, bots })
       const ann = await match.join()
@@ -204,7 +206,7 @@ describe('testMatch', () => {
     await expect(ann.reconnect()).rejects.toThrow(/could not reconnect\. [A-Z_]+: ./)
   })
 
-  it('fills the match with bots, which make place for people', async () => {
+  it('fills the match with bots, which make place for people', { tags: ['long'] }, async () => {
     const match = testMatch(game, rules, { bots })
     await match.join()
     expect(match.room.players.size).toBe(3)

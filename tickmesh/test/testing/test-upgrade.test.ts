@@ -33,7 +33,7 @@ beforeAll(async () => {
   recordings.push(match.recording())
 })
 
-it('the recorded players come back to their seats after each upgrade, and play on', async () => {
+it('the recorded players come back to their seats after each upgrade, and play on', { tags: ['long'] }, async () => {
   const game = counters(1_000)
   let [away, most] = [0, 0]
   const rules = defineRules(game, {

@@ -33,6 +33,7 @@ const SQUARE = [
 describe('tile layers', () => {
   test.each(['', 'zlib', 'gzip'] as const)(
     'base64 with the compression "%s" gives the same cells as a list',
+    { tags: ['long'] },
     (name) => {
       const cell = fc.integer({ min: 0, max: 2 ** 32 - 1 })
       fc.assert(
@@ -261,14 +262,14 @@ describe('files', () => {
     expect(() => readTiled(file)).toThrow(message)
   })
 
-  test('data that would inflate to 4 GiB is refused after its first part', () => {
+  test('data that would inflate to 4 GiB is refused after its first part', { tags: ['long'] }, () => {
     // Blocks that end with a full flush can be repeated.
     const blocks = deflateSync(Buffer.alloc(2 ** 22), { finishFlush: 3 })
     const bomb = Buffer.concat([blocks, ...new Array(1023).fill(blocks.subarray(2))])
     expect(() => readTiled(withData(bomb, 'zlib'))).toThrow('has more than 4 cells')
   })
 
-  test.each(['zlib', 'gzip'] as const)('no changed bit in %s data gives other tiles', (name) => {
+  test.each(['zlib', 'gzip'] as const)('no changed bit in %s data gives other tiles', { tags: ['long'] }, (name) => {
     const packed = PACK[name](bytesOf(SQUARE.flat()))
     for (let bit = 0; bit < 8 * packed.length; bit++) {
       const changed = Buffer.from(packed.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)))
@@ -276,7 +277,7 @@ describe('files', () => {
     }
   })
 
-  test('any value in any place gives plain data or BAD_ARGUMENT', () => {
+  test('any value in any place gives plain data or BAD_ARGUMENT', { tags: ['long'] }, () => {
     const described = { ...CHEST, objectgroup: objects(THINGS.slice(0, 4)) }
     const whole = mapOf([tiles(SQUARE), objects(THINGS)], { tilesets: [tileset({ tiles: [described] })] })
     fc.assert(

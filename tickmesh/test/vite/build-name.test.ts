@@ -93,7 +93,7 @@ beforeAll(async () => {
   first = (await namesOf())[0] ?? ''
 })
 
-it('page and server get the same name, in any folder and with any line ends', async () => {
+it('page and server get the same name, in any folder and with any line ends', { tags: ['long'] }, async () => {
   expect(first).toMatch(/^[0-9a-f]{12}$/)
   const onWindows = Object.entries(FILES).map(([file, text]) => [file, text.replaceAll('\n', '\r\n')])
   expect(await namesOf(Object.fromEntries(onWindows))).toEqual([first, first])

@@ -38,12 +38,16 @@ it.each<[string, BuildOptions, string[]]>([
     { rollupOptions: { output: { assetFileNames: cssOnly, entryFileNames: 'assets/a.js' } } },
     ['css'],
   ],
-])('the manifest lists only the files that were hashed, with %s', async (_name, options, extensions) => {
-  const page = join(await built(options), 'dist/page')
-  const { hashed } = readManifest(page)
-  expect(hashed.map((name) => name.split('.').at(-1)).sort()).toEqual(extensions)
-  expect(hashed.filter((name) => !existsSync(join(page, name)))).toEqual([])
-})
+])(
+  'the manifest lists only the files that were hashed, with %s',
+  { tags: ['long'] },
+  async (_name, options, extensions) => {
+    const page = join(await built(options), 'dist/page')
+    const { hashed } = readManifest(page)
+    expect(hashed.map((name) => name.split('.').at(-1)).sort()).toEqual(extensions)
+    expect(hashed.filter((name) => !existsSync(join(page, name)))).toEqual([])
+  },
+)
 
 it('the page goes to build.outDir, and dist gets a copy', async () => {
   const root = await built({ outDir: 'www' })

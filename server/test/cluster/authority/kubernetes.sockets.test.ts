@@ -31,7 +31,7 @@ it.each<[Reply, string]>([
   [{ status: 200, body: null }, 'Check that this is a Kubernetes API server'],
   [{ status: 429, body: 'Too many requests, please try again later.' }, 'the load of the API server'],
   [{ status: 504, body: { kind: 'Status', reason: 'Timeout', message: 'too slow' } }, '(too slow). Check the health'],
-])('takes the answer %j neither for a missing Lease nor for a conflict', async (reply, remedy) => {
+])('takes the answer %j neither for a missing Lease nor for a conflict', { tags: ['long'] }, async (reply, remedy) => {
   const authority = await openInPod(() => reply)
   const writes = ['', '1'].map((revision) => authority.replace({ value: undefined, revision }, 'new', patient()))
   for (const problem of await Promise.all([authority.read(patient()), ...writes].map((call) => call.catch(String)))) {

@@ -63,7 +63,9 @@ describe('a cluster of two with an authority', () => {
     expect(a.removed).toBeUndefined()
   })
 
-  it('keeps exactly one shard if the cable between them is cut, and the other one learns of its removal', () => {
+  it('keeps exactly one shard if the cable between them is cut, and the other one learns of its removal', {
+    tags: ['long'],
+  }, () => {
     for (const seed of searchSeeds(20, 50, 300)) {
       const { rig, a, b } = cluster('ab', seed)
       rig.split([[a], [b]])

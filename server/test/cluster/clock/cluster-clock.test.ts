@@ -76,7 +76,9 @@ describe('the cluster clock', () => {
     expect(group.clock(5).peers(group.local(5))).toHaveLength(5)
   })
 
-  it('is less than a millisecond worse in a calm cluster, and corrects a clock that was set back', () => {
+  it('is less than a millisecond worse in a calm cluster, and corrects a clock that was set back', {
+    tags: ['long'],
+  }, () => {
     const worstMs = (isCalm: boolean) => {
       const group = new Group(6, (index) => 40 * index - 100)
       group.run(15_000)

@@ -255,7 +255,9 @@ describe('what a member refuses', () => {
     expect(swim.refused.get('versions')).toBe(2)
   })
 
-  it('does not let the name of a live member move to another address, and limits the number of members', () => {
+  it('does not let the name of a live member move to another address, and limits the number of members', {
+    tags: ['long'],
+  }, () => {
     const { swim, hear } = lone()
     hear(aliveOf(member(1, { incarnation: 9, address: endpointOf(99) })))
     expect(swim.members.get('shard-1')?.address).toBe(addressOf(1))

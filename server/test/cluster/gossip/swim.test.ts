@@ -14,7 +14,7 @@ const statesOf = (swims: readonly Swim[], name: string) => [...new Set(swims.map
 const selfOf = (swim: Swim, name: string) => swim.members.get(name)
 
 describe('a gossip cluster', () => {
-  it('knows all thirty members within three seconds of their start, from one seed address', () => {
+  it('knows all thirty members within three seconds of their start, from one seed address', { tags: ['long'] }, () => {
     const network = new SwimNetwork()
     const swims = Array.from({ length: 30 }, (_, index) => network.add(index))
     for (const swim of swims) swim.setSeeds([addressOf(0)], 0)
@@ -33,7 +33,9 @@ describe('a gossip cluster', () => {
     expect(network.sent.length).toBeLessThanOrEqual(205)
   })
 
-  it('declares a crashed member dead on all survivors soon after the shortest suspicion time, because others confirm it', () => {
+  it('declares a crashed member dead on all survivors soon after the shortest suspicion time, because others confirm it', {
+    tags: ['long'],
+  }, () => {
     const network = new SwimNetwork(3)
     const swims = network.cluster(30)
     network.changes.length = 0
@@ -137,7 +139,7 @@ describe('a gossip cluster', () => {
     expect(stateOf(lonely, 'shard-1')).toBe('alive')
   })
 
-  it('reunites after a partition of two minutes', () => {
+  it('reunites after a partition of two minutes', { tags: ['long'] }, () => {
     const network = new SwimNetwork()
     const swims = network.cluster(6, { times: GAME_TIMES })
     network.split([network.endpoints.slice(0, 3)])

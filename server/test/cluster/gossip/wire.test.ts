@@ -237,7 +237,7 @@ test('refuses a stream that announces too much data, before the data arrives', (
   expect(streams.read(new Uint8Array(4097)).kind).toBe('refused')
 })
 
-test('random and damaged bytes never make a decoder throw or exceed the message limit', () => {
+test('random and damaged bytes never make a decoder throw or exceed the message limit', { tags: ['long'] }, () => {
   const names = ['compound_ping_plus_alive', 'crc_wrapped_alive', 'compressed_compound_ack_plus_alive', 'alive']
   const streams = new Streams()
   const damaged = fc
@@ -262,7 +262,7 @@ test('random and damaged bytes never make a decoder throw or exceed the message 
   )
 })
 
-test('decodes LZW data whose code table is full without a clear code, as GIF decoders do', () => {
+test('decodes LZW data whose code table is full without a clear code, as GIF decoders do', { tags: ['long'] }, () => {
   const bomb = decodeLzw(lzwBomb(4000), 2 ** 24)
   expect(bomb?.every((byte) => byte === 65)).toBe(true)
   expect(bomb?.length).toBeGreaterThan(7_000_000)

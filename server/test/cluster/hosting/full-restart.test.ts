@@ -34,7 +34,9 @@ it.each([0, 1, 2])(
   },
 )
 
-it('of two copies the newer one continues, and the shard with the other one drops it without an error', () => {
+it('of two copies the newer one continues, and the shard with the other one drops it without an error', {
+  tags: ['long'],
+}, () => {
   const rig = new RestartRig(0)
   const [newer, older] = rig.shards
   newer?.journals.put('main', SAVED)

@@ -75,7 +75,9 @@ function reload(shard: RestartedShard | undefined, { welcome }: RawClient): RawC
   return client
 }
 
-it('a match moves on to a version with an added field, and waits for its players to reload into their seats', () => {
+it('a match moves on to a version with an added field, and waits for its players to reload into their seats', {
+  tags: ['long'],
+}, () => {
   const calls: string[] = []
   const next = version('new', { mana: int(0, 9, { initial: 3 }), hp: int(0, 200) }, { upgrade: true }, calls)
   const { rig, old, players, owners, drain } = playing(next)
@@ -107,7 +109,7 @@ it('a match moves on to a version with an added field, and waits for its players
   expect(rig.shards.filter(({ node }) => node.standby.held.has('main')).length).toBe(1)
 })
 
-it('a resting match moves on with its seats and its timer', () => {
+it('a resting match moves on with its seats and its timer', { tags: ['long'] }, () => {
   const { rig, old, players, owners, drain } = playing(version('new', {}, { upgrade: true }), OLD, { takesRests: true })
   for (let n = 0; n < 180; n++)
     old.server.play(
@@ -128,7 +130,9 @@ it('a resting match moves on with its seats and its timer', () => {
   expect(attributes.seconds).toBe(Math.floor(tick / 60))
 })
 
-it('every press that the old version has confirmed counts once, although it was sent for a later tick', () => {
+it('every press that the old version has confirmed counts once, although it was sent for a later tick', {
+  tags: ['long'],
+}, () => {
   const { old, players, owners, drain } = playing(version('new', {}, { upgrade: true }))
   const [player] = players
   const pressed: number[] = []
@@ -188,7 +192,9 @@ it('a player who joins just before an upgrade is paused, too', () => {
   expect(isPaused(late)).toBe(true)
 })
 
-it('players who do not reload are away after a few seconds, and the match goes on without them', () => {
+it('players who do not reload are away after a few seconds, and the match goes on without them', {
+  tags: ['long'],
+}, () => {
   const calls: string[] = []
   const { rig, owners, drain } = playing(version('new', {}, { upgrade: true }, calls))
   drain()
@@ -225,7 +231,9 @@ it.each([
   },
 )
 
-it('a match continues on its version if the conversion fails only after the room has stopped', () => {
+it('a match continues on its version if the conversion fails only after the room has stopped', {
+  tags: ['long'],
+}, () => {
   let calls = 0
   const failsLater = () => calls++ > 0 && throwing()
   const next = version('new', {}, { upgrade: { roomAttributes: failsLater } })
@@ -240,7 +248,7 @@ it('a match continues on its version if the conversion fails only after the room
   expect(countersOf(old)[0]?.shots).toBe(1)
 })
 
-it('a match stays where it is if the other version has no `upgrade`', () => {
+it('a match stays where it is if the other version has no `upgrade`', { tags: ['long'] }, () => {
   const { rig, old, owners, drain } = playing(version('new', {}))
   drain()
   rig.run(3_000)
@@ -260,7 +268,9 @@ function withHearts(counter: (now: Values, earlier: Values) => void): Version {
 const toPoints = (now: Values, earlier: Values) =>
   Object.assign(earlier, { hp: Number(now.hp) * 20 + Number(now.owner) })
 
-it("in a rollback, the later build's functions convert the match, and those of the earlier one do not run", () => {
+it("in a rollback, the later build's functions convert the match, and those of the earlier one do not run", {
+  tags: ['long'],
+}, () => {
   const earlier = version('earlier', { hp: int(0, 100) }, { upgrade: { entities: { counter: throwing } } })
   const { rig, owners, drain } = playing(earlier, withHearts(toPoints))
   drain()
@@ -271,7 +281,7 @@ it("in a rollback, the later build's functions convert the match, and those of t
   expect([...players.values()].map((player) => player.attributes)).toEqual([{ isBack: true }, { isBack: true }])
 })
 
-it('the way back has no effect on a move to a third build', () => {
+it('the way back has no effect on a move to a third build', { tags: ['long'] }, () => {
   const { rig, old, owners, drain } = playing(
     version('third', { hp: int(0, 100) }, { upgrade: true }),
     withHearts(throwing),
@@ -288,7 +298,7 @@ it.each([
     (_: Values, earlier: Values) => Object.assign(earlier, { ph: 1 }),
   ],
   ['after rules.upgrade.back.entities.counter', (_: Values, earlier: Values) => Object.assign(earlier, { hp: 101 })],
-])('a match does not move back, and the log says: %s', (why, counter) => {
+])('a match does not move back, and the log says: %s', { tags: ['long'] }, (why, counter) => {
   const { rig, old, owners, drain } = playing(
     version('earlier', { hp: int(0, 100) }, { upgrade: true }),
     withHearts(counter),
@@ -313,7 +323,7 @@ function restarted(next: Version, ticks: number, first = OLD) {
   return shard
 }
 
-it('a shard that starts with the journal of another version upgrades the match', () => {
+it('a shard that starts with the journal of another version upgrades the match', { tags: ['long'] }, () => {
   const shard = restarted(version('new', { mana: int(0, 9, { initial: 3 }) }, { upgrade: true }), 0)
   expect(countersOf(shard).map(({ mana }) => mana)).toEqual([3, 3])
 })
@@ -326,7 +336,7 @@ it('after a crash, a build with the same schema computes the last ticks itself, 
 it.each([
   ['the rules have no `upgrade`', {}, 0],
   ['can only be computed with the code of its version', { upgrade: true }, 5],
-])('a journal of another version stays on disk if %s', (why, rules, ticks) => {
+])('a journal of another version stays on disk if %s', { tags: ['long'] }, (why, rules, ticks) => {
   const shard = restarted(version('new', {}, rules), ticks)
   expect([shard?.server.host.rooms.size, shard?.journals.unused]).toEqual([0, ['main']])
   expect(shard?.notes.join()).toContain(why)
@@ -338,7 +348,9 @@ it('a journal that needs the way back of its version stays on disk', () => {
   expect(shard?.notes.join()).toContain('it needs `rules.upgrade.back`')
 })
 
-it("the next shard knows before a client's hello what its latest connection said about `drawsCarried`", () => {
+it("the next shard knows before a client's hello what its latest connection said about `drawsCarried`", {
+  tags: ['long'],
+}, () => {
   const { rig, old, players, owners, drain } = playing(version('new', {}, { upgrade: true }), OLD, {
     drawsCarried: true,
   })

@@ -36,7 +36,9 @@ describe('the limits of a lobby', () => {
     expectEqual(net)
   })
 
-  it('the entries of a shard do not grow with the number of rooms that were created and closed', () => {
+  it('the entries of a shard do not grow with the number of rooms that were created and closed', {
+    tags: ['long'],
+  }, () => {
     const hash = (text: string): number => text.length
     const author = new ShardEntries(lifeOf(1), hash, LOBBY_RULES)
     const replica = new ShardEntries(lifeOf(1), hash, LOBBY_RULES)

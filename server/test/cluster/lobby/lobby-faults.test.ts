@@ -100,7 +100,7 @@ describe('a lobby', () => {
     expect(net.lobby(1).room('ghost')).toBeDefined()
   })
 
-  it('never shows an answer before its question, in whatever order messages arrive', () => {
+  it('never shows an answer before its question, in whatever order messages arrive', { tags: ['long'] }, () => {
     for (let seed = 1; seed <= rounds(1, 3); seed++) {
       const net = started(4, seed)
       net.weather = { delayMs: 1, spreadMs: 80, loss: 0.3, duplicate: 0.2 }

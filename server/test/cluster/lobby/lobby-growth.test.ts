@@ -48,7 +48,7 @@ const everywhere = (net: LobbyNet, holds: (lobby: ReturnType<LobbyNet['lobby']>)
   [...net.lobbies.values()].every(holds)
 
 describe('a shard of a large cluster', () => {
-  it('sends no more messages than one of a cluster half its size, and fewer digests', () => {
+  it('sends no more messages than one of a cluster half its size, and fewer digests', { tags: ['long'] }, () => {
     const [half, whole] = [7, 13].map((shards) => {
       const net = started(shards)
       const sent = sentDuring(net, () => churn(net, 1_600))
@@ -166,7 +166,7 @@ describe('the people of a lobby', () => {
 })
 
 describe('a large shared state', () => {
-  it('reaches a new shard in slices', () => {
+  it('reaches a new shard in slices', { tags: ['long'] }, () => {
     const net = started(2, { maxLog: 8 })
     for (const n of upTo(900)) net.lobby(1).parties.create(`player-${n}`)
     net.run(2_000)

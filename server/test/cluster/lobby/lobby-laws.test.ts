@@ -75,7 +75,7 @@ const history = fc.array(step, { maxLength: 40 }).map((steps) => {
 })
 
 describe('lobby data that several shards write', () => {
-  it('merges associatively, commutatively and idempotently', () => {
+  it('merges associatively, commutatively and idempotently', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(history, ([a, b, c]) => {
         const expected = joinOf(a, b, c).text
@@ -123,7 +123,9 @@ describe('lobby entries that one shard writes', () => {
     sync: fc.nat(7),
   })
 
-  it('are the same in every copy, whether sent whole or in parts, directly or through another copy, with or without tombstones', () => {
+  it('are the same in every copy, whether sent whole or in parts, directly or through another copy, with or without tombstones', {
+    tags: ['long'],
+  }, () => {
     fc.assert(
       fc.property(fc.array(write, { maxLength: 60 }), fc.integer({ min: 60, max: 400 }), (writes, budget) => {
         const author = new ShardEntries(lifeOf(1), testHash, LOBBY_RULES)

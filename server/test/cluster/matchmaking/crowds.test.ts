@@ -85,7 +85,9 @@ it.each([
   expect(roomOf(later)).toBe('made-1')
 })
 
-it('a shard sends a crowd of 10,000 to the matchmaker in parts, and refuses the rest at once', () => {
+it('a shard sends a crowd of 10,000 to the matchmaker in parts, and refuses the rest at once', {
+  tags: ['long'],
+}, () => {
   const rig = new Rig()
   const seekers = crowd(rig, 10_300)
   expect(rig.network).toHaveLength(256)
@@ -105,7 +107,9 @@ it('searches that get no answer hold up the others for only a second', () => {
   expect(roomOf(other)).toBe('den')
 })
 
-it('at three times its capacity, the matchmaker keeps its throughput, and nearly all refusals come at once', () => {
+it('at three times its capacity, the matchmaker keeps its throughput, and nearly all refusals come at once', {
+  tags: ['long'],
+}, () => {
   const rig = new Rig()
   const late: Answer[][] = []
   const unread = new Map<number, Rig['network'][number]>()

@@ -18,7 +18,9 @@ function start() {
   return { rig, counts, answers, ask, askAsEarlier }
 }
 
-it('a shard answers 5,000 calls a second of one other shard, for longer than it could remember them all', () => {
+it('a shard answers 5,000 calls a second of one other shard, for longer than it could remember them all', {
+  tags: ['long'],
+}, () => {
   const { rig, counts, answers, ask } = start()
   for (let step = 0; step < 210; step++) {
     ask(500)
@@ -63,7 +65,9 @@ it('a shard needs no timer once all calls are forgotten', () => {
   expect([...rig.calls.values()].map(({ nextMs }) => nextMs)).toEqual([Infinity, Infinity])
 })
 
-it('a caller of an earlier release gets 100,000 answers in 30 s, then a time to retry, and blocks no other', () => {
+it('a caller of an earlier release gets 100,000 answers in 30 s, then a time to retry, and blocks no other', {
+  tags: ['long'],
+}, () => {
   const { rig, counts, askAsEarlier } = start()
   for (let id = 0; id <= 100_000; id++) askAsEarlier(B, id)
   expect(rig.network.at(-1)?.message).toMatchObject({ id: 100_000, code: 'NOT_READY', retryAfterMs: 2_000 })

@@ -42,7 +42,9 @@ function bestOf(rooms: Iterable<ListedRoom>, seeker: Seeker, except: readonly st
     .sort((a, b) => score(b) - score(a) || (a.id < b.id ? -1 : 1))[0]?.id
 }
 
-it('the index chooses the same room as a search of all rooms, after any changes, and while it is being built', () => {
+it('the index chooses the same room as a search of all rooms, after any changes, and while it is being built', {
+  tags: ['long'],
+}, () => {
   const step = fc.tuple(fc.array(ROOM, { maxLength: 20 }), ID, SEEKER, fc.array(ID, { maxLength: 6 }))
   fc.assert(
     fc.property(fc.array(step, { minLength: 8, maxLength: 12 }), (steps) => {
@@ -68,7 +70,7 @@ it.each([
   ['a skill', { skill: 1_234 }],
   ['two common attributes that no room has together', { attributes: { mode: 0, region: 1 } }],
   ['a party that fits nowhere', { players: party(11) }],
-])('a search for %s looks at few more rooms among 4,000 than among 100', (_name, wish) => {
+])('a search for %s looks at few more rooms among 4,000 than among 100', { tags: ['long'] }, (_name, wish) => {
   const looksAmong = (count: number): number => {
     const index = new RoomIndex(() => undefined)
     const seen = new Set<number>()

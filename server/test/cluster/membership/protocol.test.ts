@@ -33,7 +33,7 @@ describe('the size of a cluster', () => {
     [50, 3],
   ] as const
   for (const [size, survives] of chosenRows(SIZES, ([size]) => size < 50)) {
-    it(`a cluster of ${size} gets leases, and survives the failure of ${survives}`, () => {
+    it(`a cluster of ${size} gets leases, and survives the failure of ${survives}`, { tags: ['long'] }, () => {
       const rig = new Rig({ seed: size })
       const machines = rig.grow(size)
       expect(machines.every((machine) => rig.holds(machine))).toBe(true)
@@ -62,7 +62,7 @@ describe('the size of a cluster', () => {
 })
 
 describe('the removal of members', () => {
-  it('removes a silent member within three seconds', () => {
+  it('removes a silent member within three seconds', { tags: ['long'] }, () => {
     for (let seed = 1; seed <= 10; seed++) {
       const rig = new Rig({ seed })
       const [a, b, c] = rig.grow(5)
@@ -325,7 +325,7 @@ describe('the membership history', () => {
 })
 
 describe('the message parser', () => {
-  it('never throws, and accepts its own output unchanged', () => {
+  it('never throws, and accepts its own output unchanged', { tags: ['long'] }, () => {
     const text = fc.constantFrom(
       'ask',
       'answer',

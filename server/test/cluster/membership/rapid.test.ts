@@ -71,7 +71,7 @@ describe(`${SIZE} members and 7 voters`, () => {
     expect(machines.find(({ alive }) => alive)?.membership.view?.number).toBe(2)
   })
 
-  it('remove exactly the ten members that lose all incoming packets from time to time', () => {
+  it('remove exactly the ten members that lose all incoming packets from time to time', { tags: ['long'] }, () => {
     const { rig, machines, faulty } = members(SIZE, 2, 8)
     const bad = new Set(faulty)
     const startMs = rig.nowMs

@@ -102,6 +102,7 @@ class PlannersRig {
 describe('rebalancing', () => {
   it.each(numbers(rounds(4, 20)))(
     'gives a new shard its share of the rooms within two minutes, and then moves nothing (seed %i)',
+    { tags: ['long'] },
     (seed) => {
       const rig = new PlannersRig([10, 10, 10, 0], { seed, members: 3 })
       rig.run(60_000)
@@ -117,6 +118,7 @@ describe('rebalancing', () => {
 
   it.each([[[1, 0, 0]], [[1, 1, 0]], [[5, 5, 4]], [[0, 0, 0]]])(
     'moves nothing if the shards have %j rooms',
+    { tags: ['long'] },
     (counts) => {
       const rig = new PlannersRig(counts)
       rig.run(300_000)

@@ -119,7 +119,9 @@ test('malformed envelopes are refused', () => {
     expect(unpackEnvelope(packed.subarray(0, end), 'c')).toBeUndefined()
 })
 
-test('frames arrive whole, however the stream is cut, and a frame that is too long is refused', () => {
+test('frames arrive whole, however the stream is cut, and a frame that is too long is refused', {
+  tags: ['long'],
+}, () => {
   const frames = [Buffer.alloc(0), Buffer.alloc(3, 1), Buffer.alloc(5000, 2)]
   const stream = Buffer.concat(
     frames.flatMap((frame) => {
@@ -165,7 +167,9 @@ test('ticket keys follow each change of the cluster keys, and are the same list 
   expect(ring.ticketKeys()).not.toContainEqual(before[0])
 })
 
-test('invented senders cause at most 1,000 key derivations a second, and known senders are still served', () => {
+test('invented senders cause at most 1,000 key derivations a second, and known senders are still served', {
+  tags: ['long'],
+}, () => {
   const ring = new Keyring('c', [one])
   let derived = 0
   const derive = ring.derive.bind(ring)

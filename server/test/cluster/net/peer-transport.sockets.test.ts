@@ -100,7 +100,9 @@ async function startPeerProcess() {
   return { child, address }
 }
 
-test('the end of a killed process is reported at once, but a stalled process is not reported', async ({ skip }) => {
+test('the end of a killed process is reported at once, but a stalled process is not reported', {
+  tags: ['long'],
+}, async ({ skip }) => {
   skip(IS_WINDOWS, NO_SIGNALS)
   const a = await openPeer()
   const { child, address } = await startPeerProcess()

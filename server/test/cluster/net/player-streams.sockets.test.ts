@@ -20,7 +20,7 @@ it('a shard of an earlier release shows that it takes no players at its cluster 
   expect(await streams().open(older.address)).toBeUndefined()
 })
 
-it('more players than a shard accepts from one host at once all get through', async () => {
+it('more players than a shard accepts from one host at once all get through', { tags: ['long'] }, async () => {
   let count = 0
   const peer = await openPeer({ player: () => count++ })
   const ours = streams()

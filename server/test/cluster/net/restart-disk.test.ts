@@ -210,7 +210,7 @@ describe("an ended room's journal", () => {
     expect(readdirSync(dir)).toEqual(['pit.journal'])
   })
 
-  it('is left to the next server if this one stops first', async () => {
+  it('is left to the next server if this one stops first', { tags: ['long'] }, async () => {
     await (await ended()).folder.close()
     expect(ticksFound()).toEqual([0])
   })
@@ -237,18 +237,22 @@ describe("an ended room's journal", () => {
     expect(ticksFound()).toEqual([0])
   })
 
-  it.each([true, false])('makes way for a new match, which is logged unless it finishes: %s', async (finishes) => {
-    const { folder, finish } = await ended()
-    const old = readFileSync(join(dir, 'den.journal'))
-    folder.began('den', { ...EPOCH, k: 9 }, () => keyframe)
-    folder.began('pit', EPOCH, () => keyframe)
-    await folder.sync?.('pit')
-    expect(readFileSync(join(dir, 'den.journal'))).toEqual(old)
-    if (finishes) finish()
-    await folder.sync?.('den')
-    finish()
-    await folder.close()
-    expect(opened().found.find(({ id }) => id === 'den')?.epoch.k).toBe(9)
-    expect(notes).toEqual(finishes ? [] : [expect.stringMatching(/^journal-replaced/)])
-  })
+  it.each([true, false])(
+    'makes way for a new match, which is logged unless it finishes: %s',
+    { tags: ['long'] },
+    async (finishes) => {
+      const { folder, finish } = await ended()
+      const old = readFileSync(join(dir, 'den.journal'))
+      folder.began('den', { ...EPOCH, k: 9 }, () => keyframe)
+      folder.began('pit', EPOCH, () => keyframe)
+      await folder.sync?.('pit')
+      expect(readFileSync(join(dir, 'den.journal'))).toEqual(old)
+      if (finishes) finish()
+      await folder.sync?.('den')
+      finish()
+      await folder.close()
+      expect(opened().found.find(({ id }) => id === 'den')?.epoch.k).toBe(9)
+      expect(notes).toEqual(finishes ? [] : [expect.stringMatching(/^journal-replaced/)])
+    },
+  )
 })

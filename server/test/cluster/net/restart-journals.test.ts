@@ -308,7 +308,9 @@ describe('journals on disk', () => {
     expect(readdirSync(dir).sort()).toEqual(['den.journal', 'no room!.journal', 'notes.txt', 'pit.journal'])
   })
 
-  it('with any damage return consecutive ticks that were written, or nothing, and never throw', async () => {
+  it('with any damage return consecutive ticks that were written, or nothing, and never throw', {
+    tags: ['long'],
+  }, async () => {
     const path = await written('den', 40)
     const whole = readFileSync(path)
     const damage = fc.oneof(

@@ -23,7 +23,7 @@ function ratesOver(rig: NodesRig, seconds: number) {
   return rates
 }
 
-it('a calm cluster sends little gossip and compares clocks seldom, until a shard stalls', () => {
+it('a calm cluster sends little gossip and compares clocks seldom, until a shard stalls', { tags: ['long'] }, () => {
   const { rig, owner } = calmCluster(3)
   const calm = ratesOver(rig, 30)
   expect(calm.gossip).toBeCloseTo(1 + 1 / 30, 1)

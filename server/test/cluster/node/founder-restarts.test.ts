@@ -21,7 +21,9 @@ test('a shard that may start a cluster alone does so within half a second', () =
   expect(rig.at(0).node.mayAct(rig.nowMs)).toBe(true)
 })
 
-test('the first shard joins its cluster again after a restart without saved data, and does not start a second cluster', () => {
+test('the first shard joins its cluster again after a restart without saved data, and does not start a second cluster', {
+  tags: ['long'],
+}, () => {
   for (let downMs = 0; downMs <= 200; downMs += 40) {
     const rig = grown(['a', 'b', 'c'])
     rig.stop(rig.at(0))

@@ -91,7 +91,7 @@ describe('a shard of a large cluster', () => {
     expect(read).toBeLessThanOrEqual(2 * ROOMS)
   })
 
-  it('does not read the list of rooms when a shard joins, to rebalance, or for its status', () => {
+  it('does not read the list of rooms when a shard joins, to rebalance, or for its status', { tags: ['long'] }, () => {
     const { node } = rig.at(1)
     const rooms = spyOn(vi.spyOn(node.lobby, 'rooms'))
     const countOf = spyOn(vi.spyOn(node.lobby, 'countOf'))

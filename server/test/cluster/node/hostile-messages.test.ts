@@ -191,7 +191,7 @@ test('a member that sends too many copies of rooms is refused', { tags: ['long']
   expect(a.ended).toEqual([])
 })
 
-test('damaged gossip packets and streams never make a node throw, and add no member', () => {
+test('damaged gossip packets and streams never make a node throw, and add no member', { tags: ['long'] }, () => {
   const rig = three()
   const random = new SeededRandom(3)
   const recorded = rig.gossip

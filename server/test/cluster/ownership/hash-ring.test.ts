@@ -25,7 +25,9 @@ const names = (count: { min: number; max: number }) =>
 const membersNamed = (all: readonly string[]) => all.map((name, i) => memberOf(i, { name }))
 
 describe('the hash ring', () => {
-  it('gives at most 1.3/n of the rooms another coordinator when one of n shards leaves, and only those of that shard', () => {
+  it('gives at most 1.3/n of the rooms another coordinator when one of n shards leaves, and only those of that shard', {
+    tags: ['long'],
+  }, () => {
     fc.assert(
       fc.property(names({ min: 3, max: 50 }), fc.nat(), (all, pick) => {
         const members = membersNamed(all)

@@ -318,7 +318,7 @@ describe('one owner for each room', () => {
     },
   )
 
-  it('is guaranteed while the membership changes on a bad network', () => {
+  it('is guaranteed while the membership changes on a bad network', { tags: ['long'] }, () => {
     for (const seed of numbers(6)) {
       const rig = churn(seed)
       expect(rig.violations).toEqual([])

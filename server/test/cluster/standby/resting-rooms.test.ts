@@ -85,7 +85,7 @@ describe('a resting room', () => {
     expect(room.mayRest).toBe(true)
   })
 
-  it('commits every tick in a bad network, however long its rests are', () => {
+  it('commits every tick in a bad network, however long its rests are', { tags: ['long'] }, () => {
     for (const seed of searchSeeds(12, 50, 500)) {
       const rig = new Rig(3, { seed, weather: BAD, holders: 2 })
       rig.shard(2).isOld = seed % 4 === 0

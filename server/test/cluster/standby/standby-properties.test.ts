@@ -200,11 +200,13 @@ const RARE: readonly (readonly [string, Partial<StandbyRules>, (rig: Rig) => voi
 ]
 
 describe('the standby protocol in random runs', () => {
-  it('loses no committed tick when shards die, stall, are slow, are cut off, or have damaged copies', () => {
+  it('loses no committed tick when shards die, stall, are slow, are cut off, or have damaged copies', {
+    tags: ['long'],
+  }, () => {
     expect(firstFound(STANDBY_RULES, rounds(10, 40))).toBeUndefined()
   })
 
-  it.each(MISTAKES)('finds the seeded bug: %s', (_, mistake) => {
+  it.each(MISTAKES)('finds the seeded bug: %s', { tags: ['long'] }, (_, mistake) => {
     expect(firstFound({ ...STANDBY_RULES, ...mistake }, 100)).toBeDefined()
   })
 

@@ -221,7 +221,7 @@ describe('standby', () => {
     expect(rig.violations).toEqual([])
   })
 
-  it('limits what it sends to a standby that does not answer', () => {
+  it('limits what it sends to a standby that does not answer', { tags: ['long'] }, () => {
     const rig = new Rig(2)
     rig.shard(0).recordBytes = 50_000
     const room = rig.open(0, 'r')

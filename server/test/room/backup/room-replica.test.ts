@@ -157,7 +157,7 @@ describe('the ledger', () => {
 })
 
 describe('the inputs in a handoff', () => {
-  it('fit into one message for the largest room', () => {
+  it('fit into one message for the largest room', { tags: ['long'] }, () => {
     const { core, server } = match()
     const client = server.join()
     server.play([client], 200)

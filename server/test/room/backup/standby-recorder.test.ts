@@ -170,7 +170,7 @@ describe('session notes', () => {
     expect(unpackHead(packHead(head))).toEqual(head)
   })
 
-  it('are refused if they are damaged', () => {
+  it('are refused if they are damaged', { tags: ['long'] }, () => {
     const whole = packNotes(notes.slice(0, 7))
     expect(unpackNotes(whole.subarray(0, whole.length - 1))).toBeUndefined()
     expect(unpackNotes(new Uint8Array([...whole, 0]))).toBeUndefined()

@@ -150,7 +150,7 @@ describe('replication', () => {
     expect(second?.message).toContain('If the page is of an earlier version')
   })
 
-  it('sends fewer snapshots while the process is overloaded, and says so in the frame head', () => {
+  it('sends fewer snapshots while the process is overloaded, and says so in the frame head', { tags: ['long'] }, () => {
     let server: TestServer<NonNullable<(typeof walkers)['shape']>> | undefined
     let costMs = 0
     server = new TestServer(walkers, {
@@ -196,27 +196,31 @@ describe('replication', () => {
   it.each([
     ['an ordered link', true],
     ['datagrams', false],
-  ])('over %s: keeps sending deltas to a congested client at a low snapshot rate', (_name, ordered) => {
-    const slow = makeWalkers(undefined, { tickRate: 60, snapshotRate: 6 })
-    const server = new TestServer(slow, walkerRules)
-    const back = new Impairment({ delayMs: 20 })
-    const client = server.connect({ delayMs: 20 }, back, ordered)
-    client.hello()
-    server.run(300)
-    server.play([client], 600)
-    let from = 0
-    for (let step = 0; step < 12; step++) {
-      if (step === 4) from = client.heads.length
-      back.change({ delayMs: 120 + 40 * step })
-      server.play([client], 30)
-    }
-    const late = client.heads.slice(from)
-    // A client without congestion gets 24 snapshots in this time.
-    expect(late.length).toBeLessThan(18)
-    expect(late.length).toBeGreaterThan(4)
-    expect(late.filter(({ baselineTick }) => baselineTick < 0)).toEqual([])
-    expect(client.statuses.every((status) => status === 'ok')).toBe(true)
-  })
+  ])(
+    'over %s: keeps sending deltas to a congested client at a low snapshot rate',
+    { tags: ['long'] },
+    (_name, ordered) => {
+      const slow = makeWalkers(undefined, { tickRate: 60, snapshotRate: 6 })
+      const server = new TestServer(slow, walkerRules)
+      const back = new Impairment({ delayMs: 20 })
+      const client = server.connect({ delayMs: 20 }, back, ordered)
+      client.hello()
+      server.run(300)
+      server.play([client], 600)
+      let from = 0
+      for (let step = 0; step < 12; step++) {
+        if (step === 4) from = client.heads.length
+        back.change({ delayMs: 120 + 40 * step })
+        server.play([client], 30)
+      }
+      const late = client.heads.slice(from)
+      // A client without congestion gets 24 snapshots in this time.
+      expect(late.length).toBeLessThan(18)
+      expect(late.length).toBeGreaterThan(4)
+      expect(late.filter(({ baselineTick }) => baselineTick < 0)).toEqual([])
+      expect(client.statuses.every((status) => status === 'ok')).toBe(true)
+    },
+  )
 
   it('sends at most three times as many snapshots to a client on a lossy path', () => {
     const slow = makeWalkers(undefined, { tickRate: 60, snapshotRate: 6 })
@@ -236,23 +240,27 @@ describe('replication', () => {
     ['never acknowledges', false, 0],
     ['stops acknowledging', true, 0],
     ['acknowledges frames that were never sent', false, 30],
-  ])('sends few bytes over datagrams to a client that %s, and then drops it', (_name, atFirst, ahead) => {
-    const server = new TestServer(walkers, walkerRules)
-    const client = server.connect({ delayMs: 20 }, undefined, false)
-    client.hello()
-    server.run(200)
-    client.acknowledges = atFirst
-    server.play([client], 120)
-    client.acknowledges = ahead > 0
-    const from = client.heads.length
-    for (let n = 0; n < 540; n++) {
-      const tick = server.nextTick(client)
-      if (ahead > 0) client.newest = tick + ahead
-      client.input(tick, [0])
-      server.run(TICK_MS)
-    }
-    expect(client.heads.length - from).toBeLessThan(70 + 4 * 9)
-    server.play([client], 180)
-    expect(client.closed?.code).toBe('TOO_SLOW')
-  })
+  ])(
+    'sends few bytes over datagrams to a client that %s, and then drops it',
+    { tags: ['long'] },
+    (_name, atFirst, ahead) => {
+      const server = new TestServer(walkers, walkerRules)
+      const client = server.connect({ delayMs: 20 }, undefined, false)
+      client.hello()
+      server.run(200)
+      client.acknowledges = atFirst
+      server.play([client], 120)
+      client.acknowledges = ahead > 0
+      const from = client.heads.length
+      for (let n = 0; n < 540; n++) {
+        const tick = server.nextTick(client)
+        if (ahead > 0) client.newest = tick + ahead
+        client.input(tick, [0])
+        server.run(TICK_MS)
+      }
+      expect(client.heads.length - from).toBeLessThan(70 + 4 * 9)
+      server.play([client], 180)
+      expect(client.closed?.code).toBe('TOO_SLOW')
+    },
+  )
 })

@@ -168,7 +168,7 @@ describe('a spectator', () => {
     expect([0, 1].map((row) => seen?.[(ammo?.offset ?? 0) + row])).toEqual([50, 50])
   })
 
-  it('gets attributes, players and broadcasts after its delay', () => {
+  it('gets attributes, players and broadcasts after its delay', { tags: ['long'] }, () => {
     const server = served(
       {},
       {
@@ -321,7 +321,9 @@ describe('a spectator that', () => {
     expect(watcher.closed?.code).toBe('INTERNAL')
   })
 
-  it('acknowledges nothing gets few frames and is dropped in the end, while players notice nothing', () => {
+  it('acknowledges nothing gets few frames and is dropped in the end, while players notice nothing', {
+    tags: ['long'],
+  }, () => {
     const server = served({})
     const player = server.join()
     const watcher = watch(server, 0)
@@ -370,6 +372,7 @@ describe('the log of broadcasts', () => {
     ['bytes', 64, new Uint8Array(MAX_SAID_BYTES / 64)],
   ])(
     'forgets the oldest entries when there are too many %s, but keeps the changes that they made',
+    { tags: ['long'] },
     (_what, most, message) => {
       const log = new BroadcastLog({ n: -1 })
       for (let n = 0; n < most * 3; n++) log.add(n, message, { room: { set: { n } }, players: [] })

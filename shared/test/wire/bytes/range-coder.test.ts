@@ -97,7 +97,7 @@ describe('the range coder', () => {
   const encoder = new RangeEncoder()
   const decoder = new RangeDecoder()
 
-  it('restores any sequence of bits, direct bits, symbols and residuals, at any offset', () => {
+  it('restores any sequence of bits, direct bits, symbols and residuals, at any offset', { tags: ['long'] }, () => {
     const words = fc.array(fc.nat(2 ** 32 - 1), { minLength: 1, maxLength: MODELS })
     fc.assert(
       fc.property(fc.array(anyOp, { maxLength: 200 }), words, fc.nat(9), (ops, start, offset) => {
@@ -143,7 +143,7 @@ describe('the range coder', () => {
     )
   })
 
-  it('carries through runs of 255 of any length', () => {
+  it('carries through runs of 255 of any length', { tags: ['long'] }, () => {
     const random = seeded(31)
     let longest = 0
     for (let run = 0; run < 2_000; run++) {

@@ -83,7 +83,9 @@ test('a message of one tick takes 12 to 15 bytes with its kind', () => {
 })
 
 for (const game of [arenaGame, richGame]) {
-  test(`the server restores what a client sent, despite lost, repeated and reordered messages (${game.id})`, () => {
+  test(`the server restores what a client sent, despite lost, repeated and reordered messages (${game.id})`, {
+    tags: ['long'],
+  }, () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 0, max: 100_000 }), fc.boolean(), (seed, start, lossy) => {
         const unit = units(seed)

@@ -26,7 +26,7 @@ const { tree } = fc.letrec<{ tree: unknown; object: Data }>((tie) => ({
 }))
 const attributes = fc.dictionary(key, tree, { maxKeys: 5, noNullPrototype: true })
 
-test('a patch turns the old attributes into the new ones, also after it was sent', () => {
+test('a patch turns the old attributes into the new ones, also after it was sent', { tags: ['long'] }, () => {
   fc.assert(
     fc.property(attributes, attributes, fc.integer(), (before, other, seed) => {
       const near = seed % 2 === 0 ? other : change(before, seeded(seed))
@@ -167,7 +167,7 @@ test('a patch reaches at most three objects deep', () => {
   expect([isAttributePatch(deep(3)), isAttributePatch(deep(4))]).toEqual([true, false])
 })
 
-test('strange and mutated patches never throw, and refused ones change nothing', () => {
+test('strange and mutated patches never throw, and refused ones change nothing', { tags: ['long'] }, () => {
   const random = seeded(searchSeed(0xa77))
   const fresh = (): Data => ({ a: 1, b: { a: { b: { c: [1] } } }, c: {} })
   let target = fresh()

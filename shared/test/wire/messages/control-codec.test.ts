@@ -33,7 +33,7 @@ const jsonLike = fc.letrec((tie) => ({
 })).value
 
 describe('control messages', () => {
-  it('restore any JSON-like value', () => {
+  it('restore any JSON-like value', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(jsonLike, (value) => {
         expect(decodeControl(encodeControl(value))).toEqual({ ok: true, value })

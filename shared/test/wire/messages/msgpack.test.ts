@@ -143,7 +143,7 @@ describe('the small msgpack for browsers and the full one for servers', () => {
     }
   })
 
-  it('decode every type byte, whole or cut short, to equal values or refusals', () => {
+  it('decode every type byte, whole or cut short, to equal values or refusals', { tags: ['long'] }, () => {
     const random = seeded(6)
     for (let token = 0; token < 256; token++) {
       for (let length = 1; length < rounds(11, 24); length++) {
@@ -171,7 +171,7 @@ describe('the small msgpack for browsers and the full one for servers', () => {
     expect(verdict(0xce, 0xff, 0xff, 0xff, 0xff)).toBe('4294967295')
   })
 
-  it('agree on mutated, truncated and random input', () => {
+  it('agree on mutated, truncated and random input', { tags: ['long'] }, () => {
     const random = seeded(searchSeed(20_261_123))
     const seeds = [
       { hello: { version: 1, game: 'arena', schema: 0xa91c, name: 'Ann', options: [true, null, -7, 1.5, 2 ** 40] } },

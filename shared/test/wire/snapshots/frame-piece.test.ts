@@ -31,7 +31,9 @@ it('damaged pieces never throw, and never become a piece again', () => {
   fc.assert(property)
 })
 
-it('a piece without bytes, and too large a frame, give an empty message, which is malformed', () => {
+it('a piece without bytes, and too large a frame, give an empty message, which is malformed', {
+  tags: ['long'],
+}, () => {
   expect(new PieceJoiner().add(pieceOf(0, []))).toHaveLength(0)
   const joiner = new PieceJoiner()
   const half = new Uint8Array(2 + MAX_FRAME_BYTES / 2)

@@ -13,7 +13,7 @@ test('the example of a learned prior in PROTOCOL.md sets the models that the pag
   expect(models).toEqual(expected)
 })
 
-test('any bytes give bit models with which bits are decoded as they were encoded', () => {
+test('any bytes give bit models with which bits are decoded as they were encoded', { tags: ['long'] }, () => {
   const bits = fc.array(fc.tuple(fc.nat(3), fc.nat(1)), { size: 'medium' })
   const byte = fc.oneof(fc.constantFrom(0, 0, 0xf0, 0xff), fc.nat(255))
   const property = fc.property(fc.array(byte), bits, (prior, coded) => {

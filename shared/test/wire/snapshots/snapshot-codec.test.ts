@@ -52,7 +52,7 @@ class Pair {
 const pairs = games.map((game) => new Pair(game))
 
 describe('the snapshot codec', () => {
-  it('restores any world from any baseline, view and age, with its events', () => {
+  it('restores any world from any baseline, view and age, with its events', { tags: ['long'] }, () => {
     fc.assert(
       fc.property(fc.integer(), fc.nat(2), fc.integer({ min: 1, max: 64 }), (seed, which, ticks) => {
         const game = games[which] as CompiledGame
@@ -98,7 +98,7 @@ describe('the snapshot codec', () => {
     expect(new SnapshotEncoder(game).encodeTail(2, current, current.slice())).toHaveLength(0)
   })
 
-  it('follows a long run of frames, each built on the one before', () => {
+  it('follows a long run of frames, each built on the one before', { tags: ['long'] }, () => {
     for (const [which, game] of games.entries()) {
       const pair = pairs[which] as Pair
       let last = randomBody(new SeededRandom(50 + which), game, 3)
@@ -251,7 +251,7 @@ describe('the snapshot codec', () => {
     }
   })
 
-  it('needs fewer bytes with a trained prior, and refuses one of another schema', () => {
+  it('needs fewer bytes with a trained prior, and refuses one of another schema', { tags: ['long'] }, () => {
     const game = steered()
     const trainer = new SnapshotTrainer(game)
     for (let seed = 0; seed < 80; seed++) trainer.body(randomBody(new SeededRandom(1000 + seed), game, 3))

@@ -46,7 +46,7 @@ function isSound(game: CompiledGame, memory: Int32Array): boolean {
 }
 
 describe('the snapshot decoder with damaged input', () => {
-  it('refuses bodies without throwing, and leaves the baseline unchanged', () => {
+  it('refuses bodies without throwing, and leaves the baseline unchanged', { tags: ['long'] }, () => {
     const random = new SeededRandom(searchSeed(99))
     const bytes = new Uint8Array(400)
     const counts = { ok: 0, malformed: 0, 'check-failed': 0 }

@@ -38,7 +38,7 @@ function withRevision(bytes: Uint8Array, game, physicsRevision: unknown): Uint8A
 describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
   const { game } = makeWorkshop(dimensions)
 
-  it('of the release a45cb8e replays as it was recorded', () => {
+  it('of the release a45cb8e replays as it was recorded', { tags: ['long'] }, () => {
     const { world, tick } = replayToEnd(released(dimensions), game)
     expect(tick).toBeGreaterThan(120)
     expect(world.physicsRevision).toBe(1)
@@ -49,19 +49,19 @@ describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
     expect(() => replayToEnd(withRevision(released(dimensions), game, 2), game)).toThrow(/gave another result/)
   })
 
-  it('of the release b2cfbdd0 replays with revision 2, and would not with 3', () => {
+  it('of the release b2cfbdd0 replays with revision 2, and would not with 3', { tags: ['long'] }, () => {
     const bytes = released(dimensions, 'b2cfbdd0')
     const { world, tick } = replayToEnd(bytes, game)
     expect([world.physicsRevision, tick > 120]).toEqual([2, true])
     expect(() => replayToEnd(withRevision(bytes, game, 3), game)).toThrow(/gave another result/)
   })
 
-  it('of the release 22f92827 replays with revision 3', () => {
+  it('of the release 22f92827 replays with revision 3', { tags: ['long'] }, () => {
     const { world, tick } = replayToEnd(released(dimensions, '22f92827'), game)
     expect([world.physicsRevision, tick > 120]).toEqual([3, true])
   })
 
-  it('of the release be14f7d3 replays with revision 4', () => {
+  it('of the release be14f7d3 replays with revision 4', { tags: ['long'] }, () => {
     const { world, tick } = replayToEnd(released(dimensions, 'be14f7d3'), game)
     expect([world.physicsRevision, tick > 120]).toEqual([4, true])
   })
@@ -101,21 +101,25 @@ describe('a game that calls walk', () => {
     expect([world.physicsRevision, walked(world) > 10]).toEqual([4, true])
   })
 
-  it.each([1, 4])('decodes all snapshots of a room with revision %d, and predicts them', async (revision) => {
-    const onCreate = (room) => {
-      rules.onCreate(room)
-      room.world.hero.at(0).world.physicsRevision = revision
-    }
-    const decode = vi.spyOn(SnapshotDecoder.prototype, 'decodeBody')
-    onTestFinished(() => decode.mockRestore())
-    const match = testMatch(game, { ...rules, onCreate }, { network: { rttMs: 100 } })
-    const ann = await match.join({ sample: () => ({ move: { x: 0, y: 1 } }) })
-    await match.run(1000)
-    const { corrections } = ann.room.stats
-    await match.run(1000)
-    expect(new Set(decode.mock.results.map(({ value }) => value))).toEqual(new Set(['ok']))
-    expect(ann.room.stats.corrections - corrections).toBe(0)
-  })
+  it.each([1, 4])(
+    'decodes all snapshots of a room with revision %d, and predicts them',
+    { tags: ['long'] },
+    async (revision) => {
+      const onCreate = (room) => {
+        rules.onCreate(room)
+        room.world.hero.at(0).world.physicsRevision = revision
+      }
+      const decode = vi.spyOn(SnapshotDecoder.prototype, 'decodeBody')
+      onTestFinished(() => decode.mockRestore())
+      const match = testMatch(game, { ...rules, onCreate }, { network: { rttMs: 100 } })
+      const ann = await match.join({ sample: () => ({ move: { x: 0, y: 1 } }) })
+      await match.run(1000)
+      const { corrections } = ann.room.stats
+      await match.run(1000)
+      expect(new Set(decode.mock.results.map(({ value }) => value))).toEqual(new Set(['ok']))
+      expect(ann.room.stats.corrections - corrections).toBe(0)
+    },
+  )
 
   it('keeps a client playing whose motions have an earlier revision', async () => {
     const { decodeBody } = SnapshotDecoder.prototype
@@ -161,7 +165,7 @@ describe('a room that another shard continues', () => {
     [3, 3],
     [4, 4],
     [5, 4],
-  ])('has revision %d before, and %d afterwards', (before, after) => {
+  ])('has revision %d before, and %d afterwards', { tags: ['long'] }, (before, after) => {
     const { game, rules, keyframe, records } = roomOf(before)
     const next = new TestServer(game, rules)
     const replica = next.host.runner.openReplica(keyframe)

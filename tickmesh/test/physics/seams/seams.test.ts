@@ -70,13 +70,13 @@ describe.each([2, 3])('in %dD', (dimensions) => {
         expect(walkOver(dimensions, 1, floor, name, speed), `${name} at ${speed} m/s`).toMatchObject(SMOOTH)
   })
 
-  it('a box sticks at the first seam in revision 1, as old recordings expect', () => {
+  it('a box sticks at the first seam in revision 1, as old recordings expect', { tags: ['long'] }, () => {
     const { stops, body } = walkOver(dimensions, 1, 'tiles', 'an upright box', 4, 1)
     expect(stops).toBe(80)
     expect(body().x).toBeCloseTo(0.1, 2)
   })
 
-  it('a force pushes a crate as far over tiles as over one box', () => {
+  it('a force pushes a crate as far over tiles as over one box', { tags: ['long'] }, () => {
     const [overTiles, overOne] = [tiles, [box(40, 1, at(0, -0.5))]].map((pieces) => {
       const { add, run, physics } = course(dimensions, pieces, { crate: { shape: box(0.8, 0.4), friction: 0.3 } })
       const crate = add('crate', at(0, 0.2))
@@ -87,7 +87,7 @@ describe.each([2, 3])('in %dD', (dimensions) => {
     expect(overTiles / overOne).toBeCloseTo(1, 1)
   })
 
-  it('a box slides down a wall of tiles, and along a ceiling', () => {
+  it('a box slides down a wall of tiles, and along a ceiling', { tags: ['long'] }, () => {
     const wall = course(
       dimensions,
       COLUMNS.map((y) => box(1, 1, at(0.5, -y))),
@@ -103,7 +103,7 @@ describe.each([2, 3])('in %dD', (dimensions) => {
   it.each([
     ['hulls', COLUMNS.map((x) => hull(1, [x, height(x)], [x + 1, height(x + 1)], [x + 1, -1], [x, -1]))],
     ['a line or mesh', [line(COLUMNS.map((x) => [x, height(x)]))]],
-  ])('a box walks onto a slope of %s, up, and off its top', (_name, pieces) => {
+  ])('a box walks onto a slope of %s, up, and off its top', { tags: ['long'] }, (_name, pieces) => {
     const { add, run, walk } = course(dimensions, pieces, { walker })
     const body = add('walker', at(0.1, 0.4))
     run(5)
@@ -112,7 +112,7 @@ describe.each([2, 3])('in %dD', (dimensions) => {
     expect(body().y).toBeCloseTo(1.6, 2)
   })
 
-  it.each([0.01, 0.1, 2])('a step of %d m stops a box', (step) => {
+  it.each([0.01, 0.1, 2])('a step of %d m stops a box', { tags: ['long'] }, (step) => {
     for (const speed of [1, 15]) {
       const { add, walk } = course(dimensions, [...tiles, box(1, 1 + step, at(2, (step - 1) / 2))], { walker })
       const body = add('walker', at(0, 0.4))
@@ -189,7 +189,7 @@ describe.each([2, 3])('in %dD', (dimensions) => {
   })
 })
 
-it('a box walks smoothly across the corners of tiles in 3D', () => {
+it('a box walks smoothly across the corners of tiles in 3D', { tags: ['long'] }, () => {
   const { at, box } = shapesOf(3)
   const pieces = COLUMNS.flatMap((x) => COLUMNS.map((z) => box(1, 1, at(x, -0.5, z))))
   const { add, run } = course(3, pieces, { walker: { shape: box(0.8, 0.8), turns: 'y', friction: 0 } })
