@@ -50,7 +50,7 @@ it('the examples in docs/manual/controls.md and docs/manual/react.md have right 
     for (const [, kind, code = ''] of text.matchAll(/^```(tsx?)\n(.*?)^```$/gms))
       writeFileSync(`${folder}${page}-${++examples}.${kind}`, code)
   }
-  expect(examples).toBe(4)
+  expect(examples).toBe(5)
   expect(problemsIn(folder)).toBe('')
 })
 

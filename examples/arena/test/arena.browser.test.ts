@@ -259,6 +259,13 @@ describe('the arena in Chromium', () => {
     for (const [i, drawn] of proportions(rgb).entries()) expect(Math.abs(drawn - (wanted[i] ?? 0))).toBeLessThan(0.1)
   })
 
+  it('fills a large window with a smaller canvas on a machine without a GPU', async () => {
+    await ada.setViewportSize({ width: 1920, height: 1080 })
+    const canvas = ada.locator('#scene canvas')
+    await expect.poll(() => canvas.boundingBox()).toMatchObject({ width: 1920, height: 1080 })
+    expect(await canvas.getAttribute('width')).toBe('1280')
+  })
+
   it('stops on Ctrl-C with exit code 0, and tells the players why', async () => {
     // The clients soon try to join again, which replaces the note. So watch from before the server has exited.
     const notes = [ada, bob].map((page) =>

@@ -2,9 +2,11 @@
  * Short effects: tracers, sparks, explosions, dashes, damage numbers. If there are too many tracers, glows or numbers,
  * the oldest one ends early.
  */
+
 import Phaser from 'phaser'
 import { depth } from './depth.ts'
 import { palette } from './palette.ts'
+import { pixelRatio } from './quality.ts'
 import { tinted } from './textures.ts'
 
 type Emitter = Phaser.GameObjects.Particles.ParticleEmitter
@@ -131,11 +133,11 @@ export class Effects {
       fontStyle: '800',
       color: '#fff1c9',
     }
-    const ratio = window.devicePixelRatio || 1
+    const ratio = pixelRatio()
     const label = this.scene.add.text(x, y, String(amount), style).setOrigin(0.5).setDepth(depth.names)
     label
       .setStroke('#0a0e1a', 4)
-      .setResolution(ratio)
+      .setResolution(Math.max(1, ratio))
       .setScale(ratio / zoom)
     if (this.labels.length >= POOL) this.labels.shift()?.label.destroy()
     this.labels.push({ label, ageMs: 0, x: x + (Math.random() - 0.5) * 22, y: y - 26 })

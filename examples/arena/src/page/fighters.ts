@@ -2,12 +2,14 @@
  * Draws the fighters: shadow, glow, body, gear, name, health bar and spawn shield. Each entity has its own sprites,
  * which are removed with it.
  */
+
 import { type EntityObjects, entityObjects, type FrameInfo } from '@tickmesh/client'
 import Phaser from 'phaser'
 import type { FighterView } from '../arena-room.ts'
 import { MUZZLE, player } from '../tuning.ts'
 import { depth } from './depth.ts'
 import { palette, playerColor } from './palette.ts'
+import { pixelRatio } from './quality.ts'
 import { tinted } from './textures.ts'
 
 const BODY_SCALE = 0.47
@@ -112,7 +114,7 @@ export class Fighters {
       sprites.name.setText(profile.name)
       sprites.shownName = profile.name
     }
-    const ratio = window.devicePixelRatio || 1
+    const ratio = pixelRatio()
     sprites.name
       .setVisible(!own)
       .setScale(ratio / zoom)

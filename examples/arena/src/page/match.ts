@@ -2,6 +2,7 @@
  * One match on this page, from joining to its end. Gives the player's input to the room, and shows the room's frames,
  * events and attributes. Start here to see how a game uses the SDK.
  */
+
 import { type EventInfo, type FrameInfo, join, type Room } from '@tickmesh/client'
 import type { CloseReason, LobbyPlace, NetError, Seat } from '@tickmesh/shared'
 import type { ArenaEvents, ArenaView, FighterView } from '../arena-room.ts'
@@ -17,6 +18,7 @@ import type { NetLine } from './net-line.ts'
 import type { NetPanel } from './net-panel.ts'
 import type { Notice } from './notice.ts'
 import { palette, playerColor } from './palette.ts'
+import { pixelRatio } from './quality.ts'
 import type { Stage } from './scene.ts'
 
 export interface MatchParts {
@@ -173,7 +175,7 @@ export class Match {
   }
 
   /**
-   * The mouse's distance from the centre of the screen, in device pixels. With a stick, a point in the direction of the
+   * The mouse's distance from the centre of the screen, in canvas pixels. With a stick, a point in the direction of the
    * aim.
    */
   private pointer(): [number, number] {
@@ -182,7 +184,7 @@ export class Match {
       const lead = 260 * this.parts.stage.view.zoom
       return [Math.cos(this.aim) * lead, Math.sin(this.aim) * lead]
     }
-    const ratio = Math.min(2, window.devicePixelRatio || 1)
+    const ratio = pixelRatio()
     return [(pointer.x - window.innerWidth / 2) * ratio, (pointer.y - window.innerHeight / 2) * ratio]
   }
 

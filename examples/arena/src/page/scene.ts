@@ -2,9 +2,9 @@
  * The Phaser scene, which draws the frames of a match. During a match, `render` runs inside the room's frame callback,
  * so that the screen shows each frame at once. Phaser's own loop runs only between matches.
  */
+
 import type { EntityObjects, FrameInfo } from '@tickmesh/client'
 import Phaser from 'phaser'
-import { hasFastWebGl } from 'tickmesh/canvas'
 import type { ArenaView, PickupView, RocketView } from '../arena-room.ts'
 import { DebugLayer } from './debug-layer.ts'
 import { Effects } from './effects.ts'
@@ -12,6 +12,7 @@ import { Fighters, type Profile } from './fighters.ts'
 import { drawGround } from './ground.ts'
 import { palette } from './palette.ts'
 import { pickupSprites, rocketSprites } from './props.ts'
+import { pixelRatio, usesWebGl } from './quality.ts'
 import { paintTextures } from './textures.ts'
 import { ViewCamera } from './view-camera.ts'
 
@@ -23,7 +24,7 @@ export interface Frame extends FrameInfo {
    * delay.
    */
   readonly aim: number
-  /** The mouse's distance from the centre of the screen, in device pixels. */
+  /** The mouse's distance from the centre of the screen, in canvas pixels. */
   readonly pointerX: number
   readonly pointerY: number
   profile(seat: number): Profile
@@ -107,22 +108,15 @@ class ArenaScene extends Phaser.Scene {
   }
 }
 
-/**
- * Starts Phaser in `parent`, at the screen's full resolution. It draws with WebGL if there is a GPU, and on a 2D canvas
- * otherwise. In the page's URL, `?quality=full` chooses WebGL, and `?quality=low` the canvas.
- */
 export function startScene(parent: HTMLElement): Promise<Stage> {
-  const quality = new URLSearchParams(window.location.search).get('quality')
-  const usesWebGl = quality === 'full' || (quality !== 'low' && hasFastWebGl())
-  const ratio = () => Math.min(2, window.devicePixelRatio || 1)
   return new Promise((resolve) => {
     const game = new Phaser.Game({
       type: usesWebGl ? Phaser.AUTO : Phaser.CANVAS,
       parent,
       backgroundColor: palette.void,
-      width: window.innerWidth * ratio(),
-      height: window.innerHeight * ratio(),
-      scale: { mode: Phaser.Scale.NONE, zoom: 1 / ratio() },
+      width: Math.round(window.innerWidth * pixelRatio()),
+      height: Math.round(window.innerHeight * pixelRatio()),
+      scale: { mode: Phaser.Scale.NONE, zoom: 1 / pixelRatio() },
       render: { powerPreference: 'high-performance' },
       fps: { smoothStep: false },
       audio: { noAudio: true },
@@ -130,10 +124,12 @@ export function startScene(parent: HTMLElement): Promise<Stage> {
       banner: false,
       scene: new ArenaScene(resolve),
     })
+    // To smooth the enlarged canvas in software would take longer than to draw it.
+    if (!usesWebGl) parent.style.imageRendering = 'pixelated'
     window.addEventListener('resize', () => {
       // Resize first: `setZoom` computes the canvas size on the page from the new game size.
-      game.scale.resize(window.innerWidth * ratio(), window.innerHeight * ratio())
-      game.scale.setZoom(1 / ratio())
+      game.scale.resize(Math.round(window.innerWidth * pixelRatio()), Math.round(window.innerHeight * pixelRatio()))
+      game.scale.setZoom(1 / pixelRatio())
     })
   })
 }

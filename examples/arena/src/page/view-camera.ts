@@ -31,7 +31,7 @@ export class ViewCamera {
     this.camera = camera
   }
 
-  /** Device pixels per world unit. */
+  /** Canvas pixels per world unit. */
   get zoom(): number {
     return this.camera.zoom
   }
@@ -43,7 +43,7 @@ export class ViewCamera {
 
   /**
    * Follows the fighter at x and y. `pointerX` and `pointerY` are the mouse's distance from the centre of the screen,
-   * in device pixels.
+   * in canvas pixels.
    */
   follow(x: number, y: number, pointerX: number, pointerY: number, dt: number): void {
     this.fit()
@@ -82,7 +82,7 @@ export class ViewCamera {
     this.place(this.x, this.y, dt)
   }
 
-  /** The place in the world under a point of the screen, which is given in device pixels from the centre. */
+  /** The place in the world under a point of the screen, which is given in canvas pixels from the centre. */
   toWorld(pointerX: number, pointerY: number): { readonly x: number; readonly y: number } {
     return { x: this.x + pointerX / this.camera.zoom, y: this.y + pointerY / this.camera.zoom }
   }

@@ -1,5 +1,7 @@
 /** The camera of replays and spectators. It moves freely (drag, WASD, mouse wheel) or follows a player. */
+
 import { WORLD_HEIGHT, WORLD_WIDTH } from '../map.ts'
+import { pixelRatio } from '../page/quality.ts'
 import type { ViewCamera } from '../page/view-camera.ts'
 
 const LEAST = 0.38
@@ -82,7 +84,7 @@ export class FreeCamera {
 
   private drag(surface: HTMLElement, start: PointerEvent): void {
     let last: Point = { x: start.clientX, y: start.clientY }
-    const ratio = Math.min(2, window.devicePixelRatio || 1)
+    const ratio = pixelRatio()
     surface.setPointerCapture(start.pointerId)
     surface.classList.add('dragging')
     const move = (event: PointerEvent) => {
@@ -106,7 +108,7 @@ export class FreeCamera {
     const before = this.magnification
     this.magnification = Math.min(MOST, Math.max(LEAST, before * Math.exp(-event.deltaY * WHEEL_SHARE)))
     if (this.following !== 0) return
-    const ratio = Math.min(2, window.devicePixelRatio || 1)
+    const ratio = pixelRatio()
     const awayX = ((event.clientX - window.innerWidth / 2) * ratio) / this.view.zoom
     const awayY = ((event.clientY - window.innerHeight / 2) * ratio) / this.view.zoom
     const share = 1 - before / this.magnification
