@@ -1,11 +1,19 @@
 /** Reads everything that the build of a checkout depends on. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { CACHE, hashOf } from './cache.mjs'
+import { cacheFolder, hashOf } from './cache.mjs'
 
 export const PACKAGES = ['shared', 'server', 'client-sdk', 'tickmesh']
-export const BUILDS = join(CACHE, 'builds')
+export const BUILDS = join(cacheFolder(), 'builds')
 const TOOLS = ['build.mjs', 'chunks.mjs', 'cache.mjs', 'compile.mjs', '../../package-lock.json']
+
+/**
+ * False for a folder with only some of the sources.
+ * @param {string} root
+ */
+export function isCheckout(root) {
+  return PACKAGES.every((name) => existsSync(join(root, name, 'package.json')))
+}
 
 /**
  * @param {string} folder
@@ -23,7 +31,7 @@ function sourcesIn(folder) {
  * @param {string} root
  */
 export function readBuildInputs(root) {
-  const folders = PACKAGES.map((name) => join(root, name)).filter((folder) => existsSync(join(folder, 'src')))
+  const folders = PACKAGES.map((name) => join(root, name))
   const paths = folders.flatMap((folder) => sourcesIn(join(folder, 'src')))
   const sources = new Map(paths.map((path) => [path, readFileSync(path, 'utf8')]))
   const settings = [

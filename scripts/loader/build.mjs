@@ -13,7 +13,9 @@ import { sourceMapComment, writeAtomically } from './cache.mjs'
 import { chunksOf } from './chunks.mjs'
 import { COMPILER_OPTIONS, compile } from './compile.mjs'
 
-const KEPT_BUILDS = 20
+/** Further builds are deleted when they are older than a whole test run, in which tests build copies of the checkout. */
+const KEPT_BUILDS = 5
+const MAX_AGE_MS = 3 * 3_600_000
 
 const [root = '.'] = process.argv.slice(2)
 const { sources, file } = readBuildInputs(root)
@@ -89,4 +91,5 @@ process.stdout.write(file)
 // A running process has its build in memory.
 const builtAt = (/** @type {string} */ name) => statSync(join(BUILDS, name), { throwIfNoEntry: false })?.mtimeMs ?? 0
 const newestFirst = readdirSync(BUILDS).sort((a, b) => builtAt(b) - builtAt(a))
-for (const name of newestFirst.slice(KEPT_BUILDS)) rmSync(join(BUILDS, name), { recursive: true, force: true })
+for (const name of newestFirst.slice(KEPT_BUILDS))
+  if (Date.now() - builtAt(name) > MAX_AGE_MS) rmSync(join(BUILDS, name), { recursive: true, force: true })

@@ -1,11 +1,27 @@
 /** The loader's cache. Each entry is named by a hash of all that it was made from, so an entry is never stale. */
 import { createHash, randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, existsSync, lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-export const CACHE = fileURLToPath(new URL('../../node_modules/.cache/tickmesh-sources', import.meta.url))
 const MAP_COMMENT = '\n//# sourceMappingURL='
+
+/** An operator may run `npm run shard` as a user who cannot write to the checkout. */
+export function cacheFolder() {
+  const inCheckout = fileURLToPath(new URL('../../node_modules/.cache/tickmesh-sources', import.meta.url))
+  try {
+    mkdirSync(inCheckout, { recursive: true })
+    accessSync(inCheckout, constants.W_OK)
+    return inCheckout
+  } catch (cause) {
+    const user = process.getuid?.() ?? 0
+    const folder = join(tmpdir(), `tickmesh-sources-${user}`)
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
+    if (lstatSync(folder).uid === user) return folder
+    throw new Error(`${folder} belongs to another user. Delete it, or make ${inCheckout} writable.`, { cause })
+  }
+}
 
 /** @param {Iterable<string | Buffer>} inputs */
 export function hashOf(inputs) {

@@ -3,8 +3,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { CACHE, hashOf, sourceMapComment, writeAtomically } from './cache.mjs'
+import { cacheFolder, hashOf, sourceMapComment, writeAtomically } from './cache.mjs'
 
+const CACHE = cacheFolder()
 export const COMPILER_OPTIONS = { target: 'node20', typescript: { onlyRemoveTypeImports: true } }
 const COMPILER = JSON.stringify([COMPILER_OPTIONS, createRequire(import.meta.url)('rolldown/package.json').version])
 

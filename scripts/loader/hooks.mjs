@@ -1,12 +1,10 @@
 /** The hooks that load-sources.mjs registers. The packages' sources come from the build, and other files one by one. */
-import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { deserialize } from 'node:v8'
-import { PACKAGES, readBuildInputs } from './build-inputs.mjs'
+import { isCheckout, PACKAGES } from './build-inputs.mjs'
 import { sourceMapOf } from './cache.mjs'
 import { compileWithCache } from './compile.mjs'
+import { readBuild } from './read-build.mjs'
 
 const IN_PACKAGE = new RegExp(String.raw`^(.+)[\\/](?:${PACKAGES.join('|')})[\\/]src[\\/]`)
 
@@ -23,24 +21,11 @@ const built = new Map()
 /** A test may load an earlier release beside this checkout. */
 const checkouts = new Set()
 
-/**
- * Builds in another process, so that the bundler's memory and threads do not stay in this one.
- * @param {string} root
- */
-function build(root) {
-  const args = [fileURLToPath(new URL('build.mjs', import.meta.url)), root]
-  const env = { ...process.env, NODE_OPTIONS: '' }
-  const { status, stdout, stderr, error } = spawnSync(process.execPath, args, { env, encoding: 'utf8' })
-  if (status !== 0) throw new Error(`The sources in ${root} cannot be built.\n${error?.message ?? stderr}`)
-  return stdout
-}
-
 /** @param {string} path */
 function builtModule(path) {
   const root = IN_PACKAGE.exec(path)?.[1]
-  if (root !== undefined && !checkouts.has(root) && existsSync(join(root, 'tsconfig.base.json'))) {
-    const { file } = readBuildInputs(root)
-    for (const [name, code] of deserialize(readFileSync(existsSync(file) ? file : build(root)))) built.set(name, code)
+  if (root !== undefined && !checkouts.has(root) && isCheckout(root)) {
+    for (const [name, code] of readBuild(root)) built.set(name, code)
     checkouts.add(root)
   }
   return built.get(path)

@@ -1,6 +1,6 @@
 /** Runs programs with scripts/load-sources.mjs, in a small checkout. */
 import { execFile } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -10,8 +10,6 @@ import { SOURCE_FLAGS, UNBUNDLED_FLAGS } from '../source-flags.ts'
 
 const LONG = { tags: ['long'] }
 const FILES = {
-  'tsconfig.base.json': '{}',
-  'server/package.json': '{ "type": "module" }',
   'server/src/index.ts': "export * from './inner/room.ts'\nexport { Room as Other } from './other.ts'",
   'server/src/other.ts': "export class Room {}\nexport const later = () => import('./lazy.ts')",
   'server/src/lazy.ts': "console.log('The lazy module ran.')",
@@ -30,6 +28,10 @@ function checkout() {
     writeFileSync(join(root, path), text)
     // The loader must not rely on time stamps.
     utimesSync(join(root, path), 1, 1)
+  }
+  for (const name of ['shared', 'server', 'client-sdk', 'tickmesh']) {
+    write(`${name}/package.json`, '{ "type": "module" }')
+    write(`${name}/src/index.ts`, '')
   }
   for (const [path, text] of Object.entries(FILES)) write(path, text)
   async function run(code: string, flags = SOURCE_FLAGS): Promise<string> {
@@ -80,4 +82,20 @@ it('a child process in another folder inherits the loader of an npm script', LON
   const args = ['--import', './scripts/load-sources.mjs', join(root, 'parent.cjs')]
   const cwd = fileURLToPath(new URL('../..', import.meta.url))
   expect((await promisify(execFile)(process.execPath, args, { cwd })).stdout).toContain('The program ran.')
+})
+
+it('a part of a checkout is loaded file by file', LONG, async () => {
+  const { root, run } = checkout()
+  rmSync(join(root, 'shared/package.json'))
+  expect(await run("import './program.ts'")).toBe('The program ran.')
+})
+
+it('a checkout that cannot be written gets its cache in the temporary folder', LONG, async () => {
+  const { root, write, run } = checkout()
+  write('scripts/loader/cache.mjs', readFileSync(new URL('../loader/cache.mjs', import.meta.url), 'utf8'))
+  // Unlike a file mode, this also stops root.
+  write('node_modules/.cache', '')
+  const printed = await run(`process.env.TMPDIR = ${JSON.stringify(root)}
+    console.log((await import('../../scripts/loader/cache.mjs')).cacheFolder())`)
+  expect(dirname(printed)).toBe(root)
 })

@@ -1,0 +1,39 @@
+/** Gets the build of a checkout from the cache, and makes it first if it is missing. */
+import { spawnSync } from 'node:child_process'
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { deserialize } from 'node:v8'
+import { readBuildInputs } from './build-inputs.mjs'
+
+/** After this time, the process that began a build counts as killed. Two builds at once only waste time. */
+const MAX_WAIT_MS = 20_000
+
+/**
+ * Of several processes that start at once, the one that creates the build's folder builds. The others wait here.
+ * @param {string} file
+ */
+function waitForOtherBuilder(file) {
+  const folder = dirname(file)
+  if (mkdirSync(folder, { recursive: true }) !== undefined) return
+  const ageMs = () => Math.abs(Date.now() - (statSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? 0))
+  while (!existsSync(file) && ageMs() < MAX_WAIT_MS) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
+}
+
+/**
+ * Returns the code of each module, by its path.
+ * @param {string} root
+ * @returns {Map<string, string>}
+ */
+export function readBuild(root) {
+  const { file } = readBuildInputs(root)
+  waitForOtherBuilder(file)
+  if (existsSync(file)) return deserialize(readFileSync(file))
+  // Another process builds, so that the bundler's memory and threads do not stay in this one.
+  const args = [fileURLToPath(new URL('build.mjs', import.meta.url)), root]
+  const env = { ...process.env, NODE_OPTIONS: '' }
+  const { status, stdout, stderr, error } = spawnSync(process.execPath, args, { env, encoding: 'utf8' })
+  if (status === 0) return deserialize(readFileSync(stdout))
+  if (!existsSync(file)) rmSync(dirname(file), { recursive: true, force: true })
+  throw new Error(`The sources in ${root} cannot be built.\n${error?.message ?? stderr}`)
+}
