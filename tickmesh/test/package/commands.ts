@@ -29,7 +29,9 @@ export async function run(
   [program = '', ...args]: readonly string[],
   variables: Variables = {},
 ): Promise<string> {
-  const options = { cwd, env: { ...environment, ...variables }, maxBuffer: 64_000_000 }
+  // On busy cores, npm unpacks files faster with one thread for the file system than with four.
+  const threads = program === 'npm' && args[0] === 'install' && { UV_THREADPOOL_SIZE: '1' }
+  const options = { cwd, env: { ...environment, ...threads, ...variables }, maxBuffer: 64_000_000 }
   const { stdout, stderr } = await promisify(execFile)(program, args, options).catch(
     (error: { stdout: string; stderr: string; message: string }) => {
       throw new Error(`${error.message}\n${error.stdout}\n${error.stderr}`)

@@ -1,39 +1,57 @@
 /** The package as authors get it, in a temporary folder outside of this repository. */
-import { existsSync } from 'node:fs'
+import { cpSync, existsSync } from 'node:fs'
 import { copyFile, mkdir, mkdtemp, readdir, realpath, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { copyCheckout, hashOfFiles, sourcePaths } from '../../../scripts/checkout.ts'
 import { repository, run, Servers } from './commands.ts'
 
-const TARBALLS = join(repository, 'node_modules', '.cache', 'tickmesh-packed')
+const CACHE = join(repository, 'node_modules', '.cache', 'tickmesh-packed')
 
-/** `npm pack` writes `lib` and `dist`, so it runs in a copy of the checkout. Tarballs of other sources are deleted. */
-async function pack(hash: string): Promise<void> {
-  await mkdir(TARBALLS, { recursive: true })
-  for (const name of await readdir(TARBALLS))
-    if (!name.startsWith(hash)) await rm(join(TARBALLS, name), { recursive: true, force: true })
-  const copy = await mkdtemp(join(tmpdir(), 'tickmesh-pack-'))
-  const unfinished = await mkdtemp(join(TARBALLS, hash))
+/** Returns a folder that `fill` writes only once for the same sources. Those of other sources are deleted. */
+async function cached(name: string, fill: (folder: string) => Promise<unknown>): Promise<string> {
+  const hash = hashOfFiles(repository, sourcePaths(repository))
+  const folder = join(CACHE, `${hash}-${name}`)
+  if (existsSync(folder)) return folder
+  await mkdir(CACHE, { recursive: true })
+  for (const other of await readdir(CACHE))
+    if (!other.startsWith(hash)) await rm(join(CACHE, other), { recursive: true, force: true })
+  const unfinished = await mkdtemp(join(CACHE, hash))
   try {
-    copyCheckout(repository, copy)
-    await run(copy, ['npm', 'pack', '--silent', '--pack-destination', unfinished])
-    // Another test may have packed the same sources meanwhile.
-    await rename(unfinished, join(TARBALLS, hash)).catch((error) => {
-      if (!existsSync(join(TARBALLS, hash))) throw error
+    await fill(unfinished)
+    // Another test may have written the same folder meanwhile.
+    await rename(unfinished, folder).catch((error) => {
+      if (!existsSync(folder)) throw error
     })
+    return folder
   } finally {
-    for (const folder of [copy, unfinished]) await rm(folder, { recursive: true, force: true })
+    await rm(unfinished, { recursive: true, force: true })
   }
 }
 
-/** Puts the package's tarball into a folder, and returns its path. The same sources are packed only once. */
+/** `npm pack` writes `lib` and `dist`, so it runs in a copy of the checkout. */
+async function pack(destination: string): Promise<void> {
+  const copy = await mkdtemp(join(tmpdir(), 'tickmesh-pack-'))
+  try {
+    copyCheckout(repository, copy)
+    await run(copy, ['npm', 'pack', '--silent', '--pack-destination', destination])
+  } finally {
+    await rm(copy, { recursive: true, force: true })
+  }
+}
+
+/** Puts the package's tarball into a folder, and returns its path. */
 export async function putTarball(folder: string): Promise<string> {
-  const hash = hashOfFiles(repository, sourcePaths(repository))
-  if (!existsSync(join(TARBALLS, hash))) await pack(hash)
-  const [name = ''] = await readdir(join(TARBALLS, hash))
-  await copyFile(join(TARBALLS, hash, name), join(folder, name))
+  const packed = await cached('packed', pack)
+  const [name = ''] = await readdir(packed)
+  await copyFile(join(packed, name), join(folder, name))
   return join(folder, name)
+}
+
+/** npm writes only relative paths into the project, so a copy of it works anywhere. */
+async function installIn(folder: string): Promise<void> {
+  await writeFile(join(folder, 'package.json'), '{ "private": true }')
+  await run(folder, ['npm', 'install', `./${basename(await putTarball(folder))}`])
 }
 
 export class PackedPackage extends Servers {
@@ -50,10 +68,8 @@ export class PackedPackage extends Servers {
   /** Installs the package in `folder`, whose name begins with `prefix`. */
   static async install(prefix: string): Promise<PackedPackage> {
     const folder = await realpath(await mkdtemp(join(tmpdir(), prefix)))
-    const tarball = await putTarball(folder)
-    await writeFile(join(folder, 'package.json'), '{ "private": true }')
-    await run(folder, ['npm', 'install', tarball])
-    return new PackedPackage(folder, tarball)
+    cpSync(await cached('installed', installIn), folder, { recursive: true, verbatimSymlinks: true })
+    return new PackedPackage(folder, await putTarball(folder))
   }
 
   async remove(): Promise<void> {
