@@ -81,6 +81,8 @@ const FOR_SHORT_RUNS = [
   '--no-flush-bytecode',
   '--single-threaded-gc',
 ]
+/** On Node 20, each database thread would spend seconds on optimizing the WebAssembly of SQLite, for a few queries. */
+const FOR_SERVERS = [...SOURCE_FLAGS, '--wasm-tiering-budget=2000000000']
 const PACKAGE_SOURCES = /\/(shared|server|client-sdk|tickmesh|bench)\/src\/.*\.ts$/
 
 /**
@@ -114,7 +116,7 @@ function optionsOf(file: TestFile, { tags }: Plan, hasAllRounds: boolean): TestU
   // Vitest would take long to transform the hundreds of quick files, so Node loads those, too.
   const forNode = isQuick && kind === 'unit' ? /\.ts$/ : PACKAGE_SOURCES
   // Tests in virtual time start only one process for each core, so they can afford the modules as they are published.
-  const loader = file.needs === 'nothing' ? UNBUNDLED_FLAGS : SOURCE_FLAGS
+  const loader = file.needs === 'nothing' ? UNBUNDLED_FLAGS : FOR_SERVERS
   return {
     pool: 'forks',
     setupFiles: ['./scripts/equal-bytes.ts', './scripts/fixed-seed.ts'],
@@ -130,7 +132,7 @@ function optionsOf(file: TestFile, { tags }: Plan, hasAllRounds: boolean): TestU
     hookTimeout: 120_000,
     // On a busy machine, a test in real time can run into a limit. CI tries it once more, but not in its tenth of `prove`.
     retry: process.env.CI === undefined || hasAllRounds || file.needs === 'nothing' ? 0 : 1,
-    ...(!file.mocksModules && loadedByNode(forNode, [...loader, ...(isQuick ? FOR_SHORT_RUNS : [])])),
+    ...(!file.mocksModules && loadedByNode(forNode, [...(isQuick ? FOR_SHORT_RUNS : []), ...loader])),
     ...ofKind[kind],
   }
 }

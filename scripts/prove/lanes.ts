@@ -7,8 +7,9 @@ import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { getPriority, setPriority } from 'node:os'
 import { join } from 'node:path'
-import { projectOf, type TestFile } from '../test-files.ts'
+import { projectOf, type Sources, type TestFile } from '../test-files.ts'
 import type { LaneMessage } from './lane-process.ts'
+import { installProgramsFor } from './needed-programs.ts'
 import { OUTPUT_FOLDER } from './results.ts'
 
 /** How much each lane adds to its nice value. With more, builds would starve beside a 3D page. */
@@ -23,16 +24,22 @@ function laneOf(file: TestFile): Lane {
   return file.needs === 'nothing' || projectOf(file) === 'computing' ? 'computing' : file.needs
 }
 
-/** Resolves when all lanes have ended. Each writes Vitest's own output to a log. vitest.config.ts lists the modes. */
-export async function runLanes(
-  files: readonly TestFile[],
-  mode: string,
-  onMessage: (message: LaneMessage) => void,
-  signal?: AbortSignal,
-): Promise<void> {
+interface RunOptions {
+  readonly sources: Sources
+  /** A mode of vitest.config.ts. */
+  readonly mode: string
+  readonly onMessage: (message: LaneMessage) => void
+  readonly signal: AbortSignal | undefined
+}
+
+/** Resolves when all lanes have ended. Each writes Vitest's own output to a log. */
+export async function runLanes(files: readonly TestFile[], options: RunOptions): Promise<void> {
+  const { sources, mode, onMessage, signal } = options
   async function runLane(lane: Lane): Promise<void> {
-    const paths = files.filter((file) => laneOf(file) === lane).map(({ path }) => path)
-    if (paths.length === 0 || signal?.aborted) return
+    const own = files.filter((file) => laneOf(file) === lane)
+    if (own.length === 0 || signal?.aborted) return
+    installProgramsFor(own, sources)
+    const paths = own.map(({ path }) => path)
     const log = openSync(join(OUTPUT_FOLDER, `${lane}.log`), 'w')
     // vitest.config.ts looks for the argument `run`.
     const child = fork(new URL('lane-process.ts', import.meta.url), ['run'], { stdio: ['ignore', log, log, 'ipc'] })
@@ -45,6 +52,6 @@ export async function runLanes(
     signal?.removeEventListener('abort', stop)
   }
   // Beside each other, clusters lose their leases and browsers drop frames.
-  await Promise.all([runLane('sockets').then(() => runLane('browser')), runLane('computing')])
+  await Promise.all([runLane('computing'), runLane('sockets').then(() => runLane('browser'))])
   await runLane('alone')
 }

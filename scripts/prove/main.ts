@@ -37,7 +37,6 @@ async function run(
   onResult?: (result: FileResult) => void,
   signal?: AbortSignal,
 ) {
-  installProgramsFor(files, sources)
   const ended = new Map<string, FileResult>()
   const running = new Set<string>()
   /** Files that ran while the checkout changed. A resumed run must not take them as passed. */
@@ -76,7 +75,7 @@ async function run(
     running.delete(path)
   }
 
-  await runLanes(files, mode, onMessage, signal)
+  await runLanes(files, { sources, mode, onMessage, signal })
   checkCheckout()
   const missing = files.filter(({ path }) => !ended.has(path))
   if (signal?.aborted) print(`The time is up, with ${missing.length} of ${files.length} files unfinished.`)
