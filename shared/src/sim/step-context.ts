@@ -56,6 +56,8 @@ export class Context {
   views: SeatViews | undefined
   /** On a server: the keys that new entities must not get, because something refers to an earlier entity by them. */
   referred: { has(key: number): boolean } | undefined
+  /** @internal On a server: decides from which tick's numbers a step draws, given those that a client would use. */
+  declare drawn: { take(seat: number, tick: number): number } | undefined
   readonly commands: QueuedCommand[] = []
   droppedCommands = 0
   /** @internal */
@@ -160,6 +162,7 @@ export class Context {
     this.seat = seat
     this.entityId = entityId
     this.#readSeat = 0
+    this.#live.pressesRead = 0
     this.draws = 0
     this.secretDraws = 0
   }
@@ -258,14 +261,12 @@ export class Context {
     return seen
   }
 
-  /** A late press gets the numbers of the tick in which its client predicted it. */
+  /** After a step has read a late press, it gets the numbers of the tick in which the client predicted that press. */
   random(): number {
     this.unsteady = DRAWS
-    const inputs = this.#inputs
     const seat = this.seat || this.#readSeat
-    const lateTicks = inputs.hasPress(seat) ? (inputs.lateTicks[seat] ?? 0) : 0
-    if (lateTicks > 0) inputs.isRepeatable = false
-    return hashRandom(this.#live.seed, this.#tick - lateTicks, this.entityId, this.draws++)
+    const tick = this.#tick - (this.#live.pressesRead & (1 << seat) && (this.#inputs.lateTicks[seat] ?? 0))
+    return hashRandom(this.#live.seed, this.drawn?.take(seat, tick) ?? tick, this.entityId, this.draws++)
   }
 
   secretRandom(): number {

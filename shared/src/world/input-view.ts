@@ -13,6 +13,7 @@ import { LOCKED_INPUT, type PartMaker, RowView, type ViewHost } from './row-view
 /** All seats share the array `_pressed`. The entries of this seat start at `row * game.presses.length`. */
 export class SeatView extends RowView {
   declare _pressed: Int32Array
+  declare readonly world: ViewHost & { pressesRead: number }
 
   constructor(world: ViewHost, seat: number, makers: readonly PartMaker[]) {
     super(world, seat, makers, LOCKED_INPUT)
@@ -71,21 +72,14 @@ export function makeInputClass(game: CompiledGame): SeatViewClass {
   const count = game.presses.length
   for (const press of game.presses) {
     const { name, index } = press
-    if (press.values !== undefined) {
-      const part = makers.push(() => []) - 1
-      Object.defineProperty(Input.prototype, name, {
-        enumerable: true,
-        get(this: SeatView) {
-          const { _pressed, row } = this
-          return game.pressValues?.read(press, _pressed, row, _pressed[row * count + index] ?? 0, this._parts[part])
-        },
-      })
-      continue
-    }
+    const part = press.values && makers.push(() => []) - 1
     Object.defineProperty(Input.prototype, name, {
       enumerable: true,
       get(this: SeatView) {
-        return this._pressed[this.row * count + index]
+        const { _pressed, row } = this
+        const presses = _pressed[row * count + index] ?? 0
+        if (presses > 0) this.world.pressesRead |= 1 << row
+        return part === undefined ? presses : game.pressValues?.read(press, _pressed, row, presses, this._parts[part])
       },
     })
   }

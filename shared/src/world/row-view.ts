@@ -83,6 +83,8 @@ export interface ViewHost {
   readonly tick: number
   /** How often the world was settled or loaded. */
   readonly settles: number
+  /** @internal Has the bit `1 << seat` for each seat of which the running step has read a press. */
+  pressesRead?: number
   /** The newest list or text that got a write which it could not carry out in full. */
   misused?: string | undefined
   /** In development, `walk` sets this if its mesh has platforms. */

@@ -95,6 +95,8 @@ export class World implements TableHost {
   /** In a game with bodies: how often `ints` was replaced, as by a snapshot. */
   loads = 0
   settles = 0
+  /** @internal */
+  declare pressesRead: number
   watchWrite: WriteWatch | undefined
   /** @internal If set, steps get these views of the inputs, by seat, which note what is read. */
   observedInputs: readonly SeatView[] | undefined

@@ -3,6 +3,7 @@ import { NetError, SeededRandom } from '@tickmesh/shared'
 import { type CompiledGame, DeterminismGuard, Simulation, SnapshotRing, SyncTest } from '@tickmesh/shared/internal'
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
+import { DrawnNumbers } from './drawn-numbers.ts'
 import { OriginCheck } from './origin-check.ts'
 import type { RoomOptions } from './room-options.ts'
 
@@ -59,6 +60,7 @@ export class Match {
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
     this.sim.publicSeed = publicSeed
     this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
+    if (game.presses.length > 0) this.sim.context.drawn = new DrawnNumbers(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
