@@ -28,21 +28,44 @@ export function mapStackTraces(port) {
     }
   }
 
-  const format = Error.prepareStackTrace
-  Error.prepareStackTrace = (error, sites) => {
-    /** @type {string} */
-    let trace = format(error, sites)
-    for (const site of sites) {
-      const [url, line, column] = [site.getFileName() ?? '', site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1]
-      const place = `${url}:${line}:${column}`
-      // If Node's own source maps are on, they have replaced the place already.
-      /** @type {Partial<import('node:module').SourceMapping> | undefined} */
-      const entry = trace.includes(place) ? mapOf(url)?.findEntry(line - 1, column - 1) : undefined
-      const { originalSource, originalLine = 0, originalColumn = 0 } = entry ?? {}
-      if (originalSource === undefined) continue
-      const source = `${fileURLToPath(originalSource)}:${originalLine + 1}:${originalColumn + 1}`
-      trace = trace.replace(place, () => source)
-    }
-    return trace
+  /**
+   * @param {string} trace
+   * @param {NodeJS.CallSite} site
+   */
+  function withSource(trace, site) {
+    const [url, line, column] = [site.getFileName() ?? '', site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1]
+    const place = `${url}:${line}:${column}`
+    // If Node's own source maps are on, they have replaced the place already.
+    /** @type {Partial<import('node:module').SourceMapping> | undefined} */
+    const entry = trace.includes(place) ? mapOf(url)?.findEntry(line - 1, column - 1) : undefined
+    const { originalSource, originalLine = 0, originalColumn = 0 } = entry ?? {}
+    if (originalSource === undefined) return trace
+    return trace.replace(place, () => `${fileURLToPath(originalSource)}:${originalLine + 1}:${originalColumn + 1}`)
   }
+
+  /** @typedef {typeof Error.prepareStackTrace} Format */
+  /** @type {WeakSet<Format>} */
+  const mapping = new WeakSet()
+  /** @param {Format} format */
+  function mapped(format) {
+    if (mapping.has(format)) return format
+    /** @type {Format} */
+    const wrapper = (error, sites) => {
+      const trace = format(error, sites)
+      return typeof trace === 'string' ? sites.reduce(withSource, trace) : trace
+    }
+    mapping.add(wrapper)
+    return wrapper
+  }
+
+  // Vitest installs a format of its own later, which knows only the maps of the files that it has transformed.
+  const usual = mapped(Error.prepareStackTrace)
+  let current = usual
+  Object.defineProperty(Error, 'prepareStackTrace', {
+    configurable: true,
+    get: () => current,
+    set(format) {
+      current = typeof format === 'function' ? mapped(format) : usual
+    },
+  })
 }
