@@ -68,8 +68,9 @@ export interface JoinOptions<S extends Shape> {
   /** Called when an attempt has failed and another one follows. Show the player `error.text`. */
   readonly onRetry?: (error: NetError) => void
   /**
-   * The transport; `'websocket'` by default. `'auto'` joins by WebSocket, and switches to WebRTC in the background. If
-   * WebRTC fails, the client falls back to a WebSocket, and tries again later.
+   * The transport. `'auto'` joins by WebSocket, and switches to WebRTC in the background if the server offers it. If
+   * WebRTC fails, the client falls back to a WebSocket, and tries again later. The default is `'auto'` for players from
+   * edition 3 on, and otherwise `'websocket'`.
    */
   readonly link?: LinkChoice
   /**
@@ -99,8 +100,8 @@ export interface JoinOptions<S extends Shape> {
   readonly ticket?: string
   /**
    * Keeps the player's seat across a page reload. The client resumes as the same player if it joins from the same tab
-   * within the server's grace period. Closing the tab also keeps the seat for that period. By default, closing or
-   * reloading the page leaves the room.
+   * within the server's grace period. Closing the tab also keeps the seat for that period. With `false`, closing or
+   * reloading the page leaves the room. True by default from edition 3 on.
    *
    * A client that joins with a `ticket` and no `room`, as it did before, gets its seat back, whichever room the new
    * ticket names. Pass `room` too, to go to the ticket's room. In another room, the client joins as a new player.

@@ -108,8 +108,11 @@ async function joinFromPage<S extends Shape>(
     const joining = joinFromPage(next, url, asked)
     return options.orAtHome?.(joining, next, asked) ?? joining
   }
+  const { link = game.defaults.link, resumeAfterReload = game.defaults.resumeAfterReload } = options
+  // A spectator has no seat to keep, and can miss events in a switch of transport.
+  const chosen = options.spectate ? options : { ...options, link, resumeAfterReload }
   const room = await withReason((open) =>
-    connectAndJoin(game, url, { ...options, again, script: scriptOfPage() }, realHost(), open),
+    connectAndJoin(game, url, { ...chosen, again, script: scriptOfPage() }, realHost(), open),
   )
   if (IN_DEVELOPMENT && options.development === true && options.spectate === undefined)
     watchPage(game, room as unknown as LiveRoom, options.sample !== undefined, realHost(), globalThis.document)

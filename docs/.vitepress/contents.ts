@@ -45,7 +45,7 @@ export const parts: readonly Part[] = [
       page(
         'guide/comparison.md',
         'Is Tickmesh right for you?',
-        'compared with Colyseus, Photon Fusion and Nakama; supported browsers',
+        'compared with Colyseus, Photon Fusion, Nakama, Durable Objects and SpacetimeDB; supported browsers',
       ),
       page(
         'guide/from-colyseus.md',
@@ -180,6 +180,7 @@ export const parts: readonly Part[] = [
       page('manual/bad-networks.md', 'Bad networks', 'latency, jitter and packet loss; the net graph; tuning'),
       page('manual/limits.md', 'Limits', 'limits per connection and address'),
       page('manual/cheating.md', 'Cheating', 'what the server corrects, `onSuspicion`, and what is left to you'),
+      page('manual/editions.md', 'Editions', 'which defaults a game gets, and how to move to newer ones'),
       page('manual/glossary.md', 'Glossary', 'what each word means'),
     ],
   },

@@ -59,6 +59,7 @@ export {
 } from './game/compiled.ts'
 export type { PressLog, PressQueues } from './game/compiled-press.ts'
 export type { OpaqueState, ShapeOf } from './game/define-game.ts'
+export { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from './game/editions.ts'
 export type { AnyField } from './game/field.ts'
 export { codeFingerprint } from './game/fingerprint.ts'
 export type { MessageField, RequestField } from './game/message-field.ts'

@@ -44,31 +44,34 @@ const asEarlier =
   }
 
 /** A shot stores in `lead` how far ahead of its place at the moment of playback it has found the monster. */
-const ferryGame = defineGame({
-  id: 'ferry',
-  up: 'y',
-  level: level(),
-  watch: watchable(),
-  input: { shoot: press() },
-  entities: {
-    monster: {
-      fields: { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) },
-      step(monster, _input, ctx) {
-        monster.tick = ctx.tick
-        walk(monster, ctx.dt, solidMesh(ctx.level), { radius: 0.4, height: 1.8 })
+const ferryOf = (edition?: number) =>
+  defineGame({
+    id: 'ferry',
+    edition,
+    up: 'y',
+    level: level(),
+    watch: watchable(),
+    input: { shoot: press() },
+    entities: {
+      monster: {
+        fields: { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) },
+        step(monster, _input, ctx) {
+          monster.tick = ctx.tick
+          walk(monster, ctx.dt, solidMesh(ctx.level), { radius: 0.4, height: 1.8 })
+        },
+      },
+      player: {
+        fields: { lead: place, shots: int(0, 1e6) },
+        step(player, { shoot }, ctx) {
+          if (!shoot || ctx.predicting) return
+          const seen = ctx.seenBy(player)
+          player.lead = seen.world.monster.at(0).x - platformAt(ferry, seen.tick / 60).x
+          player.shots++
+        },
       },
     },
-    player: {
-      fields: { lead: place, shots: int(0, 1e6) },
-      step(player, { shoot }, ctx) {
-        if (!shoot || ctx.predicting) return
-        const seen = ctx.seenBy(player)
-        player.lead = seen.world.monster.at(0).x - platformAt(ferry, seen.tick / 60).x
-        player.shots++
-      },
-    },
-  },
-})
+  })
+const ferryGame = ferryOf()
 const ferryRules = {
   onCreate(room) {
     room.setLevel({ ...square(0, 50), platforms: [ferry] })
@@ -110,6 +113,18 @@ it('a rider is judged for each client as it draws it, and the recording replays'
   const leads = await shoot(earlier)
   expect([...room().world.player].map(({ shots }) => shots)).toEqual([2, 2])
   expect(await replayed()).toEqual(leads)
+})
+
+it('in edition 1, a rider is drawn and judged in the past', async () => {
+  const { lab, shoot } = recordedLab(ferryOf(1), ferryRules)
+  const client = await lab.join({ path })
+  let off = Number.NaN
+  client.onFrame(({ monster }, { viewTick }) => {
+    off = (monster.at(0)?.x ?? 0) - platformAt(ferry, viewTick / 60).x
+  })
+  await lab.run(1_000)
+  const [lead] = await shoot(client)
+  expect(Math.max(Math.abs(lead), Math.abs(off))).toBeLessThan(0.1)
 })
 
 it("the seat's latest connection counts", { tags: ['long'] }, async () => {
@@ -155,36 +170,42 @@ it.each([false, true])(
   },
 )
 
-it('a joined body is judged for each client as it draws it, and the recording replays', {
-  tags: ['long'],
-}, async () => {
-  const physics = physics2d({})
-  const ball = (options) => physics.body({ shape: { kind: 'circle', radius: 0.3 }, turns: false, ...options })
-  const joints = [{ kind: 'fixed', to: 'held', at: { x: 0, y: -4 }, atOther: { x: 0, y: 4 } }]
-  const game = defineGame({
-    id: 'pole',
-    input: { shoot: press() },
-    entities: {
-      player: {
-        fields: { ...physics.fields, lead: place },
-        body: ball({ mass: 20 }),
-        step(player, { shoot }, ctx) {
-          player.vx = 6
-          if (shoot && !ctx.predicting) player.lead = ctx.seenBy(player).world.pot.at(player.owner - 1).x - player.x
+it.each([1, 2])(
+  'in edition %d, a joined body is judged for each client as it draws it, and the recording replays',
+  {
+    tags: ['long'],
+  },
+  async (edition) => {
+    const physics = physics2d({})
+    const ball = (options) => physics.body({ shape: { kind: 'circle', radius: 0.3 }, turns: false, ...options })
+    const joints = [{ kind: 'fixed', to: 'held', at: { x: 0, y: -4 }, atOther: { x: 0, y: 4 } }]
+    const game = defineGame({
+      id: 'pole',
+      edition,
+      input: { shoot: press() },
+      entities: {
+        player: {
+          fields: { ...physics.fields, lead: place },
+          body: ball({ mass: 20 }),
+          step(player, { shoot }, ctx) {
+            player.vx = 6
+            if (shoot && !ctx.predicting) player.lead = ctx.seenBy(player).world.pot.at(player.owner - 1).x - player.x
+          },
         },
+        pot: { fields: { ...physics.fields, held: entityRef() }, body: ball({ mass: 2, joints }) },
       },
-      pot: { fields: { ...physics.fields, held: entityRef() }, body: ball({ mass: 2, joints }) },
-    },
-  })
-  const onJoin = (room, { seat }) => {
-    room.spawn('pot', { y: seat * 30 + 8, held: room.spawn('player', { owner: seat, y: seat * 30 }).id })
-  }
-  const { lab, shoot, replayed } = recordedLab(game, { onJoin })
-  const [fresh, earlier] = [await lab.join({ path }), await lab.join({ path, tapClient: asEarlier() })]
-  await lab.run(1_000)
-  const [carried, past] = await shoot(fresh, earlier)
-  expect(Math.abs(carried)).toBeLessThan(0.2)
-  expect(past).toBeLessThan(-0.5)
-  const leads = await shoot(earlier)
-  expect(await replayed()).toEqual(leads)
-})
+    })
+    const onJoin = (room, { seat }) => {
+      room.spawn('pot', { y: seat * 30 + 8, held: room.spawn('player', { owner: seat, y: seat * 30 }).id })
+    }
+    const { lab, shoot, replayed } = recordedLab(game, { onJoin })
+    const [fresh, earlier] = [await lab.join({ path }), await lab.join({ path, tapClient: asEarlier() })]
+    await lab.run(1_000)
+    const [carried, past] = await shoot(fresh, earlier)
+    if (edition === 1) expect(carried).toBeLessThan(-0.5)
+    else expect(Math.abs(carried)).toBeLessThan(0.2)
+    expect(past).toBeLessThan(-0.5)
+    const leads = await shoot(earlier)
+    expect(await replayed()).toEqual(leads)
+  },
+)

@@ -1,5 +1,5 @@
 /** An operator changes characters, and takes them back to earlier saves. */
-import { defineCharacter, int } from 'tickmesh'
+import { defineCharacter, defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { characterEdits } from '../../server/src/database/character-edits.ts'
 import type { CharacterChange } from '../../server/src/features/saves/character-changes.ts'
@@ -209,6 +209,16 @@ describe('a change of a character', () => {
       { strict: true },
     )
     expect(saved()).toEqual({ ...NEW, chest })
+  })
+
+  it('is strict by default in edition 3', async () => {
+    const game = defineGame({ id: 'chests', edition: 3, input: {}, entities: {} })
+    const rules = { character: defineCharacter({ initial: NEW }) }
+    const { change, saved } = operatorLab(rules, withAnn({ ...NEW, chest: [SWORD] }), game)
+    const add = { spell: 'fire' }
+    await expect(change([{ path: 'chest', add }])).rejects.toThrow('no property "spell"')
+    await change([{ path: 'chest', add }], { strict: false })
+    expect(saved()).toMatchObject({ chest: [SWORD, add] })
   })
 
   it('takes items of another shape, unless --strict is given, but no misspelt ones', async () => {

@@ -54,7 +54,7 @@ export async function run(args: readonly string[]): Promise<void> {
   }
   async function play(url: string, room: string): Promise<void> {
     const sample = randomPlayer(game, players.length + 1) as () => InputSample<Shape['inputs']>
-    players.push(await join(game, url, { room, sample, retryMs: 60_000 }))
+    players.push(await join(game, url, { room, sample, link: 'websocket', retryMs: 60_000 }))
   }
   try {
     const [old, next] = [await start(), await start()]

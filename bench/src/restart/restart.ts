@@ -67,7 +67,8 @@ export async function run(args: readonly string[]): Promise<void> {
 }
 
 function crowd(game: Game, url: string, room: string, length: number): Promise<Room<Shape>[]> {
-  const one = (at: number) => join(game, url, { room, sample: randomPlayer(game, at + 1) as Sample, retryMs: 30_000 })
+  const one = (at: number) =>
+    join(game, url, { room, link: 'websocket', sample: randomPlayer(game, at + 1) as Sample, retryMs: 30_000 })
   return Promise.all(Array.from({ length }, (_, at) => one(at)))
 }
 

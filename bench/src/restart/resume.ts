@@ -49,7 +49,7 @@ export async function run(args: readonly string[]): Promise<void> {
     }
     const looking = setInterval(look, 1)
     // The rooms resume when the first client arrives. That client may give up meanwhile.
-    const joining = join(game, server.url, { room: 'newcomer', retryMs: 0 }).catch(() => undefined)
+    const joining = join(game, server.url, { room: 'newcomer', link: 'websocket', retryMs: 0 }).catch(() => undefined)
     await new Promise<void>((resolve) => {
       resumed = resolve
     })
@@ -68,7 +68,10 @@ export async function run(args: readonly string[]): Promise<void> {
   try {
     const server = await start('played', () => {})
     const play = (seed: number) =>
-      join(game, server.url, { sample: randomPlayer(game, seed) as () => InputSample<Shape['inputs']> })
+      join(game, server.url, {
+        link: 'websocket',
+        sample: randomPlayer(game, seed) as () => InputSample<Shape['inputs']>,
+      })
     const players = await Promise.all(Array.from({ length: Math.min(8, game.maxPlayers) }, (_, at) => play(at + 1)))
     await wait(PLAY_MS)
     const ids = [...(server.rooms.get('main')?.players.values() ?? [])].map(({ id }) => id)

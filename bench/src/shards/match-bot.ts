@@ -19,6 +19,7 @@ export class MatchBot extends Player {
     const onSnapshot = (head: FrameHead) => this.#causes.snapshot(head, this.total('ownCorrections'))
     const joined = await join(game, url, {
       room,
+      link: 'websocket',
       options: { name: `bot ${id}`, bot: true },
       sample: this.#sampler(new SeededRandom(seed * 1_000 + id)) as never,
       wrapLink: (link) => this.snapshots.wrap(game, link, onSnapshot),

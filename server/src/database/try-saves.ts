@@ -12,6 +12,7 @@ import { isPlayerKey, playerKey, worldKey } from '../store/row-key.ts'
 import type { Content } from '../store/store-api.ts'
 import type { StoredRow } from './saved-rows.ts'
 
+export { allowsUpgrade } from '../room/backup/upgrade-room.ts'
 export { savedRows } from './saved-rows.ts'
 export type { UntypedRules }
 

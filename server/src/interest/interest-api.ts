@@ -152,7 +152,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
    *
    * The default is 4,000. That default does not delay the entities that a client predicts, so it sets no limit with
    * `predict: 'all'` or `'near'`. Nor does it delay movement that a client cannot extrapolate, such as that of a type
-   * without `motion`. Set a number to delay these, too.
+   * without `motion`, except in edition 1. Set a number to delay these, too.
    */
   readonly budgetBytesPerSecond?: number
   /**

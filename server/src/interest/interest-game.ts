@@ -60,7 +60,8 @@ export interface InterestTable {
   readonly goesOn: boolean
   /**
    * For each of `plan.fields`: 1 if its changes are movement, which the default budget does not hold back while clients
-   * cannot extrapolate it. These are the position and the fields that clients interpolate. All 0 if the rule sets a budget.
+   * cannot extrapolate it. These are the position and the fields that clients interpolate. All 0 if the rule sets a budget,
+   * or the edition does not spare movement.
    */
   readonly movement: Uint8Array
 }
@@ -147,7 +148,7 @@ function isRoomState(plan: TypePlan, declared: Declared): boolean {
 }
 
 function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTable {
-  const { rule, ground } = declared
+  const { game, rule, ground } = declared
   const [x, y] = [fieldOf(plan, ground?.x), fieldOf(plan, ground?.y)]
   const blocks = plan.type.fields.flatMap(({ field: { block: type, visibility }, offset }) =>
     type !== undefined && visibility === 'public' ? [{ offset, type }] : [],
@@ -178,7 +179,7 @@ function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTab
     movement: Uint8Array.from(plan.fields, ({ offset }) => {
       const found = plan.type.fields.find((each) => each.offset === offset)
       const isMovement = found !== undefined && (found.field.smooth || found === x || found === y)
-      return Number(isMovement && rule.budgetBytesPerSecond === undefined)
+      return Number(isMovement && rule.budgetBytesPerSecond === undefined && game.defaults.budgetSparesMovement)
     }),
   }
 }

@@ -74,6 +74,6 @@ export class Boards {
 export function hasScores({ boards }: Content, stored: readonly Score[] = []): boolean {
   if (boards === undefined) return true
   const isSame = ({ board, name, score }: Score) => name === boards.name && score === boards.scores[board]
-  const isDeleted = ({ board }: Score) => boards.deleted?.includes(board)
+  const isDeleted = ({ board }: Score) => boards.deleted?.includes(board) ?? !Object.hasOwn(boards.scores, board)
   return stored.filter(isSame).length === Object.keys(boards.scores).length && !stored.some(isDeleted)
 }

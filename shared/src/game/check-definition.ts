@@ -12,6 +12,7 @@ import { checkPublic, checkRecords, MAX_PER_TICK, MAX_RECORD_FIELDS } from './ch
 import { checkUp } from './check-up.ts'
 import { checkCount, checkField, checkName, checkWhole, entriesOf, wrong } from './checks.ts'
 import { MAX_TICKS_PER_SNAPSHOT } from './compiled.ts'
+import { EDITIONS } from './editions.ts'
 import type { AnyField, FieldKind } from './field.ts'
 import { type InputDefinition, toLevel } from './input.ts'
 import type { MessageField } from './message-field.ts'
@@ -96,6 +97,7 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
       'Use a to z, 0 to 9 and "-", 40 characters at most, and no "-" at the start.',
     ])
   }
+  checkEdition(definition)
   if (build !== undefined && (typeof build !== 'string' || build === '' || build.length > MAX_BUILD_NAME))
     throw wrong([`${id}.build is "${String(build)}".`, `Use a string of 1 to ${MAX_BUILD_NAME} characters.`])
   checkWhole(`${id}.tickRate`, tickRate, 1, 240)
@@ -120,6 +122,15 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
       `Give 'own', 'near', 'all', or a function (entity, seat, world) => boolean.`,
     ])
   }
+}
+
+function checkEdition({ id, edition }: UntypedDefinition): void {
+  if (edition === undefined || (typeof edition === 'number' && edition in EDITIONS)) return
+  const given = typeof edition === 'string' ? `the string "${edition}"` : String(edition)
+  throw wrong([
+    `${id}.edition is ${given}, but this release of Tickmesh has the editions ${Object.keys(EDITIONS).join(', ')}.`,
+    'Name one of these numbers. If the game was written for a later edition, upgrade Tickmesh.',
+  ])
 }
 
 function divisorsOf(rate: number): number[] {

@@ -15,6 +15,7 @@ import {
   MAX_TICKS_PER_SNAPSHOT,
   SEAT_LEVELS,
 } from './compiled.ts'
+import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from './editions.ts'
 import type { AnyField } from './field.ts'
 import type { MessageField } from './message-field.ts'
 import { compileAttachments } from './parent-field.ts'
@@ -28,6 +29,7 @@ const DEFAULT_SNAPSHOT_RATE = 20
 export function compileGame(given: UntypedDefinition): CompiledGame {
   const { id, tickRate = DEFAULT_TICK_RATE, snapshotRate = usualSnapshotRate(tickRate), maxPlayers = 16 } = given
   checkDefinition(given, tickRate, snapshotRate)
+  const { edition = IMPLIED_EDITION } = given
   const definition = withBodies(given)
   const seatRows = maxPlayers + 1
   const { levels, presses, sticks, pressValues } = compileInputs(definition.input, seatRows)
@@ -45,6 +47,8 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
   const attachments = compileAttachments(entities, definition.predict ?? 'own', given.up)
   const unhashed = {
     id,
+    edition,
+    defaults: EDITIONS[edition] as EditionDefaults,
     build: definition.build,
     tickRate,
     snapshotRate,

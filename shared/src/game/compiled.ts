@@ -18,6 +18,7 @@ import type { HitboxParts } from '../math/hitbox-parts.ts'
 import type { WatchDeclaration } from '../watch/watch-declaration.ts'
 import type { Attachments } from './attachments.ts'
 import type { CompiledPress, PressValuesCode } from './compiled-press.ts'
+import type { EditionDefaults } from './editions.ts'
 import type { AnyField } from './field.ts'
 import type { MessageField } from './message-field.ts'
 import type { CompiledPhysics } from './physics.ts'
@@ -148,6 +149,9 @@ export interface Advice {
 /** A game as Tickmesh runs it, with the defaults filled in. */
 export interface CompiledGame {
   readonly id: string
+  readonly edition: number
+  /** @internal The defaults of the edition. */
+  readonly defaults: EditionDefaults
   /** The name of this build, if it has one. Together with `schemaHash`, it is the game's version. */
   readonly build?: string | undefined
   readonly tickRate: number

@@ -141,6 +141,11 @@ export interface GameDefinition<
   /** A short name that never changes: a to z, 0 to 9 and `-`. Client and server must have the same. */
   readonly id: string
   /**
+   * Chooses the game's defaults, so that an upgrade of Tickmesh does not change them. New games use 3. A game that
+   * names none has edition 2. `tickmesh check` says what another edition would change.
+   */
+  readonly edition?: number | undefined
+  /**
    * Names this version of the steps, in at most 64 characters. A client can join only servers with the same name.
    * `tickmesh build` sets a name from the game's code, unless you do.
    */
@@ -231,6 +236,7 @@ type None = Record<never, never>
  *
  *     export const game = defineGame({
  *       id: 'hello',
+ *       edition: 3,
  *       input: { move: stick() },
  *       entities: {
  *         hero: {

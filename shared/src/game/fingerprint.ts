@@ -4,6 +4,7 @@
  */
 import { hashText } from '../wire/bytes/hash.ts'
 import type { CompiledGame } from './compiled.ts'
+import { hasRevision } from './physics.ts'
 
 /**
  * Returns 8 hex digits: a hash of the schema and of the source text of the functions in the definition. It does not
@@ -12,6 +13,8 @@ import type { CompiledGame } from './compiled.ts'
  */
 export function codeFingerprint(game: CompiledGame): string {
   const code = [...game.code, ...(game.physics?.code ?? []), ...(game.up ? [game.up] : [])]
+  // No other default changes the result of a replayed tick.
+  if (hasRevision(game) && !game.defaults.jumpsUphill) code.push('jumpsUphill: false')
   if (game.attachments) code.push(game.attachments.code)
   // Hitboxes of one shape are left out, because released games must keep their fingerprint.
   const parts = game.entities.flatMap(({ hitbox }) => (hitbox?.kind === 'parts' ? JSON.stringify(hitbox) : []))

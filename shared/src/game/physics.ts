@@ -85,6 +85,7 @@ export interface CompiledBody {
   /** x and y, and z in 3D. */
   readonly position: readonly Column[]
   readonly velocity: readonly Column[]
+  readonly joints: readonly object[]
 }
 
 export interface BodyStepper {

@@ -34,6 +34,7 @@ export interface UntypedGrid extends CompiledGrid {
 
 export interface UntypedDefinition {
   readonly id: string
+  readonly edition?: number | undefined
   readonly build?: string | undefined
   readonly tickRate?: number
   readonly snapshotRate?: number

@@ -47,7 +47,7 @@ export function noteRider(
   if (!(walker instanceof RowView && walker.world instanceof World)) return
   const { world } = walker
   // The server may be of an earlier release, which judges riders in the past.
-  if (world.physicsRevision < WALK_REVISION) return
+  if (world.physicsRevision < WALK_REVISION || !world.game.defaults.drawsCarried) return
   world.riders ??= new PlatformRiders(world, solid)
   if (world.riders instanceof PlatformRiders) world.riders.note(walker as View, solid, size)
 }

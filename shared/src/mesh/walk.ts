@@ -46,7 +46,7 @@ export interface WalkOptions {
   readonly gravity?: number
   /**
    * Raises `vy` for a jump up a slope or stairs, so that the jump clears them. On by default for an entity, whose range
-   * of `vy` limits the result. Off by default for a plain object, which has no range.
+   * of `vy` limits the result. Off by default for a plain object, which has no range, and in edition 1.
    */
   readonly jumpsUphill?: boolean
 }
@@ -78,7 +78,7 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
   // `defineGame` tries each motion with an object that throws if a name is read that it lacks.
   if (FULL_TEXTS && 'world' in walker) checkInDevelopment(walker.world as ViewHost | undefined, solid, options)
   readOptions(options)
-  stride.jumpsUphill = stride.isRevised && (options.jumpsUphill ?? walker instanceof RowView)
+  stride.jumpsUphill = stride.isRevised && (options.jumpsUphill ?? jumpsUphillByDefault(walker))
   if (solid.platforms.length > 0) noteRider(walker, solid, options)
   stride.dt = dt
   readWalker(walker, solid)
@@ -93,6 +93,10 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
   if (stride.isRevised && walker instanceof RowView && walker.world instanceof World && !walker.world.clamping)
     writeClamped(walker, walker.world)
   else writeWalker(walker)
+}
+
+function jumpsUphillByDefault(walker: Walker): boolean {
+  return walker instanceof RowView && (!(walker.world instanceof World) || walker.world.game.defaults.jumpsUphill)
 }
 
 function refuse(problem: string, remedy: string): never {

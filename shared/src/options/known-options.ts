@@ -30,7 +30,7 @@ export const KNOWN_OPTIONS = {
   'ctx.raycast': 'immune maxDistance origin skip stopAt types',
   'defineBots': 'direct fill mayChange options play',
   'defineCharacter': 'boards initial migrations name',
-  'defineGame': 'attributes build commands entities events grids id input inputDelayTicks level maxPlayers messages opaque predict prior snapshotRate step tickRate up watch',
+  'defineGame': 'attributes build commands edition entities events grids id input inputDelayTicks level maxPlayers messages opaque predict prior snapshotRate step tickRate up watch',
   'defineGame>attributes': 'player room',
   'defineGame>entities': '*',
   'defineGame>entities>*': 'body fields hitbox index max motion onContact step',

@@ -157,7 +157,8 @@ export class SeenWorld {
     const drawn = this.originOf(from)
     const hitbox = drawn instanceof RowView ? this.moment.byName[drawn.type]?.type.hitbox : undefined
     const hasXY = 'x' in drawn && 'y' in drawn
-    if (hitbox === undefined || (hasXY && hitbox.dimensions !== dimensions)) return drawn
+    const prefersXY = !this.moment.game.defaults.raysStartAtHitbox || hitbox?.dimensions !== dimensions
+    if (hitbox === undefined || (hasXY && prefersXY)) return drawn
     const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
     // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
     if ((hitbox.x === 'x' && hitbox.y === 'y' && z === 'z') || this.#inputs?.isReplayed) return drawn

@@ -6,6 +6,7 @@ import { grid } from '../blocks/grid.ts'
 import { compileEntities } from '../game/compile.ts'
 import { compileBlocks } from '../game/compile-entity.ts'
 import { type CompiledGame, HEADER_COUNTS, SEAT_LEVELS } from '../game/compiled.ts'
+import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from '../game/editions.ts'
 import { type AnyField, type Field, int } from '../game/field.ts'
 import { PRESS_VALUES } from '../game/press-values.ts'
 import { Teams } from '../game/teams.ts'
@@ -52,6 +53,9 @@ export function describedGame(description: GameDescription): CompiledGame {
       teams,
       worldInts,
     },
+    // It runs no steps or rules, so its defaults decide nothing.
+    edition: IMPLIED_EDITION,
+    defaults: EDITIONS[IMPLIED_EDITION] as EditionDefaults,
     blocks: compileBlocks(entities),
     ticksPerSnapshot: tickRate / snapshotRate,
     levels: levels.map(({ name, field }, index) => ({ name, part: '', field, index, shared: false, private: false })),

@@ -57,7 +57,7 @@ export interface Bots<S extends Shape> {
   readonly fill: number
   /**
    * If true, bots read the room directly instead of each running a client, which saves CPU. `play` then counts towards
-   * the room's tick, the room does not go idle, and bots have no input delay. False by default.
+   * the room's tick, the room does not go idle, and bots have no input delay. True by default from edition 3 on.
    */
   readonly direct?: boolean
   /** Plain data for `onJoin`, where it is `player.options`; `{ name: 'Bot 1', bot: true }` by default. */
@@ -80,7 +80,6 @@ export interface Bots<S extends Shape> {
  *
  *     export const bots = defineBots(game, {
  *       fill: 4,
- *       direct: true,
  *       play: ({ seconds }) => ({ move: { x: Math.sin(seconds), y: Math.cos(seconds) } }),
  *     })
  *

@@ -132,7 +132,7 @@ class Keeper<S extends Shape> implements WatchedKeeper<S> {
   }
 
   private send(id: string, room: RoomBots<S>, index = freeIndex(room)): void {
-    const Kind = this.bots.direct === true ? DirectBot : Bot
+    const Kind = (this.bots.direct ?? this.game.defaults.directBots) ? DirectBot : Bot
     const bot = new Kind(this.game, this.bots, index, this.setting)
     room.bots.push(bot)
     const forget = (): void => {

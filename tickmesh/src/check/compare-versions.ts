@@ -1,5 +1,5 @@
 /** Says what a release means for players, from the definitions and rules of two versions. */
-import type { TriedGame } from '@tickmesh/server/try-saves'
+import { allowsUpgrade, type TriedGame } from '@tickmesh/server/try-saves'
 import {
   describeGame,
   namesOf,
@@ -94,12 +94,10 @@ function changesOf(from: Version, to: Version): GameChange[] {
   return changes
 }
 
-function upgradeOf({ rules }: Version): UntypedUpgrade | undefined {
-  const { lasting, upgrade = Boolean(lasting) } = rules as {
-    readonly lasting?: unknown
-    readonly upgrade?: boolean | UntypedUpgrade
-  }
-  return upgrade === true ? {} : upgrade || undefined
+function upgradeOf(version: Version): UntypedUpgrade | undefined {
+  const { upgrade } = untyped(version).rules
+  if (!allowsUpgrade(untyped(version))) return undefined
+  return typeof upgrade === 'object' && upgrade !== null ? upgrade : {}
 }
 
 /** The functions of `from` for the way back, if they are meant for `to`. */

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { styleText } from 'node:util'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { checkWithCopies } from '../check/check-game.ts'
+import { type EditionChange, effectLines, offeredEditions } from '../check/edition-changes.ts'
 import { errorsFirst, type PlacedProblem, type Problem, Problems } from '../check/problem.ts'
 import type { RoomOptions } from '../check/side-room.ts'
 import { adviseOnKeys, adviseOnSource, readSource } from '../check/source-advice.ts'
@@ -16,6 +17,9 @@ import { FLAG, readArguments, readCount, readRoomOptions, TEXT } from './command
 
 /** A problem as the command prints it. */
 type Finding = Omit<PlacedProblem, 'stack'>
+
+/** What another edition would change for the game with this id. */
+type Offer = EditionChange & { readonly game: string }
 
 const UNCAUGHT = 'Catch the error. In the rules, await each promise, and use room.schedule instead of setTimeout.'
 
@@ -33,16 +37,17 @@ export async function run(args: readonly string[]): Promise<number> {
     }
     process.on('uncaughtException', add).on('unhandledRejection', add)
   })
+  const editions: Offer[] = []
   const [ofTypes, ofPlay] = await Promise.all([
     findTypeErrors(root),
-    withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught)),
+    withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught, editions)),
   ])
   const ofGame = withLateErrors(ofPlay, late.list).map((problem) => findingOf(problem, root))
   const findings = [...withoutRepeats(ofGame), ...ofTypes].sort(errorsFirst)
   const ok = findings.every(({ level }) => level !== 'error')
-  if (values.json === true) console.log(JSON.stringify({ ok, problems: findings }))
+  if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, editions }))
   else {
-    const texts = findings.map(textOf)
+    const texts = [...editions.map(offerText), ...findings.map(textOf)]
     if (ofTypes.some(({ code }) => code === 'NO_TYPE_CHECK'))
       texts.push(styleText('yellow', 'The check is incomplete: types were not checked.'))
     else if (findings.every(({ level }) => level === 'note')) texts.push(styleText('green', 'No problem found.'))
@@ -51,11 +56,13 @@ export async function run(args: readonly string[]): Promise<number> {
   return ok ? 0 : 1
 }
 
+/** Adds to `editions` once the game has loaded. */
 async function check(
   root: string,
   seconds: number,
   roomOptions: readonly RoomOptions[],
   uncaught: Promise<undefined>,
+  editions: Offer[],
 ): Promise<readonly Problem[]> {
   let game: LoadedGame | undefined
   try {
@@ -74,6 +81,8 @@ async function check(
     const attributes = all.flatMap(({ game }) => Object.keys({ ...game.roomAttributes, ...game.playerAttributes }))
     const problems = [...adviseOnSource(files, attributes), ...adviseOnKeys(await read(sourceFiles(root)))]
     for (const [at, one] of all.entries()) {
+      for (const change of offeredEditions({ ...one, options: game.options }))
+        editions.push({ game: one.game.id, ...change })
       const forServer = async () => gamesOf(await game.forServer())[at] ?? one
       const copies = at === 0 ? game : { forServer, forPage: async () => (await forServer()).game }
       const checked = { ...one, games: all.filter((_, other) => other !== at) }
@@ -125,6 +134,13 @@ function findingOf({ stack, ...problem }: Problem, root: string): Finding {
   error.stack = stack
   const [place = ''] = explainError(error, root).stack.split('\n')
   return place === '' ? problem : { ...problem, place: place.replace(/^\s*at /, '') }
+}
+
+function offerText(offer: Offer): string {
+  const { game, from, to } = offer
+  const purpose = to < from ? 'If it was written for Tickmesh 22f92827, set' : 'For the best defaults, set'
+  const head = `"${game}" has edition ${from}. ${purpose} \`edition: ${to}\` in defineGame. That changes:`
+  return [head, ...effectLines(offer)].join('\n')
 }
 
 function textOf({ level, code, where, place, message, remedy }: Finding): string {

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { GameChange } from '../check/compare-games.ts'
 import { type Comparison, compareVersions, type Outlook, untyped } from '../check/compare-versions.ts'
+import { type EditionChange, type EditionGame, editionChange, effectLines } from '../check/edition-changes.ts'
 import { DATABASE_FLAGS, findDatabase } from '../project/game-database.ts'
 import { type GameModule, gamesOf, type ProjectGame } from '../project/game-module.ts'
 import { loadVersion } from '../project/load-version.ts'
@@ -73,13 +74,15 @@ interface Found {
   readonly touchesRows: boolean
 }
 
-async function compareGame(old: ProjectGame, next: ProjectGame, { files, touchesRows }: Found): Promise<Report> {
+async function compareGame(old: ProjectGame, next: EditionGame, { files, touchesRows }: Found): Promise<Report> {
   const comparison = compareVersions(old, next)
   const recordings = files && (await tryRecordings(old, next, files))
   const ok = comparison.release.obstacles.length === 0 && (recordings?.failures.length ?? 0) === 0
   const builds = { old: old.game.build ?? '', new: next.game.build ?? '' }
-  const lines = [...textOf(comparison, builds, touchesRows), ...(recordings ? trialText(recordings) : [])]
-  return { ok, json: { builds, ...comparison, recordings }, lines, saves: comparison.saves }
+  const [from, to] = [old.game.edition, next.game.edition]
+  const edition = from === to ? undefined : editionChange(next, from, to)
+  const lines = [...textOf(comparison, builds, edition, touchesRows), ...(recordings ? trialText(recordings) : [])]
+  return { ok, json: { builds, edition, ...comparison, recordings }, lines, saves: comparison.saves }
 }
 
 const ONLY = { added: 'It is new.', removed: 'It is gone. Running matches end on their version.' }
@@ -102,7 +105,11 @@ async function compareAll(old: GameModule, next: GameModule, { files, touchesRow
     const { id } = one.game
     const before = gamesOf(old).find(({ game }) => game.id === id)
     const own = files?.filter((_, at) => ids?.[at] === id)
-    reports.set(id, before ? await compareGame(before, one, { files: own, touchesRows }) : onlyOnce('added', one, old))
+    const served = { ...one, options: next.options }
+    reports.set(
+      id,
+      before ? await compareGame(before, served, { files: own, touchesRows }) : onlyOnce('added', one, old),
+    )
   }
   const ofAll = (way: keyof Report['saves']) =>
     [...reports].flatMap(([id, { saves }]) => saves[way].map((one) => ({ ...one, place: `${one.place} of ${id}` })))
@@ -136,14 +143,21 @@ async function tryRecordings(old: ProjectGame, { game, rules }: ProjectGame, fil
   return trial
 }
 
-function textOf(comparison: Comparison, builds: { old: string; new: string }, touchesRows: boolean): string[] {
+function textOf(
+  comparison: Comparison,
+  builds: { old: string; new: string },
+  edition: EditionChange | undefined,
+  touchesRows: boolean,
+): string[] {
   const { changes, release, rollback, notUndone, saves } = comparison
-  const isUnnoticed = release.matches === 'go-on' && changes.length + saves.release.length === 0 && !touchesRows
+  const isUnnoticed =
+    release.matches === 'go-on' && changes.length + saves.release.length === 0 && !touchesRows && !edition
   const named = (build: string) => (build === '' ? 'no name' : build)
   const head = builds.old === builds.new ? named(builds.new) : `${named(builds.old)} → ${named(builds.new)}`
   const lacksUpgrade = ({ matches, obstacles }: Outlook) => matches === 'end' && obstacles.length === 0
   return [
     `Build: ${head}`,
+    ...(edition ? [`Edition: ${edition.from} → ${edition.to}, which changes:`, ...effectLines(edition)] : []),
     ...(changes.length === 0 ? ['No field, input, message or attribute has changed.'] : changes.map(changeText)),
     '',
     ...(isUnnoticed ? [styleText('green', `Release: ${UNNOTICED}`)] : outlookText('Release', release, 'rules.upgrade')),

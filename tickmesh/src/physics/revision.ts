@@ -16,9 +16,9 @@ export function checksSupport(world: World): boolean {
   return world.physicsRevision >= 3
 }
 
-/** From revision 4 on, `predict: 'near'` draws and judges joined bodies at the same moment. */
+/** From revision 4 on, `predict: 'near'` draws and judges joined bodies at the same moment, if the edition does. */
 export function keepsJoinedTogether(world: World): boolean {
-  return world.physicsRevision >= 4
+  return world.physicsRevision >= 4 && world.game.defaults.drawsCarried
 }
 
 /** For the solver, which knows no world. */

@@ -34,7 +34,12 @@ async function playOnce({ file, urls, count, rooms, sendsMessages, auth }: Crowd
     seed,
     scheduler: realTime,
   })
-  const room = await join(game, urls[(bot + tries) % urls.length] ?? '', { ...player.joinOptions, room: id, signal })
+  const room = await join(game, urls[(bot + tries) % urls.length] ?? '', {
+    ...player.joinOptions,
+    link: 'websocket',
+    room: id,
+    signal,
+  })
   player.play(room)
   const leave = () => void room.leave()
   signal.addEventListener('abort', leave, { once: true })

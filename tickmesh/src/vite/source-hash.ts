@@ -5,6 +5,7 @@
  */
 import { createHash } from 'node:crypto'
 import type { ResolvedConfig } from 'vite'
+import { withoutImpliedEdition } from './implied-edition.ts'
 import type { SharedModule } from './shared-code.ts'
 
 const HASH_DIGITS = 12
@@ -19,7 +20,7 @@ export async function sourceHash(
   const ids = new Set([entry])
   for (const id of ids) {
     const { text, imports } = await read(id)
-    texts.push(text)
+    texts.push(withoutImpliedEdition(text))
     for (const imported of imports) ids.add(imported)
   }
   const code = texts.join('\n')

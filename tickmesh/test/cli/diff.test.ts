@@ -66,6 +66,17 @@ it('compares with a dist folder, and tries recordings', async () => {
   ])
 })
 
+it('finds no change in naming the edition that a game has, and says what another one changes', async () => {
+  expect(await project.run('build').exited).toBe(0)
+  project.change('src/game.ts', "  id: 'sample',\n", "  id: 'sample',\n  edition: 2,\n")
+  expect(await diff('dist')).toEqual({ code: 0, text: expect.stringContaining('players notice nothing') })
+  project.change('src/game.ts', 'edition: 2', 'edition: 3')
+  const { code, text } = await diff('dist')
+  expect(text).toMatch(/Edition: 2 → 3, which changes:\n {2}Bots read the room directly/)
+  expect(text).toContain('Release: running matches move on.')
+  expect(code).toBe(0)
+})
+
 it('says what the old version may be if it finds none', async () => {
   expect(await diff('nowhere')).toEqual({
     code: 1,

@@ -8,7 +8,6 @@ const NAMES = ['Boxer', 'Pallet', 'Dolly', 'Jenga', 'Cargo']
 
 export const bots = defineBots(game, {
   fill: 4,
-  direct: true,
   options: (index) => ({ name: NAMES[index % NAMES.length], bot: true }),
   play({ view, seat, index, seconds, random }) {
     const me = view.player.ownedBy(seat)

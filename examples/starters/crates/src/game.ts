@@ -32,6 +32,7 @@ const metres = fixed(-60, 60, 1 / 1024)
 
 export const game = defineGame({
   id: 'crates',
+  edition: 3,
   up: 'y',
   tickRate: TICKS,
   snapshotRate: 20,

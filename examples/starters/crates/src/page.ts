@@ -46,8 +46,6 @@ const options = {
   // Friends who open the same link, such as /#our-yard, meet there.
   room: location.hash.slice(1) || 'main',
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
-  link: 'auto' as const,
-  resumeAfterReload: true,
   reloadWhen: 'ended' as const,
   sample,
 }

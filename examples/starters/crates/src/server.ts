@@ -17,9 +17,6 @@ const STILL = { vx: 0, vy: 0, vz: 0, spinX: 0, spinY: 0, spinZ: 0, qx: 0, qy: 0,
 const startOf = (team: Team, seat: number) => ({ x: pads[team].x * 1.35, y: 0.75, z: seat - 3, reload: RELOAD })
 
 export const rules = defineRules(game, {
-  // Running matches go on in a new version of the game.
-  upgrade: true,
-
   onCreate(room) {
     for (const place of piles) room.spawn('crate', place)
     room.setAttributes({ endTick: room.tick + ROUND_SECONDS * game.tickRate })

@@ -29,6 +29,7 @@ function speedOf(size: number): number {
 /** What exists, and how it moves. The server and all pages run this. */
 export const game = defineGame({
   id: 'dots',
+  edition: 3,
   // What a player can do: steer.
   input: { move: stick() },
   // Moments that pages show or play. `by` is the seat of the player who ate.
@@ -105,7 +106,6 @@ function eat(room: Room, eater: Dot, food: Dot): void {
 /** Bots fill the room up to six players. `play` returns their inputs: each bot wanders in curves of its own. */
 export const bots = defineBots(game, {
   fill: 6,
-  direct: true,
   play({ seat, seconds }) {
     const x = Math.sin(seconds + seat)
     const y = Math.cos(0.7 * seconds + 2 * seat)

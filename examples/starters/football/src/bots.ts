@@ -14,7 +14,6 @@ const isAtEdge = ({ x, y }: Point) => Math.abs(x) > pitch.halfLength - 50 || Mat
 
 export const bots = defineBots(game, {
   fill: 6,
-  direct: true,
   options: (index) => ({ name: names[index % names.length], bot: true }),
   play({ view, seat, seconds: age }) {
     const me = view.player.ownedBy(seat)

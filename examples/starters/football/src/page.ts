@@ -22,8 +22,6 @@ keepPlaying(
   game,
   server,
   {
-    link: 'auto',
-    resumeAfterReload: true,
     reloadWhen: 'ended',
     room: rankedRoom ?? 'main',
     sample: () => ({ move: stage.toPitch(input.move), kick: input.held('kick') }),

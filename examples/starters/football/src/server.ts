@@ -24,9 +24,6 @@ const places = [
 ] as const
 
 export const rules = defineRules(game, {
-  // Running matches go on in a new version of the game.
-  upgrade: true,
-
   onCreate(room) {
     room.spawn('ball')
     if (room.ranked) room.setAttributes({ phase: 'wait' })

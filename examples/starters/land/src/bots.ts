@@ -10,7 +10,6 @@ const steer = (angle: number) => ({ move: { x: Math.cos(angle), y: Math.sin(angl
 
 export const bots = defineBots(game, {
   fill: 14,
-  direct: true,
   options: (index) => ({ name: names[index % names.length] }),
   play({ view, seat, index, random }) {
     const me = view.runner.ownedBy(seat)

@@ -18,9 +18,6 @@ const HOME = 6
 const REACH = 1.5
 
 export const rules = defineRules(game, {
-  // Running matches go on in a new version of the game.
-  upgrade: true,
-
   onCreate: newRound,
 
   onJoin(room, player) {

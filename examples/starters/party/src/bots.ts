@@ -6,7 +6,6 @@ const NAMES = ['Bibi', 'Momo', 'Coco', 'Lulu', 'Tito', 'Kiki', 'Zaza']
 
 export const bots = defineBots(game, {
   fill: 5,
-  direct: true,
   options: (index) => ({ name: NAMES[index % NAMES.length], bot: true }),
   play({ view, seat, index, seconds, random }) {
     const own = view.animal.ownedBy(seat)

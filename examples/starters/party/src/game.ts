@@ -35,6 +35,7 @@ export interface ChatLine {
 
 export const game = defineGame({
   id: 'party',
+  edition: 3,
   tickRate: TICKS,
   snapshotRate: 20,
   maxPlayers: SEATS,

@@ -24,7 +24,6 @@ export function Party({ place, name, onLeave }: PartyProps) {
   const hands = useRef<ReturnType<typeof controls<'dash'>>>(undefined)
   const joined = useRoom(game, place, {
     options: { name },
-    resumeAfterReload: true,
     sample: () => ({ move: hands.current?.move ?? still }),
   })
   const { room } = joined

@@ -13,9 +13,6 @@ type Player = RulesPlayerOf<typeof game>
 const next = { waiting: 'coins', coins: 'bomb', bomb: 'ice', ice: 'podium', podium: 'waiting' } as const
 
 export const rules = defineRules(game, {
-  // Running matches go on in a new version of the game.
-  upgrade: true,
-
   onCreate(room) {
     room.spawn('stage')
   },

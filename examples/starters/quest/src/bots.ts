@@ -10,7 +10,6 @@ const GEAR = ['sword', 'shield', 'blade'] as const
 
 export const bots = defineBots(game, {
   fill: 6,
-  direct: true,
   options: (index) => ({ name: NAMES[index % NAMES.length] }),
   play({ view, room, seat, index, seconds, random, request, send }) {
     const me = view.hero.ownedBy(seat)

@@ -24,7 +24,6 @@ const options = {
   // Friends who open the same link, such as /#our-land, meet there.
   room: location.hash.slice(1) || 'main',
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
-  resumeAfterReload: true,
   reloadWhen: 'ended' as const,
   sample: () => ({ move: hands.move }),
 }

@@ -7,7 +7,6 @@ const NAMES = ['Mika', 'Juno', 'Otto', 'Pia', 'Remy', 'Suki', 'Tove']
 
 export const bots = defineBots(game, {
   fill: SEATS - 2,
-  direct: true,
   options: (index) => ({ name: NAMES[index % NAMES.length], bot: true }),
   play({ view, seat, index, seconds }) {
     const car = view.car.ownedBy(seat)

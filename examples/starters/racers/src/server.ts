@@ -12,9 +12,6 @@ export const options = { webrtc: 'auto' as const }
 type Room = RulesRoomOf<typeof game>
 
 export const rules = defineRules(game, {
-  // Running matches go on in a new version of the game.
-  upgrade: true,
-
   onCreate(room) {
     room.spawn('race')
     for (const _place of cones) room.spawn('cone')

@@ -21,7 +21,6 @@ const minds = new WeakMap<object, Mind>()
 
 export const bots = defineBots(game, {
   fill: 8,
-  direct: true,
   options: (index) => ({ name: NAMES[index % NAMES.length] }),
   play(bot) {
     const { view, room, seat, index, seconds, random } = bot

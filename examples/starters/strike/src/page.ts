@@ -38,8 +38,6 @@ const options = {
   // Friends who open the same link, such as /#our-arena, meet there.
   room: location.hash.slice(1) || 'main',
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
-  link: 'auto' as const,
-  resumeAfterReload: true,
   reloadWhen: 'ended' as const,
   sample: () => ({ move: hands.move, ...aim(), trigger: hands.held('rifle'), crouch: hands.held('crouch') }),
 }

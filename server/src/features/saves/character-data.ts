@@ -1,6 +1,6 @@
 /** Turns a character into the text that is saved, and back. Data that would not come back the same is refused. */
 import { NetError } from '@tickmesh/shared'
-import { type CharacterDefinition, equalPlain, isRecord, messageOf } from '@tickmesh/shared/internal'
+import { type CharacterDefinition, type CompiledGame, equalPlain, isRecord, messageOf } from '@tickmesh/shared/internal'
 import { LimitError } from '../../room/api/limit-error.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import { playerKey } from '../../store/row-key.ts'
@@ -9,7 +9,7 @@ import { heldBy, misfitOf } from './field-values.ts'
 import { MAX_BYTES, type SavedField } from './saved-fields.ts'
 import { REMOVED, readStored, storedText } from './stored-character.ts'
 
-export type Definition = CharacterDefinition<object>
+export type Definition = CharacterDefinition<object> & { readonly deletesOmittedScores?: true }
 export type Values = Readonly<Record<string, unknown>>
 
 export interface CharacterData {
@@ -44,6 +44,11 @@ const MAX_LOADED_BYTES = 4 * MAX_BYTES
 const MAX_DEPTH = 32
 const MAX_BOARDS = 16
 const MAX_NAME = 64
+
+/** The definition with the game's defaults. Games of different editions may share a character. */
+export function definitionIn(game: CompiledGame, definition: Definition): Definition {
+  return game.defaults.keepsOmittedScores ? definition : { ...definition, deletesOmittedScores: true }
+}
 
 export function nameOf({ name = 'main' }: Definition): string {
   return name
@@ -222,7 +227,11 @@ function boardsOf(definition: Definition, value: object): { boards?: Content['bo
     const [board, score] = all.find((one) => !scores.includes(one)) ?? []
     const remedy = `Name at most ${MAX_BOARDS} leaderboards, each with 1 to 200 letters, and a finite number.`
     return {
-      boards: { name: storedName(String(name)), scores: Object.fromEntries(scores), deleted },
+      boards: {
+        name: storedName(String(name)),
+        scores: Object.fromEntries(scores),
+        ...(!definition.deletesOmittedScores && { deleted }),
+      },
       ...(board !== undefined && {
         boardProblem: `the leaderboard "${board}" cannot get the score ${score}. ${remedy}`,
       }),

@@ -2,7 +2,15 @@
 import { NetError } from '@tickmesh/shared'
 import type { Content } from '../../store/store-api.ts'
 import { type CharacterChange, differences, typosOf, withChanges } from './character-changes.ts'
-import { type CharacterData, type Definition, nameOf, packChange, Refusal, unpackCharacter } from './character-data.ts'
+import {
+  type CharacterData,
+  type Definition,
+  definitionIn,
+  nameOf,
+  packChange,
+  Refusal,
+  unpackCharacter,
+} from './character-data.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored } from './stored-character.ts'
 import { tryCharacter } from './try-character.ts'
@@ -17,6 +25,8 @@ export interface Edited {
 /** One kind of character. Its data must fit all games that share it. */
 export class CharacterKind {
   readonly definition: Definition
+  /** Whether an edit is strict, unless it says otherwise. The first of the games decides. */
+  readonly isStrict: boolean
   readonly #games: readonly SavingGame[]
   readonly fields: readonly SavedField[]
 
@@ -33,7 +43,8 @@ export class CharacterKind {
           : `the game has no character "${name}".`,
         names.length === 0 ? 'Give its rules a `character`.' : `Name one of: ${names.join(', ')}.`,
       )
-    this.definition = own[0].definition
+    this.definition = definitionIn(own[0].game.game, own[0].definition)
+    this.isStrict = own[0].game.game.defaults.strictEdits
     this.#games = own.map(({ game }) => game)
     this.fields = this.#games.flatMap(savedFieldsOf)
   }

@@ -65,8 +65,8 @@ export class CharacterSlot implements Owner, Copier {
     const { boardProblem, content } = this.data
     if (boardProblem !== undefined)
       return this.#parts.warn('score-left-out', `the row "${this.#key}" is saved without a score: ${boardProblem}`)
-    const { scores = {}, deleted = [] } = content.boards ?? {}
-    const kept = before.find((board) => !Object.hasOwn(scores, board) && !deleted.includes(board))
+    const { scores = {}, deleted } = content.boards ?? {}
+    const kept = before.find((board) => !Object.hasOwn(scores, board) && deleted?.includes(board) === false)
     if (kept === undefined || explained.has(this.#parts.definition)) return
     explained.add(this.#parts.definition)
     const message = `\`boards\` no longer returns a player's score in "${kept}", so the entry stays. To delete it, return null as the score.`

@@ -16,6 +16,7 @@ import {
   type CharacterData,
   characterKey,
   type Definition,
+  definitionIn,
   nameAtJoin,
   packChange,
   unpackCharacter,
@@ -61,7 +62,7 @@ export class Characters implements CharacterAccess, RoomFeature {
   constructor(definition: Definition, parts: CharacterParts) {
     const { match, fields, log } = parts
     this.definition = definition
-    this.#parts = { ...parts, definition, warn: onceInRoom(log) }
+    this.#parts = { ...parts, definition: definitionIn(parts.match.game, definition), warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new Belongings(match, fields, this.#parts.warn)
     this.#watch = watchCopies(match.game, (seat) => this.#bySeat[seat])
     match.sim.world.watchWrite = this.#watch
@@ -105,7 +106,7 @@ export class Characters implements CharacterAccess, RoomFeature {
       failed,
       taken: ({ hold, version, data, scores = [] }) => {
         try {
-          const loaded = unpackCharacter(this.definition, version, data, fields)
+          const loaded = unpackCharacter(this.#parts.definition, version, data, fields)
           run.add({ key, hold }, loaded.content)
           this.#waiting.delete(key)
           const isChanged =
@@ -128,7 +129,7 @@ export class Characters implements CharacterAccess, RoomFeature {
 
   #give(player: ServerPlayer, key?: string, saved?: CharacterData): CharacterSlot {
     const { forRules, seat } = player
-    const data = saved ?? unpackCharacter(this.definition, 0, null, this.#parts.fields)
+    const data = saved ?? unpackCharacter(this.#parts.definition, 0, null, this.#parts.fields)
     const slot = new CharacterSlot(player, key, data, this.#parts)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
@@ -240,7 +241,7 @@ export class Characters implements CharacterAccess, RoomFeature {
         )
     }
     const cut = mendCopy(slot, copy)
-    if (cut === undefined) return packChange(this.definition, fields, slot.data, copy)
+    if (cut === undefined) return packChange(this.#parts.definition, fields, slot.data, copy)
     throw new LimitError('OUT_OF_RANGE', `the character stays as it is, because ${cut.cause}.`)
   }
 

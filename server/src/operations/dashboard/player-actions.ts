@@ -40,7 +40,7 @@ function editOptions({ character, id, force, strict, dryRun }: Args) {
     character: checked(character, 'character'),
     id: checked(id, 'id'),
     force: force === true,
-    strict: strict === true,
+    strict: typeof strict === 'boolean' ? strict : undefined,
     dryRun: dryRun === true,
   }
 }

@@ -668,7 +668,8 @@ export type Rules<S extends Shape = Shape> = {
   readonly interest?: Interest<S>
   /**
    * Upgrades running matches from another version of the game to this one during a rolling update. Players reload and
-   * keep their seats. Without it, a match ends on the version that it began on.
+   * keep their seats. With `false`, a match ends on the version that it began on. On by default from edition 3 on,
+   * and for rules with `lasting`.
    *
    * With `true`, fields, entity types, inputs and attributes are matched by name: added ones get their initial value,
    * and removed ones are dropped, though a persistent room sets them aside. A new name needs `renamedFrom`, and a value

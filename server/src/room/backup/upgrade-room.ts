@@ -91,10 +91,15 @@ export function refusalOf(
   return ledger.refusal(next) ?? savesProblem(next.rules, head.saves)
 }
 
+/** Whether running matches move to this version. */
+export function allowsUpgrade({ game, rules }: Pick<NextVersion, 'game' | 'rules'>): boolean {
+  return Boolean(rules.upgrade ?? (game.defaults.upgrade || rules.lasting))
+}
+
 export function upgraderOf(next: NextVersion): Upgrader {
   return {
     withWayBack: (keyframe) => (HAS_SHARDS ? atOnce(addWayBack(next, keyframe)) : keyframe),
-    isAllowed: Boolean(next.rules.upgrade ?? next.rules.lasting),
+    isAllowed: allowsUpgrade(next),
     isNeeded: (keyframe) => needsUpgrade(next.game, keyframe),
     upgrade(keyframe, records = []) {
       if (HAS_SHARDS) return upgradeRoom(next, keyframe, records)
@@ -171,7 +176,7 @@ export function* upgradeReplica(
 ): Work<RoomReplica> {
   const { game, rules } = next
   const { from, back, isSaved = false, tick = old.match.tick } = origin
-  if (!(isSaved || (rules.upgrade ?? rules.lasting))) throw new UpgradeRefusal(NO_UPGRADE)
+  if (!(isSaved || allowsUpgrade(next))) throw new UpgradeRefusal(NO_UPGRADE)
   const { ledger } = old
   const own = functionsOf(rules)
   const isCurrent = isSaved && isSameVersion(from, game)

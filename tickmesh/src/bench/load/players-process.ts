@@ -86,7 +86,12 @@ async function joinRoom({ choices, url }: Fill, id: string, index: number): Prom
   unpredicted ??= { ...module.game, predict: () => false }
   const place = { index, seed: choices.seed * 1000 + seeds++, scheduler: realTime }
   const player = benchPlayer({ ...module, game: unpredicted }, choices, place)
-  const room = await join(unpredicted, url, { ...player.joinOptions, room: id, timeoutMs: JOIN_TIMEOUT_MS })
+  const room = await join(unpredicted, url, {
+    ...player.joinOptions,
+    link: 'websocket',
+    room: id,
+    timeoutMs: JOIN_TIMEOUT_MS,
+  })
   room.onClose(({ code }) => {
     if (!BY_THE_RULES.has(code)) dropped++
   })

@@ -1,0 +1,67 @@
+/**
+ * An edition is a set of defaults. A game keeps its edition through upgrades of Tickmesh, so a better default does not
+ * change a tuned game. Other code reads `game.defaults`, never the edition's number, and lets an explicit option win.
+ *
+ * A released row never changes. To change a default, add a column in which the released rows keep today's behaviour,
+ * and describe it in tickmesh/src/check/edition-changes.ts.
+ */
+
+export interface EditionDefaults {
+  /** The option of `walk`, for entities. */
+  readonly jumpsUphill: boolean
+  /** Clients draw riders on their platform and keep joints closed, and lag compensation does the same. */
+  readonly drawsCarried: boolean
+  /** A ray starts at the fields that the shooter's hitbox names, even if the shooter also has `x` and `y`. */
+  readonly raysStartAtHitbox: boolean
+  /** A leaderboard entry stays if `boards` no longer returns its score. */
+  readonly keepsOmittedScores: boolean
+  /** The default budget of `interest` does not delay movement that clients cannot extrapolate. */
+  readonly budgetSparesMovement: boolean
+  /** The option `direct` of `defineBots`. */
+  readonly directBots: boolean
+  /** The option `strict` of `accounts.change`. */
+  readonly strictEdits: boolean
+  /** The option of `join`. */
+  readonly link: 'websocket' | 'auto'
+  /** The option of `join`. */
+  readonly resumeAfterReload: boolean
+  /** The option of `defineRules`. */
+  readonly upgrade: boolean
+}
+
+const FIRST: EditionDefaults = {
+  jumpsUphill: false,
+  drawsCarried: false,
+  raysStartAtHitbox: false,
+  keepsOmittedScores: false,
+  budgetSparesMovement: false,
+  directBots: false,
+  strictEdits: false,
+  link: 'websocket',
+  resumeAfterReload: false,
+  upgrade: false,
+}
+
+const SECOND: EditionDefaults = {
+  ...FIRST,
+  jumpsUphill: true,
+  drawsCarried: true,
+  raysStartAtHitbox: true,
+  keepsOmittedScores: true,
+  budgetSparesMovement: true,
+}
+
+const THIRD: EditionDefaults = {
+  ...SECOND,
+  directBots: true,
+  strictEdits: true,
+  link: 'auto',
+  resumeAfterReload: true,
+  upgrade: true,
+}
+
+/** Editions 1 and 2 have the defaults of the releases 22f92827 and be14f7d3. */
+export const EDITIONS: Readonly<Record<number, EditionDefaults>> = { 1: FIRST, 2: SECOND, 3: THIRD }
+
+/** The edition of a game that names none. */
+export const IMPLIED_EDITION = 2

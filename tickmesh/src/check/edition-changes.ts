@@ -1,0 +1,117 @@
+/** Says what another edition would change for one game. It leaves out defaults that the game overrides or does not use. */
+import {
+  type CompiledEntity,
+  EDITIONS,
+  type EditionDefaults,
+  IMPLIED_EDITION,
+  predictsAll,
+} from '@tickmesh/shared/internal'
+import type { GameModule, ProjectGame } from '../project/game-module.ts'
+
+export type EditionGame = ProjectGame & Partial<Pick<GameModule, 'options'>>
+
+export interface EditionChange {
+  readonly from: number
+  readonly to: number
+  /** Sentences about how the game behaves in the edition `to`. */
+  readonly effects: readonly string[]
+}
+
+interface Column {
+  matters(game: EditionGame): boolean
+  /** The behaviour of the editions from before the default changed, and that of the later ones. */
+  readonly before: string
+  readonly after: string
+}
+
+const has = ({ fields }: CompiledEntity, ...names: string[]) =>
+  names.every((name) => fields.some((field) => field.name === name))
+const canWalk = (type: CompiledEntity) => has(type, 'x', 'y', 'z', 'vx', 'vy', 'vz', 'grounded')
+
+function hasCarried({ game }: EditionGame): boolean {
+  const hasJoints = game.physics?.bodies.some((body) => body !== undefined && body.joints.length > 0) === true
+  return (hasJoints && game.predict === 'near') || game.entities.some((type) => canWalk(type) && has(type, 'tick'))
+}
+
+function hasHitboxElsewhere(type: CompiledEntity): boolean {
+  const { hitbox } = type
+  if (hitbox === undefined || !has(type, 'x', 'y')) return false
+  return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
+}
+
+const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
+  jumpsUphill: {
+    matters: ({ game }) => game.entities.some(canWalk),
+    before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
+    after: '`walk` raises a jump up a slope, unless you pass `jumpsUphill: false`.',
+  },
+  drawsCarried: {
+    matters: hasCarried,
+    before: 'Other players on moving platforms, and jointed bodies, are drawn at their own interpolated positions.',
+    after: 'Other players are drawn on their moving platform, and joints stay closed. Remove your own correction.',
+  },
+  raysStartAtHitbox: {
+    matters: ({ game }) => game.entities.some(hasHitboxElsewhere),
+    before: "A ray starts at the shooter's `x`, `y` and `z`, unless you pass `origin`.",
+    after: "A ray starts at the fields that the shooter's hitbox names, unless you pass `origin`.",
+  },
+  keepsOmittedScores: {
+    matters: ({ rules }) => rules.character?.definition.boards !== undefined,
+    before: 'A leaderboard entry is deleted if `boards` omits its score.',
+    after: 'A leaderboard entry stays if `boards` omits its score. Return `null` to delete it.',
+  },
+  budgetSparesMovement: {
+    matters: ({ game, rules: { interest } }) =>
+      interest !== undefined && interest.budgetBytesPerSecond === undefined && !predictsAll(game),
+    before: 'The default budget of `interest` also delays movement that clients cannot extrapolate.',
+    after: 'Movement that clients cannot extrapolate may exceed the budget, unless you set `budgetBytesPerSecond`.',
+  },
+  directBots: {
+    matters: ({ bots }) => bots !== undefined && bots.direct === undefined,
+    before: 'Each bot runs a complete client, which costs more CPU, unless you set `direct: true`.',
+    after: 'Bots read the room directly, cost less CPU and keep it from going idle, unless you set `direct: false`.',
+  },
+  strictEdits: {
+    matters: ({ rules }) => rules.character !== undefined,
+    before: "An operator's edit may add an item that is unlike the others in its list, unless it is `strict`.",
+    after: "An operator's edit needs `force` to add an item that is unlike the others in its list.",
+  },
+  link: {
+    matters: ({ options }) => options?.webrtc !== undefined,
+    before: "Players stay on a WebSocket, unless you join with `link: 'auto'`.",
+    after: "Players switch to WebRTC, unless you join with `link: 'websocket'`.",
+  },
+  resumeAfterReload: {
+    matters: () => true,
+    before: 'A player who reloads the page loses the seat, unless you join with `resumeAfterReload: true`.',
+    after: 'A reloaded or closed page keeps its seat for `graceMs`, unless you join with `resumeAfterReload: false`.',
+  },
+  upgrade: {
+    matters: ({ rules }) => rules.upgrade === undefined && !rules.lasting,
+    before: 'Running matches end on their version of the game, unless the rules have `upgrade`.',
+    after: 'Running matches move to a new version of the game, unless the rules have `upgrade: false`.',
+  },
+}
+
+export function editionChange(game: EditionGame, from: number, to: number): EditionChange {
+  const effects = (Object.keys(COLUMNS) as (keyof EditionDefaults)[])
+    .filter((name) => EDITIONS[from]?.[name] !== EDITIONS[to]?.[name] && COLUMNS[name].matters(game))
+    .map((name) => COLUMNS[name][to > from ? 'after' : 'before'])
+  return { from, to, effects }
+}
+
+/**
+ * The editions that the author may consider: the newest, and the first if it would change a game that has the edition
+ * after it. Such a game may name no edition because it was written before there were any.
+ */
+export function offeredEditions(game: EditionGame): EditionChange[] {
+  const { edition } = game.game
+  const newest = Math.max(...Object.keys(EDITIONS).map(Number))
+  const back = edition === IMPLIED_EDITION ? [editionChange(game, edition, 1)] : []
+  const forth = edition < newest ? [editionChange(game, edition, newest)] : []
+  return [...back.filter(({ effects }) => effects.length > 0), ...forth]
+}
+
+export function effectLines({ effects }: EditionChange): string[] {
+  return effects.length === 0 ? ['  Nothing that this game uses.'] : effects.map((effect) => `  ${effect}`)
+}

@@ -1,0 +1,54 @@
+import { bool, circle, defineBots, defineCharacter, defineGame, entityRef, fixed, int } from 'tickmesh'
+import { physics2d } from 'tickmesh/physics2d'
+import { expect, it } from 'vitest'
+import { editionChange, offeredEditions } from '../../src/check/edition-changes.ts'
+
+const place = fixed(-9, 9, 1 / 4)
+const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool() }
+const physics = physics2d({})
+const chain = physics.body({ shape: { kind: 'circle', radius: 1 }, joints: [{ kind: 'fixed', to: 'held' }] })
+const boards = () => ({ name: '', scores: {} })
+const interest = { visible: () => true }
+
+function project({ hero = { fields: { x: place, y: place } }, edition, rules = {}, bots, options } = {}) {
+  const game = defineGame({ id: 'pond', edition, input: {}, entities: { hero } })
+  return { game, rules: { upgrade: false, ...rules }, bots: bots && defineBots(game, { fill: 2, ...bots }), options }
+}
+
+it.each([
+  ['nothing special', {}, []],
+  ['a walker', { hero: { fields: walker } }, ['raises a jump']],
+  ['a rider', { hero: { fields: { ...walker, tick: int(0, 9) } } }, ['raises a jump', 'moving platform']],
+  ['joints', { hero: { fields: { ...physics.fields, held: entityRef() }, body: chain } }, ['joints stay closed']],
+  ['a hitbox at its position', { hero: { fields: { x: place, y: place }, hitbox: circle(1) } }, []],
+  [
+    'a hitbox elsewhere',
+    { hero: { fields: { x: place, y: place, z: place }, hitbox: circle(1, { y: 'z' }) } },
+    ['A ray'],
+  ],
+  ['leaderboards', { rules: { character: defineCharacter({ initial: {}, boards }) } }, ['entry stays', '`force`']],
+  ['interest', { rules: { interest } }, ['exceed the budget']],
+  ['a budget of its own', { rules: { interest: { ...interest, budgetBytesPerSecond: 900 } } }, []],
+  ['bots', { bots: { play: () => ({}) } }, ['Bots read']],
+  ['bots with `direct`', { bots: { direct: false, play: () => ({}) } }, []],
+  ['WebRTC', { options: { webrtc: 'auto' } }, ['switch to WebRTC']],
+  ['no `upgrade`', { rules: { upgrade: undefined } }, ['matches move']],
+])('from edition 1 to 3, a game with %s is told only what concerns it', (_, parts, expected) => {
+  const { effects } = editionChange(project(parts), 1, 3)
+  // The options of `join` are in the client's code, which the server does not load.
+  expect(effects.filter((effect) => !effect.includes('resumeAfterReload'))).toEqual(
+    expected.map((text) => expect.stringContaining(text)),
+  )
+})
+
+it('going back describes the older behaviour', () => {
+  expect(editionChange(project({ hero: { fields: walker } }), 2, 1).effects).toEqual([
+    expect.stringContaining('does not raise a jump'),
+  ])
+})
+
+it('a game is offered the newest edition, and edition 1 only if it may have been tuned for it', () => {
+  const offered = (parts) => offeredEditions(project(parts)).map(({ to }) => to)
+  const hero = { fields: walker }
+  expect([{}, { hero }, { hero, edition: 1 }, { hero, edition: 3 }].map(offered)).toEqual([[3], [1, 3], [3], []])
+})
