@@ -214,7 +214,7 @@ describe('a change of a character', () => {
   it('is strict by default in edition 3', async () => {
     const game = defineGame({ id: 'chests', edition: 3, input: {}, entities: {} })
     const rules = { character: defineCharacter({ initial: NEW }) }
-    const { change, saved } = operatorLab(rules, withAnn({ ...NEW, chest: [SWORD] }), game)
+    const { change, saved } = operatorLab(rules, withAnn({ ...NEW, chest: [SWORD] }), game as never)
     const add = { spell: 'fire' }
     await expect(change([{ path: 'chest', add }])).rejects.toThrow('no property "spell"')
     await change([{ path: 'chest', add }], { strict: false })

@@ -7,6 +7,7 @@ import {
   predictsAll,
 } from '@tickmesh/shared/internal'
 import type { GameModule, ProjectGame } from '../project/game-module.ts'
+import { untyped } from './compare-versions.ts'
 
 export type EditionGame = ProjectGame & Partial<Pick<GameModule, 'options'>>
 
@@ -56,7 +57,7 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     after: "A ray starts at the fields that the shooter's hitbox names, unless you pass `origin`.",
   },
   keepsOmittedScores: {
-    matters: ({ rules }) => rules.character?.definition.boards !== undefined,
+    matters: (game) => untyped(game).rules.character?.definition.boards !== undefined,
     before: 'A leaderboard entry is deleted if `boards` omits its score.',
     after: 'A leaderboard entry stays if `boards` omits its score. Return `null` to delete it.',
   },
