@@ -369,11 +369,18 @@ export class RoomClient {
     return this.timeline.tickAt(nowMs) + this.lead.leadMs / this.#tickMs
   }
 
-  /** Stalls can leave the clock estimate behind the snapshots. Without this bound, no tick would get an input then. */
+  /**
+   * A tick whose snapshot has arrived gets no input, and only inputs acknowledge snapshots. So if snapshots keep
+   * overtaking the inputs, the tick after the newest one is due at once. That happens when stalls leave the clock estimate
+   * behind, and on a short path in a hidden tab, which runs ticks only when a snapshot arrives.
+   */
   #dueTick(nowMs: number): number {
     const due = Math.floor(this.#playerTickAt(nowMs))
     const { newestTick } = this.snapshots
-    return due < newestTick && this.#options.seat !== 0 && this.rest.tick < 0 ? newestTick + 1 : due
+    if (due > newestTick || this.rest.tick >= 0) return due
+    const isClockBehind = due < newestTick && this.#options.seat !== 0
+    const inputTick = this.prediction.inputs.newestTick
+    return isClockBehind || (inputTick >= 0 && inputTick < newestTick - 1) ? newestTick + 1 : due
   }
 
   /** Continues play at tick `due`. The ticks before it get no inputs, because these would arrive too late. */
@@ -403,7 +410,9 @@ export class RoomClient {
     this.#giveUpOldPresses(nowMs)
     prediction.advance(this.latch, this.display.playback.stamp, this.#sender)
     this.pressClock.inputMade(prediction.inputTick)
-    this.#sender.sendTick(prediction.inputTick, nowMs, this.lead.leadMs)
+    // An input that is made before it is due has a longer lead.
+    const aheadMs = (prediction.inputTick - this.timeline.tickAt(nowMs)) * this.#tickMs
+    this.#sender.sendTick(prediction.inputTick, nowMs, Math.max(this.lead.leadMs, aheadMs))
   }
 
   /** After an outage, lets the server refuse the presses that it may have missed. Otherwise it would apply them now. */
