@@ -38,7 +38,7 @@ export class ServerRoom extends CoreRoom {
     schedule: (room: TickedRoom, groupTicks: number) => TickHandle,
   ) {
     super(game, rules, tools, options, schedule)
-    const { features, kept, match, time, players } = this.core
+    const { features, kept, match, time } = this.core
     const { interest, news, output, onPlainType } = this.traffic
     const { handle } = time
     /** Removes a player for good, even if its connection is lost. */
@@ -51,7 +51,7 @@ export class ServerRoom extends CoreRoom {
     const feed = spectators && new SpectatorFeed(match.sim, tools, news, options, spectators, onPlainType)
     const parts = { ...this.core, rules, seats: this.seats, output, feed, handle, options, dismiss }
     features.add(feed && new Spectating(feed, this.core))
-    const watches = features.add(kept.add(game.watch && new Watches(match, players, tools, interest)))
+    const watches = features.add(kept.add(game.watch && new Watches(this.core, tools, interest)))
     const saves = features.add(kept.add(options.saves?.forRoom(parts)))
     features.add(saves?.characters)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))

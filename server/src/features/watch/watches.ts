@@ -9,11 +9,21 @@ import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-end.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
+import type { Hooks } from '../../room/rules/hooks.ts'
+import type { TickTimers } from '../../room/rules/tick-timers.ts'
 import type { Arrival, Note, RoomPart } from '../../room/state/room-part.ts'
 import { KeptRows } from '../../room/state/table.ts'
 import { WATCHES } from '../../room/state/watch-state.ts'
 import { PastScreens, type Screen } from './past-screens.ts'
+import { WatchDeadlines } from './watch-deadlines.ts'
 import { type Watch, WatchStream } from './watch-stream.ts'
+
+interface WatchesParts {
+  readonly match: Match
+  readonly players: readonly ServerPlayer[]
+  readonly hooks: Hooks
+  readonly timers: TickTimers
+}
 
 export class Watches implements RoomFeature, RoomPart {
   readonly state = WATCHES
@@ -23,16 +33,19 @@ export class Watches implements RoomFeature, RoomPart {
   readonly #tools: WireTools
   readonly #interest: Interest | undefined
   readonly #screens: PastScreens
+  readonly #deadlines: WatchDeadlines
   readonly #streams: WatchStream[] = []
   /** The first tick that has run in this process; -1: none yet. */
   #firstTick = -1
 
-  constructor(match: Match, players: readonly ServerPlayer[], tools: WireTools, interest: Interest | undefined) {
+  constructor({ match, players, hooks, timers }: WatchesParts, tools: WireTools, interest: Interest | undefined) {
     this.#match = match
     this.#players = players
     this.#tools = tools
     this.#interest = interest
     this.#screens = new PastScreens(match.game, match.sim, match.watchedTicks, interest)
+    this.#deadlines = new WatchDeadlines(hooks)
+    timers.observer = this.#deadlines
   }
 
   get busyBecause(): string | undefined {
@@ -61,6 +74,7 @@ export class Watches implements RoomFeature, RoomPart {
     const lastTick = from + Math.round((forMs * game.tickRate) / 1000)
     // Interest management decides which events a player gets when it sends the next snapshot.
     const ticksAgo = Math.max(game.ticksPerSnapshot, openTick - Math.max(from, this.#firstTickOf(watched)))
+    this.#deadlines.watchBegan(watcher)
     this.#begin(watcher, { watched, msAgo: Math.ceil(msAgo), ticksAgo, secrets, lastTick })
   }
 
@@ -85,8 +99,13 @@ export class Watches implements RoomFeature, RoomPart {
       const screen = { seat: watched.seat, firstTick, viewer: undefined, ownEventsTo: -1, otherEventsTo: -1, gap: -1 }
       stream.watch = { ...screen, ...wanted }
     }
-    const limit = lastTick < LAST_TICK ? Math.max(0, lastTick) : undefined
-    this.#kept.set({ ...wanted, watcher: watcher.id, watched: watched.id, lastTick: limit })
+    this.#keep(watcher, wanted)
+  }
+
+  #keep(watcher: ServerPlayer, { watched, msAgo, ticksAgo, secrets, lastTick }: Omit<Watch, keyof Screen>): void {
+    const endTick = lastTick < LAST_TICK ? lastTick : this.#deadlines.tickOf(watcher) - ticksAgo
+    const limit = endTick < LAST_TICK ? Math.max(0, endTick) : undefined
+    this.#kept.set({ watcher: watcher.id, watched: watched.id, msAgo, ticksAgo, secrets, lastTick: limit })
   }
 
   #end(stream: WatchStream): void {
@@ -95,6 +114,11 @@ export class Watches implements RoomFeature, RoomPart {
   }
 
   note(notes: Note[], which: 'all' | 'changes'): void {
+    if (this.#deadlines.hasChanged) {
+      this.#deadlines.hasChanged = false
+      for (const { watcher, watch } of this.#streams)
+        if (watch !== undefined && watch.lastTick >= LAST_TICK) this.#keep(watcher, watch)
+    }
     this.#kept.note(notes, which)
   }
 

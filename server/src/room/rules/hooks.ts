@@ -19,6 +19,8 @@ export class Hooks {
   /** True once another shard runs the room. */
   isElsewhere = false
   readonly calls = new RunningCalls()
+  /** Tells one call of the rules from the next. It wraps around, and so stays a small integer. */
+  callId = 0
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
@@ -30,8 +32,13 @@ export class Hooks {
     this.lateCalls = new LateCalls(options)
   }
 
+  nextCall(): void {
+    this.callId = (this.callId + 1) & 0x3fff_ffff
+  }
+
   onTick(): void {
     const { rules, room, checks } = this
+    this.nextCall()
     this.calls.hasEnded = false
     try {
       const result = rules.onTick?.(room)
@@ -54,12 +61,14 @@ export class Hooks {
   enter(player: ServerPlayer | undefined): Stay | undefined {
     const { caller } = this.options
     const before = caller?.stay
+    this.nextCall()
     if (caller !== undefined && before !== player?.stay) caller.stay = player?.stay
     return before
   }
 
   exit(before: Stay | undefined): void {
     const { caller } = this.options
+    this.nextCall()
     if (caller !== undefined && caller.stay !== before) caller.stay = before
   }
 

@@ -47,6 +47,7 @@ export class RuleEvents {
       const command = commands[i]
       if (command === undefined) continue
       const { name } = game.commands[command.index] ?? { name: '' }
+      hooks.nextCall()
       try {
         const result = rules.commands?.[name]?.(room, command.values)
         if (isThenable(result)) hooks.watch(result, `commands.${name}`)

@@ -31,6 +31,18 @@ interface Waiting extends NamedTimer {
   readonly run: () => unknown
 }
 
+/** A function of `room.after` or `room.every`. No copy of the room has it. */
+export type Callback = Readonly<Pick<Waiting, 'dueTick' | 'everyTicks' | 'run'>>
+
+export interface CallbackObserver {
+  /** `startedBy` is the callback that is running, if any. */
+  started(callback: Callback, startedBy: Callback | undefined): void
+  /** It has run, and has a new `dueTick`. */
+  repeated(callback: Callback): void
+  /** It has run for the last time, or was cancelled. */
+  ended(callback: Callback): void
+}
+
 export interface TimersOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log'> {
   /** By room: the timers that rooms of this process have taken over, and still run. */
   readonly adoptedTimers?: Map<string, TickTimers>
@@ -55,6 +67,7 @@ export const TIMERS = table<NamedTimer>({
 
 export class TickTimers implements RoomPart {
   readonly state = TIMERS
+  observer: CallbackObserver | undefined = undefined
   /** All timers, sorted by when they are due. The next timer is at the end. */
   private readonly waiting: Waiting[] = []
   private readonly named = new KeptRows<NamedTimer, Waiting>(TIMERS)
@@ -63,6 +76,7 @@ export class TickTimers implements RoomPart {
   private readonly room: { wake(): void }
   private readonly options: TimersOptions
   private draws = 0
+  private running: Waiting | undefined = undefined
   /** `kept`: the room has stopped here, but its named timers go on in its copy or its saved world. */
   private phase: 'running' | 'kept' | 'ended' = 'running'
 
@@ -134,12 +148,17 @@ export class TickTimers implements RoomPart {
         this.insert(next)
         if (next.id !== 0) this.named.touch(next.id)
       } else this.named.delete(next.id)
+      this.running = next
       this.perform(next)
+      this.running = undefined
+      if (next.everyTicks > 0) this.observer?.repeated(next)
+      else this.observer?.ended(next)
     }
   }
 
   private perform(timer: Waiting): void {
     const { hooks } = this
+    hooks.nextCall()
     try {
       const result = timer.run()
       if (!isThenable(result)) return
@@ -181,6 +200,7 @@ export class TickTimers implements RoomPart {
     const timer = { id, dueTick, everyTicks, name, data, run }
     this.insert(timer)
     if (id !== 0) this.named.set(timer)
+    else this.observer?.started(timer, this.running)
     return { cancel: () => this.cancel(timer) }
   }
 
@@ -192,6 +212,7 @@ export class TickTimers implements RoomPart {
     this.room.wake()
     this.waiting.splice(at, 1)
     this.named.delete(timer.id)
+    this.observer?.ended(timer)
   }
 
   /** Rules may keep a `Timer` in a variable, while the match goes on in a new room of this process. */
