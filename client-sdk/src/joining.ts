@@ -100,7 +100,8 @@ export function helloOf<S extends Shape>(
     drawsCarried: true,
     ...(game.watch && { takesWatch: true }),
     followsQueries: true,
-    maySwitch: options.link === 'auto' || undefined,
+    // With any transport, the answer tells whether the server leaves a working connection alone.
+    maySwitch: true,
     build,
     level: options.heldLevel,
     script,

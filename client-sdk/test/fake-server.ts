@@ -40,6 +40,8 @@ export interface FakeServerOptions {
   readonly graceMs?: number
   /** The attributes with which the lobby made the room. */
   readonly created?: Plain
+  /** If true, the welcome lacks `takesSwitch`. */
+  readonly isOlder?: boolean
 }
 
 export class FakeServer {
@@ -228,6 +230,7 @@ export class FakeServer {
       resume: player.secret,
       ...(resumed ? { resumed, heard: player.heard } : {}),
       graceMs,
+      ...(this.options.isOlder !== true && { takesSwitch: true }),
       attributes: this.options.roomAttributes ?? {},
       players: this.players.map(({ seat }) => [seat, { name: `p${seat}`, score: 0 }]),
       maxPlayers: game.maxPlayers,

@@ -209,6 +209,7 @@ describe('the hello of a client', () => {
         'game',
         'heard',
         'holdsInputs',
+        'maySwitch',
         'protocol',
         'resume',
         'room',

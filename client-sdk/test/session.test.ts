@@ -303,12 +303,11 @@ describe('a client that is replaced', () => {
   })
 })
 
-it('a client switches to WebRTC by a plain resume if the server is of an earlier release', async () => {
-  const { lab, room, player, states } = await resumable(always('datagrams'), { link: 'auto' })
-  room.press('fire')
-  await lab.run(500)
-  expect(lab.server.hellos[1]).not.toHaveProperty('switches')
-  expect({ states, link: room.stats.link, shots: player.applied[0] }).toEqual({ states: [], link: 'webrtc', shots: 1 })
+it('a player stays on its WebSocket if the server would take a switch for a disconnect', async () => {
+  const lab = new PondLab({ graceMs: GRACE_MS, isOlder: true })
+  const { room, dials } = await lab.join({ fate: always('datagrams'), link: 'auto' })
+  await lab.run(1_500)
+  expect({ dials, link: room.stats.link }).toEqual({ dials: [], link: 'websocket' })
 })
 
 it('a client keeps trying to reconnect, whatever error an attempt fails with', async () => {

@@ -38,6 +38,11 @@ export class Playback {
   lastTick = Number.POSITIVE_INFINITY
   /** The quality bench puts a constant model here, as its baseline. */
   downlink = new DelayModel()
+  /**
+   * True on a server of an earlier release, which sends fewer snapshots for seconds whenever the round trip grows. The
+   * delay then covers those gaps only as far as lag compensation reaches.
+   */
+  expectsThinning = false
   readonly #tickMs: number
   readonly #intervalMs: number
   readonly #ticks: number[] = []
@@ -67,7 +72,9 @@ export class Playback {
     // If a snapshot seems to arrive well before its tick, the clock is wrong.
     if (nowMs - this.#firstMs < SETTLING_MS || !(latenessMs > -MAX_GAP_MS)) return
     // The extra snapshots of a lossy path can stop at any time, so they shorten no gap below the usual one.
-    const coveredGapMs = Math.max(this.#intervalMs, Math.min(gapMs, Math.max(MAX_GAP_MS, 4 * this.#intervalMs)))
+    let maxGapMs = Math.max(MAX_GAP_MS, 4 * this.#intervalMs)
+    if (this.expectsThinning) maxGapMs = Math.min(maxGapMs, this.downlink.limitMs - latenessMs)
+    const coveredGapMs = Math.max(this.#intervalMs, Math.min(gapMs, maxGapMs))
     this.downlink.add(nowMs, Math.max(0, latenessMs) + coveredGapMs)
     this.#wanted = this.downlink.targetMs
   }

@@ -52,9 +52,9 @@ export class Redials {
 
   /**
    * Dials until a server accepts the client, all refuse it, or `deadlineMs` passes. `tries` is the number of recent
-   * attempts: the more there were, the longer is the first wait.
+   * attempts: the more there were, the longer is the first wait. For `patienceMs`, only standbys are dialled.
    */
-  start(tries: number, deadlineMs: number, waitMs = this.#backoffMs(tries)): void {
+  start(tries: number, deadlineMs: number, waitMs = this.#backoffMs(tries), patienceMs = 0): void {
     const where = this.#where
     this.#deadlineMs = deadlineMs + where.restartMs
     this.#refusal = undefined
@@ -67,7 +67,8 @@ export class Redials {
       attempt: undefined,
       cancel: NOTHING,
     }))
-    for (const slot of this.#slots) this.#again(slot, waitMs)
+    for (const slot of this.#slots)
+      this.#again(slot, where.standbys.includes(slot.url ?? where.newest) ? waitMs : Math.max(waitMs, patienceMs))
   }
 
   #backoffMs(tries: number): number {

@@ -251,6 +251,7 @@ export class RoomProtocol implements SessionRoom {
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
     this.client.sender.takesOrigins = welcome.takesOrigins === true
     const { snapshots, display, prediction } = this.client
+    display.playback.expectsThinning = this.#seat !== 0 && welcome.takesSwitch !== true
     for (const user of [snapshots.decoder, ...display.screen.worlds, ...prediction.worlds])
       user.physicsRevision = welcome.physicsRevision ?? 1
     for (const world of prediction.worlds) world.mixesKeys = welcome.mixesKeys

@@ -119,7 +119,7 @@ export class Session {
   #aside: Attempt | undefined
   #secret: string
   #graceMs: number
-  /** True if the server takes inputs on a second link before its welcome there. */
+  /** True if the server knows `switches` and `probes`. It then takes inputs on a second link before its welcome there. */
   #takesSwitch: boolean
   /** True until a snapshot has arrived whole. On a slow path, the pieces of a level or of a large snapshot come seconds apart. */
   #isDownloading = true
@@ -228,6 +228,14 @@ export class Session {
 
   get #canDial(): boolean {
     return !this.#options.isOnlyLink && (this.#watches || this.#secret !== '')
+  }
+
+  /**
+   * True if the client may say hello to the room's server while its link may still work. Without `takesSwitch`, a server
+   * reports that to the rules as a disconnect. The rules do not learn of spectators.
+   */
+  get #mayDialAside(): boolean {
+    return this.#takesSwitch || this.#watches
   }
 
   /** True if the server reads what the client sends now. */
@@ -372,7 +380,8 @@ export class Session {
 
   #redial(waitMs?: number): void {
     const graceMs = this.#watches ? SPECTATOR_MS : this.#graceMs + SLACK_MS
-    this.#redials.start(this.#attempts, this.#host.now() + (waitMs ?? 0) + graceMs, waitMs)
+    const patienceMs = this.#isTrying && !this.#mayDialAside ? this.#patienceMs : 0
+    this.#redials.start(this.#attempts, this.#host.now() + (waitMs ?? 0) + graceMs, waitMs, patienceMs)
   }
 
   #waits(attempt: number, waitMs: number): void {
@@ -437,7 +446,7 @@ export class Session {
 
   /** With `link: 'auto'`, plans the next try of WebRTC, unless the client has datagrams already. */
   tryWebRtc(): void {
-    if (this.link.ordered && this.#canDial && this.isLinked) this.#webRtc?.start()
+    if (this.link.ordered && this.#canDial && this.#mayDialAside && this.isLinked) this.#webRtc?.start()
   }
 
   /**
@@ -448,7 +457,7 @@ export class Session {
     const isBusy = this.#reconnecting || this.#isDownloading || this.#aside !== undefined
     // On a new link, the second snapshot can take a round trip.
     const isSettled = nowMs > Math.max(this.#connectedMs + SUSPECT_MS, this.#stalledMs + AFTER_STALL_MS)
-    return !this.link.ordered && this.#takesSwitch && isSettled && !isBusy
+    return !this.link.ordered && this.#webRtc !== undefined && this.#takesSwitch && isSettled && !isBusy
   }
 
   /**
@@ -457,9 +466,9 @@ export class Session {
    */
   watch(nowMs: number, rests = false, isOverdue = false): number {
     if (this.#handshake === undefined || !this.#canRetry) return nowMs + LOOK_MS
-    // An idle room without standbys sends a heartbeat only every two seconds. A spectator has no seat, so the server
-    // could not tell it that its old link works.
-    const isSteady = this.where.isProtected || !(rests || this.#watches || this.#isDownloading)
+    // An idle room without standbys sends a heartbeat only every two seconds. Only a server with `takesSwitch` can
+    // tell a client that its old link works, and only if the client has a seat.
+    const isSteady = this.where.isProtected || (this.#takesSwitch && !(rests || this.#watches || this.#isDownloading))
     if (!this.#reconnecting)
       this.#silence.limitTo(isSteady ? Math.min(this.#silenceMs, SUSPECT_MS) : this.#silenceMs, nowMs)
     const verdict = this.#silence.look(nowMs, rests)

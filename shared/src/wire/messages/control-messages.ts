@@ -219,7 +219,7 @@ export interface WelcomeMessage {
   readonly mixesKeys?: boolean
   /** True if inputs may say where the screen drew the player. */
   readonly takesOrigins?: boolean
-  /** The answer to `maySwitch`: the server understands a hello with `switches`. */
+  /** The answer to `maySwitch`: the server understands a hello with `switches` or `probes`. */
   readonly takesSwitch?: boolean
 }
 
