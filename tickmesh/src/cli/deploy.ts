@@ -1,6 +1,8 @@
 /** `tickmesh deploy`: writes the files for a host or a portal, and prints the remaining steps. It contacts no host. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { DEFAULT_DATABASE } from '@tickmesh/server/database'
+import { dataChanges, readImage } from '../deploy/deployed.ts'
 import { DOCKERIGNORE } from '../deploy/dockerfile.ts'
 import { compose, fly, railway, render } from '../deploy/hosts.ts'
 import { zipPage } from '../deploy/page-zip.ts'
@@ -33,13 +35,14 @@ export async function run(args: readonly string[]): Promise<number> {
   if (host === undefined && target !== 'zip') throw new ProjectError(`Missing or unknown target. ${TARGETS}`)
   if (host === undefined && (values.origins !== undefined || values.postgres))
     throw new ProjectError('--origins and --postgres are settings of the server. Give them to the target that runs it.')
-  const project = await readProject()
+  const existing = host && textOf(host.file)
+  const before = [textOf('Dockerfile') ?? '', existing ?? ''] as const
+  const project = await readProject(readImage(...before))
   if (host === undefined) {
     const { file, steps } = await zipPage(project, values)
     report([file], steps)
     return 0
   }
-  const existing = existsSync(host.file) ? readFileSync(host.file, 'utf8') : undefined
   const { files, steps, table } = host.write(planOf(project, values, existing))
   const all = { '.dockerignore': DOCKERIGNORE, ...files }
   writeFiles(all, values.force === true)
@@ -50,17 +53,27 @@ export async function run(args: readonly string[]): Promise<number> {
   report(Object.keys(all), steps)
   const rows = table.map(([subject, text]) => `  ${subject.padEnd(11)}${text.replaceAll('\n', `\n${' '.repeat(13)}`)}`)
   console.log(`What this deployment gets:\n\n${rows.join('\n')}\n`)
+  const usual = { TICKMESH_DATABASE: project.ownDatabase ?? DEFAULT_DATABASE }
+  const changes = dataChanges(before, [files.Dockerfile ?? '', files[host.file] ?? ''], usual)
+  if (existing !== undefined && changes.length > 0)
+    console.warn(
+      `A server that runs from the earlier files may not find its data or players with the new ones:\n\n  ${changes.join('\n  ')}\n\nNo data is moved. If you did not intend that, set the earlier values in the script "start", and run this command again.\n`,
+    )
   return 0
+}
+
+/** Git on Windows changes line ends. */
+function textOf(file: string): string | undefined {
+  return existsSync(file) ? readFileSync(file, 'utf8').replaceAll('\r', '') : undefined
 }
 
 /** Writes all files or none. */
 function writeFiles(files: Readonly<Record<string, string>>, mayReplace: boolean): void {
-  // Git on Windows changes line ends.
-  const differs = (name: string) => existsSync(name) && readFileSync(name, 'utf8').replaceAll('\r', '') !== files[name]
+  const differs = (name: string) => (textOf(name) ?? files[name]) !== files[name]
   const others = Object.keys(files).filter(differs)
   if (others.length > 0 && !mayReplace)
     throw new ProjectError(
-      `Nothing was written, because these files exist with other content: ${others.join(', ')}. To replace them, add --force. Repeat your earlier flags then, such as --postgres.`,
+      `Nothing was written, because these files exist with other content: ${others.join(', ')}. To replace them, add --force. Repeat --origins then, if you gave it before.`,
     )
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(name), { recursive: true })

@@ -3,6 +3,7 @@
 import { posix } from 'node:path'
 import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { SETTINGS, variableFor } from '@tickmesh/server/internal'
+import type { Image } from './deployed.ts'
 
 type Texts = Readonly<Record<string, string>>
 
@@ -24,6 +25,8 @@ export interface AuthorSettings {
   readonly asked: readonly string[]
   /** The reason for each variable that the server must not get. */
   readonly leftOut: Texts
+  /** The variables that keep their deployed values, although the author's settings have others. */
+  readonly kept: readonly string[]
   /** What must override a copy of the author's `.env`. Never the database: the server's own `.env` may name the real one. */
   readonly overEnvFiles: Texts
   /** The values from which the plan reads the server's options. They include secrets, so no file gets them. */
@@ -49,7 +52,23 @@ export const isLostFile = (database: string): boolean =>
 const settingOf = (name: string) =>
   [...SETTINGS.values()].find(({ flag, file = flag }) => [flag, file].map(variableFor).includes(name))
 
-export function sortSettings(given: GivenSettings): AuthorSettings {
+/** `image` is what an earlier run has written. */
+export function sortSettings(given: GivenSettings, image?: Image): AuthorSettings {
+  const wanted = sort(given, [])
+  if (image === undefined) return wanted
+  const deployed = image.variables
+  const isAsked = (name: string) => name in given.ofScript && !(name in wanted.carried || name in wanted.leftOut)
+  const kept = Object.keys({ ...given.ofFiles, ...given.ofScript, ...deployed })
+    .filter((name) => image.keeps(name) && (wanted.carried[name] !== deployed[name] || isAsked(name)))
+    .sort()
+  const ofScript = Object.fromEntries([
+    ...Object.entries(given.ofScript).filter(([name]) => !kept.includes(name)),
+    ...Object.entries(deployed).filter(([name]) => kept.includes(name)),
+  ])
+  return sort({ ...given, ofScript }, kept)
+}
+
+function sort(given: GivenSettings, kept: readonly string[]): AuthorSettings {
   const { ofFiles, ofScript } = given
   const carried: Record<string, string> = {}
   const leftOut: Record<string, string> = {}
@@ -69,7 +88,7 @@ export function sortSettings(given: GivenSettings): AuthorSettings {
     }
     if (!isOfScript || (isKnown && setting && setting.needs === undefined)) effective[name] = value
     if (OF_THE_HOST.test(name)) continue
-    if (isKnown && mayCarry(name, value, given)) carried[name] = value
+    if (isKnown && (isOfScript || !kept.includes(name)) && mayCarry(name, value, given)) carried[name] = value
     else asked.add(plainName)
   }
   // Leaving the variable out must not uncover a file that the server cannot write.
@@ -80,7 +99,7 @@ export function sortSettings(given: GivenSettings): AuthorSettings {
   )
   // An empty variable counts as none. The author may turn the checks on in `.env` later.
   const over = [...CHECKS, ...beaten].filter((name) => name !== DATABASE).map((name) => [name, carried[name] ?? ''])
-  return { carried, asked: [...asked], leftOut, overEnvFiles: Object.fromEntries(over), effective }
+  return { carried, asked: [...asked], leftOut, kept, overEnvFiles: Object.fromEntries(over), effective }
 }
 
 function isForProduction(name: string, { ofScript, forProduction }: GivenSettings): boolean {

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { LOCK_FILES } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
+import { KEPT_NOTE } from './deployed.ts'
 import type { PackageFile, Project } from './project.ts'
 
 export const DOCKERIGNORE = `.git
@@ -26,6 +27,7 @@ export function dockerfile({ folder, packageFile, publicValues, settings }: Proj
   // The page that the server serves joins that server.
   const values = Object.entries(publicValues).filter(([name]) => name !== 'VITE_SERVER_URL')
   const carried = Object.entries(settings.carried).map(envLine).join('')
+  const kept = settings.kept.length > 0 ? `${KEPT_NOTE}${settings.kept.join(', ')}\n` : ''
   return `FROM node:24-trixie AS build
 WORKDIR /game
 ENV CI=true${program.includes('yarn') ? ' YARN_NODE_LINKER=node-modules' : ''}
@@ -43,7 +45,7 @@ COPY --from=build /game/dist dist
 RUN install -d -o node -g node /data data
 # Little memory for new objects. On a large machine with many players, set 16.
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4 MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072
-${carried && `# Your settings, from the .env files and the script "start". Variables on the host override them.\n${carried}`}${entrypoint(hasVolumeOfRoot, settings.carried.TICKMESH_DATABASE)}
+${kept}${carried && `# Your settings, from the .env files and the script "start". Variables on the host override them.\n${carried}`}${entrypoint(hasVolumeOfRoot, settings.carried.TICKMESH_DATABASE)}
 `
 }
 

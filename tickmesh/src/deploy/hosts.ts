@@ -180,7 +180,7 @@ services = [${lines(ports, (port) => `  { protocol = "udp", internal_port = ${po
 ]
 `
   const toml = `app = "${name}"
-primary_region = "iad"
+primary_region = "${plan.region ?? 'iad'}"
 kill_signal = "SIGTERM"
 kill_timeout = ${seconds}
 ${only(hasWebRtc, services)}
@@ -255,6 +255,7 @@ export function railway(given: Plan): HostFiles {
     'TICKMESH_DATABASE',
     'TICKMESH_SHARDS',
     CONSOLE_TOKENS,
+    ...plan.preserved.filter((key) => !postgres || key !== 'DATABASE_URL'),
   ])
   for (const [key] of variables) mayBeSet.delete(key)
   const values = [
@@ -301,7 +302,7 @@ export default railway.defineRailway(() => {
 
 export function render(given: Plan): HostFiles {
   const plan = withoutVolume(given)
-  const { name, domain, postgres } = plan
+  const { name, domain, postgres, region = 'oregon' } = plan
   const handsOver = postgres && plan.keepsMatches
   // Render refuses `maxShutdownDelaySeconds` for a service with a disk, and waits 30 s.
   const own = {
@@ -321,14 +322,14 @@ export function render(given: Plan): HostFiles {
   - type: web
     name: "${name}"
     runtime: docker
-    region: oregon
+    region: ${region}
     # The free plan sleeps, and keeps no files.
     plan: 0.5c-512mb
     numInstances: 1
     healthCheckPath: /healthz${only(domain, `\n    domains: ["${domain}"]`)}
     ${postgres ? `maxShutdownDelaySeconds: ${seconds}` : 'disk: { name: saves, mountPath: /game/data, sizeGB: 1 }'}
     envVars:${lines(values, (value) => `      - { ${value} }`)}
-${only(postgres, `databases:\n  - { name: "${name}-saves", region: oregon, plan: 0.1c-256mb, ipAllowList: [] }\n`)}`
+${only(postgres, `databases:\n  - { name: "${name}-saves", region: ${region}, plan: 0.1c-256mb, ipAllowList: [] }\n`)}`
   return {
     files: { Dockerfile: dockerfile(plan.project, !postgres), 'render.yaml': yaml },
     steps: [

@@ -5,6 +5,7 @@ import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
 import { isLostFile } from './author-settings.ts'
+import { POSTGRES, readHostFile } from './deployed.ts'
 import type { Project } from './project.ts'
 
 export interface Flags {
@@ -19,6 +20,8 @@ export interface Plan {
   readonly project: Project
   readonly name: string
   readonly domain: string | undefined
+  /** The host's region, if an existing file names one. */
+  readonly region: string | undefined
   /** If false, the game saves on a volume. */
   readonly postgres: boolean
   readonly database: string
@@ -33,29 +36,39 @@ export interface Plan {
   readonly variables: Readonly<Record<string, string>>
   /** The variables whose values the author must give to the host. */
   readonly secrets: readonly string[]
+  /** The variables that an existing file leaves to the host's dashboard. */
+  readonly preserved: readonly string[]
 }
 
 const USUAL_DRAIN_MS = 30_000
+const NAME = /^[a-z](?:[a-z\d-]{0,28}[a-z\d])?$/
 
-/** `existing` is the host's file from an earlier run. A deployed game gets none of the defaults that this file lacks. */
+/**
+ * `existing` is the host's file from an earlier run. A deployed game gets none of the defaults that this file lacks, and
+ * keeps the flags that decide where its data is.
+ */
 export function planOf(project: Project, flags: Flags, existing?: string): Plan {
   const isDefault = (text: string) => existing?.includes(text) ?? true
-  const { postgres = false } = flags
+  const earlier = readHostFile(existing ?? '')
+  const postgres = flags.postgres === true || earlier.postgres
   const { options, packageFile } = project
   if (postgres && packageFile.dependencies?.pg === undefined)
     throw new ProjectError(`--postgres needs the package "pg" in the dependencies of the game: ${addCommand('pg')}`)
-  const database = postgres ? 'env://DATABASE_URL' : (options.database ?? DEFAULT_DATABASE)
+  const database = postgres ? POSTGRES : (options.database ?? DEFAULT_DATABASE)
   if (isLostFile(database))
     throw new ProjectError(
       'The game names a database file outside of the folder "data", so each release would lose it. Name a file such as data/game.db, or add --postgres.',
     )
   const keepsMatches =
     (options.keepMatches ?? isDefault('TICKMESH_KEEP_MATCHES')) && options.cluster === undefined && !options.agones
-  const name = readName(flags.name, project)
-  const domain = flags.domain === undefined ? undefined : readDomain(flags.domain)
+  const name = readName(flags.name ?? earlier.name?.match(NAME)?.[0], project)
+  const site = flags.domain ?? earlier.domain
+  const domain = site === undefined ? undefined : readDomain(site)
+  const isRenamed = flags.domain !== undefined || (flags.name ?? earlier.name) !== earlier.name
+  const deployment = (isRenamed ? undefined : earlier.deployment) ?? domain ?? name
   const variables = {
     ...(keepsMatches && { TICKMESH_KEEP_MATCHES: 'true' }),
-    ...(keepsMatches && options.deployment === undefined && { TICKMESH_DEPLOYMENT: domain ?? name }),
+    ...(keepsMatches && options.deployment === undefined && { TICKMESH_DEPLOYMENT: deployment }),
     ...(postgres && { TICKMESH_DATABASE: database }),
     ...(flags.origins !== undefined && { TICKMESH_ORIGINS: readOrigins(flags.origins, options.origins) }),
   }
@@ -64,6 +77,7 @@ export function planOf(project: Project, flags: Flags, existing?: string): Plan 
     project,
     name,
     domain,
+    region: earlier.region,
     postgres,
     database,
     hasWebRtc:
@@ -75,6 +89,7 @@ export function planOf(project: Project, flags: Flags, existing?: string): Plan 
     drainMs: options.ops?.drainMs ?? USUAL_DRAIN_MS,
     variables,
     secrets: [...names].filter((key) => !(key in variables)),
+    preserved: earlier.preserved,
   }
 }
 
@@ -94,7 +109,7 @@ export function withoutVolume(plan: Plan): Plan {
 export function readName(given: string | undefined, { packageFile }: Project): string {
   const words = `${packageFile.name ?? ''}`.toLowerCase().match(/[a-z][a-z\d]*|(?<=[a-z].*)\d+/g) ?? ['game']
   const name = given ?? words.join('-').slice(0, 30).replace(/-$/, '')
-  if (/^[a-z](?:[a-z\d-]{0,28}[a-z\d])?$/.test(name)) return name
+  if (NAME.test(name)) return name
   throw new ProjectError(`--name is "${name}". Use up to 30 of a to z, 0 to 9 and "-", as in "my-game".`)
 }
 

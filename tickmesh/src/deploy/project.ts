@@ -9,6 +9,7 @@ import { whyOneProcess } from '../shards/shard-count.ts'
 import { envFilesOf } from '../vite/env-and-settings.ts'
 import { loadGame } from '../vite/load-game.ts'
 import { type AuthorSettings, sortSettings } from './author-settings.ts'
+import type { Image } from './deployed.ts'
 import { startVariables } from './start-script.ts'
 
 type Texts = Readonly<Record<string, string>>
@@ -33,10 +34,13 @@ export interface Project {
   readonly publicValues: Texts
   /** All their other variables, and those of the script `start`. */
   readonly settings: AuthorSettings
+  /** The option `database` of the game's code. */
+  readonly ownDatabase?: string | undefined
   readonly whyOneProcess?: string | undefined
 }
 
-export async function readProject(): Promise<Project> {
+/** `image` is what an earlier run has written. */
+export async function readProject(image?: Image): Promise<Project> {
   const folder = process.cwd()
   findGameFile(folder)
   if (!existsSync('package.json')) throw new ProjectError('The game has no package.json. Create one: npm init')
@@ -51,14 +55,26 @@ export async function readProject(): Promise<Project> {
   const valuesOf = (some: string[]) => Object.fromEntries(some.map((name) => [name, process.env[name] ?? '']))
   // Some editors of Windows begin a file with a byte order mark.
   const packageFile: PackageFile = JSON.parse(readFileSync('package.json', 'utf8').trimStart())
-  const settings = sortSettings({
-    ofFiles: valuesOf(names.filter((name) => !isPublic(name))),
-    forProduction: namesInEnvFiles(envFiles.filter((file) => /\.production(?:\.local)?$/.test(file))),
-    ofScript: startVariables(packageFile.scripts?.start) ?? {},
-    ownDatabase: game.options.database,
-  })
+  const settings = sortSettings(
+    {
+      ofFiles: valuesOf(names.filter((name) => !isPublic(name))),
+      forProduction: namesInEnvFiles(envFiles.filter((file) => /\.production(?:\.local)?$/.test(file))),
+      ofScript: startVariables(packageFile.scripts?.start) ?? {},
+      ownDatabase: game.options.database,
+    },
+    image,
+  )
   const options = readSettings([], settings.effective, game.options)
   const publicValues = valuesOf(names.filter(isPublic))
   loadEnvFiles([])
-  return { folder, packageFile, options, envFiles, publicValues, settings, whyOneProcess: whyOneProcess(game, options) }
+  return {
+    folder,
+    packageFile,
+    options,
+    envFiles,
+    publicValues,
+    settings,
+    ownDatabase: game.options.database,
+    whyOneProcess: whyOneProcess(game, options),
+  }
 }

@@ -4,6 +4,9 @@ import type { Plan } from './plan.ts'
 
 export const CONSOLE_TOKENS = 'TICKMESH_CONSOLE_CHANGE_TOKENS'
 
+const WHY_KEPT = `These stay as deployed, because your settings would change where the server finds its data or players.
+To use your settings, delete the line "# Kept as deployed" in the Dockerfile, and run this command again.`
+
 export interface HostFacts {
   /** The game's host name, if it is known before the first release. */
   readonly site: string | undefined
@@ -23,7 +26,7 @@ export interface HostFacts {
 export type Row = readonly [subject: string, text: string]
 
 export function summary(plan: Plan, host: HostFacts): readonly Row[] {
-  const { carried, leftOut } = plan.project.settings
+  const { carried, leftOut, kept } = plan.project.settings
   const rows: Row[] = [
     ['Saves', saves(plan)],
     ['A release', release(plan, host)],
@@ -31,6 +34,7 @@ export function summary(plan: Plan, host: HostFacts): readonly Row[] {
     ['Transport', transport(plan, host)],
     ['CPU', `${host.cpu ?? ''}\n${processes(plan, host)}`.trim()],
     ['Settings', Object.keys(carried).join(', ')],
+    ['Kept', kept.length > 0 ? `${kept.join(', ')}\n${WHY_KEPT}` : ''],
     ...Object.entries(leftOut).map(([name, why]): Row => ['Left out', `${name}, because ${why}.`]),
     [
       'Console',

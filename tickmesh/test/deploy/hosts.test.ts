@@ -5,11 +5,12 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { readSettings } from '@tickmesh/server/authors'
 import { parse as parseToml } from 'smol-toml'
-import { afterAll, expect, it } from 'vitest'
+import { afterAll, describe, expect, it } from 'vitest'
 import { parse as parseYaml } from 'yaml'
 import { parseDockerfile } from '../../../scripts/carried-out-dockerfile.ts'
 import { AddressSet, originalAddress, withTrustedHeader } from '../../../server/src/connections/address.ts'
 import { sortSettings } from '../../src/deploy/author-settings.ts'
+import { dataChanges, readImage } from '../../src/deploy/deployed.ts'
 import { dockerfile } from '../../src/deploy/dockerfile.ts'
 import { compose, fly, railway, render } from '../../src/deploy/hosts.ts'
 import { beyondItchLimits } from '../../src/deploy/page-zip.ts'
@@ -299,4 +300,108 @@ it.each([
   expect(over(earlier)).toBe(earlier)
   expect(over(earlier, '--keep-matches')).toContain('TICKMESH_KEEP_MATCHES')
   expect(over(over())).toBe(over())
+})
+
+describe.each([
+  ['compose.yaml', compose],
+  ['fly.toml', fly],
+  ['.railway/railway.ts', railway],
+  ['render.yaml', render],
+])('writing %s again', (file, host) => {
+  type Files = readonly [dockerfile: string, hostFile: string]
+  const site = host === compose ? SITE : {}
+  /** Runs `tickmesh deploy --force` with these flags in the script `start`, and these values in `.env.production`. */
+  function again(before: Files | undefined, script: string, flags: Flags = {}, ofFiles: Record<string, string> = {}) {
+    const given = {
+      ofFiles,
+      forProduction: Object.keys(ofFiles),
+      ofScript: startVariables(`tickmesh start ${script}`) ?? {},
+    }
+    const settings = sortSettings(given, before && readImage(...before))
+    const options = readSettings([], settings.effective)
+    const written = host(planOf(project({ settings, options }), { ...site, ...flags }, before?.[1]))
+    const files: Files = [written.files.Dockerfile ?? '', written.files[file] ?? '']
+    const changes = dataChanges(before ?? files, files, { TICKMESH_DATABASE: 'data/tickmesh.db' })
+    return { files, changes, steps: written.steps.join(), table: new Map(written.table) }
+  }
+  const old = (flags = '', lines = ''): Files => [
+    `${lines}ENTRYPOINT ["node","node_modules/tickmesh/bin/tickmesh.js","start"${flags}]\n`,
+    'TICKMESH_DRAIN_MS',
+  ]
+  const STORED =
+    '--database data/test.db --matches-dir data/test --record data/test --region test --deployment test --logins-issuer https://test.example --logins-audience test --tickets-audience test --tickets-keys-file test'
+
+  it('gives a server of 22f92827 no setting that would cut it off from its data, until the author asks', () => {
+    const script = `${STORED} --max-rooms 7`
+    const { files, changes, steps, table } = again(old(), script)
+    expect(files.join()).not.toMatch(/\btest\b(?!:)/)
+    expect(files[0]).toContain('TICKMESH_MAX_ROOMS="7"')
+    expect([changes, table.get('Saves')]).toEqual([[], expect.stringContaining('data/tickmesh.db')])
+    expect(table.get('Kept')?.match(/TICKMESH_/g)).toHaveLength(9)
+    expect(steps).not.toContain('TICKMESH_TICKETS')
+    expect(again(files, script).files).toEqual(files)
+    const asked = again([files[0].replace(/^# Kept.*\n/m, ''), files[1]], script)
+    expect(asked.changes).toContain('TICKMESH_DATABASE changes from data/tickmesh.db to data/test.db')
+  })
+
+  it('leaves the database of 22f92827 alone, wherever the author names another', { tags: ['long'] }, () => {
+    for (const script of [
+      '--database $URL',
+      '--database postgres://db/a',
+      '--database-url-file a',
+      '--database memory',
+    ]) {
+      const { files, steps } = again(old(), script)
+      expect(files[0]).not.toContain('ENV TICKMESH_DATABASE')
+      expect(steps).not.toMatch(/TICKMESH_DATABASE|URL/)
+    }
+    const { files, steps } = again(old(), '', {}, { TICKMESH_DATABASE: 'data/test.db', TICKMESH_RECORD: 'data/test' })
+    expect(files.join()).not.toMatch(/data\/test|TICKMESH_RECORD: ""/)
+    expect(steps).toContain('TICKMESH_DATABASE')
+  })
+
+  it('keeps a database that the author has written into the files', { tags: ['long'] }, () => {
+    const [image, hostFile] = again(undefined, '').files
+    const entry = {
+      'compose.yaml': 'TICKMESH_DATABASE: data/mine.db',
+      'fly.toml': "  TICKMESH_DATABASE = 'data/mine.db'",
+      'render.yaml': '- key: TICKMESH_DATABASE\n  value: data/mine.db',
+    }[file]
+    const edited: Files[] = [
+      old(', "--database", "data/mine.db"'),
+      old('', 'ENV TICKMESH_DATABASE=data/mine.db\n'),
+      [image, `${hostFile}\n${entry ?? 'TICKMESH_DATABASE: "data/mine.db",'}`],
+      [`${image}CMD ["--database", "data/mine.db"]\n`, hostFile],
+    ]
+    for (const before of edited)
+      for (const script of ['', '--database data/test.db']) {
+        const { files, changes } = again(before, script)
+        expect([files[0], changes]).toEqual([expect.stringContaining('ENV TICKMESH_DATABASE="data/mine.db"'), []])
+        expect(again(files, script).files).toEqual(files)
+      }
+  })
+
+  it('applies a changed setting, and names what the server leaves', { tags: ['long'] }, () => {
+    const { files } = again(undefined, '--database data/a.db --region eu')
+    expect(again(files, '--database data/a.db --region eu')).toMatchObject({ files, changes: [] })
+    expect(again(files, '--database data/b.db').changes).toEqual([
+      'TICKMESH_DATABASE changes from data/a.db to data/b.db',
+      'TICKMESH_REGION changes from eu to nothing',
+    ])
+    expect(again(files, '--region eu', { postgres: true }).changes.join()).toContain('data/a.db to env://DATABASE_URL')
+    if (host !== compose)
+      expect(again(files, '', { name: 'ships' }).changes).toContain('the app changes from boats to ships')
+    const secrets = old('', 'ENV TICKMESH_DATABASE=postgres://a:hush@db/a TICKMESH_LOGINS_SECRET=hush\n')
+    const { changes } = again(secrets, '')
+    expect([changes.length, changes.join().includes('hush')]).toEqual([2, false])
+  })
+
+  it('keeps the flags of the first run, the region and what only Railway knows', { tags: ['long'] }, () => {
+    const first = again(undefined, '', { postgres: true, name: 'ships', ...SITE }).files
+    const edited = first[1]
+      .replaceAll(/\b(?:iad|oregon)\b/g, 'fra')
+      .replace('      DATABASE_URL:', '      "MY_KEY": railway.preserve(),\n$&')
+    const { files, changes } = again([first[0], edited], '', host === compose ? { name: 'ships' } : {})
+    expect([files[1], changes]).toEqual([edited, []])
+  })
 })

@@ -99,8 +99,11 @@ async function newDatabase(): Promise<string> {
 }
 
 async function startHost(target: string, own: Readonly<Record<string, string>>) {
+  const hostFile = FILES[target.split(' ')[0] ?? ''] ?? ''
+  // The file of an earlier test would keep its --postgres.
+  await rm(join(game, hostFile), { force: true })
   await deploy(target)
-  const file = (await read(FILES[target.split(' ')[0] ?? ''] ?? '')).replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1')
+  const file = (await read(hostFile)).replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1')
   const written = [...file.matchAll(/(TICKMESH_\w+)(?:, value:|:| =) "([^"]*)"/g)].map(([, name, value]) => [
     name,
     value,
