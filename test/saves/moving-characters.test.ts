@@ -96,6 +96,13 @@ it('after a move, a text or flag that a copy by hand has cut is still put back',
   expect([hasMoved(), saved()]).toEqual([true, RICH])
 })
 
+it.each(Object.entries(NARROWED))('so is what a field with %s has cut', { tags: ['long'] }, async (_, changed) => {
+  const game = knights(changed)
+  const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
+  yard.move()
+  expect([hasMoved(), saved()]).toEqual([true, RICH])
+})
+
 const inHp: KnightRules = {
   ...byHand(),
   onJoin: (room, { seat }) => room.spawn('knight', { owner: seat, gold: 10, hp: 50 }),

@@ -6,7 +6,7 @@ import { rounds, searchRounds } from '../../scripts/rounds.ts'
 import { CHANGES, play, step } from './releases/steps.ts'
 import { STYLES } from './releases/version.ts'
 
-const OF_PLAYERS = ['player: loaded', 'player: refused', 'match: moved on', 'match: ended']
+const OF_PLAYERS = ['player: loaded', 'player: unfit', 'match: moved on', 'match: ended']
 /** A search must meet each of these, so that it cannot pass by refusing everything. */
 const OUTCOMES = ['release', 'rollback', 'world: whole', 'world: a part waits', ...OF_PLAYERS]
 const ALL_OUTCOMES = [

@@ -111,12 +111,15 @@ export class Story {
     this.#isCyOnTheWay = false
     const page = await site.join(account, room)
     const save = loaded(site.version.design, this.#saves.get(account))
-    this.#count(`player: ${save === undefined ? 'refused' : 'loaded'}, ${this.#style}`)
-    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(save ? undefined : 'JOIN_REFUSED')
+    this.#count(`player: ${save === undefined ? 'unfit' : 'loaded'}, ${this.#style}`)
+    // Rules that copy by hand let the player in. The fields are cut then, but the save must stay whole.
+    const whole = save ?? loaded(site.version.design, this.#saves.get(account), this.#style !== 'declared')
+    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(whole ? undefined : 'JOIN_REFUSED')
     if (page.welcome?.resume) this.#resumeTokens.set(account, page.welcome.resume)
     if (save !== undefined) return void this.#saves.set(account, save)
+    if (whole !== undefined) this.#saves.set(account, whole)
     this.#fleet.rig.run(300)
-    this.#checkStored(account)
+    this.#leave(site, account)
   }
 
   /** A match that the release does not take ends on its own version, as at the end of a drain. */

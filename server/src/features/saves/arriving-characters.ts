@@ -17,7 +17,7 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
-import { partsOf, valueAt } from './cut-copies.ts'
+import { partsOf, valueAt } from './data-parts.ts'
 import { heldBy, misfitOf } from './field-values.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored, storedText } from './stored-character.ts'

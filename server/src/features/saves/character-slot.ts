@@ -5,7 +5,7 @@ import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Hold } from '../../store/store-api.ts'
 import type { Owner } from './belongings.ts'
 import { type CharacterData, type Definition, packCharacter, Refusal, type Values } from './character-data.ts'
-import type { Copier, Cut } from './cut-copies.ts'
+import { type Copier, Cuts } from './cut-copies.ts'
 import type { Run } from './run.ts'
 
 export interface SlotParts {
@@ -22,10 +22,9 @@ const explained = new WeakSet<Definition>()
 
 export class CharacterSlot implements Owner, Copier {
   readonly player: ServerPlayer
-  readonly cuts = new Map<string, Cut>()
+  readonly cuts = new Cuts()
   data: CharacterData
   isLeft = false
-  wasRead = false
   /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */
   loaded: (Hold & { readonly isChanged: boolean }) | undefined
   /** Undefined for a bot, whose character is not saved. */
@@ -90,13 +89,9 @@ export class CharacterSlot implements Owner, Copier {
     return undefined
   }
 
-  get isReadInJoin(): boolean {
-    return this.wasRead && !this.player.hasSat
-  }
-
   suspect(cause: string): void {
     if (this.#key === undefined) return
-    this.#parts.warn('character-may-be-cut', `the row "${this.#key}" can lose data if ${cause}.`)
+    this.#parts.warn('character-may-be-cut', `the row "${this.#key}" has lost data if ${cause}.`)
   }
 
   refuse(cause: string): void {

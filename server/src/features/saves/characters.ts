@@ -23,7 +23,8 @@ import {
   type Values,
 } from './character-data.ts'
 import { CharacterSlot, refusedLine, type SlotParts } from './character-slot.ts'
-import { findMendable, mendCopy, watchCopies } from './cut-copies.ts'
+import { CopyBack } from './copy-back.ts'
+import { findCuts, watchCopies } from './cut-copies.ts'
 import type { RowLoads } from './row-loads.ts'
 import type { SavedField } from './saved-fields.ts'
 
@@ -32,6 +33,14 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly match: Match
   readonly fields: readonly SavedField[]
   readonly loads: RowLoads
+}
+
+/** One character within a call of `change`. */
+interface Edit {
+  readonly slot: CharacterSlot
+  readonly before: Values
+  readonly copy: Record<string, unknown>
+  readonly back: CopyBack | undefined
 }
 
 const REPLACED: CloseReason = {
@@ -64,7 +73,7 @@ export class Characters implements CharacterAccess, RoomFeature {
     this.definition = definition
     this.#parts = { ...parts, definition: definitionIn(parts.match.game, definition), warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new Belongings(match, fields, this.#parts.warn)
-    this.#watch = watchCopies(match.game, (seat) => this.#bySeat[seat])
+    this.#watch = watchCopies(match.game, (seat) => this.#copierOf(seat))
     match.sim.world.watchWrite = this.#watch
   }
 
@@ -183,7 +192,16 @@ export class Characters implements CharacterAccess, RoomFeature {
       }
     }
     for (const key of characters.keys()) if (!this.#holders.has(key)) this.#parts.run.release(key)
-    findMendable(this.#parts.match.sim.world, (seat) => this.#bySeat[seat])
+    for (const { seat } of players) {
+      const copier = this.#copierOf(seat)
+      if (copier !== undefined) findCuts(this.#parts.match.sim.world, seat, copier)
+    }
+  }
+
+  /** A bot has no save to protect. */
+  #copierOf(seat: number): CharacterSlot | undefined {
+    const slot = this.#bySeat[seat]
+    return slot?.player.who.isBot ? undefined : slot
   }
 
   /** Steps cannot read characters, so what they clamp is no copy. */
@@ -212,7 +230,10 @@ export class Characters implements CharacterAccess, RoomFeature {
     // Two copies of one character would let a player trade with itself, and keep both sides.
     if (new Set(slots).size < slots.length) wrong('change got the same player twice.', 'Check that the players differ.')
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
-    const edits = slots.map((slot) => ({ slot, before: slot.value, copy: JSON.parse(slot.data.json) }))
+    const edits = slots.map((slot): Edit => {
+      const copy = JSON.parse(slot.data.json)
+      return { slot, before: slot.value, copy, back: slot.cuts.all.size > 0 ? new CopyBack(slot, copy) : undefined }
+    })
     this.#isEditing = true
     try {
       const result = edit(...(edits.map(({ copy }) => copy) as never[]))
@@ -220,7 +241,7 @@ export class Characters implements CharacterAccess, RoomFeature {
         result.then(undefined, () => {})
         wrong('the function of change is async.', 'Wait first, and then call change.')
       }
-      const changed = edits.map(({ slot, before, copy }) => ({ slot, data: this.#packEdit(slot, before, copy) }))
+      const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one) }))
       for (const { slot, data } of changed) if (slot.set(data)) this.belongings?.write(slot.player.seat)
       return result
     } finally {
@@ -228,8 +249,16 @@ export class Characters implements CharacterAccess, RoomFeature {
     }
   }
 
-  #packEdit(slot: CharacterSlot, before: Values, copy: Record<string, unknown>): CharacterData {
-    const { fields } = this.#parts
+  #packEdit({ slot, before, copy, back }: Edit): CharacterData {
+    const { fields, match } = this.#parts
+    const losses = back?.mend(match.sim.world, slot.player.seat) ?? []
+    const certain = losses.find(({ isCertain }) => isCertain)
+    if (certain !== undefined) {
+      // Nothing that this player does could be saved any more.
+      slot.refuse(certain.cause)
+      throw new LimitError('OUT_OF_RANGE', `the character stays as it is, because ${certain.cause}.`)
+    }
+    for (const { cause } of losses) slot.suspect(cause)
     // The function may have changed the entity, too.
     const now = this.#refreshed(slot.player.forRules).value
     for (const { name, type } of fields) {
@@ -240,16 +269,13 @@ export class Characters implements CharacterAccess, RoomFeature {
           'Change only one: they are the same.',
         )
     }
-    const cut = mendCopy(slot, copy)
-    if (cut === undefined) return packChange(this.#parts.definition, fields, slot.data, copy)
-    throw new LimitError('OUT_OF_RANGE', `the character stays as it is, because ${cut.cause}.`)
+    return packChange(this.#parts.definition, fields, slot.data, copy)
   }
 
   #refreshed(player: object): CharacterSlot {
     const slot =
       this.#slots.get(player) ??
       wrong('change got something that is no player of this room.', 'Pass only players of one room.')
-    slot.wasRead = true
     if (!slot.isLeft) this.belongings?.refresh(slot.player.seat)
     return slot
   }

@@ -1,10 +1,10 @@
 /**
- * Protects characters that the rules copy into fields by hand. In production, a field clamps, cuts or replaces what it
- * cannot hold, and the rules would copy that back. So each such value is looked for in the character of the entity's owner.
- * Values can be equal by chance, so finding one is only a reason to warn. `isCopy` says when the player is refused.
+ * Notes which parts of a character may have been copied into a field that could not hold them. In production, a field
+ * clamps, cuts or replaces such a value. That does no harm until the rules copy it back: see `copy-back.ts`.
  */
 import { toPlain } from '@tickmesh/shared'
 import {
+  type AnyField,
   type CompiledGame,
   equalPlain,
   isRecord,
@@ -13,156 +13,161 @@ import {
   type WriteWatch,
 } from '@tickmesh/shared/internal'
 import type { Values } from './character-data.ts'
-import { listTypeOf, type Misfit, misfitOf, misfitOfItem } from './field-values.ts'
+import { type Part, partsOf, valueAt } from './data-parts.ts'
+import { isCutOf, listTypeOf, type Misfit, misfitOf, misfitOfItem } from './field-values.ts'
 
-interface Part {
+/** A field, or a part of a record field. */
+export interface Place {
+  /** Such as `knight.home.x`. */
+  readonly id: string
+  readonly type: string
+  /** Leads from the entity to the value. */
   readonly path: readonly string[]
-  readonly value: unknown
+  readonly field: AnyField
 }
 
-/** A part of a character that a field could not hold. */
-export interface Cut extends Part {
-  /**
-   * - `refuse`: the player must not play with the field's value.
-   * - `mend`: the end of a text, or a flag. It is put back if the field is copied back.
-   */
-  readonly action: 'refuse' | 'mend'
-  readonly isFlag: boolean
-  readonly cause: string
-  /** What the field has now. */
-  held(): unknown
+/** A part of a character, and the field that could not hold it. */
+export interface Cut {
+  readonly path: readonly string[]
+  readonly place: Place
+  /** True if the field lacks one of its enumeration values. No edit replaces such a value by chance. */
+  readonly hasUnknownName: boolean
+}
+
+export class Cuts {
+  /** By place and path. A cut stays when the character changes, because the field may still have the cut value. */
+  readonly all = new Map<string, Cut>()
+  /** By type: the entity that last got such a value. The rules can still read it after a despawn. */
+  readonly entities = new Map<string, View>()
+  /** By the name of a write: the last number or string that was looked for in `#data`, or `FULL`. */
+  readonly #searched = new Map<string, unknown>()
+  #data: Values | undefined
+
+  add(path: readonly string[], place: Place, misfit?: Misfit): void {
+    const key = [place.id, ...path].join(' ')
+    const isName = misfit?.kind === 'value' && typeof misfit.value === 'string'
+    if (path.length > 0)
+      this.all.set(key, { path, place, hasUnknownName: isName || this.all.get(key)?.hasUnknownName === true })
+  }
+
+  /** False if the last search for this write was the same. */
+  isNewSearch(data: Values, id: string, sought: unknown): boolean {
+    if (data !== this.#data) this.#searched.clear()
+    this.#data = data
+    if (this.#searched.get(id) === sought) return false
+    this.#searched.set(id, sought)
+    return true
+  }
 }
 
 export interface Copier {
   readonly value: Values
-  /** By path. */
-  readonly cuts: Map<string, Cut>
-  /** True while the player joins, once the rules have read the character. */
-  readonly isReadInJoin: boolean
-  suspect(cause: string): void
-  refuse(cause: string): void
+  readonly cuts: Cuts
 }
 
+interface Index {
+  readonly parts: readonly Part[]
+  readonly values: ReadonlySet<unknown>
+}
+
+const FULL = Symbol()
 /** All parts of a character, found once for each of its states. */
-const indexes = new WeakMap<Values, { parts: Part[]; values: Set<unknown>; longest: number }>()
+const indexes = new WeakMap<Values, Index>()
+
+/** By the name that a world gives to a write. A write to a part of a list's item leads to the list. */
+function placesOf(game: CompiledGame): Map<string, Place> {
+  const places = new Map<string, Place>()
+  for (const { name: type, fields, grid } of game.entities)
+    for (const { name, field } of grid === undefined ? fields : []) {
+      const whole = { id: `${type}.${name}`, type, path: [name], field }
+      places.set(whole.id, whole)
+      for (const part of listTypeOf(field)?.items.parts ?? []) {
+        const id = `${whole.id}.${part.name}`
+        places.set(id, field.kind === 'record' ? { id, type, path: [name, part.name], field: part.field } : whole)
+      }
+    }
+  return places
+}
+
+export function hasNameOf(place: Place, path: readonly string[]): boolean {
+  return path.findLast((key) => !/^\d+$/.test(key)) === place.path.at(-1)
+}
+
+function isList(field: AnyField): boolean {
+  return listTypeOf(field) !== undefined && field.kind !== 'record' && field.kind !== 'textField'
+}
 
 /** Returns the function that a world calls with each write of the rules that may lose something. */
 export function watchCopies(game: CompiledGame, copierOf: (seat: number) => Copier | undefined): WriteWatch {
-  const all = game.entities
-    .filter(({ grid }) => grid === undefined)
-    .flatMap((type) => type.fields.map((one) => ({ ...one, place: `${type.name}.${one.name}` })))
-  const parts = all.flatMap(({ place, field }) =>
-    (listTypeOf(field)?.items.parts ?? []).map((part) => ({ ...part, place: `${place}.${part.name}` })),
-  )
-  const places = new Map([...all, ...parts].map((one) => [one.place, one]))
-  return (row, place, value, how) => {
+  const places = placesOf(game)
+  const watch: WriteWatch = (row, id, value, how) => {
     const copier = copierOf((row as View).owner)
-    const written = places.get(place)
-    if (copier === undefined || written === undefined) return
-    const { name, field } = written
+    const place = places.get(id)
+    if (copier === undefined || place === undefined) return
+    const { parts, values } = indexOf(copier.value)
+    const { field } = place
     const list = listTypeOf(field)
+    const sought = how === 'full' ? FULL : value
+    if (typeof value !== 'object' && !values.has(value)) return
+    copier.cuts.entities.set(place.type, row as View)
     // Rules may clamp, or push into a full list, in each tick. That must not allocate.
-    if (how === 'full') return noteFull(copier, place, list?.max ?? 0)
-    if (typeof value !== 'object' && !indexOf(copier.value).values.has(value)) return
-    const misfit = how === 'item' && list ? misfitOfItem(list, name, value, true) : misfitOf(field, name, value, true)
-    if (misfit !== undefined) noteMisfit(copier, row, place, misfit, value)
+    if (typeof sought !== 'object' && !copier.cuts.isNewSearch(copier.value, id, sought)) return
+    if (how === 'full') {
+      for (const { path, value: saved } of parts)
+        if (Array.isArray(saved) && saved.length > (list?.max ?? 0) && hasNameOf(place, path))
+          copier.cuts.add(path, place)
+    } else if (list !== undefined && (how === 'item' || id !== place.id)) {
+      const item = how === 'item' ? value : { [id.slice(place.id.length + 1)]: value }
+      note(copier, place, misfitOfItem(list, '', item, true))
+    } else if (field.kind === 'record' && isRecord(value)) {
+      for (const key in value)
+        if (places.has(`${id}.${key}`)) watch(row, `${id}.${key}`, value[key])
+        else note(copier, place, misfitOf(field, '', { [key]: value[key] }, true))
+    } else note(copier, place, misfitOf(field, '', value, true))
   }
+  return watch
 }
 
-/** A room that continues a match has not seen the copies. It finds the cut texts and flags of the same name again. */
-export function findMendable(world: World, copierOf: (seat: number) => Copier | undefined): void {
-  for (const table of world.tables)
-    for (const { name, field } of table.type.fields)
-      for (const entity of field.kind === 'textField' || field.kind === 'flags' ? table : []) {
-        const copier = copierOf(entity.owner)
-        const misfit = copier && misfitOf(field, name, copier.value[name], true)
-        if (copier && misfit && misfit.kind !== 'value')
-          noteMisfit(copier, entity, `${entity.type}.${name}`, misfit, undefined)
-      }
-}
-
-function noteFull(copier: Copier, place: string, max: number): void {
-  const index = indexOf(copier.value)
-  if (index.longest <= max) return
-  // The warning is logged only once, so later pushes need not build it again.
-  index.longest = 0
-  for (const part of index.parts)
-    if (Array.isArray(part.value) && part.value.length > max)
-      copier.suspect(causeOf(part, place, `holds at most ${max} items`))
-}
-
-function noteMisfit(copier: Copier, view: object, place: string, misfit: Misfit, written: unknown): void {
-  const { name, kind, value, problem } = misfit
-  for (const part of indexOf(copier.value).parts) {
-    const hasName = part.path.at(-1) === name
+/** Adds each part of the character that has the value that did not fit. */
+function note(copier: Copier, place: Place, misfit: Misfit | undefined): void {
+  if (misfit === undefined) return
+  const { name, kind, value } = misfit
+  const isKey = kind === 'part' || kind === 'flag'
+  const { field } = place
+  for (const { path, value: saved } of indexOf(copier.value).parts) {
     // The rules may have mapped the items of an array.
-    const isArray = kind === 'length' && Array.isArray(value) && Array.isArray(part.value)
-    const isFound = equalPlain(part.value, value) || (isArray && hasName && Object(part.value).length === value.length)
-    const key = part.path.join('.')
-    if (!isFound || (!hasName && (kind === 'part' || kind === 'flag')) || copier.cuts.get(key)?.action === 'refuse')
-      continue
-    const held = () => toPlain(valueAt(view, place.split('.').slice(1)))
-    const cut = { ...part, cause: causeOf(part, place, problem), isFlag: kind === 'flag', held }
-    if (cut.isFlag || (kind === 'length' && typeof value === 'string')) copier.cuts.set(key, { ...cut, action: 'mend' })
-    else if (isCopy(copier, part, misfit, written)) {
-      copier.cuts.set(key, { ...cut, action: 'refuse' })
-      copier.refuse(cut.cause)
-    } else copier.suspect(cut.cause)
+    const isAsLong = kind === 'length' && Array.isArray(saved) && Array.isArray(value) && saved.length === value.length
+    if (!((isAsLong && hasNameOf(place, path)) || equalPlain(saved, value)) || (isKey && path.at(-1) !== name)) continue
+    if (!isList(field)) copier.cuts.add(isKey ? path.slice(0, -1) : path, place, misfit)
+    else {
+      const depth = path.findLastIndex((_, at) => Array.isArray(valueAt(copier.value, path.slice(0, at + 1))))
+      if (depth >= 0) copier.cuts.add(path.slice(0, depth + 1), place, misfit)
+    }
   }
 }
 
-/**
- * True if the rules have written the character's own array or object. Anything else must have the property's name as
- * well as its value, and must be no result of play: a name that this build lacks, or what `onJoin` has just read.
- */
-function isCopy(copier: Copier, { path }: Part, { name, value }: Misfit, written: unknown): boolean {
-  if (isRecord(written) || Array.isArray(written))
-    for (let depth = 0; depth <= path.length; depth++)
-      if (valueAt(copier.value, path.slice(0, depth)) === written) return true
-  return path.findLast((key) => !/^\d+$/.test(key)) === name && (typeof value === 'string' || copier.isReadInJoin)
-}
-
-function causeOf({ path }: Part, place: string, problem: string): string {
-  const remedy = 'Let the field hold that, convert it in a migration, or cut it in the rules'
-  return `the rules copy its ${path.join('.')} into ${place}, which ${problem}. ${remedy}`
-}
-
-/** Call this with the copy that `change` has edited. Mends it, and returns the cut that it would make final, if any. */
-export function mendCopy({ cuts, value: before }: Copier, copy: Values): Cut | undefined {
-  for (const [key, cut] of cuts) {
-    const { path, value, action, isFlag } = cut
-    const [parent, top, name] = [valueAt(copy, path.slice(0, -1)), path[0] ?? '', path.at(-1) ?? '']
-    if (action === 'refuse' && !equalPlain(before[top], copy[top])) return cut
-    if (!equalPlain(valueAt(before, path), value)) cuts.delete(key)
-    else if (action === 'refuse' || !equalPlain(isFlag ? parent : valueAt(copy, path), cut.held())) continue
-    else if (isRecord(parent) && (isFlag || isStartOf(value, parent[name]))) Reflect.set(parent, name, value)
+/** A room that continues a match has not seen the copies. It pairs a field with the parts of its name, and with arrays that it shows. */
+export function findCuts(world: World, seat: number, copier: Copier): void {
+  for (const place of new Set(placesOf(world.game).values())) {
+    const { type, path: inEntity, field } = place
+    const entity = world.byName[type]?.ownedBy(seat)
+    if (entity === undefined) continue
+    const held = toPlain(valueAt(entity, inEntity))
+    for (const { path, value } of indexOf(copier.value).parts) {
+      const isAlike =
+        path.at(-1) === inEntity.at(-1) || (isList(field) && Array.isArray(value) && isCutOf(value, held, field))
+      const misfit = isAlike ? misfitOf(field, '', value, true) : undefined
+      if (misfit !== undefined) copier.cuts.add(path, place, misfit)
+    }
   }
-  return undefined
 }
 
-function isStartOf(text: unknown, start: unknown): boolean {
-  return start !== '' && String(text).startsWith(String(start))
-}
-
-function indexOf(data: Values) {
+function indexOf(data: Values): Index {
   let index = indexes.get(data)
   if (index === undefined) {
     const parts = partsOf(data, [])
-    const longest = parts.reduce((most, { value }) => Math.max(most, Array.isArray(value) ? value.length : 0), 0)
-    index = { parts, values: new Set(parts.map(({ value }) => value)), longest }
+    index = { parts, values: new Set(parts.map(({ value }) => value)) }
     indexes.set(data, index)
   }
   return index
-}
-
-export function partsOf(data: unknown, above: readonly string[]): Part[] {
-  if (typeof data !== 'object' || data === null) return []
-  return Object.entries(data).flatMap(([key, value]) => [
-    { path: [...above, key], value },
-    ...partsOf(value, [...above, key]),
-  ])
-}
-
-export function valueAt(data: unknown, path: readonly string[]): unknown {
-  return path.reduce((node, key) => Object(node)[key], data)
 }

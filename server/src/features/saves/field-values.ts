@@ -1,5 +1,13 @@
 /** Says whether a field can hold a plain value, and what it then holds. */
-import { type AnyField, fromRaw, isRecord, type ListType, toRaw, wellFormed } from '@tickmesh/shared/internal'
+import {
+  type AnyField,
+  equalPlain,
+  fromRaw,
+  isRecord,
+  type ListType,
+  toRaw,
+  wellFormed,
+} from '@tickmesh/shared/internal'
 
 /** The innermost value that its field cannot hold. */
 export interface Misfit {
@@ -106,6 +114,13 @@ export function heldBy(field: AnyField, value: unknown): unknown {
     return items.isRecord ? Object.fromEntries(parts) : parts[0]?.[1]
   }
   return field.kind === 'record' ? heldItem(value) : Array.isArray(value) ? value.map(heldItem) : []
+}
+
+/** True if `value` is what the field has after it got `saved`. */
+export function isCutOf(saved: unknown, value: unknown, field: AnyField): boolean {
+  if (field.kind === 'textField') return value !== '' && String(saved).startsWith(String(value))
+  const held = heldBy(field, saved)
+  return equalPlain(value, Array.isArray(held) ? held.slice(0, listTypeOf(field)?.max) : held)
 }
 
 /** The most bytes that the field's value can take as JSON, with its name. */

@@ -608,11 +608,10 @@ export type Rules<S extends Shape = Shape> = {
    *
    * If your rules copy a character into fields or attributes by hand, the server guards only what it can see:
    *
-   * - If a field of the player's entity cannot hold a copy, the player is refused. A copy is the character's own array
-   *   or object, or a property of the field's name that is read in `onJoin` or is an unknown enumeration value. If you
-   *   intend to clamp it, do so yourself, for example with `Math.min`.
-   * - Any other clamped value that equals a part of the character only logs `character-may-be-cut`.
-   * - If such a field drops a flag, or truncates a string, the character keeps the dropped part.
+   * - A field of the player's entity may be unable to hold a copy. If `change` writes the cut value back, the character
+   *   keeps the saved one. If the field has changed since, `change` throws, and the player is removed.
+   * - If that `change` has read the saved number, list or record, or if a number's field has another name, the server
+   *   only logs `character-may-be-cut`.
    * - If a deploy would make a property differ from a field or attribute with the same name or value, the match ends on
    *   the old version.
    *
