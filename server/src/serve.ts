@@ -208,6 +208,7 @@ async function openRooms<S extends Shape>(
     ...outsideWorld(),
     timer: new RealTickTimer(),
     saves: database?.saves,
+    lacksWebRtc: options.webrtc === undefined,
     loginCheck,
     keepPast,
     caller: asyncCaller,

@@ -22,6 +22,16 @@ it('in edition 3, a player switches to WebRTC, unless it chooses a WebSocket', a
   expect(rooms.map(({ stats }) => stats.link)).toEqual(['websocket', 'websocket', 'webrtc'])
 })
 
+it('a player does not try WebRTC on a server that has it turned off', async () => {
+  const fetched = vi.spyOn(globalThis, 'fetch')
+  onTestFinished(() => fetched.mockRestore())
+  const [joinWithout, joinWith] = [await served(3), await served(3, { webrtc: true })]
+  await joinWithout()
+  const later = await joinWith()
+  await expect.poll(() => later.stats.link).toBe('webrtc')
+  expect(new Set(fetched.mock.calls.map(([url]) => new URL(url).port)).size).toBe(1)
+})
+
 it.each([
   [2, undefined, false],
   [3, undefined, true],

@@ -332,6 +332,7 @@ export class Admission {
       takesWatch: hello.takesWatch === true,
       drawsCarried: hello.drawsCarried === true,
       maySwitch: hello.maySwitch === true,
+      lacksWebRtc: this.options.lacksWebRtc === true,
       groupTicks: 1,
       level: game.level && new LevelUpload(hello.level),
     }

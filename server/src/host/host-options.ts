@@ -158,6 +158,8 @@ export interface HostOptions {
    */
   readonly onEffectsDone?: (room: string) => void
   readonly onRoomEnded?: (room: string) => void
+  /** @internal The server has WebRTC turned off, so clients need not try it. */
+  readonly lacksWebRtc?: boolean
   /** @internal On a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
   /** @internal On a shard with `keepMatches`. */

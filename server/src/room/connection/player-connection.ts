@@ -41,6 +41,8 @@ interface Client {
   drawsCarried?: boolean
   /** The client may switch its transport during play. */
   maySwitch?: boolean
+  /** The server that has accepted this connection offers no WebRTC. */
+  lacksWebRtc?: boolean
   level?: LevelUpload | undefined
   /** The connection works, but the client may doubt that, because this server has just stood still. */
   mayDoubt?: boolean

@@ -93,6 +93,7 @@ export class RoomNews {
       ...(connection.client.holdsInputs && connection.link.ordered && { holdsInputs: true }),
       takesOrigins: true,
       ...(maySwitch && { takesSwitch: true }),
+      ...(maySwitch && connection.client.lacksWebRtc && { lacksWebRtc: true }),
       ...(resume === '' && !keeps ? {} : { graceMs }),
       ...(urls.length === 0 ? {} : { standby: urls }),
       // `heard` is how many of the client's messages have arrived. The client sends only later ones again.

@@ -221,6 +221,8 @@ export interface WelcomeMessage {
   readonly takesOrigins?: boolean
   /** The answer to `maySwitch`: the server understands a hello with `switches` or `probes`. */
   readonly takesSwitch?: boolean
+  /** The server has WebRTC turned off, so the client need not try it. */
+  readonly lacksWebRtc?: boolean
 }
 
 /** Tells the client that its first `heard` messages were applied for good, so it never has to send them again. */

@@ -246,6 +246,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   mixesKeys: optional(isBoolean),
   takesOrigins: optional(isBoolean),
   takesSwitch: optional(isBoolean),
+  lacksWebRtc: optional(isBoolean),
 }
 /** The server checks the other properties when they come back in a hello. */
 export const isTravel = (value: unknown): value is Travel =>
