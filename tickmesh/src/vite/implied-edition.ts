@@ -6,7 +6,7 @@ const ALIAS = /\bdefineGame\s+as\s+(\w+)/g
 const PROPERTY = `(?<![\\w$])edition\\s*:\\s*${IMPLIED_EDITION}(?:\\s+as\\s+const)?`
 /** The property on a line of its own, before another property on its line, or after the last one. */
 const NAMED = new RegExp(
-  `\\n[ \\t]*${PROPERTY}[ \\t]*,[ \\t]*(?=\\n)|${PROPERTY}\\s*,[ \\t]*|,\\s*${PROPERTY}(?=\\s*\\})`,
+  `\\n[ \\t]*${PROPERTY}[ \\t]*,[ \\t]*(?=\\n)|${PROPERTY}\\s*, ?|,\\s*${PROPERTY}(?=\\s*\\})`,
   'g',
 )
 
