@@ -16,7 +16,8 @@ export function hiddenHitWarning(live: World, targets: HiddenTargets, warn: (mes
   }
   return {
     found,
-    cast: (_from, _dx, _dy, _dz, _query, hit) => found(hit?.id),
+    cast: (_from, _angle, _query, hit) => found(hit?.id),
+    cast3: (_from, _dx, _dy, _dz, _query, hit) => found(hit?.id),
     commanded(fields, values) {
       for (const { name, field } of fields) if (field.kind === 'entityRef') found(values[name])
     },

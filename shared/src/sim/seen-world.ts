@@ -6,7 +6,6 @@ import type { BlockStore } from '../blocks/block-store.ts'
 import { COLUMN_ID, type CompiledGame } from '../game/compiled.ts'
 import type { Hit, HitFinder, Present, RayQuery, Target } from '../math/hit-finder.ts'
 import { checkRayStop } from '../math/ray-stops.ts'
-import { cos, sin } from '../math/trig.ts'
 import { advanceByMotion } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { interpolate } from '../world/interpolate.ts'
@@ -23,8 +22,10 @@ type Visit = (id: number, type: string, part?: string) => void
 type Shooter = { readonly id: number } & Partial<RayQuery['origin']>
 
 export interface QueryObserver {
-  /** A step has cast a ray in the rewound world. The direction may have any length. */
-  cast?(from: Shooter, dx: number, dy: number, dz: number, query: RayQuery, hit: Hit | undefined): void
+  /** A step has cast a 2D ray in the rewound world. Observers get the angle, so that clients need no `sin` for them. */
+  cast?(from: Shooter, angle: number, query: RayQuery, hit: Hit | undefined): void
+  /** The same in 3D. The direction may have any length. */
+  cast3?(from: Shooter, dx: number, dy: number, dz: number, query: RayQuery, hit: Hit | undefined): void
   /** A step searches a circle or sphere in the rewound world. `found` follows for each entity in it. */
   searched?(x: number, y: number, z: number, radius: number): void
   found?(id: number, part: string | undefined): void
@@ -176,7 +177,7 @@ export class SeenWorld {
     if (FULL_TEXTS) checkRayStop(query.stopAt, 2, this.#finder !== undefined)
     const hit = this.#finder?.raycast(this.moment, this.#shooterOf(from, query, 2), angle, query)
     for (let i = 0; i < this.#observers.length; i++)
-      this.#observers[i]?.cast?.(this.#shooterOf(from, query, 2), cos(angle), sin(angle), 0, query, hit)
+      this.#observers[i]?.cast?.(this.#shooterOf(from, query, 2), angle, query, hit)
     return hit
   }
 
@@ -185,7 +186,7 @@ export class SeenWorld {
     if (FULL_TEXTS) checkRayStop(query.stopAt, 3, this.#finder !== undefined)
     const hit = this.#finder?.raycast3(this.moment, this.#shooterOf(from, query, 3), dx, dy, dz, query)
     for (let i = 0; i < this.#observers.length; i++)
-      this.#observers[i]?.cast?.(this.#shooterOf(from, query, 3), dx, dy, dz, query, hit)
+      this.#observers[i]?.cast3?.(this.#shooterOf(from, query, 3), dx, dy, dz, query, hit)
     return hit
   }
 

@@ -17,7 +17,8 @@ function range(hitbox: object | undefined, values: Record<string, number>, editi
   for (const type of ['disc', 'ball']) context.spawn(type, { x: 10, y: 20, z: 30 })
   const gun = context.spawn('gun', values)
   const observed: unknown[] = []
-  context.observers.push({ cast: ({ x, y }) => void observed.push(x, y) })
+  const cast = ({ x, y }: { x?: number; y?: number }) => void observed.push(x, y)
+  context.observers.push({ cast, cast3: cast })
   return { gun, seen: context.seenBy(gun), observed }
 }
 

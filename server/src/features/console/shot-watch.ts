@@ -4,6 +4,7 @@
  * Many games call `ctx.seenBy` in every tick. Such a look counts as a shot if its step then emits an event or gives a
  * command, or if the player's steps get further with it than in the tick before.
  */
+import { cos, sin } from '@tickmesh/shared'
 import type { PastView, StepObserver, View } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { type Query, type Shot, targetsOf } from './shot.ts'
@@ -18,7 +19,7 @@ const MOST_SHOTS = 1_000
 const MOST_IN_TICK = 16
 const MOST_QUERIES = 12
 
-type Cast = Parameters<NonNullable<StepObserver['cast']>>
+type Cast<Name extends 'cast' | 'cast3'> = Parameters<NonNullable<StepObserver[Name]>>
 
 export class ShotWatch implements StepObserver {
   /** The oldest comes first. */
@@ -71,7 +72,11 @@ export class ShotWatch implements StepObserver {
     return seen
   }
 
-  cast(...[from, dx, dy, dz, query, hit]: Cast): void {
+  cast(...[from, angle, query, hit]: Cast<'cast'>): void {
+    this.cast3(from, cos(angle), sin(angle), 0, query, hit)
+  }
+
+  cast3(...[from, dx, dy, dz, query, hit]: Cast<'cast3'>): void {
     const size = Math.sqrt(dx * dx + dy * dy + dz * dz)
     if (this.shooter === undefined || this.seen === undefined || !(size > 0)) return
     const { x = 0, y = 0, z = 0 } = query.origin ?? from
