@@ -16,7 +16,7 @@ import { defaultServerConditions } from 'vite'
 import { defineConfig, type TestUserConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { longPartOfCi, quickPartOfCi, restOf, tenthOf } from './scripts/prove/plan.ts'
-import { SOURCE_FLAGS, UNBUNDLED_FLAGS } from './scripts/source-flags.ts'
+import { FOR_SHORT_RUNS, SOURCE_FLAGS, UNBUNDLED_FLAGS } from './scripts/source-flags.ts'
 import { projectOf, readSources, type TestFile, testFilesIn } from './scripts/test-files.ts'
 
 /**
@@ -69,18 +69,6 @@ class SlowFirst extends BaseSequencer {
   }
 }
 
-/**
- * Each test brings a new game, so V8 optimizes the same functions again and again, for over a third of the CPU time.
- * With these flags it optimizes later and less. No core is free for parallel garbage collection, either.
- */
-const FOR_SHORT_RUNS = [
-  '--no-turbo-inlining',
-  // Later versions have Maglev, a cheaper compiler, in place of this flag.
-  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=500000'] : []),
-  '--wasm-tiering-budget=100000000',
-  '--no-flush-bytecode',
-  '--single-threaded-gc',
-]
 /** On Node 20, each database thread would spend seconds on optimizing the WebAssembly of SQLite, for a few queries. */
 const FOR_SERVERS = [...SOURCE_FLAGS, '--wasm-tiering-budget=2000000000']
 const PACKAGE_SOURCES = /\/(shared|server|client-sdk|tickmesh|bench)\/src\/.*\.ts$/

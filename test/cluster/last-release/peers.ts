@@ -43,12 +43,15 @@ export function unpackPrograms(commit: string, paths: readonly string[]): string
 /** Without `program`, the peer runs today's packages, and its game has a build name. A game with bodies has none. */
 export function startPeer(program?: string, kind?: 'bodies' | 'busy') {
   const args = kind === undefined ? [program === undefined ? 'named' : ''] : ['', kind]
-  const child = fork(program ?? today, args, {
-    cwd: root,
-    execArgv: [...SOURCE_FLAGS],
-  })
+  const peer = forkPeer(program ?? today, args)
+  onTestFinished(peer.kill)
+  return peer
+}
+
+/** Starts a program that answers calls. The caller kills it. */
+export function forkPeer(program: string, args: readonly string[] = [], flags: readonly string[] = []) {
+  const child = fork(program, args, { cwd: root, execArgv: [...SOURCE_FLAGS, ...flags] })
   const kill = () => void child.kill('SIGKILL')
-  onTestFinished(kill)
   const open = new Map<number, (answer: { value?: unknown; error?: string }) => void>()
   child.on('message', (answer: { id: number }) => open.get(answer.id)?.(answer as never))
   child.on('exit', () => {

@@ -1,0 +1,74 @@
+/**
+ * Stands between a server and all its connections. It passes on what arrives only between two steps of virtual time, and
+ * in a fixed order. So a server that gets recorded arrivals cannot tell them from live ones.
+ */
+import type { Link, LinkReceiver } from '@tickmesh/shared/internal'
+import type { Arrival } from './match.ts'
+
+export interface ServerSide {
+  accept(client: string, link: Link): void
+  sent(client: string, bytes: Uint8Array): void
+}
+
+export class Switchboard {
+  /** All arrivals so far. */
+  readonly delivered: Arrival[] = []
+  readonly #server: ServerSide
+  readonly #waiting = new Map<number, Arrival[]>()
+  readonly #live = new Map<string, Link>()
+  readonly #receivers = new Map<string, LinkReceiver>()
+  #step = 0
+
+  constructor(server: ServerSide, recorded: readonly Arrival[]) {
+    this.#server = server
+    for (const arrival of recorded) this.#add(arrival)
+  }
+
+  /** `link` is the server's end of a live connection. Each connection is named after its client, as in `bob 2`. */
+  connect(name: string, link: Link): void {
+    let number = 1
+    while (this.#live.has(`${name} ${number}`)) number++
+    const client = `${name} ${number}`
+    const now = () => ({ step: this.#step, client })
+    this.#live.set(client, link)
+    this.#add({ ...now(), kind: 'open', ordered: link.ordered })
+    link.attach({
+      onMessage: (lane, bytes) =>
+        this.#add({ ...now(), kind: 'message', lane, base64: Buffer.from(bytes).toString('base64') }),
+      onPong: () => this.#add({ ...now(), kind: 'pong' }),
+      onClose: (reason) => this.#add({ ...now(), kind: 'close', reason }),
+    })
+  }
+
+  /** Call this after each step. */
+  deliver(): void {
+    const due = this.#waiting.get(this.#step++) ?? []
+    for (const arrival of due.sort((a, b) => a.client.localeCompare(b.client, 'en'))) {
+      this.delivered.push(arrival)
+      const receiver = this.#receivers.get(arrival.client)
+      if (arrival.kind === 'open') this.#open(arrival.client, arrival.ordered)
+      else if (arrival.kind === 'message') receiver?.onMessage(arrival.lane, Buffer.from(arrival.base64, 'base64'))
+      else if (arrival.kind === 'pong') receiver?.onPong?.()
+      else receiver?.onClose(arrival.reason)
+    }
+  }
+
+  #add(arrival: Arrival): void {
+    this.#waiting.set(arrival.step, [...(this.#waiting.get(arrival.step) ?? []), arrival])
+  }
+
+  #open(client: string, ordered: boolean): void {
+    const live = this.#live.get(client)
+    this.#server.accept(client, {
+      ordered,
+      bufferedBytes: 0,
+      attach: (receiver) => void this.#receivers.set(client, receiver),
+      send: (lane, bytes) => {
+        this.#server.sent(client, bytes)
+        live?.send(lane, bytes)
+      },
+      ping: () => live?.ping?.(),
+      close: (reason) => live?.close(reason),
+    })
+  }
+}
