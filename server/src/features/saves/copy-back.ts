@@ -60,7 +60,7 @@ export class CopyBack {
         return { isCertain: false, cause }
       if (isRecord(saved) && isRecord(next)) Object.assign(next, unknownKeys(saved, field))
       else if (isCutOf(saved, next, field))
-        Reflect.set(Object(valueAt(this.#copy, path.slice(0, -1))), path.at(-1) ?? '', structuredClone(saved))
+        Reflect.set(Object(valueAt(this.#copy, path.slice(0, -1))), path.at(-1) ?? '', thawed(saved))
       // A new text replaces the saved one on purpose.
       else if (field.kind !== 'textField') return { isCertain: true, cause }
       return []
@@ -110,10 +110,15 @@ class ReadWatch {
 /** The parts that a record field lacks, or the flags that are on and that a field of flags lacks. */
 function unknownKeys(saved: Values, field: AnyField): Values {
   const known = listTypeOf(field)?.items.parts.map(({ name }) => name)
-  const entries = Object.entries(structuredClone(saved))
+  const entries = Object.entries(thawed(saved))
   return Object.fromEntries(
     entries.filter(([key, value]) => (known ? !known.includes(key) : value && !field.names.includes(key))),
   )
+}
+
+/** A character's data is frozen JSON. */
+function thawed<Value>(value: Value): Value {
+  return JSON.parse(JSON.stringify(value))
 }
 
 const keysOf = (record: object): string[] => Object.keys(record).sort()

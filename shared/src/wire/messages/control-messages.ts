@@ -221,7 +221,7 @@ export interface WelcomeMessage {
   readonly takesOrigins?: boolean
   /** The answer to `maySwitch`: the server understands a hello with `switches` or `probes`. */
   readonly takesSwitch?: boolean
-  /** The server has WebRTC turned off, so the client need not try it. */
+  /** @internal The server has WebRTC turned off, so the client need not try it. */
   readonly lacksWebRtc?: boolean
 }
 
