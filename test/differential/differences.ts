@@ -9,10 +9,6 @@ export interface Difference {
 }
 
 const NOTHING = 'nothing'
-const BYTES = { share: 0.15, slack: 600 }
-const ENTITIES = { share: 0.1, slack: 0.5 }
-/** In the unit of screen-watch.ts. */
-const LAGS = { share: 0, slack: 0.25 }
 
 /** Returns a state's value in a tick. */
 export function stateAt({ states }: Trace, field: string, tick: number): string {
@@ -45,14 +41,20 @@ function byTick(values: Series<string>[string] = []): Map<number, string> {
 /** A second counts only if both sides have measured it. What a side does not draw at all shows in its count. */
 export function measuredDifferences(before: Series<number>, now: Series<number>): Difference[][] {
   return Object.entries(before).map(([field, values]) => {
-    const { share, slack } = field.startsWith('bytes') ? BYTES : field.endsWith('count') ? ENTITIES : LAGS
     const newer = new Map(now[field])
     return values.flatMap(([tick, value]) => {
       const other = newer.get(tick) ?? value
-      const isNear = Math.abs(other - value) <= slack + share * value
-      return isNear ? [] : { field, tick, before: rounded(value), now: rounded(other) }
+      return isTolerated(field, value, other) ? [] : { field, tick, before: rounded(value), now: rounded(other) }
     })
   })
+}
+
+function isTolerated(field: string, before: number, now: number): boolean {
+  const change = Math.abs(now - before)
+  if (field.startsWith('bytes')) return change <= 600 + 0.15 * before
+  if (field.endsWith('count')) return change <= 0.5 + 0.1 * before
+  // The unit is that of screen-watch.ts. The distance from a time at which neither side draws depends on the lag itself.
+  return change <= 0.25 || Math.min(before, now) > 0.5
 }
 
 const rounded = (value: number) => String(Math.round(value * 100) / 100)

@@ -57,6 +57,8 @@ describe('the differential test', () => {
     })
     expect(unlisted(measured(10_000, 0), measured(11_000, 0.1))).toEqual([])
     expect(unlisted(measured(10_000, 0), measured(13_000, 0.4))).toEqual(['bytes 60', 'lags 120'])
+    expect(unlisted(measured(0, 1), measured(0, 0.7))).toEqual([])
+    expect(unlisted(measured(0, 1), measured(0, 0.4))).toEqual(['lags 120'])
   })
 
   it("lets the newer clients' match take its own course only where timing matters", () => {

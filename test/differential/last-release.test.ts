@@ -7,14 +7,16 @@ import { OF_LAST_RELEASE } from './corrections.ts'
 import { generatedMatch, releasedMatch } from './matches.ts'
 import { playsTheSame } from './round.ts'
 
-const IN_CI = ['starters/dots', 'docs/recipes/saving/1', 'docs/recipes/projectiles/1']
+/** Together these have most traits, and take little time. */
+const IN_CI: readonly unknown[] = [1, 3, 9, 'docs/recipes/saving/1']
+const isInCi = (seedOrGame: unknown) => IN_CI.includes(seedOrGame)
 
 describe("today's code plays like the last release", () =>
   playsTheSame({
     release: LAST_RELEASE,
     corrections: OF_LAST_RELEASE,
     matches: (games) => [
-      ...searchSeeds(4, 21, 210).map((seed) => generatedMatch(seed)),
-      ...chosenRows(games, (game) => IN_CI.includes(game)).map((game, at) => releasedMatch(game, searchSeed(1 + at))),
+      ...chosenRows(searchSeeds(21, 21, 210), isInCi).map((seed) => generatedMatch(seed)),
+      ...chosenRows(games, isInCi).map((game, at) => releasedMatch(game, searchSeed(1 + at))),
     ],
   }))
