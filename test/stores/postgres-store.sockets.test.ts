@@ -60,10 +60,18 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     await postgres.sql(`ALTER DATABASE few SET track_functions = 'pl'`)
     const { visit, server } = await savingServer(url, { databaseConnections: 2 })
     await Promise.all(['ann', 'bob', 'cy', 'di', 'ed', 'flo'].map((name) => visit(name)))
-    await Promise.all(Array.from({ length: 50 }, () => server.accounts?.export('ann')))
-    // The second connection may still be opening.
     const connections = `SELECT 1 FROM pg_stat_activity WHERE datname = 'few' AND backend_type = 'client backend'`
-    await vi.waitFor(async () => expect(await postgres.sql(connections)).toHaveLength(2), 10_000)
+    // Exports use one connection. The second opens only if a save or a renewal comes while they run.
+    await vi.waitFor(async () => {
+      const visited = visit('bob')
+      let isOver = false
+      void Promise.allSettled([visited]).then(() => {
+        isOver = true
+      })
+      while (!isOver) await Promise.all(Array.from({ length: 50 }, () => server.accounts?.export('ann')))
+      await Promise.all([visited, ...Array.from({ length: 50 }, () => server.accounts?.export('ann'))])
+      expect(await postgres.sql(connections)).toHaveLength(2)
+    }, 30_000)
     await expect(savingServer(url, { databaseConnections: 1 })).rejects.toThrow('from 2 to 100')
     const store = await open(url)
     await Promise.all(Array.from({ length: 50 }, askerOf(() => store).room))
