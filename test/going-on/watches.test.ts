@@ -56,6 +56,15 @@ const LASTING: Record<string, Calls> = {
     ({ ann, bob }) => ann.watch(bob),
     ({ room, ann, bob }) => [bob.watch(ann), room.after(PEEK_MS, () => bob.watch(undefined))],
   ],
+  'the callback of a watch that has ended': [
+    ({ room, ann, bob }) => [ann.watch(bob), room.after(PEEK_MS, nothing)],
+    ({ ann }) => stop(ann),
+    ({ ann, bob }) => ann.watch(bob),
+  ],
+  'the callback of a kill cam': [
+    ({ room, ann, bob }) => [ann.watch(bob, { forMs: 500 }), room.after(PEEK_MS, nothing)],
+    ({ ann, bob }) => ann.watch(bob),
+  ],
   'a callback that has run': [({ room, ann, bob }) => [ann.watch(bob), room.after(100, nothing)]],
   'a cancelled callback': [
     ({ room, ann, bob }) => {

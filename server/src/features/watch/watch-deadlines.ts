@@ -39,6 +39,13 @@ export class WatchDeadlines implements CallbackObserver {
     for (const callback of callbacks) this.#pair(callback, (this.#watchersOf.get(callback) ?? new Set()).add(watcher))
   }
 
+  /** The player's next watch has nothing to do with the callbacks of this one. */
+  watchEnded(watcher: ServerPlayer): void {
+    this.#call.watchers.delete(watcher)
+    for (const [callback, watchers] of this.#watchersOf)
+      if (watchers.delete(watcher) && watchers.size === 0) this.#watchersOf.delete(callback)
+  }
+
   started(callback: Callback, startedBy: Callback | undefined): void {
     const call = this.#currentCall()
     call.callbacks.add(callback)

@@ -74,7 +74,7 @@ export class Watches implements RoomFeature, RoomPart {
     const lastTick = from + Math.round((forMs * game.tickRate) / 1000)
     // Interest management decides which events a player gets when it sends the next snapshot.
     const ticksAgo = Math.max(game.ticksPerSnapshot, openTick - Math.max(from, this.#firstTickOf(watched)))
-    this.#deadlines.watchBegan(watcher)
+    if (lastTick >= LAST_TICK) this.#deadlines.watchBegan(watcher)
     this.#begin(watcher, { watched, msAgo: Math.ceil(msAgo), ticksAgo, secrets, lastTick })
   }
 
@@ -111,6 +111,7 @@ export class Watches implements RoomFeature, RoomPart {
   #end(stream: WatchStream): void {
     stream.watch = undefined
     this.#kept.delete(stream.watcher.id)
+    this.#deadlines.watchEnded(stream.watcher)
   }
 
   note(notes: Note[], which: 'all' | 'changes'): void {
