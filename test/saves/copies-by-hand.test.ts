@@ -1,6 +1,6 @@
 import { defineCharacter, enumeration, int, list, record, toPlain } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { knights, MENDABLE, NARROWED, type NEW, RICH, stored } from './knights.ts'
+import { knights, MENDABLE, NARROWED, NEW, RICH, stored } from './knights.ts'
 import { byHand, character, copyBack, type KnightRules, knightsLab, withAnn } from './knights-lab.ts'
 
 const LONG = { tags: ['long'] }
@@ -47,6 +47,12 @@ it.each<[string, object, Edit, object]>([
     (data, knight) => Object.assign(knight, { gold: Object.assign(data, { gold: data.gold - 500 }).gold }),
     { gold: 500 },
   ],
+  ...[0, NEW.gold].map((gold): [string, object, Edit, object] => [
+    `resets the number and its field to ${gold}`,
+    NARROWED['a smaller range'],
+    (data, knight) => [data, knight].map((one) => Object.assign(one, { gold })),
+    { gold },
+  ]),
   ['drops the item that is not shown', NARROWED['a shorter list'], (data) => data.bag.pop(), { bag: [RICH.bag[0]] }],
   [
     'deletes the part that is not shown',

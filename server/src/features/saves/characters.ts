@@ -232,7 +232,8 @@ export class Characters implements CharacterAccess, RoomFeature {
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
-      return { slot, before: slot.value, copy, back: slot.cuts.all.size > 0 ? new CopyBack(slot, copy) : undefined }
+      const back = slot.cuts.all.size > 0 ? new CopyBack(slot, copy, this.definition.initial) : undefined
+      return { slot, before: slot.value, copy, back }
     })
     this.#isEditing = true
     try {

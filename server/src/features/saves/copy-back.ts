@@ -21,13 +21,15 @@ export class CopyBack {
   readonly #copier: Copier
   readonly #before: Values
   readonly #copy: Values
+  readonly #initial: object
   /** The cuts whose saved value does not fit now. */
   readonly #cuts: (Cut & { readonly misfit: Misfit })[] = []
   /** By path. */
   readonly #reads = new Map<string, ReadWatch>()
 
   /** Call this before the edit gets `copy`. */
-  constructor(copier: Copier, copy: Values) {
+  constructor(copier: Copier, copy: Values, initial: object) {
+    this.#initial = initial
     this.#copier = copier
     this.#before = copier.value
     this.#copy = copy
@@ -56,8 +58,10 @@ export class CopyBack {
       const remedy = 'Let the field hold that, convert it in a migration, or cut it in the rules'
       const cause = `the rules copy its ${path.join('.')} into ${place.id}, which ${misfit.problem}, and back. ${remedy}`
       const isNumber = typeof saved === 'number'
-      if (this.#reads.get(path.join(' '))?.wasRead || (isNumber && !hasNameOf(place, path)))
-        return { isCertain: false, cause }
+      // Rules that reset a number, as for a new season, set the field and the character alike.
+      const isReset = next === 0 || next === valueAt(this.#initial, path)
+      const mayBeChance = isNumber && (!hasNameOf(place, path) || (isReset && !isCutOf(saved, next, field)))
+      if (this.#reads.get(path.join(' '))?.wasRead || mayBeChance) return { isCertain: false, cause }
       if (isRecord(saved) && isRecord(next)) Object.assign(next, unknownKeys(saved, field))
       else if (isCutOf(saved, next, field))
         Reflect.set(Object(valueAt(this.#copy, path.slice(0, -1))), path.at(-1) ?? '', thawed(saved))
