@@ -173,7 +173,7 @@ export async function connectAndJoin<S extends Shape>(
   const where = new RoomAddresses(url)
   where.seek(options.urls ?? [])
   const redial: Redial = ({ url, better, signal }) =>
-    open(url, { ...dialling, ...(better && { link: 'webrtc' }), signal })
+    open(url, { ...dialling, ...((better || where.lacksWebRtc) && { link: better ? 'webrtc' : 'websocket' }), signal })
   // A spectator must not take the seat of a player whose page was left in the same tab.
   const role = options.spectate ? 'spectator ' : ''
   const key = `${game.id} ${options.room ?? 'main'}`

@@ -19,6 +19,8 @@ export class RoomAddresses {
   standbys: readonly string[] = []
   /** How long a restart of the server may take. 0 if the match would not survive one. */
   restartMs = 0
+  /** The server has said that it has WebRTC turned off. */
+  lacksWebRtc = false
   /** Where the rules have sent the player. */
   travel: Travel | undefined
   #known: readonly string[]

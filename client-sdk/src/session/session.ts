@@ -121,7 +121,6 @@ export class Session {
   #graceMs: number
   /** True if the server knows `switches` and `probes`. It then takes inputs on a second link before its welcome there. */
   #takesSwitch: boolean
-  #serverLacksWebRtc: boolean
   /** True until a snapshot has arrived whole. On a slow path, the pieces of a level or of a large snapshot come seconds apart. */
   #isDownloading = true
   readonly #watches: boolean
@@ -194,7 +193,7 @@ export class Session {
     this.#watches = welcome.seat === 0
     this.#graceMs = welcome.graceMs ?? 0
     this.#takesSwitch = welcome.takesSwitch === true
-    this.#serverLacksWebRtc = welcome.lacksWebRtc === true
+    this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.#connectedMs = host.now()
     this.#silenceMs = options.silenceMs ?? DEFAULT_SILENCE_MS
     this.#silence = new SilenceWatch(host.now(), this.#silenceMs)
@@ -430,7 +429,7 @@ export class Session {
     this.#secret = secretAfter(welcome, this.#secret)
     this.#graceMs = welcome.graceMs ?? this.#graceMs
     this.#takesSwitch = welcome.takesSwitch === true
-    this.#serverLacksWebRtc = welcome.lacksWebRtc === true
+    this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.link.use(handshake.link, handshake.kind)
     this.#greeted = false
     this.#connectedMs = this.#host.now()
@@ -449,7 +448,7 @@ export class Session {
 
   /** With `link: 'auto'`, plans the next try of WebRTC, unless the client has datagrams already, or the server has none. */
   tryWebRtc(): void {
-    const maySwitch = this.#canDial && this.#mayDialAside && !this.#serverLacksWebRtc
+    const maySwitch = this.#canDial && this.#mayDialAside && !this.where.lacksWebRtc
     if (this.link.ordered && maySwitch && this.isLinked) this.#webRtc?.start()
   }
 
