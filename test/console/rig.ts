@@ -105,7 +105,7 @@ export class ConsoleRig {
 
   /** The same, for a test that needs the types of one starter, or other options. */
   async joinAs<S extends Shape>(game: Game<S>, room: string, options: JoinOptions<S> = {}): Promise<Room<S>> {
-    const player = await join(game, this.#gameUrl, { room, options: { name: NAME }, ...options })
+    const player = await join(game, this.#gameUrl, { room, link: 'websocket', options: { name: NAME }, ...options })
     onTestFinished(() => void player.leave())
     return player
   }

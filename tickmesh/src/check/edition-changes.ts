@@ -6,10 +6,8 @@ import {
   IMPLIED_EDITION,
   predictsAll,
 } from '@tickmesh/shared/internal'
-import type { GameModule, ProjectGame } from '../project/game-module.ts'
+import type { ProjectGame } from '../project/game-module.ts'
 import { untyped } from './compare-versions.ts'
-
-export type EditionGame = ProjectGame & Partial<Pick<GameModule, 'options'>>
 
 export interface EditionChange {
   readonly from: number
@@ -19,7 +17,7 @@ export interface EditionChange {
 }
 
 interface Column {
-  matters(game: EditionGame): boolean
+  matters(game: ProjectGame): boolean
   /** The behaviour of the editions from before the default changed, and that of the later ones. */
   readonly before: string
   readonly after: string
@@ -29,7 +27,7 @@ const has = ({ fields }: CompiledEntity, ...names: string[]) =>
   names.every((name) => fields.some((field) => field.name === name))
 const canWalk = (type: CompiledEntity) => has(type, 'x', 'y', 'z', 'vx', 'vy', 'vz', 'grounded')
 
-function hasCarried({ game }: EditionGame): boolean {
+function hasCarried({ game }: ProjectGame): boolean {
   const hasJoints = game.physics?.bodies.some((body) => body !== undefined && body.joints.length > 0) === true
   return (hasJoints && game.predict === 'near') || game.entities.some((type) => canWalk(type) && has(type, 'tick'))
 }
@@ -78,9 +76,10 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     after: "An operator's edit needs `force` to add an item that is unlike the others in its list.",
   },
   link: {
-    matters: ({ options }) => options?.webrtc !== undefined,
+    // A flag or a variable may turn WebRTC on.
+    matters: () => true,
     before: "Players stay on a WebSocket, unless you join with `link: 'auto'`.",
-    after: "Players switch to WebRTC, unless you join with `link: 'websocket'`.",
+    after: "Players switch to WebRTC if the server offers it, unless you join with `link: 'websocket'`.",
   },
   resumeAfterReload: {
     matters: () => true,
@@ -94,7 +93,7 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
   },
 }
 
-export function editionChange(game: EditionGame, from: number, to: number): EditionChange {
+export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
   const effects = (Object.keys(COLUMNS) as (keyof EditionDefaults)[])
     .filter((name) => EDITIONS[from]?.[name] !== EDITIONS[to]?.[name] && COLUMNS[name].matters(game))
     .map((name) => COLUMNS[name][to > from ? 'after' : 'before'])
@@ -105,7 +104,7 @@ export function editionChange(game: EditionGame, from: number, to: number): Edit
  * The editions that the author may consider: the newest, and the first if it would change a game that has the edition
  * after it. Such a game may name no edition because it was written before there were any.
  */
-export function offeredEditions(game: EditionGame): EditionChange[] {
+export function offeredEditions(game: ProjectGame): EditionChange[] {
   const { edition } = game.game
   const newest = Math.max(...Object.keys(EDITIONS).map(Number))
   const back = edition === IMPLIED_EDITION ? [editionChange(game, edition, 1)] : []

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { GameChange } from '../check/compare-games.ts'
 import { type Comparison, compareVersions, type Outlook, untyped } from '../check/compare-versions.ts'
-import { type EditionChange, type EditionGame, editionChange, effectLines } from '../check/edition-changes.ts'
+import { type EditionChange, editionChange, effectLines } from '../check/edition-changes.ts'
 import { DATABASE_FLAGS, findDatabase } from '../project/game-database.ts'
 import { type GameModule, gamesOf, type ProjectGame } from '../project/game-module.ts'
 import { loadVersion } from '../project/load-version.ts'
@@ -74,7 +74,7 @@ interface Found {
   readonly touchesRows: boolean
 }
 
-async function compareGame(old: ProjectGame, next: EditionGame, { files, touchesRows }: Found): Promise<Report> {
+async function compareGame(old: ProjectGame, next: ProjectGame, { files, touchesRows }: Found): Promise<Report> {
   const comparison = compareVersions(old, next)
   const recordings = files && (await tryRecordings(old, next, files))
   const ok = comparison.release.obstacles.length === 0 && (recordings?.failures.length ?? 0) === 0
@@ -105,11 +105,7 @@ async function compareAll(old: GameModule, next: GameModule, { files, touchesRow
     const { id } = one.game
     const before = gamesOf(old).find(({ game }) => game.id === id)
     const own = files?.filter((_, at) => ids?.[at] === id)
-    const served = { ...one, options: next.options }
-    reports.set(
-      id,
-      before ? await compareGame(before, served, { files: own, touchesRows }) : onlyOnce('added', one, old),
-    )
+    reports.set(id, before ? await compareGame(before, one, { files: own, touchesRows }) : onlyOnce('added', one, old))
   }
   const ofAll = (way: keyof Report['saves']) =>
     [...reports].flatMap(([id, { saves }]) => saves[way].map((one) => ({ ...one, place: `${one.place} of ${id}` })))

@@ -10,9 +10,9 @@ const chain = physics.body({ shape: { kind: 'circle', radius: 1 }, joints: [{ ki
 const boards = () => ({ name: '', scores: {} })
 const interest = { visible: () => true }
 
-function project({ hero = { fields: { x: place, y: place } }, edition, rules = {}, bots, options } = {}) {
+function project({ hero = { fields: { x: place, y: place } }, edition, rules = {}, bots } = {}) {
   const game = defineGame({ id: 'pond', edition, input: {}, entities: { hero } })
-  return { game, rules: { upgrade: false, ...rules }, bots: bots && defineBots(game, { fill: 2, ...bots }), options }
+  return { game, rules: { upgrade: false, ...rules }, bots: bots && defineBots(game, { fill: 2, ...bots }) }
 }
 
 it.each([
@@ -31,12 +31,11 @@ it.each([
   ['a budget of its own', { rules: { interest: { ...interest, budgetBytesPerSecond: 900 } } }, []],
   ['bots', { bots: { play: () => ({}) } }, ['Bots read']],
   ['bots with `direct`', { bots: { direct: false, play: () => ({}) } }, []],
-  ['WebRTC', { options: { webrtc: 'auto' } }, ['switch to WebRTC']],
   ['no `upgrade`', { rules: { upgrade: undefined } }, ['matches move']],
 ])('from edition 1 to 3, a game with %s is told only what concerns it', (_, parts, expected) => {
   const { effects } = editionChange(project(parts), 1, 3)
   // The options of `join` are in the client's code, which the server does not load.
-  expect(effects.filter((effect) => !effect.includes('resumeAfterReload'))).toEqual(
+  expect(effects.filter((effect) => !effect.includes('you join with'))).toEqual(
     expected.map((text) => expect.stringContaining(text)),
   )
 })

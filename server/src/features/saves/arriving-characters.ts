@@ -13,6 +13,7 @@ import {
   type CharacterData,
   characterKey,
   type Definition,
+  definitionIn,
   Refusal,
   unpackCharacter,
   type Values,
@@ -55,7 +56,7 @@ export class ArrivingCharacters {
     this.#match = match
     this.#fields = savedFieldsOf(next)
     this.#saved = ledger.rowsOf(RUN)[0]?.savedFields ?? {}
-    const definition = next.rules.character?.definition
+    const definition = next.rules.character && definitionIn(next.game, next.rules.character.definition)
     if (definition === undefined) return
     const sessions = ledger.rowsOf(SESSIONS).filter(({ who }) => who.isBot !== true)
     const seats = new Map(sessions.map(({ seat, who }) => [characterKey(definition, who.identity), seat]))
