@@ -100,7 +100,7 @@ export function helloOf<S extends Shape>(
     drawsCarried: true,
     ...(game.watch && { takesWatch: true }),
     followsQueries: true,
-    // With any transport, the answer tells whether the server leaves a working connection alone.
+    // Always sent, because `takesSwitch` in the welcome also says that a second connection causes no `onDisconnect`.
     maySwitch: true,
     build,
     level: options.heldLevel,

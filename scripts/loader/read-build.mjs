@@ -10,7 +10,7 @@ import { readBuildInputs } from './build-inputs.mjs'
 const MAX_WAIT_MS = 20_000
 
 /**
- * Of several processes that start at once, the one that creates the build's folder builds. The others wait here.
+ * If several processes start at once, the first to create the build's folder runs the bundler. The others wait here.
  * @param {string} file
  */
 function waitForOtherBuilder(file) {

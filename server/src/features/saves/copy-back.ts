@@ -24,7 +24,7 @@ export class CopyBack {
   readonly #initial: object
   /** The cuts whose saved value does not fit now. */
   readonly #cuts: (Cut & { readonly misfit: Misfit })[] = []
-  /** By path. */
+  /** For each saved value's path: whether the edit has read that value. */
   readonly #reads = new Map<string, ReadWatch>()
 
   /** Call this before the edit gets `copy`. */
