@@ -8,8 +8,8 @@ import type { SourceFile } from './source-file.ts'
 
 /** The files that lie directly in a layered folder come last, and may import all its layers. */
 const LAYERS = {
-  'server/src/': `typed platform log tick store interest room features connections host transport cluster database
-    restart lobby shard operations settings doctor`,
+  'server/src/': `typed platform log tick store interest room features connections host transport journal cluster
+    database lobby shard operations settings doctor`,
   'server/src/room/': `state api match effects connection inputs players extension snapshots rules messages output
     seats lifecycle backup rest`,
 }

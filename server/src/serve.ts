@@ -18,6 +18,7 @@ import type { ServerDatabase } from './database/server-database.ts'
 import { VisitRoute } from './doctor/visit-route.ts'
 import { gapWorkOf } from './host/gap-work.ts'
 import { RoomHost } from './host/room-host.ts'
+import type { KeptMatches } from './keep-matches.ts'
 import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
 import type { OwnLobby, OwnLobbyOptions } from './lobby/own-lobby.ts'
@@ -34,7 +35,6 @@ import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { checkRuntime } from './platform/runtime.ts'
 import { RealTickTimer } from './real-timer.ts'
-import type { KeptMatches } from './restart/keep-matches.ts'
 import type { Rules } from './room/api/rules-api.ts'
 import { type Made, type Server, serverOf } from './running-server.ts'
 import { ServerBans } from './server-bans.ts'
@@ -348,7 +348,7 @@ async function keptOf(
 ): Promise<KeptMatches | undefined> {
   const dir = journalDirOf(options)
   if (dir === undefined || options.cluster !== undefined) return undefined
-  const { keepMatches } = await import('./restart/keep-matches.ts')
+  const { keepMatches } = await import('./keep-matches.ts')
   // Regions share a database, and must not take over each other's matches.
   const name = `${id}/${options.deployment ?? ''}${options.region === undefined ? '' : `@${options.region}`}`
   return keepMatches({ ...parts, dir, name, timer: outsideWorld().timer })

@@ -12,9 +12,9 @@ import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { Saves } from '../../server/src/features/saves/saves.ts'
 import { RoomHost } from '../../server/src/host/room-host.ts'
 import { RESTART_MS } from '../../server/src/host/room-keeper.ts'
-import { CrashGuard } from '../../server/src/restart/crash-guard.ts'
-import { Handover } from '../../server/src/restart/handover.ts'
-import { MatchKeeper } from '../../server/src/restart/match-keeper.ts'
+import { CrashGuard } from '../../server/src/journal/crash-guard.ts'
+import { Handover } from '../../server/src/journal/handover.ts'
+import { MatchKeeper } from '../../server/src/journal/match-keeper.ts'
 
 const sqlite = await loadSqlite()
 

@@ -5,8 +5,8 @@ import { JournalDisk } from '../../bench/src/simulate/play/journal-disk.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
 import { replayCommand, settingsOf, settingsOfMany } from '../../bench/src/simulate/seeds.ts'
-import { RoomStandbyStream } from '../../server/src/cluster/hosting/standby-stream.ts'
-import { Handover } from '../../server/src/restart/handover.ts'
+import { Handover } from '../../server/src/journal/handover.ts'
+import { RoomStandbyStream } from '../../server/src/journal/standby-stream.ts'
 
 const usual = { shards: undefined, minutes: undefined, faults: FAULTS }
 const single = (seed: number, minutes = 0.4) =>

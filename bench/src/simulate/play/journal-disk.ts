@@ -1,7 +1,7 @@
 /** The journals of a simulated shard. It writes them when `RestartJournals` would, but into its machine's memory. */
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { RoomEpoch } from '@tickmesh/server/cluster'
-import type { JournalStore, StoredJournal } from '../../../../server/src/cluster/hosting/journal-store.ts'
+import type { JournalStore, StoredJournal } from '../../../../server/src/journal/journal-store.ts'
 
 type Keyframe = StoredJournal['keyframe']
 type TickRecord = StoredJournal['records'][number]

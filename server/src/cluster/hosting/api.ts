@@ -2,6 +2,8 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../../features/server-room.ts'
+import type { JournalStore } from '../../journal/journal-store.ts'
+import type { ResumeOptions } from '../../journal/resume-journal.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { Keyframe, StandbyMode, StandbyStream } from '../../room/match/standby-stream.ts'
 import type { NoteEvent } from '../cluster-events.ts'
@@ -11,8 +13,6 @@ import type { MigrationCallbacks } from '../migration/migrate-api.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
 import type { StandbyApi } from '../standby/standby.ts'
 import type { StandbyCallbacks } from '../standby/standby-api.ts'
-import type { JournalStore } from './journal-store.ts'
-import type { ResumeOptions } from './resume-journal.ts'
 
 export interface HostedRoom {
   /** The version that the players of a new room have. */

@@ -4,6 +4,10 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
+import { abandonMatch, blaming, replayRefusal } from '../../journal/resume-journal.ts'
+import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
+import { StoredRooms } from '../../journal/stored-rooms.ts'
+import { whenFinished } from '../../journal/when-finished.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import { compareEpochs, type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { StoppedAt } from '../migration/migrate-api.ts'
@@ -19,12 +23,8 @@ import {
   NO_HOSTING,
   type ShardCallbacks,
 } from './api.ts'
-import { abandonMatch, blaming, replayRefusal } from './resume-journal.ts'
 import { RoomLister } from './room-lister.ts'
 import { RoomUpgrades } from './room-upgrades.ts'
-import { NOT_YET, RoomStandbyStream } from './standby-stream.ts'
-import { StoredRooms } from './stored-rooms.ts'
-import { whenFinished } from './when-finished.ts'
 
 /** Tells clients why they are disconnected. They connect again, and are sent to the shard that runs the room. */
 const NOT_OURS: CloseReason = {

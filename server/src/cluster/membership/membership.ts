@@ -2,6 +2,7 @@
  * The membership: the numbered list of a cluster's shards, on which they agree by votes. It is plain data, decided
  * once, and the same on every shard. So all shards compute the same coordinator for a room.
  */
+import type { RoomEpoch } from '../../journal/epoch.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
 
 export interface Member {
@@ -41,12 +42,7 @@ export interface MembershipId {
   readonly number: number
 }
 
-/** Each owner of a room has an epoch. A new owner always has a greater epoch than the owner before. */
-export interface RoomEpoch {
-  readonly generation: number
-  readonly view: number
-  readonly k: number
-}
+export { compareEpochs, type RoomEpoch } from '../../journal/epoch.ts'
 
 export function idOf({ generation, number }: MembershipId): MembershipId {
   return { generation, number }
@@ -71,11 +67,6 @@ export function blockingOf(voters: number): number {
 /** Returns a negative number if `a` is older than `b`. */
 export function compareMemberships(a: MembershipId, b: MembershipId): number {
   return a.generation - b.generation || a.number - b.number
-}
-
-/** Returns a negative number if `a` is older than `b`. */
-export function compareEpochs(a: RoomEpoch, b: RoomEpoch): number {
-  return a.generation - b.generation || a.view - b.view || a.k - b.k
 }
 
 export function isSameEpoch(a: RoomEpoch, b: RoomEpoch): boolean {

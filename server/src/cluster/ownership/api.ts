@@ -3,6 +3,7 @@
  * coordinator: the shard that knows who runs the room (its owner), and assigns the next owner.
  */
 
+import type { CopyClaim } from '../../journal/epoch.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { ShardId } from '../shard-id.ts'
 
@@ -39,12 +40,7 @@ export interface CreateRequest {
   readonly schema?: string
 }
 
-/** A room of which this shard has a copy with all ticks up to `tick`, from the owner with this epoch. */
-export interface CopyClaim {
-  readonly id: string
-  readonly epoch: RoomEpoch
-  readonly tick: number
-}
+export type { CopyClaim }
 
 /** The functions of a shard that the ownership protocol calls to start, continue and close rooms. */
 export interface OwnershipCallbacks {

@@ -1,8 +1,8 @@
 /** Tests that matches come back after a restart of all shards, however long it takes to compute their ticks again. */
 import { expect, it } from 'vitest'
 import type { KeptHost } from '../../../src/cluster/hosting/api.ts'
-import { StoredRooms } from '../../../src/cluster/hosting/stored-rooms.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import { StoredRooms } from '../../../src/journal/stored-rooms.ts'
 import { TestServer } from '../../raw-client.ts'
 import { makeWalkers, walkerRules } from '../../test-game.ts'
 import { RestartRig, savedMatch, TestJournals } from './restart-rig.ts'

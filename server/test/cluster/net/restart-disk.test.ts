@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { RestartJournals } from '../../../src/cluster/net/restart-journals.ts'
+import { RestartJournals } from '../../../src/journal/restart-journals.ts'
 import { packHead } from '../../../src/room/backup/keyframe-head.ts'
 
 /** The error code with which each function fails. */

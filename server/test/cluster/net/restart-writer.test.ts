@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { packRecords, RECORD_SESSION, RECORD_TICK } from '@tickmesh/shared/internal'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { ENDING, LEVEL, RestartWriter } from '../../../src/cluster/net/restart-writer.ts'
+import { ENDING, LEVEL, RestartWriter } from '../../../src/journal/restart-writer.ts'
 
 const bytesOf = (length: number, first: number) => Uint8Array.from({ length }, (_, at) => first + at)
 

@@ -1,17 +1,6 @@
 /** Gives each room of a single server a journal, stops all rooms, and resumes stopped ones. */
 import { NetError } from '@tickmesh/shared'
 import { messageOf, UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
-import type { JournalStore } from '../cluster/hosting/journal-store.ts'
-import {
-  abandonMatch,
-  blaming,
-  ledgerOf,
-  type ResumeOptions,
-  replayJournal,
-} from '../cluster/hosting/resume-journal.ts'
-import { RoomStandbyStream, type StreamedRoom } from '../cluster/hosting/standby-stream.ts'
-import { whenFinished } from '../cluster/hosting/when-finished.ts'
-import type { RoomEpoch } from '../cluster/membership/membership.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { RoomKeeper, Vacate } from '../host/room-keeper.ts'
@@ -22,7 +11,12 @@ import type { Store } from '../store/store-api.ts'
 import { LongWork } from '../tick/long-work.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { CrashGuard } from './crash-guard.ts'
+import type { RoomEpoch } from './epoch.ts'
+import type { JournalStore } from './journal-store.ts'
 import type { StoppedRoom } from './packed-rooms.ts'
+import { abandonMatch, blaming, ledgerOf, type ResumeOptions, replayJournal } from './resume-journal.ts'
+import { RoomStandbyStream, type StreamedRoom } from './standby-stream.ts'
+import { whenFinished } from './when-finished.ts'
 
 export type KeepingHost = Pick<RoomHost, 'runner' | 'games' | 'stats'>
 

@@ -1,14 +1,14 @@
 /** Turns a stored journal into the copy from which its room resumes. A single server and a shard do this alike. */
 import type { Work } from '@tickmesh/shared/internal'
-import type { Log } from '../../log/log-line.ts'
-import { Ledger } from '../../room/backup/ledger.ts'
-import { unpackNotes } from '../../room/backup/pack-notes.ts'
-import type { Upgraded, Upgrader } from '../../room/backup/upgrade-room.ts'
-import { givenUpLine } from '../../room/effects/effect-problems.ts'
-import { EFFECTS } from '../../room/effects/effects-state.ts'
-import type { Keyframe } from '../../room/match/standby-stream.ts'
-import { RUN } from '../../room/state/run-state.ts'
-import type { Store } from '../../store/store-api.ts'
+import type { Log } from '../log/log-line.ts'
+import { Ledger } from '../room/backup/ledger.ts'
+import { unpackNotes } from '../room/backup/pack-notes.ts'
+import type { Upgraded, Upgrader } from '../room/backup/upgrade-room.ts'
+import { givenUpLine } from '../room/effects/effect-problems.ts'
+import { EFFECTS } from '../room/effects/effects-state.ts'
+import type { Keyframe } from '../room/match/standby-stream.ts'
+import { RUN } from '../room/state/run-state.ts'
+import type { Store } from '../store/store-api.ts'
 import type { StoredJournal } from './journal-store.ts'
 
 /** Finds the room that crashes a process again and again. */

@@ -4,8 +4,6 @@
  * confirmed, the journal becomes the room as it closed, without players. An item that `onLeave` has moved is in one place.
  */
 import { atOnce, messageOf, packedLevelOf, WorldPacker } from '@tickmesh/shared/internal'
-import type { JournalStore } from '../cluster/hosting/journal-store.ts'
-import type { RoomEpoch } from '../cluster/membership/membership.ts'
 import { removeBelongings } from '../features/saves/belongings.ts'
 import { savedFieldsOf } from '../features/saves/saved-fields.ts'
 import type { ServerRoom } from '../features/server-room.ts'
@@ -15,6 +13,8 @@ import { RoomReplica } from '../room/backup/room-replica.ts'
 import type { Upgrader } from '../room/backup/upgrade-room.ts'
 import { isPresent, releaseEntities, setPresent } from '../room/match/seat-columns.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
+import type { RoomEpoch } from './epoch.ts'
+import type { JournalStore } from './journal-store.ts'
 
 export interface ClosingJournal extends Pick<Upgrader, 'withWayBack'> {
   readonly journals: JournalStore

@@ -4,13 +4,11 @@
  * here. If it was not, the other shards have continued the rooms, and the kept rooms are dropped.
  */
 import { UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
-import { RoomReplica } from '../../room/backup/room-replica.ts'
-import type { Keyframe, StandbyReplica } from '../../room/match/standby-stream.ts'
-import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
-import type { CopyClaim } from '../ownership/api.ts'
-import type { CopiedRoom } from '../standby/standby-api.ts'
-import type { HostingOptions } from './api.ts'
-import type { StoredJournal } from './journal-store.ts'
+import { RoomReplica } from '../room/backup/room-replica.ts'
+import type { Keyframe, StandbyReplica } from '../room/match/standby-stream.ts'
+import type { CopyClaim } from './epoch.ts'
+import { compareEpochs, type RoomEpoch } from './epoch.ts'
+import type { JournalStore, NoteJournal, StoredJournal } from './journal-store.ts'
 import { abandonMatch, ledgerOf, type ResumeOptions, replayJournal, UnsafeMatch } from './resume-journal.ts'
 
 /** After the cluster was started anew, this shard offers it the rooms that it has kept for this long. */
@@ -21,7 +19,7 @@ const MAX_KEPT = 20_000
 /** A room that ran here, or a copy of another shard's room. */
 type KeptRoom = Keyframe | RoomReplica
 
-type StoredOptions = ResumeOptions & Pick<HostingOptions, 'nowMs' | 'note' | 'store'>
+type StoredOptions = ResumeOptions & { nowMs(): number; readonly note: NoteJournal; readonly store?: JournalStore }
 
 export class StoredRooms {
   readonly #options: StoredOptions
@@ -49,7 +47,7 @@ export class StoredRooms {
   }
 
   /** Keeps this shard's copy of another shard's room. Returns false if the caller must close the copy. */
-  putCopy({ id, epoch, tick }: CopiedRoom, replica: StandbyReplica): boolean {
+  putCopy({ id, epoch, tick }: CopyClaim, replica: StandbyReplica): boolean {
     return replica instanceof RoomReplica && this.#keep({ id, epoch, tick }, replica)
   }
 

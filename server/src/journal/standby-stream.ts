@@ -4,11 +4,9 @@
  * but only for ticks that change more than the world: those with a message, a join, an effect or a save.
  */
 
-import type { ServerRoom } from '../../features/server-room.ts'
-import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream, TickRecord } from '../../room/match/standby-stream.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
-import type { JournalSource } from '../standby/standby-api.ts'
+import type { ServerRoom } from '../features/server-room.ts'
+import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream, TickRecord } from '../room/match/standby-stream.ts'
+import type { RoomEpoch } from './epoch.ts'
 import type { JournalStore } from './journal-store.ts'
 
 /** A room whose ticks are sent to standbys. */
@@ -17,13 +15,13 @@ export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'commi
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1
 
-export class RoomStandbyStream implements StandbyStream, JournalSource {
+export class RoomStandbyStream implements StandbyStream {
   mode: StandbyMode
   /** The last tick that all standbys have. Infinity if the room needs no standbys. */
   standbyTick = NOT_YET
   mayRest = false
   urls: readonly string[] = []
-  standbys: readonly ShardId[] = []
+  standbys: readonly string[] = []
   room: StreamedRoom | undefined
   /** True on a single server, where only the journal gets the ticks. */
   isJournalOnly = false
@@ -115,7 +113,7 @@ export class RoomStandbyStream implements StandbyStream, JournalSource {
     this.room?.backup.mayRestChanged()
   }
 
-  standbysChanged(standbys: readonly ShardId[], urls: readonly string[], mode: StandbyMode): void {
+  standbysChanged(standbys: readonly string[], urls: readonly string[], mode: StandbyMode): void {
     this.mode = mode
     this.standbys = standbys
     if (urls.length === this.urls.length && urls.every((url, at) => url === this.urls[at])) return

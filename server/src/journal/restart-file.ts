@@ -18,11 +18,11 @@ import {
   RECORD_SESSION,
   recordsOf,
 } from '@tickmesh/shared/internal'
-import { unpackHead } from '../../room/backup/keyframe-head.ts'
-import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
-import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
-import type { StoredJournal } from '../hosting/journal-store.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
+import { unpackHead } from '../room/backup/keyframe-head.ts'
+import type { MovingRoom } from '../room/backup/upgrade-room.ts'
+import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
+import type { RoomEpoch } from './epoch.ts'
+import type { StoredJournal } from './journal-store.ts'
 
 export interface RestartFile {
   readonly epoch: RoomEpoch

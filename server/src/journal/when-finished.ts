@@ -1,5 +1,5 @@
 /** Finds out when an ended room no longer needs its journal. */
-import type { ServerRoom } from '../../features/server-room.ts'
+import type { ServerRoom } from '../features/server-room.ts'
 
 const LOOK_MS = 20
 const LATER_LOOK_MS = 500

@@ -2,10 +2,17 @@
  * Where a server keeps the journals of its rooms, so that they resume after it, or all shards, restarted. After a crash,
  * the newest ticks may be missing.
  */
-import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
-import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
-import type { CopyClaim } from '../ownership/api.ts'
+import type { MovingRoom } from '../room/backup/upgrade-room.ts'
+import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
+import type { CopyClaim, RoomEpoch } from './epoch.ts'
+
+export type NoteJournal = (
+  event:
+    | `journal-${'damaged' | 'unreadable' | 'failed' | 'replaced' | 'saved'}`
+    | 'room-not-restored'
+    | 'replay-failed',
+  message: string,
+) => void
 
 export interface StoredJournal {
   readonly keyframe: MovingRoom

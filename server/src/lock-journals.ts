@@ -1,12 +1,12 @@
 /** Opens a single server's journal folder. Its file `server` is the lock. */
-import { CLUSTER_EVENTS, type NoteEvent } from '../cluster/cluster-events.ts'
-import { RestartJournals } from '../cluster/net/restart-journals.ts'
-import { ownFile } from '../database/file-socket.ts'
-import type { Log } from '../log/log-line.ts'
-import type { TickTimer } from '../tick/tick-timer.ts'
-import type { CrashGuard } from './crash-guard.ts'
-import { ServerFile } from './server-file.ts'
-import { gatherJournals } from './shard-folders.ts'
+import { CLUSTER_EVENTS, type NoteEvent } from './cluster/cluster-events.ts'
+import { ownFile } from './database/file-socket.ts'
+import type { CrashGuard } from './journal/crash-guard.ts'
+import { RestartJournals } from './journal/restart-journals.ts'
+import { ServerFile } from './journal/server-file.ts'
+import { gatherJournals } from './journal/shard-folders.ts'
+import type { Log } from './log/log-line.ts'
+import type { TickTimer } from './tick/tick-timer.ts'
 
 export interface JournalFolder {
   readonly volume: string

@@ -3,9 +3,10 @@
  * crashes again, the next process drops that room. If no room is to blame for several crashes in a row, it drops all.
  * A shard is also on probation when it takes over a room, because that room may have crashed its last shard.
  */
-import type { CrashWatch } from '../cluster/hosting/resume-journal.ts'
+
 import { RESTART_MS } from '../host/room-keeper.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import type { CrashWatch } from './resume-journal.ts'
 
 /** What the next process reads. `crashes` counts this process, as if it had crashed already. */
 export interface CrashNote {

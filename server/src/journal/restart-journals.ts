@@ -17,13 +17,11 @@ import { rm, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import { hashLevel, isRoomId, JOURNAL_VERSION } from '@tickmesh/shared/internal'
-import { describeDiskError } from '../../log/disk-error.ts'
-import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
-import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
-import type { NoteEvent } from '../cluster-events.ts'
-import type { JournalStore, StoredJournal } from '../hosting/journal-store.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
-import type { CopyClaim } from '../ownership/api.ts'
+import { describeDiskError } from '../log/disk-error.ts'
+import type { MovingRoom } from '../room/backup/upgrade-room.ts'
+import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
+import type { CopyClaim, RoomEpoch } from './epoch.ts'
+import type { JournalStore, NoteJournal, StoredJournal } from './journal-store.ts'
 import { packRestartFile, type RestartFile, readRestartFile } from './restart-file.ts'
 import { BESIDE, type Disk, ENDING, LEVEL, RestartWriter } from './restart-writer.ts'
 
@@ -84,7 +82,7 @@ interface Ending {
 export class RestartJournals implements JournalStore {
   readonly sync: JournalStore['sync']
   readonly #dir: string
-  readonly #note: NoteEvent
+  readonly #note: NoteJournal
   readonly #found = new Map<string, RestartFile>()
   readonly #rooms = new Map<string, Writing>()
   readonly #timer: NodeJS.Timeout
@@ -96,7 +94,7 @@ export class RestartJournals implements JournalStore {
   #saidMs: number | undefined
 
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
-  constructor(dir: string, note: NoteEvent, isSynced = false) {
+  constructor(dir: string, note: NoteJournal, isSynced = false) {
     this.sync = isSynced ? (room) => this.#sync(room) : undefined
     this.#disk = { isSynced, wasSlow: false, slowUntilMs: 0 }
     this.#dir = dir

@@ -4,9 +4,9 @@
  */
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
 import { hashLevel, messageOf } from '@tickmesh/shared/internal'
-import type { StoredJournal } from '../cluster/hosting/journal-store.ts'
-import type { RoomEpoch } from '../cluster/membership/membership.ts'
-import { packRestartFile, readRestartFile } from '../cluster/net/restart-file.ts'
+import type { RoomEpoch } from './epoch.ts'
+import type { StoredJournal } from './journal-store.ts'
+import { packRestartFile, readRestartFile } from './restart-file.ts'
 
 export interface StoppedRoom {
   readonly id: string

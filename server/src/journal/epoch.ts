@@ -1,0 +1,20 @@
+/** Orders the owners of a room, and the copies that they leave. */
+
+/** Each owner of a room has an epoch. A new owner always has a greater epoch than the owner before. */
+export interface RoomEpoch {
+  readonly generation: number
+  readonly view: number
+  readonly k: number
+}
+
+/** A room of which this shard has a copy with all ticks up to `tick`, from the owner with this epoch. */
+export interface CopyClaim {
+  readonly id: string
+  readonly epoch: RoomEpoch
+  readonly tick: number
+}
+
+/** Returns a negative number if `a` is older than `b`. */
+export function compareEpochs(a: RoomEpoch, b: RoomEpoch): number {
+  return a.generation - b.generation || a.view - b.view || a.k - b.k
+}
