@@ -1,4 +1,4 @@
-/** Sets up `keepMatches` on a single server, with the real disk, database and clock. */
+/** Sets up `keepMatches` , with the real disk, database and clock. */
 
 import { randomUUID } from 'node:crypto'
 import { messageOf } from '@tickmesh/shared/internal'
@@ -7,8 +7,10 @@ import type { ServerDatabase } from './database/server-database.ts'
 import type { HostOptions } from './host/host-options.ts'
 import { RESTART_MS } from './host/room-keeper.ts'
 import { Handover } from './journal/handover.ts'
+import type { JournalStore } from './journal/journal-store.ts'
 import type { KeepingHost } from './journal/journaled-rooms.ts'
 import { MatchKeeper } from './journal/match-keeper.ts'
+import { unpackRooms } from './journal/packed-rooms.ts'
 import { within } from './journal/time-limits.ts'
 import { openJournalFolder } from './lock-journals.ts'
 import type { Log } from './log/log-line.ts'
@@ -25,6 +27,8 @@ interface Setting {
   readonly log: Log
 }
 
+type DatabaseSetting = Omit<Setting, 'dir' | 'host'>
+
 export interface KeptMatches {
   readonly hostOptions: Pick<HostOptions, 'keeper' | 'restartMs' | 'clusterMs'>
   /** Stores the rooms for the next server. Call this before the host closes. */
@@ -33,6 +37,8 @@ export interface KeptMatches {
 
 /** The keeper has waited for the disk already. If a write hangs, the folder stays locked until the process ends. */
 const CLOSE_MS = 200
+/** How long a starting shard repeats failed requests. */
+const COLLECT_MS = 4_000
 
 /** Returns undefined if neither the folder nor the database can keep matches. The server then drains as usual. */
 export async function keepMatches(setting: Setting): Promise<KeptMatches | undefined> {
@@ -72,7 +78,25 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
   }
 }
 
-async function sharedDatabase({ database, name, timer, log }: Setting): Promise<Requests | undefined> {
+/** Moves the rooms that a single server has left in the database into a shard's folder. */
+export async function collectMatches(setting: DatabaseSetting, store: JournalStore): Promise<void> {
+  const { name, timer, log } = setting
+  const shared = await sharedDatabase(setting)
+  if (shared === undefined) return
+  const failed = (message: string) => log({ level: 'error', event: 'handover-failed', message })
+  const untilMs = timer.nowMs() + COLLECT_MS
+  const keep = (text: string): boolean => {
+    const { rooms, unreadable } = unpackRooms(text)
+    for (const { id, problem } of unreadable)
+      failed(`the match in the room "${id}" resumes only from a disk, because ${problem}`)
+    return rooms.every((room) => store.receive?.(room))
+  }
+  await new Handover(shared, timer, name, { volume: '', startedMs: 0 })
+    .collect(() => timer.nowMs() < untilMs, keep)
+    .catch((error: unknown) => failed(`cannot look for a single server's matches in the database: ${messageOf(error)}`))
+}
+
+async function sharedDatabase({ database, name, timer, log }: DatabaseSetting): Promise<Requests | undefined> {
   if (database?.shared === undefined) return undefined
   // The probe has its own client, so that a missing procedure does not mark the server's database as unavailable.
   const apart = new Database(database.shared, timer, () => {})

@@ -193,7 +193,7 @@ async function openRooms<S extends Shape>(
   const loginCheck = database && (await loginsWith?.(database.issuers))
   const ranks = database && (await ranksOf(options, games, database))
   const ofLobby = { log, ranks, onBan: record.addLobbyBan, region: options.region }
-  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database))
+  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database, game.id))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
   const files = recording === undefined ? undefined : new JournalFiles(recording.dir, log)
@@ -349,9 +349,12 @@ async function keptOf(
   const dir = journalDirOf(options)
   if (dir === undefined || options.cluster !== undefined) return undefined
   const { keepMatches } = await import('./keep-matches.ts')
-  // Regions share a database, and must not take over each other's matches.
-  const name = `${id}/${options.deployment ?? ''}${options.region === undefined ? '' : `@${options.region}`}`
-  return keepMatches({ ...parts, dir, name, timer: outsideWorld().timer })
+  return keepMatches({ ...parts, dir, name: deploymentOf(id, options), timer: outsideWorld().timer })
+}
+
+/** Regions share a database, and must not take over each other's matches. */
+function deploymentOf(gameId: string, { deployment = '', region }: ServeOptions): string {
+  return `${gameId}/${deployment}${region === undefined ? '' : `@${region}`}`
 }
 
 /** The code of queues and ratings is loaded only here. */
@@ -371,13 +374,21 @@ async function shardOf(
   limits: Limits,
   parts: LobbyParts,
   database: ServerDatabase | undefined,
+  gameId: string,
 ): Promise<ClusterServer> {
   const { ClusterServer: ShardCluster } = await import('./shard/cluster-server.ts')
   const { sharedPort, lobby, keepMatches } = server
   const journalDir = journalDirOf(server)
   const isOneMachine = sharedPort !== undefined && sharedPort.hasOtherMachines !== true
   const query = sharedPort?.own === undefined ? sharedPort?.query : undefined
+  // On one machine, the first shard has the folder of the single server before it.
+  const collects =
+    keepMatches === true && database?.shared !== undefined && (!isOneMachine || options.name === 'shard-1')
+  const single = collects ? await import('./keep-matches.ts') : undefined
+  const setting = { database, name: deploymentOf(gameId, server), log: parts.log, ...outsideWorld() }
   return new ShardCluster(options, {
+    collect: single && ((store) => single.collectMatches(setting, store)),
+    isOneMachine,
     journalDir,
     keepMatches,
     database: database?.saves.database,

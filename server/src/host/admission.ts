@@ -245,7 +245,11 @@ export class Admission {
 
   private resume(hello: HelloMessage, secret: string, link: Link, grant: Grant, budget?: AddressBudget): Participant {
     this.resumeTokens.refuseIfBarred(secret, this.options.timer.nowMs())
-    if (!this.resumeTokens.knowsPlayerOf(secret)) this.options.keeper?.refuseIfEnded(hello)
+    if (!this.resumeTokens.knowsPlayerOf(secret)) {
+      this.options.keeper?.refuseIfEnded(hello)
+      if (this.runner.roomNamed(hello.room ?? DEFAULT_ROOM)?.lifecycle.hasResumed !== true)
+        this.resumeTokens.refuseIfLost(secret)
+    }
     const place = this.resumeTokens.find(secret, hello, this.options.timer.nowMs())
     const { room, player, claim } = place
     refuseOtherGame(hello.game, room.id, room.match.game.id)

@@ -1,4 +1,5 @@
 /** Takes a client from its hello to its place: into a room, to the lobby, or on to another shard. */
+
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import {
   type ClientMessage,
@@ -17,6 +18,7 @@ import type { HostedGame } from './hosted-games.ts'
 import { noLobby } from './lobby-door.ts'
 import { TooBusy } from './newcomers.ts'
 import type { PeerInfo } from './peer-info.ts'
+import { roomOf } from './room-routing.ts'
 import type { Phase, SessionHost } from './session-state.ts'
 import { versionMismatch } from './version-check.ts'
 
@@ -53,7 +55,11 @@ export class Entrance {
     if (message.t !== 'hello')
       return this.session.refuse('MALFORMED', `"${message.t}" arrived before the hello. Send the hello first.`)
     const { playsAt } = this.info
-    if (playsAt !== undefined) return this.redirect({ room: message.room ?? DEFAULT_ROOM, url: playsAt })
+    if (playsAt !== undefined)
+      return this.redirect({
+        room: roomOf(message) ?? '', // If only a ticket names the room, it has resumed when the seat was reserved.
+        url: playsAt,
+      })
     if (this.refusedVersion(message, message.prepare !== true)) return
     const { games } = this.host
     const { game, room = DEFAULT_ROOM, ticket } = message
@@ -73,6 +79,7 @@ export class Entrance {
     this.checkThen(
       (signal) => this.host.admission.check(message, address, signal, budget),
       (grant) => this.enter(message, grant),
+      message.room ?? DEFAULT_ROOM,
     )
   }
 
@@ -92,7 +99,11 @@ export class Entrance {
   }
 
   /** Runs a check, then `enter` with its result, unless the client has disconnected meanwhile. */
-  private checkThen(check: (signal: () => AbortSignal) => Grant | Promise<Grant>, enter: (grant: Grant) => void): void {
+  private checkThen(
+    check: (signal: () => AbortSignal) => Grant | Promise<Grant>,
+    enter: (grant: Grant) => void,
+    room?: string,
+  ): void {
     const abort = new AbortController()
     this.session.phase = { name: 'checked', abort }
     this.orRefuse(() => {
@@ -100,7 +111,7 @@ export class Entrance {
         if (this.session.closing) throw new NetError('LEFT', 'the client left while it waited for the rooms.')
         return check(() => abort.signal)
       }
-      const checked = this.host.keeper?.ready()?.then(run) ?? run()
+      const checked = this.host.keeper?.ready(room)?.then(run) ?? run()
       if (!(checked instanceof Promise)) return enter(checked)
       checked.then(
         (grant) => this.orRefuse(() => enter(grant)),

@@ -178,6 +178,8 @@ export interface ClusterRoom {
   readonly standby?: StandbyStream
   /** @internal True if the room resumes after a restart, when its clients dial less often. */
   readonly isRestarted?: boolean
+  /** @internal Called if a resumed room fails before it has proved itself. Returns whether its journal is kept. */
+  readonly suspend?: () => boolean
 }
 
 /** Figures that only the metrics need. All other figures of the server are in `stats`. */

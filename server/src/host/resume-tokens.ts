@@ -28,6 +28,8 @@ const SECOND_DIAL_MS = 2_000
 const ALIVE_MS = 750
 /** Beyond this many barred tokens, the oldest is forgotten. */
 const MAX_BARS = 1_000
+/** Beyond this many players who have lost their seats, the oldest is forgotten. */
+const MAX_UNSEATED = 1_000
 
 /**
  * After a shard has died, a client dials several addresses at once, and two of them may lead here. It keeps the link with
@@ -95,6 +97,8 @@ export class ResumeTokens {
   refused = 0
   private readonly players = new Map<string, Secrets>()
   private readonly bars = new Map<string, { hashes: SecretHashes; reason: CloseReason; untilMs: number }>()
+  /** Players whose match has continued without them. */
+  private readonly unseated = new Set<string>()
   private readonly entropy: () => number
 
   /** `entropy` returns 32 unpredictable random bits. */
@@ -144,6 +148,8 @@ export class ResumeTokens {
         claim.away(false)
         // If the room moved away and came back, the player already has a newer entry. Do not delete the newer entry.
         if (this.players.get(id) === secrets) this.players.delete(id)
+        if (secrets.place?.room.match.isOver === false) this.unseated.add(id)
+        if (this.unseated.size > MAX_UNSEATED) this.unseated.delete(this.unseated.values().next().value ?? '')
         onGone(hadSat)
       },
     }
@@ -161,6 +167,17 @@ export class ResumeTokens {
     if (bar === undefined || nowMs >= bar.untilMs || !ResumeTokens.fits(resume, id, bar.hashes)) return
     if (bar.reason.code === 'KICKED') this.bars.delete(id)
     throw new NetError(bar.reason.code, bar.reason.message)
+  }
+
+  /** Call this for a player without a seat here, unless their room has resumed from another process. */
+  refuseIfLost(resume: string): void {
+    if (this.unseated.has(playerOf(resume))) return
+    this.refused++
+    throw new NetError(
+      'RESUME_REFUSED',
+      'your match has ended, or was lost when its server stopped.',
+      'Join again as a new player.',
+    )
   }
 
   /**

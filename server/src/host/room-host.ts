@@ -196,7 +196,7 @@ export class RoomHost<S extends Shape = Shape> {
    * `tickets`.
    */
   async reserve({ room, identity, ms }: Reserve): Promise<string> {
-    if (this.options.keeper !== undefined) await this.options.keeper.ready()
+    if (this.options.keeper !== undefined) await this.options.keeper.ready(room)
     // A backend may reserve many seats long before their players come. In line, most would be refused by an idle server.
     const { tickets } = await this.admission.reservations.reserve(room, [identity], { ms, skipsLine: true })
     return tickets[0] ?? ''

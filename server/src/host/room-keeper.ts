@@ -12,8 +12,11 @@ export type Vacate = (reason: CloseReason) => void
 
 export interface RoomKeeper {
   attach(vacate: Vacate): void
-  /** Resolves when the previous server's rooms run here, or rejects with NOT_READY. Undefined if they already do. */
-  ready(): Promise<void> | undefined
+  /**
+   * Resolves when a client may enter this room, or without one, when all stored rooms have resumed. Undefined if that is so
+   * already. Throws or rejects with NOT_READY.
+   */
+  ready(room?: string): Promise<void> | undefined
   /**
    * Call this before an operator changes a room or its saved rows. Resumes the rooms that no server runs, but takes none
    * from another server, because the host may not route players here. Rejects with NOT_READY if that takes too long.

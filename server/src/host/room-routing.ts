@@ -122,7 +122,7 @@ export function isHere(look: Look): boolean {
 }
 
 /** The room that the hello names. Undefined if the room is named only in the ticket. */
-function roomOf({ room, ticket, resume }: HelloMessage): string | undefined {
+export function roomOf({ room, ticket, resume }: HelloMessage): string | undefined {
   return room ?? (ticket !== undefined && resume === undefined ? undefined : DEFAULT_ROOM)
 }
 

@@ -34,11 +34,15 @@ import { FormerFeeds } from './former-feeds.ts'
 import { type ClusterRoom, DEFAULT_MAX_ROOMS, type HostOptions, roomSettings } from './host-options.ts'
 import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { LeaseWatch } from './lease-watch.ts'
+import { UPDATING } from './settle-rooms.ts'
 import { isOverloaded, tickHealthOf } from './tick-health.ts'
 import { UnfinishedRooms } from './unfinished-rooms.ts'
 
 /** A standby reads a keyframe of up to this size at once, in a few ms, and so can refuse it before it acknowledges it. */
 const SMALL_KEYFRAME_BYTES = 65_536
+
+/** A resumed room has proved itself when it has run for this long. */
+const PROOF_SECONDS = 2
 
 export interface RunnerParts {
   readonly games: HostedGames
@@ -76,6 +80,7 @@ export class RoomRunner {
   /** When an outdated server stops. */
   private stopsAtMs = 0
   private readonly parts: RunnerParts
+  private readonly unproved = new WeakMap<ServerRoom, { readonly untilTick: number; suspend(): boolean }>()
   private readonly options: HostOptions
   private readonly maxRooms: number
   private readonly effectKeys = new EffectKeys()
@@ -288,6 +293,9 @@ export class RoomRunner {
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
     room.restore(replica, late)
+    const { suspend } = cluster
+    if (suspend !== undefined)
+      this.unproved.set(room, { untilTick: tick + PROOF_SECONDS * hosted.game.tickRate, suspend })
     room.end.isAwaited ||= replica.head.isVacated === true
     this.keep(room)
     const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.parts.early.count(id) > 0)
@@ -338,8 +346,18 @@ export class RoomRunner {
   }
 
   private fail(room: ServerRoom, error: unknown): void {
-    const problem = `the room "${room.id}" was closed, because its code threw an error at tick ${room.match.tick}. Fix the code that the stack names. The cause`
-    this.parts.log(failureLine('room-failed', problem, error, { room: room.id }))
+    const { id, match, seats } = room
+    const unproved = this.rooms.get(id) === room ? this.unproved.get(room) : undefined
+    const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
+    const isSuspended = unproved !== undefined && hasPeople && match.tick <= unproved.untilTick && unproved.suspend()
+    const problem = isSuspended
+      ? `the room "${id}" was suspended, because its code threw an error at tick ${match.tick}, just after it resumed. Its match continues if you roll back within three minutes. The cause`
+      : `the room "${id}" was closed, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
+    this.parts.log(failureLine('room-failed', problem, error, { room: id }))
+    if (isSuspended) {
+      this.dropRoom(id, UPDATING)
+      return this.options.onRoomEnded?.(id)
+    }
     this.end(room, {
       code: 'INTERNAL',
       message: 'The match is over, because the game has an error. Join again to begin a new one.',

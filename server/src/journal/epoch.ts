@@ -12,6 +12,13 @@ export interface CopyClaim {
   readonly id: string
   readonly epoch: RoomEpoch
   readonly tick: number
+  /** @internal The cluster has run without this copy's shard, so it may have continued or ended the room meanwhile. */
+  readonly mayBeStale?: boolean | undefined
+}
+
+/** Whether `copy` is from a later owner than `other`, or has more ticks of the same one. */
+export function isNewer(copy: CopyClaim, other: CopyClaim | undefined): boolean {
+  return other === undefined || (compareEpochs(copy.epoch, other.epoch) || copy.tick - other.tick) > 0
 }
 
 /** Returns a negative number if `a` is older than `b`. */

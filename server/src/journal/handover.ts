@@ -28,6 +28,8 @@ interface HandoverRecord {
   readonly stored?: string | undefined
   /** How many parts wait for the holder. It is set, if only to 0, whenever the holder's own journals are out of date. */
   readonly parts?: number | undefined
+  /** Parts that the holder has fetched. They stay until it has proved itself, in case it dies together with its disk. */
+  readonly spare?: { readonly parts: number; readonly startedMs: number } | undefined
 }
 
 type Read = Partial<HandoverRecord> & { readonly text: string }
@@ -55,8 +57,7 @@ export class Handover {
   readonly #timer: TickTimer
   readonly #name: string
   readonly #own: ServerName
-  /** What `fetch` has read. It stays until the swap is confirmed, because that swap deletes it from the database. */
-  #arrived: string | undefined
+
   #releases = 0
   #failedMs = Number.NEGATIVE_INFINITY
   #acknowledgedMs = Number.NEGATIVE_INFINITY
@@ -88,9 +89,11 @@ export class Handover {
       const isOwn = holder.volume === this.#own.volume
       const isSilent = asked?.text === text && timer.nowMs() >= this.#deadline(read, asked.ms, slowestMs)
       if (isOwn || isSilent || state === 'free') {
-        const parts = read.parts ?? (isOwn ? undefined : 0)
+        // Earlier releases pass `spare` on without knowing it, so it counts only for the holder that has set it.
+        const spare = read.spare?.startedMs === holder.startedMs ? read.spare.parts : 0
+        const parts = read.parts ?? (isOwn ? undefined : spare)
         const next = await this.#swap(read, { holder: this.#own, wantedBy: undefined, state: undefined, parts })
-        if (this.#holds(next)) return isSilent && read.parts === undefined ? 'seized' : 'acquired'
+        if (this.#holds(next)) return isSilent && read.parts === undefined && spare === 0 ? 'seized' : 'acquired'
         read = next
       } else if (!mayAsk() || (asked !== undefined && wantedBy === undefined)) return 'refused'
       else if (wantedBy === undefined) {
@@ -114,36 +117,50 @@ export class Handover {
   }
 
   /**
-   * For a new holder: returns the packed rooms, and deletes them from the database. They are empty if there are none,
-   * and undefined if no other server came in between, so that the journals on this volume are current. Otherwise it calls
-   * `dropJournals` first.
+   * For a new holder: passes the packed rooms to `keep`, which must store them. It is not called if no other server came in
+   * between, so that the journals on this volume are current. Returns whether this server is still the holder.
    */
-  async fetch(persists: Persists, dropJournals: () => void): Promise<{ readonly rooms: string | undefined } | 'lost'> {
+  async fetch(persists: Persists, keep: (rooms: string) => void): Promise<boolean> {
     let read = await this.#repeat(persists, () => this.#read())
-    if (this.#holds(read) && read.parts !== undefined) {
-      const { stored } = read
-      const parts = await this.#eachPart(read.parts, persists, (at) =>
-        this.#database.request('readHandover', { name: this.#name, part: `${stored} ${at}` }),
-      )
-      this.#arrived = parts.join('')
-      dropJournals()
+    if (this.#holds(read) && read.parts !== undefined) keep(await this.#readRooms(read, persists))
+    while (this.#holds(read) && read.parts !== undefined) {
+      const spare = { parts: read.parts, startedMs: this.#own.startedMs }
+      read = await this.#repeat(persists, () => this.#swap(read, { parts: undefined, spare }))
     }
-    while (this.#holds(read) && read.parts !== undefined)
-      read = await this.#repeat(persists, () => this.#swap(read, { parts: undefined }, true))
-    const rooms = this.#arrived
-    this.#arrived = undefined
-    return this.#holds(read) ? { rooms } : 'lost'
+    return this.#holds(read)
+  }
+
+  /** For a shard: passes the rooms that a single server has left to `keep`. If that stores them, no server is the holder. */
+  async collect(persists: Persists, keep: (rooms: string) => boolean): Promise<void> {
+    const read = await this.#repeat(persists, () => this.#read())
+    if (read.parts === undefined) return
+    const rooms = await this.#readRooms(read, persists)
+    // Another shard may have deleted some of the parts meanwhile.
+    if ((await this.#repeat(persists, () => this.#read())).text !== read.text || !keep(rooms)) return
+    await this.#repeat(persists, () => this.#swap({ text: read.text, serial: read.serial ?? 0 }, {}, true))
+  }
+
+  async #readRooms({ stored, parts = 0 }: Read, persists: Persists): Promise<string> {
+    const read = (at: number) => this.#database.request('readHandover', { name: this.#name, part: `${stored} ${at}` })
+    return (await this.#eachPart(parts, persists, read)).join('')
   }
 
   /**
    * For the holder, which must call this all the time. While it `hasClients`, it refuses an older server, so the rooms
    * never go back and forth. If it `isLeaving`, it says so before any server asks, because storing may stall the process.
+   * Once it `isProved`, the rooms that it has fetched are deleted from the database.
    */
-  async look(hasClients: () => boolean, isLeaving: boolean): Promise<'held' | 'wanted' | 'lost'> {
+  async look(
+    hasClients: () => boolean,
+    isLeaving: boolean,
+    isProved: () => boolean,
+  ): Promise<'held' | 'wanted' | 'lost'> {
     const read = await this.#read()
     const { wantedBy, state } = read
     if (!this.#holds(read)) return 'lost'
     if (state === undefined && !isLeaving) {
+      if (wantedBy === undefined && read.spare !== undefined && isProved())
+        await this.#swap(read, { spare: undefined }, true)
       if (wantedBy === undefined) return 'held'
       if (wantedBy.startedMs <= this.#own.startedMs && hasClients()) {
         await this.#swap(read, { wantedBy: undefined })
@@ -163,7 +180,11 @@ export class Handover {
       const text = rooms.slice(at * PART_LENGTH, (at + 1) * PART_LENGTH)
       return this.#database.request('writeHandover', { name: this.#name, part: `${stored} ${at}`, text })
     }
-    let [read] = await Promise.all([this.#repeat(persists, () => this.#read()), this.#eachPart(parts, persists, write)])
+    let read = await this.#repeat(persists, () => this.#read())
+    // A late request to delete the spare parts would also delete the new ones. After any swap, it no longer matches.
+    while (this.#holds(read) && read.spare !== undefined && read.state === undefined)
+      read = await this.#repeat(persists, () => this.#swap(read, { state: 'leaving' }))
+    await this.#eachPart(parts, persists, write)
     while (read.stored !== stored && this.#holds(read)) {
       const { wantedBy } = read
       const state = wantedBy === undefined ? 'free' : undefined

@@ -20,12 +20,24 @@ export interface StoredJournal {
   readonly records: readonly TickRecord[]
 }
 
+/** A room that does not run, wherever its journal is. */
+export interface StoppedRoom {
+  readonly id: string
+  readonly epoch: RoomEpoch
+  readonly journal: StoredJournal
+}
+
+export function claimOf({ id, epoch, journal: { keyframe, records } }: StoppedRoom): CopyClaim {
+  return { id, epoch, tick: records.at(-1)?.tick ?? keyframe.tick }
+}
+
 export interface JournalStore {
   /**
    * Call this when a room starts to run here. `keyframe` returns the room's complete state. The store calls it
-   * immediately, and again from time to time, between two ticks.
+   * immediately, and again from time to time, between two ticks. If the room `inherits` its stored journal, that stays
+   * as it is until the room has completed a tick.
    */
-  began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe): void
+  began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe, inherits?: boolean): void
   record(room: string, record: TickRecord): void
   /** Like `record` for a tick without a rest or a new level. Copies the first `length` bytes of `journal`. */
   copy?(room: string, journal: Uint8Array, length: number, session: Uint8Array): void
@@ -34,6 +46,8 @@ export interface JournalStore {
    * the process. Otherwise it resolves between two ticks, when they would, or when the disk has failed.
    */
   readonly sync?: ((room: string) => Promise<void> | undefined) | undefined
+  /** True if the journal replaces a standby, so that output waits for every tick. */
+  readonly syncsAll?: boolean
   /**
    * Call this when the room has ended, or when another shard runs it. The journal stays until `finished` resolves, so
    * that the next process can finish the room's effects and its last save.
@@ -47,6 +61,12 @@ export interface JournalStore {
   /** The stored rooms that do not run here: from before this shard started, or stored by `shelved` since. */
   readonly found: readonly CopyClaim[]
   load(room: string): StoredJournal | undefined
+  /** Stores a journal from another place, unless this one has a newer one. Returns false if that fails. */
+  receive?(room: StoppedRoom): boolean
+  /** Whether the journal is from a shard on the same disk that has just left the cluster. */
+  isOrphan?(room: string): boolean
+  /** Call this before a stored room resumes. On a shared disk, no other shard finds its journal afterwards. */
+  adopt?(room: string): void
   /** Deletes a stored journal that is not needed any more. */
   drop(room: string): void
   /**

@@ -1,21 +1,23 @@
 /** Gives each room of a single server a journal, stops all rooms, and resumes stopped ones. */
-import { NetError } from '@tickmesh/shared'
-import { messageOf, UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
+
+import { messageOf, type Work } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { RoomKeeper, Vacate } from '../host/room-keeper.ts'
 import { UPDATING } from '../host/settle-rooms.ts'
 import type { Log } from '../log/log-line.ts'
 import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/returning-players.ts'
+import { RUN } from '../room/state/run-state.ts'
 import type { Store } from '../store/store-api.ts'
-import { LongWork } from '../tick/long-work.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { CrashGuard } from './crash-guard.ts'
 import type { RoomEpoch } from './epoch.ts'
-import type { JournalStore } from './journal-store.ts'
-import type { StoppedRoom } from './packed-rooms.ts'
-import { abandonMatch, blaming, ledgerOf, type ResumeOptions, replayJournal } from './resume-journal.ts'
+import { freezeRoom } from './freeze-room.ts'
+import type { JournalStore, StoppedRoom } from './journal-store.ts'
+import { blaming, ledgerOf } from './resume-journal.ts'
+import { type Resumed, ResumeQueue } from './resume-queue.ts'
 import { RoomStandbyStream, type StreamedRoom } from './standby-stream.ts'
+import { isOfOtherVersion, StoredRooms, SUSPENDED_MS } from './stored-rooms.ts'
 import { whenFinished } from './when-finished.ts'
 
 export type KeepingHost = Pick<RoomHost, 'runner' | 'games' | 'stats'>
@@ -31,21 +33,31 @@ export interface JournalParts {
   readonly log: Log
 }
 
-/** Building a room costs about as much as handling this many values in other long work. */
-const ROOM_VALUES = 65_536
-
 export class JournaledRooms {
   /** Why matches did not resume, in words for their players. */
   readonly ended = new Map<string, string>()
   /** How many ended rooms still need their journals. */
   unfinished = 0
+  readonly stored: StoredRooms
   readonly #parts: JournalParts
+  readonly #expiries: (() => void)[] = []
   readonly #rooms = new Map<string, { readonly epoch: RoomEpoch; readonly stream: RoomStandbyStream }>()
   /** Rooms that have resumed after a crash, and so may have changes that the database lacks. */
   readonly #crashed = new WeakSet<ServerRoom>()
 
   constructor(parts: JournalParts) {
+    const { host, journals: store, crashes, database, timer, log } = parts
     this.#parts = parts
+    this.stored = new StoredRooms({
+      ...{ store, log, keeping: { crashes, database }, nowMs: () => timer.nowMs() },
+      refused: (...given) => this.#refused(...given),
+      get host() {
+        return host().runner
+      },
+      get upgrader() {
+        return host().games.upgrader
+      },
+    })
   }
 
   /** `before` is the epoch of a room that resumes. Clients accept only a later one. */
@@ -60,7 +72,7 @@ export class JournaledRooms {
     const room = make({ epoch: [generation, epoch.view, 0], standby: stream })
     stream.room = room
     this.#rooms.set(id, { epoch, stream })
-    if (journals !== undefined) stream.writeTo(journals, id, epoch)
+    if (journals !== undefined) stream.writeTo(journals, id, epoch, before !== undefined && this.stored.isOnDisk(id))
     return room
   }
 
@@ -76,18 +88,19 @@ export class JournaledRooms {
     return whenFinished(room).finally(() => this.unfinished--)
   }
 
-  /** The rooms on disk that do not run. */
-  get stored(): StoppedRoom[] {
-    const { journals } = this.#parts
-    return (journals?.found ?? []).flatMap(({ id, epoch }) => {
-      const journal = journals?.load(id)
+  /** All rooms that wait to resume. */
+  get all(): StoppedRoom[] {
+    return this.stored.claims.flatMap(({ id, epoch }) => {
+      const journal = this.stored.load(id)
       return journal === undefined ? [] : { id, epoch, journal }
     })
   }
 
-  /** Call this when another server has the rooms. */
-  dropStored(): void {
-    for (const { id } of this.stored) this.#parts.journals?.drop(id)
+  /** Stores the rooms that another server has released. Any other journal on this disk is of a match that has ended since. */
+  receive(rooms: readonly StoppedRoom[], unreadable: readonly string[]): void {
+    const ids = new Set([...rooms.map(({ id }) => id), ...unreadable])
+    for (const { id } of this.stored.claims) if (!ids.has(id)) this.stored.drop(id)
+    for (const room of rooms) this.stored.put(room)
   }
 
   /** Call this before the rooms save for a stop. A room cannot save while it waits for its players, because no tick runs. */
@@ -101,80 +114,76 @@ export class JournaledRooms {
 
   /** Stops all rooms, and tells all clients to reconnect. Each of `writes` resolves when a journal is written. */
   stopAll(vacate: Vacate): { readonly stopped: StoppedRoom[]; readonly writes: unknown[] } {
-    const { journals, crashes } = this.#parts
-    const stopped = [...this.#rooms].flatMap(([id, { epoch }]) => this.#stop(id, epoch) ?? [])
+    const { host, journals, crashes, log } = this.#parts
+    const waiting = this.all
+    const stopped = [...this.#rooms].flatMap(([id, { epoch }]) => {
+      const keyframe = freezeRoom(host(), id, log)
+      return keyframe === undefined ? [] : { id, epoch, journal: { keyframe, records: [] } }
+    })
+    for (const cancel of this.#expiries.splice(0)) cancel()
     const writes = stopped.map(({ id, journal }) => journals?.shelved(id, journal.keyframe))
     this.#rooms.clear()
     vacate(UPDATING)
     crashes?.stop()
-    return { stopped, writes }
+    return { stopped: [...stopped, ...waiting], writes }
   }
 
-  #stop(id: string, epoch: RoomEpoch): StoppedRoom | undefined {
-    const { runner, games } = this.#parts.host()
-    const room = runner.roomNamed(id)
-    if (room === undefined) return undefined
-    try {
-      room.lifecycle.stop()
-      const keyframe = games.upgrader.withWayBack(room.backup.keyframe('for-restart'))
-      return { id, epoch, journal: { keyframe, records: [] } }
-    } catch (error) {
-      const message = `the match ends, because its state cannot be written: ${messageOf(error)}`
-      this.#parts.log({ level: 'error', event: 'match-not-resumed', message, room: id })
-      runner.closeRoom(id, { code: 'SERVER_STOPPING', message: 'The match has ended with an update. Join again.' })
-      return undefined
-    }
-  }
-
-  /** Works in slices, so that the process keeps answering health checks. Admit no client until this resolves. */
-  resumeAll(stopped: readonly StoppedRoom[]): Promise<void> {
-    return new Promise((resolve, reject) => {
-      new LongWork(this.#parts.timer).start(this.#resumeAll(stopped), (job) => {
-        Promise.resolve().then(job.result).then(resolve, reject)
-      })
-    })
-  }
-
-  *#resumeAll(stopped: readonly StoppedRoom[]): Work {
-    const { host, crashes, database, log } = this.#parts
-    const { runner, games } = host()
-    const options = { host: runner, upgrader: games.upgrader, log, keeping: { crashes, database } }
-    const waits = new Map<ServerRoom, number>()
+  /** Begins to resume the stored rooms. Calls `done` when each has resumed or is given up. */
+  resumeAll(done: () => void): ResumeQueue {
+    const { crashes, database, timer, log } = this.#parts
+    const rooms = new Map(this.stored.claims.map(({ id, epoch }) => [id, epoch]))
     this.ended.clear()
+    this.stored.suspended.clear()
     crashes?.start()
-    for (const stored of stopped) {
-      const { id, epoch, journal } = stored
-      try {
-        const replica = yield* replayJournal(options, id, journal)
-        const about = { created: replica.head.created, isRestarted: true }
-        const room = blaming(crashes, id, () =>
-          this.open(id, (kept) => runner.restoreRoom(id, { ...kept, ...about }, replica), epoch),
-        )
-        // Its players cannot connect before the last room is back, so the wait for them begins only then.
-        room.seats.returning.cancel()
-        // A clean stop stores only a keyframe. So does a crash just after a keyframe, or during the wait for players.
-        if (journal.records.length > 0 || crashes?.followsCrash === true) this.#crashed.add(room)
-        waits.set(room, replica.isUpgraded ? RELOAD_WAIT_MS : RESTART_WAIT_MS)
-      } catch (error) {
-        this.#giveUp(options, stored, error)
-      }
-      yield ROOM_VALUES
+    const report = (count: number): void => {
+      const message = `${count} of ${rooms.size} matches of the previous server resume.`
+      if (rooms.size > 0) log({ level: 'info', event: 'matches-resumed', message })
+      rooms.clear()
+      done()
     }
-    for (const [{ time, lifecycle }, ms] of waits) if (time.state === 'waiting') lifecycle.waitForPlayers(ms)
-    const message = `${waits.size} of ${stopped.length} matches of the previous server resume.`
-    if (stopped.length > 0) log({ level: 'info', event: 'matches-resumed', message })
+    const runsOf = (id: string): string[] => {
+      const journal = this.stored.load(id)
+      return journal === undefined ? [] : [...ledgerOf(journal).rowsOf(RUN)].map((run) => run.id)
+    }
+    const resume = (id: string) => this.#resume(id, rooms.get(id))
+    return new ResumeQueue({ timer, database, runsOf, resume, done: report }, [...rooms.keys()])
   }
 
-  #giveUp(options: ResumeOptions, { id, journal }: StoppedRoom, error: unknown): void {
-    const { journals, log } = this.#parts
-    const isVersion = error instanceof UpgradeRefusal || (error instanceof NetError && error.code.endsWith('_MISMATCH'))
+  *#resume(id: string, epoch: RoomEpoch | undefined): Work<Resumed | undefined> {
+    const { host, crashes } = this.#parts
+    const replica = yield* this.stored.replay(id)
+    if (replica === undefined) return undefined
+    // A clean stop stores only a keyframe. So does a crash just after a keyframe, or during the wait for players.
+    const hasCrashed = this.stored.load(id)?.records.length !== 0 || crashes?.followsCrash === true
+    const about = { created: replica.head.created, isRestarted: true, suspend: () => this.#suspend(id) }
+    try {
+      const room = blaming(crashes, id, () =>
+        this.open(id, (kept) => host().runner.restoreRoom(id, { ...kept, ...about }, replica), epoch),
+      )
+      this.stored.resumed(id)
+      if (hasCrashed) this.#crashed.add(room)
+      return { room, waitMs: replica.isUpgraded ? RELOAD_WAIT_MS : RESTART_WAIT_MS }
+    } catch (error) {
+      return void this.stored.giveUp(id, error)
+    }
+  }
+
+  #suspend(id: string): boolean {
+    const { timer } = this.#parts
+    if (!this.stored.suspend(id)) return false
+    this.#rooms.delete(id)
+    this.#expiries.push(timer.wakeAt(timer.nowMs() + SUSPENDED_MS, () => this.stored.expire()))
+    return true
+  }
+
+  #refused(id: string, error: unknown, aside: string | undefined): void {
+    const isVersion = isOfOtherVersion(error)
     const why = isVersion
       ? 'the new version of the game cannot continue it'
       : 'it could not be restored after a restart'
     this.ended.set(id, why)
-    const kept = journals?.load(id) === undefined ? '' : ` Its journal stays on disk as ${journals.setAside(id)}.`
+    const kept = aside === undefined ? '' : ` Its journal stays on disk as ${aside}.`
     const message = `the match ends, because ${why}: ${messageOf(error).replace(/\.$/, '')}.${kept}`
-    log({ level: isVersion ? 'warn' : 'error', event: 'match-not-resumed', message, room: id })
-    abandonMatch(options, id, ledgerOf(journal))
+    this.#parts.log({ level: isVersion ? 'warn' : 'error', event: 'match-not-resumed', message, room: id })
   }
 }

@@ -9,8 +9,10 @@ import { DEFAULT_ROOM } from '../host/default-room.ts'
 import { RESTART_MS, type RoomKeeper, type Vacate } from '../host/room-keeper.ts'
 import { settleRooms } from '../host/settle-rooms.ts'
 import type { Handover, Persists } from './handover.ts'
+import type { StoppedRoom } from './journal-store.ts'
 import { JournaledRooms, type JournalParts } from './journaled-rooms.ts'
-import { packRooms, type StoppedRoom, type UnpackedRooms, unpackRooms } from './packed-rooms.ts'
+import { packRooms, type UnpackedRooms, unpackRooms } from './packed-rooms.ts'
+import type { ResumeQueue } from './resume-queue.ts'
 import { whileProgressing, within } from './time-limits.ts'
 
 interface KeeperParts extends JournalParts {
@@ -18,6 +20,8 @@ interface KeeperParts extends JournalParts {
   readonly handover?: Handover | undefined
 }
 
+/** This long after the last room has resumed, all have had their first ticks. */
+const PROOF_MS = 5_000
 const LOOK_MS = 250
 /** A lost request must not silence the holder, so it looks again after this long without an answer. */
 const LOOK_AGAIN_MS = 750
@@ -40,10 +44,10 @@ export class MatchKeeper implements RoomKeeper {
   #change = Promise.resolve()
   /** Counts how often this server has become idle, so that late answers from an earlier term do nothing. */
   #term = 0
-  /** Resolves when the journals of released rooms are deleted, or the disk has had its time. */
-  #tidied: Promise<unknown> = Promise.resolve()
-  /** False while the journals on disk may be the only copy of their rooms. */
-  #areReleased = false
+  /** Resolves when the journals of released rooms are written, or the disk has had its time. */
+  #written: Promise<unknown> = Promise.resolve()
+  #queue: ResumeQueue | undefined
+  #provedMs = Number.POSITIVE_INFINITY
   #isStopped = false
   #usedMs = 0
   #vacate: Vacate = () => {}
@@ -62,15 +66,23 @@ export class MatchKeeper implements RoomKeeper {
     this.#vacate = vacate
   }
 
-  ready(): Promise<void> | undefined {
-    if (this.#state === 'running') return undefined
-    if (this.#isStopped) return Promise.reject(notRunning())
-    return within(this.#parts.timer, WAIT_MS, this.#arriveWhenIdle(true)).then(() => this.#refuseUnlessRunning())
+  ready(room?: string): Promise<void> | undefined {
+    const want = () => (room === undefined ? this.#queue?.wantAll() : this.#queue?.want(room))
+    if (this.#state !== 'running' && this.#isStopped) return Promise.reject(notRunning())
+    const work = this.#state === 'running' ? want() : this.#arriveWhenIdle(true).then(want)
+    if (work === undefined) return void this.#refuseUnlessRunning(room)
+    return this.#wait(work).then(() => this.#refuseUnlessRunning(room))
   }
 
   async resumeStored(): Promise<void> {
-    if (this.#state === 'running' || this.#isStopped) return
-    if (!(await within(this.#parts.timer, WAIT_MS, this.#arriveWhenIdle(false)))) throw notRunning()
+    if (this.#isStopped) return
+    if (this.#state !== 'running') await this.#wait(this.#arriveWhenIdle(false))
+    const work = this.#queue?.wantAll()
+    if (work !== undefined) await this.#wait(work)
+  }
+
+  async #wait(work: Promise<void>): Promise<void> {
+    if (!(await within(this.#parts.timer, WAIT_MS, work))) throw notRunning()
   }
 
   refuseIfEnded({ room = DEFAULT_ROOM }: HelloMessage): void {
@@ -79,7 +91,8 @@ export class MatchKeeper implements RoomKeeper {
   }
 
   open: RoomKeeper['open'] = (id, make) => {
-    this.#refuseUnlessRunning()
+    this.#refuseUnlessRunning(id)
+    if (this.#queue?.want(id) !== undefined) throw notRunning()
     return this.#rooms.open(id, make)
   }
 
@@ -98,11 +111,17 @@ export class MatchKeeper implements RoomKeeper {
     await this.#change
     if (this.#state === 'running') this.#change = this.#leave()
     await this.#change
-    await this.#tidied
+    await this.#written
   }
 
-  #refuseUnlessRunning(): void {
+  #refuseUnlessRunning(room = ''): void {
     if (this.#state !== 'running') throw notRunning()
+    if (this.#rooms.stored.suspended.has(room))
+      throw new NetError(
+        'NOT_READY',
+        'the match is paused, because the last update has an error.',
+        'Try again in a minute.',
+      )
   }
 
   async #arriveWhenIdle(mayAsk: boolean): Promise<void> {
@@ -116,11 +135,14 @@ export class MatchKeeper implements RoomKeeper {
     const { handover, timer } = this.#parts
     this.#state = 'arriving'
     try {
-      const got = handover === undefined ? 'on-disk' : await this.#receive(handover, mayAsk)
-      if (got === 'refused') return
-      this.#areReleased = false
-      await this.#rooms.resumeAll(got === 'on-disk' ? this.#rooms.stored : got.rooms)
-      if (got !== 'on-disk') this.#reportUnreadable(got)
+      const unreadable = handover === undefined ? [] : await this.#receive(handover, mayAsk)
+      if (unreadable === 'refused') return
+      const lost = unreadable.filter(({ id }) => this.#rooms.stored.load(id) === undefined)
+      this.#provedMs = Number.POSITIVE_INFINITY
+      this.#queue = this.#rooms.resumeAll(() => {
+        this.#provedMs = timer.nowMs() + PROOF_MS
+      })
+      this.#reportUnreadable(lost)
       this.#state = 'running'
       this.#usedMs = timer.nowMs()
       this.#cancelResume()
@@ -131,7 +153,7 @@ export class MatchKeeper implements RoomKeeper {
     }
   }
 
-  async #receive(handover: Handover, mayAsk: boolean): Promise<UnpackedRooms | 'on-disk' | 'refused'> {
+  async #receive(handover: Handover, mayAsk: boolean): Promise<UnpackedRooms['unreadable'] | 'refused'> {
     const asks = () => mayAsk && !this.#isStopped
     const acquired = await handover.acquire(asks)
     if (acquired === 'seized') {
@@ -139,22 +161,29 @@ export class MatchKeeper implements RoomKeeper {
       this.#parts.log({ level: 'warn', event: 'handover-unanswered', message })
     }
     if (acquired !== 'refused') this.#lookIn(LOOK_MS, handover)
-    const got = acquired === 'refused' ? 'lost' : await handover.fetch(this.#persists(), () => this.#rooms.dropStored())
-    if (got === 'lost') {
-      const message =
-        'a newer server with this database runs the matches, so this one refuses its clients. That is normal during a deploy. If both are meant to run, give each its own --deployment.'
-      if (asks()) this.#parts.log({ level: 'warn', event: 'matches-elsewhere', message })
-      return 'refused'
+    let unreadable: UnpackedRooms['unreadable'] = []
+    const keep = (text: string): void => {
+      try {
+        const got = unpackRooms(text)
+        unreadable = got.unreadable
+        this.#rooms.receive(
+          got.rooms,
+          unreadable.map(({ id }) => id),
+        )
+      } catch (error) {
+        this.#failed(
+          `the previous server's matches are damaged in the database, so only those on this disk resume: ${messageOf(error)}`,
+        )
+      }
     }
-    try {
-      return got.rooms === undefined ? 'on-disk' : unpackRooms(got.rooms)
-    } catch (error) {
-      this.#failed(`the previous server's matches end, because they are damaged in the database: ${messageOf(error)}`)
-      return { rooms: [], unreadable: [] }
-    }
+    if (acquired !== 'refused' && (await handover.fetch(this.#persists(), keep))) return unreadable
+    const message =
+      'a newer server with this database runs the matches, so this one refuses its clients. That is normal during a deploy. If both are meant to run, give each its own --deployment.'
+    if (asks()) this.#parts.log({ level: 'warn', event: 'matches-elsewhere', message })
+    return 'refused'
   }
 
-  #reportUnreadable({ unreadable }: UnpackedRooms): void {
+  #reportUnreadable(unreadable: UnpackedRooms['unreadable']): void {
     for (const { id, problem } of unreadable) {
       this.#rooms.ended.set(id, 'it could not be restored after a restart')
       const message = `the match ends, because ${problem}`
@@ -173,14 +202,15 @@ export class MatchKeeper implements RoomKeeper {
     const { host, timer } = this.#parts
     const term = this.#term
     const hasClients = () => this.#state === 'arriving' || host().stats.connections > 0
+    const isProved = () => this.#state === 'running' && timer.nowMs() >= this.#provedMs
     this.#lookIn(LOOK_AGAIN_MS, handover)
     // Matches continue while the database is away, which the database logs.
-    const found = await handover.look(hasClients, this.#state === 'leaving').catch(() => 'unknown')
+    const found = await handover.look(hasClients, this.#state === 'leaving', isProved).catch(() => 'unknown')
     if (term !== this.#term) return
     this.#lookIn(LOOK_MS, handover)
     if (this.#state !== 'running' || this.#isStopped) return
     // A release tells the next server to drop all journals, including those of ended rooms.
-    const hasRooms = host().runner.rooms.size + this.#rooms.unfinished > 0
+    const hasRooms = host().runner.rooms.size + this.#rooms.unfinished + this.#rooms.stored.suspended.size > 0
     if (found === 'unknown' || hasRooms || hasClients()) this.#usedMs = timer.nowMs()
     if (found === 'lost') this.#abandon()
     else if (found === 'wanted' || timer.nowMs() - this.#usedMs > UNUSED_MS) this.#change = this.#leave()
@@ -189,19 +219,25 @@ export class MatchKeeper implements RoomKeeper {
   async #leave(): Promise<void> {
     const { host, handover, timer } = this.#parts
     this.#state = 'leaving'
+    this.#queue?.stop()
     this.#rooms.letCrashedRoomsSave()
     const settled = settleRooms(host().runner.rooms.values(), timer)
-    await within(timer, SETTLE_MS, Promise.all([settled, handover && this.#look(handover)]))
+    await within(
+      timer,
+      SETTLE_MS,
+      Promise.all([settled.then(() => this.#rooms.stored.written), handover && this.#look(handover)]),
+    )
     const { stopped, writes } = this.#rooms.stopAll(this.#vacate)
     const stoppedMs = timer.nowMs()
     const outcome = handover === undefined ? 'on-disk' : await this.#release(handover, stopped)
     if (outcome === 'on-disk') {
       await whileProgressing(timer, DISK_MS.least + DISK_MS.perRoom * writes.length, writes)
-      this.#reportStored(this.#rooms.stored.length, stopped.length, 'on disk')
+      this.#reportStored(this.#parts.journals?.found.length ?? 0, stopped.length, 'on disk')
     } else {
       if (outcome === 'released') this.#reportStored(stopped.length, stopped.length, 'in the database')
       else if (stopped.length > 0) this.#reportSeized()
-      this.#tidied = within(timer, stoppedMs + DISK_MS.least - timer.nowMs(), this.#dropJournals(writes))
+      // The journals stay as a second copy. The record in the database tells the next server whether they are current.
+      this.#written = within(timer, stoppedMs + DISK_MS.least - timer.nowMs(), Promise.all(writes))
     }
     this.#becomeIdle()
   }
@@ -218,20 +254,9 @@ export class MatchKeeper implements RoomKeeper {
   #abandon(): void {
     this.#state = 'leaving'
     this.#reportSeized()
-    void this.#dropJournals(this.#rooms.stopAll(this.#vacate).writes)
+    this.#queue?.stop()
+    this.#rooms.stopAll(this.#vacate)
     this.#becomeIdle()
-  }
-
-  /** Nothing has to wait for this: the record in the database says that these journals are out of date. */
-  async #dropJournals(writes: readonly unknown[]): Promise<void> {
-    this.#areReleased = true
-    await Promise.all(writes)
-    try {
-      if (this.#areReleased) this.#rooms.dropStored()
-    } catch (error) {
-      const message = `cannot delete the journals of matches that another server runs now: ${messageOf(error)}`
-      this.#parts.log({ level: 'error', event: 'journal-failed', message })
-    }
   }
 
   #becomeIdle(): void {

@@ -4,15 +4,9 @@
  */
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
 import { hashLevel, messageOf } from '@tickmesh/shared/internal'
-import type { RoomEpoch } from './epoch.ts'
-import type { StoredJournal } from './journal-store.ts'
-import { packRestartFile, readRestartFile } from './restart-file.ts'
 
-export interface StoppedRoom {
-  readonly id: string
-  readonly epoch: RoomEpoch
-  readonly journal: StoredJournal
-}
+import type { StoppedRoom } from './journal-store.ts'
+import { packStopped, readRestartFile } from './restart-file.ts'
 
 export interface UnpackedRooms {
   readonly rooms: StoppedRoom[]
@@ -44,12 +38,13 @@ export function packRooms(stopped: readonly StoppedRoom[]): string {
   }
   // Rooms with equal levels share the bytes.
   const levels = new Map<Uint8Array | undefined, { readonly span: Span; readonly hash: number }>()
-  const listed = stopped.map(({ id, epoch, journal: { keyframe } }): Listed => {
-    const { level: bytes } = keyframe
+  const listed = stopped.map((room): Listed => {
+    const { id, journal } = room
+    const { level: bytes } = journal.keyframe
     if (bytes !== undefined && !levels.has(bytes)) levels.set(bytes, { span: add(bytes), hash: hashLevel(bytes) })
     const level = levels.get(bytes)
     try {
-      const file = packRestartFile({ room: id, epoch, levelHash: level?.hash }, keyframe)
+      const file = packStopped(room, level?.hash)
       return { id, file: add(file), level: level?.span }
     } catch (error) {
       return { id, problem: `the previous server could not store it: ${messageOf(error)}` }

@@ -11,18 +11,20 @@ import {
   isCount,
   isEpochTriple,
   isRecord,
+  JOURNAL_VERSION,
   type JournalRecord,
   packRecords,
   RECORD_HEAD,
   RECORD_KEYFRAME,
   RECORD_SESSION,
+  RECORD_TICK,
   recordsOf,
 } from '@tickmesh/shared/internal'
 import { unpackHead } from '../room/backup/keyframe-head.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
 import type { RoomEpoch } from './epoch.ts'
-import type { StoredJournal } from './journal-store.ts'
+import type { StoppedRoom, StoredJournal } from './journal-store.ts'
 
 export interface RestartFile {
   readonly epoch: RoomEpoch
@@ -46,7 +48,12 @@ interface FileHead {
 }
 
 /** Returns a file with the room's present state, without its level. Ticks can be appended. */
-export function packRestartFile({ room, epoch, levelHash }: FileHead, now: MovingRoom, version?: number): Uint8Array {
+export function packRestartFile(
+  { room, epoch, levelHash }: FileHead,
+  now: MovingRoom,
+  version?: number,
+  ticks: readonly TickRecord[] = [],
+): Uint8Array {
   const { generation, view, k } = epoch
   const { about, back } = now
   const own = { room, startedAt: '', epoch: [generation, view, k], levelHash, ...(back && { hasBack: true }) }
@@ -54,7 +61,12 @@ export function packRestartFile({ room, epoch, levelHash }: FileHead, now: Movin
   const [key, known] = [JSON.stringify(own), heads.get(about)]
   const head = known?.key === key ? known.head : headRecord({ ...unpackHead(about), ...own })
   heads.set(about, { key, head })
-  return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now)], version)
+  const later = ticks.flatMap((tick) => withSession(RECORD_TICK, tick))
+  return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now), ...later], version)
+}
+
+export function packStopped({ id, epoch, journal }: StoppedRoom, levelHash: number | undefined): Uint8Array {
+  return packRestartFile({ room: id, epoch, levelHash }, journal.keyframe, JOURNAL_VERSION, journal.records)
 }
 
 function withSession(kind: number, { journal, session }: Omit<TickRecord, 'tick'>): JournalRecord[] {

@@ -6,9 +6,9 @@
  * costs far less than waking another thread. After two slow appends in a row, the thread pool takes over for a
  * minute. A single one may only mean that the process had no core.
  */
-import { constants, writeSync } from 'node:fs'
-import { appendFile, type FileHandle, open, rename, rm, writeFile } from 'node:fs/promises'
+import { constants } from 'node:fs'
 import { ByteWriter, RECORD_FRAME_BYTES, RECORD_SESSION, RECORD_TICK, writeRecord } from '@tickmesh/shared/internal'
+import { type Disk, type OpenFile, REAL_DISK } from './disk.ts'
 
 export const ENDING = '.journal'
 /** A new file has this ending until it is complete. Then it replaces the old file. */
@@ -20,7 +20,8 @@ const FIRST_BYTES = 4_096
 const SLOW_MS = 20
 const SLOW_FOR_MS = 60_000
 
-export interface Disk {
+/** What all writers of a folder share. */
+export interface Pace {
   readonly isSynced: boolean
   wasSlow: boolean
   slowUntilMs: number
@@ -33,17 +34,19 @@ export class RestartWriter {
   jobs = 0
   readonly #base: string
   readonly #disk: Disk
+  readonly #pace: Pace
   readonly #failed: (error: unknown) => void
   readonly #writer = new ByteWriter()
   #buffer = new Uint8Array(FIRST_BYTES)
   #length = 0
-  #file: FileHandle | undefined
+  #file: OpenFile | undefined
   #isLevelSaved = false
 
   /** `base` is the file's path without its ending. */
-  constructor(base: string, disk: Disk, failed: (error: unknown) => void) {
+  constructor(base: string, pace: Pace, failed: (error: unknown) => void, disk = REAL_DISK) {
     this.#base = base
     this.#disk = disk
+    this.#pace = pace
     this.#failed = failed
   }
 
@@ -66,23 +69,27 @@ export class RestartWriter {
     const length = this.#length
     if (length === 0) return
     this.#length = 0
-    const startMs = performance.now()
-    if (this.#file === undefined || this.jobs > 0 || startMs < this.#disk.slowUntilMs)
+    const startMs = this.#disk.clock.now()
+    if (this.#file === undefined || this.jobs > 0 || startMs < this.#pace.slowUntilMs)
       return this.#appendLater(this.#buffer.slice(0, length))
     try {
       // On a full disk, a write may take only some bytes. The next one then throws.
-      for (let at = 0; at < length; ) at += writeSync(this.#file.fd, this.#buffer, at, length - at)
+      for (let at = 0; at < length; ) at += this.#disk.writeSync(this.#file.fd, this.#buffer, at, length - at)
     } catch (error) {
       this.#fail(error)
     }
-    const isSlow = performance.now() - startMs > SLOW_MS
-    if (isSlow && this.#disk.wasSlow) this.#disk.slowUntilMs = startMs + SLOW_FOR_MS
-    this.#disk.wasSlow = isSlow
+    const isSlow = this.#disk.clock.now() - startMs > SLOW_MS
+    if (isSlow && this.#pace.wasSlow) this.#pace.slowUntilMs = startMs + SLOW_FOR_MS
+    this.#pace.wasSlow = isSlow
   }
 
   #appendLater(bytes: Uint8Array): void {
     // Without `O_CREAT`, because ticks are useless in a file that lacks their keyframe.
-    this.queue(() => appendFile(this.#file ?? this.#base + ENDING, bytes, { flag: O_WRONLY | O_APPEND }))
+    this.queue(
+      () =>
+        this.#file?.writeFile(bytes) ??
+        this.#disk.appendFile(this.#base + ENDING, bytes, { flag: O_WRONLY | O_APPEND }),
+    )
   }
 
   /** Replaces the file, and drops the buffered ticks. If that fails, the old file stays as it was. */
@@ -90,24 +97,24 @@ export class RestartWriter {
     const beside = this.#base + BESIDE
     this.#length = 0
     this.queue(async () => {
-      let file: FileHandle | undefined
+      let file: OpenFile | undefined
       try {
         if (level !== undefined && !this.#isLevelSaved) {
-          await writeFile(beside, level, { mode: 0o600 })
-          await rename(beside, this.#base + LEVEL)
+          await this.#disk.writeFile(beside, level, { mode: 0o600 })
+          await this.#disk.rename(beside, this.#base + LEVEL)
           this.#isLevelSaved = true
         }
-        file = await open(beside, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
+        file = await this.#disk.open(beside, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
         await file.writeFile(content)
         // Some file systems report a full disk only when the file is closed.
-        if (!this.#disk.isSynced) await file.close()
-        await rename(beside, this.#base + ENDING)
+        if (!this.#pace.isSynced) await file.close()
+        await this.#disk.rename(beside, this.#base + ENDING)
       } catch (error) {
         // Half a file would only take up space, of which there may be too little. The first error has the cause.
-        await Promise.allSettled([file?.close(), rm(beside, { force: true })])
+        await Promise.allSettled([file?.close(), this.#disk.rm(beside, { force: true })])
         throw error
       }
-      await this.#hold(this.#disk.isSynced ? file : undefined)
+      await this.#hold(this.#pace.isSynced ? file : undefined)
       done()
     })
   }
@@ -116,7 +123,7 @@ export class RestartWriter {
     this.queue(() => this.#hold(undefined))
   }
 
-  async #hold(file: FileHandle | undefined): Promise<void> {
+  async #hold(file: OpenFile | undefined): Promise<void> {
     const old = this.#file
     this.#file = file
     await old?.close()

@@ -27,7 +27,7 @@ export interface ResumeOptions {
   readonly upgrader?: Upgrader
   /** Gets the effects of matches that do not resume. */
   readonly log?: Log
-  /** Only with `keepMatches`. Otherwise a match resumes even if its replay differs. */
+  /** `crashes` is set only with `keepMatches`. */
   readonly keeping?: { readonly crashes?: CrashWatch | undefined; readonly database?: Store | undefined } | undefined
 }
 
@@ -58,7 +58,7 @@ function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): 
     replica.append(record)
     replica.replay(Number.POSITIVE_INFINITY)
   }
-  const refusal = replayRefusal(options, replica)
+  const refusal = replayRefusal(replica)
   if (refusal !== undefined) throw new UnsafeMatch(refusal)
   return replica
 }
@@ -74,9 +74,9 @@ export function blaming<Result>(crashes: CrashWatch | undefined, id: string, run
 }
 
 /** A replay that differs may leave an item in the world that a player has already saved elsewhere. */
-export function replayRefusal({ keeping }: ResumeOptions, replica: Upgraded): string | undefined {
+export function replayRefusal(replica: Upgraded): string | undefined {
   const diverged = replica.diverged ?? replica.divergedBeforeUpgrade
-  if (keeping === undefined || diverged === undefined || replica.head.saves === undefined) return undefined
+  if (diverged === undefined || replica.head.saves === undefined) return undefined
   return `its replay differs from tick ${diverged} on, so it may not fit the saves`
 }
 

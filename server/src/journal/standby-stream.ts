@@ -1,7 +1,8 @@
 /**
  * Connects one room with its standbys, the shards that have a live copy of it. The standbys get what happened in each
  * tick, and the room learns which ticks all of them have. With `keepMatches`, the journal counts as one more standby,
- * but only for ticks that change more than the world: those with a message, a join, an effect or a save.
+ * but only for ticks that change more than the world: those with a message, a join, an effect or a save. A journal that
+ * replaces the standbys counts for all ticks.
  */
 
 import type { ServerRoom } from '../features/server-room.ts'
@@ -45,8 +46,8 @@ export class RoomStandbyStream implements StandbyStream {
   }
 
   /** Starts the room's journal. Call this once `room` is set. */
-  writeTo(store: JournalStore, id: string, epoch: RoomEpoch): void {
-    store.began(id, epoch, () => this.keyframe('for-restart'))
+  writeTo(store: JournalStore, id: string, epoch: RoomEpoch, inherits = false): void {
+    store.began(id, epoch, () => this.keyframe('for-restart'), inherits)
     this.#newestTick = this.room?.match.tick ?? 0
     this.#store = store
     this.#id = id
@@ -72,7 +73,7 @@ export class RoomStandbyStream implements StandbyStream {
 
   #appended(tick: number, session: Uint8Array): void {
     this.#newestTick = tick
-    if (this.#sync === undefined || session.length === 0) return
+    if (this.#sync === undefined || (session.length === 0 && this.#store?.syncsAll !== true)) return
     this.#queuedTick ??= tick
     if (this.#syncingTick === undefined) this.#syncQueued()
   }

@@ -30,7 +30,10 @@ export interface OpsOptions {
   readonly drainMs?: number
 }
 
-type OperatedShard = Pick<ClusterServer, 'figures' | 'moveAway' | 'drain' | 'isLastOfVersion' | 'keepsRooms'>
+type OperatedShard = Pick<
+  ClusterServer,
+  'figures' | 'moveAway' | 'drain' | 'isLastOfVersion' | 'keepsRooms' | 'areAllInherited' | 'release'
+>
 
 export interface OperatedServer {
   readonly host: Pick<RoomHost, 'stats' | 'counts' | 'runner' | 'bots' | 'drain'>
@@ -132,8 +135,9 @@ export class Operations {
     if (cluster?.isLastOfVersion === true) await this.playOn(cluster, leftMs)
     else if (this.server.keepsMatches === true && (cluster === undefined || host.stats.rooms > 0))
       return this.close(leftMs)
-    else if (cluster === undefined || host.stats.rooms > 0) await this.sendAway(leftMs)
+    else if (cluster === undefined || (host.stats.rooms > 0 && !cluster.areAllInherited)) await this.sendAway(leftMs)
     await this.waitWhile(() => host.runner.formerFeeds.areWatched, endMs - performance.now())
+    if (cluster !== undefined && host.stats.rooms > 0 && this.closing === undefined) await cluster.release()
     return this.close(Math.max(0, endMs - performance.now()))
   }
 

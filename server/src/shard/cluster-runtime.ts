@@ -63,6 +63,7 @@ export interface RuntimeParts {
     | 'samplePresence'
     | 'region'
     | 'onBan'
+    | 'returnMs'
   >
 }
 

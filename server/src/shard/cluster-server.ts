@@ -29,11 +29,8 @@ import type { HostOptions } from '../host/host-options.ts'
 import type { ReservedSeats } from '../host/reservations.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import { RESTART_MS } from '../host/room-keeper.ts'
-import { settleRooms, UPDATING } from '../host/settle-rooms.ts'
-import { keepAsClosed } from '../journal/closed-room.ts'
-import type { CrashGuard } from '../journal/crash-guard.ts'
-import { RestartJournals } from '../journal/restart-journals.ts'
-import { ServerFile } from '../journal/server-file.ts'
+import type { JournalStore } from '../journal/journal-store.ts'
+import { type ShardJournalOptions, ShardJournals } from '../journal/shard-journals.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import { type LobbyRanks, LobbyServer } from '../lobby/lobby-server.ts'
 import { LobbyService } from '../lobby/lobby-service.ts'
@@ -54,15 +51,14 @@ import { RoomFinder } from './room-finder.ts'
 import { ShardCalls } from './shard-calls.ts'
 import { standbyBuildOfAll } from './standby-build.ts'
 
-export interface ClusterServerParts {
-  readonly log: Log
+export interface ClusterServerParts extends ShardJournalOptions {
   readonly chat?: LobbyOptions['chat']
   readonly ranks?: LobbyRanks | undefined
   readonly region?: string | undefined
   readonly onBan?: ((subject: string, isBanned: boolean) => void) | undefined
   readonly handshakeMs: number
-  readonly journalDir?: string | undefined
-  readonly keepMatches?: boolean | undefined
+  /** Fetches the rooms that a single server has left in the database. */
+  readonly collect?: ((store: JournalStore) => Promise<void>) | undefined
   readonly database?: Store | undefined
   /** On a port that shards share: the query that leads to this shard. It stands in place of the shard's URL. */
   readonly query?: string | undefined
@@ -89,6 +85,8 @@ export interface PlayersPort extends Listening {
   readonly handleRequest: PageHandler
 }
 
+/** With `keepMatches`, a room waits this long for a shard that has stalled or restarts. */
+const RETURN_MS = 20_000
 const LIST_EVERY_MS = 250
 const LOOK_EVERY_MS = 20
 /** How long a seat is reserved for a player who has found the room in the lobby. */
@@ -118,11 +116,7 @@ export class ClusterServer {
   readonly #lobbyService: LobbyService
   #host: RoomHost | undefined
   #rooms: HostedRooms | undefined
-  #journals: RestartJournals | undefined
-  #serverFile: ServerFile | undefined
-  #crashes: CrashGuard | undefined
-  /** Resolve when the journals of the rooms that closed with this shard are final. */
-  readonly #lastJournals: Promise<void>[] = []
+  #journals: ShardJournals | undefined
   #runtime: ClusterRuntime | undefined
   #listing: NodeJS.Timeout | undefined
   /** What happens to the rooms. Undefined unless this shard drains. */
@@ -222,7 +216,7 @@ export class ClusterServer {
     return {
       directory: this.#gate,
       restartMs: this.#parts.keepMatches === true ? RESTART_MS : undefined,
-      crashes: this.#parts.keepMatches === true ? { running: (id) => this.#crashes?.running(id) } : undefined,
+      crashes: this.#parts.keepMatches === true ? { running: (id) => this.#journals?.crashes?.running(id) } : undefined,
       holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),
       ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
       banned: () => this.operator.lobby?.banned(),
@@ -282,38 +276,26 @@ export class ClusterServer {
     })
     const { log } = this.#parts
     const note = clusterLog(log)
-    const { standby = {}, rebalance = true, onRoomLost } = this.#options
-    this.#openJournals(note)
+    const { standby = {}, rebalance = true } = this.#options
+    const journals = new ShardJournals(this.#parts, host, note, standby.holders !== 0)
+    const { store } = journals
+    this.#journals = journals
+    if (store !== undefined) await this.#parts.collect?.(store)
     const games = host.games.all
-    const rooms = new HostedRooms({
-      hasSeveralGames: games.length > 1,
-      hasTarget: (version) => {
-        const versions = this.#runtime?.node?.versions
-        return versions?.moveTargets(true).some((to) => versions.kindOfMove(to, version)) === true
-      },
-      host: host.runner,
-      upgrader: host.games.upgrader,
-      life: () => this.#runtime?.node,
-      nowMs: () => performance.now(),
-      mode: standby.mode ?? 'inputs',
-      get carries() {
-        return ingress.sharesUrl
-      },
-      wake: () => this.#runtime?.wake(),
-      onOpened: (room) => this.#gate.opened(room),
-      note,
-      log,
-      keeping: this.#crashes && { crashes: this.#crashes, database: this.#parts.database },
-      ...(this.#journals === undefined ? {} : { store: this.#journals }),
-      ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#report(room, onRoomLost) }),
-    })
+    const rooms = this.#hostRooms(host, journals, note)
     const { game } = host
     this.#host = host
     this.#rooms = rooms
     this.#runtime = await ClusterRuntime.open(this.#checked, {
       url: ingress.url,
       player: (socket) => (socket.alpnProtocol === CONSOLE_STREAM ? this.calls.take(socket) : passed.take(socket)),
-      callbacks: rooms.callbacks,
+      callbacks: {
+        ...rooms.callbacks,
+        holds: () => {
+          journals.membersChanged(this.#runtime?.node?.view?.members ?? [])
+          return rooms.callbacks.holds()
+        },
+      },
       keyring: this.#keyring,
       earlier: this.#earlier,
       node: {
@@ -329,6 +311,7 @@ export class ClusterServer {
         rebalance,
         samplePresence: this.#options.samplePresence,
         region: this.#parts.region,
+        returnMs: this.#parts.keepMatches === true ? RETURN_MS : 0,
       },
       events: {
         leaseChanged: (held) => {
@@ -360,17 +343,38 @@ export class ClusterServer {
     }, LIST_EVERY_MS)
   }
 
+  #hostRooms(host: RoomHost, { store, crashes }: ShardJournals, note: NoteEvent): HostedRooms {
+    const { standby = {}, onRoomLost } = this.#options
+    const { log } = this.#parts
+    const ingress = this.#ingress
+    return new HostedRooms({
+      hasSeveralGames: host.games.all.length > 1,
+      hasTarget: (version) => {
+        const versions = this.#runtime?.node?.versions
+        return versions?.moveTargets(true).some((to) => versions.kindOfMove(to, version)) === true
+      },
+      host: host.runner,
+      upgrader: host.games.upgrader,
+      life: () => this.#runtime?.node,
+      nowMs: () => performance.now(),
+      mode: standby.mode ?? 'inputs',
+      get carries() {
+        return ingress.sharesUrl
+      },
+      wake: () => this.#runtime?.wake(),
+      onOpened: (room) => this.#gate.opened(room),
+      note,
+      log,
+      keeping: { crashes, database: this.#parts.database },
+      ...(store && { store }),
+      onGivenUp: (room) => this.#runtime?.call((node, nowMs) => node.roomEnded(room, nowMs)),
+      ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#report(room, onRoomLost) }),
+    })
+  }
+
   /** A shard that rejoins has a new node. It can get rooms, and requests for their seats, once it is a member. */
   #attachLobby(host: RoomHost): void {
     this.#lobbyService.attach(this.#lobby.parties, (...asked) => host.holdSeats(...asked))
-  }
-
-  #openJournals(note: NoteEvent): void {
-    const { journalDir, keepMatches, timer } = this.#parts
-    if (journalDir === undefined) return
-    this.#journals = new RestartJournals(journalDir, note, keepMatches)
-    if (keepMatches === true) this.#serverFile = new ServerFile(journalDir)
-    this.#crashes = this.#serverFile?.read(timer).crashes
   }
 
   async #keepSeats(room: string, identities: readonly unknown[]): Promise<ReservedSeats> {
@@ -399,12 +403,15 @@ export class ClusterServer {
   get figures(): ClusterFigures {
     const { unsavedMs = 0, undecryptable = 0 } = this.#runtime?.counts ?? {}
     const { frozen = false, pauses = 0 } = this.#host?.runner.lease ?? {}
+    const figures = figuresOf(this.#runtime?.node, performance.now())
+    const { unsaved = 0, syncsAll } = this.#journals?.store ?? {}
     return {
-      ...figuresOf(this.#runtime?.node, performance.now()),
+      ...figures,
+      ...(syncsAll && { unsafeRooms: unsaved }),
       frozenRooms: frozen ? (this.#host?.runner.rooms.size ?? 0) : 0,
       pauses,
       takenOver: this.#rooms?.counts.takenOver ?? 0,
-      unsavedRooms: this.#journals?.unsaved ?? 0,
+      unsavedRooms: unsaved,
       unsavedMs,
       undecryptable,
     }
@@ -446,38 +453,32 @@ export class ClusterServer {
     this.#runtime?.call((node, nowMs) => node.drain(nowMs, withinMs))
   }
 
+  /** Whether other shards would resume all rooms that are still here. */
+  get areAllInherited(): boolean {
+    return [...(this.#host?.runner.rooms.keys() ?? [])].every(this.#hasHeir)
+  }
+
+  readonly #hasHeir = (id: string): boolean => this.#rooms?.hasHeir(id, this.#journals?.isShared === true) === true
+
+  /** Call this at the end of a drain. The rooms that other shards can resume then do not end with this one. */
+  async release(): Promise<void> {
+    this.#rooms?.closing()
+    await this.#journals?.release(this.#hasHeir)
+  }
+
   /** Call this before the server ends its rooms. Rooms with a journal on disk then continue after a restart. */
   stopping(): Promise<void> | undefined {
-    const [journals, host] = [this.#journals, this.#host]
-    if (journals === undefined || host === undefined) return undefined
-    const { keepMatches, timer } = this.#parts
-    const { withWayBack } = host.games.upgrader
-    const keep = () => journals.keep(withWayBack)
-    const { rooms } = host.runner
-    if (keepMatches !== true || this.isLastOfVersion || rooms.size === 0) {
-      keep()
-      for (const [id, epoch] of this.#rooms?.closing() ?? []) {
-        const room = rooms.get(id)
-        if (room !== undefined) this.#lastJournals.push(keepAsClosed(room, { journals, epoch, withWayBack }))
-      }
-      return undefined
-    }
-    return settleRooms(rooms.values(), timer).then(() => {
-      keep()
-      // Ending a room would free its saved rows, and the database would then refuse the resumed room.
-      for (const id of [...rooms.keys()]) host.runner.dropRoom(id, UPDATING)
-    })
+    return this.#rooms && this.#journals?.store && this.#journals.stopping(this.#rooms.closing())
   }
 
   /** Leaves the cluster. Call this when all rooms have ended. */
   async close(): Promise<void> {
     clearInterval(this.#listing)
     this.#lobby.close()
-    await Promise.all(this.#lastJournals)
+
     await this.#journals?.close()
     await this.#runtime?.close()
-    this.#crashes?.stop()
-    this.#serverFile?.close()
+
     this.#finder.left()
   }
 }

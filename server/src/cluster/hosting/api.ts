@@ -22,6 +22,8 @@ export interface HostedRoom {
   readonly standby: StandbyStream
   /** @internal */
   readonly isRestarted?: boolean
+  /** @internal */
+  readonly suspend?: () => boolean
 }
 
 /** What the cluster uses of a room. */
@@ -79,6 +81,8 @@ export interface HostingOptions extends ResumeOptions {
   readonly onOpened?: (room: string) => void
   /** Called on the room's coordinator when a room was lost together with all its standbys. */
   readonly onLost?: (room: string) => void
+  /** @internal Called when a suspended room is given up. The cluster must then learn that it has ended. */
+  readonly onGivenUp?: (room: string) => void
 }
 
 /** What happened to rooms on this shard, for operators. */

@@ -4,9 +4,9 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
+import { OfferedRooms } from '../../journal/offered-rooms.ts'
 import { abandonMatch, blaming, replayRefusal } from '../../journal/resume-journal.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
-import { StoredRooms } from '../../journal/stored-rooms.ts'
 import { whenFinished } from '../../journal/when-finished.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import { compareEpochs, type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
@@ -24,7 +24,7 @@ import {
   type ShardCallbacks,
 } from './api.ts'
 import { RoomLister } from './room-lister.ts'
-import { RoomUpgrades } from './room-upgrades.ts'
+import { RoomUpgrades, unpackMoving } from './room-upgrades.ts'
 
 /** Tells clients why they are disconnected. They connect again, and are sent to the shard that runs the room. */
 const NOT_OURS: CloseReason = {
@@ -39,17 +39,27 @@ interface Hosted {
   stoppedAfter: number | undefined
 }
 
+interface Restoring {
+  /** Only in a live migration: the inputs that the last owner had not used. */
+  readonly late?: Uint8Array
+  readonly isRestarted?: boolean
+  /** Whether the copy is the room's journal on this disk. */
+  readonly inherits?: boolean
+}
+
 export class HostedRooms {
   readonly counts: { -readonly [K in keyof HostingCounts]: HostingCounts[K] } = { ...NO_HOSTING }
   readonly #options: HostingOptions
   readonly #host: KeptHost
   readonly #rooms = new Map<string, Hosted>()
-  /** Rooms from before this shard lost its place in the cluster. */
-  readonly #stored: StoredRooms
+
+  readonly #offered: OfferedRooms
   readonly #lister: RoomLister
   readonly #upgrades: RoomUpgrades
   /** The room that is being taken over, with the time and the tick at which that began. */
   #begun: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
+  /** The journals are for another process now, so this one neither offers nor drops any. */
+  #isClosing = false
   #isDraining = false
   #playsOn = false
   /** When a drain must have moved all rooms. */
@@ -58,7 +68,7 @@ export class HostedRooms {
   constructor(options: HostingOptions) {
     this.#options = options
     this.#host = options.host
-    this.#stored = new StoredRooms(options)
+    this.#offered = new OfferedRooms(options)
     this.#lister = new RoomLister(() => this.#node?.lobby, options.note)
     this.#upgrades = new RoomUpgrades(options)
   }
@@ -106,15 +116,22 @@ export class HostedRooms {
   /** This shard has left the cluster. Keeps the state of its rooms, unless others continue them (`isReplaced`). */
   closeAll(isReplaced = false): void {
     for (const id of [...this.#rooms.keys()]) this.#close(id, 'removed')
-    this.#stored.left(isReplaced)
+    this.#offered.left(isReplaced)
     this.#begun = undefined
     this.#lister.clear()
   }
 
   /** @internal Call this before the server stops and closes its rooms. Returns their epochs. */
   closing(): Map<string, RoomEpoch> {
-    for (const id of this.#rooms.keys()) this.#stored.closed.add(id)
+    this.#isClosing = true
     return new Map([...this.#rooms].map(([id, { epoch }]) => [id, epoch]))
+  }
+
+  /** @internal Whether another shard would resume the room if this one left. `sharesDisk`: they can read its journal. */
+  hasHeir(id: string, sharesDisk: boolean): boolean {
+    if (this.#options.hasTarget?.(this.callbacks.versionOfRoom(id)) !== true || this.#upgrades.isDeclined(id))
+      return false
+    return sharesDisk || (this.#rooms.get(id)?.stream.standbys.length ?? 0) > 0
   }
 
   /** Takes no new rooms from now on. The lobby lists its rooms as closed, unless their matches play on here. */
@@ -126,7 +143,9 @@ export class HostedRooms {
 
   /** Updates the entries of this shard's rooms in the lobby. Call this a few times a second. */
   list(): void {
-    this.#stored.look(this.#node?.view?.generation)
+    if (this.#isClosing) return
+    this.#offered.expire()
+    for (const id of this.#offered.stored.expire()) this.#options.onGivenUp?.(id)
     for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#list(id, hosted)
   }
 
@@ -138,27 +157,31 @@ export class HostedRooms {
       return game && versionText(game.schemaHash, game.build)
     },
     open: (id, epoch, created, version?: string) => {
-      if (this.#isDraining) return false
+      if (this.#isDraining || this.#isClosing) return false
       // If an older room with this id still runs here, it is closed first.
       this.#close(id, 'lost-ownership')
-      this.#stored.gaveUp(id, 'a new room has taken its name')
+      this.#offered.withdraw(id, 'a new room has taken its name')
       return this.#run(id, epoch, (about) => this.#host.openRoom(id, { ...about, created, version }))
     },
     prepare: (id, maxMs) => {
+      // A refusal could end the match. Its coordinator waits instead, until this shard has left.
+      if (this.#isClosing) return false
       if (maxMs > 0) this.#begin(id)
-      const copy = this.#node?.standby.replicaOf(id)
-      if (!(copy instanceof RoomReplica)) return this.#stored.prepare(id, maxMs)
+      const copy = this.#prefersStored(id) ? undefined : this.#node?.standby.replicaOf(id)
+      if (!(copy instanceof RoomReplica)) return this.#offered.prepare(id, maxMs)
       const crashes = this.#options.keeping?.crashes
       return crashes?.resumes(id, true) !== undefined || blaming(crashes, id, () => copy.catchUp(maxMs))
     },
     takeOver: (id, epoch) => this.#takeOver(id, epoch),
-    continued: (id) => this.#stored.continued(id),
+    continued: (id) => this.#offered.continued(id),
+    outdated: (id, epoch) => void (this.#isClosing || this.#offered.outdated(id, epoch)),
     holds: () => {
       const claims = new Map<string, CopyClaim>()
       const { view: membership, standby } = this.#node ?? {}
-      if (membership !== undefined)
-        for (const claim of this.#stored.claims(membership.generation)) claims.set(claim.id, claim)
-      for (const claim of standby?.held.values() ?? []) if (claim.isHolder) claims.set(claim.id, claim)
+      if (membership !== undefined && !this.#isClosing)
+        for (const claim of this.#offered.claims(membership.generation)) claims.set(claim.id, claim)
+      for (const claim of standby?.held.values() ?? [])
+        if (claim.isHolder && !this.#prefersStored(claim.id)) claims.set(claim.id, claim)
       for (const [id, { epoch, stoppedAfter: tick }] of this.#rooms)
         if (tick !== undefined && !isNewer(claims.get(id), epoch)) claims.set(id, { id, epoch, tick })
       return [...claims.values()]
@@ -210,7 +233,7 @@ export class HostedRooms {
         `${problem}. The game is not deterministic, so standbys get states instead of inputs from now on. Fix its step function, or set standby.mode to "states"`,
       )
     },
-    orphaned: (copy, replica) => this.#stored.putCopy(copy, replica),
+    orphaned: (copy, replica) => this.#offered.putReplica(copy, replica),
 
     // Moves
     announce: (id, url) => {
@@ -258,11 +281,19 @@ export class HostedRooms {
     return membership && memberOf(membership, shardId)
   }
 
+  /** A standby has all accepted ticks of its epoch. The copy for an unfinished migration may lack some. */
+  #prefersStored(id: string): boolean {
+    const [stored, copy] = [this.#offered.epochOf(id), this.#node?.standby.held.get(id)]
+    if (stored === undefined || copy === undefined) return stored !== undefined
+    const order = compareEpochs(stored, copy.epoch)
+    return order > 0 || (order === 0 && (!copy.isHolder || this.#options.store?.syncsAll === true))
+  }
+
   /** Remembers when the takeover of a room began, and after which tick. */
   #begin(id: string): { readonly ms: number; readonly tick: number | undefined } {
     if (this.#begun?.id === id) return this.#begun
     const copy = this.#node?.standby.replicaOf(id)
-    const tick = copy instanceof RoomReplica ? copy.replayed : this.#stored.tickOf(id)
+    const tick = copy instanceof RoomReplica ? copy.replayed : this.#offered.tickOf(id)
     this.#begun = { id, ms: this.#options.nowMs(), tick }
     return this.#begun
   }
@@ -270,18 +301,29 @@ export class HostedRooms {
   #takeOver(id: string, epoch: RoomEpoch): boolean {
     const hosted = this.#rooms.get(id)
     // Continues the room that was stopped here, unless this shard has since received a newer copy of it.
-    if (hosted?.stoppedAfter !== undefined && !isNewer(this.#node?.standby.held.get(id), hosted.epoch)) {
+    if (
+      hosted?.stoppedAfter !== undefined &&
+      !isNewer(this.#node?.standby.held.get(id), hosted.epoch) &&
+      compareEpochs(this.#offered.epochOf(id) ?? hosted.epoch, hosted.epoch) <= 0
+    ) {
       this.#goOn(id, epoch)
       // `#goOn` does nothing if the room was closed in the meantime.
       return this.epochOf(id) !== undefined
     }
-    const { note, nowMs } = this.#options
+    const { note, nowMs, store } = this.#options
     const from = this.#begin(id)
     this.#begun = undefined
-    const copy = this.#node?.standby.takeOver(id, epoch, nowMs())
-    const replica = copy ?? this.#stored.take(id)
-    if (!(replica instanceof RoomReplica) || this.#refuses(id, replica, copy !== undefined)) return false
-    if (!blaming(this.#options.keeping?.crashes, id, () => this.#restore(id, epoch, replica))) return false
+    const isOrphan = store?.isOrphan?.(id) === true
+    const stored = this.#prefersStored(id) ? this.#offered.take(id) : undefined
+    const replica = stored?.replica ?? this.#node?.standby.takeOver(id, epoch, nowMs())
+    const isStored = replica === stored?.replica
+    if (!(replica instanceof RoomReplica) || this.#refuses(id, replica, !isStored || isOrphan)) return false
+    if (isStored) this.#node?.standby.succeed(id, epoch, nowMs())
+    const how = { isRestarted: isStored && store?.sync !== undefined, inherits: isStored && stored?.isOnDisk === true }
+    if (!blaming(this.#options.keeping?.crashes, id, () => this.#restore(id, epoch, replica, how))) {
+      this.#offered.withdraw(id, 'it cannot be restored')
+      return false
+    }
     const ms = nowMs() - from.ms
     const ticks = replica.tick - (from.tick ?? replica.tick)
     const { counts } = this
@@ -296,13 +338,12 @@ export class HostedRooms {
     return true
   }
 
-  /** With `keepMatches`, the copy of a standby has to pass the same checks as a journal. */
+  /** The copy of a standby has to pass the same checks as a journal. */
   #refuses(id: string, replica: RoomReplica, hasCrashed: boolean): boolean {
     const { keeping, note } = this.#options
-    if (keeping === undefined) return false
-    let why = keeping.crashes?.resumes(id, hasCrashed)
-    if (why === undefined) blaming(keeping.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
-    why ??= replayRefusal(this.#options, replica)
+    let why = keeping?.crashes?.resumes(id, hasCrashed)
+    if (why === undefined) blaming(keeping?.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
+    why ??= replayRefusal(replica)
     if (why === undefined) return false
     note('room-not-restored', `the match in the room "${id}" does not resume from this shard's copy: ${why}`)
     // Another standby may still resume the match, so its rows stay locked.
@@ -332,12 +373,12 @@ export class HostedRooms {
       return false
     }
     if (standby.takeOver(id, epoch, nowMs()) !== replica) return false
-    return this.#restore(id, epoch, replica, stopped.late)
+    return this.#restore(id, epoch, replica, { late: stopped.late })
   }
 
   /** Continues a room that a shard of another version has stopped. */
   #upgradeAt(id: string, epoch: RoomEpoch, { tick, late: state, level }: StoppedAt): boolean {
-    const { note, nowMs } = this.#options
+    const { note, nowMs, store } = this.#options
     const replica = this.#upgrades.convert(state, level)
     if (typeof replica === 'string') {
       note(
@@ -348,13 +389,25 @@ export class HostedRooms {
     }
     if (replica.tick !== tick) return false
     this.#node?.standby.succeed(id, epoch, nowMs())
-    if (!this.#restore(id, epoch, replica)) return false
+    // If this version fails, a rollback resumes the match from its state before the conversion.
+    const keyframe = store?.sync && unpackMoving(state, level)
+    const inherits =
+      keyframe !== undefined && store?.receive?.({ id, epoch, journal: { keyframe, records: [] } }) === true
+    if (!this.#restore(id, epoch, replica, { inherits })) {
+      if (inherits) store.drop(id)
+      return false
+    }
     note('room-upgraded', `the match in the room "${id}" has moved on to this version after tick ${tick}`)
     return true
   }
 
   /** Continues a room on this shard, from a copy of it. */
-  #restore(id: string, epoch: RoomEpoch, replica: RoomReplica, late?: Uint8Array): boolean {
+  #restore(
+    id: string,
+    epoch: RoomEpoch,
+    replica: RoomReplica,
+    { late, isRestarted = false, inherits = false }: Restoring,
+  ): boolean {
     try {
       replica.replay(Number.POSITIVE_INFINITY)
     } catch (error) {
@@ -371,14 +424,21 @@ export class HostedRooms {
       )
     this.#close(id, 'lost-ownership')
     const { created } = replica.head
-    const { store } = this.#options
-    const isRestarted = store?.sync !== undefined && store.load(id) !== undefined
-    return this.#run(id, epoch, (about) =>
-      this.#host.restoreRoom(id, { ...about, created, isRestarted }, replica, late),
-    )
+    const more = { created, isRestarted, suspend: () => this.#suspend(id) }
+    return this.#run(id, epoch, (about) => this.#host.restoreRoom(id, { ...about, ...more }, replica, late), inherits)
   }
 
-  #run(id: string, epoch: RoomEpoch, open: (about: Omit<HostedRoom, 'created'>) => KeptRoom): boolean {
+  /** This shard stays the room's owner, so that its players wait, and no new room takes its name. */
+  #suspend(id: string): boolean {
+    return this.#offered.stored.suspend(id) && this.#forget(id, 'moved')
+  }
+
+  #run(
+    id: string,
+    epoch: RoomEpoch,
+    open: (about: Omit<HostedRoom, 'created'>) => KeptRoom,
+    inherits = false,
+  ): boolean {
     const { mode, note, nowMs, store, wake } = this.#options
     const stream = new RoomStandbyStream(mode, (record) => {
       if (this.#node?.standby.append(id, record, nowMs()) === true) wake()
@@ -398,7 +458,8 @@ export class HostedRooms {
       return false
     }
     this.#node?.standby.protect(id, epoch, stream, nowMs())
-    if (store !== undefined) stream.writeTo(store, id, epoch)
+    if (store !== undefined) stream.writeTo(store, id, epoch, inherits || this.#writesAtOnce(id, hosted))
+    this.#offered.resumed(id)
     // The lobby lists the room only now, when its listing is complete. Otherwise a private room could appear for a
     // moment, or matchmaking could miss the room's attributes.
     this.#list(id, hosted)
@@ -406,14 +467,22 @@ export class HostedRooms {
     return true
   }
 
+  /** Without a standby, a migrated room needs its journal before the last owner deletes its own. */
+  #writesAtOnce(id: string, { epoch, stream }: Hosted): boolean {
+    const { store } = this.#options
+    if (store?.syncsAll !== true || stream.room?.match.tick === 0) return false
+    return store.receive?.({ id, epoch, journal: { keyframe: stream.keyframe('for-restart'), records: [] } }) === true
+  }
+
   /** Continues a room that was stopped here. */
   #goOn(id: string, epoch: RoomEpoch): void {
     const [room, hosted] = [this.#host.roomNamed(id), this.#rooms.get(id)]
     if (room === undefined || hosted === undefined) return
-    const { nowMs, note, onOpened } = this.#options
+    const { nowMs, note, onOpened, store } = this.#options
     hosted.epoch = epoch
     hosted.stoppedAfter = undefined
     hosted.stream.standbyTick = NOT_YET
+    if (store !== undefined) hosted.stream.writeTo(store, id, epoch)
     room.lifecycle.stay(tripleOf(epoch))
     this.#node?.standby.unprotect(id, 'moved', nowMs())
     this.#node?.standby.protect(id, epoch, hosted.stream, nowMs())
@@ -425,7 +494,7 @@ export class HostedRooms {
     const hosted = this.#rooms.get(id)
     if (hosted === undefined) return
     this.#lister.unlist(id)
-    if (why === 'removed') this.#shelve(id, hosted)
+    if (why === 'removed' && !(this.#isClosing && this.#host.roomNamed(id) === undefined)) this.#shelve(id, hosted)
     this.#forget(id, 'moved')
     this.#options.note(
       'room-taken',
@@ -437,7 +506,7 @@ export class HostedRooms {
   #shelve(id: string, { epoch, stream }: Hosted): void {
     void this.#options.store?.shelved(id)
     try {
-      this.#stored.putRoom(id, epoch, stream.keyframe(), stream.standbys.length > 0)
+      this.#offered.stored.put({ id, epoch, journal: { keyframe: stream.keyframe(), records: [] } })
     } catch (error) {
       this.#options.note(
         'room-not-kept',

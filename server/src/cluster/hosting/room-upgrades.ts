@@ -37,6 +37,12 @@ const readKeyframe = readerOf(
   }),
 )
 
+export function unpackMoving(state: Uint8Array, level: Uint8Array | undefined): MovingRoom | undefined {
+  const decoded = decodeControl(state, LIMITS)
+  const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
+  return keyframe && { ...keyframe, ...(level && { level }) }
+}
+
 export class RoomUpgrades implements UpgradeCallbacks {
   readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'note'>
   /** Rooms of which the log has said why they stay. They are offered again and again, because their state changes. */
@@ -70,13 +76,10 @@ export class RoomUpgrades implements UpgradeCallbacks {
 
   /** Returns a copy of the room in this shard's version, or why there is none. */
   convert(state: Uint8Array, level?: Uint8Array): RoomReplica | string {
-    const decoded = decodeControl(state, LIMITS)
-    const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
+    const keyframe = unpackMoving(state, level)
     if (keyframe === undefined) return 'its state cannot be read'
     try {
-      return (
-        this.#options.upgrader?.upgrade({ ...keyframe, ...(level && { level }) }) ?? 'this shard cannot convert matches'
-      )
+      return this.#options.upgrader?.upgrade(keyframe) ?? 'this shard cannot convert matches'
     } catch (error) {
       return error instanceof UpgradeRefusal ? error.message : `its state cannot be read (${String(error)})`
     }

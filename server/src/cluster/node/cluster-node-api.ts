@@ -38,6 +38,8 @@ export interface PeerEnvelope {
 export const LEFT = 'left'
 
 export interface ClusterNodeOptions {
+  /** @internal How long a room without a copy waits for its removed shard to rejoin, before it is lost. */
+  readonly returnMs?: number | undefined
   readonly cluster: string
   /** The shard's region. A shard does not use a tie-breaker (`authority`) record that belongs to another region. */
   readonly region?: string | undefined

@@ -138,8 +138,7 @@ export class ClusterNode {
     const rooms = new Ownership(
       {
         ...common,
-        mayAct,
-        versionOf: versions.of,
+        ...{ mayAct, versionOf: versions.of, returnMs: options.returnMs },
         ...(options.roomRules && { rules: options.roomRules }),
         onOver: (id, epoch) => this.standby.over(id, epoch),
       },

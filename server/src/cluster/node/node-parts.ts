@@ -81,6 +81,7 @@ export function listingCallbacks(
     },
     prepare: (id, maxMs) => host.prepare?.(id, maxMs) !== false,
     continued: (id) => host.continued?.(id),
+    outdated: (id, epoch) => host.outdated?.(id, epoch),
     holds: () => host.holds(),
     lost: (id, epoch) => {
       recoveringRooms.lost(id, epoch, nowMs())

@@ -57,6 +57,8 @@ export interface OwnershipCallbacks {
   prepare?(id: string, maxMs: number): boolean
   /** Another shard continues a room of which this shard has a copy. */
   continued?(id: string): void
+  /** @internal This shard's copies of a room up to this epoch are out of date. */
+  outdated?(id: string, epoch: RoomEpoch): void
   /** The rooms that this shard does not run, but could continue, for example because it is their standby. */
   holds(): Iterable<CopyClaim>
   /** The room's owner is gone, and no shard could continue it. Usually called on only one shard of the cluster. */

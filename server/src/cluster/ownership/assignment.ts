@@ -48,6 +48,7 @@ interface Opening {
   epoch: RoomEpoch
   dueMs: number
   retryMs: number
+  isWanted?: true
 }
 
 export interface AssignmentEvents {
@@ -123,6 +124,14 @@ export class Assignment {
     const opening = this.#openings.get(id)
     if (opening === undefined) this.#open(asked, waiter, nowMs)
     else opening.waiters = [...opening.waiters, waiter]
+  }
+
+  /** A client looks for the room. If a shard has many rooms to resume, this one comes first. */
+  want(id: string, nowMs: number): void {
+    const opening = this.#openings.get(id)
+    if (opening?.standbys === undefined || opening.isWanted) return
+    opening.isWanted = true
+    this.#askOwner(opening, nowMs)
   }
 
   opened(from: ShardId, k: number, isOpen: boolean, nowMs: number): void {
@@ -247,14 +256,14 @@ export class Assignment {
   }
 
   #askOwner(opening: Opening, nowMs: number): void {
-    const { room, epoch, owner, standbys } = opening
+    const { room, epoch, owner, standbys, isWanted } = opening
     const { id, attributes } = room
     // The owner can forget its answers to all assignments before the oldest unanswered one.
     const [settled = this.#epochs + 1] = this.#awaited.keys()
     postpone(opening, MAX_RETRY_MS, nowMs)
     const takeOver = standbys !== undefined
     const version = versionIn(room)
-    const wanted = version === undefined ? {} : { version }
+    const wanted = { ...(version !== undefined && { version }), ...(isWanted && { isWanted }) }
     this.#context.send(owner, { t: 'open', settled, id, epoch, attributes, takeOver, ...wanted }, nowMs)
   }
 

@@ -10,6 +10,8 @@ import type { RoomRules } from './rules.ts'
 import type { VersionOf } from './versions.ts'
 
 export interface ClusterRoomsOptions {
+  /** @internal How long a room without a copy waits for its removed shard to rejoin, before it is lost. */
+  readonly returnMs?: number | undefined
   readonly life: ShardId
   /** The hash function XXH32. With another one, shards would disagree about which of them coordinates a room. */
   readonly hash: TextHash
@@ -33,6 +35,8 @@ export interface Installed {
   readonly shardIds: ReadonlySet<ShardId>
   /** Until this time, on the local clock, removed shards may still have a lease, and run their rooms. */
   readonly takeoverFromMs: number
+  /** Until this time, a removed shard may rejoin with the journals of its rooms. */
+  readonly lostFromMs: number
 }
 
 export interface RoomsContext extends Required<Omit<ClusterRoomsOptions, 'life'>> {

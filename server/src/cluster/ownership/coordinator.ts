@@ -24,6 +24,8 @@ export class Coordinator {
   readonly #recovery: RoomRecovery
   readonly #superseded: SupersededOwners
   readonly #context: RoomsContext
+  /** When to report the rooms whose shards have not returned. */
+  #reportMs = Number.POSITIVE_INFINITY
 
   /** `before`: this shard's coordinator under the previous membership. */
   constructor(context: RoomsContext, installed: Installed, owner: Owner, before: Coordinator | undefined) {
@@ -36,7 +38,7 @@ export class Coordinator {
         this.rooms.lost.add(id, newest)
         // The room is lost for good. So no shard may continue it from a copy that turns up later.
         context.ended.note(id, newest, nowMs)
-        this.#reportLost()
+        this.#reportLost(nowMs)
       },
     })
     this.reassignment = new Reassignment(context, this.rooms, () => this.assignment.nextEpoch())
@@ -44,7 +46,7 @@ export class Coordinator {
   }
 
   get nextMs(): number {
-    return Math.min(this.assignment.nextMs, this.#recovery.nextMs, this.#superseded.nextMs)
+    return Math.min(this.assignment.nextMs, this.#recovery.nextMs, this.#superseded.nextMs, this.#reportMs)
   }
 
   claimed(
@@ -71,7 +73,7 @@ export class Coordinator {
 
   /** Assigns owners to rooms that have none, if it is certain that no other shard still runs them. */
   decide(nowMs: number): void {
-    if (this.#recovery.decide(nowMs)) this.#reportLost()
+    if (this.#recovery.decide(nowMs)) this.#reportLost(nowMs)
   }
 
   /**
@@ -85,11 +87,12 @@ export class Coordinator {
   }
 
   find(from: ShardId, request: number, id: string, nowMs: number): void {
+    this.assignment.want(id, nowMs)
     this.#context.send(from, { t: 'found', request, answer: this.#answerFor(id, nowMs) }, nowMs)
   }
 
   make(from: ShardId, asked: Parameters<Assignment['make']>[1], nowMs: number): void {
-    const isKnown = this.rooms.places.has(asked.id) || this.#recovery.has(asked.id)
+    const isKnown = this.rooms.places.has(asked.id) || this.#recovery.has(asked.id) || this.#mayReturn(asked.id, nowMs)
     this.assignment.make(from, asked, isKnown ? this.#answerFor(asked.id, nowMs) : undefined, nowMs)
   }
 
@@ -112,6 +115,10 @@ export class Coordinator {
   }
 
   tick(nowMs: number): void {
+    if (nowMs >= this.#reportMs) {
+      this.#reportMs = Number.POSITIVE_INFINITY
+      this.#recovery.look()
+    }
     this.decide(nowMs)
     this.assignment.tick(nowMs)
     this.#superseded.tick(nowMs)
@@ -125,7 +132,17 @@ export class Coordinator {
     if (place !== undefined || !rules.mayName(knows)) return { kind: 'unknown', why: whyNot(knows) }
     const why = this.assignment.whyOpening(id)
     if (why !== undefined || this.#recovery.has(id)) return { kind: 'unknown', why: why ?? BEING_TAKEN_OVER }
+    if (this.#mayReturn(id, nowMs))
+      return { kind: 'unknown', why: 'its shard has stopped, and may return with its journal' }
     return this.rooms.lost.has(id) ? { kind: 'lost' } : { kind: 'none' }
+  }
+
+  /** Whether the room has no copy in the cluster, but its shard may still rejoin with one. */
+  #mayReturn(id: string, nowMs: number): boolean {
+    const { lost, installed } = this.rooms
+    if (nowMs >= installed.lostFromMs || !lost.has(id)) return false
+    const ended = this.#context.ended.epochOf(id)
+    return ended === undefined || !lost.isLostSince(id, ended)
   }
 
   /** If two shards run the same room, the shard with the greater epoch keeps it, and the other must close it. */
@@ -142,10 +159,13 @@ export class Coordinator {
    * Reports each lost room once. Rooms that may still get an owner, or that have another coordinator now, are not
    * reported.
    */
-  #reportLost(): void {
+  #reportLost(nowMs: number): void {
+    const { lostFromMs } = this.rooms.installed
+    if (nowMs < lostFromMs) this.#reportMs = lostFromMs
     const { lost, places } = this.rooms
     const isFinal = (id: string) =>
       this.rooms.isOurs(id) &&
+      !this.#mayReturn(id, nowMs) &&
       !places.has(id) &&
       !this.#recovery.has(id) &&
       this.assignment.whyOpening(id) === undefined

@@ -20,6 +20,12 @@ export class LostRooms {
     return this.#epochs.has(id)
   }
 
+  /** Whether the room is lost, and has had no owner since the one with this epoch. */
+  isLostSince(id: string, epoch: RoomEpoch): boolean {
+    const last = this.#epochs.get(id)
+    return last !== undefined && compareEpochs(last, epoch) <= 0
+  }
+
   delete(id: string): void {
     this.#epochs.delete(id)
   }

@@ -51,7 +51,7 @@ const BODY = kindsOf('t', {
     chunk: COUNT,
     chunks: COUNT,
     rooms: CLAIMS,
-    held: listOf(record<CopyClaim>({ ...CLAIM, tick: COUNT }), CHUNK_ROOMS),
+    held: listOf(record<CopyClaim>({ ...CLAIM, tick: COUNT, mayBeStale: optional(flag) }), CHUNK_ROOMS),
     gone: CLAIMS,
     over: CLAIMS,
   },
@@ -73,8 +73,16 @@ const BODY = kindsOf('t', {
    * receiver can forget its answers to them.
    * - `takeOver`: if true, continue the room from the receiver's copy. If false, start a new room.
    * - `version`: that of a new room's players. The coordinator may not know the version of the receiver yet.
+   * - `isWanted`: a client waits for the room, so it resumes before others. Older shards ignore it.
    */
-  open: { settled: COUNT, ...CLAIM, attributes: ATTRIBUTES, takeOver: flag, version: VERSION },
+  open: {
+    settled: COUNT,
+    ...CLAIM,
+    attributes: ATTRIBUTES,
+    takeOver: flag,
+    version: VERSION,
+    isWanted: optional(flag),
+  },
   opened: { k: COUNT, isOpen: flag },
   /** To a coordinator: the sender does not run this room any more. */
   ended: CLAIM,
@@ -87,7 +95,7 @@ const BODY = kindsOf('t', {
   /** To a coordinator: the sender runs this room, with the epoch (owner number) that was reserved for it. */
   runs: CLAIM,
   registered: CLAIM,
-  /** From a coordinator, to a shard with a copy: the room has ended. */
+  /** From a coordinator, to a shard with a copy: the room has ended, or copies up to this epoch are out of date. */
   over: CLAIM,
   /** From a coordinator, to a shard with a copy: the shard `owner` has taken over the room. */
   taken: { owner: SHARD_ID, ...CLAIM },

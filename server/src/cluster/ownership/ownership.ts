@@ -54,6 +54,7 @@ export class Ownership implements Protocol<RoomMessage> {
     this.#context = {
       ...options,
       shardId: options.life,
+      returnMs: options.returnMs,
       rules: options.rules ?? ROOM_RULES,
       onOver: options.onOver ?? (() => {}),
       versionOf: options.versionOf ?? (() => undefined),
@@ -115,11 +116,13 @@ export class Ownership implements Protocol<RoomMessage> {
   ): void {
     const last = this.#installed
     if (this.#hasLeft || (last !== undefined && compareMemberships(membership, last.membership) <= 0)) return
+    const hasShrunk = last?.membership.members.some(({ life }) => memberOf(membership, life) === undefined)
     const installed: Installed = {
       membership,
       ring: makeRing(membership, this.#context.hash, last?.ring),
       shardIds: new Set(membership.members.map((member) => member.life)),
       takeoverFromMs: Math.max(takeoverFromMs, last?.takeoverFromMs ?? Number.NEGATIVE_INFINITY),
+      lostFromMs: last === undefined || hasShrunk ? nowMs + (this.#context.returnMs ?? 0) : last.lostFromMs,
     }
     this.#installed = installed
     const coordinator = new Coordinator(this.#context, installed, this.#owner, this.#coordinator)
@@ -308,6 +311,7 @@ export class Ownership implements Protocol<RoomMessage> {
       case 'registered':
         return this.#owner.confirmed('runs', message.id, message.epoch)
       case 'over':
+        this.#context.callbacks.outdated?.(message.id, message.epoch)
         return this.#context.onOver(message.id, message.epoch)
       case 'taken':
         return this.#owner.taken(message.id, message.owner, message.epoch)
@@ -323,8 +327,8 @@ export class Ownership implements Protocol<RoomMessage> {
     const claims = new Map([...shardIds].map((shardId) => [shardId, noClaims()]))
     const claimsFor = (id: string) => claims.get(ring.coordinatorOf(id))
     for (const claim of this.#owner.claims()) claimsFor(claim.id)?.rooms.push(claim)
-    for (const { id, epoch, tick } of callbacks.holds())
-      if (!this.#owner.owned.has(id)) claimsFor(id)?.held.push({ id, epoch, tick })
+    for (const { id, epoch, tick, mayBeStale } of callbacks.holds())
+      if (!this.#owner.owned.has(id)) claimsFor(id)?.held.push({ id, epoch, tick, ...(mayBeStale && { mayBeStale }) })
     for (const claim of coordinator.rooms.lost.claims())
       if (!coordinator.rooms.isOurs(claim.id)) claimsFor(claim.id)?.gone.push(claim)
     for (const claim of ended.recent(nowMs)) claimsFor(claim.id)?.over.push(claim)

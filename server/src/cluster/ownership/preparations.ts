@@ -49,8 +49,8 @@ export class Preparations {
   /** Takes the request whose turn it is off the list. */
   next(nowMs: number): AskedFor | undefined {
     if (nowMs < this.nextMs) return undefined
-    const [first] = this.#waiting.values()
-    const next = this.#waiting.get(this.#current) ?? first
+    const all = [...this.#waiting.values()]
+    const next = this.#waiting.get(this.#current) ?? all.find(({ grant }) => grant.isWanted) ?? all[0]
     if (next === undefined) return undefined
     this.#current = next.grant.id
     this.#waiting.delete(this.#current)

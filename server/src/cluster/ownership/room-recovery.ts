@@ -43,10 +43,10 @@ export class RoomRecovery {
   }
 
   claimed(shardId: ShardId, copies: readonly CopyClaim[]): void {
-    for (const { id, epoch, tick } of copies) {
+    for (const { id, ...copy } of copies) {
       if (!this.#rooms.isOurs(id)) continue
       const others = (this.#copies.get(id) ?? []).filter((standby) => standby.life !== shardId)
-      this.#copies.set(id, [...others, { life: shardId, epoch, tick }])
+      this.#copies.set(id, [...others, { life: shardId, ...copy }])
     }
     if (copies.length > 0) this.look()
   }
@@ -73,10 +73,15 @@ export class RoomRecovery {
     return true
   }
 
-  #decideOne(id: string, standbys: readonly CopyOwner[], nowMs: number): void {
+  #decideOne(id: string, claimed: readonly CopyOwner[], nowMs: number): void {
     const { rules } = this.#context
+    if (this.#superseded.has(id)) return
+    // The end of a room is soon forgotten, but its loss is not. So a returning shard's copy counts only for a lost room.
+    const stale = claimed.filter(({ mayBeStale, epoch }) => mayBeStale && !this.#rooms.lost.isLostSince(id, epoch))
+    for (const { life, epoch } of stale) this.#context.send(life, { t: 'over', id, epoch }, nowMs)
+    const standbys = claimed.filter((copy) => !stale.includes(copy))
     const newest = rules.bestHolder(standbys)
-    if (newest === undefined || this.#superseded.has(id)) return
+    if (newest === undefined) return void this.#copies.delete(id)
     const place = this.#rooms.places.get(id)
     const ended = this.#context.ended.epochOf(id)
     if (rules.needsHeir({ held: newest.epoch, run: place?.epoch, over: ended })) {

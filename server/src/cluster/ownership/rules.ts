@@ -30,6 +30,8 @@ export interface CopyOwner {
   readonly life: ShardId
   readonly epoch: RoomEpoch
   readonly tick: number
+  /** @internal */
+  readonly mayBeStale?: boolean | undefined
 }
 
 /**

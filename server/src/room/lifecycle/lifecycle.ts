@@ -78,6 +78,8 @@ const RENEWED: CloseReason = {
 export class Lifecycle {
   /** Set while the author has paused the room in the console. A move ends that pause. */
   pause: { endTick(): void; refuseNewcomer(): never; end(): void } | undefined
+  /** Whether the match began in another process. */
+  hasResumed = false
   private readonly parts: LifecycleParts
   private readonly options: RoomOptions
   private preparation: Preparation | undefined
@@ -258,6 +260,7 @@ export class Lifecycle {
   /** Call this when the room's state was restored from a copy. Then call `waitForPlayers` or `goOn`. */
   restored(): void {
     for (const { messages } of this.parts.seats.players) messages.inherited = messages.applied
+    this.hasResumed = true
     this.isRestored = true
     this.parts.time.state = 'waiting'
   }

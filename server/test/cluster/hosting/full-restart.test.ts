@@ -1,4 +1,5 @@
 /** Tests that matches come back after a restart of all shards, however long it takes to compute their ticks again. */
+import { atOnce } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import type { KeptHost } from '../../../src/cluster/hosting/api.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
@@ -56,14 +57,14 @@ it('a match that cannot continue from memory continues from its journal', () => 
   const rooms = new StoredRooms({
     host: host as unknown as KeptHost,
     nowMs: () => 0,
-    note: (event) => notes.push(event),
+    refused: (id) => notes.push(id),
     store,
   })
   store.put('main', SAVED)
   const unreadable = { ...SAVED.keyframe, journal: new Uint8Array() }
-  rooms.putRoom('main', { generation: 1, view: 3, k: 1 }, unreadable, true)
-  expect(rooms.take('main')?.replayed).toBe(SAVED.records.at(-1)?.tick)
-  expect(notes).toEqual(['replay-failed'])
+  rooms.put({ id: 'main', epoch: { generation: 1, view: 3, k: 1 }, journal: { keyframe: unreadable, records: [] } })
+  expect(atOnce(rooms.replay('main'))?.replayed).toBe(SAVED.records.at(-1)?.tick)
+  expect(notes).toEqual([])
 })
 
 it('a match whose name a new room has taken is logged as an error, and its journal is kept', () => {

@@ -1,0 +1,123 @@
+/**
+ * Resumes the stored rooms of a single server in slices. A room that a client asks for comes first. The others follow in
+ * the background, and stay paused until a client comes or all are back, so that they take no time from the rest.
+ */
+import type { Work } from '@tickmesh/shared/internal'
+import type { ServerRoom } from '../features/server-room.ts'
+import type { Store } from '../store/store-api.ts'
+import { type Job, LongWork } from '../tick/long-work.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+
+export interface Resumed {
+  readonly room: ServerRoom
+  /** How long the room waits for its players. */
+  readonly waitMs: number
+}
+
+interface QueueParts {
+  readonly timer: TickTimer
+  readonly database?: Store | undefined
+  /** The database runs that hold a stored room's rows. */
+  runsOf(id: string): string[]
+  /** Must not throw. */
+  resume(id: string): Work<Resumed | undefined>
+  done(resumed: number): void
+}
+
+/** Building a room costs about as much as handling this many values in other long work. */
+const ROOM_VALUES = 65_536
+const RENEW_MS = 1_000
+
+export class ResumeQueue {
+  readonly #parts: QueueParts
+  readonly #longWork: LongWork
+  readonly #waiting = new Map<string, Work>()
+  readonly #paused = new Map<string, Resumed>()
+  readonly #resumed: ServerRoom[] = []
+  readonly #roomOfRun = new Map<string, string>()
+  readonly #jobs = new Map<Work, Promise<void>>()
+  readonly #all = this.#resumeAll()
+  #cancelRenewal = () => {}
+
+  constructor(parts: QueueParts, ids: readonly string[]) {
+    this.#parts = parts
+    this.#longWork = new LongWork(parts.timer)
+    for (const id of ids) {
+      this.#waiting.set(id, this.#resume(id))
+      if (parts.database !== undefined) for (const run of parts.runsOf(id)) this.#roomOfRun.set(run, id)
+    }
+    this.#renew()
+    void this.#run(this.#all)
+  }
+
+  /** Resolves when the room has resumed or is given up. Undefined if it already has. */
+  want(id: string): Promise<void> | undefined {
+    const work = this.#waiting.get(id)
+    return work === undefined ? void this.#unpause(id) : this.#run(work).then(() => this.#unpause(id))
+  }
+
+  /** Like `want`, for all rooms. */
+  wantAll(): Promise<void> | undefined {
+    return this.#waiting.size === 0 ? undefined : this.#run(this.#all)
+  }
+
+  /** The rooms that have not resumed stay stored. */
+  stop(): void {
+    for (const work of [this.#all, ...this.#waiting.values()]) work.return()
+    this.#clear()
+  }
+
+  #clear(): void {
+    this.#cancelRenewal()
+    for (const map of [this.#waiting, this.#paused, this.#roomOfRun, this.#jobs]) map.clear()
+    this.#resumed.length = 0
+  }
+
+  #run(work: Work): Promise<void> {
+    const start = () => new Promise<Job<void>>((resolve) => this.#longWork.start(work, resolve))
+    const job = this.#jobs.get(work) ?? start().then(({ result }) => result())
+    this.#jobs.set(work, job)
+    return job
+  }
+
+  *#resumeAll(): Work {
+    for (const work of this.#waiting.values()) {
+      yield* work
+      if (this.#waiting.size > 0) yield ROOM_VALUES
+    }
+    for (const id of this.#paused.keys()) this.#unpause(id)
+    this.#parts.done(this.#resumed.length)
+    this.#clear()
+  }
+
+  *#resume(id: string): Work {
+    const resumed = yield* this.#parts.resume(id)
+    this.#waiting.delete(id)
+    if (resumed === undefined) return
+    resumed.room.seats.returning.cancel()
+    this.#paused.set(id, resumed)
+    this.#resumed.push(resumed.room)
+  }
+
+  #unpause(id: string): void {
+    const paused = this.#paused.get(id)
+    this.#paused.delete(id)
+    if (paused?.room.time.state === 'waiting') paused.room.lifecycle.waitForPlayers(paused.waitMs)
+  }
+
+  /** While rooms wait, no seat expires, and no room loses its rows. A room whose row is wanted comes first. */
+  #renew(): void {
+    const { timer, database } = this.#parts
+    const fromMs = timer.nowMs()
+    const runs = [...this.#roomOfRun].flatMap(([run, id]) => (this.#waiting.has(id) || this.#paused.has(id) ? run : []))
+    if (runs.length > 0)
+      database?.ask('renew', { runs }, (answer) => {
+        for (const { run } of answer.ok ? answer.result.wanted : []) void this.want(this.#roomOfRun.get(run) ?? '')
+      })
+    this.#cancelRenewal = timer.wakeAt(fromMs + RENEW_MS, () => {
+      for (const { seats, time } of this.#resumed)
+        if (time.state === 'running') seats.absences.prolong(timer.nowMs() - fromMs)
+      this.#renew()
+    })
+  }
+}

@@ -1,0 +1,101 @@
+/** A shard's journal folder, its siblings' folders on the same disk, and how the shard stops. */
+import { basename, dirname, join } from 'node:path'
+import type { RoomHost } from '../host/room-host.ts'
+import { settleRooms, UPDATING } from '../host/settle-rooms.ts'
+import type { Log } from '../log/log-line.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+import { keepAsClosed } from './closed-room.ts'
+import type { CrashGuard } from './crash-guard.ts'
+import type { RoomEpoch } from './epoch.ts'
+import { freezeRoom } from './freeze-room.ts'
+import type { NoteJournal } from './journal-store.ts'
+import { RestartJournals } from './restart-journals.ts'
+import { ServerFile } from './server-file.ts'
+
+export interface ShardJournalOptions {
+  readonly journalDir?: string | undefined
+  readonly keepMatches?: boolean | undefined
+  /** Whether all shards run on this machine. Their folders then lie side by side, and have their names. */
+  readonly isOneMachine?: boolean
+  readonly timer: TickTimer
+  readonly log: Log
+}
+
+type Members = readonly { readonly name: string }[]
+
+export class ShardJournals {
+  /** Undefined if the shard writes no journals. */
+  readonly store: RestartJournals | undefined
+  readonly crashes: CrashGuard | undefined
+  /** Whether other shards resume this shard's rooms from its folder. */
+  readonly isShared: boolean
+  readonly #options: ShardJournalOptions
+  readonly #host: RoomHost
+  readonly #serverFile: ServerFile | undefined
+  readonly #lastWrites: unknown[] = []
+  #siblings: Members = []
+
+  constructor(options: ShardJournalOptions, host: RoomHost, note: NoteJournal, hasStandbys: boolean) {
+    const { journalDir, keepMatches = false, isOneMachine = false, timer } = options
+    const isShared = keepMatches && isOneMachine
+    this.isShared = isShared
+    this.#options = options
+    this.#host = host
+    if (journalDir === undefined) return
+    this.store = new RestartJournals(journalDir, note, keepMatches, { isShared, syncsAll: isShared && !hasStandbys })
+    if (keepMatches) this.#serverFile = new ServerFile(journalDir)
+    this.crashes = this.#serverFile?.read(timer).crashes
+  }
+
+  /** Call this with each membership, before the shard claims its copies. */
+  membersChanged(members: Members): void {
+    const { journalDir = '' } = this.#options
+    if (!this.isShared) return
+    const folderOf = (name: string) => join(dirname(journalDir), name)
+    const gone = this.#siblings.filter(({ name }) => !members.some((member) => member.name === name))
+    this.#siblings = members.filter(({ name }) => name !== basename(journalDir))
+    for (const { name } of this.#siblings) this.store?.files.siblingJoined(folderOf(name))
+    for (const { name } of gone) this.store?.files.siblingLeft(folderOf(name))
+  }
+
+  /** Freezes and writes the chosen rooms. Other shards resume them once this one has left, or else the next process. */
+  async release(isChosen: (id: string) => boolean): Promise<void> {
+    const { timer, log } = this.#options
+    const { runner } = this.#host
+    const rooms = [...runner.rooms.values()].filter(({ id }) => isChosen(id))
+    await settleRooms(rooms, timer)
+    for (const { id } of rooms) {
+      const last = freezeRoom(this.#host, id, log)
+      if (last === undefined) continue
+      this.#lastWrites.push(this.store?.shelved(id, last))
+      // Ending the room would free its saved rows, and the database would then refuse the resumed room.
+      runner.dropRoom(id, UPDATING)
+    }
+  }
+
+  /** Call this before the server ends its rooms. */
+  stopping(epochs: ReadonlyMap<string, RoomEpoch>): Promise<void> | undefined {
+    const journals = this.store
+    const { runner, games } = this.#host
+    if (journals === undefined) return undefined
+    const { withWayBack } = games.upgrader
+    const keep = () => journals.keep(withWayBack)
+    // On the last shard of a version, the matches that no other version can take have had their time, and end.
+    if (this.#options.keepMatches === true)
+      return runner.state === 'outdated' ? undefined : this.release(() => true).then(keep)
+    keep()
+    for (const [id, epoch] of epochs) {
+      const room = runner.roomNamed(id)
+      if (room !== undefined) this.#lastWrites.push(keepAsClosed(room, { journals, epoch, withWayBack }))
+    }
+    return undefined
+  }
+
+  /** Call this before the shard leaves the cluster. */
+  async close(): Promise<void> {
+    await Promise.all(this.#lastWrites)
+    await this.store?.close()
+    this.crashes?.stop()
+    this.#serverFile?.close()
+  }
+}
