@@ -202,7 +202,7 @@ describe('the journals that a crash has left on a volume', () => {
   })
 })
 
-it('rooms that fill several parts arrive whole, and their parts are then deleted from the database', async () => {
+it('rooms that fill several parts arrive whole, and their parts stay in the database until the rooms have run for a while', async () => {
   const rig = hostsRig(RENDER)
   const written = []
   const line = (store) => ({
@@ -220,8 +220,10 @@ it('rooms that fill several parts arrive whole, and their parts are then deleted
   await newcomerMs(rig)
   expect(created.filter((text, at) => next.host.rooms.get(`big-${at}`)?.options.text !== text).length).toBe(0)
   const read = ({ name, part, store }) => new Promise((done) => store.ask('readHandover', { name, part }, done))
-  const left = await rig.finish(Promise.all(written.map(read)))
-  expect(left.map(({ result }) => result.length)).toEqual([0, 0])
+  const areLeft = async () => (await rig.finish(Promise.all(written.map(read)))).map(({ result }) => result !== '')
+  expect(await areLeft()).toEqual([true, true])
+  await rig.run(6_000)
+  expect(await areLeft()).toEqual([false, false])
 })
 
 it('an older server does not take the rooms from a newer one that stalls', async () => {

@@ -134,7 +134,7 @@ describe('shards', () => {
   it.each([
     { by: 1, keeps: true, note: { crashes: 1 }, resumes: true },
     { by: 2, keeps: true, note: { crashes: 1 }, resumes: false },
-    { by: 2, keeps: false, note: { crashes: 1 }, resumes: true },
+    { by: 2, keeps: false, note: { crashes: 1 }, resumes: false },
     { by: 1, keeps: true, note: { crashes: 2, room: 'lake' }, resumes: false },
     { by: 1, keeps: true, note: { crashes: 2, room: 'other' }, resumes: true },
     { by: 1, keeps: true, note: { crashes: 5 }, resumes: false },

@@ -2,8 +2,9 @@
  * `npm run bench -- resume` measures how a server with `keepMatches` resumes many rooms, on real sockets and files.
  *   --starter strike   --rooms 500   --json
  *
- * Eight players with random inputs play one room. Its journal is copied `--rooms` times: once as a crash leaves it, with
+ * Up to eight players with random inputs play one room. Its journal is copied `--rooms` times: once as a crash leaves it, with
  * about a second of ticks, and once as a deploy does. A server starts on the copies, and a client connects.
+ * `ownRoomMs` is how long a player waits for a seat in the room whose journal is the last in the folder.
  * `longestStallMs` is the longest time in which the process could answer nothing until all rooms are back.
  */
 import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
@@ -35,6 +36,7 @@ export async function run(args: readonly string[]): Promise<void> {
       ...{ host: '127.0.0.1', port: 0, database: 'memory', development: false, limits: { maxBusyShare: 1 } },
       ...{ keepMatches: true, matchesDir: `${folder}/${name}`, maxRooms: rooms + 1, log },
     })
+
   async function measure(name: string) {
     let resumed = () => {}
     const server = await start(name, ({ event, message }) => {
@@ -48,8 +50,11 @@ export async function run(args: readonly string[]): Promise<void> {
       lastMs = performance.now()
     }
     const looking = setInterval(look, 1)
-    // The rooms resume when the first client arrives. That client may give up meanwhile.
-    const joining = join(game, server.url, { room: 'newcomer', link: 'websocket', retryMs: 0 }).catch(() => undefined)
+    // The rooms resume when the first client arrives.
+    const ownRoom = join(game, server.url, { room: 'main', link: 'websocket', retryMs: 120_000 }).then((room) => ({
+      room,
+      ms: performance.now() - fromMs,
+    }))
     await new Promise<void>((resolve) => {
       resumed = resolve
     })
@@ -57,11 +62,12 @@ export async function run(args: readonly string[]): Promise<void> {
     clearInterval(looking)
     const figures = {
       rooms: server.rooms.size,
+      ownRoomMs: round((await ownRoom).ms, 0),
       resumeMs: round(lastMs - fromMs, 0),
       cpuMs: round((cpuMicros() - fromMicros) / 1000, 0),
       longestStallMs: round(stallMs, 0),
     }
-    await Promise.all([joining.then((room) => room?.leave()), server.close()])
+    await Promise.all([ownRoom.then(({ room }) => room.leave()), server.close()])
     return figures
   }
 
@@ -72,7 +78,7 @@ export async function run(args: readonly string[]): Promise<void> {
         link: 'websocket',
         sample: randomPlayer(game, seed) as () => InputSample<Shape['inputs']>,
       })
-    const players = await Promise.all(Array.from({ length: Math.min(8, game.maxPlayers) }, (_, at) => play(at + 1)))
+    const players = await Promise.all(Array.from({ length: Math.min(8, game.maxPlayers - 1) }, (_, at) => play(at + 1)))
     await wait(PLAY_MS)
     const ids = [...(server.rooms.get('main')?.players.values() ?? [])].map(({ id }) => id)
     cpSync(`${folder}/played`, `${folder}/crash`, {

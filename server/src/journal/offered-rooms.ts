@@ -34,6 +34,8 @@ export class OfferedRooms {
   readonly #offers = new Map<string, Offer>()
   /** The copies of a standby that has left the cluster. They count only if the cluster starts anew. */
   readonly #replicas = new Map<string, { readonly claim: CopyClaim; readonly replica: RoomReplica }>()
+  /** Rooms that the other shards may have continued when they removed this one, even if they have restarted since. */
+  readonly #replaced = new Set<string>()
   /** Rooms wait for each other, so no offer expires while one resumes. */
   #busyMs = Number.NEGATIVE_INFINITY
 
@@ -66,7 +68,9 @@ export class OfferedRooms {
     }
     for (const id of this.stored.suspended.keys()) claims.delete(id)
     for (const id of this.#offers.keys()) if (!claims.has(id)) this.#offers.delete(id)
-    return [...claims.values()].flatMap((claim) => this.#offer(claim, claim.epoch.generation < generation) ?? [])
+    return [...claims.values()].flatMap(
+      (claim) => this.#offer(claim, claim.epoch.generation < generation && !this.#replaced.has(claim.id)) ?? [],
+    )
   }
 
   #offer(claim: CopyClaim, isOfEarlierCluster: boolean): CopyClaim | undefined {
@@ -122,6 +126,7 @@ export class OfferedRooms {
   resumed(id: string): void {
     this.#offers.delete(id)
     this.#closeReplica(id)
+    this.#replaced.delete(id)
     this.stored.resumed(id)
   }
 
@@ -155,6 +160,7 @@ export class OfferedRooms {
   /** Call this when the shard has left the cluster. `isReplaced`: the cluster runs on without it. */
   left(isReplaced: boolean): void {
     if (isReplaced) for (const id of this.#replicas.keys()) this.#closeReplica(id)
+    if (isReplaced && this.#options.store === undefined) for (const { id } of this.stored.claims) this.#replaced.add(id)
     this.#offers.clear()
     this.stored.suspended.clear()
   }

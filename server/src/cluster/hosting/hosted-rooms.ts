@@ -318,7 +318,8 @@ export class HostedRooms {
     const replica = stored?.replica ?? this.#node?.standby.takeOver(id, epoch, nowMs())
     const isStored = replica === stored?.replica
     if (!(replica instanceof RoomReplica) || this.#refuses(id, replica, !isStored || isOrphan)) return false
-    if (isStored) this.#node?.standby.succeed(id, epoch, nowMs())
+    if (isStored && (isOrphan || this.#node?.standby.held.has(id) === true))
+      this.#node?.standby.succeed(id, epoch, nowMs())
     const how = { isRestarted: isStored && store?.sync !== undefined, inherits: isStored && stored?.isOnDisk === true }
     if (!blaming(this.#options.keeping?.crashes, id, () => this.#restore(id, epoch, replica, how))) {
       this.#offered.withdraw(id, 'it cannot be restored')

@@ -77,14 +77,18 @@ it('a match whose name a new room has taken is logged as an error, and its journ
 })
 
 it('a match that another shard has continued is not logged as an error when a new room takes its name', () => {
-  const [shard] = new RestartRig(0).shards
+  const rig = new RestartRig(0)
+  const [shard] = rig.shards
+  rig.run(5_000)
+  shard?.notes.splice(0)
   shard?.journals.put('main', SAVED)
+  shard?.rooms.callbacks.holds()
   shard?.rooms.callbacks.continued('main')
   shard?.rooms.callbacks.open('main', { generation: 2, view: 1, k: 1 }, {})
   expect([shard?.journals.unused, shard?.journals.found, shard?.notes]).toEqual([[], [], []])
 })
 
-it('a match whose shard is removed before another has a copy is logged as an error, and its journal is kept', () => {
+it('a match whose shard is removed before another has a copy keeps its journal, and is offered again', () => {
   const rig = new RestartRig(0)
   const [shard] = rig.shards
   shard?.journals.put('main', SAVED)
@@ -93,7 +97,6 @@ it('a match whose shard is removed before another has a copy is logged as an err
   shard?.rooms.callbacks.holdersChanged('main', [], 'inputs')
   shard?.rooms.callbacks.close('main', 'removed')
   shard?.rooms.closeAll(true)
-  shard?.rooms.callbacks.holds()
-  expect(shard?.journals.unused).toEqual(['main'])
-  expect(shard?.notes.at(-1)).toMatch(/^room-not-restored: .*"main".* before one of them had a copy/)
+  expect(shard?.rooms.callbacks.holds()).toMatchObject([{ id: 'main', mayBeStale: true }])
+  expect([shard?.journals.unused, shard?.journals.found.length]).toEqual([[], 1])
 })

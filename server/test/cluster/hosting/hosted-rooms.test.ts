@@ -120,11 +120,15 @@ it('continues a match where it was if the cluster was started anew after this sh
   expect(kept.callbacks.holds()).toEqual([])
 })
 
-it('forgets a match that the others continue, because they have removed this shard', () => {
+it('offers a match as possibly stale after the others have removed this shard, until its coordinator declines', () => {
   const { kept, view, halt: stopped } = shard()
   kept.callbacks.openAt('main', epochAt(2), stopped)
   kept.closeAll(true)
   view.generation = 2
+  kept.callbacks.holds()
+  kept.callbacks.outdated('main', epochAt(1))
+  expect(kept.callbacks.holds()).toMatchObject([{ id: 'main', mayBeStale: true }])
+  kept.callbacks.outdated('main', epochAt(2))
   expect(kept.callbacks.holds()).toEqual([])
 })
 

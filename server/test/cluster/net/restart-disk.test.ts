@@ -217,7 +217,7 @@ describe("an ended room's journal", () => {
 
   it('is left to the next server if a stopping shard gives its work up', async () => {
     const { folder, finish } = await ended()
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
     folder.keep()
     vi.advanceTimersByTime(250)
     // Virtual time now stands still, so this returns only if keep() has stopped waiting for the work.
@@ -229,7 +229,7 @@ describe("an ended room's journal", () => {
 
   it('is left to the next server if its work is given up while its last write still runs', async () => {
     const { folder, finish } = await ended()
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
     folder.keep()
     vi.advanceTimersByTime(250)
     finish()

@@ -1,0 +1,88 @@
+/** A built game on one volume, one database and one address, whose set-up a test can change while people play. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'tickmesh/client'
+import { expect, onTestFailed, onTestFinished } from 'vitest'
+import { freePort } from '../../../scripts/free-ports.ts'
+import { isRunning } from '../../src/project/is-running.ts'
+import { game } from './mine.ts'
+
+export const soon = (read) => expect.poll(read, { timeout: 90_000 })
+const KEY = Buffer.alloc(32, 1).toString('base64')
+
+/** Without `postgres`, the game saves in SQLite. */
+export async function deploymentOf(project, postgres) {
+  const volume = mkdtempSync(`${tmpdir()}/tickmesh-survival-`)
+  const journals = `${volume}/journals`
+  const ports = []
+  while (ports.length < 6) ports.push(await freePort())
+  const seeds = ports.slice(3).map((port) => `127.0.0.1:${port}`)
+  const FLAGS = {
+    'one process': [[`--matches-dir=${journals}`]],
+    'two shards': [[`--matches-dir=${journals}`, '--shards=2']],
+    'a cluster': ['a', 'b', 'c'].map((name, at) => [
+      ...['--cluster=mine', `--name=${name}`, '--found=a,b,c', `--join=${seeds}`, `--cluster-port=${ports[3 + at]}`],
+      ...[`--matches-dir=${journals}/shard-${at + 1}`, `--data-dir=${volume}/${name}`, '--drain-ms=100'],
+    ]),
+  }
+  const [commands, all] = [[], []]
+  let [current, isUp] = ['', false]
+  const text = () => all.map((command) => command.text()).join('\n')
+  const get = (at, path) => fetch(`http://127.0.0.1:${ports[at]}${path}`).then((answer) => answer.text(), String)
+
+  /** Like a hosting platform, this restarts a process that exits. */
+  function launch(at) {
+    project.variables.TICKMESH_DATABASE = postgres ?? `${volume}/saves.db`
+    if (current === 'a cluster') project.variables.TICKMESH_CLUSTER_KEY = KEY
+    else delete project.variables.TICKMESH_CLUSTER_KEY
+    const common = ['--keep-matches', '--host=127.0.0.1', `--port=${ports[at]}`, '--log-level=info']
+    commands[at] = project.run('start', ...common, ...FLAGS[current][at])
+    all.push(commands[at])
+    void commands[at].exited.then(() => isUp && launch(at))
+  }
+
+  const deployment = {
+    ...{ journals, text, commands },
+    async start(setUp = current, mistake = '') {
+      project.write({ mistake })
+      current = setUp
+      isUp = true
+      for (const at of FLAGS[setUp].keys()) launch(at)
+      await deployment.whole()
+    },
+    async whole() {
+      for (const at of commands.keys()) {
+        await soon(() => get(at, '/readyz')).toMatch(/^ready/)
+        await soon(() => get(at, '/metrics')).not.toMatch(/^\w+rooms_unsafe\S* [1-9]/m)
+      }
+    },
+    async rooms() {
+      const metrics = await Promise.all(commands.map((_, at) => get(at, '/metrics')))
+      return [...metrics.join('\n').matchAll(/^tickmesh_rooms(?:\{.*\})? (\d+)/gm)].reduce(
+        (sum, [, count]) => sum + Number(count),
+        0,
+      )
+    },
+    async stop(signal = 'SIGTERM') {
+      isUp = false
+      const stopping = commands.splice(0)
+      const shards = stopping.flatMap((each) =>
+        [...each.text().matchAll(/runs as process (\d+)/g)].map(([, pid]) => Number(pid)),
+      )
+      if (signal === 'SIGKILL') for (const pid of shards.filter(isRunning)) process.kill(pid, signal)
+      for (const each of stopping) each.process.kill(signal)
+      await Promise.all(stopping.map(({ exited }) => exited))
+    },
+    async enter(room) {
+      const player = await join(game, `ws://127.0.0.1:${ports[0]}`, { room, auth: room, retryMs: 60_000 })
+      onTestFinished(() => void player.leave())
+      return player
+    },
+  }
+  onTestFailed(() => void process.stderr.write(text()))
+  onTestFinished(async () => {
+    await deployment.stop('SIGKILL')
+    rmSync(volume, { recursive: true, maxRetries: 5 })
+  })
+  return deployment
+}
