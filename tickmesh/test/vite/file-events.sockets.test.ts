@@ -26,7 +26,16 @@ async function started() {
     },
   }
   const plugins = [tickmesh(), last]
-  const vite = await createServer({ root: project.folder, configFile: false, logLevel: 'silent', server, plugins })
+  // The dependency optimizer can still write into the project after `close`, while the test deletes it.
+  const optimizeDeps = { noDiscovery: true }
+  const vite = await createServer({
+    root: project.folder,
+    configFile: false,
+    logLevel: 'silent',
+    server,
+    plugins,
+    optimizeDeps,
+  })
   onTestFinished(async () => {
     vi.useRealTimers()
     await vite.close()
