@@ -22,6 +22,29 @@ describe('a planned move', () => {
       expect(stats.leadMs).toBeLessThan(leadMs + (conditions.fartherMs ?? 0) / 2 + 8)
     }
   })
+
+  it.each([
+    ['never stops the screen', 1, false],
+    ['never stops the screen', 75, false],
+    ['stops the screen, but reports no stall,', 150, true],
+  ])('%s if the handoff takes %i ms', { tags: ['long'] }, async (_name, handoffMs, stands) => {
+    const match = new MovingMatch(BATTERY, { seed: 1, rttMs: 4, players: 1, handoffMs })
+    await match.join()
+    await match.run(1_500)
+    const viewTicks: number[] = []
+    const reports: unknown[] = []
+    for (const player of match.players) {
+      player.onFrame((_view, { viewTick }) => viewTicks.push(viewTick))
+      player.onStall((stall) => reports.push(stall))
+      player.onConnection((state) => reports.push(state))
+    }
+    await match.move()
+    await match.run(1_000)
+    expect(match.players[0]?.stats.moves).toBe(1)
+    expect(reports).toEqual([])
+    expect(viewTicks.length).toBeGreaterThan(50)
+    expect(viewTicks.some((tick, at) => tick === viewTicks[at - 1])).toBe(stands)
+  })
 })
 
 describe('the bench of moves', () => {

@@ -14,6 +14,8 @@ export interface MoveConditions {
   readonly fartherMs?: number
   /** How far the second shard believes cluster time to be ahead. Its ticks are due this much earlier. */
   readonly clockErrorMs?: number
+  /** The time from the stop on the first shard until the second one has the room. Default: 1. */
+  readonly handoffMs?: number
   /** False: datagrams instead of a WebSocket. */
   readonly ordered?: boolean
   readonly loss?: number
@@ -97,7 +99,7 @@ export class MovingMatch<S extends Shape> {
     await this.#runUntil(() => to.arrived(ROOM) === this.players.length || this.nowMs > untilMs)
     await this.#runUntil(() => room.lifecycle.bestStopMs(this.#time.now()) <= this.#time.now())
     const { late } = room.lifecycle.stop()
-    await this.run(1)
+    await this.run(this.#conditions.handoffMs ?? 1)
     to.restoreRoom(ROOM, { epoch: SECOND_EPOCH, created: {}, standby: standbyStream() }, this.#replica, late)
     await this.run(1)
     from.handOver(ROOM, { url: SECOND_URL, epoch: SECOND_EPOCH })

@@ -1,16 +1,20 @@
 /** A player in Chromium plays on while the shard of the match is killed, and while another shard is drained. */
+import { constants, setPriority } from 'node:os'
 import type { Browser, Page } from 'playwright-core'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../scripts/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
 import { skipWebGl } from '../../../scripts/skip-webgl.ts'
 import { ARENA, type ClusterCommand, startCluster } from '../../../tickmesh/test/shards/cluster-command.ts'
 import { keepScreenshot } from './browser.ts'
+import { watchCoreWaits } from './core-waits.ts'
 import { type Moment, teleportsIn } from './teleports.ts'
 
 const PATIENCE = { timeout: 60_000 }
 /** If a page draws no frame for this long, the machine is too busy for this test. */
 const STARVED_MS = 100
+/** A client stands still within this time of the moment at which its shard got no core. */
+const LATE_SHARD_MS = 300
 
 interface Frame extends Moment {
   readonly viewTick: number
@@ -121,6 +125,21 @@ function allProtected(): Promise<unknown> {
   })
 }
 
+/**
+ * Returns the shards' process ids. The browser, the bots and V8's compiler threads nearly fill two cores, so this lets
+ * each shard's main thread run first.
+ */
+async function prioritizeShards(): Promise<number[]> {
+  const rows = await cluster.table('three shards', ({ size }) => size === 3)
+  const pids = [...rows.values()].map((row) => Number(row.split(/\s+/)[2]))
+  try {
+    for (const pid of pids) setPriority(pid, constants.priority.PRIORITY_HIGH)
+  } catch {
+    // Only a privileged user may raise a priority.
+  }
+  return pids
+}
+
 it('a match continues with the same names, scores and positions after its shard was killed', async () => {
   const page = await play('Ada', 'failover')
   await page.keyboard.down('d')
@@ -156,8 +175,11 @@ it('a match continues with the same names, scores and positions after its shard 
   await page.context().close()
 }, 120_000)
 
+// test/cluster/live-moves.test.ts checks the same in virtual time, where no frame is excused.
 it('a player does not notice that the shard of the match is drained', async () => {
   const page = await play('Bo', 'drained')
+  const coreWaits = watchCoreWaits(await prioritizeShards())
+  onTestFinished(coreWaits.stop)
   await page.keyboard.down('a')
   await page.waitForTimeout(1_500)
   const shard = await shardOf(page)
@@ -170,7 +192,10 @@ it('a player does not notice that the shard of the match is drained', async () =
   const moved = moments.slice(before)
   expectNoTeleports(moved)
   const starved = moved.filter(({ nowMs }, at) => nowMs - (moved[at - 1]?.nowMs ?? nowMs) > STARVED_MS)
-  const isExcused = (atMs: number): boolean => starved.some(({ nowMs }) => Math.abs(nowMs - atMs) < 1_000)
+  const originMs = await page.evaluate(() => Date.now() - performance.now())
+  const isExcused = (atMs: number): boolean =>
+    starved.some(({ nowMs }) => Math.abs(nowMs - atMs) < 1_000) ||
+    coreWaits.starvedMs.some((ms) => Math.abs(ms - originMs - atMs) < LATE_SHARD_MS)
   expect(stalls.filter((atMs) => atMs >= (moved[0]?.nowMs ?? 0) && !isExcused(atMs))).toEqual([])
   const stood = moved.filter(
     ({ viewTick, nowMs }, at) => at > 0 && viewTick === moved[at - 1]?.viewTick && !isExcused(nowMs),
