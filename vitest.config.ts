@@ -16,7 +16,7 @@ import { defaultServerConditions } from 'vite'
 import { defineConfig, type TestUserConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { longPartOfCi, quickPartOfCi, restOf, tenthOf } from './scripts/prove/plan.ts'
-import { FOR_SHORT_RUNS, SOURCE_FLAGS, UNBUNDLED_FLAGS } from './scripts/source-flags.ts'
+import { FOR_SERVERS, FOR_SHORT_RUNS, UNBUNDLED_FLAGS } from './scripts/source-flags.ts'
 import { projectOf, readSources, type TestFile, testFilesIn } from './scripts/test-files.ts'
 
 /**
@@ -69,8 +69,6 @@ class SlowFirst extends BaseSequencer {
   }
 }
 
-/** On Node 20, each database thread would spend seconds on optimizing the WebAssembly of SQLite, for a few queries. */
-const FOR_SERVERS = [...SOURCE_FLAGS, '--wasm-tiering-budget=2000000000']
 const PACKAGE_SOURCES = /\/(shared|server|client-sdk|tickmesh|bench)\/src\/.*\.ts$/
 
 /**
