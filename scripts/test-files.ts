@@ -16,7 +16,7 @@ const SLOW_STARTERS = /^examples\/starters\/(crates|land|quest|racers|strike)\//
  * starts clusters of processes. A second such file would fill the machine, and shards would lose their leases.
  */
 const WAITING =
-  `doctor drain draining-match etcd lobby login-recipes one-address outdated-rooms outlive own-server page-files
+  `bad-rooms doctor drain draining-match etcd lobby login-recipes one-address outdated-rooms outlive own-server page-files
   postgres postgres-store printed-saves prometheus proxies ranked-cluster transports undo upgrade watched-drain
   without-files`.split(/\s+/)
 /** Long tests that mostly compute, install or build. They run beside those in virtual time. */

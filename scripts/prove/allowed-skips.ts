@@ -24,6 +24,7 @@ const SKIPS: readonly AllowedSkip[] = [
   [/\/kubernetes\.sockets.* IPv6 address/, 'This machine has no IPv6.'],
   [/\/processes\.sockets.*no network namespaces/, 'There are no network namespaces, nft or setpriv.'],
   [/\/machines\.sockets.* network namespaces/, 'There are no network namespaces with bridges.'],
+  [/\/bad-rooms\.sockets.* first process of a container/, 'There are no PID namespaces.'],
   [/\/links\.sockets.* network namespaces/, 'There are no network namespaces, nft or socat.'],
   [/\/deploying\..* a volume of root|\/deployed-.* (render|railway) /, 'This needs root.', process.getuid?.() !== 0],
   [/\/(image\.browser|examine\.sockets|fronts\.sockets)\./, 'This needs Linux.', process.platform !== 'linux'],

@@ -1,5 +1,6 @@
 /** Remembers for which player code was called. Node passes that on to all code that runs after an `await`. */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { runningRoom } from './platform/running-room.ts'
 import type { Caller, Stay } from './room/api/late-call.ts'
 
 const CHECK_AFTER_MS = 1_000
@@ -26,6 +27,10 @@ export class AsyncCaller implements Caller {
     this.#called.add(stay)
   }
 
+  running(room?: string): void {
+    runningRoom.running(room)
+  }
+
   #check(): void {
     this.#staysEnabled = [...this.#called].some(({ runningHooks }) => runningHooks > 0)
     this.#called.clear()
@@ -35,3 +40,9 @@ export class AsyncCaller implements Caller {
 
 /** All servers of the process share this caller: in Node 20, each further storage makes every promise slower. */
 export const asyncCaller: Caller = new AsyncCaller()
+
+runningRoom.ofAsyncHook = () => {
+  const { stay } = asyncCaller
+  // A socket or timer keeps the stay of the hook that created it, long after that hook has ended.
+  return stay !== undefined && (stay.runningHooks > 0 || stay.isJoining) ? stay.lateCalls?.room : undefined
+}

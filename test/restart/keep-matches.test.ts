@@ -79,18 +79,32 @@ describe('on a volume', () => {
     expect(isSaved()).toBe(true)
   })
 
-  it('a room that crashes the server twice is dropped, and the others resume', async () => {
+  it('a room that kills the server without a trace is dropped after three crashes, and the others resume', async () => {
     let isPoisoned = false
     const rules = { ...coinRules(), onTick: ({ id }) => void (isPoisoned && id === 'cave-1' && rig.route().kill()) }
     const { rig, ann } = await playing({}, { rules })
     const bob = await rig.join('trader-1', 'cave-1')
     isPoisoned = true
-    for (let crashes = 0; crashes < 2; crashes++) {
+    for (let crashes = 0; crashes < 3; crashes++) {
       await rig.run(5_000, () => !rig.route().isAlive)
       rig.start({ rules })
     }
     await rig.run(5_000)
     expect([rig.route().isAlive, isBack(ann), bob.open]).toEqual([true, true, false])
+  })
+
+  it('kills from outside that hit the ticks of different rooms drop no room', { tags: ['long'] }, async () => {
+    let hit = ''
+    const rules = { ...coinRules(), onTick: ({ id }) => void (id === hit && rig.route().kill()) }
+    const { rig, ann } = await playing({}, { rules })
+    const bob = await rig.join('trader-1', 'cave-1')
+    for (hit of ['town', 'town', 'cave-1']) {
+      await rig.run(5_000, () => !rig.route().isAlive)
+      rig.start({ rules })
+    }
+    hit = ''
+    await rig.run(5_000)
+    expect([isBack(ann), isBack(bob)]).toEqual([true, true])
   })
 
   it.each([

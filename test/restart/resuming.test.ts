@@ -171,7 +171,7 @@ describe('shards', () => {
     const blamed = []
     onTick = () => void blamed.push(notes[heir.index])
     rig.run(500)
-    expect(blamed[0]).toEqual({ crashes: 2, room: 'lake' })
+    expect(blamed[0]).toEqual({ crashes: 2, suspect: 'lake' })
     expect(new Set(blamed).size).toBe(1)
     rig.run(10_000)
     expect(notes[heir.index]).toEqual({ crashes: 1 })

@@ -1,6 +1,9 @@
 /**
- * Prevents a crash loop. After a crash, the server is on probation: it notes on disk which room's code runs. If it
- * crashes again, the next process drops that room. If no room is to blame for several crashes in a row, it drops all.
+ * Prevents a crash loop. If a room's code makes the process exit or hang, a note on disk names that room, and the next
+ * process drops it. If no room is to blame for several crashes in a row, it drops all.
+ *
+ * A kill or a native crash leaves no time for a note. So after a crash, the server is on probation: it notes in advance
+ * which room's code runs. A kill from outside can hit any room, so a room is only a suspect until it is hit twice in a row.
  * A shard is also on probation when it takes over a room, because that room may have crashed its last shard.
  */
 
@@ -11,7 +14,17 @@ import type { CrashWatch } from './resume-journal.ts'
 /** What the next process reads. `crashes` counts this process, as if it had crashed already. */
 export interface CrashNote {
   readonly crashes: number
+  /** The room that must not resume. */
   readonly room?: string | undefined
+  readonly suspect?: string | undefined
+}
+
+/** Sees from inside how the process ends. */
+export interface CrashWitness extends Pick<CrashWatch, 'running'> {
+  /** `blame` gets the room that ends the process, and undefined if it recovers. Returns a function that ends the watch. */
+  watch(blame: (room: string | undefined) => void): () => void
+  /** Also follows rooms into their promises and callbacks, for some minutes. */
+  trace(): void
 }
 
 const PROBATION_MS = 10_000
@@ -22,17 +35,21 @@ const BLAME_MS = RESTART_MS + 60_000
 export class CrashGuard implements CrashWatch {
   readonly #write: (note: CrashNote) => void
   readonly #timer: TickTimer
+  readonly #witness: CrashWitness | undefined
   readonly #blameUntilMs: number
   /** One note for each room, so that ticks allocate none. */
   readonly #notes = new Map<string | undefined, CrashNote>()
   #found: CrashNote
   #crashes = 0
+  #blamed: string | undefined
   #cancel = () => {}
+  #unwatch: (() => void) | undefined
 
-  constructor(found: CrashNote, write: (note: CrashNote) => void, timer: TickTimer) {
+  constructor(found: CrashNote, write: (note: CrashNote) => void, timer: TickTimer, witness?: CrashWitness) {
     this.#found = found
     this.#write = write
     this.#timer = timer
+    this.#witness = witness
     this.#blameUntilMs = timer.nowMs() + BLAME_MS
   }
 
@@ -43,6 +60,7 @@ export class CrashGuard implements CrashWatch {
 
   start(): void {
     if (this.#crashes > 0) return
+    this.#unwatch = this.#witness?.watch((room) => this.#blame(room))
     const { crashes, room } = this.#found
     this.#set((room === undefined && crashes < MAX_CRASHES ? crashes : 1) + 1)
   }
@@ -53,14 +71,22 @@ export class CrashGuard implements CrashWatch {
     this.#set(Math.max(this.#crashes, hasCrashed ? 2 : 1))
     if (this.#timer.nowMs() > this.#blameUntilMs) return undefined
     const { crashes, room } = this.#found
-    if (room !== undefined) return room === id ? 'the server crashed again while this room ran' : undefined
+    if (room !== undefined) return room === id ? 'the server crashed or hung while this room ran' : undefined
     return crashes >= MAX_CRASHES ? `the server crashed ${crashes} times in a row` : undefined
   }
 
+  /** Takes over the suspect in the note of another shard that has died. */
+  suspect(room: string): void {
+    this.#found = { ...this.#found, suspect: room }
+    this.#notes.clear()
+  }
+
   running(room?: string): void {
+    this.#witness?.running(room)
     if (this.#crashes <= 1) return
+    this.#blamed = undefined
     const known = this.#notes.get(room)
-    const note = known ?? { crashes: this.#crashes, room }
+    const note = known ?? this.#noteFor(room)
     if (known === undefined) this.#notes.set(room, note)
     this.#write(note)
   }
@@ -68,12 +94,30 @@ export class CrashGuard implements CrashWatch {
   stop(): void {
     this.#found = { crashes: 0 }
     this.#set(0)
+    this.close()
+  }
+
+  /** Ends the watch of the process, and leaves the note as it is. */
+  close(): void {
+    this.#unwatch?.()
+  }
+
+  #noteFor(room: string | undefined): CrashNote {
+    const crashes = this.#crashes
+    // To drop one room on a suspicion is better than to drop all.
+    return room === this.#found.suspect || crashes >= MAX_CRASHES ? { crashes, room } : { crashes, suspect: room }
+  }
+
+  #blame(room: string | undefined): void {
+    if (room !== this.#blamed) this.#write({ crashes: this.#crashes, room })
+    this.#blamed = room
   }
 
   #set(crashes: number): void {
     this.#cancel()
     if (crashes > 1) this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + PROBATION_MS, () => this.#set(1))
     if (crashes === this.#crashes) return
+    if (crashes > 1) this.#witness?.trace()
     this.#crashes = crashes
     this.#notes.clear()
     this.#write({ crashes })

@@ -1,13 +1,23 @@
-/** The file `server` in a journal folder. It has the volume's id and the crash note. */
+/**
+ * The file `server` in a journal folder. Its first line is `<volume> <crashes> <room>`. Its second is `?<suspect>`, or
+ * empty. Anything after that is left over from a longer note.
+ */
 import { randomUUID } from 'node:crypto'
 import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { CrashGuard, type CrashNote } from './crash-guard.ts'
+import { crashWitness } from './crash-witness.ts'
+
+export function parseServerFile(text: string): CrashNote & { readonly volume: string | undefined } {
+  const [, volume, crashes = 0, room, suspect] = /^(\S+) (\d+) (\S+)?\n(?:\?(\S+)\n)?/.exec(text) ?? []
+  return { volume, crashes: Number(crashes), room, suspect }
+}
 
 export class ServerFile {
   readonly path: string
   #file: number | undefined
+  #guard: CrashGuard | undefined
   readonly #lines = new WeakMap<CrashNote, Uint8Array>()
 
   /** Throws if the file cannot be opened. */
@@ -19,17 +29,17 @@ export class ServerFile {
 
   /** Call this once, when no other server can write the file. */
   read(timer: TickTimer): { readonly volume: string; readonly crashes: CrashGuard } {
-    const [, volume = randomUUID(), crashes = 0, room] =
-      /^(\S+) (\d+) (\S+)?\n/.exec(readFileSync(this.path, 'utf8')) ?? []
-    const found = { crashes: Number(crashes), room }
+    const { volume = randomUUID(), ...found } = parseServerFile(readFileSync(this.path, 'utf8'))
     this.#write(volume, found)
-    return { volume, crashes: new CrashGuard(found, (note) => this.#write(volume, note), timer) }
+    this.#guard = new CrashGuard(found, (note) => this.#write(volume, note), timer, crashWitness)
+    return { volume, crashes: this.#guard }
   }
 
-  /** Each note overwrites the first line in place, so it needs no more disk space. */
+  /** Each note overwrites the last in place, so it needs no more disk space. */
   #write(volume: string, note: CrashNote): void {
     const known = this.#lines.get(note)
-    const line = known ?? Buffer.from(`${volume} ${note.crashes} ${note.room ?? ''}\n`)
+    const line =
+      known ?? Buffer.from(`${volume} ${note.crashes} ${note.room ?? ''}\n${note.suspect ? `?${note.suspect}` : ''}\n`)
     if (known === undefined) this.#lines.set(note, line)
     try {
       if (this.#file !== undefined) writeSync(this.#file, line, 0, line.length, 0)
@@ -39,6 +49,7 @@ export class ServerFile {
   }
 
   close(): void {
+    this.#guard?.close()
     if (this.#file !== undefined) closeSync(this.#file)
     this.#file = undefined
   }

@@ -3,9 +3,9 @@
  * a separate thread kills the process, even when the game's code blocks the event loop.
  */
 
-import { Worker } from 'node:worker_threads'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { callGuarded } from '../log/call-guarded.ts'
+import { endProcessAfter } from '../platform/watchdog.ts'
 
 export interface Stoppable {
   readonly drainMs?: number
@@ -39,13 +39,6 @@ const CLOSE_MS = 8_000
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const
 /** Two equal signals within this time count as one. Under npm, Ctrl-C arrives twice: from the terminal and from npm. */
 const SAME_SIGNAL_MS = 300
-/** Runs in a separate thread, and kills the process after `afterMs`, even if the event loop is blocked. */
-const WATCHDOG = `
-  const { workerData } = require('node:worker_threads')
-  setTimeout(() => {
-    require('node:fs').writeSync(2, workerData.message)
-    process.kill(process.pid, 'SIGKILL')
-  }, workerData.afterMs)`
 
 /** Exits with code 0 after the drain, or with 1 after an error. Returns a function that removes the signal handlers. */
 export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () => void {
@@ -86,5 +79,5 @@ export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () 
 /** Kills the process after `afterMs`, unless it has ended before. */
 function watchFor(afterMs: number): void {
   const message = `The server did not stop within ${afterMs} ms, so the process is killed. Look for code that blocks the event loop, or a callback that never ends.\n`
-  new Worker(WATCHDOG, { eval: true, workerData: { afterMs, message }, execArgv: [] }).unref()
+  endProcessAfter(afterMs, message)
 }

@@ -151,7 +151,7 @@ export class CoreRoom implements TickedRoom {
     const { rest, backup } = this
     const startMs = time.nowMs()
     // A function for one player may have woken this room, and Node would take the tick for a part of it.
-    hooks.enter(undefined)
+    hooks.callFor(undefined)
     time.pace.lateMs = lateMs
 
     // The input messages that have arrived since the last tick are read now.

@@ -16,6 +16,6 @@ it('a room that crashes each shard that runs it is dropped, and the crashes end'
   await whole()
   const crashes = Number(/^tickmesh_shard_crashes_total\S* (\d+)/m.exec(await text('/metrics'))?.[1])
   expect(crashes).toBeGreaterThan(1)
-  expect(crashes).toBeLessThanOrEqual(4)
-  await expect.poll(() => command.text(), PATIENCE).toContain('the server crashed again while this room ran')
+  expect(crashes).toBeLessThanOrEqual(5)
+  await expect.poll(() => command.text(), PATIENCE).toContain('the server crashed or hung while this room ran')
 })

@@ -23,6 +23,8 @@ export interface Stay {
 /** Knows for which player the running code of the rules was called, also after an `await`. */
 export interface Caller {
   stay: Stay | undefined
+  /** Call this with a room before its rules, and without one after them. A hang or a crash is blamed on that room. */
+  running(room?: string): void
 }
 
 export class LateCallError extends NetError {
@@ -45,7 +47,7 @@ interface LateRoom {
 
 /** Decides about late calls in one room. Sockets of databases may keep this object for long, so it is small. */
 export class LateCalls {
-  private readonly room: string
+  readonly room: string
   private readonly log: Log
   private readonly development: boolean
   private readonly caller: Caller | undefined

@@ -45,7 +45,7 @@ interface StandbyTime {
   readonly done: () => void
 }
 
-export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer'> {
+export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'caller'> {
   /** The unfinished effects with a key of all rooms of the server. */
   readonly effectKeys?: EffectKeys | undefined
 }
@@ -66,10 +66,10 @@ export class Effects implements RoomPart {
   private afterlife: Afterlife | undefined
   private cancelLook: (() => void) | undefined
 
-  constructor(rules: EffectRules = {}, { effectKeys, id, publicSeed, log, timer }: EffectsOptions) {
+  constructor(rules: EffectRules = {}, { effectKeys, id, publicSeed, log, timer, caller }: EffectsOptions) {
     this.rules = rules
     // Effects outlive their room. The other options would keep it in memory.
-    this.options = { id, publicSeed, log, timer }
+    this.options = { id, publicSeed, log, timer, caller }
     this.keys = effectKeys ?? new EffectKeys()
   }
 
@@ -202,6 +202,7 @@ export class Effects implements RoomPart {
     effect.startedMs = nowMs
     effect.isSlow = false
     const attempt = ++effect.attempts
+    this.options.caller?.running(this.options.id)
     try {
       const result: unknown = rule({ id, room: this.options.id, data })
       if (!isThenable(result)) return this.done(effect)
@@ -219,6 +220,8 @@ export class Effects implements RoomPart {
       )
     } catch (error) {
       this.failed(effect, error, nowMs)
+    } finally {
+      this.options.caller?.running()
     }
   }
 

@@ -112,10 +112,11 @@ export class Lifecycle {
 
   /** Calls the game's `onCreate`. If that is `async`, the first tick waits for it. */
   create(): void {
-    const { rules, room } = this.parts.hooks
+    const { hooks } = this.parts
+    const onCreate = () => hooks.rules.onCreate?.(hooks.room)
     // A lasting room knows only at its first tick whether it is new.
     if (this.parts.features.services.saves?.isWaking === true) this.isRestored = true
-    else this.prepare(rules.onCreate?.(room), 'onCreate')
+    else this.prepare(hooks.asRoom(onCreate), 'onCreate')
   }
 
   /** Returns the first tick to run now that `tick` is due, if any. Throws if `onCreate` or `onRestore` has failed. */

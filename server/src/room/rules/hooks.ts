@@ -50,26 +50,43 @@ export class Hooks {
 
   onDrain(ms: number, newVersion: boolean): void {
     try {
-      const result = this.rules.onDrain?.(this.room, ms, { newVersion })
+      const result = this.asRoom(() => this.rules.onDrain?.(this.room, ms, { newVersion }))
       if (isThenable(result)) this.watch(result, 'onDrain')
     } catch (error) {
       this.checks.caught('onDrain', error)
     }
   }
 
+  /** For a function that may run outside a tick, and is about no player. */
+  asRoom<Result>(run: () => Result): Result {
+    const { caller, id } = this.options
+    caller?.running(id)
+    try {
+      return run()
+    } finally {
+      caller?.running()
+    }
+  }
+
   /** Call this before a function about a player, to recognize its late calls. Pass the result to `exit` after it. */
   enter(player: ServerPlayer | undefined): Stay | undefined {
-    const { caller } = this.options
+    const { caller, id } = this.options
     const before = caller?.stay
-    this.nextCall()
-    if (caller !== undefined && before !== player?.stay) caller.stay = player?.stay
+    caller?.running(id)
+    this.callFor(player?.stay)
     return before
   }
 
   exit(before: Stay | undefined): void {
+    this.callFor(before)
+    this.options.caller?.running()
+  }
+
+  /** Names the player for whom the rules run from now on. */
+  callFor(stay: Stay | undefined): void {
     const { caller } = this.options
     this.nextCall()
-    if (caller !== undefined && caller.stay !== before) caller.stay = before
+    if (caller !== undefined && caller.stay !== stay) caller.stay = stay
   }
 
   /** Calls a function such as `onLeave`, without which the match can go on. If it throws, that is only logged. */

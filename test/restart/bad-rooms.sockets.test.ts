@@ -1,0 +1,87 @@
+// @module-tag long
+/** A room that hangs or crashes a real process with `keepMatches` takes only itself down. */
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { setTimeout as wait } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { expect, it, onTestFinished } from 'vitest'
+import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
+import { parseServerFile } from '../../server/src/journal/server-file.ts'
+
+const soon = (read) => expect.poll(read, { timeout: 30_000, interval: 20 })
+const AS_FIRST = ['--pid', '--fork', '--kill-child']
+const hasNamespaces = spawnSync('unshare', [...AS_FIRST, 'true']).status === 0
+
+function run(file, args, [program, ...flags] = [process.execPath]) {
+  const child = spawn(program, [...flags, ...SOURCE_FLAGS, fileURLToPath(new URL(file, import.meta.url)), ...args])
+  const ended = once(child, 'close').then(([code, signal]) => signal ?? code)
+  onTestFinished(async () => void (child.kill('SIGKILL') && (await ended)))
+  let text = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (text += data))
+  return { child, ended, text: () => text }
+}
+
+function machine() {
+  const dir = mkdtempSync(`${tmpdir()}/tickmesh-bad-room-`)
+  onTestFinished(() => rmSync(dir, { recursive: true }))
+  return {
+    start: (...args) => run('bad-room-process.ts', [dir, ...args]),
+    blamed: () => parseServerFile(readFileSync(`${dir}/server`, 'utf8')).room,
+  }
+}
+
+it.each([
+  ['exits', 1],
+  ['rejects', 2],
+  ['throws later', 2],
+])('a room whose tick %s ends alone after crash %i', async (fault, crashes) => {
+  const { start } = machine()
+  for (let crash = 0; crash < crashes; crash++) expect(await start('onTick', fault).ended).toBe(1)
+  const { text } = start()
+  await soon(text).toContain('1 of 2 matches')
+  expect(text()).toContain('match-not-resumed bad')
+})
+
+it('an error outside the rooms is blamed on none', async () => {
+  const { start, blamed } = machine()
+  for (let crash = 0; crash < 2; crash++) await start('no room', 'rejects').ended
+  expect(blamed()).toBeUndefined()
+})
+
+it.each(['onTick', 'onCreate', 'an async onJoin'])('a room is blamed at its first hang in %s', async (place) => {
+  const { start, blamed } = machine()
+  start(place, 'hangs')
+  await soon(blamed).toBe('bad')
+})
+
+it('a slow room is no longer blamed once it continues', async () => {
+  const { start, blamed } = machine()
+  start('onJoin', 'is slow')
+  await soon(blamed).toBe('bad')
+  await soon(blamed).toBeUndefined()
+})
+
+it('a process that hangs prints where, and ends', async () => {
+  const { ended, text } = run('watchdog-process.ts', ['hang', 'Infinity'])
+  expect([await ended, text()]).toEqual(['SIGKILL', expect.stringContaining('at search')])
+})
+
+it.skipIf(!hasNamespaces).each(['hang', 'deadline'])('the first process of a container ends at a %s', async (kind) => {
+  const { ended, text } = run('watchdog-process.ts', [kind, 'Infinity'], ['unshare', ...AS_FIRST, process.execPath])
+  expect([await ended, text()]).toEqual([1, expect.stringContaining('the process is killed')])
+})
+
+it('a process that can be debugged may stand still', async () => {
+  expect(await run('watchdog-process.ts', ['hang', '1500'], [process.execPath, '--inspect=127.0.0.1:0']).ended).toBe(0)
+})
+
+it('a paused process does not count as hung', async () => {
+  const { child, ended } = run('watchdog-process.ts', ['hang', '100'])
+  await once(child.stdout, 'data')
+  child.kill('SIGSTOP')
+  await wait(1_000)
+  child.kill('SIGCONT')
+  expect(await ended).toBe(0)
+})
