@@ -2,6 +2,7 @@
 
 export { joinAddress } from './cluster/gossip/addresses.ts'
 export { advertisedHost, CLUSTER_PORT, checkClusterOptions, splitHostPort } from './cluster/net/cluster-options.ts'
+export { ownFile } from './database/file-socket.ts'
 export { UNKNOWN_OPERATION } from './database/requests.ts'
 export { pastOf } from './features/console/room-past.ts'
 export { gatherJournals, journalFolder } from './journal/shard-folders.ts'

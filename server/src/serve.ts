@@ -342,14 +342,15 @@ async function databaseOf(options: InnerOptions, log: Log, mayAct: () => boolean
 
 /** The code that keeps a single server's matches is loaded only here. */
 async function keptOf(
-  options: ServeOptions,
+  options: InnerOptions,
   { id }: Pick<Game, 'id'>,
   parts: { database: ServerDatabase | undefined; log: Log; host(): RoomHost },
 ): Promise<KeptMatches | undefined> {
   const dir = journalDirOf(options)
   if (dir === undefined || options.cluster !== undefined) return undefined
   const { keepMatches } = await import('./keep-matches.ts')
-  return keepMatches({ ...parts, dir, name: deploymentOf(id, options), timer: outsideWorld().timer })
+  const database = parts.database && options.keepsOnDiskOnly ? { ...parts.database, shared: undefined } : parts.database
+  return keepMatches({ ...parts, database, dir, name: deploymentOf(id, options), timer: outsideWorld().timer })
 }
 
 /** Regions share a database, and must not take over each other's matches. */
@@ -383,7 +384,10 @@ async function shardOf(
   const query = sharedPort?.own === undefined ? sharedPort?.query : undefined
   // On one machine, the first shard has the folder of the single server before it.
   const collects =
-    keepMatches === true && database?.shared !== undefined && (!isOneMachine || options.name === 'shard-1')
+    keepMatches === true &&
+    !server.keepsOnDiskOnly &&
+    database?.shared !== undefined &&
+    (!isOneMachine || options.name === 'shard-1')
   const single = collects ? await import('./keep-matches.ts') : undefined
   const setting = { database, name: deploymentOf(gameId, server), log: parts.log, ...outsideWorld() }
   return new ShardCluster(options, {

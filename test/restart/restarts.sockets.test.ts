@@ -193,6 +193,7 @@ it.skipIf(findServer('postgres') === undefined)(
     const ann = await play(old.url)
     await ann.request('earn')
     await play((await start({ deployment: 'staging' })).url)
+    await play((await start({ keepsOnDiskOnly: true })).url)
     expect(old.rooms.size).toBe(1)
     const next = await start()
     expect([(await play(next.url)).seat, old.rooms.size]).toEqual([2, 0])

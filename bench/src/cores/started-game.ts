@@ -25,7 +25,8 @@ export class StartedGame {
     this.url = `ws://127.0.0.1:${port}/tickmesh`
     this.#origin = `http://127.0.0.1:${port}`
     const args = ['--host', '127.0.0.1', '--port', String(port), ...LIMITS.flatMap((name) => [`--${name}`, '10000'])]
-    this.#child = spawn(program, [...before, 'start', ...args, ...flags], { cwd: folder })
+    // Runs share a folder, and must not resume each other's matches. A later flag wins.
+    this.#child = spawn(program, [...before, 'start', '--no-keep-matches', ...args, ...flags], { cwd: folder })
     for (const stream of [this.#child.stdout, this.#child.stderr]) stream?.on('data', (data) => (this.log += data))
   }
 

@@ -34,6 +34,8 @@ export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'share
   readonly udpHost?: string
   /** The game has `webrtc: 'auto'`, which flags for ports or addresses may have replaced by an object. */
   readonly isRtcOptional?: boolean
+  /** `keepMatches` is only a default. The server may be a laptop on the production database, so it takes no matches from there. */
+  readonly keepsOnDiskOnly?: boolean
   /** Runs as the last step of `close` and `drain`. */
   readonly onClosed?: () => Promise<void>
 }
@@ -47,6 +49,7 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
   isUnderDev: undefined,
   udpHost: undefined,
   isRtcOptional: undefined,
+  keepsOnDiskOnly: undefined,
   onClosed: undefined,
   shareDatabase: undefined,
   supervisorFolder: undefined,
@@ -132,7 +135,8 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   readonly databaseConnections?: number
   /**
    * Lets matches survive a deploy or a crash. The server writes journals, stops without a drain, and the next server
-   * resumes the matches: from the same folder, or through a shared PostgreSQL. Off by default.
+   * resumes the matches: from the same folder, or through a shared PostgreSQL. Off by default, except under
+   * `tickmesh start` from edition 3 on. That default uses only the folder, unless `deployment` is set.
    */
   readonly keepMatches?: boolean
   /** The folder for the journals of `keepMatches`; `data/journals` by default. */

@@ -27,6 +27,8 @@ export interface EditionDefaults {
   readonly resumeAfterReload: boolean
   /** The option of `defineRules`. */
   readonly upgrade: boolean
+  /** The option of `serve`, under `tickmesh start`. */
+  readonly keepMatches: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -40,6 +42,7 @@ const FIRST: EditionDefaults = {
   link: 'websocket',
   resumeAfterReload: false,
   upgrade: false,
+  keepMatches: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -58,6 +61,7 @@ const THIRD: EditionDefaults = {
   link: 'auto',
   resumeAfterReload: true,
   upgrade: true,
+  keepMatches: true,
 }
 
 /** Editions 1 and 2 have the defaults of the releases 22f92827 and be14f7d3. */

@@ -91,6 +91,12 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     before: 'Running matches end on their version of the game, unless the rules have `upgrade`.',
     after: 'Running matches move to a new version of the game, unless the rules have `upgrade: false`.',
   },
+  keepMatches: {
+    matters: () => true,
+    before: 'A restart of `tickmesh start` ends all matches, unless you start with `--keep-matches`.',
+    after:
+      '`tickmesh start` does not drain, and resumes matches from `data/journals`, unless you start with `--no-keep-matches`. Add that folder to `.gitignore`.',
+  },
 }
 
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {

@@ -1,6 +1,7 @@
 /** `tickmesh start`: serves the built game and its page on one port. It needs neither Vite nor the sources. */
 import { settingsHelp } from '@tickmesh/server/authors'
 import { builtFolders, startOptions } from '../project/built-game.ts'
+import { keepByDefault } from '../project/keep-by-default.ts'
 import { pageUrl } from '../project/page-url.ts'
 import { startBuilt } from '../project/start-built.ts'
 import { SUPERVISED } from '../shards/messages.ts'
@@ -40,14 +41,15 @@ export async function run(given: readonly string[]): Promise<number> {
   let host: string | undefined
   let pageOptions: PageOptions = {}
   const build = builtFolders()
-  const server = await startBuilt(build, (own, page) => {
-    const options = startOptions(
-      own,
+  const server = await startBuilt(build, (module) => {
+    const read = startOptions(
+      module.options,
       args.filter((arg) => arg !== SHARE),
       process.env,
     )
+    const options = { ...read, ...keepByDefault(module, read) }
     host = options.host
-    pageOptions = framedBy(page, options.frameAncestors)
+    pageOptions = framedBy(module.page, options.frameAncestors)
     return share === undefined ? options : behindTunnel(options, options.cluster && '--cluster')
   })
   stopWithNpm()

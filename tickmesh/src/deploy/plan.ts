@@ -59,15 +59,16 @@ export function planOf(project: Project, flags: Flags, existing?: string): Plan 
     throw new ProjectError(
       'The game names a database file outside of the folder "data", so each release would lose it. Name a file such as data/game.db, or add --postgres.',
     )
-  const keepsMatches =
-    (options.keepMatches ?? isDefault('TICKMESH_KEEP_MATCHES')) && options.cluster === undefined && !options.agones
+  const hasKept =
+    isDefault('TICKMESH_KEEP_MATCHES') && !/TICKMESH_KEEP_MATCHES\W+(?:value\W+)?false/.test(existing ?? '')
+  const keepsMatches = (options.keepMatches ?? hasKept) && options.cluster === undefined && !options.agones
   const name = readName(flags.name ?? earlier.name?.match(NAME)?.[0], project)
   const site = flags.domain ?? earlier.domain
   const domain = site === undefined ? undefined : readDomain(site)
   const isRenamed = flags.domain !== undefined || (flags.name ?? earlier.name) !== earlier.name
   const deployment = (isRenamed ? undefined : earlier.deployment) ?? domain ?? name
   const variables = {
-    ...(keepsMatches && { TICKMESH_KEEP_MATCHES: 'true' }),
+    ...(keepsMatches ? { TICKMESH_KEEP_MATCHES: 'true' } : draining(project)),
     ...(keepsMatches && options.deployment === undefined && { TICKMESH_DEPLOYMENT: deployment }),
     ...(postgres && { TICKMESH_DATABASE: database }),
     ...(flags.origins !== undefined && { TICKMESH_ORIGINS: readOrigins(flags.origins, options.origins) }),
@@ -103,7 +104,12 @@ export function withoutVolume(plan: Plan): Plan {
       `With --postgres, this host has no volume, so --shards ${shards} cannot keep matches. Remove --shards or --keep-matches from the game's settings.`,
     )
   const { TICKMESH_KEEP_MATCHES: _keeps, TICKMESH_DEPLOYMENT: _deployment, ...variables } = plan.variables
-  return { ...plan, keepsMatches: false, variables }
+  return { ...plan, keepsMatches: false, variables: { ...draining(plan.project), ...variables } }
+}
+
+/** The edition's default would replace the drain, and store the matches where no volume may keep them. */
+function draining({ keepsByDefault, options }: Project): Plan['variables'] {
+  return keepsByDefault === true && options.keepMatches === undefined ? { TICKMESH_KEEP_MATCHES: 'false' } : {}
 }
 
 export function readName(given: string | undefined, { packageFile }: Project): string {

@@ -4,6 +4,7 @@ import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server/
 import { namesInEnvFiles } from '@tickmesh/server/internal'
 import { resolveConfig } from 'vite'
 import { findGameFile } from '../project/game-module.ts'
+import { isServerDefault } from '../project/keep-by-default.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { whyOneProcess } from '../shards/shard-count.ts'
 import { envFilesOf } from '../vite/env-and-settings.ts'
@@ -36,6 +37,8 @@ export interface Project {
   readonly settings: AuthorSettings
   /** The option `database` of the game's code. */
   readonly ownDatabase?: string | undefined
+  /** The game's edition turns `keepMatches` on. */
+  readonly keepsByDefault?: boolean
   readonly whyOneProcess?: string | undefined
 }
 
@@ -75,6 +78,7 @@ export async function readProject(image?: Image): Promise<Project> {
     publicValues,
     settings,
     ownDatabase: game.options.database,
+    keepsByDefault: isServerDefault(game, 'keepMatches'),
     whyOneProcess: whyOneProcess(game, options),
   }
 }

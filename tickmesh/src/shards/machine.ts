@@ -6,6 +6,7 @@ import type { BuiltPage } from '../share/share.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import { type Build, foldersOf } from './builds.ts'
 import { FrontDoor } from './front-door.ts'
+import { lockJournals } from './journal-lock.ts'
 import { mergedMetrics } from './merged-metrics.ts'
 import type { MachineSettings } from './messages.ts'
 import type { ShardProcess } from './shard-process.ts'
@@ -48,6 +49,7 @@ export class Machine {
   readonly #watched = new WeakMap<ShardProcess, Watched>()
   /** By the shard's number. Gossip takes a known name at another address for a conflict, so a number keeps its port. */
   readonly #clusterPorts = new Map<number, number>()
+  readonly #locks = new Map<string, Promise<boolean>>()
   #open: { readonly settings: MachineSettings; readonly port: Promise<number> } | undefined
   #pageOptions: PageOptions = {}
   #wasReady = false
@@ -66,7 +68,11 @@ export class Machine {
       shards,
       build,
       failed,
-      calls: { setUp: (settings) => this.#setUp(settings), allMetrics: () => this.#metrics() },
+      calls: {
+        setUp: (settings) => this.#setUp(settings),
+        lockJournals: (dir) => this.#lock(dir),
+        allMetrics: () => this.#metrics(),
+      },
       launch: (number) => {
         const clusterPort = this.#clusterPorts.get(number) ?? 0
         // If another program has taken the port, the next start takes any other.
@@ -90,6 +96,17 @@ export class Machine {
   /** False until the first shard has read the settings. */
   get hasOtherMachines(): boolean {
     return this.#open?.settings.hasOtherMachines === true
+  }
+
+  #lock(dir: string): Promise<boolean> {
+    const failed = (error: Error): boolean => {
+      const message = `cannot use ${dir} for journals: ${error.message}. Give this server a writable folder of its own with --matches-dir, so that its matches survive a restart.`
+      this.log({ level: 'error', event: 'journal-failed', message })
+      return false
+    }
+    const lock = this.#locks.get(dir) ?? lockJournals(dir).then(() => true, failed)
+    this.#locks.set(dir, lock)
+    return lock
   }
 
   #setUp(settings: MachineSettings): Promise<number> {

@@ -87,6 +87,8 @@ export interface AuthorityCalls {
 export interface MachineCalls {
   /** Opens the shared port, unless it is open, and returns its number. */
   setUp(settings: MachineSettings): Promise<number>
+  /** Returns whether this machine's shards have the folder to themselves. All shards get the same answer. */
+  lockJournals(dir: string): Promise<boolean>
   allMetrics(): Promise<string>
 }
 

@@ -10,6 +10,8 @@ import {
   type SharedPort,
 } from '@tickmesh/server/internal'
 import { startOptions } from '../project/built-game.ts'
+import type { GameModule } from '../project/game-module.ts'
+import { keepByDefault } from '../project/keep-by-default.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { behindTunnel, SHARE } from '../share/share.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
@@ -41,6 +43,20 @@ export function sharingOptions(own: ServeOptions, given: readonly string[], vari
     )
   const notForTunnels = joinsMachines(options) ? '--join or --authority' : shardUrl && '--shard-url'
   return { ...(given.includes(SHARE) ? behindTunnel(options, notForTunnels) : options), shardUrl }
+}
+
+/** A default must not fail the start, so shards keep no matches if their folder is read-only or in use. */
+export async function withEditionDefaults(
+  given: SharingOptions,
+  module: GameModule,
+  supervisor: Calls<SupervisorCalls>,
+): Promise<SharingOptions> {
+  if (joinsMachines(given)) return given
+  const kept = { ...given, ...keepByDefault(module, given, true) }
+  const dir = kept.keepMatches === true ? journalDirOf(kept) : undefined
+  // The supervisor of an earlier release does not know this call.
+  const isLocked = dir !== undefined && (await supervisor.ask('lockJournals', dir, ANSWER_MS).catch(() => false))
+  return isLocked ? kept : given
 }
 
 /** Whether the settings lead to other machines. Unlike `sharingOptions`, this logs nothing. */

@@ -1,16 +1,16 @@
 /** Runs `tickmesh start` as a shard that a supervisor has started: reports to it, obeys it, and ends with it. */
 
 import { Socket } from 'node:net'
-import type { Authority, Log, ServeOptions, Server, Variables } from '@tickmesh/server/authors'
+import type { Authority, Log, Server, Variables } from '@tickmesh/server/authors'
 import { glanceAt } from '@tickmesh/server/internal'
 import { Impairment } from '@tickmesh/shared'
 import { impairLink, type Link, messageOf } from '@tickmesh/shared/internal'
 import { realTime } from '../local/real-time.ts'
 import { startOptions } from '../project/built-game.ts'
 import { explained } from '../project/explained.ts'
+import type { GameModule } from '../project/game-module.ts'
 import { pageUrl } from '../project/page-url.ts'
 import { startBuilt } from '../project/start-built.ts'
-import type { PageOptions } from '../static-page/page-headers.ts'
 import { Calls } from './calls.ts'
 import { ControlChannel, PIPE_FD } from './control-channel.ts'
 import {
@@ -21,7 +21,7 @@ import {
   type SupervisorCalls,
   type SupervisorMessage,
 } from './messages.ts'
-import { leadsToMachines, sharePort, sharingOptions } from './port-sharing.ts'
+import { leadsToMachines, sharePort, sharingOptions, withEditionDefaults } from './port-sharing.ts'
 
 const PULSE_MS = 250
 const AUTHORITY_MS = 2_000
@@ -40,14 +40,21 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
   const supervisor = new Calls<SupervisorCalls>(control, own, messageOf)
   let keepsMatches = false
   const supervisorKey = restoreOperatorKey(role)
-  const settings = async (given: ServeOptions, page: PageOptions) => {
+  const settings = async (module: GameModule) => {
+    const { options: given, page } = module
     const hasOtherMachines =
       role.sharing !== undefined && leadsToMachines(given, args, { ...process.env, ...supervisorKey })
     if (!hasOtherMachines) Object.assign(process.env, supervisorKey)
     const read =
       role.sharing === undefined
         ? { log: warningsOnly(), ...startOptions(given, args, process.env) }
-        : await sharePort(sharingOptions(given, args, process.env), page, role, supervisor, own)
+        : await sharePort(
+            await withEditionDefaults(sharingOptions(given, args, process.env), module, supervisor),
+            page,
+            role,
+            supervisor,
+            own,
+          )
     const supervisorFolder = await supervisor.ask('folder', null, DATABASE_MS)
     // Other machines cannot reach the supervisor's database or its authority, and they take the matches when it stops.
     if (hasOtherMachines) return { ...read, supervisorFolder }

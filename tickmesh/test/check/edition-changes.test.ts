@@ -34,8 +34,8 @@ it.each([
   ['no `upgrade`', { rules: { upgrade: undefined } }, ['matches move']],
 ])('from edition 1 to 3, a game with %s is told only what concerns it', (_, parts, expected) => {
   const { effects } = editionChange(project(parts), 1, 3)
-  // The options of `join` are in the client's code, which the server does not load.
-  expect(effects.filter((effect) => !effect.includes('you join with'))).toEqual(
+  // The options of `join` are in the client's code, which the server does not load. Nor does it know the flags.
+  expect(effects.filter((effect) => !/you (join|start) with/.test(effect))).toEqual(
     expected.map((text) => expect.stringContaining(text)),
   )
 })

@@ -34,7 +34,7 @@ let built: Promise<SampleProject> | undefined
 inOtherBrowsers((browser) => {
   it('a page moves its player in a match against bots, and no checksum is wrong', { timeout: 240_000 }, async () => {
     built ??= buildFootball()
-    const server = (await built).run('start', '--port', '0', '--host', '127.0.0.1')
+    const server = (await built).run('start', '--port', '0', '--host', '127.0.0.1', '--no-keep-matches')
     onTestFinished(() => void server.process.kill('SIGKILL'))
     const [, url = ''] = await server.prints(/The game is at (\S+)\n/)
     const report = (await resultOfPage(browser, url)) as Record<string, number>

@@ -284,6 +284,8 @@ it.each([railway, render])('without a volume, a deployment has shards or keeps m
     expect(new Map(table).get('A release')).toContain('through PostgreSQL')
     expect(new Map(table).get('CPU')).not.toContain('For several')
   }
+  const { files } = host(plan({ postgres: true }, { ...having({}, '--shards 3'), keepsByDefault: true }))
+  expect(Object.values(files).join()).toMatch(/KEEP_MATCHES[^"]*"false"/)
   expect(() => withFlags('--shards 3 --keep-matches')).toThrow('cannot keep matches')
 })
 
@@ -300,6 +302,9 @@ it.each([
   expect(over(earlier)).toBe(earlier)
   expect(over(earlier, '--keep-matches')).toContain('TICKMESH_KEEP_MATCHES')
   expect(over(over())).toBe(over())
+  const inEdition3 = (existing?: string) =>
+    host(planOf(project({ keepsByDefault: true }), { ...SITE, postgres: true }, existing)).files[file]
+  expect(inEdition3(inEdition3(earlier))).toMatch(/KEEP_MATCHES[^"]*"false"/)
 })
 
 describe.each([

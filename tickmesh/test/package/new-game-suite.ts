@@ -135,7 +135,7 @@ const hasRoom = (page: Page) => page.evaluate(() => (globalThis as { tickmesh?: 
 
 async function playThroughKills(game: string): Promise<void> {
   const patience = { timeout: 60_000, interval: 250 }
-  const url = await serve(game, 'npm start -- --shards 2 --log-level info')
+  const url = await serve(game, 'npm start -- --shards 2 --log-level info --matches-dir data/kills')
   const text = async (path: string) => (await fetch(url + path)).text()
   const metric = async (name: string) =>
     [...(await text('/metrics')).matchAll(new RegExp(`^\\w+_${name}(?:{.*})? (\\d+)`, 'gm'))].reduce(
@@ -281,7 +281,9 @@ export function newGameSuite(starter: string): void {
       const game = gameFolder()
       const port = await freePort()
       await run(game, ['npm', 'run', 'build'], { VITE_SERVER_URL: `ws://game.test:${port}` })
-      const url = await servers.serve(game, port, ['npm', 'start', '--', '--port', String(port), '--origins', '*'])
+      // The players of an earlier test's match must not count.
+      const flags = ['--port', String(port), '--origins', '*', '--no-keep-matches']
+      const url = await servers.serve(game, port, ['npm', 'start', '--', ...flags])
       const problems: string[] = []
       const players = async () =>
         /^tickmesh_players(?:\{.*\})? (\d+)/m.exec(await (await fetch(`${url}/metrics`)).text())?.[1]
