@@ -177,6 +177,15 @@ describe('shards', () => {
     expect(notes[heir.index]).toEqual({ crashes: 1 })
   })
 
+  it("a shard blames a room in advance if it is a dead shard's suspect", () => {
+    const notes = []
+    const guard = new CrashGuard({ crashes: 0 }, (note) => notes.push(note), { nowMs: () => 0, wakeAt: () => () => {} })
+    guard.suspect('lake')
+    guard.resumes('lake', true)
+    guard.running('lake')
+    expect(notes.at(-1)).toEqual({ crashes: 2, room: 'lake' })
+  })
+
   it('a shard takes no copy of the room that crashed it', async () => {
     const { heir, lines } = await failOver(drifting(), { found: () => ({ crashes: 2, room: 'lake' }) })
     expect([heir, givenUp(lines)]).toEqual([undefined, PAY])
