@@ -12,11 +12,13 @@ import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { parseServerFile } from '../../server/src/journal/server-file.ts'
 
 const soon = (read) => expect.poll(read, { timeout: 30_000, interval: 20 })
+const SERVER = new URL('./bad-room-process.ts', import.meta.url)
+const WATCHED = new URL('./watchdog-process.ts', import.meta.url)
 const AS_FIRST = ['--pid', '--fork', '--kill-child']
 const hasNamespaces = spawnSync('unshare', [...AS_FIRST, 'true']).status === 0
 
 function run(file, args, [program, ...flags] = [process.execPath]) {
-  const child = spawn(program, [...flags, ...SOURCE_FLAGS, fileURLToPath(new URL(file, import.meta.url)), ...args])
+  const child = spawn(program, [...flags, ...SOURCE_FLAGS, fileURLToPath(file), ...args])
   const ended = once(child, 'close').then(([code, signal]) => signal ?? code)
   onTestFinished(async () => void (child.kill('SIGKILL') && (await ended)))
   let text = ''
@@ -28,7 +30,7 @@ function machine() {
   const dir = mkdtempSync(`${tmpdir()}/tickmesh-bad-room-`)
   onTestFinished(() => rmSync(dir, { recursive: true }))
   return {
-    start: (...args) => run('bad-room-process.ts', [dir, ...args]),
+    start: (...args) => run(SERVER, [dir, ...args]),
     blamed: () => parseServerFile(readFileSync(`${dir}/server`, 'utf8')).room,
   }
 }
@@ -70,21 +72,21 @@ it('a slow room is no longer blamed once it continues', async () => {
 })
 
 it('a process that hangs prints where, and ends', async () => {
-  const { ended, text } = run('watchdog-process.ts', ['hang', 'Infinity'])
+  const { ended, text } = run(WATCHED, ['hang', 'Infinity'])
   expect([await ended, text()]).toEqual(['SIGKILL', expect.stringContaining('at search')])
 })
 
 it.skipIf(!hasNamespaces).each(['hang', 'deadline'])('the first process of a container ends at a %s', async (kind) => {
-  const { ended, text } = run('watchdog-process.ts', [kind, 'Infinity'], ['unshare', ...AS_FIRST, process.execPath])
+  const { ended, text } = run(WATCHED, [kind, 'Infinity'], ['unshare', ...AS_FIRST, process.execPath])
   expect([await ended, text()]).toEqual([1, expect.stringContaining('the process is killed')])
 })
 
 it('a process that can be debugged may stand still', async () => {
-  expect(await run('watchdog-process.ts', ['hang', '1500'], [process.execPath, '--inspect=127.0.0.1:0']).ended).toBe(0)
+  expect(await run(WATCHED, ['hang', '1500'], [process.execPath, '--inspect=127.0.0.1:0']).ended).toBe(0)
 })
 
 it('a paused process does not count as hung', async () => {
-  const { child, ended } = run('watchdog-process.ts', ['hang', '100'])
+  const { child, ended } = run(WATCHED, ['hang', '100'])
   await once(child.stdout, 'data')
   child.kill('SIGSTOP')
   await wait(1_000)

@@ -6,5 +6,5 @@ import { builtExample } from '../../build-example.ts'
 
 const build = builtFolders(await builtExample(fileURLToPath(new URL('..', import.meta.url))))
 process.env.NODE_ENV ??= 'development'
-const server = await startBuilt(build, (own) => startOptions(own, process.argv.slice(2), process.env))
+const server = await startBuilt(build, ({ options: own }) => startOptions(own, process.argv.slice(2), process.env))
 console.log(`Hello: http://localhost:${server.port}`)
