@@ -29,6 +29,8 @@ export interface EditionDefaults {
   readonly upgrade: boolean
   /** The option of `serve`, under `tickmesh start`. */
   readonly keepMatches: boolean
+  /** With `keepMatches`, `standby.holders` is 0 for the `--shards` of one machine, which share their journals. */
+  readonly failsOverByDisk: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -43,6 +45,7 @@ const FIRST: EditionDefaults = {
   resumeAfterReload: false,
   upgrade: false,
   keepMatches: false,
+  failsOverByDisk: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -62,6 +65,7 @@ const THIRD: EditionDefaults = {
   resumeAfterReload: true,
   upgrade: true,
   keepMatches: true,
+  failsOverByDisk: true,
 }
 
 /** Editions 1 and 2 have the defaults of the releases 22f92827 and be14f7d3. */

@@ -97,6 +97,11 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     after:
       '`tickmesh start` does not drain, and resumes matches from `data/journals`, unless you start with `--no-keep-matches`. Add that folder to `.gitignore`.',
   },
+  failsOverByDisk: {
+    matters: () => true,
+    before: 'With `--shards`, each match has a hot standby, unless you start with `--standby 0`.',
+    after: 'With `--shards` on one machine, kept matches fail over from disk, unless you start with `--standby 1`.',
+  },
 }
 
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {

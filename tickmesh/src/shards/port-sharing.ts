@@ -11,7 +11,7 @@ import {
 } from '@tickmesh/server/internal'
 import { startOptions } from '../project/built-game.ts'
 import type { GameModule } from '../project/game-module.ts'
-import { keepByDefault } from '../project/keep-by-default.ts'
+import { isServerDefault, keepByDefault } from '../project/keep-by-default.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { behindTunnel, SHARE } from '../share/share.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
@@ -56,7 +56,10 @@ export async function withEditionDefaults(
   const dir = kept.keepMatches === true ? journalDirOf(kept) : undefined
   // The supervisor of an earlier release does not know this call.
   const isLocked = dir !== undefined && (await supervisor.ask('lockJournals', dir, ANSWER_MS).catch(() => false))
-  return isLocked ? kept : given
+  if (!isLocked) return given
+  const { cluster } = kept
+  if (cluster === undefined || !isServerDefault(module, 'failsOverByDisk')) return kept
+  return { ...kept, cluster: { ...cluster, standby: { ...cluster.standby, holders: cluster.standby?.holders ?? 0 } } }
 }
 
 /** Whether the settings lead to other machines. Unlike `sharingOptions`, this logs nothing. */
