@@ -205,7 +205,7 @@ describe('shards', () => {
     const game = defineGame({ id: 'chests', tickRate: 10, input: {}, entities })
 
     /** Ann takes two of the chest's three gems: one when she joins, and one when the server stops. */
-    async function restarted(more = {}, { isSaved = true } = {}) {
+    async function restarted(more = {}, { isSaved = true, meanwhile = () => {} } = {}) {
       const calls = []
       const take = (room, player) => {
         const [chest] = room.world.chest
@@ -245,6 +245,7 @@ describe('shards', () => {
       await kept
       later = (answer) => answer()
       rooms.callbacks.holds()
+      meanwhile(memory)
       const next = shards({ game, rules }, { keeps: false, store })
       if (journals.load('lake') !== undefined) next.rig.shards[0].journals.put('lake', journals.load('lake'))
       next.rig.run(10_000)
@@ -260,6 +261,10 @@ describe('shards', () => {
     ])('%s comes back as its hooks left it, and they run once', { tags: ['long'] }, async (_, more, gold) => {
       const calls = ['onLeave', 'onDispose', 'bye']
       expect(await restarted(more)).toEqual({ calls, own: [{ gems: 3, gold: 5 }], chest: 0, gold })
+    })
+
+    it('a closed room begins anew if the database does not know its last save', { tags: ['long'] }, async () => {
+      expect((await restarted({}, { meanwhile: (memory) => memory.restart(() => 0) })).chest).toBe(2)
     })
 
     it('a room whose last save fails comes back as it was before, so no gem is lost or doubled', {

@@ -131,7 +131,7 @@ it('a server that starts after a crash watches once, so a player who comes much 
   const timer = { nowMs: () => time.now(), wakeAt: (ms: number, run: () => void) => time.at(ms, run) }
   const store = new SqliteStore((await loadSqlite())(':memory:'), { nowMs: timer.nowMs, drawId: randomUUID })
   onTestFinished(() => store.close())
-  const { room } = askerOf(() => store)
+  const { ask, room } = askerOf(() => store)
   const start = () => new Saves({ store, timer, log: () => {}, entropy: () => 0 })
   const first = start()
   time.runUntil(1_000)
@@ -141,7 +141,8 @@ it('a server that starts after a crash watches once, so a player who comes much 
   const { requests } = second.database.counts
   time.runUntil(600_000)
   expect([first.database.counts.requests, second.database.counts.requests]).toEqual([1, requests])
-  expect(await (await room()).take('ann', second.silentMs)).toMatchObject({ kind: 'taken' })
+  const { run } = await room()
+  expect(await ask('take', { run, key: 'player:main:ann', ...second.silence })).toMatchObject({ kind: 'taken' })
 })
 
 it('a server that has idled deletes the world of a crashed run', async () => {

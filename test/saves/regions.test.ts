@@ -122,7 +122,7 @@ it('a world that a region inherits while it runs gets its home there', async () 
   const host = { database: away(10), nowMs: () => clock.now(), drawId: String, mayAct: () => true, wants() {} }
   const after = (ms: number, work: () => void) => void clock.at(clock.now() + ms, work)
   const inherited = Object.assign(new Run({ ...host, after }, 1), { id: 'run-1', state: 'inherited' })
-  new RowLoads(inherited, { ...host, after, silentMs: () => undefined }).settle('room:town:main', 'eu')
+  new RowLoads(inherited, { ...host, after, silence: () => ({}) }).settle('room:town:main', 'eu')
   await expect(us.join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
   Object.assign(inherited, { state: 'open' })
   await run(1_100)

@@ -98,6 +98,7 @@ export function storeSuite(store: () => Store): void {
     expect(await cave.take('ann', 60_000)).toEqual({ kind: 'busy' })
     const runs = [town.run, cave.run, 'none']
     expect(await ask('renew', { runs })).toEqual({
+      clockMs: expect.any(Number),
       missing: ['none'],
       wanted: [{ run: town.run, key: ann.key, hold: ann.hold }],
     })
@@ -122,7 +123,7 @@ export function storeSuite(store: () => Store): void {
     expect(await (await room()).take('cat')).toEqual({ kind: 'busy' })
   })
 
-  it('a silent run loses all its rows together, and never comes back', async () => {
+  it('a silent run loses all its rows together, and cannot save without reclaiming them', async () => {
     const [old, next] = [await room(), await room()]
     await old.hold('dan')
     const eve = await old.hold('eve')
@@ -131,6 +132,63 @@ export function storeSuite(store: () => Store): void {
     )
     expect([await old.save('a', [''], written(eve, '1')), await old.take('dan', 0)]).toEqual(['lost', { kind: 'lost' }])
     expect((await ask('renew', { runs: [old.run, next.run] })).missing).toEqual([old.run])
+  })
+
+  /** A run with two rows and the save `a`, which another run has evicted to get the first row. */
+  async function evicted(name: string) {
+    const [old, next] = [await room(), await room()]
+    const [gone, kept] = [await old.hold(`${name}-gone`), await old.hold(name)]
+    await old.save('a', [''], written(kept, '1'))
+    await next.take(`${name}-gone`, 0)
+    const reclaim = (id: string, known: string[], ...reclaims: RowChange[]) =>
+      ask('save', { run: old.run, id, known, rows: [written(kept, id)], reclaims })
+    return { old, next, gone, kept, reclaim }
+  }
+
+  it('one copy of an evicted run reclaims the rows that are untouched, if it knows the last save', async () => {
+    const { next, gone, kept, reclaim } = await evicted('evi')
+    expect([await reclaim('stale', [''], kept), await reclaim('a', [''], kept)]).toEqual(['lost', 'saved'])
+    expect(await reclaim('b', ['a'], gone, kept)).toEqual({ lastSave: 'a', gone: [gone.key] })
+    expect(await saved('evi')).toBe('1')
+    const twice = [reclaim('c', ['a', 'b'], kept), reclaim('c', ['a', 'b'], kept)]
+    expect([...(await Promise.all(twice)), await reclaim('rival', ['a'], kept)]).toEqual(['saved', 'saved', 'lost'])
+    expect([await saved('evi'), await next.take('evi', 60_000)]).toEqual(['c', { kind: 'busy' }])
+  })
+
+  it('an evicted run cannot reclaim a row that was taken and freed, and nothing once it has ended', async () => {
+    const { old, next, kept, reclaim } = await evicted('evo')
+    await next.save('a', [''], { ...(await next.hold('evo')), frees: true })
+    expect(await reclaim('b', ['a'], kept)).toMatchObject({ gone: [kept.key] })
+    await ask('endRun', { run: old.run, save: 'a' })
+    expect(await reclaim('b', ['a'], kept)).toBe('lost')
+  })
+
+  it('an evicted run cannot reclaim a deleted world', async () => {
+    const [{ run, save }, key] = [await room(), 'room:evicted:main']
+    const world = { key, hold: Object(await ask('take', { run, key })).hold, frees: false, mayBeFree: false }
+    await save('a', [''], { ...world, content: { version: 1, data: 'town' } })
+    await ask('deleteWorld', { key, silentMs: 0 })
+    expect(await ask('save', { run, id: 'b', known: ['a'], rows: [], reclaims: [world] })).toMatchObject({
+      gone: [key],
+    })
+  })
+
+  it('a row may be missing only if a save can have freed it', async () => {
+    const { save } = await room()
+    const left = written({ key: 'player:main:unseen', hold: 1, frees: true, mayBeFree: true, heldAfter: '' }, '1')
+    expect(await save('b', ['', 'a'], left)).toBe('lost')
+    await save('a', [''])
+    expect(await save('b', ['', 'a'], left)).toBe('saved')
+  })
+
+  it("a run is not evicted by a clock that is ahead of the caller's, and a renewal can list its rows", async () => {
+    const [old, { run }] = [await room(), await room()]
+    const { key, hold } = await old.hold('timo')
+    const { clockMs = 0, rows } = await ask('renew', { runs: [old.run], listsRows: true })
+    expect(rows).toEqual([{ run: old.run, key, hold }])
+    const silence = { silentMs: 0, clockMs: clockMs - 1_000 }
+    expect(await ask('take', { run, key, ...silence })).toEqual({ kind: 'busy' })
+    expect(await ask('deleteAccount', { account: 'timo', ...silence })).toBe('busy')
   })
 
   it('only the last save of a run ends it', async () => {

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
+import { KEPT_RUNS } from '../../server/src/database/all-sql.ts'
 import { RemoteStore } from '../../server/src/database/remote-store.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../server/src/database/sqlite-store.ts'
@@ -51,12 +52,18 @@ function emptySqlite() {
   return { store, ...askerOf(() => store) }
 }
 
-it('a sweep deletes only runs that are old and empty', async () => {
+it('a sweep deletes only runs that are old and empty, and only if there are many newer ones', async () => {
   const { store, ask, room } = emptySqlite()
   const [empty, holding, renewed] = [await room(), await room(), await room()]
   await holding.hold('ann')
   nowMs += 2 * 86_400_000
   await ask('renew', { runs: [renewed.run] })
+  store.sweep()
+  expect(store.query('SELECT id FROM tickmesh_runs')).toHaveLength(3)
+  store.query(`INSERT INTO tickmesh_runs SELECT key, '', ? FROM json_each(?)`, [
+    nowMs,
+    JSON.stringify(Array(KEPT_RUNS)),
+  ])
   store.sweep()
   expect((await ask('renew', { runs: [empty.run, holding.run, renewed.run] })).missing).toEqual([empty.run])
 })

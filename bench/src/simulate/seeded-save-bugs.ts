@@ -35,7 +35,7 @@ function withOperations(change: (real: Wrapped, sqlite: SqliteStore, build?: str
 
 /** Such a save skips the rows that its run no longer holds, instead of failing. */
 function withoutHolds(save: Save): Save {
-  return { ...save, rows: save.rows.map((row) => ({ ...row, mayBeFree: true })) }
+  return { ...save, rows: save.rows.map((row) => ({ ...row, mayBeFree: true, heldAfter: undefined })) }
 }
 
 /** If only the database has grave faults, players trade the most. */

@@ -107,7 +107,7 @@ export class SimDatabase {
     this.counts.transactions++
     if (!answer.ok) invariants.accuse('SQL failed', `${name}: ${answer.problem}`)
     else if (name === 'save') {
-      this.counts[answer.result === 'lost' ? 'savesFenced' : 'saves']++
+      this.counts[answer.result === 'saved' ? 'saves' : 'savesFenced']++
       this.#savedMs.set((given as Given<'save'>).run, time.now())
     }
     if (name === 'rate' && scores !== this.#scores()) this.results.push(given as Given<'rate'>)

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { SILENT_MS } from '../features/saves/contact.ts'
 import { type AccountData, type AccountOperations, type Ban, type EarlierData, NOTED } from '../store/store-api.ts'
-import { IS_SILENT } from './run-sql.ts'
+import { evictSilent, SILENCE } from './run-sql.ts'
 import { type Transactions, typed } from './transaction.ts'
 
 const ACTIVE_BANS = `SELECT subject, until_ms - :now AS ms, reason FROM tickmesh_bans
@@ -115,11 +115,11 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
     }),
   },
   deleteAccount: {
-    parameters: { account: 'text', silentMs: 'number', hash: 'text' },
+    parameters: { account: 'text', ...SILENCE, hash: 'text' },
     isDurable: true,
     derive: ({ account }) => ({ hash: hashOf(account) }),
     steps: [
-      `DELETE FROM tickmesh_runs WHERE id IN (SELECT run ${OWN_ROWS}) AND ${IS_SILENT}`,
+      ...evictSilent(`id IN (SELECT run ${OWN_ROWS})`),
       { as: 'locked', sql: `SELECT key ${OWN_ROWS} FOR UPDATE` },
       {
         as: 'held',

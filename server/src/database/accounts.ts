@@ -7,7 +7,7 @@ import { readStored } from '../features/saves/stored-character.ts'
 import type { Requests } from '../store/database.ts'
 import { type FoundAccount, folded, type RecordEntry } from '../store/operator-api.ts'
 import { inRegion, splitKey } from '../store/row-key.ts'
-import type { AccountData, Ban } from '../store/store-api.ts'
+import type { AccountData, Ban, Silence } from '../store/store-api.ts'
 import { type BanOptions, checkedBan } from '../store/stored-bans.ts'
 import { type AccountParts, checked, readBans, readRecord } from './account-parts.ts'
 import { hashOf } from './account-sql.ts'
@@ -103,9 +103,9 @@ export function accountsFor(parts: AccountParts, by: string): Accounts {
     async delete(account) {
       checked(account)
       await parts.resumeStored?.()
-      const attempt = async (silentMs?: number) =>
-        (await database.request('deleteAccount', { account, silentMs })) === 'deleted'
-      if (await retryWhileHeld(timer, RETRY_MS, attempt)) {
+      const attempt = async (silence: Silence) =>
+        (await database.request('deleteAccount', { account, ...silence })) === 'deleted'
+      if (await retryWhileHeld(database, timer, RETRY_MS, attempt)) {
         parts.onScores?.()
         // An id may be a mail address, so the database forgets it.
         const detail = `an account whose id has the SHA-256 ${hashOf(account)}`

@@ -19,6 +19,8 @@ export const TRANSACTIONS: Transactions<Operation> = {
 }
 
 const DAY_MS = 86_400_000
+/** Idle and stored rooms need their runs, but do not renew them. So this many of the newest runs stay, whatever their age. */
+export const KEPT_RUNS = 10_000
 
 /** Deletes the empty runs that crashes leave behind, results that no server can repeat any more, and old states. */
 export const SWEEP: Statements = {
@@ -26,7 +28,8 @@ export const SWEEP: Statements = {
   isDurable: false,
   steps: [
     `DELETE FROM tickmesh_runs AS runs
-     WHERE seen_ms < :now - ${DAY_MS} AND NOT EXISTS (SELECT 1 FROM tickmesh_saved WHERE run = runs.id)`,
+     WHERE seen_ms < :now - ${DAY_MS} AND NOT EXISTS (SELECT 1 FROM tickmesh_saved WHERE run = runs.id)
+     AND seen_ms < (SELECT seen_ms FROM tickmesh_runs ORDER BY seen_ms DESC LIMIT 1 OFFSET ${KEPT_RUNS - 1})`,
     `DELETE FROM tickmesh_results
      WHERE id IN (SELECT id FROM tickmesh_results WHERE at_ms < :now - ${30 * DAY_MS} LIMIT 5000)`,
     `DELETE FROM tickmesh_earlier

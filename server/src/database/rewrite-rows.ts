@@ -1,7 +1,7 @@
 /** Writes rows for an operator. It takes and saves them as a room does, so it never overwrites what a room has. */
 import type { Requests } from '../store/database.ts'
 import { isPlayerKey, splitKey } from '../store/row-key.ts'
-import type { RowChange, Written } from '../store/store-api.ts'
+import type { RowChange, Silence, Written } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { retryWhileHeld } from './retry-while-held.ts'
 
@@ -24,12 +24,12 @@ export async function rewriteRows(
   rewrite: Rewrite,
 ): Promise<readonly string[]> {
   let left = keys
-  await retryWhileHeld(timer, RETRY_MS, async (silentMs) => {
+  await retryWhileHeld(database, timer, RETRY_MS, async (silence) => {
     const held: string[] = []
     for (let at = 0, size = 1; at < left.length; at += size) {
       // Worlds are large, so each gets a save of its own.
       size = left.slice(at, at + BATCH_ROWS).every(isPlayerKey) ? BATCH_ROWS : 1
-      held.push(...(await rewriteTogether(database, left.slice(at, at + size), rewrite, silentMs)))
+      held.push(...(await rewriteTogether(database, left.slice(at, at + size), rewrite, silence)))
     }
     left = held
     return held.length === 0
@@ -38,13 +38,13 @@ export async function rewriteRows(
 }
 
 /** Returns the keys of the rows that another run holds. */
-async function rewriteTogether(database: Requests, keys: string[], rewrite: Rewrite, silentMs?: number) {
+async function rewriteTogether(database: Requests, keys: string[], rewrite: Rewrite, silence: Silence) {
   const run = await database.request('openRun', null)
   const rows: RowChange[] = []
   let save = ''
   const take = async (key: string): Promise<void> => {
     const account = isPlayerKey(key) ? splitKey(key).id : undefined
-    const taken = await database.request('take', { run, key, account, silentMs, isEdit: rewrite.isEdit })
+    const taken = await database.request('take', { run, key, account, ...silence, isEdit: rewrite.isEdit })
     if (taken.kind !== 'taken') return
     rows.push({ key, hold: taken.hold, content: await rewrite.contentOf(key, taken), frees: true, mayBeFree: false })
   }

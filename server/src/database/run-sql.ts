@@ -13,10 +13,11 @@ import {
   type Wanted,
 } from '../store/store-api.ts'
 import { dropStatesOf } from './earlier-sql.ts'
-import { type Transactions, tableOf, typed } from './transaction.ts'
+import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
 
 const HOLDS = tableOf(':holds', { key: 'text', hold: 'bigint' })
-const FREED = tableOf(':freed', { key: 'text', hold: 'bigint' })
+const RECLAIMS = tableOf(':reclaims', { key: 'text', hold: 'bigint' })
+const FREED = tableOf(':freed', { key: 'text', hold: 'bigint', held_after: 'text' })
 const CONTENTS = tableOf(':contents', { key: 'text', hold: 'bigint', version: 'integer', data: 'text', name: 'text' })
 const SCORES = tableOf(':scores', {
   key: 'text',
@@ -56,7 +57,56 @@ const HOLDER = '(SELECT run FROM tickmesh_saved WHERE key = :key)'
 const AWAITS_EDIT = `COALESCE(abs(:now - saved.edit_ms) < ${EDIT_WAIT_MS}, false)`
 /** A world's home region is a row of `tickmesh_meta`, because earlier releases refuse to back up a column that they do not know. */
 export const HOME = `'home of ' || :key`
-export const IS_SILENT = 'seen_ms <= :now - :silentMs'
+const IS_SILENT = 'seen_ms <= :now - :silentMs AND seen_ms <= COALESCE(:clockMs, :now) - :silentMs'
+/** The clock has stepped back since the run's last renewal. The margin is for a renewal that has overtaken this request. */
+const IS_AHEAD = 'seen_ms > :now + 1000'
+/** With a run's id behind it, this is the id of its tombstone: an empty run, which earlier releases only sweep. */
+const TOMBSTONE_OF = `'evicted ' ||`
+/** Taking a row changes its hold. Deleting a world only empties it. */
+const IS_UNTOUCHED = `saved.key = given.key AND saved.hold = given.hold AND COALESCE(saved.run, '') = ''
+  AND COALESCE(saved.account, saved.data) IS NOT NULL`
+const GONE = `SELECT key FROM ${RECLAIMS} AS given WHERE NOT EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE ${IS_UNTOUCHED})`
+const IS_KNOWN = 'save IN (SELECT value FROM jsonb_array_elements_text(:known))'
+
+export const SILENCE = { silentMs: 'number', clockMs: 'number' } as const
+
+/** Evicts the silent ones among the runs that meet the condition. Needs the parameters `SILENCE`. */
+export function evictSilent(condition: string): Statements['steps'] {
+  const silent = `FROM tickmesh_runs WHERE ${condition} AND ${IS_SILENT}`
+  return [
+    `UPDATE tickmesh_runs SET seen_ms = :now WHERE ${condition} AND ${IS_AHEAD}`,
+    {
+      as: 'silent',
+      sql: `INSERT INTO tickmesh_runs SELECT ${TOMBSTONE_OF} id, save, seen_ms ${silent} ORDER BY id FOR UPDATE
+            ON CONFLICT (id) DO UPDATE SET save = excluded.save RETURNING id`,
+    },
+    { as: 'evicted', needs: 'silent', sql: `DELETE ${silent} RETURNING id` },
+  ]
+}
+
+/** Turns a tombstone back into its run, with all rows or not at all. */
+const RECLAIM: Statements['steps'] = [
+  {
+    as: 'tombstones',
+    sql: `SELECT save FROM tickmesh_runs WHERE :mayReclaim = 1 AND id = ${TOMBSTONE_OF} :run AND (save = :id OR ${IS_KNOWN}) FOR UPDATE`,
+  },
+  {
+    as: 'locked',
+    needs: 'tombstones',
+    sql: `SELECT key FROM tickmesh_saved WHERE key IN (SELECT key FROM ${RECLAIMS} AS given) ORDER BY key FOR UPDATE`,
+  },
+  { as: 'gone', needs: 'tombstones', sql: GONE, endsIf: 'some' },
+  {
+    as: 'revived',
+    needs: 'tombstones',
+    sql: `UPDATE tickmesh_runs SET id = :run, seen_ms = :now WHERE id = ${TOMBSTONE_OF} :run AND save <> :id RETURNING id`,
+  },
+  {
+    as: 'reclaimed',
+    needs: 'revived',
+    sql: `UPDATE tickmesh_saved SET run = :run, wanted = 0 WHERE key IN (SELECT key FROM ${RECLAIMS} AS given) RETURNING key`,
+  },
+]
 
 const holdOf = ({ key, hold }: Hold): Hold => ({ key, hold })
 
@@ -72,7 +122,7 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
       run: 'text',
       key: 'text',
       account: 'text',
-      silentMs: 'number',
+      ...SILENCE,
       name: 'text',
       room: 'text',
       edits: 'number',
@@ -85,16 +135,17 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
     steps: [
       {
         as: 'locked',
-        sql: `SELECT id FROM tickmesh_runs WHERE id IN (:run, ${HOLDER}) AND (id = :run OR ${IS_SILENT})
+        sql: `SELECT id FROM tickmesh_runs WHERE id IN (:run, ${HOLDER}) AND (id = :run OR ${IS_AHEAD} OR ${IS_SILENT})
               ORDER BY id FOR UPDATE`,
       },
-      { as: 'own', sql: 'SELECT id FROM tickmesh_runs WHERE id = :run', endsIf: 'none' },
+      // The run of an empty room may have been silent for long.
+      { as: 'own', sql: 'UPDATE tickmesh_runs SET seen_ms = :now WHERE id = :run RETURNING id', endsIf: 'none' },
       {
         as: 'homes',
         sql: `SELECT value FROM tickmesh_meta WHERE name = ${HOME} AND value <> :region AND :moves = 0`,
         endsIf: 'some',
       },
-      `DELETE FROM tickmesh_runs WHERE id = ${HOLDER} AND id <> :run AND ${IS_SILENT}`,
+      ...evictSilent(`id = ${HOLDER} AND id <> :run`),
       // This locks the row, even if it changes nothing.
       `INSERT INTO tickmesh_saved AS saved (key, account) VALUES (:key, :account)
        ON CONFLICT (key) DO UPDATE SET wanted = 1,
@@ -138,11 +189,15 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
       written: 'list',
       scores: 'list',
       freed: 'list',
+      reclaims: 'list',
+      mayReclaim: 'number',
     },
     isDurable: true,
-    derive: ({ rows }) => ({
+    derive: ({ rows, reclaims }) => ({
+      reclaims: reclaims ?? [],
+      mayReclaim: reclaims === undefined ? 0 : 1,
       holds: rows.filter(({ mayBeFree }) => !mayBeFree).map(holdOf),
-      freed: rows.filter(({ frees }) => frees).map(holdOf),
+      freed: rows.filter(({ frees }) => frees).map((row) => ({ ...holdOf(row), held_after: row.heldAfter })),
       contents: rows.flatMap(({ key, hold, content }) =>
         content === undefined
           ? []
@@ -162,13 +217,16 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
       }),
     }),
     steps: [
+      ...RECLAIM,
       { as: 'before', sql: 'SELECT save FROM tickmesh_runs WHERE id = :run FOR UPDATE' },
       {
         as: 'fenced',
         sql: `UPDATE tickmesh_runs SET save = :id
-              WHERE id = :run AND save <> :id AND save IN (SELECT value FROM jsonb_array_elements_text(:known))
+              WHERE id = :run AND save <> :id AND ${IS_KNOWN}
               AND NOT EXISTS (SELECT 1 FROM ${HOLDS} AS given
                               WHERE NOT EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE ${IS_HELD}))
+              AND NOT EXISTS (SELECT 1 FROM ${FREED} AS given WHERE given.held_after = save
+                              AND NOT EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE ${IS_HELD}))
               RETURNING id`,
         endsIf: 'none',
       },
@@ -204,18 +262,24 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
            OR given.boards IS NOT NULL AND board NOT IN (SELECT value FROM jsonb_array_elements_text(given.boards))))`,
       `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_HELD}`,
     ],
-    result: ({ before, fenced }, { id }) => (fenced?.length === 1 || before?.[0]?.save === id ? 'saved' : 'lost'),
+    result({ tombstones, gone = [], before, fenced }, { id }) {
+      const lastSave = (tombstones?.[0] ?? before?.[0])?.save
+      if (fenced?.length === 1 || lastSave === id) return 'saved'
+      return gone.length === 0 ? 'lost' : { lastSave: String(lastSave), gone: gone.map(({ key }) => String(key)) }
+    },
   },
   endRun: {
     parameters: { run: 'text', save: 'text' },
     isDurable: false,
-    steps: ['DELETE FROM tickmesh_runs WHERE id = :run AND save = :save'],
+    steps: [`DELETE FROM tickmesh_runs WHERE id IN (:run, ${TOMBSTONE_OF} :run) AND save = :save`],
     result: () => null,
   },
   renew: {
-    parameters: { runs: 'list' },
+    parameters: { runs: 'list', lists: 'number' },
+    derive: ({ listsRows }) => ({ lists: listsRows ? 1 : 0 }),
     isDurable: false,
     steps: [
+      { as: 'clock', sql: 'SELECT :now AS ms' },
       { as: 'held', sql: `SELECT run FROM tickmesh_saved WHERE run IS NOT NULL AND NOT EXISTS ${RUNS} LIMIT 1` },
       { as: 'alive', sql: `SELECT id FROM tickmesh_runs WHERE id IN ${RUNS} ORDER BY id FOR UPDATE`, endsIf: 'none' },
       `UPDATE tickmesh_runs SET seen_ms = :now WHERE id IN ${RUNS}`,
@@ -223,8 +287,12 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
         as: 'wanted',
         sql: `SELECT run, key, hold, edit_ms FROM tickmesh_saved WHERE run IN ${RUNS} AND run IS NOT NULL AND wanted = 1`,
       },
+      {
+        as: 'rows',
+        sql: `SELECT run, key, hold FROM tickmesh_saved WHERE :lists = 1 AND run IN ${RUNS} AND run IS NOT NULL`,
+      },
     ],
-    result({ held = [], alive = [], wanted }, { runs }) {
+    result({ held = [], alive = [], wanted, rows = [], clock }, { runs }) {
       const ids = new Set(alive.map(({ id }) => id))
       return {
         missing: runs.filter((run) => !ids.has(run)),
@@ -232,6 +300,8 @@ export const RUN_SQL: Transactions<keyof RunOperations> = {
           edit_ms === null ? row : { ...row, isEdit: true },
         ),
         ...(held.length > 0 && { othersHold: true }),
+        ...(rows.length > 0 && { rows: typed<Wanted>(rows) }),
+        ...(clock && { clockMs: Number(clock[0]?.ms) }),
       }
     },
   },

@@ -1,6 +1,6 @@
 /** The SQL for worlds of lasting rooms that sleep. Rooms load and save them like any other row. */
 import type { WorldOperations } from '../store/store-api.ts'
-import { HOME, IS_SILENT } from './run-sql.ts'
+import { evictSilent, HOME, SILENCE } from './run-sql.ts'
 import type { Transactions } from './transaction.ts'
 
 const OWN_ROW = 'FROM tickmesh_saved WHERE key = :key'
@@ -13,10 +13,10 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
     result: ({ worlds }) => worlds?.length === 1,
   },
   deleteWorld: {
-    parameters: { key: 'text', silentMs: 'number' },
+    parameters: { key: 'text', ...SILENCE },
     isDurable: true,
     steps: [
-      `DELETE FROM tickmesh_runs WHERE id IN (SELECT run ${OWN_ROW}) AND ${IS_SILENT}`,
+      ...evictSilent(`id IN (SELECT run ${OWN_ROW})`),
       { as: 'worlds', sql: `SELECT run ${OWN_ROW} FOR UPDATE` },
       // The row stays, so that its hold never repeats.
       'UPDATE tickmesh_saved SET version = 0, data = NULL WHERE key = :key AND run IS NULL',

@@ -46,7 +46,7 @@ export class SleepingRooms {
     for (const untilMs = timer.nowMs() + DELETE_MS; timer.nowMs() < untilMs; ) {
       if (keeper !== undefined) await keeper.resumeStored()
       // The caller may be a function of this very room, so the room does not close before the first `await`.
-      if ((await saves.database.request('deleteWorld', { key, silentMs: saves.silentMs })) === 'deleted') return
+      if ((await saves.database.request('deleteWorld', { key, ...saves.silence })) === 'deleted') return
       if (runner.roomNamed(id)?.match.game === game)
         runner.closeRoom(id, { code: 'ROOM_CLOSED', message: 'The world of this room begins anew. Join again.' })
       else saves.wants(key)

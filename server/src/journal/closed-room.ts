@@ -2,6 +2,7 @@
  * Keeps a room with characters through a clean stop without `keepMatches`. Such a room closes: `onLeave` and `onDispose`
  * run, and its last save frees its rows. The database then refuses the journal from before. So once that save is
  * confirmed, the journal becomes the room as it closed, without players. An item that `onLeave` has moved is in one place.
+ * The run stays in the database, so that this journal passes the same fence as any other.
  */
 import { atOnce, messageOf, packedLevelOf, WorldPacker } from '@tickmesh/shared/internal'
 import { removeBelongings } from '../features/saves/belongings.ts'
@@ -27,16 +28,21 @@ export async function keepAsClosed(room: ServerRoom, { journals, epoch, withWayB
   const { features, options, kept } = room.backup.parts
   if (saves?.run.id === undefined) return
   const shelved = journals.shelved(id)
+  // A persistent world wakes from the database, and a ranked match cannot resume without its players.
+  const isOver = () =>
+    saves.head.world !== undefined ||
+    match.listing?.ranked !== undefined ||
+    end.reason !== undefined ||
+    match.tick === 0
+  saves.run.outlivesRoom = !isOver()
   const writeLast = async (): Promise<void> => {
-    // A persistent world wakes from the database, and a ranked match cannot resume without its players.
-    const isOver = saves.head.world !== undefined || match.listing?.ranked !== undefined || end.reason !== undefined
-    const closed = isOver || match.tick === 0 ? undefined : withoutPlayers(room)
+    const closed = isOver() ? undefined : withoutPlayers(room)
     // If the save fails, the journal from before stays. The database decides at the next start whether that one fits.
     const [saved] = await Promise.allSettled([saves.whenSaved(), shelved])
     if (saved.status === 'rejected') return
     if (closed === undefined) return journals.drop(id)
     // Effects that have finished since the room closed must not run again.
-    const last = withWayBack({ ...closed, session: packNotes(kept.notes('world')) })
+    const last = withWayBack({ ...closed, session: packNotes([saves.run.fenceNote, ...kept.notes('world')]) })
     journals.began(id, epoch, () => last)
     await journals.shelved(id)
   }

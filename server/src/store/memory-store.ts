@@ -18,7 +18,9 @@ import {
   type Operations,
   type Rating,
   type Result,
+  type Save,
   type Score,
+  type Silence,
   type Store,
   type Written,
 } from './store-api.ts'
@@ -59,6 +61,8 @@ export type MemoryOperators = (tables: {
 export class MemoryStore implements Store {
   #nowMs: () => number
   readonly #runs = new Map<string, { save: string; seenMs: number }>()
+  /** The last save of each evicted run. */
+  readonly #evicted = new Map<string, string>()
   readonly #rows = new Map<string, Row>()
   readonly #boards = new Map<string, Map<string, Entry>>()
   readonly #results = new Set<string>()
@@ -84,6 +88,7 @@ export class MemoryStore implements Store {
   restart(nowMs: () => number): void {
     const aheadMs = this.#nowMs() - nowMs()
     this.#nowMs = () => nowMs() + aheadMs
+    this.#evicted.clear()
     for (const run of this.#runs.keys()) this.#deleteRun(run)
   }
 
@@ -99,8 +104,10 @@ export class MemoryStore implements Store {
       this.#runs.set(run, { save: '', seenMs: this.#nowMs() })
       return run
     },
-    take: ({ run, key, account, silentMs, name, room, isEdit, region, movesHome }) => {
-      if (!this.#runs.has(run)) return { kind: 'lost' }
+    take: ({ run, key, account, name, room, isEdit, region, movesHome, ...silence }) => {
+      const own = this.#runs.get(run)
+      if (own === undefined) return { kind: 'lost' }
+      own.seenMs = this.#nowMs()
       const row: Row = this.#rows.get(key) ?? {
         account,
         run: undefined,
@@ -112,7 +119,7 @@ export class MemoryStore implements Store {
       this.#rows.set(key, row)
       if (region !== undefined && row.home !== undefined && row.home !== region && !movesHome)
         return { kind: 'elsewhere', region: row.home }
-      const isBusy = row.run !== run && !this.#claim(row, silentMs)
+      const isBusy = row.run !== run && !this.#claim(row, silence)
       if (isEdit) row.editMs = isBusy ? this.#nowMs() : undefined
       if (row.editMs !== undefined && Math.abs(this.#nowMs() - row.editMs) >= EDIT_WAIT_MS) row.editMs = undefined
       if (isBusy || (row.run !== run && row.editMs !== undefined)) return { kind: 'busy' }
@@ -132,7 +139,10 @@ export class MemoryStore implements Store {
         ...(scores.length > 0 && { scores }),
       }
     },
-    save: ({ run, id, known, rows }) => {
+    save: (save) => {
+      const { run, id, known, rows } = save
+      const answer = this.#reclaim(save)
+      if (answer !== undefined) return answer
       const state = this.#runs.get(run)
       if (state?.save === id) return 'saved'
       const changes = rows.map((change) => {
@@ -140,7 +150,8 @@ export class MemoryStore implements Store {
         return { ...change, row: row?.run === run && row.hold === change.hold ? row : undefined }
       })
       if (state === undefined || !known.includes(state.save)) return 'lost'
-      if (changes.some(({ row, mayBeFree }) => row === undefined && !mayBeFree)) return 'lost'
+      if (changes.some(({ row, mayBeFree, heldAfter }) => !row && (!mayBeFree || heldAfter === state.save)))
+        return 'lost'
       state.save = id
       for (const { key, row, content, frees } of changes) {
         if (row === undefined) continue
@@ -151,21 +162,26 @@ export class MemoryStore implements Store {
     },
     endRun: ({ run, save }) => {
       if (this.#runs.get(run)?.save === save) this.#deleteRun(run)
+      if (this.#evicted.get(run) === save) this.#evicted.delete(run)
       return null
     },
-    renew: ({ runs }) => {
+    renew: ({ runs, listsRows }) => {
       for (const [run, state] of this.#runs) if (runs.includes(run)) state.seenMs = this.#nowMs()
       const wanted = [...this.#rows].flatMap(([key, { run, hold, isWanted, editMs }]) =>
         isWanted && run !== undefined && runs.includes(run)
           ? [{ run, key, hold, ...(editMs !== undefined && { isEdit: true }) }]
           : [],
       )
-      return { missing: runs.filter((run) => !this.#runs.has(run)), wanted }
+      const rows = [...(listsRows ? this.#rows : [])].flatMap(([key, { run = '', hold }]) =>
+        runs.includes(run) ? { run, key, hold } : [],
+      )
+      const missing = runs.filter((run) => !this.#runs.has(run))
+      return { missing, wanted, clockMs: this.#nowMs(), ...(rows.length > 0 && { rows }) }
     },
     hasWorld: ({ key }) => typeof this.#rows.get(key)?.data === 'string',
-    deleteWorld: ({ key, silentMs }) => {
+    deleteWorld: ({ key, ...silence }) => {
       const row = this.#rows.get(key)
-      if (row !== undefined && !this.#claim(row, silentMs)) return 'busy'
+      if (row !== undefined && !this.#claim(row, silence)) return 'busy'
       if (row !== undefined) Object.assign(row, { version: 0, data: null, earlier: [], home: undefined })
       return 'deleted'
     },
@@ -225,10 +241,10 @@ export class MemoryStore implements Store {
       ...this.#earlierOf(account),
       ...this.#placesOf(account),
     }),
-    deleteAccount: ({ account, silentMs }) => {
+    deleteAccount: ({ account, ...silence }) => {
       const rows = this.#rowsOf(account)
       for (const [, row] of rows) row.editMs = undefined
-      if (rows.map(([, row]) => this.#claim(row, silentMs)).includes(false)) return 'busy'
+      if (rows.map(([, row]) => this.#claim(row, silence)).includes(false)) return 'busy'
       for (const [key] of rows) this.#rows.delete(key)
       for (const entries of this.#boards.values()) entries.delete(account)
       this.#logins = this.#logins.filter((login) => ![account, NOTED + account].includes(login.account))
@@ -266,11 +282,33 @@ export class MemoryStore implements Store {
     },
   }
 
+  /** Gives an evicted run its rows back. Returns the save's answer, if that is settled already. */
+  #reclaim({ run, id, known, reclaims }: Save): Result<'save'> | undefined {
+    const lastSave = this.#evicted.get(run)
+    if (reclaims === undefined || lastSave === undefined) return undefined
+    if (!known.includes(lastSave)) return lastSave === id ? 'saved' : 'lost'
+    const gone = reclaims.flatMap(({ key, hold }) => {
+      const row = this.#rows.get(key)
+      return row?.hold === hold && (row.account ?? row.data) !== null ? [] : key
+    })
+    if (gone.length > 0) return { lastSave, gone }
+    this.#evicted.delete(run)
+    this.#runs.set(run, { save: lastSave, seenMs: this.#nowMs() })
+    for (const { key } of reclaims) Object.assign(this.#rows.get(key) ?? {}, { run, isWanted: false })
+    return undefined
+  }
+
   /** Returns whether the row is free now. If it is not, marks it as wanted. */
-  #claim(row: Row, silentMs = Number.POSITIVE_INFINITY): boolean {
+  #claim(row: Row, { silentMs = Number.POSITIVE_INFINITY, clockMs }: Silence): boolean {
     const { run = '' } = row
     const holder = this.#runs.get(run)
-    if (holder !== undefined && this.#nowMs() - holder.seenMs >= silentMs) this.#deleteRun(run)
+    const nowMs = this.#nowMs()
+    // The clock may have stepped back.
+    if (holder !== undefined) holder.seenMs = Math.min(holder.seenMs, nowMs)
+    if (holder !== undefined && Math.min(nowMs, clockMs ?? nowMs) - holder.seenMs >= silentMs) {
+      this.#evicted.set(run, holder.save)
+      this.#deleteRun(run)
+    }
     row.isWanted = row.run !== undefined
     return !row.isWanted
   }

@@ -48,6 +48,8 @@ export interface RowChange extends Hold {
   readonly frees: boolean
   /** True if an earlier save may have freed the row. If the run does not have this hold, the change is skipped. */
   readonly mayBeFree: boolean
+  /** A save that has not freed the row. If that is the run's last one, the run must have the hold despite `mayBeFree`. */
+  readonly heldAfter?: string | undefined
 }
 
 export interface Save {
@@ -57,9 +59,25 @@ export interface Save {
   readonly known: readonly string[]
   /** Of rows that reach the same score in this save, the earlier one is first in the leaderboard. */
   readonly rows: readonly RowChange[]
+  /** All rows that the room uses. If the run was evicted, and all are untouched since, it gets them back, and saves. */
+  readonly reclaims?: readonly Hold[] | undefined
 }
 
-export interface Take {
+/** Why an evicted run cannot save: others have taken or deleted the rows `gone`, as `lastSave` had left them. */
+export interface Eviction {
+  readonly lastSave: string
+  readonly gone: readonly string[]
+}
+
+/** When a run counts as dead. It is then *evicted*: deleted, which frees all its rows, but with a note of its last save. */
+export interface Silence {
+  /** The run was not renewed for this long. Without it, no run is evicted. */
+  readonly silentMs?: number | undefined
+  /** The time that the caller expects on the database's clock. The silence must be long enough by this time, too. */
+  readonly clockMs?: number | undefined
+}
+
+export interface Take extends Silence {
   readonly run: string
   readonly key: string
   /** The account to which the row belongs. A world has none. */
@@ -67,8 +85,6 @@ export interface Take {
   /** For operators: the player's name, if its character has none, and the id of the run's room. */
   readonly name?: string | undefined
   readonly room?: string | undefined
-  /** If the row's run was not renewed for this long, that run is deleted first, which frees all its rows. */
-  readonly silentMs?: number | undefined
   /** An operator asks. If the row is busy, joins do not get it for `EDIT_WAIT_MS`, or its player would be back first. */
   readonly isEdit?: boolean | undefined
   /** Only for a world: the asking server's region. It becomes the world's home if the run gets the row. */
@@ -103,29 +119,34 @@ export interface Renewed {
   readonly wanted: readonly Wanted[]
   /** Only if the request names no run: whether any run holds a row. A store that no crashed run outlives leaves it out. */
   readonly othersHold?: boolean
+  /** Only with `listsRows`: all rows that the runs hold. */
+  readonly rows?: readonly Wanted[]
+  /** The database's clock. The procedures of earlier releases leave it out. */
+  readonly clockMs?: number
 }
 
 export interface RunOperations {
   /** Returns the id of a new run. The store draws it, so a repeated request never revives a deleted run. */
   openRun(given: null): string
-  /** Creates the row if needed. A row that the run holds already keeps its hold. Taking clears the mark `wanted`. */
+  /** Renews the run, and creates the row if needed. A row that the run holds already keeps its hold. Taking clears the mark `wanted`. */
   take(given: Take): Taken
   /**
    * The fence. If `id` is the run's last save, this changes nothing, and returns `saved`. It returns `lost`, and changes
-   * nothing, if the run's last save is not `known`, or if the run lacks a hold that must not be free.
+   * nothing, if the run's last save is not `known`, or if the run lacks a hold that must not be free. Only a save with
+   * `reclaims` can get an `Eviction`, which changes nothing either.
    */
-  save(given: Save): 'saved' | 'lost'
+  save(given: Save): 'saved' | 'lost' | Eviction
   /** Deletes the run, and frees all its rows, if `save` is its last one. */
   endRun(given: { readonly run: string; readonly save: string }): null
-  /** Notes by the database's clock that these runs are alive. */
-  renew(given: { readonly runs: readonly string[] }): Renewed
+  /** Notes by the database's clock that these runs are alive. An evicted run is `missing`, although it may still save. */
+  renew(given: { readonly runs: readonly string[]; readonly listsRows?: boolean }): Renewed
 }
 
 export interface WorldOperations {
   /** Whether a world was saved in this row. */
   hasWorld(given: { readonly key: string }): boolean
-  /** Empties the row, and deletes its earlier states and its home, unless a run holds it. `silentMs` is as in `take`. */
-  deleteWorld(given: { readonly key: string; readonly silentMs?: number | undefined }): 'deleted' | 'busy'
+  /** Empties the row, and deletes its earlier states and its home, unless a living run holds it. */
+  deleteWorld(given: { readonly key: string } & Silence): 'deleted' | 'busy'
 }
 
 /** A small record that says which server runs a deployment's rooms, and the packed rooms on their way to the next one. */
@@ -232,7 +253,7 @@ export interface AccountOperations {
   /** With `isBrief`, the store may leave out the earlier states, which can have megabytes. */
   exportAccount(given: { readonly account: string; readonly isBrief?: boolean }): AccountData
   /** Deletes all but the ban, and blanks its entries in the record. If a run holds a character, it acts as `take` does, and deletes nothing. */
-  deleteAccount(given: { readonly account: string; readonly silentMs?: number | undefined }): 'deleted' | 'busy'
+  deleteAccount(given: { readonly account: string } & Silence): 'deleted' | 'busy'
   /** Replaces the subject's ban. With 0 ms, it lifts it. */
   ban(given: Ban): null
   /** Returns all bans that have not expired, or null if none has changed since `revision`. Begin with ''. */

@@ -156,8 +156,10 @@ export class ArrivingCharacters {
 
   /** Puts the converted characters into the copy, whose fields are converted, too. */
   keep(ledger: Ledger): void {
-    for (const row of ledger.rowsOf(SAVED_ROWS))
-      ledger.apply([SAVED_ROWS.noteOf({ ...row, ...this.characters.get(row.key)?.content })])
+    for (const row of ledger.rowsOf(SAVED_ROWS)) {
+      const next = { ...row, ...this.characters.get(row.key)?.content }
+      ledger.apply([SAVED_ROWS.noteOf(next.data === row.data ? next : { ...next, firstSave: undefined })])
+    }
     for (const run of ledger.rowsOf(RUN))
       ledger.apply([RUN.noteOf({ ...run, savedFields: this.#next.rules.savedFields })])
   }

@@ -1,6 +1,6 @@
 /**
  * Decides what the silence of another server's run proves. While the database is away, all runs are silent. So a server
- * may delete only a run that has been silent while this server reached the database.
+ * may evict only a run that has been silent while this server reached the database.
  */
 
 export const RENEW_MS = 1_000
@@ -8,6 +8,28 @@ export const RENEW_MS = 1_000
 export const SILENT_MS = 15_000
 /** A server that can reach the database renews its runs within this time, even if its requests have just hung for 3 s. */
 const GAP_MS = 5_000
+
+/**
+ * Follows the database's wall clock with this process's monotonic one. A step forwards makes all runs look silent, so it
+ * counts only after `SILENT_MS` of readings. Living runs have been renewed by then.
+ */
+export class DatabaseClock {
+  /** The database's time minus this process's: the lowest of each of the last seconds that had a reading. */
+  readonly #offsets: number[] = []
+  #second = Number.NaN
+
+  read(nowMs: number, clockMs: number | undefined): void {
+    if (clockMs === undefined) return
+    const second = Math.floor(nowMs / RENEW_MS)
+    const sameSecond = second === this.#second ? this.#offsets.splice(-1) : []
+    this.#second = second
+    if (this.#offsets.push(Math.min(clockMs - nowMs, ...sameSecond)) > SILENT_MS / RENEW_MS + 1) this.#offsets.shift()
+  }
+
+  expectedMs(nowMs: number): number | undefined {
+    return this.#offsets.length === 0 ? undefined : nowMs + Math.min(...this.#offsets)
+  }
+}
 
 export class Contact {
   #renewedMs = Number.NEGATIVE_INFINITY
@@ -33,7 +55,7 @@ export class Contact {
     if (nowMs >= this.#enoughMs) this.#watchedMs = Math.max(this.#sinceMs, nowMs + RENEW_MS - SILENT_MS)
   }
 
-  /** After how much silence a run may be deleted now. Undefined if no series of renewals was long enough yet. */
+  /** After how much silence a run may be evicted now. Undefined if no series of renewals was long enough yet. */
   silentMs(nowMs: number): number | undefined {
     return this.#watchedMs === undefined ? undefined : Math.max(SILENT_MS, nowMs - this.#watchedMs)
   }

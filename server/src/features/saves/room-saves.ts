@@ -32,6 +32,11 @@ const LOST: CloseReason = {
 /** Pages of all releases join again after this code. */
 const EDITED: CloseReason = { code: 'ROOM_LOST', message: 'An operator changes your character. Join again.' }
 
+const GONE: CloseReason = {
+  code: 'ROOM_LOST',
+  message: 'Your character was used elsewhere while this server was away. Join again.',
+}
+
 const PASSED_ON: CloseReason = { code: 'SERVER_STOPPING', message: 'This world moves to the next server. Join again.' }
 
 export class RoomSaves implements RoomFeature, RoomPart, SavesService {
@@ -74,6 +79,7 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
         // A player who leaves a ranked match may lose it, so the operator must wait.
         if (!isEdit || match.listing?.ranked === undefined) this.characters?.replace(key, isEdit ? EDITED : undefined)
       },
+      onGone: (key) => void this.characters?.replace(key, GONE),
       onNews() {
         handle.wake()
         loads.goOn()

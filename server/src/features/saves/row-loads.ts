@@ -1,13 +1,12 @@
 /** Takes rows for a run. If another room holds a row, it asks again until that room has saved and freed it. */
 import { NetError } from '@tickmesh/shared'
 import { inRegion } from '../../store/row-key.ts'
-import { databaseAway, type Take, type Taken, type Wanted } from '../../store/store-api.ts'
+import { databaseAway, type Silence, type Take, type Taken, type Wanted } from '../../store/store-api.ts'
 import type { Run, RunHost } from './run.ts'
 
 export interface LoadHost extends RunHost {
   readonly region?: string | undefined
-  /** After how much silence another run may be deleted. Undefined if this server cannot tell yet. */
-  silentMs(): number | undefined
+  silence(): Silence
   /** Returns the id of an empty run that the caller may keep, if one is ready. */
   spareRun?(): string | undefined
   /** Called when a row is busy. A room of this server then learns at once that it is wanted. */
@@ -35,6 +34,8 @@ const MAX_WAIT_MS = 250
 const SETTLE_MS = 1_000
 
 export class RowLoads {
+  /** False if the run may hold a row unawares: an answer may have got lost, here or on the room's previous server. */
+  isChecked = false
   readonly #run: Run
   readonly #host: LoadHost
   readonly #loads = new Map<string, Load>()
@@ -73,7 +74,7 @@ export class RowLoads {
   settle(key: string, region: string): void {
     const { id, state } = this.#run
     const again = () => this.#host.after(SETTLE_MS, () => this.settle(key, region))
-    if (state === 'inherited') return again()
+    if (state === 'inherited' || state === 'doubted') return again()
     if (state !== 'open' || id === undefined) return
     this.#host.database.ask('take', { run: id, key, region }, ({ ok }) => ok || again())
   }
@@ -101,12 +102,13 @@ export class RowLoads {
     if (run.id === undefined) return this.#open()
     load.isAsking = true
     this.#taking++
-    const take = { run: run.id, key, account, name, room, region, movesHome, silentMs: host.silentMs() }
+    this.isChecked = false
+    const take = { run: run.id, key, account, name, room, region, movesHome, ...host.silence() }
     host.database.ask('take', take, (answer) => {
       this.#taking--
       const taken = answer.ok ? answer.result : undefined
-      if (run.state !== 'open') return
-      if (taken?.kind === 'lost') return run.stop('lost')
+      if (taken?.kind === 'lost') run.doubt()
+      if (run.state !== 'open') return this.#askLater(load, false)
       if (taken?.kind === 'elsewhere' && this.#isCurrent(load) && this.#loads.delete(key))
         return load.elsewhere?.(taken.region)
       if (taken?.kind !== 'taken') return this.#askLater(load, taken !== undefined)

@@ -18,11 +18,13 @@
  * 7. A new owner first saves everything. It takes no row before that, because a save of the old owner may still free
  *    it.
  * 8. Each second, a server renews its runs, and removes the players whose rows are wanted. If it holds and wants no
- *    row, it ends its runs, and sends nothing.
- * 9. A server deletes a run that has been silent for 15 s, if it wants one of its rows. That frees all the run's rows
+ *    row, it sends nothing. A run lasts as long as its room, so the fence also checks a copy of an empty room.
+ * 9. A server evicts a run that has been silent for 15 s, if it wants one of its rows. That frees all the run's rows
  *    together.
  * 10. The silence may come from an outage, so that server must have reached the database for 5 s of it: a living run
  *     needs at most 4 s to be renewed. If the server has seen an outage itself, it waits until that is 15 s ago.
+ * 11. An evicted run reclaims its rows with its next save. If others have taken some, their players leave first. Each
+ *     must leave with the character that the run's last save had, or a trade could be split. Otherwise the room closes.
  *
  * A lasting room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
  * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of
@@ -31,7 +33,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { Note, Rows } from '../../room/state/room-part.ts'
 import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/run-state.ts'
-import type { Content, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
+import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
 
 export interface RunHost {
   readonly database: Store
@@ -49,11 +51,13 @@ export interface RunRoom {
   onNews(): void
   /** Called when another room, or an operator, wants a row that this one uses. */
   onWanted(key: string, isEdit: boolean): void
+  /** Must remove the player of a row that the run has lost. */
+  onGone(key: string): void
   /** Must write the rows that were written without content. */
   beforeSave(): void
 }
 
-export const NO_ROOM: RunRoom = { onNews() {}, onWanted() {}, beforeSave() {} }
+export const NO_ROOM: RunRoom = { onNews() {}, onWanted() {}, onGone() {}, beforeSave() {} }
 
 /** The world of a lasting room. It is copied only when a save begins, so it is of the same tick as the characters. */
 export interface RunWorld {
@@ -73,6 +77,8 @@ export const WORLD_ROW: Content = { version: 0, data: '' }
 interface Row extends Hold {
   /** Undefined for a row that is only freed. */
   content: Content | undefined
+  /** The number of the first save that has this content's data; 0 if it is as it was loaded. */
+  firstSave: number
   isChanged: boolean
   /** The room is done with the row, so the next save frees it. */
   isLeft: boolean
@@ -105,17 +111,20 @@ const RETRY_MS = 500
 const NEVER = Number.POSITIVE_INFINITY
 
 export class Run {
-  /** Undefined until the database has opened the run, and after `retire`. */
+  /** Undefined until the database has opened the run. */
   id: string | undefined
   /**
    * - `inherited`: another shard had the run, and one of its saves may still arrive. So no row is taken yet.
+   * - `doubted`: the run may have been evicted. No row is taken until a save has settled that.
    * - `ending`: the room has ended, and its last save is under way.
    * - `lost`: the database refuses this room's saves.
    * - `over`: the run has ended, or another shard continues it.
    */
-  state: 'open' | 'inherited' | 'ending' | 'lost' | 'over' = 'open'
+  state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over' = 'open'
   room = NO_ROOM
   world: RunWorld | undefined
+  /** If true, the run stays in the database after its last save, because a copy of the closed room will resume. */
+  outlivesRoom = false
   readonly #host: RunHost
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
@@ -126,11 +135,13 @@ export class Run {
   /** True if the last save only frees the rows. */
   #isDropping = false
   #known: readonly string[] = ['']
+  /** The number of the last save in `#known`. */
+  #saves = 0
   #pending: Pending | undefined
   #waiters: Waiter[] = []
   #dueMs = NEVER
-  /** A run that the database deletes when the standbys have `tick`, and so have forgotten it, too. */
-  #retired: { readonly run: string; readonly save: string; tick?: number } | undefined
+  /** The rows that others have taken, and the number of the save whose data they got. Set until their players have left. */
+  #gone: { readonly keys: readonly string[]; readonly lastSave: number } | undefined
 
   /** Shortens the wait for the first save, so that rooms which begin together do not save together. */
   #waitShare: number
@@ -154,14 +165,11 @@ export class Run {
     return this.#rows.size === 0 && !this.isUnsaved
   }
 
-  /** Ends a run that is empty, so that it needs no renewals. The room opens a new one for its next row. */
-  retire(): void {
-    if (this.id === undefined || this.state !== 'open' || this.#retired !== undefined) return
-    this.#retired = { run: this.id, save: this.#known[0] ?? '' }
-    this.id = undefined
-    this.#known = ['']
-    this.#isRunNoted = false
-    this.room.onNews()
+  /** Call this when the database does not find the run. */
+  doubt(): void {
+    if (this.state !== 'open') return
+    this.state = 'doubted'
+    this.#saveWithin(0)
   }
 
   /** True until the database has confirmed that the row is free. */
@@ -171,7 +179,15 @@ export class Run {
 
   /** Adds a row that the database has given to this run. Without content, it is freed again. */
   add({ key, hold }: Hold, content?: Content): void {
-    this.#rows.set(key, { key, hold, content, isChanged: false, isLeft: false, mayBeFree: content === undefined })
+    this.#rows.set(key, {
+      key,
+      hold,
+      content,
+      firstSave: 0,
+      isChanged: false,
+      isLeft: false,
+      mayBeFree: content === undefined,
+    })
     if (content === undefined) this.release(key)
     else this.#unnoted.add(key)
   }
@@ -183,7 +199,8 @@ export class Run {
     // Ties in a leaderboard go by the order of a save's rows, so a new score moves its row to the end.
     if (content !== undefined && scoresOf(content) !== scoresOf(row.content) && this.#rows.delete(key))
       this.#rows.set(key, row)
-    this.#change(key, content === undefined ? {} : { content, isChanged: true }, withinMs * this.#waitShare)
+    const firstSave = content?.data === row.content?.data ? row.firstSave : this.#saves + 1
+    this.#change(key, content === undefined ? {} : { content, firstSave, isChanged: true }, withinMs * this.#waitShare)
     this.#waitShare = 1
   }
 
@@ -230,7 +247,6 @@ export class Run {
 
   /** Begins a save if a save is due. Call this before the tick goes to the standbys. */
   endTick(tick: number): void {
-    if (this.#retired !== undefined) this.#retired.tick ??= tick
     if (this.#pending !== undefined || this.#dueMs === NEVER) return
     const nowMs = this.#host.nowMs()
     if (nowMs >= this.#dueMs && (this.world === undefined || nowMs >= this.world.notBeforeMs)) this.#begin(tick)
@@ -238,11 +254,6 @@ export class Run {
 
   /** Call this with the newest tick that all standbys have. */
   committed(tick: number): void {
-    const retired = this.#retired
-    if (retired?.tick !== undefined && tick >= retired.tick) {
-      this.#retired = undefined
-      this.#host.database.ask('endRun', { run: retired.run, save: retired.save }, () => {})
-    }
     const pending = this.#pending
     if (pending === undefined || pending.isCommitted || tick < pending.tick) return
     pending.isCommitted = true
@@ -250,6 +261,7 @@ export class Run {
   }
 
   #begin(tick: number): void {
+    if (!this.#dropGoneRows()) return
     this.room.beforeSave()
     // Other rows may name the world's tick, so they are never saved without it.
     const hasChanges = this.world?.dueTick !== undefined || [...this.#rows.values()].some(({ isChanged }) => isChanged)
@@ -258,12 +270,15 @@ export class Run {
     for (const row of this.#rows.values()) {
       const { key, hold, isChanged, isLeft, mayBeFree } = row
       const content = key === world?.key ? WORLD_ROW : isChanged ? row.content : undefined
-      if (content !== undefined || isLeft) rows.push({ key, hold, content, frees: isLeft, mayBeFree })
+      // A restored database may be older than the join of a player who has left since.
+      const heldAfter = mayBeFree && content !== undefined ? this.#known[0] : undefined
+      if (content !== undefined || isLeft) rows.push({ key, hold, content, frees: isLeft, mayBeFree, heldAfter })
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
     const save = { run: this.id ?? '', id: this.#host.drawId(), known: this.#known, rows }
     this.#known = [...this.#known, save.id]
+    this.#saves++
     const pending = { save, tick, waiters: this.#waiters.splice(0), isPacked: world === undefined, isCommitted: false }
     this.#pending = pending
     this.#isRunNoted = false
@@ -289,9 +304,43 @@ export class Run {
     host.database.ask('save', pending.save, (answer) => {
       if (this.#pending !== pending) return
       if (!answer.ok) again()
-      else if (answer.result === 'lost') this.stop('lost')
-      else this.#confirmed(pending)
+      else if (answer.result === 'saved') this.#confirmed(pending)
+      else if (answer.result !== 'lost') this.#evicted(pending, answer.result)
+      else if (pending.save.reclaims === undefined) this.#reclaim(pending)
+      else this.stop('lost')
     })
+  }
+
+  /** Repeats a refused save with a list of all rows, which is too long to send with every save. */
+  #reclaim(pending: Pending): void {
+    const reclaims = [...this.#rows.values()].flatMap(({ key, hold, content }) => (content ? { key, hold } : []))
+    pending.save = { ...pending.save, reclaims }
+    if (this.state === 'open') this.state = 'doubted'
+    this.#send(pending)
+  }
+
+  #evicted({ waiters }: Pending, { lastSave, gone }: Eviction): void {
+    if (this.state === 'ending' || gone.includes(this.world?.key ?? '')) return this.stop('lost')
+    this.#gone = { keys: gone, lastSave: this.#saves - this.#known.toReversed().indexOf(lastSave) }
+    this.#pending = undefined
+    this.#waiters.unshift(...waiters)
+    for (const row of this.#rows.values()) row.isChanged = true
+    this.#saveWithin(0)
+    for (const key of gone) if (this.#rows.get(key)?.isLeft === false) this.room.onGone(key)
+  }
+
+  /** Returns whether a save may begin. It waits for `onLeave`, which may still move items. */
+  #dropGoneRows(): boolean {
+    if (this.#gone === undefined) return true
+    const { keys, lastSave } = this.#gone
+    for (const key of keys) {
+      const row = this.#rows.get(key)
+      if (row !== undefined && row.firstSave > lastSave) this.stop('lost')
+      if (this.state === 'lost' || row?.isLeft === false) return false
+    }
+    for (const key of keys) if (this.#rows.delete(key)) this.#unnoted.add(key)
+    this.#gone = undefined
+    return true
   }
 
   #confirmed({ save, waiters }: Pending): void {
@@ -302,6 +351,7 @@ export class Run {
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
       this.#dueMs = NEVER
+      if (this.outlivesRoom) return this.stop('over')
       // If this fails, the run stays in the database, but its rows are free already.
       return this.#host.database.ask('endRun', { run: save.run, save: save.id }, () => this.stop('over'))
     }
@@ -315,7 +365,7 @@ export class Run {
    */
   finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving'): void {
     if (how === 'elsewhere') return this.#handOver()
-    if (this.state !== 'open' && this.state !== 'inherited') return
+    if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return
     if (this.id === undefined) return this.stop('over')
     this.#end(how)
   }
@@ -367,8 +417,12 @@ export class Run {
   inherit(ledger: Rows, contentOf: (key: string) => Content): void {
     const [run] = ledger.rowsOf(RUN)
     if (run === undefined) return
-    for (const { key, hold, isLeft } of ledger.rowsOf(SAVED_ROWS)) {
-      this.#rows.set(key, { key, hold, content: contentOf(key), isChanged: true, isLeft, mayBeFree: isLeft })
+    this.#saves = run.saves ?? run.known.length
+    for (const { key, hold, isLeft, ...noted } of ledger.rowsOf(SAVED_ROWS)) {
+      const content = contentOf(key)
+      // Saved fields may be newer than the row.
+      const firstSave = (content.data === noted.data ? noted.firstSave : undefined) ?? this.#saves + 1
+      this.#rows.set(key, { key, hold, content, firstSave, isChanged: true, isLeft, mayBeFree: isLeft })
       this.#unnoted.add(key)
     }
     this.opened(run.id)
@@ -386,14 +440,17 @@ export class Run {
     this.#unnoted.clear()
   }
 
+  /** The note with which a copy of the room passes the fence. */
+  get fenceNote(): Note {
+    return RUN.noteOf({ id: this.id ?? '', known: this.#known, savedFields: this.room.savedFields, saves: this.#saves })
+  }
+
   #noteChanges(notes: Note[]): void {
     const add = (key: string, note: Note): void => {
       notes.push(note)
       this.#noted.set(key, note)
     }
-    if (this.id !== undefined)
-      add('', RUN.noteOf({ id: this.id, known: this.#known, savedFields: this.room.savedFields }))
-    else if (this.#noted.delete('')) notes.push(RUN.offNoteOf(this.#retired?.run))
+    if (this.id !== undefined) add('', this.fenceNote)
     for (const key of this.#unnoted) {
       const row = this.#rows.get(key)
       if (row?.content !== undefined) add(key, SAVED_ROWS.noteOf({ ...row, ...row.content }))

@@ -10,13 +10,13 @@ import { isLasting } from '../../room/api/rules.ts'
 import { Boards } from '../../store/boards.ts'
 import { Database } from '../../store/database.ts'
 import { Identities, type IdentityParts } from '../../store/identities.ts'
-import type { Renewed, Store } from '../../store/store-api.ts'
+import type { Renewed, Silence, Store } from '../../store/store-api.ts'
 import { StoredBans } from '../../store/stored-bans.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { Ranking } from '../ranked/ranking.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
-import { Contact, RENEW_MS, SILENT_MS } from './contact.ts'
+import { Contact, DatabaseClock, RENEW_MS, SILENT_MS } from './contact.ts'
 import { namedHome } from './home-region.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { type LoadHost, RowLoads } from './row-loads.ts'
@@ -66,6 +66,7 @@ export class Saves {
   /** Only a server with a region has one, because its database may be far away. */
   #spare: SpareRun | undefined
   readonly #contact = new Contact()
+  readonly #clock = new DatabaseClock()
   /** Until then, renewals go on without rows. Undefined before the first answer. */
   #watchUntilMs: number | undefined
 
@@ -83,7 +84,7 @@ export class Saves {
       nowMs: () => timer.nowMs(),
       after: (ms, run) => this.#after(ms, run),
       drawId: () => `${entropy().toString(36)}-${entropy().toString(36)}`,
-      silentMs: () => this.silentMs,
+      silence: () => this.silence,
       spareRun: () => this.#spare?.take(),
       wants: (key) => this.wants(key),
     }
@@ -93,6 +94,11 @@ export class Saves {
   /** For `take`. */
   get silentMs(): number | undefined {
     return this.#contact.silentMs(this.#host.nowMs())
+  }
+
+  /** @internal */
+  get silence(): Silence {
+    return { silentMs: this.silentMs, clockMs: this.#clock.expectedMs(this.#host.nowMs()) }
   }
 
   /** Call this when a row is busy. Its run may have crashed, so this server stays in contact until it can tell. */
@@ -192,31 +198,36 @@ export class Saves {
     if (isIdle || isAway || !mayAct) this.#spare?.end()
     else this.#spare?.keep()
     if (!mayAct) return
+    // Before it falls silent, the server frees the rows that its runs hold unawares.
+    const unchecked = isIdle ? [...this.#runs].filter(([run, loads]) => run.id !== undefined && !loads.isChecked) : []
+    for (const [, loads] of unchecked) loads.isChecked = true
     // Without requests, the server would not notice that the database is back.
-    if (!isIdle || isAway || nowMs <= (this.#watchUntilMs ?? nowMs)) this.#renew([...this.#runs.keys()])
-    else for (const run of this.#runs.keys()) run.retire()
+    if (!isIdle || isAway || unchecked.length > 0 || nowMs <= (this.#watchUntilMs ?? nowMs))
+      this.#renew([...this.#runs.keys()], isIdle)
   }
 
-  #renew(runs: readonly Run[]): void {
+  #renew(runs: readonly Run[], listsRows = false): void {
     const byId = new Map(runs.flatMap((run) => (run.id === undefined ? [] : [[run.id, run]])))
     const spare = this.#spare?.id
-    this.database.ask('renew', { runs: [...byId.keys(), ...(spare === undefined ? [] : [spare])] }, (answer) => {
+    const ids = [...byId.keys(), ...(spare === undefined ? [] : [spare])]
+    this.database.ask('renew', { runs: ids, listsRows }, (answer) => {
       if (!answer.ok) return
       if (answer.result.missing.includes(this.#spare?.id ?? '')) this.#spare?.end()
       this.#renewed(byId, answer.result)
     })
   }
 
-  #renewed(byId: ReadonlyMap<string, Run>, { missing, wanted, othersHold }: Renewed): void {
+  #renewed(byId: ReadonlyMap<string, Run>, { missing, wanted, othersHold, rows = [], clockMs }: Renewed): void {
     const nowMs = this.#host.nowMs()
     this.#contact.renewed(nowMs)
+    this.#clock.read(nowMs, clockMs)
     // The previous server may have crashed. So this server checks the silence of its runs now, and not at the first join.
     this.#watchUntilMs ??= nowMs + (othersHold === true ? SILENT_MS : 0)
-    // A run may have retired since the request.
-    for (const [id, run] of byId) if (run.id === id && missing.includes(id)) run.stop('lost')
-    for (const row of wanted) {
+    for (const id of missing) byId.get(id)?.doubt()
+    const strays = rows.filter(({ run, key }) => byId.get(run)?.has(key) === false)
+    for (const row of [...wanted, ...strays]) {
       const run = byId.get(row.run)
-      if (run?.id === row.run) this.#runs.get(run)?.wanted(row)
+      if (run !== undefined) this.#runs.get(run)?.wanted(row)
     }
   }
 }

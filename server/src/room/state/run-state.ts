@@ -18,16 +18,31 @@ export const RUN = table<{
   readonly id: string
   readonly known: readonly string[]
   readonly savedFields?: SavedFieldNames | undefined
+  /** The number of the last save in `known`. Saves are numbered without gaps. */
+  readonly saves?: number | undefined
 }>({
   kind: 'run',
   lasts: 'session',
   isEarly: true,
-  fields: { id: STRING, known: listOf(STRING, Number.POSITIVE_INFINITY), savedFields: optional(FIELD_NAMES) },
+  fields: {
+    id: STRING,
+    known: listOf(STRING, Number.POSITIVE_INFINITY),
+    savedFields: optional(FIELD_NAMES),
+    saves: optional(COUNT),
+  },
   most: 1,
 })
 
 /** A row that the run holds. `isLeft`: a save frees it, or may have done so. */
-export type SavedRow = Readonly<{ key: string; hold: number; version: number; data: string; isLeft: boolean }>
+export type SavedRow = Readonly<{
+  key: string
+  hold: number
+  version: number
+  data: string
+  isLeft: boolean
+  /** The number of the first save that has this data. Earlier releases leave it out. */
+  firstSave?: number | undefined
+}>
 
 export const SAVED_ROWS = table<SavedRow>({
   kind: 'row',
@@ -38,6 +53,7 @@ export const SAVED_ROWS = table<SavedRow>({
     version: COUNT,
     data: STRING,
     isLeft: flag,
+    firstSave: optional(COUNT),
   },
   // A room has up to 1,000 players, and keeps the rows of those who have left until a save frees them.
   most: 16_384,
