@@ -180,7 +180,7 @@ describe('shards', () => {
   it("a shard blames a room in advance if it is a dead shard's suspect", () => {
     const notes = []
     const guard = new CrashGuard({ crashes: 0 }, (note) => notes.push(note), { nowMs: () => 0, wakeAt: () => () => {} })
-    guard.suspect('lake')
+    guard.inherit({ crashes: 2, suspect: 'lake' })
     guard.resumes('lake', true)
     guard.running('lake')
     expect(notes.at(-1)).toEqual({ crashes: 2, room: 'lake' })

@@ -21,7 +21,7 @@ export async function playThroughFaults(game: StarterGame, { matches, kills, sha
   await game.countTaps()
   const { factsOf } = await game.import('bench/bench-player')
   const { roomSize } = factsOf(await game.newestBuild(), game.choices)
-  return StartedGame.during(game.folder, shardFlags, async (server) => {
+  return StartedGame.during(game.folder, ['--keep-matches', ...shardFlags], async (server) => {
     const players = Array.from({ length: matches * roomSize }, () => new TabPlayer())
     try {
       for (let n = 0; n < players.length; n += roomSize) {

@@ -28,6 +28,7 @@ export interface CrashWitness extends Pick<CrashWatch, 'running'> {
 }
 
 const PROBATION_MS = 10_000
+const BLAMED = 'the server crashed or hung while this room ran'
 const MAX_CRASHES = 5
 /** Rooms that arrive later are not those of the previous process, even if one has the same id. */
 const BLAME_MS = RESTART_MS + 60_000
@@ -41,6 +42,7 @@ export class CrashGuard implements CrashWatch {
   readonly #notes = new Map<string | undefined, CrashNote>()
   #found: CrashNote
   #crashes = 0
+  #inherited: { readonly room: string; readonly untilMs: number } | undefined
   #blamed: string | undefined
   #cancel = () => {}
   #unwatch: (() => void) | undefined
@@ -69,15 +71,18 @@ export class CrashGuard implements CrashWatch {
   resumes(id: string, hasCrashed = false): string | undefined {
     this.start()
     this.#set(Math.max(this.#crashes, hasCrashed ? 2 : 1))
+    if (this.#inherited?.room === id && this.#timer.nowMs() < this.#inherited.untilMs) return BLAMED
     if (this.#timer.nowMs() > this.#blameUntilMs) return undefined
     const { crashes, room } = this.#found
-    if (room !== undefined) return room === id ? 'the server crashed or hung while this room ran' : undefined
+    if (room !== undefined) return room === id ? BLAMED : undefined
     return crashes >= MAX_CRASHES ? `the server crashed ${crashes} times in a row` : undefined
   }
 
-  /** Takes over the suspect in the note of another shard that has died. */
-  suspect(room: string): void {
-    this.#found = { ...this.#found, suspect: room }
+  /** Takes over the note of a sibling that has died or hangs, because this shard may get its rooms. */
+  inherit({ room, suspect }: CrashNote): void {
+    if (room !== undefined) this.#inherited = { room, untilMs: this.#timer.nowMs() + PROBATION_MS }
+    if (suspect === undefined) return
+    this.#found = { ...this.#found, suspect }
     this.#notes.clear()
   }
 

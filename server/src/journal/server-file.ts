@@ -14,6 +14,16 @@ export function parseServerFile(text: string): CrashNote & { readonly volume: st
   return { volume, crashes: Number(crashes), room, suspect }
 }
 
+/** The note in another server's folder. */
+export function crashNoteIn(dir: string): CrashNote {
+  try {
+    return parseServerFile(readFileSync(join(dir, 'server'), 'utf8'))
+  } catch {
+    // Its journals cannot be read either, which is logged.
+    return { crashes: 0 }
+  }
+}
+
 export class ServerFile {
   readonly path: string
   #file: number | undefined

@@ -10,7 +10,7 @@ import type { RoomEpoch } from './epoch.ts'
 import { freezeRoom } from './freeze-room.ts'
 import type { NoteJournal } from './journal-store.ts'
 import { RestartJournals } from './restart-journals.ts'
-import { ServerFile } from './server-file.ts'
+import { crashNoteIn, ServerFile } from './server-file.ts'
 
 export interface ShardJournalOptions {
   readonly journalDir?: string | undefined
@@ -55,7 +55,10 @@ export class ShardJournals {
     const gone = this.#siblings.filter(({ name }) => !members.some((member) => member.name === name))
     this.#siblings = members.filter(({ name }) => name !== basename(journalDir))
     for (const { name } of this.#siblings) this.store?.files.siblingJoined(folderOf(name))
-    for (const { name } of gone) this.store?.files.siblingLeft(folderOf(name))
+    for (const { name } of gone) {
+      this.store?.files.siblingLeft(folderOf(name))
+      this.crashes?.inherit(crashNoteIn(folderOf(name)))
+    }
   }
 
   /** Freezes and writes the chosen rooms. Other shards resume them once this one has left, or else the next process. */

@@ -16,7 +16,7 @@ it('a room that crashes each shard that runs it is dropped, and the crashes end'
   await whole()
   const crashes = Number(/^tickmesh_shard_crashes_total\S* (\d+)/m.exec(await text('/metrics'))?.[1])
   expect(crashes).toBeGreaterThan(1)
-  // A kill leaves no proof. After the first, each shard suspects the room once, and blames it once.
-  expect(crashes).toBeLessThanOrEqual(7)
+  // A kill leaves no proof. The second makes the room a suspect, and the third blames it.
+  expect(crashes).toBeLessThanOrEqual(4)
   await expect.poll(() => command.text(), PATIENCE).toContain('the server crashed or hung while this room ran')
 })
