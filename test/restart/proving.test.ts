@@ -86,6 +86,38 @@ describe.each(Object.entries(HOSTS))('with %s', (name, host) => {
   })
 })
 
+it('a rollback resumes the ticks that a version with other fields and steps has run before it failed', async () => {
+  const versionOf = (build, speed, fields, more) => ({
+    game: defineGame({
+      id: 'raft',
+      build,
+      tickRate: 10,
+      input: {},
+      entities: {
+        raft: {
+          fields: { x: int(0, 9_999), ...fields },
+          step: (raft) => void Object.assign(raft, { x: raft.x + speed }),
+        },
+      },
+    }),
+    rules: { character: purse, upgrade: true, onCreate: (room) => void room.spawn('raft', {}), ...more },
+  })
+  const rig = hostsRig()
+  const good = versionOf('good', 0)
+  const old = rig.start(good)
+  await rig.join('ann', 'den', good.game)
+  await old.stop()
+  const onTick = ({ world }) => world.raft.at(0).x === 70 && fail()
+  const bad = rig.start(versionOf('bad', 7, { y: int(0, 9) }, { onTick }))
+  await rig.finish(bad.keeper.ready())
+  await rig.run(8_000)
+  await bad.stop()
+  const { keeper, host } = rig.start(good)
+  await rig.finish(keeper.ready())
+  await rig.run(6_000)
+  expect(host.rooms.get('den').world.raft.at(0).x).toBe(70)
+})
+
 it('without a rollback, a suspended match ends, its players learn why, and its name is free again', LONG, async () => {
   const { rig, old, closed } = await playing()
   await old.stop()

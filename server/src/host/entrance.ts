@@ -1,5 +1,4 @@
 /** Takes a client from its hello to its place: into a room, to the lobby, or on to another shard. */
-
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import {
   type ClientMessage,
@@ -55,11 +54,7 @@ export class Entrance {
     if (message.t !== 'hello')
       return this.session.refuse('MALFORMED', `"${message.t}" arrived before the hello. Send the hello first.`)
     const { playsAt } = this.info
-    if (playsAt !== undefined)
-      return this.redirect({
-        room: roomOf(message) ?? '', // If only a ticket names the room, it has resumed when the seat was reserved.
-        url: playsAt,
-      })
+    if (playsAt !== undefined) return this.redirect({ room: message.room ?? DEFAULT_ROOM, url: playsAt })
     if (this.refusedVersion(message, message.prepare !== true)) return
     const { games } = this.host
     const { game, room = DEFAULT_ROOM, ticket } = message
@@ -79,7 +74,8 @@ export class Entrance {
     this.checkThen(
       (signal) => this.host.admission.check(message, address, signal, budget),
       (grant) => this.enter(message, grant),
-      message.room ?? DEFAULT_ROOM,
+      // If only a ticket names the room, it has resumed when the seat was reserved.
+      roomOf(message) ?? '',
     )
   }
 

@@ -29,6 +29,8 @@ export interface CrashWitness extends Pick<CrashWatch, 'running'> {
 
 const PROBATION_MS = 10_000
 const BLAMED = 'the server crashed or hung while this room ran'
+/** By then, a sibling that hung has been restarted, and has refused the room itself. */
+const SIBLING_MS = 60_000
 const MAX_CRASHES = 5
 /** Rooms that arrive later are not those of the previous process, even if one has the same id. */
 const BLAME_MS = RESTART_MS + 60_000
@@ -80,7 +82,7 @@ export class CrashGuard implements CrashWatch {
 
   /** Takes over the note of a sibling that has died or hangs, because this shard may get its rooms. */
   inherit({ room, suspect }: CrashNote): void {
-    if (room !== undefined) this.#inherited = { room, untilMs: this.#timer.nowMs() + PROBATION_MS }
+    if (room !== undefined) this.#inherited = { room, untilMs: this.#timer.nowMs() + SIBLING_MS }
     if (suspect === undefined) return
     this.#found = { ...this.#found, suspect }
     this.#notes.clear()

@@ -59,6 +59,8 @@ export class Handover {
   readonly #own: ServerName
 
   #releases = 0
+  /** Whether a server on this volume was the last to run the rooms. */
+  #wasLast = false
   #failedMs = Number.NEGATIVE_INFINITY
   #acknowledgedMs = Number.NEGATIVE_INFINITY
 
@@ -92,6 +94,7 @@ export class Handover {
         // Earlier releases pass `spare` on without knowing it, so it counts only for the holder that has set it.
         const spare = read.spare?.startedMs === holder.startedMs ? read.spare.parts : 0
         const parts = read.parts ?? (isOwn ? undefined : spare)
+        this.#wasLast = isOwn && state === 'free'
         const next = await this.#swap(read, { holder: this.#own, wantedBy: undefined, state: undefined, parts })
         if (this.#holds(next)) return isSilent && read.parts === undefined && spare === 0 ? 'seized' : 'acquired'
         read = next
@@ -120,9 +123,9 @@ export class Handover {
    * For a new holder: passes the packed rooms to `keep`, which must store them. It is not called if no other server came in
    * between, so that the journals on this volume are current. Returns whether this server is still the holder.
    */
-  async fetch(persists: Persists, keep: (rooms: string) => void): Promise<boolean> {
+  async fetch(persists: Persists, keep: (rooms: string, isOwn: boolean) => void): Promise<boolean> {
     let read = await this.#repeat(persists, () => this.#read())
-    if (this.#holds(read) && read.parts !== undefined) keep(await this.#readRooms(read, persists))
+    if (this.#holds(read) && read.parts !== undefined) keep(await this.#readRooms(read, persists), this.#wasLast)
     while (this.#holds(read) && read.parts !== undefined) {
       const spare = { parts: read.parts, startedMs: this.#own.startedMs }
       read = await this.#repeat(persists, () => this.#swap(read, { parts: undefined, spare }))
@@ -174,6 +177,7 @@ export class Handover {
 
   /** Stores the stopped rooms for the server that has asked, or else for any. False if another server has seized them. */
   async release(rooms: string, persists: Persists): Promise<boolean> {
+    this.#wasLast = false
     const stored = `${this.#own.volume} ${this.#own.startedMs} ${++this.#releases}`
     const parts = Math.ceil(rooms.length / PART_LENGTH)
     const write = (at: number) => {

@@ -96,10 +96,10 @@ export class JournaledRooms {
     })
   }
 
-  /** Stores the rooms that another server has released. Any other journal on this disk is of a match that has ended since. */
-  receive(rooms: readonly StoppedRoom[], unreadable: readonly string[]): void {
+  /** Stores released rooms. If another volume has had them, any other journal here is of a match that has ended since. */
+  receive(rooms: readonly StoppedRoom[], unreadable: readonly string[], isOwn: boolean): void {
     const ids = new Set([...rooms.map(({ id }) => id), ...unreadable])
-    for (const { id } of this.stored.claims) if (!ids.has(id)) this.stored.drop(id)
+    for (const { id } of this.stored.claims) if (!isOwn && !ids.has(id)) this.stored.drop(id)
     for (const room of rooms) this.stored.put(room)
   }
 
@@ -170,7 +170,8 @@ export class JournaledRooms {
 
   #suspend(id: string): boolean {
     const { timer } = this.#parts
-    if (!this.stored.suspend(id)) return false
+    const { epoch } = this.#rooms.get(id) ?? {}
+    if (epoch === undefined || !this.stored.suspend(id, epoch)) return false
     this.#rooms.delete(id)
     this.#expiries.push(timer.wakeAt(timer.nowMs() + SUSPENDED_MS, () => this.stored.expire()))
     return true

@@ -162,13 +162,14 @@ export class MatchKeeper implements RoomKeeper {
     }
     if (acquired !== 'refused') this.#lookIn(LOOK_MS, handover)
     let unreadable: UnpackedRooms['unreadable'] = []
-    const keep = (text: string): void => {
+    const keep = (text: string, isOwn: boolean): void => {
       try {
         const got = unpackRooms(text)
         unreadable = got.unreadable
         this.#rooms.receive(
           got.rooms,
           unreadable.map(({ id }) => id),
+          isOwn,
         )
       } catch (error) {
         this.#failed(

@@ -6,18 +6,16 @@ import { messageOf, UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import type { StandbyReplica } from '../room/match/standby-stream.ts'
 import { type CopyClaim, compareEpochs, isNewer, type RoomEpoch } from './epoch.ts'
-import type { JournalStore, NoteJournal } from './journal-store.ts'
-import { type ResumeOptions, UnsafeMatch } from './resume-journal.ts'
-import { StoredRooms } from './stored-rooms.ts'
+import type { NoteJournal } from './journal-store.ts'
+import { UnsafeMatch } from './resume-journal.ts'
+import { type StoredOptions, StoredRooms } from './stored-rooms.ts'
 
 const OFFER_MS = 60_000
 /** Further replicas are not kept. */
 const MAX_REPLICAS = 20_000
 
-interface OfferOptions extends ResumeOptions {
-  nowMs(): number
+interface OfferOptions extends Omit<StoredOptions, 'refused'> {
   readonly note: NoteJournal
-  readonly store?: JournalStore
 }
 
 interface Offer {
@@ -80,7 +78,7 @@ export class OfferedRooms {
     const needsUpgrade = orphan !== undefined && upgrader?.isNeeded(orphan.keyframe) === true
     if (needsUpgrade && !upgrader.isAllowed) return undefined
     if (isNewer(claim, this.#offers.get(id)?.claim))
-      this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded: isOfEarlierCluster && orphan === undefined })
+      this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded: isOfEarlierCluster || orphan !== undefined })
     // All siblings offer an orphan. Those of its own version are asked first.
     if (needsUpgrade) return { ...claim, tick: 0 }
     return isOfEarlierCluster || orphan !== undefined ? claim : { ...claim, mayBeStale: true }
@@ -113,6 +111,8 @@ export class OfferedRooms {
 
   /** The match does not resume here. */
   withdraw(id: string, why: string): void {
+    // A sibling may have taken the file.
+    this.#options.store?.adopt?.(id)
     if (this.#offers.get(id)?.isNeeded !== false) this.stored.giveUp(id, new UnsafeMatch(why))
     this.#drop(id)
   }

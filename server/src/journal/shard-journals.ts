@@ -34,6 +34,8 @@ export class ShardJournals {
   readonly #serverFile: ServerFile | undefined
   readonly #lastWrites: unknown[] = []
   #siblings: Members = []
+  /** The room that each absent sibling has blamed. */
+  readonly #blamed = new Map<string, string | undefined>()
 
   constructor(options: ShardJournalOptions, host: RoomHost, note: NoteJournal, hasStandbys: boolean) {
     const { journalDir, keepMatches = false, isOneMachine = false, timer } = options
@@ -54,11 +56,21 @@ export class ShardJournals {
     const folderOf = (name: string) => join(dirname(journalDir), name)
     const gone = this.#siblings.filter(({ name }) => !members.some((member) => member.name === name))
     this.#siblings = members.filter(({ name }) => name !== basename(journalDir))
-    for (const { name } of this.#siblings) this.store?.files.siblingJoined(folderOf(name))
+    for (const { name } of this.#siblings) {
+      this.store?.files.siblingJoined(folderOf(name))
+      this.#blamed.delete(name)
+    }
     for (const { name } of gone) {
       this.store?.files.siblingLeft(folderOf(name))
-      this.crashes?.inherit(crashNoteIn(folderOf(name)))
+      const note = crashNoteIn(folderOf(name))
+      this.crashes?.inherit(note)
+      this.#blamed.set(name, note.room)
     }
+  }
+
+  /** A room that blocks its shard waits for that shard, which resumes it if it recovers, and refuses it after a restart. */
+  isBlamed(id: string): boolean {
+    return [...this.#blamed.values()].includes(id)
   }
 
   /** Freezes and writes the chosen rooms. Other shards resume them once this one has left, or else the next process. */

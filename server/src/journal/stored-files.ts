@@ -117,12 +117,14 @@ export class StoredFiles {
 
   put(room: StoppedRoom): boolean {
     const { id, journal } = room
-    const { level } = journal.keyframe
+    const { level, back } = journal.keyframe
     const known = this.rooms.get(id)
     if (known !== undefined && isNewer(claimOf(known), claimOf(room))) return true
     // The same tick as a keyframe is better than as a record, which another version may be unable to replay.
-    if (known?.journal.records.length === 0 && !isNewer(claimOf(room), claimOf(known))) return true
-    this.drop(id)
+    const isFrozen =
+      known?.journal.records.length === 0 && (known.journal.keyframe.back !== undefined || back === undefined)
+    if (isFrozen && !isNewer(claimOf(room), claimOf(known))) return true
+    if (known?.dir !== this.#dir) this.drop(id)
     return this.#attempt(`save ${join(this.#dir, id + ENDING)}`, () => {
       this.#write(id, LEVEL, level)
       this.#write(id, ENDING, packStopped(room, level && hashLevel(level)))

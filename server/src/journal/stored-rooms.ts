@@ -7,17 +7,20 @@
  *   reconnecting, and the next process tries again.
  * - A journal that does not resume is set aside and logged, never deleted.
  */
+
 import { NetError } from '@tickmesh/shared'
-import { UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
+import { atOnce, messageOf, UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
-import { type CopyClaim, isNewer } from './epoch.ts'
+import { type CopyClaim, isNewer, type RoomEpoch } from './epoch.ts'
+import { freezeCopy, type RestoringHost } from './freeze-copy.ts'
 import { claimOf, type JournalStore, type StoppedRoom, type StoredJournal } from './journal-store.ts'
 import { abandonMatch, ledgerOf, type ResumeOptions, replayJournal, UnsafeMatch } from './resume-journal.ts'
 
 /** How long a suspended room waits for a rollback. Its clients give up soon after. */
 export const SUSPENDED_MS = 180_000
 
-interface StoredOptions extends ResumeOptions {
+export interface StoredOptions extends ResumeOptions {
+  readonly host: ResumeOptions['host'] & RestoringHost
   readonly store?: JournalStore | undefined
   nowMs(): number
   /** Logs that a match ends. `aside` says where its journal stays, if it is on disk. */
@@ -86,12 +89,29 @@ export class StoredRooms {
   }
 
   /** Keeps the journal of a resumed room that has failed. Returns false if the journal may lack what players have seen. */
-  suspend(id: string): boolean {
+  suspend(id: string, epoch: RoomEpoch): boolean {
     const { store, nowMs } = this.#options
     if (store?.sync === undefined) return false
     this.suspended.set(id, nowMs() + SUSPENDED_MS)
-    this.written = Promise.all([this.written, store.shelved(id)]).then(() => {})
+    this.written = Promise.all([this.written, store.shelved(id)]).then(() => this.#prepareRollback(id, epoch))
     return true
+  }
+
+  /** Another version may be unable to replay this one's ticks, so they become a keyframe with the values of `upgrade.back`. */
+  #prepareRollback(id: string, epoch: RoomEpoch): void {
+    const { host, store, upgrader, log } = this.#options
+    let journal = store?.load(id)
+    if (journal === undefined || !this.suspended.has(id)) return
+    try {
+      if (upgrader?.isNeeded(journal.keyframe) === false) {
+        const last = freezeCopy(host, id, atOnce(replayJournal(this.#options, id, journal)))
+        journal = { keyframe: upgrader.withWayBack(last), records: [] }
+      }
+    } catch (error) {
+      const message = `another version may be unable to resume the suspended match: ${messageOf(error)}`
+      log?.({ level: 'error', event: 'journal-failed', message, room: id })
+    }
+    store?.receive?.({ id, epoch, journal })
   }
 
   /** Gives up the suspended rooms whose time is over, and returns their ids. */

@@ -137,8 +137,10 @@ export class Operations {
       return this.close(leftMs)
     else if (cluster === undefined || (host.stats.rooms > 0 && !cluster.areAllInherited)) await this.sendAway(leftMs)
     await this.waitWhile(() => host.runner.formerFeeds.areWatched, endMs - performance.now())
-    if (cluster !== undefined && host.stats.rooms > 0 && this.closing === undefined) await cluster.release()
-    return this.close(Math.max(0, endMs - performance.now()))
+    const { rooms } = host.stats
+    if (cluster !== undefined && rooms > 0 && this.closing === undefined) await cluster.release()
+    // Released rooms stay frozen until this shard has left, so effects get only their usual time.
+    return this.close(host.stats.rooms < rooms ? 0 : Math.max(0, endMs - performance.now()))
   }
 
   /** Tells players that the server stops, and waits until they have left, at most `timeoutMs`. */

@@ -293,7 +293,7 @@ export class ClusterServer {
         ...rooms.callbacks,
         holds: () => {
           journals.membersChanged(this.#runtime?.node?.view?.members ?? [])
-          return rooms.callbacks.holds()
+          return rooms.callbacks.holds().filter(({ id }) => !journals.isBlamed(id))
         },
       },
       keyring: this.#keyring,

@@ -45,7 +45,7 @@ export function sharingOptions(own: ServeOptions, given: readonly string[], vari
   return { ...(given.includes(SHARE) ? behindTunnel(options, notForTunnels) : options), shardUrl }
 }
 
-/** A default must not fail the start, so shards keep no matches if their folder is read-only or in use. */
+/** Like a single server, shards keep no matches if their folder is read-only or in use. */
 export async function withEditionDefaults(
   given: SharingOptions,
   module: GameModule,
@@ -55,8 +55,8 @@ export async function withEditionDefaults(
   const kept = { ...given, ...keepByDefault(module, given, true) }
   const dir = kept.keepMatches === true ? journalDirOf(kept) : undefined
   // The supervisor of an earlier release does not know this call.
-  const isLocked = dir !== undefined && (await supervisor.ask('lockJournals', dir, ANSWER_MS).catch(() => false))
-  if (!isLocked) return given
+  const isLocked = dir && (await supervisor.ask('lockJournals', dir, ANSWER_MS).catch(() => undefined))
+  if (!isLocked) return isLocked === false ? { ...given, keepMatches: false } : given
   const { cluster } = kept
   if (cluster === undefined || !isServerDefault(module, 'failsOverByDisk')) return kept
   return { ...kept, cluster: { ...cluster, standby: { ...cluster.standby, holders: cluster.standby?.holders ?? 0 } } }

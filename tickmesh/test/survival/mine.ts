@@ -1,5 +1,5 @@
 /** Each dig moves a gem from the room to the player's character, so both must always have the same count. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { defineCharacter, defineGame, defineRules, int, request } from 'tickmesh'
 
 /** What is wrong with the release that starts now. */
@@ -15,7 +15,12 @@ export const game = defineGame({
   entities: {},
   attributes: { room: { dug: 0 } },
   messages: {
-    toServer: { dig: request({}, { dug: int(0, 999), gems: int(0, 999), pid: int(0, 2 ** 23) }), hang: {}, reject: {} },
+    toServer: {
+      dig: request({}, { dug: int(0, 999), gems: int(0, 999), pid: int(0, 2 ** 23) }),
+      hang: {},
+      stall: {},
+      reject: {},
+    },
   },
 })
 
@@ -25,6 +30,11 @@ export const rules = defineRules(game, {
     dig(room, player) {
       room.setAttributes({ dug: room.attributes.dug + 1 })
       return { dug: room.attributes.dug, gems: bag.change(player, (own) => ++own.gems), pid: process.pid }
+    },
+    stall() {
+      if (existsSync('has-stalled')) return
+      writeFileSync('has-stalled', '')
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 8_000)
     },
     hang: (room) => void room.schedule('hang', 500),
     reject: (room) => void room.schedule('reject', 500),

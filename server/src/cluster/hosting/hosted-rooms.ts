@@ -431,7 +431,8 @@ export class HostedRooms {
 
   /** This shard stays the room's owner, so that its players wait, and no new room takes its name. */
   #suspend(id: string): boolean {
-    return this.#offered.stored.suspend(id) && this.#forget(id, 'moved')
+    const epoch = this.epochOf(id)
+    return epoch !== undefined && this.#offered.stored.suspend(id, epoch) && this.#forget(id, 'moved')
   }
 
   #run(

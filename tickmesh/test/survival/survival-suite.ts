@@ -1,5 +1,5 @@
 /** The table of docs/operations/keeping-matches.md: each set-up meets each event, with real processes, files and databases. */
-import { cpSync, readFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startPostgres } from '../../../test/stores/postgres-process.ts'
 import { SampleProject } from '../cli/sample-project.ts'
@@ -81,22 +81,31 @@ const EVENTS = [
       await soon(text).toContain('life-ended')
     },
   },
+  {
+    name: 'a room that blocks its shard for 8 s',
+    only: ['two shards'],
+    async run({ text }, _pid, [player]) {
+      rmSync(`${project.folder}/has-stalled`, { force: true })
+      player.send('stall', {})
+      await soon(text).toContain('life-ended')
+    },
+  },
   { name: 'an endless loop in another room', run: withBadRoom('hang') },
   { name: 'rejected promises in another room', run: withBadRoom('reject') },
 ]
 
-let project
-let postgres
+let project: SampleProject
+let postgres: Awaited<ReturnType<typeof startPostgres>>
 let databases = 0
 
-beforeAll(async () => {
+async function prepare(database) {
   project = new SampleProject(undefined, ['pg'])
   project.write({ 'src/server.ts': readFileSync(new URL('mine.ts', import.meta.url), 'utf8') })
   expect(await project.run('build').exited).toBe(0)
+  if (database !== 'PostgreSQL') return
   postgres = await startPostgres([])
   await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
-}, 180_000)
-afterAll(() => Promise.all([project?.remove(), postgres?.end()]))
+}
 
 async function playing(database, setUp) {
   const name = database === 'PostgreSQL' ? `game${++databases}` : undefined
@@ -115,14 +124,23 @@ async function playing(database, setUp) {
   return { deployment, players, allDig, pid: await allDig() }
 }
 
-for (const [database, setUps] of Object.entries(SET_UPS))
-  describe.each(setUps)(`%s on ${database}`, { timeout: 240_000 }, (setUp) => {
-    for (const { name, run } of EVENTS.filter(({ only = setUps }) => only.includes(setUp)))
+/** Each set-up has a file of its own, so that CI's tenths share them. With `event`, only that one runs. */
+export function survivalSuite(setUp, database, event) {
+  const setUps = SET_UPS[database]
+  describe(`${setUp} on ${database}`, { timeout: 240_000 }, () => {
+    beforeAll(() => prepare(database), 180_000)
+    afterAll(() => Promise.all([project?.remove(), postgres?.end()]))
+
+    for (const { name, run } of EVENTS.filter(
+      ({ name, only = setUps }) => only.includes(setUp) && name === (event ?? name),
+    ))
       it(`keeps every match through ${name}`, async () => {
-        const { deployment, allDig, pid } = await playing(database, setUp)
-        await run(deployment, pid)
+        const { deployment, allDig, pid, players } = await playing(database, setUp)
+        await run(deployment, pid, players)
         await allDig()
       })
+
+    if (event !== undefined) return
 
     it.each(setUps.filter((next) => next !== setUp))('keeps every match through a change to %s', async (next) => {
       const { deployment, allDig } = await playing(database, setUp)
@@ -146,3 +164,4 @@ for (const [database, setUps] of Object.entries(SET_UPS))
       expect(await dig(await deployment.enter('a'))).toMatchObject({ dug: 1, gems: 3 })
     })
   })
+}

@@ -1,0 +1,3 @@
+import { survivalSuite } from './survival-suite.ts'
+
+survivalSuite('a cluster', 'PostgreSQL')
