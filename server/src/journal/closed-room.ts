@@ -2,7 +2,7 @@
  * Keeps a room with characters through a clean stop without `keepMatches`. Such a room closes: `onLeave` and `onDispose`
  * run, and its last save frees its rows. The database then refuses the journal from before. So once that save is
  * confirmed, the journal becomes the room as it closed, without players. An item that `onLeave` has moved is in one place.
- * The run stays in the database, so that this journal passes the same fence as any other.
+ * The run stays in the database, so that this journal has to pass the fence, too.
  */
 import { atOnce, messageOf, packedLevelOf, WorldPacker } from '@tickmesh/shared/internal'
 import { removeBelongings } from '../features/saves/belongings.ts'
@@ -34,15 +34,15 @@ export async function keepAsClosed(room: ServerRoom, { journals, epoch, withWayB
     match.listing?.ranked !== undefined ||
     end.reason !== undefined ||
     match.tick === 0
-  saves.run.outlivesRoom = !isOver()
+  const runNote = isOver() ? undefined : saves.run.outliveRoom()
   const writeLast = async (): Promise<void> => {
     const closed = isOver() ? undefined : withoutPlayers(room)
     // If the save fails, the journal from before stays. The database decides at the next start whether that one fits.
     const [saved] = await Promise.allSettled([saves.whenSaved(), shelved])
     if (saved.status === 'rejected') return
-    if (closed === undefined) return journals.drop(id)
+    if (closed === undefined || runNote === undefined) return journals.drop(id)
     // Effects that have finished since the room closed must not run again.
-    const last = withWayBack({ ...closed, session: packNotes([saves.run.fenceNote, ...kept.notes('world')]) })
+    const last = withWayBack({ ...closed, session: packNotes([runNote(), ...kept.notes('world')]) })
     journals.began(id, epoch, () => last)
     await journals.shelved(id)
   }

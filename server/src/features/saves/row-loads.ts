@@ -131,7 +131,7 @@ export class RowLoads {
     if (this.#isOpening) return
     const spare = this.#host.spareRun?.()
     if (spare !== undefined) {
-      this.#run.opened(spare)
+      this.#run.id = spare
       return this.goOn()
     }
     this.#isOpening = true
@@ -141,7 +141,7 @@ export class RowLoads {
     }
     this.#host.database.ask('openRun', null, (answer) => {
       if (!answer.ok) return this.#host.after(MAX_WAIT_MS, goOn)
-      if (this.#run.state === 'open') this.#run.opened(answer.result)
+      if (this.#run.state === 'open') this.#run.id = answer.result
       else this.#host.database.ask('endRun', { run: answer.result, save: '' }, () => {})
       goOn()
     })

@@ -123,15 +123,14 @@ export class Run {
   state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over' = 'open'
   room = NO_ROOM
   world: RunWorld | undefined
-  /** If true, the run stays in the database after its last save, because a copy of the closed room will resume. */
-  outlivesRoom = false
+  #outlivesRoom = false
   readonly #host: RunHost
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
   readonly #unnoted = new Set<string>()
   /** The notes of run and rows after the newest tick. A keyframe has the world of that moment, so it must lack later changes. */
   readonly #noted = new Map<string, Note>()
-  #isRunNoted = true
+  #isRunNoted = false
   /** True if the last save only frees the rows. */
   #isDropping = false
   #known: readonly string[] = ['']
@@ -154,11 +153,6 @@ export class Run {
   /** Whether the database lacks something. */
   get isUnsaved(): boolean {
     return this.#dueMs !== NEVER || this.#pending !== undefined
-  }
-
-  opened(id: string): void {
-    this.id = id
-    this.#isRunNoted = false
   }
 
   get isEmpty(): boolean {
@@ -351,7 +345,7 @@ export class Run {
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
       this.#dueMs = NEVER
-      if (this.outlivesRoom) return this.stop('over')
+      if (this.#outlivesRoom) return this.stop('over')
       // If this fails, the run stays in the database, but its rows are free already.
       return this.#host.database.ask('endRun', { run: save.run, save: save.id }, () => this.stop('over'))
     }
@@ -425,7 +419,7 @@ export class Run {
       this.#rows.set(key, { key, hold, content, firstSave, isChanged: true, isLeft, mayBeFree: isLeft })
       this.#unnoted.add(key)
     }
-    this.opened(run.id)
+    this.id = run.id
     this.#known = run.known
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
@@ -434,14 +428,19 @@ export class Run {
   /** Adds notes for the standbys: about all, or about what has changed. Without `notes`, only forgets the changes. */
   note(notes: Note[] | undefined, which: 'all' | 'changes'): void {
     if (which === 'all') for (const note of this.#noted.values()) notes?.push(note)
-    if (which === 'all' || (this.#isRunNoted && this.#unnoted.size === 0)) return
+    if (which === 'all' || this.id === undefined || (this.#isRunNoted && this.#unnoted.size === 0)) return
     if (notes !== undefined) this.#noteChanges(notes)
     this.#isRunNoted = true
     this.#unnoted.clear()
   }
 
-  /** The note with which a copy of the room passes the fence. */
-  get fenceNote(): Note {
+  /** Keeps the run in the database after its last save. The result gives the note for a copy of the closed room. */
+  outliveRoom(): () => Note {
+    this.#outlivesRoom = true
+    return () => this.#runNote()
+  }
+
+  #runNote(): Note {
     return RUN.noteOf({ id: this.id ?? '', known: this.#known, savedFields: this.room.savedFields, saves: this.#saves })
   }
 
@@ -450,7 +449,7 @@ export class Run {
       notes.push(note)
       this.#noted.set(key, note)
     }
-    if (this.id !== undefined) add('', this.fenceNote)
+    add('', this.#runNote())
     for (const key of this.#unnoted) {
       const row = this.#rows.get(key)
       if (row?.content !== undefined) add(key, SAVED_ROWS.noteOf({ ...row, ...row.content }))
