@@ -6,8 +6,9 @@ import { Lab } from 'tickmesh/testing/advanced'
 import { onTestFinished } from 'vitest'
 import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
 import { coinGame, coinRules } from '../../bench/src/saves/coins/coin-game.ts'
-import { JournalDisk } from '../../bench/src/simulate/play/journal-disk.ts'
 import { SimDatabase } from '../../bench/src/simulate/sim-database.ts'
+import { SimDisk } from '../../bench/src/simulate/sim-disk.ts'
+import { CLUSTER_EVENTS } from '../../server/src/cluster/cluster-events.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { Saves } from '../../server/src/features/saves/saves.ts'
 import { RoomHost } from '../../server/src/host/room-host.ts'
@@ -15,8 +16,12 @@ import { RESTART_MS } from '../../server/src/host/room-keeper.ts'
 import { CrashGuard } from '../../server/src/journal/crash-guard.ts'
 import { Handover } from '../../server/src/journal/handover.ts'
 import { MatchKeeper } from '../../server/src/journal/match-keeper.ts'
+import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
+import { within } from '../../server/src/journal/time-limits.ts'
 
 const sqlite = await loadSqlite()
+/** How long a real server waits for its folder to close. */
+const CLOSE_MS = 200
 
 export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, keepsMatches = true } = {}) {
   const lab = new Lab({ seed, game: coinGame, rules: coinRules() })
@@ -24,7 +29,6 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
   const random = new SeededRandom(seed)
   const entropy = () => random.uint32()
   const [violations, lines, servers] = [[], [], []]
-  const log = (line) => void lines.push(line)
   const invariants = { accuse: (...what) => violations.push(what.join(': ')) }
   const around = { time, invariants, trace: { add() {} }, rules: { saves: { store: (store) => store } } }
   const database = new SimDatabase(sqlite, new CoinCensus(5), around, random)
@@ -37,7 +41,18 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     volumes.push({ id: `v${index}`, files: new Map(), note: { crashes: 0 } })
     const disk = volumes[volumeOf?.index ?? (hasVolume ? 0 : index)]
     const startedMs = time.now()
+    const server = {
+      index,
+      files: disk.files,
+      links: [],
+      isAlive: true,
+      kill() {
+        server.isAlive = false
+        for (const link of server.links) link.close({ code: 'CONNECTION_LOST', message: '' })
+      },
+    }
     const alive = (run) => server.isAlive && run()
+    const log = (line) => void alive(() => lines.push(line))
     // Each process has a clock of its own.
     const timer = {
       nowMs: () => time.now() - startedMs,
@@ -47,7 +62,9 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     const store = { ask: (...asked) => alive(() => linked.ask(...asked)) }
     const saves = new Saves({ store, timer, log, entropy, passesWorlds: !keepsMatches })
     const wallMs = () => time.now()
-    const journals = new JournalDisk(disk.files, timer, entropy, true)
+    const user = { timer, entropy, isAlive: () => server.isAlive, beforeWrite: (what) => rig.beforeWrite(server, what) }
+    const note = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
+    const journals = new RestartJournals('.', note, true, { disk: new SimDisk(disk.files, user).calls })
     const keeper = new MatchKeeper({
       ...{ timer, log, wallMs, host: () => host, database: saves.database },
       journals,
@@ -66,28 +83,19 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
       ...kept,
       ...options,
     })
-    const server = {
-      index,
-      host,
-      keeper,
-      journals,
-      files: disk.files,
-      links: [],
-      isAlive: true,
-      kill() {
-        server.isAlive = false
-        for (const link of server.links) link.close({ code: 'CONNECTION_LOST', message: '' })
-      },
+    const unlessKilled = async (promise) => server.isAlive && rig.finish(promise(), () => !server.isAlive)
+    Object.assign(server, {
+      ...{ host, keeper, journals },
       /** Returns how long the server took. */
       async stop() {
         const fromMs = time.now()
-        await rig.finish(keeper.stop())
-        host.close()
-        await rig.finish(host.finished())
+        await unlessKilled(() => keeper.stop().then(() => within(timer, CLOSE_MS, journals.close())))
+        alive(() => host.close())
+        await unlessKilled(() => host.finished())
         server.kill()
         return time.now() - fromMs
       },
-    }
+    })
     servers.push(server)
     return server
   }
@@ -107,6 +115,8 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     ...{ time, random, database, violations, lines, start, dial },
     clientHost: () => ({ ...lab.clientHost(), random: () => random.next() }),
     route: () => servers.at(-1),
+    /** Called before a server changes its disk. A test may replace this, and kill the server. */
+    beforeWrite(_server, _what) {},
     events: () => lines.map(({ event }) => event),
     /** Rooms that two servers run at this moment. */
     doubled() {
@@ -123,12 +133,13 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
       }
       return time.now() - fromMs
     },
-    async finish(promise) {
+    async finish(promise, isGivenUp = () => false) {
       let isDone = false
       void Promise.allSettled([promise]).then(() => {
         isDone = true
       })
-      await rig.run(60_000, () => isDone)
+      await rig.run(60_000, () => isDone || isGivenUp())
+      if (isGivenUp()) return undefined
       if (!isDone) throw new Error('this did not finish within a minute')
       return promise
     },

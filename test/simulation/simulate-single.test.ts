@@ -1,11 +1,11 @@
 /** Tests the simulation of a single server. `npm run simulate -- --single --runs 1000` plays a thousand seeds. */
 import { describe, expect, it } from 'vitest'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
-import { JournalDisk } from '../../bench/src/simulate/play/journal-disk.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
 import { replayCommand, settingsOf, settingsOfMany } from '../../bench/src/simulate/seeds.ts'
 import { Handover } from '../../server/src/journal/handover.ts'
+import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import { RoomStandbyStream } from '../../server/src/journal/standby-stream.ts'
 
 const usual = { shards: undefined, minutes: undefined, faults: FAULTS }
@@ -52,7 +52,7 @@ describe('a simulated single server', () => {
       name: 'a stop leaves no journal',
       breaks: 'match lost',
       firstSeed: 3,
-      plant: replacing(JournalDisk.prototype, 'load', () => () => undefined),
+      plant: replacing(RestartJournals.prototype, 'load', () => () => undefined),
     },
   ])('finds the seeded bug that $name', LONG, async ({ plant, breaks, firstSeed }) => {
     const undo = plant()

@@ -99,7 +99,7 @@ export class Process implements Accused {
     const { invariants, play } = this.#around
     invariants.gone(this, this.epochs().keys())
     this.light.running.clear()
-    this.played.running.clear()
+    this.played.gone()
     play().lines.processDied(this.index)
   }
 

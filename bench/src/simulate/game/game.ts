@@ -47,7 +47,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   // The answer to an act is that of the last part that handles it.
   saves: [belongings, saves, lasting, travel, limits],
   versions: [versions],
-  // Shards then have a `JournalDisk`, and all restart at once more often.
+  // Shards then write journals, and all restart at once more often.
   journals: [],
   operator: [operator],
   // The other features' steps must be done with a hero before it is replaced.

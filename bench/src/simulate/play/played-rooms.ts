@@ -16,11 +16,14 @@ import {
 } from '@tickmesh/server/cluster'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { versionFields } from '../../../../server/src/cluster/ownership/versions.ts'
+import type { NoteJournal } from '../../../../server/src/journal/journal-store.ts'
+import { RestartJournals } from '../../../../server/src/journal/restart-journals.ts'
 import type { BuildName } from '../game/builds.ts'
 import { type Accused, epochText } from '../invariants.ts'
 import type { ProcessHome } from '../process-home.ts'
+import { replacing } from '../seeded-bug.ts'
+import { SimDisk } from '../sim-disk.ts'
 import type { Surroundings } from '../surroundings.ts'
-import { isFromDisk, JournalDisk } from './journal-disk.ts'
 import { MachineTimer } from './machine-timer.ts'
 import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './play-ground.ts'
 import type { Attributes } from './played-machine.ts'
@@ -33,6 +36,8 @@ export interface PlayedShard extends Accused {
 
 const MAX_ROOMS = 20
 const LIST_EVERY_MS = 250
+/** Every other process also writes its journals this often. It loses no tick in most crashes, so more can be checked. */
+const EAGER_FLUSH_MS = 20
 const PATIENCE_MS = 3_500
 export const GRACE_MS = 120_000
 export const ROOM_IDLE_MS = 5_000
@@ -52,7 +57,9 @@ export class PlayedRooms {
   readonly #hosted: HostedRooms
   /** For each room on this shard: on how many other shards it has a live copy. */
   readonly #standbys = new Map<string, number>()
+  /** The keyframes that were read from a journal, and the replicas that were made from them. */
   readonly #fromDisk = new WeakSet<object>()
+  #isGone = false
   #drains: 'moving' | 'playing on' | undefined
 
   constructor(machine: ProcessHome, around: Surroundings, shard: PlayedShard, entropy: () => number) {
@@ -99,7 +106,7 @@ export class PlayedRooms {
       onTick: (room) => this.#ticks(room),
       roomNamed: (id) => this.host.runner.roomNamed(id),
     })
-    const store = ground.has('journals') ? new JournalDisk(machine.journals, this.#timer, entropy) : undefined
+    const store = ground.has('journals') ? this.#openJournals(note, entropy) : undefined
     this.#hosted = new HostedRooms({
       host: this.#kept(),
       upgrader: this.#upgrader(),
@@ -114,6 +121,20 @@ export class PlayedRooms {
     })
     this.callbacks = this.#recorded(this.#hosted.callbacks)
     this.#listSoon()
+  }
+
+  #openJournals(note: NoteJournal, entropy: () => number): RestartJournals {
+    const [machine, timer] = [this.#machine, this.#timer]
+    const { boot, index } = machine
+    const disk = new SimDisk(machine.journals, { timer, entropy, isAlive: () => !this.#isGone }).calls
+    const journals = new RestartJournals('.', note, false, { disk })
+    if ((boot + index) % 2 === 0) disk.every(EAGER_FLUSH_MS, () => journals.flush(timer.nowMs()))
+    replacing(journals, 'load', (real) => (room) => {
+      const journal = real.call(journals, room)
+      if (journal !== undefined) this.#fromDisk.add(journal.keyframe)
+      return journal
+    })()
+    return journals
   }
 
   takeClient(link: Link, address: string): void {
@@ -133,6 +154,11 @@ export class PlayedRooms {
   leaseChanged(held: boolean): void {
     if (this.#around.rules.play.mayAct(held)) this.host.runner.lease.thaw()
     else if (this.host.rooms.size > 0) this.host.runner.lease.freeze()
+  }
+
+  gone(): void {
+    this.#isGone = true
+    this.running.clear()
   }
 
   closeAll(): void {
@@ -227,7 +253,7 @@ export class PlayedRooms {
       ...upgrader,
       upgrade: (keyframe, records) => {
         const replica = upgrader.upgrade(keyframe, records)
-        if (isFromDisk(keyframe)) this.#fromDisk.add(replica)
+        if (this.#fromDisk.has(keyframe)) this.#fromDisk.add(replica)
         this.#around.rules.play.converted(replica)
         return replica
       },
@@ -336,7 +362,7 @@ export class PlayedRooms {
       },
       openReplica: (keyframe) => {
         const replica = host.runner.openReplica(keyframe)
-        if (isFromDisk(keyframe)) this.#fromDisk.add(replica)
+        if (this.#fromDisk.has(keyframe)) this.#fromDisk.add(replica)
         return replica
       },
       restoreRoom: (id, room, replica, late) => {

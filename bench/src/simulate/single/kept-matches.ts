@@ -56,6 +56,11 @@ export class KeptMatches {
     this.#play.witness.committed(id, epoch, Number.POSITIVE_INFINITY, false)
   }
 
+  /** Like `recorded`, for the tick that the room has just run. */
+  copied(id: string, epoch: RoomEpoch, journal: Uint8Array, session: Uint8Array): void {
+    this.recorded(id, epoch, { tick: this.#rooms.get(id)?.core.match.tick ?? 0, journal, session })
+  }
+
   stopped(id: string): void {
     const room = this.#rooms.get(id)
     if (room !== undefined) room.isStopped = true

@@ -4,27 +4,29 @@ import type { RoomHost } from '@tickmesh/server/advanced'
 import type { RoomEpoch } from '@tickmesh/server/cluster'
 import { NetError } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
+import { CLUSTER_EVENTS, type NoteEvent } from '../../../../server/src/cluster/cluster-events.ts'
 import type { Saves } from '../../../../server/src/features/saves/saves.ts'
 import { RESTART_MS } from '../../../../server/src/host/room-keeper.ts'
 import { CrashGuard, type CrashNote } from '../../../../server/src/journal/crash-guard.ts'
 import { Handover } from '../../../../server/src/journal/handover.ts'
 import type { KeepingHost } from '../../../../server/src/journal/journaled-rooms.ts'
 import { MatchKeeper } from '../../../../server/src/journal/match-keeper.ts'
+import { RestartJournals } from '../../../../server/src/journal/restart-journals.ts'
 import type { Sim } from '../game/schema.ts'
 import type { Accused } from '../invariants.ts'
-import { JournalDisk, type JournalFile } from '../play/journal-disk.ts'
 import { MachineTimer } from '../play/machine-timer.ts'
 import type { Play } from '../play/play.ts'
 import type { ServerHome } from '../play/play-ground.ts'
 import type { Attributes, PlayedProcess, PlayedServer } from '../play/played-machine.ts'
 import { GRACE_MS, ROOM_IDLE_MS } from '../play/played-rooms.ts'
 import { replacing } from '../seeded-bug.ts'
+import { type DiskFiles, SimDisk } from '../sim-disk.ts'
 import type { Surroundings } from '../surroundings.ts'
 import type { KeptMatches } from './kept-matches.ts'
 
 export interface Volume {
   readonly id: string
-  readonly files: Map<string, JournalFile>
+  readonly files: DiskFiles
   note: CrashNote
 }
 
@@ -40,6 +42,8 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
   readonly host: RoomHost<Sim>
   readonly running = new Map<string, RoomEpoch>()
   readonly #ground: ServerGround
+  readonly #journals: RestartJournals
+  #isAlive = true
   #keeper: MatchKeeper | undefined
 
   constructor(machine: ServerHome, ground: ServerGround, volume: Volume, entropy: () => number) {
@@ -54,7 +58,10 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       trace.add(time.now(), `${line.event}:`, this.index, line.message)
       ground.kept().logged(line)
     }
-    const journals = this.#witnessed(new JournalDisk(volume.files, timer, entropy, true))
+    const disk = new SimDisk(volume.files, { timer, entropy, isAlive: () => this.#isAlive }).calls
+    const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
+    const journals = this.#witnessed(new RestartJournals('.', note, true, { disk }))
+    this.#journals = journals
     const keeperFor = (saves: Saves | undefined): MatchKeeper => {
       const database = saves?.database
       const name = { volume: volume.id, startedMs: wallMs() }
@@ -106,11 +113,13 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
   /** Does what SIGTERM does. */
   async stop(): Promise<void> {
     await this.#keeper?.stop()
+    await this.#journals.close()
     this.host.close()
     await this.host.finished()
   }
 
   gone(): void {
+    this.#isAlive = false
     this.#ground.invariants.gone(this, this.running.keys())
     this.running.clear()
   }
@@ -145,25 +154,30 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
     )()
   }
 
-  #witnessed(disk: JournalDisk): JournalDisk {
+  #witnessed(journals: RestartJournals): RestartJournals {
     const { invariants, kept } = this.#ground
     const stops = (id: string): boolean => {
       invariants.closed(this, id)
       return this.running.delete(id)
     }
-    replacing(disk, 'record', (real) => (id, record) => {
+    replacing(journals, 'record', (real) => (id, record) => {
       const epoch = this.running.get(id)
       if (epoch !== undefined) kept().recorded(id, epoch, record)
-      real.call(disk, id, record)
+      real.call(journals, id, record)
     })()
-    replacing(disk, 'shelved', (real) => (id, last) => {
+    replacing(journals, 'copy', (real) => (id, journal, length, session) => {
+      const epoch = this.running.get(id)
+      if (epoch !== undefined) kept().copied(id, epoch, journal.subarray(0, length), session)
+      real.call(journals, id, journal, length, session)
+    })()
+    replacing(journals, 'shelved', (real) => (id, last) => {
       if (stops(id)) kept().stopped(id)
-      return real.call(disk, id, last)
+      return real.call(journals, id, last)
     })()
-    replacing(disk, 'ended', (real) => (id, finished) => {
+    replacing(journals, 'ended', (real) => (id, finished) => {
       if (stops(id)) kept().ended(id)
-      real.call(disk, id, finished)
+      real.call(journals, id, finished)
     })()
-    return disk
+    return journals
   }
 }
