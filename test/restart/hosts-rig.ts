@@ -40,6 +40,7 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     const index = servers.length
     volumes.push({ id: `v${index}`, files: new Map(), note: { crashes: 0 } })
     const disk = volumes[volumeOf?.index ?? (hasVolume ? 0 : index)]
+    volumes[index] = disk
     const startedMs = time.now()
     const server = {
       index,

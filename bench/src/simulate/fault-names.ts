@@ -1,7 +1,8 @@
 /**
  * The faults that the simulation can cause, as `--faults` names them.
  *
- * - `crash`, `hang`: a shard crashes and restarts with a new shard id; a shard stands still.
+ * - `crash`, `hang`: a shard crashes and restarts with a new shard id; a shard stands still. With journals, some
+ *   crashes strike at a write, and some are followed by the restore of a backup (disk-faults.ts).
  * - `slow`: for up to 10 s, each turn of one shard, or of all, takes up to 1 s.
  * - `partition`, `oneway`, `reject`: the network splits; one direction is cut; a proxy refuses connections to a shard.
  * - `loss`, `burst`, `duplicate`, `reorder`, `delay`: what happens to messages.

@@ -7,6 +7,7 @@ import { type Membership, majorityOf } from '@tickmesh/server/cluster'
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { LAN, type SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
+import { hasRestores } from './disk-faults.ts'
 import { FAULTS, type FaultName } from './fault-names.ts'
 import type { FeatureName } from './game/feature-names.ts'
 import type { Machine } from './machine.ts'
@@ -74,14 +75,18 @@ export class Faults {
   readonly #wildClocks: boolean
   readonly #strikesSteps: boolean
   readonly #meanGapMs: number
+  readonly #hasJournals: boolean
+  readonly #restoresDisks: boolean
   #stopped = false
 
   constructor(field: FaultField, random: SeededRandom, given: readonly FaultName[]) {
     this.#field = field
     this.#random = random
     const { features } = field
+    this.#hasJournals = features.includes('journals')
+    this.#restoresDisks = this.#hasJournals && hasRestores(field.seed)
     // Without journals, restarts of the whole cluster happen only in a quarter of the runs.
-    const rare = random.next() < 0.25 || features.includes('journals')
+    const rare = random.next() < 0.25 || this.#hasJournals
     const isGentleSeed = field.seed % GENTLE_EVERY === 0 && given.length === FAULTS.length
     const isSlowSeed = field.seed % SLOW_EVERY === 0 && given.length === FAULTS.length
     const allowed: readonly FaultName[] = isGentleSeed ? [...GENTLE] : isSlowSeed ? ['slow'] : given
@@ -147,6 +152,7 @@ export class Faults {
     for (const machine of machines) {
       // A leaving shard will start again, because the cluster may need it for a majority.
       if (machine.process !== undefined) machine.process.isLeaving = false
+      machine.journals.cancelKill()
       machine.recover()
       if (machine.process === undefined && (machine.index < shards || machine.boot > 0)) machine.start()
     }
@@ -168,9 +174,10 @@ export class Faults {
     this.struck.add(name)
     const { trace, time } = this.#field
     trace.add(time.now(), `fault: ${name}`, -1)
+    if (this.#restoresDisks) for (const { journals } of this.#field.machines) journals.backUp()
     switch (name) {
       case 'crash':
-        return void this.#crash()
+        return this.#hasJournals && this.#random.next() < 0.5 ? this.#crashAtWrite() : void this.#crash()
       case 'hang':
         return this.#running()?.hang(this.#random.next() < 0.5 ? this.#drawMs(80, 1_000) : this.#drawMs(1_500, 6_000))
       case 'slow':
@@ -232,8 +239,21 @@ export class Faults {
     const isOnlyMachine = this.#field.hasAuthority && this.#field.machines.length === 1
     if (isOnlyMachine && this.#random.next() < 0.3) machine.replace()
     else machine.crash('crashes')
+    this.#mayRestoreDisk(machine)
     this.#after(this.#drawMs(30, 6_000), () => machine.start())
     return true
+  }
+
+  #crashAtWrite(): void {
+    const owner = this.#field.machines.find(({ process }) => (process?.played.running.size ?? 0) > 0)
+    owner?.journals.killAtWrite(this.#random, () => this.#crash(owner))
+  }
+
+  #mayRestoreDisk({ journals, index }: Machine): void {
+    const { time, trace } = this.#field
+    if (!this.#restoresDisks || this.#random.next() < 0.5) return
+    trace.add(time.now(), 'gets older journals', index)
+    journals.restore(this.#random)
   }
 
   #strikeAt(what: StepWhat, at: number, from: number, to: number): boolean {
@@ -293,6 +313,7 @@ export class Faults {
     for (const machine of this.#field.machines) {
       if (machine.process === undefined) continue
       machine.crash('crashes with all others')
+      this.#mayRestoreDisk(machine)
       this.#after(this.#drawMs(100, 5_000), () => machine.start())
     }
   }

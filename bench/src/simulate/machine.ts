@@ -7,6 +7,7 @@
  */
 import type { PeerLane, SavedMembership } from '@tickmesh/server/cluster'
 import { SeededRandom } from '@tickmesh/shared'
+import { DiskFaults } from './disk-faults.ts'
 import type { MachineClock } from './machine-clock.ts'
 import { Process } from './process.ts'
 import type { ProcessHome } from './process-home.ts'
@@ -30,7 +31,7 @@ export class Machine implements ProcessHome {
    * answers a vote on a new list of members.
    */
   disk: SavedMembership | undefined
-  readonly journals: ProcessHome['journals'] = new Map()
+  readonly journals = new DiskFaults()
   build: ProcessHome['build']
   process: Process | undefined
   boot = 0
@@ -104,6 +105,7 @@ export class Machine implements ProcessHome {
     if (process === undefined) return
     this.#around.trace.add(this.#around.time.now(), why, this.index)
     process.gone()
+    this.journals.cancelKill()
     this.process = undefined
     this.#slow.untilMs = Number.NEGATIVE_INFINITY
     this.#datagrams.length = 0
@@ -117,7 +119,7 @@ export class Machine implements ProcessHome {
     const { boot, index } = this
     this.crash('dies for good')
     this.disk = undefined
-    this.journals.clear()
+    this.journals.files.clear()
     byAddress.delete(this.self.address)
     this.self = { ...this.self, name: `fresh-${boot}-shard-${index}`, address: `10.1.${boot}.${index + 1}:7946` }
     byAddress.set(this.self.address, this)

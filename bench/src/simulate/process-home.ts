@@ -1,7 +1,7 @@
 import type { ClusterNode, ClusterNodeOptions, PeerLane, SavedMembership } from '@tickmesh/server/cluster'
 import type { Endpoint } from '../../../shared/test/network/simulated-network.ts'
+import type { DiskFaults } from './disk-faults.ts'
 import type { ServerHome } from './play/play-ground.ts'
-import type { DiskFiles } from './sim-disk.ts'
 
 /** What a simulated machine offers to its own process and to other machines. */
 export interface ProcessHome extends Endpoint, ServerHome {
@@ -9,8 +9,8 @@ export interface ProcessHome extends Endpoint, ServerHome {
   readonly self: ClusterNodeOptions['self']
   readonly hung: boolean
   disk: SavedMembership | undefined
-  /** The journals on its disk, by room. */
-  readonly journals: DiskFiles
+  /** The folder with its journals. */
+  readonly journals: DiskFaults
   /**
    * Runs `what` in the machine's process: now, or when the process is no longer frozen. A slow process reads only some
    * datagrams in each turn.

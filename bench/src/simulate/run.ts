@@ -413,7 +413,7 @@ function resultOfSingle(run: SingleRun): RunResult {
   return {
     ...resultOf(run),
     ...{ frames: 0, framesRefused: 0, answers: {}, stepsHit: [], twins: 0 },
-    faults: sum(Object.values(counts)),
+    faults: sum(Object.values(counts)) - counts.killsAtWrites,
     single: { ...counts, ...kept.counts },
     met: { features, faults: counts.kills > 0 ? ['crash'] : [], ...waysOf(play) },
     ...(history && { versions: versionCountsOf(play, history, 0) }),

@@ -59,14 +59,16 @@ export class SimDatabase {
     const { boot, index } = machine
     const store = this.#around.rules.saves.store(this.#sqlite, machine.build)
     return {
-      ask: (name, given, done) =>
+      ask: (name, given, done) => {
+        if (machine.boot !== boot) return
         this.line.carry(
           index,
           () => this.#serve(store, index, name, given),
           (answer = BROKEN) => {
             if (machine.boot === boot) machine.accept(() => done(answer))
           },
-        ),
+        )
+      },
     }
   }
 

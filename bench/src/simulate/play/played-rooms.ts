@@ -126,7 +126,8 @@ export class PlayedRooms {
   #openJournals(note: NoteJournal, entropy: () => number): RestartJournals {
     const [machine, timer] = [this.#machine, this.#timer]
     const { boot, index } = machine
-    const disk = new SimDisk(machine.journals, { timer, entropy, isAlive: () => !this.#isGone }).calls
+    const { files, beforeWrite } = machine.journals
+    const disk = new SimDisk(files, { timer, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
     const journals = new RestartJournals('.', note, false, { disk })
     if ((boot + index) % 2 === 0) disk.every(EAGER_FLUSH_MS, () => journals.flush(timer.nowMs()))
     replacing(journals, 'load', (real) => (room) => {

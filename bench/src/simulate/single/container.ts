@@ -11,7 +11,7 @@ const SKEW_MS = 100
 export class Container implements PlayedMachine {
   readonly index: number
   readonly self = { url: 'ws://10.0.0.1:8080' }
-  boot = 0
+  boot = 1
   clock: MachineClock
   build: BuildName | undefined
   process: SingleServer | undefined
@@ -35,7 +35,6 @@ export class Container implements PlayedMachine {
 
   start(volume: Volume): void {
     const { time, trace } = this.#ground
-    this.boot++
     this.clock = this.#newClock()
     trace.add(time.now(), 'starts', this.index, this.build)
     this.process = new SingleServer(this, this.#ground, volume, () => this.#random.uint32())
@@ -47,6 +46,8 @@ export class Container implements PlayedMachine {
     trace.add(time.now(), why, this.index)
     this.process?.gone()
     this.process = undefined
+    // A process that is killed at a write still finishes its call, but must not reach the database.
+    this.boot++
     play().lines.processDied(this.index)
   }
 

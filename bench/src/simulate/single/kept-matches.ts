@@ -4,6 +4,7 @@
  * - After a deploy, a match resumes with the tick at which it stopped. After a kill, it loses at most a second.
  * - A kill undoes no act whose answer has reached a player, and the database fences no match unless it has faults.
  * - A match is lost only with its volume, or if the new build need not continue it.
+ * - A match goes back further only to a restored disk, or to its last handover if its volume is lost.
  */
 import type { LogLine } from '@tickmesh/server'
 import type { RoomEpoch } from '@tickmesh/server/cluster'
@@ -15,13 +16,21 @@ const MAX_LOST_TICKS = TICK_RATE
 const DATABASE_EVENTS = ['run-lost', 'handover-failed', 'saves-unfinished', 'work-unfinished']
 
 export class KeptMatches {
-  readonly counts = { resumedAfterStop: 0, resumedAfterKill: 0, refused: 0, lostWithVolume: 0 }
+  readonly counts = { resumedAfterStop: 0, resumedAfterKill: 0, refused: 0, lostWithVolume: 0, resumedFromOlderCopy: 0 }
   /** Whether the newest server has a build that need not continue the matches. */
   mayRefuse = false
+  /** Whether a journal or the database has gone back. The feature `saves` checks that the fence hits only such runs. */
+  mayFence = false
   readonly #play: Play
   readonly #hasDatabaseFaults: boolean
   readonly #rooms = new Map<string, { readonly core: KeptRoom; isStopped: boolean; lastActiveTick: number }>()
   readonly #endedRuns: string[] = []
+  /** The rooms that have not resumed since they were opened. */
+  readonly #opened = new Set<string>()
+  /** The tick after which each room was last stopped for a deploy. */
+  readonly #stoppedTicks = new Map<string, number>()
+  /** The rooms whose newest copy is gone, and where an older one may be. */
+  readonly #olderCopies = new Map<string, 'handover' | 'backup'>()
 
   constructor(play: Play, hasDatabaseFaults: boolean) {
     this.#play = play
@@ -31,11 +40,20 @@ export class KeptMatches {
   opened(core: KeptRoom, epoch: RoomEpoch): void {
     this.#play.witness.opened(core, epoch)
     this.#runs(core, epoch)
+    this.#opened.add(core.id)
   }
 
   resume(id: string, epoch: RoomEpoch, replica: Restoring['replica'], restore: () => KeptRoom): KeptRoom {
     const { witness, stage } = this.#play
     const { isStopped = false, lastActiveTick = 0 } = this.#rooms.get(id) ?? {}
+    const older = this.#olderCopies.get(id)
+    if (older === 'backup' || (older === 'handover' && replica.tick === this.#stoppedTicks.get(id))) {
+      const core = witness.restore({ epoch, replica, how: 'restart' }, restore)
+      this.counts.resumedFromOlderCopy++
+      this.mayFence = true
+      this.#runs(core, epoch)
+      return core
+    }
     if (replica.tick < lastActiveTick - MAX_LOST_TICKS)
       stage.accuse('match lost over a second', `${id} resumes after tick ${replica.tick}, but ran ${lastActiveTick}`)
     const excused = new Set(stage.matches.runsSetBack)
@@ -63,7 +81,9 @@ export class KeptMatches {
 
   stopped(id: string): void {
     const room = this.#rooms.get(id)
-    if (room !== undefined) room.isStopped = true
+    if (room === undefined) return
+    room.isStopped = true
+    this.#stoppedTicks.set(id, room.core.match.tick)
     this.#commit(id)
   }
 
@@ -78,16 +98,33 @@ export class KeptMatches {
       this.counts.lostWithVolume++
       this.#lose(id, true)
     }
+    for (const [id, { isStopped }] of this.#rooms) if (!isStopped) this.#olderCopies.set(id, 'handover')
+  }
+
+  /** A new room may die before its first write, as long as it has welcomed no player. */
+  diedUnwritten(id: string): void {
+    const { stage } = this.#play
+    const match = stage.matches.of(id)
+    if (this.#opened.has(id) && !stage.pages().some((page) => page.match === match)) this.#lose(id, false)
+  }
+
+  diskRestored(): void {
+    for (const id of this.#rooms.keys()) {
+      this.#lose(id, true)
+      this.#olderCopies.set(id, 'backup')
+    }
   }
 
   logged(line: LogLine): void {
     const { event, level, room = '' } = line
     // A room that has ended has no journal, so its last save is lost if the database is away during the stop.
     if (event === 'saves-unfinished') for (const run of this.#endedRuns) this.#play.stage.matches.runsSetBack.add(run)
-    if (event === 'match-not-resumed' && this.mayRefuse) {
+    // An older copy may be of any earlier build.
+    const mayRefuse = this.mayRefuse || (this.#olderCopies.has(room) && this.#play.has('versions'))
+    if (event === 'match-not-resumed' && mayRefuse) {
       this.counts.refused++
       this.#lose(room, this.#hasDatabaseFaults || this.#rooms.get(room)?.isStopped !== true)
-    } else if (!this.#isExpected(event, level))
+    } else if (!this.#isExpected(line, mayRefuse))
       this.#play.stage.accuse('error in a room', JSON.stringify(line).slice(0, 600))
   }
 
@@ -96,13 +133,18 @@ export class KeptMatches {
     for (const { id } of this.#play.stage.running()) this.#commit(id)
   }
 
-  #isExpected(event: string, level: LogLine['level']): boolean {
+  #isExpected({ event, level, message }: LogLine, mayRefuse: boolean): boolean {
+    if (event === 'run-lost' && this.mayFence) return true
+    // A kill can cut the last record short. `resume` checks what the match has lost.
+    if (event === 'journal-damaged') return message.includes('cannot be read after tick')
     if (DATABASE_EVENTS.includes(event)) return this.#hasDatabaseFaults
-    if (event === 'effects-given-up') return this.mayRefuse
+    if (event === 'effects-given-up') return mayRefuse
     return event !== 'match-not-resumed' && (level !== 'error' || this.#play.expectedErrors.includes(event))
   }
 
   #runs(core: KeptRoom, epoch: RoomEpoch): void {
+    this.#olderCopies.delete(core.id)
+    this.#opened.delete(core.id)
     this.#rooms.set(core.id, { core, isStopped: false, lastActiveTick: 0 })
     this.#play.witness.committed(core.id, epoch, Number.POSITIVE_INFINITY, false)
   }

@@ -2,11 +2,12 @@
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
+import { DiskFaults, hasRestores } from '../disk-faults.ts'
 import type { FaultName } from '../fault-names.ts'
 import { type BuildName, FULL_BUILD } from '../game/builds.ts'
 import { type FeatureChoice, type FeatureName, featuresOf } from '../game/feature-names.ts'
 import { Invariants } from '../invariants.ts'
-import { passUntil } from '../pass-time.ts'
+import { comesTrue, passUntil } from '../pass-time.ts'
 import { Play } from '../play/play.ts'
 import { awaitRecovery } from '../recovery.ts'
 import { ReleaseHistory } from '../release-history.ts'
@@ -51,6 +52,9 @@ const KILL_AND_RELEASE_SHARE = 0.3
 const STOP_MS = { usual: 2_000, afterLostVolume: 10_000, withDatabaseFaults: 30_000 }
 /** One more counts as a crash loop, which ends all matches. */
 const MAX_CRASHES_IN_A_ROW = 4
+/** Idle rooms write nothing, so a kill waits at most this long for its write. */
+const WRITE_MS = 3_000
+const RESTORE_SHARE = { disk: 0.35, database: 0.2 }
 const LOOK_MS = 10
 
 export class SingleRun {
@@ -64,7 +68,7 @@ export class SingleRun {
   readonly kept: KeptMatches
   readonly databaseFaults: StoreFaults | undefined
   readonly history: ReleaseHistory | undefined
-  readonly counts = { stops: 0, overlaps: 0, kills: 0 }
+  readonly counts = { stops: 0, overlaps: 0, kills: 0, killsAtWrites: 0, olderDisks: 0, olderDatabases: 0 }
   healedMs: number | undefined
   readonly #random: SeededRandom
   readonly #host: (typeof HOSTS)[number]
@@ -115,7 +119,9 @@ export class SingleRun {
     // Only the time with a server counts, so that long gaps do not shorten the play.
     for (let leftMs = this.settings.minutes * 60_000 - 10_000; ; ) {
       const playMs = PLAY_MS.least + (PLAY_MS.most - PLAY_MS.least) * random.next()
-      await this.#pass(playMs)
+      await this.#pass(playMs / 2)
+      this.#volume?.disk.backUp()
+      await this.#pass(playMs / 2)
       leftMs -= playMs
       if (leftMs <= 0) break
       const mayKill =
@@ -137,7 +143,9 @@ export class SingleRun {
     this.#release(build)
     if (!this.#host.hasVolume) return this.#overlap()
     this.counts.stops++
+    const hasRooms = (this.#current.process?.running.size ?? 0) > 0
     await this.#stop(this.#current)
+    this.#mayRestore(hasRooms && this.#host.hasPostgres && this.databaseFaults === undefined)
     await this.#pass(GAP_MS.stop * this.#random.next() ** 3)
     this.#start(this.#current)
   }
@@ -160,14 +168,44 @@ export class SingleRun {
   async #killThenStart(): Promise<void> {
     this.counts.kills++
     if (!this.#host.hasVolume) this.kept.volumeLost(this.#current.process?.running.keys() ?? [])
-    this.#current.end('is killed')
+    else if (this.#random.next() < 0.5) await this.#killAtWrite()
+    if (this.#current.listens) this.#current.end('is killed')
     if (this.history !== undefined && this.#random.next() < KILL_AND_RELEASE_SHARE) {
       this.#release(this.history.draw(this.#random))
       // The new build replays the last ticks with its own steps, so it may compute another state.
       this.kept.mayRefuse = true
     }
+    this.#mayRestore(false)
     await this.#pass(GAP_MS.kill * this.#random.next())
     this.#start(this.#current)
+  }
+
+  async #killAtWrite(): Promise<void> {
+    const disk = this.#volume?.disk
+    disk?.killAtWrite(this.#random, (what) => this.#current.end(`is killed as it is about to ${what}`))
+    if (await comesTrue(this.time, WRITE_MS, () => !this.#current.listens)) this.counts.killsAtWrites++
+    disk?.cancelKill()
+  }
+
+  /** Call this while no server runs. If the rooms `areInDatabase`, an older disk must cost nothing. */
+  #mayRestore(areInDatabase: boolean): void {
+    const { settings, time, trace, kept, counts } = this
+    const random = this.#random
+    if (!settings.faults.includes('crash') || !hasRestores(settings.seed)) return
+    if (this.#host.hasVolume && random.next() < RESTORE_SHARE.disk) {
+      counts.olderDisks++
+      trace.add(time.now(), 'an older disk is restored', -1)
+      this.#volume?.disk.restore(random)
+      if (!areInDatabase) kept.diskRestored()
+    }
+    const { database } = this.play.stage
+    const backup = database?.versions[random.int(0, database.versions.length - 1)]
+    if (backup !== undefined && random.next() < RESTORE_SHARE.database) {
+      counts.olderDatabases++
+      trace.add(time.now(), 'an older database is restored', -1)
+      database?.restore(backup)
+      kept.mayFence = true
+    }
   }
 
   #release(build: BuildName | undefined): void {
@@ -180,7 +218,7 @@ export class SingleRun {
 
   #start(container: Container): void {
     if (this.#volume === undefined || !this.#host.hasVolume)
-      this.#volume = { id: `volume-${container.index}-${container.boot}`, files: new Map(), note: { crashes: 0 } }
+      this.#volume = { id: `volume-${container.index}-${container.boot}`, disk: new DiskFaults(), note: { crashes: 0 } }
     container.start(this.#volume)
   }
 

@@ -12,6 +12,7 @@ import { Handover } from '../../../../server/src/journal/handover.ts'
 import type { KeepingHost } from '../../../../server/src/journal/journaled-rooms.ts'
 import { MatchKeeper } from '../../../../server/src/journal/match-keeper.ts'
 import { RestartJournals } from '../../../../server/src/journal/restart-journals.ts'
+import type { DiskFaults } from '../disk-faults.ts'
 import type { Sim } from '../game/schema.ts'
 import type { Accused } from '../invariants.ts'
 import { MachineTimer } from '../play/machine-timer.ts'
@@ -20,13 +21,13 @@ import type { ServerHome } from '../play/play-ground.ts'
 import type { Attributes, PlayedProcess, PlayedServer } from '../play/played-machine.ts'
 import { GRACE_MS, ROOM_IDLE_MS } from '../play/played-rooms.ts'
 import { replacing } from '../seeded-bug.ts'
-import { type DiskFiles, SimDisk } from '../sim-disk.ts'
+import { SimDisk } from '../sim-disk.ts'
 import type { Surroundings } from '../surroundings.ts'
 import type { KeptMatches } from './kept-matches.ts'
 
 export interface Volume {
   readonly id: string
-  readonly files: DiskFiles
+  readonly disk: DiskFaults
   note: CrashNote
 }
 
@@ -42,6 +43,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
   readonly host: RoomHost<Sim>
   readonly running = new Map<string, RoomEpoch>()
   readonly #ground: ServerGround
+  readonly #volume: Volume
   readonly #journals: RestartJournals
   #isAlive = true
   #keeper: MatchKeeper | undefined
@@ -50,15 +52,19 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
     this.index = machine.index
     this.shardId = `server-${machine.index}-${machine.boot}`
     this.#ground = ground
+    this.#volume = volume
     const { time, trace, invariants } = ground
     const { clock } = machine
     const timer = new MachineTimer(machine, time)
     const wallMs = () => clock.wallMs
     const log = (line: LogLine): void => {
+      if (!this.#isAlive) return
       trace.add(time.now(), `${line.event}:`, this.index, line.message)
       ground.kept().logged(line)
     }
-    const disk = new SimDisk(volume.files, { timer, entropy, isAlive: () => this.#isAlive }).calls
+    // On probation, a kill during a room's tick ends that room by design.
+    const beforeWrite = (what: string) => volume.note.room ?? volume.disk.beforeWrite(what)
+    const disk = new SimDisk(volume.disk.files, { timer, entropy, beforeWrite, isAlive: () => this.#isAlive }).calls
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
     const journals = this.#witnessed(new RestartJournals('.', note, true, { disk }))
     this.#journals = journals
@@ -68,7 +74,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       this.#keeper = new MatchKeeper({
         ...{ timer, log, wallMs, journals, database },
         host: () => this.host as unknown as KeepingHost,
-        crashes: new CrashGuard(volume.note, (note) => Object.assign(volume, { note }), timer),
+        crashes: new CrashGuard(volume.note, (note) => this.#isAlive && Object.assign(volume, { note }), timer),
         handover: ground.hasPostgres && database ? new Handover(database, timer, 'simulated', name) : undefined,
       })
       return this.#keeper
@@ -120,6 +126,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
 
   gone(): void {
     this.#isAlive = false
+    for (const id of this.running.keys()) if (!this.#volume.disk.hasJournal(id)) this.#ground.kept().diedUnwritten(id)
     this.#ground.invariants.gone(this, this.running.keys())
     this.running.clear()
   }
@@ -136,6 +143,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
     replacing(runner, 'restoreRoom', (real) => (id, room, replica) => {
       const restored = () => real.call(runner, id, room, replica)
       const [generation, view, k] = room.epoch
+      if (!this.#isAlive) return restored()
       const core = kept().resume(id, { generation, view, k }, replica, restored)
       runs(id, room.epoch)
       return core
@@ -148,7 +156,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       (real) => (id, make) =>
         real(id, (given) => {
           const core = make(given)
-          kept().opened(core, runs(id, given.epoch))
+          if (this.#isAlive) kept().opened(core, runs(id, given.epoch))
           return core
         }),
     )()
