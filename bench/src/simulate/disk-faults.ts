@@ -10,9 +10,13 @@ const MAX_BACKUPS = 3
 export const hasRestores = (seed: number): boolean => seed % 5 < 2
 
 export class DiskFaults {
-  readonly files: DiskFiles = new Map()
+  readonly files: DiskFiles
   readonly #backups: DiskFiles[] = []
   #planned: { readonly step: string; kill(what: string): void } | undefined
+
+  constructor(files: DiskFiles = new Map()) {
+    this.files = files
+  }
 
   hasJournal(room: string): boolean {
     return this.files.get(room)?.['.journal'] !== undefined

@@ -83,8 +83,8 @@ export class Faults {
     this.#field = field
     this.#random = random
     const { features } = field
-    this.#hasJournals = features.includes('journals')
-    this.#restoresDisks = this.#hasJournals && hasRestores(field.seed)
+    this.#hasJournals = features.includes('journals') || features.includes('shared-disk')
+    this.#restoresDisks = this.#hasJournals && !features.includes('shared-disk') && hasRestores(field.seed)
     // Without journals, restarts of the whole cluster happen only in a quarter of the runs.
     const rare = random.next() < 0.25 || this.#hasJournals
     const isGentleSeed = field.seed % GENTLE_EVERY === 0 && given.length === FAULTS.length

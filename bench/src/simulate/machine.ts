@@ -31,7 +31,7 @@ export class Machine implements ProcessHome {
    * answers a vote on a new list of members.
    */
   disk: SavedMembership | undefined
-  readonly journals = new DiskFaults()
+  readonly journals: DiskFaults
   build: ProcessHome['build']
   process: Process | undefined
   boot = 0
@@ -62,6 +62,7 @@ export class Machine implements ProcessHome {
       draining: false,
     }
     this.clock = clock
+    this.journals = new DiskFaults(around.sharedDisk)
     this.#around = around
     this.#random = new SeededRandom(seed)
   }
@@ -119,7 +120,7 @@ export class Machine implements ProcessHome {
     const { boot, index } = this
     this.crash('dies for good')
     this.disk = undefined
-    this.journals.files.clear()
+    if (this.#around.sharedDisk === undefined) this.journals.files.clear()
     byAddress.delete(this.self.address)
     this.self = { ...this.self, name: `fresh-${boot}-shard-${index}`, address: `10.1.${boot}.${index + 1}:7946` }
     byAddress.set(this.self.address, this)

@@ -13,6 +13,9 @@ import { hashText } from './sim-rules.ts'
 import { openSockets } from './sockets.ts'
 import type { Surroundings } from './surroundings.ts'
 
+/** As on a real shard with `keepMatches`. */
+const RETURN_MS = 20_000
+
 export class Process implements Accused {
   readonly shardId: ShardId
   readonly machine: ProcessHome
@@ -60,6 +63,7 @@ export class Process implements Accused {
         hash: hashText,
         build: 'simulated',
         holders: around.standbys,
+        returnMs: around.sharedDisk && RETURN_MS,
         standbyMode: 'inputs',
       },
       this.#host(),

@@ -131,7 +131,7 @@ const TWIN_EVERY = 4
  * these twins have one shard, and nothing that such numbers decide.
  */
 const QUIET = { shards: 1, minutes: 0.4, faults: [], isQuiet: true } as const
-const NOT_QUIET: ReadonlySet<FeatureName> = new Set(['versions', 'saves', 'ranked', 'journals'])
+const NOT_QUIET: ReadonlySet<FeatureName> = new Set(['versions', 'saves', 'ranked', 'journals', 'shared-disk'])
 const CALM_MS = 2_500
 /** Physical machines start in turn within this time, so that the first ones get all the voters. */
 const MACHINES_START_MS = 5_000
@@ -298,6 +298,7 @@ class Run {
       store === undefined && !this.features.includes('saves')
         ? SPARE_MACHINES
         : Number(this.#random.next() < ONE_SPARE_SHARE)
+    const sharedDisk = this.features.includes('shared-disk') ? new Map() : undefined
     const around: Surroundings = {
       time: this.time,
       network: this.network,
@@ -310,7 +311,8 @@ class Run {
       seeds: Array.from({ length: Math.min(3, named) }, (_, index) => `10.0.0.${index + 1}:7946`),
       store,
       steps: [this.faults.steps, this.faults.upgradeSteps],
-      standbys: this.settings.holders ?? (this.#random.next() < 0.7 ? 1 : 2),
+      sharedDisk,
+      standbys: sharedDisk ? 0 : (this.settings.holders ?? (this.#random.next() < 0.7 ? 1 : 2)),
       play: () => this.play,
       onView: (membership) => this.#onView(membership),
       isOnlySlow: this.faults.isOnlySlow,

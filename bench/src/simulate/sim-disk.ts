@@ -2,7 +2,7 @@
  * One process's view of a disk in memory, for the real journal code. An asynchronous call takes effect a moment later
  * in virtual time. As in a page cache, what is written survives the process.
  */
-import { basename, dirname } from 'node:path'
+import { sep } from 'node:path'
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { Disk, OpenFile } from '../../../server/src/journal/disk.ts'
 
@@ -43,10 +43,7 @@ export class SimDisk {
     every: (ms, run) => this.#every(ms, run),
     existsSync: (path) => this.#find(path) !== undefined,
     mkdirSync: () => {},
-    readdirSync: (dir) =>
-      [...this.#files]
-        .flatMap(([key, entry]) => (dirname(key) === dir ? Object.keys(entry).map((end) => basename(key + end)) : []))
-        .sort(),
+    readdirSync: (dir) => this.#list(dir),
     readFileSync: (path) => Buffer.concat(this.#get(path).chunks),
     statSync: (path) => this.#get(path),
     renameSync: (from, to) => {
@@ -74,6 +71,13 @@ export class SimDisk {
     rm: (path) => this.#later(() => this.calls.rmSync(path, { force: true, recursive: true })),
     truncate: (path) => this.#later(() => this.calls.truncateSync(path)),
     writeFile: (path, bytes, options) => this.#later(() => this.calls.writeFileSync(path, bytes, options)),
+  }
+
+  #list(dir: string): string[] {
+    const prefix = dir === '.' ? '' : dir + sep
+    const paths = [...this.#files].flatMap(([key, entry]) => Object.keys(entry).map((ending) => key + ending))
+    const names = paths.flatMap((path) => (path.startsWith(prefix) ? path.slice(prefix.length).split(sep, 1) : []))
+    return [...new Set(names)].sort()
   }
 
   #every(ms: number, run: () => void): () => void {

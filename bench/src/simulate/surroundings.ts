@@ -4,6 +4,7 @@ import type { SimulatedNetwork } from '../../../shared/test/network/simulated-ne
 import type { Invariants } from './invariants.ts'
 import type { PlayGround } from './play/play-ground.ts'
 import type { ProcessHome } from './process-home.ts'
+import type { DiskFiles } from './sim-disk.ts'
 import type { SimRules } from './sim-rules.ts'
 import type { StepFaults } from './step-faults.ts'
 import type { Trace } from './trace.ts'
@@ -24,6 +25,8 @@ export interface Surroundings {
   readonly steps: readonly StepFaults[]
   /** Each room in which real clients play has this many standbys: shards with a live copy of the room. */
   readonly standbys: number
+  /** Set if all shards have their journals on one disk. */
+  readonly sharedDisk: DiskFiles | undefined
   /** True if shards are slow, but have no other fault. */
   readonly isOnlySlow: boolean
   /** Returns the matches that real clients play. Call it only when all machines exist. */

@@ -6,6 +6,7 @@ import type { Log } from '../log/log-line.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { keepAsClosed } from './closed-room.ts'
 import type { CrashGuard } from './crash-guard.ts'
+import { type Disk, REAL_DISK } from './disk.ts'
 import type { RoomEpoch } from './epoch.ts'
 import { freezeRoom } from './freeze-room.ts'
 import type { NoteJournal } from './journal-store.ts'
@@ -17,6 +18,8 @@ export interface ShardJournalOptions {
   readonly keepMatches?: boolean | undefined
   /** Whether all shards run on this machine. Their folders then lie side by side, and have their names. */
   readonly isOneMachine?: boolean
+  /** A simulated disk. It has no file `server`, so nothing guards against crash loops. */
+  readonly disk?: Disk
   readonly timer: TickTimer
   readonly log: Log
 }
@@ -38,14 +41,15 @@ export class ShardJournals {
   readonly #blamed = new Map<string, string | undefined>()
 
   constructor(options: ShardJournalOptions, host: RoomHost, note: NoteJournal, hasStandbys: boolean) {
-    const { journalDir, keepMatches = false, isOneMachine = false, timer } = options
+    const { journalDir, keepMatches = false, isOneMachine = false, timer, disk = REAL_DISK } = options
     const isShared = keepMatches && isOneMachine
     this.isShared = isShared
     this.#options = options
     this.#host = host
     if (journalDir === undefined) return
-    this.store = new RestartJournals(journalDir, note, keepMatches, { isShared, syncsAll: isShared && !hasStandbys })
-    if (keepMatches) this.#serverFile = new ServerFile(journalDir)
+    const syncsAll = isShared && !hasStandbys
+    this.store = new RestartJournals(journalDir, note, keepMatches, { disk, isShared, syncsAll })
+    if (keepMatches && disk === REAL_DISK) this.#serverFile = new ServerFile(journalDir)
     this.crashes = this.#serverFile?.read(timer).crashes
   }
 

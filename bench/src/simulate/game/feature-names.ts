@@ -24,10 +24,10 @@ const SHARES = {
   watch: 0.35,
 } as const
 
-export type FeatureName = keyof typeof SHARES | 'attachments'
+export type FeatureName = keyof typeof SHARES | 'attachments' | 'shared-disk'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
-/** No seed chooses `attachments`, because that would change the runs in which the seeded bugs are found. */
-export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments']
+/** No seed chooses the last two, because that would change the runs in which the seeded bugs are found. */
+export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shared-disk']
 
 export interface FeatureChoice {
   /** If left out, the seed chooses. */

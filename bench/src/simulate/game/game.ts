@@ -54,6 +54,8 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   deaths: [deaths],
   watch: [watch],
   attachments: [attachments],
+  // Shards then have `keepMatches` and no standbys, and resume each other's journals.
+  'shared-disk': [],
 }
 
 export function makeGame(

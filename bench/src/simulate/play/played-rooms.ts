@@ -16,8 +16,9 @@ import {
 } from '@tickmesh/server/cluster'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { versionFields } from '../../../../server/src/cluster/ownership/versions.ts'
+import { RESTART_MS } from '../../../../server/src/host/room-keeper.ts'
 import type { NoteJournal } from '../../../../server/src/journal/journal-store.ts'
-import { RestartJournals } from '../../../../server/src/journal/restart-journals.ts'
+import { ShardJournals } from '../../../../server/src/journal/shard-journals.ts'
 import type { BuildName } from '../game/builds.ts'
 import { type Accused, epochText } from '../invariants.ts'
 import type { ProcessHome } from '../process-home.ts'
@@ -55,6 +56,7 @@ export class PlayedRooms {
   readonly #timer: MachineTimer
   readonly #gate: RoomGate
   readonly #hosted: HostedRooms
+  readonly #journals: ShardJournals | undefined
   /** For each room on this shard: on how many other shards it has a live copy. */
   readonly #standbys = new Map<string, number>()
   /** The keyframes that were read from a journal, and the replicas that were made from them. */
@@ -85,6 +87,7 @@ export class PlayedRooms {
       entropy,
       graceMs: GRACE_MS,
       roomIdleMs: ROOM_IDLE_MS,
+      restartMs: this.#sharesDisk ? RESTART_MS : undefined,
       maxRooms: MAX_ROOMS,
       directory: this.#gate,
       holdSeats: (...asked) => this.#holdSeats(...asked),
@@ -106,7 +109,8 @@ export class PlayedRooms {
       onTick: (room) => this.#ticks(room),
       roomNamed: (id) => this.host.runner.roomNamed(id),
     })
-    const store = ground.has('journals') ? this.#openJournals(note, entropy) : undefined
+    if (ground.has('journals') || this.#sharesDisk) this.#journals = this.#openJournals(note, options)
+    const store = this.#journals?.store
     this.#hosted = new HostedRooms({
       host: this.#kept(),
       upgrader: this.#upgrader(),
@@ -123,19 +127,27 @@ export class PlayedRooms {
     this.#listSoon()
   }
 
-  #openJournals(note: NoteJournal, entropy: () => number): RestartJournals {
-    const [machine, timer] = [this.#machine, this.#timer]
-    const { boot, index } = machine
-    const { files, beforeWrite } = machine.journals
+  #openJournals(note: NoteJournal, { entropy, log }: HostGround['options']): ShardJournals {
+    const [timer, isShared] = [this.#timer, this.#sharesDisk]
+    const { boot, index, self } = this.#machine
+    const { files, beforeWrite } = this.#machine.journals
     const disk = new SimDisk(files, { timer, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
-    const journals = new RestartJournals('.', note, false, { disk })
-    if ((boot + index) % 2 === 0) disk.every(EAGER_FLUSH_MS, () => journals.flush(timer.nowMs()))
-    replacing(journals, 'load', (real) => (room) => {
-      const journal = real.call(journals, room)
+    const options = { journalDir: self.name, keepMatches: isShared, isOneMachine: isShared, disk, timer, log }
+    const journals = new ShardJournals(options, this.host as RoomHost, note, !isShared)
+    const { store } = journals
+    // A shared disk replaces the standbys, so it gets their stricter checks.
+    if (store === undefined || isShared) return journals
+    if ((boot + index) % 2 === 0) disk.every(EAGER_FLUSH_MS, () => store.flush(timer.nowMs()))
+    replacing(store, 'load', (real) => (room) => {
+      const journal = real.call(store, room)
       if (journal !== undefined) this.#fromDisk.add(journal.keyframe)
       return journal
     })()
     return journals
+  }
+
+  get #sharesDisk(): boolean {
+    return this.#around.sharedDisk !== undefined
   }
 
   takeClient(link: Link, address: string): void {
@@ -199,10 +211,14 @@ export class PlayedRooms {
     return {
       ...callbacks,
       ...(upgrades && { upgrades: () => upgrades }),
+      holds: () => {
+        this.#journals?.membersChanged(this.#shard.node.view?.members ?? [])
+        return callbacks.holds()
+      },
       heldTo: (room, tick) => {
         const epoch = this.running.get(room)
         const hasStandby = (this.#standbys.get(room) ?? 0) > 0
-        if (epoch !== undefined) this.#witness.committed(room, epoch, tick, hasStandby)
+        if (epoch !== undefined && !this.#sharesDisk) this.#witness.committed(room, epoch, tick, hasStandby)
         callbacks.heldTo(room, rules.play.heldTick(tick))
       },
       holdersChanged: (room, standbys, mode) => {
@@ -275,6 +291,8 @@ export class PlayedRooms {
   }
 
   #runs(room: string, epoch: RoomEpoch): void {
+    // A process that is killed at a write still finishes its call.
+    if (this.#isGone) return
     this.running.set(room, epoch)
     const { invariants, trace, time } = this.#around
     this.#standbys.delete(room)
@@ -332,6 +350,13 @@ export class PlayedRooms {
     }
     const tapped = (id: string, room: HostedRoom): HostedRoom => {
       const { standby } = room
+      // A resumed room skips the rest of its idle ticks. The journal need not have those until a tick has run.
+      let hasTicked = false
+      const heldTick = (): number => {
+        const epoch = this.running.get(id)
+        if (this.#sharesDisk && hasTicked && epoch !== undefined) witness.committed(id, epoch, standby.heldTick, true)
+        return standby.heldTick
+      }
       return {
         ...room,
         standby: {
@@ -339,7 +364,7 @@ export class PlayedRooms {
             return standby.mode
           },
           get heldTick() {
-            return standby.heldTick
+            return heldTick()
           },
           get urls() {
             return standby.urls
@@ -351,6 +376,7 @@ export class PlayedRooms {
             const [core, epoch] = [cores.get(room), this.running.get(id)]
             if (core !== undefined && epoch !== undefined) witness.recorded(core, epoch, record)
             standby.append(record)
+            hasTicked = true
           },
         },
       }
@@ -367,6 +393,7 @@ export class PlayedRooms {
         return replica
       },
       restoreRoom: (id, room, replica, late) => {
+        if (this.#isGone) return host.runner.restoreRoom(id, room, replica, late)
         const how = this.#fromDisk.has(replica) ? 'restart' : late === undefined ? 'failover' : 'move'
         return witness.restore({ epoch: epochOf(room.epoch), replica, how }, () =>
           runs(room, host.runner.restoreRoom(id, tapped(id, room), replica, late)),

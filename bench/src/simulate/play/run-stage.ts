@@ -39,9 +39,14 @@ export class RunStage implements Stage {
     this.machines = options.machines
     this.twin = options.twin
     this.isGentle = options.isGentle
+    // Some builds refuse the journals of others.
+    const keepsAll = this.has('shared-disk') && !this.has('versions')
     this.matches = new Matches(
       options.invariants,
-      (room, match) => standbyOf(this.machines, room, match),
+      (room, match) =>
+        keepsAll && match.committedTick > 0
+          ? 'its journal is on the shared disk'
+          : standbyOf(this.machines, room, match),
       (room) => {
         for (const player of this.players) player.setBack(room)
       },

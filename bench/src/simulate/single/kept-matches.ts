@@ -54,7 +54,10 @@ export class KeptMatches {
       this.#runs(core, epoch)
       return core
     }
-    if (replica.tick < lastActiveTick - MAX_LOST_TICKS)
+    // A room that wakes from the database jumps from tick 0 to that of its world.
+    const match = stage.matches.of(id)
+    const keptTick = replica.tick === 0 && match?.continued.wake === 1 ? match.first.base.tick : replica.tick
+    if (keptTick < lastActiveTick - MAX_LOST_TICKS)
       stage.accuse('match lost over a second', `${id} resumes after tick ${replica.tick}, but ran ${lastActiveTick}`)
     const excused = new Set(stage.matches.runsSetBack)
     const core = witness.restore({ epoch, replica, how: isStopped ? 'deploy' : 'restart' }, restore)
@@ -116,7 +119,7 @@ export class KeptMatches {
   }
 
   logged(line: LogLine): void {
-    const { event, level, room = '' } = line
+    const { event, room = '' } = line
     // A room that has ended has no journal, so its last save is lost if the database is away during the stop.
     if (event === 'saves-unfinished') for (const run of this.#endedRuns) this.#play.stage.matches.runsSetBack.add(run)
     // An older copy may be of any earlier build.

@@ -1,0 +1,42 @@
+/** Simulates the shards of one machine, which have no standbys, and resume each other's journals. */
+import { describe, expect, it } from 'vitest'
+import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
+import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
+import { searchSeeds } from '../../scripts/rounds.ts'
+
+const LONG = { tags: ['long'] }
+
+async function expectKept(settings: Partial<RunSettings>): Promise<number> {
+  const usual = { seed: 1, shards: 3, minutes: 0.45, faults: ['cut-client'], features: ['shared-disk'] } as const
+  const { violations, lastEvents, setBacks, failovers } = await runSimulation({ ...usual, ...settings })
+  expect([violations, setBacks], lastEvents.join('\n')).toEqual([[], 0])
+  return failovers
+}
+
+describe('simulated shards that share a disk', () => {
+  it.each(searchSeeds(1, 6, 20))('lose no match, press or coin during faults: seed %i', LONG, async (seed) => {
+    await expectKept({ seed, faults: FAULTS, features: ['shared-disk', 'levels', 'effects', 'saves'] })
+  })
+
+  it('resume the matches of a shard that is late after a full restart', LONG, async () => {
+    const script: RunSettings['script'] = ({ time, machines }) =>
+      time.at(5_000, () => {
+        const owner = machines.find(({ process }) => process?.played.running.has('match-1'))
+        for (const machine of machines.filter(({ listens }) => listens)) {
+          machine.crash('crashes with all others')
+          time.at(machine === owner ? 14_000 : 5_100, () => machine.start())
+        }
+      })
+    expect(await expectKept({ script })).toBeGreaterThan(0)
+  })
+
+  it('resume the matches of a shard that dies while it is overloaded', LONG, async () => {
+    const script: RunSettings['script'] = ({ time, machines }) =>
+      time.at(5_000, () => {
+        const owner = machines.find(({ process }) => process?.played.running.has('match-1'))
+        owner?.slowDown(9_000, 600)
+        time.at(13_000, () => owner?.crash('crashes'))
+      })
+    expect(await expectKept({ script })).toBeGreaterThan(0)
+  })
+})
