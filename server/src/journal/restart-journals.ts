@@ -39,6 +39,8 @@ const RETRY_MS = 10_000
 const SAY_AGAIN_MS = 60_000
 /** Output waits at most this long for a write. Then the disk counts as failed. */
 const SYNC_MS = 1_000
+/** A write needs several turns of the event loop. However long those are under overload, each counts only this much. */
+const SYNC_STEP_MS = 25
 /** With synced journals, an idle room gets a new file after this time. Only a file's head says how long the room idles. */
 const REST_MS = 750
 /** A new room's journal waits this long for an ended room with the same id to finish. Less than `SYNC_MS`. */
@@ -219,8 +221,8 @@ export class RestartJournals implements JournalStore {
     return new Promise((resolve) => {
       // Counts short timers, so that a stall of this process is not taken for one of the disk.
       let waitedMs = 0
-      const cancel = this.#disk.every(FLUSH_MS, () => {
-        waitedMs += FLUSH_MS
+      const cancel = this.#disk.every(SYNC_STEP_MS, () => {
+        waitedMs += SYNC_STEP_MS
         if (waitedMs < SYNC_MS) return
         this.#failed(writing, new Error(`a write took more than ${SYNC_MS} ms`))
         done()
