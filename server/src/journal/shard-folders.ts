@@ -1,9 +1,19 @@
 /** With `--shards`, each shard has a folder of its own in the journal folder. */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
+import type { Disk } from './disk.ts'
 
 export function journalFolder(dir: string, number: number): string {
   return join(dir, `shard-${number}`)
+}
+
+/** The names of the other shards' folders that have journals. */
+export function siblingsOf(folder: string, disk: Disk): string[] {
+  const dir = dirname(folder)
+  return disk
+    .readdirSync(dir)
+    .filter((name) => /^shard-\d+$/.test(name) && name !== basename(folder))
+    .filter((name) => disk.readdirSync(join(dir, name)).some((file) => file.endsWith('.journal')))
 }
 
 /**

@@ -12,6 +12,7 @@ import { freezeRoom } from './freeze-room.ts'
 import type { NoteJournal } from './journal-store.ts'
 import { RestartJournals } from './restart-journals.ts'
 import { crashNoteIn, ServerFile } from './server-file.ts'
+import { siblingsOf } from './shard-folders.ts'
 
 export interface ShardJournalOptions {
   readonly journalDir?: string | undefined
@@ -49,6 +50,8 @@ export class ShardJournals {
     if (journalDir === undefined) return
     const syncsAll = isShared && !hasStandbys
     this.store = new RestartJournals(journalDir, note, keepMatches, { disk, isShared, syncsAll })
+    // After a full restart, the first members also offer the rooms of a late sibling. Otherwise new rooms take their names.
+    if (isShared) this.#siblings = siblingsOf(journalDir, disk).map((name) => ({ name }))
     if (keepMatches && disk === REAL_DISK) this.#serverFile = new ServerFile(journalDir)
     this.crashes = this.#serverFile?.read(timer).crashes
   }

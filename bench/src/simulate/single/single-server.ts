@@ -62,7 +62,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       trace.add(time.now(), `${line.event}:`, this.index, line.message)
       ground.kept().logged(line)
     }
-    // On probation, a kill during a room's tick ends that room by design.
+    // A second kill during the ticks of one room ends that room by design.
     const beforeWrite = (what: string) => volume.note.room ?? volume.disk.beforeWrite(what)
     const disk = new SimDisk(volume.disk.files, { timer, entropy, beforeWrite, isAlive: () => this.#isAlive }).calls
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
