@@ -50,10 +50,12 @@ export class ShardJournals {
     if (journalDir === undefined) return
     const syncsAll = isShared && !hasStandbys
     this.store = new RestartJournals(journalDir, note, keepMatches, { disk, isShared, syncsAll })
-    // After a full restart, the first members also offer the rooms of a late sibling. Otherwise new rooms take their names.
-    if (isShared) this.#siblings = siblingsOf(journalDir, disk).map((name) => ({ name }))
     if (keepMatches && disk === REAL_DISK) this.#serverFile = new ServerFile(journalDir)
     this.crashes = this.#serverFile?.read(timer).crashes
+    // After a crash of all shards, the first members also offer the rooms of a late sibling. Otherwise new rooms take
+    // their names. After a clean stop, the supervisor admits no player until all shards are back.
+    if (isShared && this.crashes?.followsCrash !== false)
+      this.#siblings = siblingsOf(journalDir, disk).map((name) => ({ name }))
   }
 
   /** Call this with each membership, before the shard claims its copies. */

@@ -1,6 +1,7 @@
 /**
  * Carries out what `tickmesh deploy` writes for a host, behind Caddy, and replaces the container in that host's order.
- * A player in Chromium must keep its seat. No Docker is needed, and no host is contacted.
+ * A player in Chromium must keep its seat, in `quest` also through a release that throws, and its rollback.
+ * No Docker is needed, and no host is contacted.
  */
 import { once } from 'node:events'
 import { chmod, cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
@@ -60,6 +61,10 @@ async function prepare(starter: string): Promise<void> {
   const registry = (await run(game, ['npm', 'config', 'get', 'registry'])).trim()
   image = await carryOut(game, 'Dockerfile', await newFolder(), { npm_config_registry: registry })
   await writeFile(join(game, 'src/game.ts'), (await read('src/game.ts')).replace('events: {', 'events: { added: {},'))
+  if (starter === 'quest') {
+    const mistake = `$& onRestore() { if (process.env.BAD_RELEASE) throw new Error('a mistake in the release') },`
+    await writeFile(join(game, 'src/server.ts'), (await read('src/server.ts')).replace('defineRules(game, {', mistake))
+  }
   await tickmesh('build')
   browser = skipWebGl(await launchChromium())
 }
@@ -113,7 +118,7 @@ async function startHost(target: string, own: Readonly<Record<string, string>>) 
   const [proxy, volume] = [await startProxy(), await newFolder()]
   const host = { url: proxy.url, hasVolume: file.includes('/game/data'), printed: '', start }
 
-  async function start(version: 'old' | 'new') {
+  async function start(version: 'old' | 'new' | 'bad') {
     const [folder, port] = [host.hasVolume ? volume : await newFolder(), await freePort()]
     const inImage = join(image.root, 'game')
     for (const name of ['dist', 'node_modules']) await rm(join(folder, name), { recursive: true, force: true })
@@ -121,6 +126,7 @@ async function startHost(target: string, own: Readonly<Record<string, string>>) 
     for (const name of ['package.json', 'data']) await cp(join(inImage, name), join(folder, name), { recursive: true })
     await symlink(join(inImage, 'node_modules'), join(folder, 'node_modules'))
     const variables = { ...Object.fromEntries(written), ...database, ...HERE, ...own, TICKMESH_PORT: `${port}` }
+    if (version === 'bad') variables.BAD_RELEASE = 'yes'
     const child = image.start([], variables, { root: folder, workdir: '/', entrypoint })
     const exit = once(child, 'exit')
     onTestFinished(() => void child.kill('SIGKILL'))
@@ -164,13 +170,15 @@ async function playThrough(starter: string, target: string, own: Readonly<Record
     expect([...new Set(ids)], host.printed).toHaveLength(1)
   }
   await playsOn(0)
-  for (const version of ['new', 'old'] as const) {
+  const badRelease = starter === 'quest' ? (['bad', 'old'] as const) : []
+  for (const version of ['new', 'old', ...badRelease] as const) {
     const welcomes = ids.length
     const beside = host.hasVolume ? undefined : await host.start(version)
     expect(await stop('SIGTERM'), host.printed).toEqual([0, null])
-    if (host.hasVolume) await expect.poll(status, PATIENT).toBe('Updating …')
+    if (host.hasVolume && !host.printed.includes('was suspended')) await expect.poll(status, PATIENT).toBe('Updating …')
     stop = beside ?? (await host.start(version))
-    await playsOn(welcomes)
+    if (version === 'bad') await expect.poll(() => host.printed, PATIENT).toContain('was suspended')
+    else await playsOn(welcomes)
   }
   if (host.hasVolume) {
     await stop('SIGKILL')
