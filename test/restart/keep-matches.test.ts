@@ -70,6 +70,10 @@ describe('on a volume', () => {
     const second = rig.start()
     await rig.finish(second.keeper.resumeStored())
     await rig.run(500)
+    // A journal is renewed every few seconds, and this crash comes right after that.
+    const room = second.host.runner.roomNamed('town')
+    second.journals.began('town', { generation: 1, view: 1e6, k: 0 }, () => room.backup.keyframe('for-restart'))
+    await rig.run(200)
     second.kill()
     const third = rig.start()
     expect(third.journals.load('town').records).toEqual([])

@@ -23,6 +23,7 @@ import type { HandoverServer } from './handover-process.ts'
 
 const SCRIPT = new URL('./handover-process.ts', import.meta.url)
 const PLAY_MS = 3_000
+const RESUME_MS = 120_000
 
 export async function run(args: readonly string[]): Promise<void> {
   const {
@@ -67,6 +68,9 @@ export async function run(args: readonly string[]): Promise<void> {
     await play(next.url, 'room-0')
     const newcomerMs = round(performance.now() - askedMs, 0)
     const sentKb = round((relay.totals.outBytes - bytes) / 1000, 0)
+    while (Number(await next.ask('rooms', undefined)) < rooms && performance.now() < askedMs + RESUME_MS)
+      await wait(100)
+    const allRoomsMs = round(performance.now() - askedMs, 0)
     const [oldLaterMs = 0, nextLaterMs = 0] = await cpuMs()
     const [roomsLeft, roomsMoved] = [await old.ask('rooms', undefined), await next.ask('rooms', undefined)]
     await wait(PLAY_MS)
@@ -75,7 +79,7 @@ export async function run(args: readonly string[]): Promise<void> {
     await next.gone
     const exitMs = round(performance.now() - stoppedMs, 0)
     const cpu = { oldCpuMs: round(oldLaterMs - oldMs, 0), newCpuMs: round(nextLaterMs - nextMs, 0) }
-    const figures = { roomsMoved, roomsLeft, sentKb, newcomerMs, ...cpu, exitMs }
+    const figures = { roomsMoved, roomsLeft, sentKb, newcomerMs, allRoomsMs, ...cpu, exitMs }
     figuresTable({ [name]: figures })
     finish(args, { kind: 'handover', game: name, rooms, played, delayMs, kbps, ...figures })
   } finally {

@@ -4,7 +4,8 @@
  *
  * Up to eight players with random inputs play one room. Its journal is copied `--rooms` times: once as a crash leaves it, with
  * about a second of ticks, and once as a deploy does. A server starts on the copies, and a client connects.
- * `ownRoomMs` is how long a player waits for a seat in the room whose journal is the last in the folder.
+ * `ownRoomMs` is how long a player waits for a seat in the room whose journal is the last in the folder. That
+ * includes the room's wait of 1.5 s for its earlier players, who do not return here.
  * `longestStallMs` is the longest time in which the process could answer nothing until all rooms are back.
  */
 import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs'

@@ -27,7 +27,8 @@ it.each([
   [3, ['--keep-matches'], true, [true, 0]],
   [3, ['--standby=1'], true, [true, 1]],
   [3, ['--no-keep-matches'], true, [false, undefined]],
-  [3, [], false, [undefined, undefined]],
+  [3, [], false, [false, undefined]],
+  [3, ['--keep-matches'], false, [false, undefined]],
   [2, ['--keep-matches'], true, [true, undefined]],
 ])(
   'in edition %i, shards with %j (folder usable: %s) have keepMatches and holders %j',
