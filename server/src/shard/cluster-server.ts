@@ -468,6 +468,7 @@ export class ClusterServer {
 
   /** Call this before the server ends its rooms. Rooms with a journal on disk then continue after a restart. */
   stopping(): Promise<void> | undefined {
+    this.#finder.isStopping = this.#parts.keepMatches === true
     return this.#rooms && this.#journals?.store && this.#journals.stopping(this.#rooms.closing())
   }
 

@@ -14,6 +14,7 @@ const MAY_RETURN: LocateAnswer = {
   kind: 'unknown',
   why: 'the cluster has just started anew, and a shard that may have the match has not joined yet',
 }
+const STOPPING: LocateAnswer = { kind: 'unknown', why: 'this shard is stopping' }
 const LEFT_CLUSTER: LocateAnswer = { kind: 'unknown', why: 'this shard has left the cluster' }
 
 /** What `RoomFinder` uses of the `ClusterRuntime`. */
@@ -30,6 +31,8 @@ interface FinderNode extends Pick<ClusterNode, 'mayAct' | 'view'> {
 type Ask = (node: FinderNode, nowMs: number, done: (answer: LocateAnswer) => void) => void
 
 export class RoomFinder implements RoomSource {
+  /** True while this shard stores its matches. Others may have stored theirs already, so a missing room has not ended. */
+  isStopping = false
   readonly #runtime: () => FinderRuntime | undefined
   readonly #earlier: EarlierShards
   /** True if it is known that no further shard can bring a match back. */
@@ -52,7 +55,9 @@ export class RoomFinder implements RoomSource {
 
   async locate(id: string): Promise<LocateAnswer> {
     const answer = await this.#ask((node, nowMs, done) => node.rooms.locate(id, nowMs, done))
-    return (answer.kind === 'none' || answer.kind === 'lost') && this.#mayReturn() ? MAY_RETURN : answer
+    if (answer.kind !== 'none' && answer.kind !== 'lost') return answer
+    if (this.isStopping) return STOPPING
+    return this.#mayReturn() ? MAY_RETURN : answer
   }
 
   async create(request: CreateRequest): Promise<LocateAnswer> {

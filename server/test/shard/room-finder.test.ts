@@ -56,3 +56,10 @@ it('before the cluster port is open, no room can be found', async () => {
   expect(finder.mayAct()).toBe(false)
   expect(await finder.locate('match')).toMatchObject({ kind: 'unknown' })
 })
+
+it.each(['none', 'lost'] as const)('a shard that stores its matches does not pass on the answer "%s"', async (kind) => {
+  const { finder, join } = started({ kind })
+  join('b')
+  finder.isStopping = true
+  expect(await finder.locate('match')).toMatchObject({ kind: 'unknown' })
+})
