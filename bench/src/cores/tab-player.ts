@@ -38,6 +38,8 @@ export class TabPlayer extends Player {
       ...bot.joinOptions,
       room: place.room,
       resumeAfterReload: true,
+      // A shard that has just started may be too busy for a moment.
+      retryMs: 30_000,
       sample: (...args) => ({ ...bot.joinOptions.sample?.(...args), ...tap() }),
       wrapLink: (link) => this.snapshots.wrap(game, link),
     })
