@@ -186,6 +186,11 @@ describe('shards', () => {
     expect(notes.at(-1)).toEqual({ crashes: 2, room: 'lake' })
   })
 
+  it('kills that each come some seconds after a takeover do not add up to a crash loop', async () => {
+    const { heir, notes } = await failOver(drifting(), { found: () => ({ crashes: 4 }) })
+    expect(notes[heir.index]).toEqual({ crashes: 2 })
+  })
+
   it('a shard takes no copy of the room that crashed it', async () => {
     const { heir, lines } = await failOver(drifting(), { found: () => ({ crashes: 2, room: 'lake' }) })
     expect([heir, givenUp(lines)]).toEqual([undefined, PAY])

@@ -31,6 +31,8 @@ const PROBATION_MS = 10_000
 const BLAMED = 'the server crashed or hung while this room ran'
 /** By then, a sibling that hung has been restarted, and has refused the room itself. */
 const SIBLING_MS = 60_000
+/** A shard that runs this long after a takeover is in no crash loop. Otherwise a series of kills would end all matches. */
+const TAKEOVER_MS = 2_000
 const MAX_CRASHES = 5
 /** Rooms that arrive later are not those of the previous process, even if one has the same id. */
 const BLAME_MS = RESTART_MS + 60_000
@@ -73,6 +75,10 @@ export class CrashGuard implements CrashWatch {
   resumes(id: string, hasCrashed = false): string | undefined {
     this.start()
     this.#set(Math.max(this.#crashes, hasCrashed ? 2 : 1))
+    if (hasCrashed && this.#crashes > 2) {
+      this.#cancel()
+      this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + TAKEOVER_MS, () => this.#set(2))
+    }
     if (this.#inherited?.room === id && this.#timer.nowMs() < this.#inherited.untilMs) return BLAMED
     if (this.#timer.nowMs() > this.#blameUntilMs) return undefined
     const { crashes, room } = this.#found
@@ -83,7 +89,7 @@ export class CrashGuard implements CrashWatch {
   /** Takes over the note of a sibling that has died or hangs, because this shard may get its rooms. */
   inherit({ room, suspect }: CrashNote): void {
     if (room !== undefined) this.#inherited = { room, untilMs: this.#timer.nowMs() + SIBLING_MS }
-    if (suspect === undefined) return
+
     this.#found = { ...this.#found, suspect }
     this.#notes.clear()
   }

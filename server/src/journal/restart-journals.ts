@@ -30,8 +30,8 @@ const FLUSH_MS = 250
  * restart, no more than these seconds must be computed again, however long the match is.
  */
 const ANEW_MS = 5_000
-/** If the journal replaces a standby, players wait for that replay in a failover. */
-const FAILOVER_ANEW_MS = 2_000
+/** If the journal replaces a standby, players wait for that replay in a failover. So small files are replaced sooner. */
+const FAILOVER_ANEW = { ms: 1_000, maxBytes: 256 * 1024 }
 const ANEW_BYTES = 8 * 1024 * 1024
 /** After an error, a room is saved again from its present state after this time. */
 const RETRY_MS = 10_000
@@ -71,6 +71,7 @@ interface Writing {
   hasTicks?: boolean
   bytes: number
   beganMs: number
+  anewMs: number
   /** True once the file has the room's last tick on this server. It stays valid if a later write fails. */
   isComplete?: boolean
   /**
@@ -92,7 +93,7 @@ export class RestartJournals implements JournalStore {
   readonly syncsAll: boolean
   readonly files: StoredFiles
   readonly #isShared: boolean
-  readonly #anewMs: number
+
   readonly #dir: string
   readonly #note: NoteJournal
   readonly #pace: Pace
@@ -113,7 +114,7 @@ export class RestartJournals implements JournalStore {
     this.syncsAll = syncsAll
     this.files = new StoredFiles(dir, note, disk, isSynced)
     this.#isShared = isShared
-    this.#anewMs = syncsAll ? FAILOVER_ANEW_MS : ANEW_MS
+
     this.#pace = { isSynced, wasSlow: false, slowUntilMs: 0 }
     this.#disk = disk
     this.#dir = dir
@@ -162,7 +163,17 @@ export class RestartJournals implements JournalStore {
       this.#disk,
     )
     const beganMs = this.#disk.clock.now()
-    const writing: Writing = { room, epoch, keyframe, file, bytes: 0, beganMs, isInherited, state: 'saved' }
+    const writing: Writing = {
+      room,
+      epoch,
+      keyframe,
+      file,
+      bytes: 0,
+      beganMs,
+      anewMs: ANEW_MS,
+      isInherited,
+      state: 'saved',
+    }
     if (ending !== undefined) {
       const cancel = this.#disk.every(MAKE_WAY_MS, () => ending.stopWaiting('replaced'))
       file.queue(() => ending.done.then(cancel))
@@ -346,7 +357,7 @@ export class RestartJournals implements JournalStore {
     for (const writing of this.#rooms.values()) {
       if (writing.isInherited && writing.hasTicks !== true) continue
       const ageMs = nowMs - writing.beganMs
-      const isAged = writing.isResting === true ? writing.hasTicks === true && ageMs > REST_MS : ageMs > this.#anewMs
+      const isAged = writing.isResting === true ? writing.hasTicks === true && ageMs > REST_MS : ageMs > writing.anewMs
       const isOld = isAged || writing.bytes > ANEW_BYTES || writing.isOutdated === true
       const isDue = writing.state === 'unsaved' ? ageMs > RETRY_MS && writing.file.jobs === 0 : isOld
       if (isDue && !this.#isKept) this.#beginAnew(writing, nowMs)
@@ -367,8 +378,9 @@ export class RestartJournals implements JournalStore {
     } catch (error) {
       return this.#failed(writing, error)
     }
+    writing.anewMs = this.syncsAll && file.length <= FAILOVER_ANEW.maxBytes ? FAILOVER_ANEW.ms : ANEW_MS
     // Rooms that begin together begin their next files at different times, because each snapshot delays the ticks.
-    if (writing.bytes === 0) writing.beganMs -= (++this.#begun * FLUSH_MS) % this.#anewMs
+    if (writing.bytes === 0) writing.beganMs -= (++this.#begun * FLUSH_MS) % writing.anewMs
     writing.bytes = file.length
     writing.isInherited = false
     writing.isOutdated = false

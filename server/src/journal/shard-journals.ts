@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path'
 import type { RoomHost } from '../host/room-host.ts'
 import { settleRooms, UPDATING } from '../host/settle-rooms.ts'
 import type { Log } from '../log/log-line.ts'
+import type { StandbyMode } from '../room/match/standby-stream.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { keepAsClosed } from './closed-room.ts'
 import type { CrashGuard } from './crash-guard.ts'
@@ -56,6 +57,16 @@ export class ShardJournals {
     // their names. After a clean stop, the supervisor admits no player until all shards are back.
     if (isShared && this.crashes?.followsCrash !== false)
       this.#siblings = siblingsOf(journalDir, disk).map((name) => ({ name }))
+  }
+
+  /**
+   * What a tick's record has by default. A sibling applies states far sooner than it resimulates inputs, and cannot
+   * diverge. But states carry a game's `opaque` only once a second.
+   */
+  get mode(): StandbyMode {
+    return this.store?.syncsAll === true && this.#host.games.all.every(({ game }) => game.opaque === undefined)
+      ? 'states'
+      : 'inputs'
   }
 
   /** Call this with each membership, before the shard claims its copies. */

@@ -307,7 +307,7 @@ export class ClusterServer {
         upgrades: host.games.upgrader.isAllowed,
         build: standbyBuildOfAll(games, standby.build),
         holders: standby.holders ?? 1,
-        standbyMode: standby.mode ?? 'inputs',
+        standbyMode: standby.mode ?? journals.mode,
         rebalance,
         samplePresence: this.#options.samplePresence,
         region: this.#parts.region,
@@ -343,7 +343,8 @@ export class ClusterServer {
     }, LIST_EVERY_MS)
   }
 
-  #hostRooms(host: RoomHost, { store, crashes }: ShardJournals, note: NoteEvent): HostedRooms {
+  #hostRooms(host: RoomHost, journals: ShardJournals, note: NoteEvent): HostedRooms {
+    const { store, crashes } = journals
     const { standby = {}, onRoomLost } = this.#options
     const { log } = this.#parts
     const ingress = this.#ingress
@@ -357,7 +358,7 @@ export class ClusterServer {
       upgrader: host.games.upgrader,
       life: () => this.#runtime?.node,
       nowMs: () => performance.now(),
-      mode: standby.mode ?? 'inputs',
+      mode: standby.mode ?? journals.mode,
       get carries() {
         return ingress.sharesUrl
       },

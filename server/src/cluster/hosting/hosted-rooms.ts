@@ -313,6 +313,7 @@ export class HostedRooms {
     const { note, nowMs, store } = this.#options
     const from = this.#begin(id)
     this.#begun = undefined
+    const generation = this.#offered.epochOf(id)?.generation
     const isOrphan = store?.isOrphan?.(id) === true
     const stored = this.#prefersStored(id) ? this.#offered.take(id) : undefined
     const replica = stored?.replica ?? this.#node?.standby.takeOver(id, epoch, nowMs())
@@ -320,7 +321,12 @@ export class HostedRooms {
     if (!(replica instanceof RoomReplica) || this.#refuses(id, replica, !isStored || isOrphan)) return false
     if (isStored && (isOrphan || this.#node?.standby.held.has(id) === true))
       this.#node?.standby.succeed(id, epoch, nowMs())
-    const how = { isRestarted: isStored && store?.sync !== undefined, inherits: isStored && stored?.isOnDisk === true }
+    // A journal with ticks is that of a sibling that has just died, so its players are back as soon as in any failover.
+    const isFailover = isOrphan && store.load(id)?.records.length !== 0 && generation === epoch.generation
+    const how = {
+      isRestarted: isStored && store?.sync !== undefined && !isFailover,
+      inherits: isStored && stored?.isOnDisk === true,
+    }
     if (!blaming(this.#options.keeping?.crashes, id, () => this.#restore(id, epoch, replica, how))) {
       this.#offered.withdraw(id, 'it cannot be restored')
       return false
