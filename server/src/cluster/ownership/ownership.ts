@@ -54,7 +54,7 @@ export class Ownership implements Protocol<RoomMessage> {
     this.#context = {
       ...options,
       shardId: options.life,
-      returnMs: options.returnMs,
+      returnMs: options.returnMs ?? 0,
       rules: options.rules ?? ROOM_RULES,
       onOver: options.onOver ?? (() => {}),
       versionOf: options.versionOf ?? (() => undefined),
