@@ -8,9 +8,9 @@
  * read, and they can continue the room after a rollback. The file of a resting room is not touched. If output waits
  * for the journal, rests are appended instead, because a new file for each message would cost too much.
  *
- * If a file cannot be written, the
- * match continues, and the room is saved as soon as the disk works again. If output waits for the journal, the outdated
- * file is emptied meanwhile: players have seen what it lacks, so the match must not resume from it.
+ * If a file cannot be written, the match continues, and the room is saved as soon as the disk works again. If output
+ * waits for the journal, the outdated file is emptied meanwhile: players have seen what it lacks, so the match must not
+ * resume from it.
  */
 import { join } from 'node:path'
 import { hashLevel, JOURNAL_VERSION } from '@tickmesh/shared/internal'

@@ -55,7 +55,10 @@ export interface ServeClusterOptions extends ClusterOptions {
 
 /** How rooms are copied to other shards. */
 export interface StandbyOptions {
-  /** How many other shards keep a live replica of each room, in other zones if possible: 0 to 2, 1 by default. */
+  /**
+   * How many other shards keep a live replica of each room, in other zones if possible: 0 to 2, 1 by default. In edition 3,
+   * the shards of one machine use their disk instead.
+   */
   readonly holders?: 0 | 1 | 2
   /**
    * What other shards get for each tick of a room, to keep their copies up to date.
