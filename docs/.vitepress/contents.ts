@@ -180,7 +180,7 @@ export const parts: readonly Part[] = [
       page('manual/bad-networks.md', 'Bad networks', 'latency, jitter and packet loss; the net graph; tuning'),
       page('manual/limits.md', 'Limits', 'limits per connection and address'),
       page('manual/cheating.md', 'Cheating', 'what the server corrects, `onSuspicion`, and what is left to you'),
-      page('manual/editions.md', 'Editions', 'which defaults a game gets, and how to move to newer ones'),
+      page('manual/editions.md', 'Editions and earlier releases', 'what differs in them, and how to move on'),
       page('manual/glossary.md', 'Glossary', 'what each word means'),
     ],
   },
