@@ -1,4 +1,4 @@
-/** Sets up `keepMatches` , with the real disk, database and clock. */
+/** Sets up `keepMatches` with the real disk, database and clock. */
 
 import { randomUUID } from 'node:crypto'
 import { messageOf } from '@tickmesh/shared/internal'

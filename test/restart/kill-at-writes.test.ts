@@ -7,7 +7,7 @@ import { hostsRig } from './hosts-rig.ts'
 
 const SEATS = [TOWN, TOWN, 'cave-1', 'cave-1']
 const HANDOVER_WRITES = ['writeHandover', 'swapHandover']
-/** By then, the new server has replaced its journals, and deleted the handover. */
+/** The new server replaces its journals and deletes the handover within this time. */
 const PROVED_MS = 6_000
 
 /** Kills the server at the write with this number, and starts another on its volume. Returns the names of all writes. */

@@ -29,8 +29,8 @@ export interface CrashWitness extends Pick<CrashWatch, 'running'> {
 
 const PROBATION_MS = 10_000
 const BLAMED = 'the server crashed or hung while this room ran'
-/** By then, a sibling that hung has been restarted, and has refused the room itself. */
-const SIBLING_MS = 60_000
+/** The supervisor restarts a hung sibling within this time. The new process then refuses the room. */
+export const SIBLING_MS = 60_000
 /** A shard that runs this long after a takeover is in no crash loop. Otherwise a series of kills would end all matches. */
 const TAKEOVER_MS = 2_000
 const MAX_CRASHES = 5
@@ -89,7 +89,6 @@ export class CrashGuard implements CrashWatch {
   /** Takes over the note of a sibling that has died or hangs, because this shard may get its rooms. */
   inherit({ room, suspect }: CrashNote): void {
     if (room !== undefined) this.#inherited = { room, untilMs: this.#timer.nowMs() + SIBLING_MS }
-
     this.#found = { ...this.#found, suspect }
     this.#notes.clear()
   }

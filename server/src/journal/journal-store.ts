@@ -25,6 +25,8 @@ export interface StoppedRoom {
   readonly id: string
   readonly epoch: RoomEpoch
   readonly journal: StoredJournal
+  /** The bytes that the journal was read from, if they can be stored as they are. */
+  readonly file?: Uint8Array | undefined
 }
 
 export function claimOf({ id, epoch, journal: { keyframe, records } }: StoppedRoom): CopyClaim {

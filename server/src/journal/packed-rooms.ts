@@ -67,9 +67,10 @@ export function unpackRooms(text: string): UnpackedRooms {
   for (const { id, file, level, problem = 'its stored state cannot be read' } of listed) {
     try {
       if (level !== undefined && !levels.has(level[0])) levels.set(level[0], bytesAt(level))
-      const read = file && readRestartFile(bytesAt(file), levels.get(level?.[0]))
+      const bytes = file && bytesAt(file)
+      const read = bytes && readRestartFile(bytes, levels.get(level?.[0]))
       if (read === undefined) unreadable.push({ id, problem })
-      else rooms.push({ id, ...read })
+      else rooms.push({ id, ...read, file: bytes })
     } catch (error) {
       unreadable.push({ id, problem: `${problem}: ${messageOf(error)}` })
     }

@@ -65,8 +65,8 @@ export function packRestartFile(
   return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now), ...later], version)
 }
 
-export function packStopped({ id, epoch, journal }: StoppedRoom, levelHash: number | undefined): Uint8Array {
-  return packRestartFile({ room: id, epoch, levelHash }, journal.keyframe, JOURNAL_VERSION, journal.records)
+export function packStopped({ id, epoch, journal, file }: StoppedRoom, levelHash: number | undefined): Uint8Array {
+  return file ?? packRestartFile({ room: id, epoch, levelHash }, journal.keyframe, JOURNAL_VERSION, journal.records)
 }
 
 function withSession(kind: number, { journal, session }: Omit<TickRecord, 'tick'>): JournalRecord[] {

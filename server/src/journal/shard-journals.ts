@@ -6,7 +6,7 @@ import type { Log } from '../log/log-line.ts'
 import type { StandbyMode } from '../room/match/standby-stream.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { keepAsClosed } from './closed-room.ts'
-import type { CrashGuard } from './crash-guard.ts'
+import { type CrashGuard, SIBLING_MS } from './crash-guard.ts'
 import { type Disk, REAL_DISK } from './disk.ts'
 import type { RoomEpoch } from './epoch.ts'
 import { freezeRoom } from './freeze-room.ts'
@@ -39,8 +39,8 @@ export class ShardJournals {
   readonly #serverFile: ServerFile | undefined
   readonly #lastWrites: unknown[] = []
   #siblings: Members = []
-  /** The room that each absent sibling has blamed. */
-  readonly #blamed = new Map<string, string | undefined>()
+  /** The room that each absent sibling has blamed. The blame expires, because a retired sibling never returns. */
+  readonly #blamed = new Map<string, { readonly room: string | undefined; readonly untilMs: number }>()
 
   constructor(options: ShardJournalOptions, host: RoomHost, note: NoteJournal, hasStandbys: boolean) {
     const { journalDir, keepMatches = false, isOneMachine = false, timer, disk = REAL_DISK } = options
@@ -84,13 +84,13 @@ export class ShardJournals {
       this.store?.files.siblingLeft(folderOf(name))
       const note = crashNoteIn(folderOf(name))
       this.crashes?.inherit(note)
-      this.#blamed.set(name, note.room)
+      this.#blamed.set(name, { room: note.room, untilMs: this.#options.timer.nowMs() + SIBLING_MS })
     }
   }
 
   /** A room that blocks its shard waits for that shard, which resumes it if it recovers, and refuses it after a restart. */
   isBlamed(id: string): boolean {
-    return [...this.#blamed.values()].includes(id)
+    return [...this.#blamed.values()].some(({ room, untilMs }) => room === id && this.#options.timer.nowMs() < untilMs)
   }
 
   /** Freezes and writes the chosen rooms. Other shards resume them once this one has left, or else the next process. */

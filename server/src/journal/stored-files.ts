@@ -45,7 +45,7 @@ export class StoredFiles {
     }
   }
 
-  /** Of two journals of a room, the older one is deleted. */
+  /** Reads a room's journal. If another folder has one too, deletes the older. */
   read(id: string, dir = this.#dir, isOrphan = dir !== this.#dir): void {
     const [room, known] = [this.#parse(id, dir), this.rooms.get(id)]
     if (room === undefined) return

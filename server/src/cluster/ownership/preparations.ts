@@ -49,12 +49,16 @@ export class Preparations {
   /** Takes the request whose turn it is off the list. */
   next(nowMs: number): AskedFor | undefined {
     if (nowMs < this.nextMs) return undefined
-    const all = [...this.#waiting.values()]
-    const next = this.#waiting.get(this.#current) ?? all.find(({ grant }) => grant.isWanted) ?? all[0]
+    const next = this.#waiting.get(this.#current) ?? this.#mostUrgent()
     if (next === undefined) return undefined
     this.#current = next.grant.id
     this.#waiting.delete(this.#current)
     return next
+  }
+
+  #mostUrgent(): AskedFor | undefined {
+    for (const asked of this.#waiting.values()) if (asked.grant.isWanted) return asked
+    return this.#waiting.values().next().value
   }
 
   clear(): void {

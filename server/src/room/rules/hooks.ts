@@ -82,7 +82,7 @@ export class Hooks {
     this.options.caller?.running()
   }
 
-  /** Names the player for whom the rules run from now on. */
+  /** Sets the player who causes the following hook calls. */
   callFor(stay: Stay | undefined): void {
     const { caller } = this.options
     this.nextCall()
