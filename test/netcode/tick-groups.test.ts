@@ -247,12 +247,21 @@ describe('a room whose players aim all the time', () => {
     }
   })
 
-  it('has single ticks while a player gets datagrams, and no input is late when that player comes or goes', async () => {
+  it('keeps its groups for a player whose datagrams all arrive', async () => {
+    const match = new Match()
+    await match.start({ path: { ...path, ordered: false }, displayHz: 60 })
+    const { troubles } = match
+    await match.lab.run(5_000)
+    expect(await match.second()).toEqual({ ticks: 60, wakes: 20, messages: [20, 20] })
+    expect(match.troubles).toEqual(troubles)
+  })
+
+  it('has single ticks while a player loses datagrams, and no input is late when that player comes or goes', async () => {
     const match = new Match()
     await match.start({ displayHz: 60 })
     const { troubles } = match
-    const { room } = await match.join({ path: { ...path, ordered: false } })
-    await match.lab.run(300)
+    const { room } = await match.join({ path: { ...path, ordered: false, loss: 0.2 } })
+    await match.lab.run(4_000)
     expect(await match.second()).toMatchObject({ wakes: 60, messages: [60, 60, expect.any(Number)] })
     void room.leave()
     await match.lab.run(300)

@@ -88,12 +88,16 @@ export class StandbyRecorder implements Stepper {
 
   /** Whether a tick has no snapshot, and nothing else for players or effects. The wait is as short as in a group of ticks. */
   private mayWait(tick: number): boolean {
-    const { match, hooks, seats } = this.parts
+    const { match, hooks, seats, time } = this.parts
     if (tick % groupTicksOf(match.game) === 0 || this.restsUntil !== undefined) return false
     if (this.taker.notes.length > 0) return false
     for (let i = 0; i < this.notes.length; i++) if (!STATE_OF_KIND.get(this.notes[i]?.[0] ?? '')?.mayWait) return false
-    // With datagrams or interest management, any tick may have snapshots.
-    for (let i = 0; i < seats.players.length; i++) if (seats.players[i]?.connection.link.ordered === false) return false
+    // With lossy datagrams or interest management, any single tick may have snapshots.
+    if (tick % time.groupTicks !== 0) return true
+    for (let i = 0; i < seats.players.length; i++) {
+      const player = seats.players[i]
+      if (player?.connection.link.ordered === false && player.snapshots.path.lossy) return false
+    }
     return hooks.rules.interest === undefined
   }
 

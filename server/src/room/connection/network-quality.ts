@@ -50,8 +50,10 @@ const UPLINK_PACKETS = 256
 const DOWNLINK_PACKETS = 128
 /** If more packets than this are lost in a row, it is an outage, and does not count for the share of lost packets. */
 const MAX_IN_A_ROW = 10
-/** An input message counts as lost if a message for a tick this much later arrives first. */
-const OVERTAKEN_TICKS = 20
+/** An input message counts as lost if this many later ones arrive first. */
+const OVERTAKEN_MESSAGES = 20
+/** A client counts as repeating its messages for this long after a repetition. */
+const REPEATING_MS = 250
 const ALL_ARRIVED = -1
 
 /** The arguments of `onRoundTrip`. All players share the object, so that it stays in the processor's cache. */
@@ -62,6 +64,8 @@ export class NetworkQuality {
   thinning = 0
   /** True if packets get lost, or if that is not known yet. Snapshots are then sent more often. */
   lossy = true
+  /** Like `lossy`, but false while the losses of a new connection are unknown. */
+  hasMeasuredLoss = false
   /** The share of the client's input messages that are lost, from 0 to 1. */
   uplinkLoss = 0
   /** The share of the snapshots to the client that are lost, from 0 to 1. */
@@ -70,7 +74,7 @@ export class NetworkQuality {
   onTimeBytes = 0
   private readonly recentMs = new Float64Array(RECENT).fill(Number.POSITIVE_INFINITY)
   private recentAt = 0
-  /** Which of the latest input messages have arrived: bit 0 is the newest tick, bit 1 the tick before it. */
+  /** Which of the latest input messages have arrived: bit 0 is the newest, bit 1 the one before it. */
   private arrived = ALL_ARRIVED
   private readonly slotLeastMs = new Float64Array(SLOTS).fill(Number.POSITIVE_INFINITY)
   private slot = 0
@@ -84,6 +88,9 @@ export class NetworkQuality {
   private lossyUntilMs = Number.NaN
   /** Lost snapshots are not counted before this time, because acknowledgements of extra snapshots may still arrive. */
   private usualAgainMs = Number.NEGATIVE_INFINITY
+  /** How many snapshots the last acknowledgement has skipped. */
+  private skipped = 0
+  private repeatedMs = Number.NEGATIVE_INFINITY
 
   onRoundTrip(nowMs: number, rttMs: number): void {
     // This function is so short that V8 always inlines it. So it need not allocate the two numbers.
@@ -155,7 +162,7 @@ export class NetworkQuality {
     this.setThinning(0, nowMs)
   }
 
-  /** `advance`: how many ticks newer than all earlier messages; 0 or less if it was overtaken or is a repetition. */
+  /** `advance`: how many messages newer than all earlier ones; 0 or less if it was overtaken or is a repetition. */
   onInputMessage(nowMs: number, advance: number): void {
     if (advance <= 0) {
       if (advance > -32) this.arrived |= 1 << -advance
@@ -164,7 +171,7 @@ export class NetworkQuality {
     // After a longer gap, measure nothing: the connection was interrupted, or the page was in the background.
     if (advance <= MAX_IN_A_ROW) {
       for (let n = 0; n < advance; n++) {
-        const lost = ((this.arrived >>> (OVERTAKEN_TICKS - n)) & 1) === 0
+        const lost = ((this.arrived >>> (OVERTAKEN_MESSAGES - n)) & 1) === 0
         this.uplinkLoss += ((lost ? 1 : 0) - this.uplinkLoss) / UPLINK_PACKETS
       }
       this.judgeLoss(nowMs)
@@ -172,11 +179,19 @@ export class NetworkQuality {
     this.arrived = advance <= MAX_IN_A_ROW ? (this.arrived << advance) | 1 : ALL_ARRIVED
   }
 
+  /** Call this when the client has sent a message twice, which it does only while it misses snapshots. */
+  onRepeat(nowMs: number): void {
+    this.repeatedMs = nowMs
+  }
+
   /**
-   * `skipped`: how many snapshots before the acknowledged snapshot were not acknowledged. A single one does not count
-   * as lost: if two arrive together, the client acknowledges only the newer one.
+   * `skippedNow`: how many snapshots before the acknowledged snapshot were not acknowledged. Of snapshots that arrive
+   * together, as after a stall, the client acknowledges only the newest. So they count as lost only if the client repeats
+   * its messages by the next acknowledgement. Even then, the first one may be jitter.
    */
-  onAcknowledged(nowMs: number, skipped: number): void {
+  onAcknowledged(nowMs: number, skippedNow: number): void {
+    const skipped = nowMs - this.repeatedMs < REPEATING_MS ? this.skipped : 0
+    this.skipped = skippedNow
     this.overflow += (Math.min(1, skipped) - this.overflow) / OVERFLOW_PACKETS
     if (skipped > MAX_IN_A_ROW || this.lossy || nowMs < this.usualAgainMs) return
     for (let lost = 1; lost < skipped; lost++) this.downlinkLoss += (1 - this.downlinkLoss) / DOWNLINK_PACKETS
@@ -186,14 +201,16 @@ export class NetworkQuality {
 
   private judgeLoss(nowMs: number): void {
     if (this.uplinkLoss > LOSSY || this.downlinkLoss > LOSSY) {
-      if (!this.lossy) this.lossyUntilMs = nowMs + CLEAN_AFTER_MS
+      if (!this.hasMeasuredLoss) this.lossyUntilMs = nowMs + CLEAN_AFTER_MS
       this.lossy = true
+      this.hasMeasuredLoss = true
     }
     if (!this.lossy) return
     if (Number.isNaN(this.lossyUntilMs)) this.lossyUntilMs = nowMs + UNKNOWN_MS
     if (this.uplinkLoss > CLEAN) this.lossyUntilMs = nowMs + CLEAN_AFTER_MS
     if (nowMs < this.lossyUntilMs) return
     this.lossy = false
+    this.hasMeasuredLoss = false
     this.downlinkLoss = 0
     this.usualAgainMs = nowMs + IN_FLIGHT_MS
   }

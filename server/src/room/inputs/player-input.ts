@@ -18,6 +18,9 @@ export interface PlayerInputOptions extends InputBufferOptions {
 /** The longest wait of an input that a frame can report. A rest can last longer, and then the frame reports none. */
 const MAX_HOLD_MS = 4_000
 
+/** Above this tick rate, clients never repeat a message. The server then cannot tell stalled snapshots from lost ones. */
+const MAX_REPEATING_RATE = 125
+
 interface Schedule {
   readonly groupTicks: number
   dueMs(tick: number): number
@@ -44,9 +47,11 @@ export class PlayerInput {
   /** When the message that `receivedTick` belongs to has arrived. */
   private firstReceivedAtMs = 0
   private isReported = true
+  private readonly neverRepeats: boolean
 
   constructor(game: CompiledGame, snapshots: ClientSnapshots, options: PlayerInputOptions, nowMs: number) {
     this.snapshots = snapshots
+    this.neverRepeats = game.tickRate > MAX_REPEATING_RATE
     this.receivedAtMs = nowMs
     this.plausibility = new Plausibility(game.tickRate, game.presses.length)
     this.buffer = new InputBuffer(game, options.tick, options, this.plausibility)
@@ -87,17 +92,23 @@ export class PlayerInput {
     this.hasPlayed = true
     const { ackTick, trip } = this.snapshots
     if (ackTick >= 0 && head.ackTick === ackTick) this.stamps.followLag(head, this.timing, trip)
-    if (!ordered) {
-      const advance = head.newestTick - newestBefore
-      // The gap of a rest is neither a loss nor an outage.
-      const isFirst = newestBefore < 0 || (advance > 1 && this.isAfterRest(newestBefore))
-      this.snapshots.path.onInputMessage(this.receivedAtMs, isFirst ? 1 : advance)
-    }
+    if (!ordered) this.measureLoss(head, newestBefore, schedule.groupTicks)
     buffer.marginMs = schedule.dueMs(head.newestTick) - this.receivedAtMs
     // A datagram with a change can get lost, so no input holds on such a link.
     if (!ordered) head.holds = false
     buffer.arrived(head, newestBefore, schedule.groupTicks)
     return true
+  }
+
+  /** A client sends one message for each group of ticks. */
+  private measureLoss({ newestTick, newMask }: InputMessageHead, newestBefore: number, groupTicks: number): void {
+    const advance = Math.floor(newestTick / groupTicks) - Math.floor(newestBefore / groupTicks)
+    const ticks = newestTick - newestBefore
+    // A datagram repeats the inputs of lost ones. If it lacks some, the client has skipped those ticks, or has been cut off.
+    const isWhole = ticks < 31 && (~newMask & ((1 << ticks) - 1)) === 0
+    const isFirst = newestBefore < 0 || (advance > 1 && (!isWhole || this.isAfterRest(newestBefore)))
+    this.snapshots.path.onInputMessage(this.receivedAtMs, isFirst ? 1 : advance)
+    if (this.neverRepeats) this.snapshots.path.onRepeat(this.receivedAtMs)
   }
 
   private isAfterRest(inputTick: number): boolean {
@@ -114,6 +125,9 @@ export class PlayerInput {
       this.receivedTick = head.newestTick
       this.firstReceivedAtMs = this.receivedAtMs
       this.isReported = false
+    } else if (head.ackHoldMs > 0 || head.ackTick === snapshots.ackTick) {
+      // Otherwise the copy only acknowledges a snapshot, because the client has no new input.
+      snapshots.path.onRepeat(this.receivedAtMs)
     }
     const invented = snapshots.acknowledge(head, this, ordered)
     if (invented > 0) plausibility.note(ACK_IMPOSSIBLE, 1, invented)

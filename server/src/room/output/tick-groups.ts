@@ -75,7 +75,7 @@ export class TickGroups {
     if (wasSlow) this.slowTicks++
     this.count()
     if (tick % size !== 0) return
-    if (this.isBusy && !this.isMoving && this.areLinksOrdered()) this.group()
+    if (this.isBusy && !this.isMoving && !this.hasLossyPlayer()) this.group()
     else if (this.state === 'grouped') this.end(tick)
     else if (this.state === 'ending' && tick >= this.lastTick) {
       this.state = 'single'
@@ -112,11 +112,14 @@ export class TickGroups {
     this.ticks = 0
   }
 
-  /** A client that gets datagrams may need snapshots between the usual ones, and so single ticks. */
-  private areLinksOrdered(): boolean {
+  /** A client that loses datagrams needs snapshots between the usual ones, and so single ticks. */
+  private hasLossyPlayer(): boolean {
     const { players } = this
-    for (let i = 0; i < players.length; i++) if (players[i]?.connection.link.ordered === false) return false
-    return true
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player?.connection.link.ordered === false && player.snapshots.path.hasMeasuredLoss) return true
+    }
+    return false
   }
 
   /** Single inputs come early enough for a group. So the room need not wait for its clients here. */

@@ -23,6 +23,11 @@ function inputs(path: NetworkQuality, model: ConstructorParameters<typeof Impair
   }
 }
 
+function missSnapshots(path: NetworkQuality, nowMs: number, skipped: number): void {
+  path.onRepeat(nowMs)
+  path.onAcknowledged(nowMs, skipped)
+}
+
 describe('the queue on a path', () => {
   it('is not confused with jitter', () => {
     const path = new NetworkQuality()
@@ -53,7 +58,7 @@ describe('the queue on a path', () => {
     const path = new NetworkQuality()
     const nowMs = roundTrips(path, 0, 5, () => 40)
     roundTrips(path, nowMs, 2.5, (ms) => {
-      path.onAcknowledged(nowMs + ms, skipped)
+      missSnapshots(path, nowMs + ms, skipped)
       return 40 + Math.min(200, ms / 2)
     })
     expect(path.thinning).toBe(thinning)
@@ -121,10 +126,17 @@ describe('packet loss on a path', () => {
   it('also shows in skipped acknowledgements, but not in a single one', () => {
     const path = new NetworkQuality()
     for (let n = 0; n < 10 * 60; n++) path.onInputMessage(n * 17, 1)
-    for (let n = 0; n < 200; n++) path.onAcknowledged(11_000 + n * 50, n % 3 === 0 ? 1 : 0)
+    for (let n = 0; n < 200; n++) missSnapshots(path, 11_000 + n * 50, n % 3 === 0 ? 1 : 0)
     expect(path.lossy).toBe(false)
-    for (let n = 0; n < 10; n++) path.onAcknowledged(22_000 + n * 500, 3)
+    for (let n = 0; n < 10; n++) missSnapshots(path, 22_000 + n * 500, 3)
     expect(path.lossy).toBe(true)
+  })
+
+  it('is not derived from acknowledgements that skip stalled snapshots', () => {
+    const path = new NetworkQuality()
+    for (let n = 0; n < 10 * 60; n++) path.onInputMessage(n * 17, 1)
+    for (let n = 0; n < 10; n++) path.onAcknowledged(11_000 + n * 500, 6)
+    expect([path.lossy, path.downlinkLoss]).toEqual([false, 0])
   })
 
   it('causes no extra snapshots while a queue grows, nor soon after', () => {
@@ -144,9 +156,9 @@ describe('packet loss on a path', () => {
     const path = new NetworkQuality()
     let nowMs = 0
     for (; path.lossy; nowMs += 17) path.onInputMessage(nowMs, 1)
-    for (let n = 0; n < 60; n++) path.onAcknowledged(nowMs + n * 17, 3)
+    for (let n = 0; n < 60; n++) missSnapshots(path, nowMs + n * 17, 3)
     expect(path.lossy).toBe(false)
-    for (let n = 0; n < 10; n++) path.onAcknowledged(nowMs + 3_000 + n * 50, 3)
+    for (let n = 0; n < 10; n++) missSnapshots(path, nowMs + 3_000 + n * 50, 3)
     expect(path.lossy).toBe(true)
   })
 })
