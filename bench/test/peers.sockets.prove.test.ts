@@ -43,8 +43,12 @@ it('on every server, real clients see all moves of the other players', { timeout
 it.for([
   { ...WAITING, options: '--rooms 3 --roll-seconds 0.5' },
   { ...DEFAULTS, options: '--rooms 1' },
-  // The clients of the other servers send an input in each tick, as in `defaults`.
-  { ...KEYBOARD, entries: KEYBOARD.entries.filter(({ id }) => /-ws$|socket-io/.test(id)), options: '--rooms 1' },
+  // The clients of the other servers send an input in each tick, as in `defaults`. Colyseus' is the baseline.
+  {
+    ...KEYBOARD,
+    entries: KEYBOARD.entries.filter(({ id }) => /-ws$|colyseus|socket-io/.test(id)),
+    options: '--rooms 1',
+  },
 ])('in the workload $id, real clients see all $acts on every server', { timeout: TIMEOUT_MS }, async (workload) => {
   const ids = workload.entries.map(({ id }) => id).filter(canRun)
   const options = `--workload ${workload.id} ${workload.options} --warm-up 0.5 --seconds 2 --only ${ids}`
@@ -54,8 +58,8 @@ it.for([
     const about = JSON.stringify(server)
     expect(server.actsSeen, about).toBeGreaterThan(0)
     expect(server.actsUnseen, about).toBe(0)
-    for (const figure of [server.serverRatio, server.clientRatio, server.bytesDown, server.bytesUp])
-      expect(figure, about).toBeGreaterThan(0)
+    const bytes = server.id === 'tickmesh-deployed' ? [] : [server.bytesDown, server.bytesUp]
+    for (const figure of [server.serverRatio, server.clientRatio, ...bytes]) expect(figure, about).toBeGreaterThan(0)
     expect(server.idleMicros !== null, about).toBe(server.id === 'tickmesh-standbys')
   }
 })

@@ -216,6 +216,7 @@ export const parts: readonly Part[] = [
     pages: [
       page('benchmarks/index.md', 'Overview', 'the machine, and where each figure stands'),
       page('benchmarks/servers.md', 'Servers', 'bytes, CPU, memory, client size, other frameworks'),
+      page('benchmarks/starters.md', 'Starters', 'players per core and memory of each starter, as deployed'),
       page('benchmarks/workloads.md', 'Workloads', 'waiting players and default rates, beside other frameworks'),
       page('benchmarks/networks.md', 'Networks', 'late inputs, fair shots and the clock on bad networks'),
       page('benchmarks/fights.md', 'Fights', 'hit registration, the character controller, blocks and kill cams'),

@@ -1,20 +1,17 @@
 /** The players of one server, in full rooms. With shards, each one gets the same number of rooms. */
 import { setTimeout as wait } from 'node:timers/promises'
-import type { CompiledGame, InputRing } from '@tickmesh/shared/internal'
+import type { CompiledGame } from '@tickmesh/shared/internal'
+import { GameMessages } from '../../../client-sdk/src/session/game-messages.ts'
 import { sum } from '../figures.ts'
-import type { Hand } from '../load/player.ts'
+import { RtcSocket } from '../load/rtc-socket.ts'
 import { Swarm } from '../load/swarm.ts'
 import { type Wire, WirePlayer, wireOf } from '../players/wire-player.ts'
+import { randomHands } from './random-hands.ts'
 
-const AS_A_PAGE = { takesPriors: true, takesPieces: true, takesGroups: true, followsQueries: true }
-
-/** Turns the stick in each tick, as the starters' bots do. Their input begins with it. `football` also has a button. */
-function runLoops({ aim, fire }: Hand, ring: InputRing, slot: number): void {
-  const row = ring.rowOffset(slot)
-  ring.rows[row] = 127 * Math.cos((aim * Math.PI) / 512)
-  ring.rows[row + 1] = 127 * Math.sin((aim * Math.PI) / 512)
-  if (ring.width > 2) ring.rows[row + 2] = fire ? 1 : 0
-}
+const AS_A_PAGE = { takesPriors: true, takesPieces: true, takesGroups: true, followsQueries: true, drawsCarried: true }
+/** These players do not adapt their lead, so it is long enough for a busy server. */
+const LEAD_SECONDS = 0.1
+const JOIN_TIMEOUT_MS = 30_000
 
 export class CheapCrowd extends Swarm<WirePlayer> {
   readonly #wire: Wire
@@ -23,20 +20,36 @@ export class CheapCrowd extends Swarm<WirePlayer> {
   #ids = 0
 
   /** `urls` has one address for each process that runs rooms. */
-  constructor(game: CompiledGame, urls: readonly string[], roomSize: number) {
+  constructor(game: CompiledGame, urls: readonly string[], roomSize: number, hasWebRtc: boolean) {
     super(game.tickRate)
-    this.#wire = { ...wireOf(game), hello: { ...AS_A_PAGE, create: true, guest: '' }, leadTicks: 3, steer: runLoops }
+    this.#wire = {
+      ...wireOf(game),
+      hello: { ...AS_A_PAGE, create: true, guest: '' },
+      leadTicks: Math.ceil(LEAD_SECONDS * game.tickRate),
+      // `randomHands` writes them.
+      hasViewStamps: false,
+      datagramSocket: hasWebRtc ? RtcSocket : undefined,
+    }
     this.#urls = urls.map((url) => new URL(url))
     this.#roomSize = roomSize
   }
 
-  async resize(rooms: number): Promise<void> {
+  /** New rooms are spread over `joinMs`. */
+  async resize(rooms: number, joinMs: number): Promise<void> {
     const size = this.#roomSize
     for (const player of this.players.splice(rooms * size)) player.leave()
+    const [fromMs, before] = [performance.now(), this.players.length]
     while (this.players.length < rooms * size) {
+      const dueMs = fromMs + (joinMs * (this.players.length - before)) / (rooms * size - before)
+      await wait(Math.max(0, dueMs - performance.now()))
       const url = this.#urls[(this.players.length / size) % this.#urls.length]
       if (url !== undefined) await this.#tryRoom(url, `match-${this.#ids++}`)
     }
+    // A match of `party` begins only when all its players are ready.
+    const { game } = this.#wire
+    if (!game.toServer.some(({ name }) => name === 'ready')) return
+    const ready = new GameMessages(game, 0).pack('ready', { on: true })
+    for (const player of this.players) player.send(ready)
   }
 
   /** The id of a room decides where it runs. If that is not at `url`, the room stays empty, and ends. */
@@ -44,19 +57,19 @@ export class CheapCrowd extends Swarm<WirePlayer> {
     const count = this.players.length + this.#roomSize
     const place = { port: Number(url.port), path: url.pathname + url.search, room }
     const make = (seed: number) => {
-      const player = new WirePlayer(this.#wire, { ...place, seed, options: { name: `Player ${seed}` } })
-      player.hand.aim = (seed * 397) & 1023
-      return player
+      const wire = { ...this.#wire, steer: randomHands(this.#wire.game, seed) }
+      return new WirePlayer(wire, { ...place, seed, options: { name: `Player ${seed}` } })
     }
     const first = make(this.players.length)
-    while (!first.playing && first.failure === undefined) await wait(2)
+    const untilMs = performance.now() + JOIN_TIMEOUT_MS
+    while (!first.playing && first.failure === undefined && performance.now() < untilMs) await wait(2)
     if (first.isRedirected) return
     this.players.push(first)
     await this.join(count, this.#roomSize, make)
   }
 
   get counts() {
-    const total = (name: 'states' | 'lateStates') => sum(this.players.map((player) => player[name]))
-    return { states: total('states'), lateStates: total('lateStates') }
+    const total = (name: 'states' | 'lateStates' | 'inputs') => sum(this.players.map((player) => player[name]))
+    return { states: total('states'), lateStates: total('lateStates'), inputs: total('inputs') }
   }
 }

@@ -1,76 +1,82 @@
 /**
- * `npm run bench -- cores`: what `tickmesh start --shards 2` costs, and what its players notice of kills and a release.
+ * `npm run bench -- cores`: what the players of each starter cost as deployed, and what players on two shards notice of
+ * kills and a release.
  *
- *   --starters football,land   --only cpu,faults   --shard-flags="--standby 0" (none by default)
- *   cpu: --players 144 (24 rooms by default) --warm-up 40 --seconds 5 --pairs 1     faults: --matches 4 --kills 10
+ *   --starters football,land (all by default)   --only cpu,faults (cpu by default)
+ *   cpu:    --node PATH   --setups plain,deployed,shards,standbys (deployed by default)   --usual-only
+ *           --players 24   --warm-up 20   --seconds 5
+ *   faults: --matches 4   --kills 10   --shard-flags="--standby 0" (none by default)
  *
  * The bench packs Tickmesh, and makes the games with `tickmesh new`. Players share the cores with the server.
  *
- * - cpu: the time of all processes, with the supervisor, from `/metrics`. A single server, shards without standbys and
- *   shards with them warm up side by side, under a third of the players. Then they take turns, each with a third, two
- *   thirds and all of the players. A line through the medians of the `--pairs` turns gives the cost of one more player,
- *   and the fixed cost. At last they run side by side, with one room in each process. Players run loops, and decode nothing.
+ * - cpu: docs/benchmarks/starters.md describes the method. The exit code is 1 if a row is invalid.
  * - faults: players are real clients without prediction, steered by the starter's bots. The shard with most rooms gets
  *   SIGKILL. Then the bench changes the players' speed, builds, and sends SIGHUP. To count inputs, it adds a press to the
  *   starter. A pause is a player's longest time without a snapshot.
  */
 
-import { loadavg } from 'node:os'
+import { execFileSync } from 'node:child_process'
+import { cpus, loadavg } from 'node:os'
+import { shareOut } from '../../../tickmesh/src/bench/workers.ts'
+import { starters as allStarters } from '../../../tickmesh/src/cli/starters.ts'
 import { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
 import { round } from '../figures.ts'
-import { option, readOptions } from '../options.ts'
+import { option, peekOption, readOptions } from '../options.ts'
+import { machineText } from '../peers/markdown-table.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
-import { type Cost, type CpuPlan, compareCpu } from './cpu.ts'
+import { type CpuRow, cpuTable, measureCpu, SETUPS, type Setup } from './cpu.ts'
 import { type FaultPlan, playThroughFaults } from './faults.ts'
-import { STARTERS, StarterGame, type StarterName } from './starter-game.ts'
+import { EDITS, StarterGame } from './starter-game.ts'
 
-const GOALS = { bareRatio: 1.1, ratio: 1.5, beyondRoom: 1, pauseMs: 400 }
+const GOALS = { pauseMs: 400 }
+const PARTS = option.list(['cpu', 'faults'], ['cpu'])
 
 export async function run(args: readonly string[]): Promise<void> {
-  const { starters, only, warmUp, ...given } = readOptions(args, {
-    starters: option.list(Object.keys(STARTERS) as StarterName[]),
-    only: option.list(['cpu', 'faults']),
-    players: option.number(undefined, 1, 2_000),
+  const hasFaults = peekOption(args, 'only', PARTS).includes('faults')
+  const { starters, only, setups, warmUp, node, ...given } = readOptions(args, {
+    starters: option.list(hasFaults ? [...EDITS.keys()] : allStarters().map(({ name }) => name)),
+    only: PARTS,
+    node: readNode,
+    setups: option.list(Object.keys(SETUPS) as Setup[], ['deployed']),
+    usualOnly: option.flag,
+    players: option.number(24, 1, 2_000),
     seconds: option.number(5, 1, 600),
-    warmUp: option.number(40, 1, 600),
-    pairs: option.number(1, 1, 20),
+    warmUp: option.number(20, 1, 600),
     matches: option.number(4, 1, 100),
     kills: option.number(10, 1, 100),
     shardFlags: (text) => ['--shards', '2', ...(text?.split(' ') ?? [])],
   })
-  const plan = { ...given, warmUpSeconds: warmUp }
+  const plan = { ...given, warmUpSeconds: warmUp, node: node.path }
   progress('packing and installing Tickmesh')
   const packed = await PackedPackage.install('tickmesh-cores-')
-  const results: Record<string, object> = {}
+  const results: Record<string, { cpu: CpuRow[]; faults: object | undefined; load: number }> = {}
   try {
-    for (const name of starters) {
-      heading(name)
-      const game = await StarterGame.create(packed, name)
+    progress('building the starters')
+    for (const game of await shareOut(cpus(), starters, (_core, name) => StarterGame.create(packed, name))) {
+      heading(game.name)
       // CPU comes first, while the starter is unchanged.
-      const cpu = only.includes('cpu') ? await showCpu(game, plan) : undefined
-      const faults = only.includes('faults') ? await showFaults(game, plan) : undefined
-      results[name] = { cpu, faults, load: round(loadavg()[0] ?? 0, 1) }
+      const cpu: CpuRow[] = []
+      for (const setup of only.includes('cpu') ? setups : []) cpu.push(...(await measureCpu(game, setup, plan)))
+      const faults = hasFaults ? await showFaults(game, plan) : undefined
+      results[game.name] = { cpu, faults, load: round(loadavg()[0] ?? 0, 1) }
     }
   } finally {
+    // If a starter fails, the earlier ones keep their rows.
+    const rows = Object.values(results).flatMap(({ cpu }) => cpu)
+    if (rows.length > 0) console.log(`\n${cpuTable(rows)}\n\n${plan.seconds} s a row, on ${machineText(node.version)}.`)
+    if (rows.some(({ problem }) => problem !== undefined)) process.exitCode = 1
     await packed.remove()
   }
   finish(args, { plan, ...results })
 }
 
-async function showCpu(game: StarterGame, plan: CpuPlan) {
-  const cpu = await compareCpu(game, plan)
-  const { single, bare, shards } = cpu
-  const row = (name: string, cell: (cost: Cost) => string) => [name, ...[single, bare, shards].map(cell)]
-  table([
-    ['CPU time; % of a core', 'single server', 'shards without standbys', 'shards'],
-    ...cpu.players.map((players, at) => row(`${players} players`, ({ percents }) => `${percents[at]} %`)),
-    row('fixed cost', ({ fixedPercent }) => `${fixedPercent} %`),
-    row('one more player, in a second', ({ onePlayerUs }) => `${onePlayerUs} µs`),
-    ['ratio', '', judged(bare.onePlayerRatio, GOALS.bareRatio), judged(shards.onePlayerRatio, GOALS.ratio)],
-    row('a process with one room', ({ oneRoomPercent }) => `${oneRoomPercent} %`),
-    ['beyond that room', '', judged(bare.beyondRoomPercent, GOALS.beyondRoom, ' %'), `${shards.beyondRoomPercent} %`],
-  ])
-  return cpu
+function readNode(given = process.execPath): { path: string; version: string } {
+  try {
+    const script = 'JSON.stringify({ path: process.execPath, version: process.versions.node })'
+    return JSON.parse(execFileSync(given, ['--print', script], { encoding: 'utf8', stdio: 'pipe' }))
+  } catch {
+    throw new Error(`--node is "${given}", which does not run. Pass the path of a Node program.`)
+  }
 }
 
 async function showFaults(game: StarterGame, plan: FaultPlan) {

@@ -1,148 +1,152 @@
-/** What the same players cost on a single server, and on shards with their supervisor. */
+/** What the players of a starter cost on a server that runs as deployed. */
+import { rm } from 'node:fs/promises'
+import { availableParallelism, totalmem } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import type { CompiledGame } from '@tickmesh/shared/internal'
+import { freePortsInARow } from '../../../scripts/free-ports.ts'
+import { WEBRTC_SETTLE_MS } from '../../../tickmesh/src/bench/load/run-load.ts'
 import { readMetrics } from '../../../tickmesh/src/bench/load/server-metrics.ts'
-import { grown, mean, median, round, sum } from '../figures.ts'
+import { IMAGE_NODE_FLAGS } from '../../../tickmesh/src/deploy/dockerfile.ts'
+import { MAX_SHARDS, shardsForMachine } from '../../../tickmesh/src/shards/shard-count.ts'
+import { grown, round } from '../figures.ts'
+import { figure, tableOf } from '../peers/markdown-table.ts'
+import { problemText } from '../problem-text.ts'
 import { progress } from '../report.ts'
 import { CheapCrowd } from './cheap-crowd.ts'
+import { type Load, nearFullCore, overloadOf } from './loads.ts'
 import { StartedGame } from './started-game.ts'
-import { STARTERS, type StarterGame } from './starter-game.ts'
+import type { StarterGame } from './starter-game.ts'
+
+/** What each set-up changes in the deployed variables. */
+export const SETUPS = {
+  plain: { TICKMESH_SHARDS: 'off', TICKMESH_KEEP_MATCHES: 'false', TICKMESH_WEBRTC: 'false' },
+  deployed: {},
+  shards: { TICKMESH_SHARDS: '2' },
+  standbys: { TICKMESH_SHARDS: '2', TICKMESH_STANDBY: '1' },
+} as const
+
+export type Setup = keyof typeof SETUPS
 
 export interface CpuPlan {
-  /** The highest load. Undefined: `USUAL_ROOMS`. */
-  readonly players: number | undefined
+  /** The program that runs the servers. */
+  readonly node: string
+  /** The usual load. It is rounded up to whole rooms. */
+  readonly players: number
   readonly seconds: number
   /** Each process compiles its hot code first. */
   readonly warmUpSeconds: number
-  /** How often each server is measured at each load. */
-  readonly pairs: number
-  readonly shardFlags: readonly string[]
+  readonly usualOnly: boolean
 }
 
-/** With standbys, two shards then fill half of two cores. */
-const USUAL_ROOMS = 24
+export interface CpuRow extends Load {
+  readonly starter: string
+  readonly setup: Setup
+  readonly link: 'WebRTC' | 'WebSocket'
+  readonly shards: number
+  readonly roomSize: number
+  readonly load: 'usual' | 'near a full core'
+}
+
 /** After a change of the load, empty rooms end, and new ones begin to group their ticks. */
-const SETTLE_MS = 2_000
+const SETTLE_MS = 3_000
 /** Rooms end as soon as their players have left, and a rush of players gets in. */
 const FLAGS = ['--grace-ms', '0', '--room-idle-ms', '500', '--max-busy-share', '1']
-/** With fewer of its snapshots, a server has saved CPU time by doing less. */
-const LEAST_SNAPSHOTS = 0.95
 
-interface Contender {
-  readonly name: string
-  readonly url: string
-  /** How many processes run rooms. */
-  readonly shards: number
-  readonly crowd: CheapCrowd
-  readonly snapshotRate: number
-}
-
-export async function compareCpu(game: StarterGame, plan: CpuPlan) {
+export async function measureCpu(game: StarterGame, setup: Setup, plan: CpuPlan): Promise<CpuRow[]> {
   const { factsOf } = await game.import('bench/bench-player')
   const module = await game.newestBuild()
-  const { roomSize, snapshotRate } = factsOf(module, game.choices)
-  const step = 2 * Math.ceil((plan.players ?? USUAL_ROOMS * roomSize) / roomSize / 6)
-  const loads = [step, 2 * step, 3 * step]
-  const contenders: Contender[] = []
-  const serve = <Result>(name: string, flags: readonly string[], next: () => Promise<Result>) => {
-    const database = STARTERS[game.name].saves ? ['--database', `data/server-${contenders.length}.db`] : []
-    return StartedGame.during(game.folder, [...FLAGS, ...database, ...flags], async (server) => {
-      const shards = [...(await server.metric('tickmesh_rooms')).keys()].map((shard) => shard.replace('-', '='))
-      const urls = shards.length === 0 ? [server.url] : shards.map((query) => `${server.url}?${query}`)
-      const crowd = new CheapCrowd(module.game, urls, roomSize)
-      contenders.push({ name, url: server.url, shards: urls.length, crowd, snapshotRate })
-      return next().finally(() => crowd.end())
-    })
-  }
+  const { roomSize } = factsOf(module, game.choices)
+  const {
+    TICKMESH_WEBRTC_PORT_RANGE: udpPort,
+    TICKMESH_WEBRTC_BIND_ADDRESS: _allAddresses,
+    ...variables
+  }: Record<string, string> = { ...(await game.deployedVariables()), ...SETUPS[setup] }
+  const hasWebRtc = udpPort !== undefined && variables.TICKMESH_WEBRTC !== 'false'
+  if (hasWebRtc) variables.TICKMESH_WEBRTC_PORT_RANGE = String(await freePortsInARow(MAX_SHARDS))
+  const fits = variables.TICKMESH_SHARDS === 'fit' && shardsForMachine(availableParallelism(), totalmem()) !== undefined
   // The players do not follow a room to another shard.
-  const shardFlags = ['--no-rebalance', ...plan.shardFlags]
-  const measured = await serve('single server', [], () =>
-    serve('shards without standbys', [...shardFlags, '--standby', '0'], () =>
-      serve('shards', shardFlags, () => measureAll(contenders, loads, plan)),
-    ),
-  )
-  const players = loads.map((rooms) => rooms * roomSize)
-  const [single, bare, shards] = measured.map((one) => costOf(one, players, measured[0] ?? one))
-  if (single === undefined || bare === undefined || shards === undefined) throw new Error('A server was not measured.')
-  // These three are of the highest load, with all that does not grow with the players.
-  const perPlayerUs = ({ percents }: Cost) => round(((percents.at(-1) ?? 0) * 1e4) / (players.at(-1) ?? 1))
-  const [singleUs, shardsUs] = [perPlayerUs(single), perPlayerUs(shards)]
-  return { players, single, bare, shards, singleUs, shardsUs, ratio: round(shardsUs / singleUs, 2) }
-}
+  const flags = fits || variables.TICKMESH_SHARDS === '2' ? [...FLAGS, '--no-rebalance'] : FLAGS
 
-/** Each figure is the CPU time of all processes of a server, in percent of a core. */
-interface Measured {
-  readonly shards: number
-  /** At each load. */
-  readonly percents: readonly number[]
-  /** With one room on each shard. */
-  readonly leastPercent: number
-}
-
-async function measureAll(contenders: readonly Contender[], loads: readonly number[], plan: CpuPlan) {
-  const together = <Result>(run: (one: Contender) => Promise<Result>) => Promise.all(contenders.map(run))
-  progress(`warming up for ${plan.warmUpSeconds} s`)
-  await together(({ crowd }) => crowd.resize(loads[0] ?? 0))
-  await wait(plan.warmUpSeconds * 1000)
-  await together(({ crowd }) => crowd.resize(0))
-  // Side by side, these loads would overload two cores.
-  const rounds = contenders.map(() => loads.map((): number[] => []))
-  for (let pair = 0; pair < plan.pairs; pair++)
-    for (const [index, one] of contenders.entries()) {
-      for (const [load, rooms] of loads.entries())
-        rounds[index]?.[load]?.push(await percentAt(one, rooms, plan.seconds))
-      await one.crowd.resize(0)
+  const play = async (server: StartedGame): Promise<CpuRow[]> => {
+    const shards = [...(await server.metric('tickmesh_rooms')).keys()].map((shard) => shard.replace('-', '='))
+    const urls = shards.length === 0 ? [server.url] : shards.map((query) => `${server.url}?${query}`)
+    const crowd = new CheapCrowd(module.game, urls, roomSize, hasWebRtc)
+    const link = hasWebRtc ? 'WebRTC' : 'WebSocket'
+    const about = { starter: game.name, setup, link, shards: urls.length, roomSize } as const
+    const measure = async (players: number, settleMs = hasWebRtc ? WEBRTC_SETTLE_MS : SETTLE_MS): Promise<Load> => {
+      // New WebRTC players cost more at first, so all at once would overload a core that holds them later.
+      const joinMs = hasWebRtc && crowd.players.length > 0 ? WEBRTC_SETTLE_MS : 0
+      const load = await crowd
+        .resize(players / roomSize, joinMs)
+        .then(() => wait(settleMs))
+        .then(() => loadOf(server.url, crowd, module.game, plan.seconds))
+        .catch((error) => ({ ...UNKNOWN, players, problem: problemText(error) }))
+      progress(`${setup}, ${players} players: ${round(100 * load.cpuShare, 1)} % of a core  ${load.problem ?? ''}`)
+      return load
     }
-  // This figure is a small difference, so it gets more time.
-  const least = await together((one) => percentAt(one, one.shards, 3 * plan.seconds))
-  return contenders.map(
-    ({ shards }, index): Measured => ({
-      shards,
-      percents: rounds[index]?.map((each) => round(median(each), 1)) ?? [],
-      leastPercent: least[index] ?? 0,
-    }),
-  )
+    try {
+      const usual = await measure(roomSize * Math.ceil(plan.players / roomSize), plan.warmUpSeconds * 1000)
+      const rows: CpuRow[] = [{ ...about, load: 'usual', ...usual }]
+      if (plan.usualOnly || usual.problem !== undefined) return rows
+      return [...rows, { ...about, load: 'near a full core', ...(await nearFullCore(usual, roomSize, measure)) }]
+    } finally {
+      crowd.end()
+    }
+  }
+  try {
+    const command = [plan.node, ...IMAGE_NODE_FLAGS, 'node_modules/.bin/tickmesh']
+    return await StartedGame.during(game.folder, flags, play, command, variables)
+  } finally {
+    // The next server must not resume these matches.
+    await rm(join(game.folder, 'data'), { recursive: true, force: true, maxRetries: 10 })
+  }
 }
 
-async function percentAt({ name, url, crowd, snapshotRate }: Contender, rooms: number, seconds: number) {
-  await crowd.resize(rooms)
-  await wait(SETTLE_MS)
-  const before = await readMetrics(url, undefined)
-  const counted = crowd.counts
+const UNKNOWN = { cpuShare: Number.NaN, memoryMb: Number.NaN, snapshotsPerSecond: Number.NaN }
+
+async function loadOf(url: string, crowd: CheapCrowd, game: CompiledGame, seconds: number): Promise<Load> {
+  const totals = async () => {
+    const metrics = await readMetrics(url, undefined)
+    if (metrics === undefined) throw new Error('The server did not answer at /metrics.')
+    return { ...metrics, ...crowd.counts }
+  }
+  const before = await totals()
   await wait(seconds * 1000)
-  const after = await readMetrics(url, undefined)
-  if (before === undefined || after === undefined) throw new Error('The server did not answer at /metrics.')
+  const after = await totals()
   crowd.throwFailure()
-  const { states, lateStates } = grown(counted, crowd.counts)
-  const passed = (after.atMs - before.atMs) / 1000
-  const percent = (100 * (after.cpuSeconds - before.cpuSeconds)) / passed
+  const { atMs, cpuSeconds, ticks, lostTicks, states, lateStates, inputs } = grown(before, after)
   const { length: players } = crowd.players
-  const share = states / (players * snapshotRate * passed)
-  const play = `${round(100 * share)} % of the snapshots, ${round((100 * lateStates) / states, 1)} % with a late input`
-  progress(`${name}, ${players} players: ${round(percent, 2)} % of a core (${play})`)
-  if (share < LEAST_SNAPSHOTS) {
-    progress('This server was overloaded, so its figures are too low. Try fewer --players, or a quieter machine.')
-    process.exitCode = 1
-  }
-  return percent
-}
-
-export type Cost = ReturnType<typeof costOf>
-
-function costOf({ shards, percents, leastPercent }: Measured, players: readonly number[], single: Measured) {
-  const { slope, fixed } = lineThrough(players, percents)
+  const playerSeconds = (players * atMs) / 1000
   return {
-    percents,
-    onePlayerUs: round(slope * 1e4),
-    onePlayerRatio: round(slope / lineThrough(players, single.percents).slope, 2),
-    fixedPercent: round(fixed, 1),
-    oneRoomPercent: round(leastPercent / shards, 2),
-    beyondRoomPercent: round(leastPercent / shards - single.leastPercent, 2),
+    players,
+    cpuShare: (1000 * cpuSeconds) / atMs,
+    memoryMb: after.memoryBytes / 1e6,
+    snapshotsPerSecond: states / playerSeconds,
+    problem: overloadOf({
+      ticks: ticks / (ticks + lostTicks),
+      snapshots: states / playerSeconds / game.snapshotRate,
+      inputsSent: inputs / playerSeconds / game.tickRate,
+      inputsInTime: 1 - lateStates / states,
+    }),
   }
 }
 
-/** Fits a straight line through the points, by least squares. */
-function lineThrough(xs: readonly number[], ys: readonly number[]) {
-  const [meanX, meanY] = [mean(xs), mean(ys)]
-  const slope = sum(xs.map((x, at) => (x - meanX) * ((ys[at] ?? 0) - meanY))) / sum(xs.map((x) => (x - meanX) ** 2))
-  return { slope, fixed: meanY - slope * meanX }
+export function cpuTable(rows: readonly CpuRow[]): string {
+  const shown = (value: number, digits = 0) => figure(Number.isFinite(value) ? round(value, digits) : null, digits)
+  return tableOf<CpuRow>(
+    [
+      ['starter', ({ starter, roomSize }) => `\`${starter}\`, rooms of ${roomSize}`],
+      ['set-up', ({ setup, link, shards }) => `${setup}: ${link}${shards > 1 ? `, ${shards} shards` : ''}`],
+      ['load', ({ load }) => load],
+      ['players', ({ players }) => shown(players)],
+      ['% of a core', ({ cpuShare }) => shown(100 * cpuShare)],
+      ['ms per player and second', ({ cpuShare, players }) => shown((1000 * cpuShare) / players, 1)],
+      ['players per core', ({ cpuShare, players }) => shown(players / cpuShare)],
+      ['memory, MB', ({ memoryMb }) => shown(memoryMb)],
+      ['snapshots a second', ({ snapshotsPerSecond }) => shown(snapshotsPerSecond)],
+      ['check', ({ problem }) => (problem === undefined ? 'valid' : `INVALID: ${problem}`)],
+    ],
+    rows,
+  )
 }

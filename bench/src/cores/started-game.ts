@@ -21,12 +21,14 @@ export class StartedGame {
     port: number,
     flags: readonly string[],
     [program = '', ...before]: readonly string[],
+    variables: NodeJS.ProcessEnv,
   ) {
     this.url = `ws://127.0.0.1:${port}/tickmesh`
     this.#origin = `http://127.0.0.1:${port}`
     const args = ['--host', '127.0.0.1', '--port', String(port), ...LIMITS.flatMap((name) => [`--${name}`, '10000'])]
-    // Runs share a folder, and must not resume each other's matches. A later flag wins.
-    this.#child = spawn(program, [...before, 'start', '--no-keep-matches', ...args, ...flags], { cwd: folder })
+    // Runs share a folder, and must not resume each other's matches. A flag wins over a variable.
+    const env = { ...process.env, TICKMESH_KEEP_MATCHES: 'false', ...variables }
+    this.#child = spawn(program, [...before, 'start', ...args, ...flags], { cwd: folder, env })
     for (const stream of [this.#child.stdout, this.#child.stderr]) stream?.on('data', (data) => (this.log += data))
   }
 
@@ -36,11 +38,12 @@ export class StartedGame {
     flags: readonly string[],
     use: (server: StartedGame) => Promise<T>,
     command: readonly string[] = [process.execPath, 'node_modules/.bin/tickmesh'],
+    variables: NodeJS.ProcessEnv = {},
   ): Promise<T> {
-    const server = new StartedGame(folder, await freePort(), flags, command)
+    const server = new StartedGame(folder, await freePort(), flags, command, variables)
     // Shards end with their supervisor.
     const kill = () => void server.#child.kill('SIGKILL')
-    const ended = once(server.#child, 'exit')
+    const ended = once(server.#child, 'close')
     process.once('exit', kill)
     try {
       await server.until('the start', () => server.log.includes('The game is at'))

@@ -3,16 +3,15 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { PlayChoices } from '../../../tickmesh/src/bench/bench-player.ts'
+import { IMAGE_VARIABLES } from '../../../tickmesh/src/deploy/dockerfile.ts'
 import { run } from '../../../tickmesh/test/package/commands.ts'
 import type { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
 
-/** For each starter: the entity that a player steers, a change of its speed, and whether it opens a database. */
-export const STARTERS = {
-  football: { entity: 'player', speed: 'player: 250', faster: 'player: 280', saves: true },
-  land: { entity: 'runner', speed: 'run: 15', faster: 'run: 16', saves: false },
-} as const
-
-export type StarterName = keyof typeof STARTERS
+/** For the starters that play through faults: the entity that a player steers, and a change of its speed. */
+export const EDITS = new Map([
+  ['football', { entity: 'player', speed: 'player: 250', faster: 'player: 280' }],
+  ['land', { entity: 'runner', speed: 'run: 15', faster: 'run: 16' }],
+])
 
 interface Installed {
   client: typeof import('../../../tickmesh/src/client.ts')
@@ -21,13 +20,13 @@ interface Installed {
 }
 
 export class StarterGame {
-  readonly name: StarterName
+  readonly name: string
   readonly folder: string
   /** Players are the starter's bots, in rooms as large as its bots would fill. */
   readonly choices: PlayChoices
   #builds = 0
 
-  constructor(name: StarterName, parent: string) {
+  constructor(name: string, parent: string) {
     this.name = name
     this.folder = join(parent, name)
     const file = join(this.folder, 'dist/server/game.mjs')
@@ -42,12 +41,35 @@ export class StarterGame {
     }
   }
 
-  static async create({ folder }: PackedPackage, name: StarterName): Promise<StarterGame> {
+  static async create({ folder }: PackedPackage, name: string): Promise<StarterGame> {
     const game = new StarterGame(name, folder)
     await run(folder, ['npx', 'tickmesh', 'new', name, '--starter', name])
-    await run(game.folder, ['npm', 'install'])
+    await run(game.folder, ['npm', 'install', '--prefer-offline'])
     await game.#build()
     return game
+  }
+
+  get edits() {
+    const edits = EDITS.get(this.name)
+    if (edits === undefined)
+      throw new Error(`Only these starters play through faults: ${[...EDITS.keys()].join(', ')}.`)
+    return edits
+  }
+
+  /** Runs `tickmesh deploy compose`, and returns the variables that its files give to the server. */
+  async deployedVariables(): Promise<Record<string, string>> {
+    await run(this.folder, [
+      process.execPath,
+      'node_modules/.bin/tickmesh',
+      'deploy',
+      'compose',
+      '--domain',
+      'localhost',
+    ])
+    const yaml = await readFile(join(this.folder, 'compose.yaml'), 'utf8')
+    const found = [...yaml.matchAll(/^ +(TICKMESH_\w+): "(?:\$\{\w+:-(.*)\}|(.*))"$/gm)]
+    if (found.length === 0) throw new Error('compose.yaml has no variables that this bench can read. Adapt it.')
+    return { ...IMAGE_VARIABLES, ...Object.fromEntries(found.map(([, name, usual, fixed]) => [name, usual ?? fixed])) }
   }
 
   /** The built game uses the installed package, so its players must use that, too. */
@@ -62,7 +84,7 @@ export class StarterGame {
 
   /** The starters have only held keys, which cannot be counted. So this adds the press `tap`, and its sum `taps`. */
   countTaps(): Promise<void> {
-    const { entity } = STARTERS[this.name]
+    const { entity } = this.edits
     return this.#build(
       ["} from 'tickmesh'", "$&\nimport { press } from 'tickmesh'"],
       ['input: {', '$& tap: press(),'],
@@ -72,7 +94,7 @@ export class StarterGame {
   }
 
   changeStep(): Promise<void> {
-    const { speed, faster } = STARTERS[this.name]
+    const { speed, faster } = this.edits
     return this.#build([speed, faster])
   }
 

@@ -4,7 +4,7 @@ import { countInputs } from '../players/lost-inputs.ts'
 import { Player } from '../players/player.ts'
 import { pageHost } from '../release/page-host.ts'
 import { LOAD_MS } from '../release/tab.ts'
-import { STARTERS, type StarterGame } from './starter-game.ts'
+import type { StarterGame } from './starter-game.ts'
 
 const TAP_EVERY_MS = 200
 
@@ -18,7 +18,7 @@ export class TabPlayer extends Player {
 
   countTaps(starter: StarterGame) {
     const world: Readonly<Record<string, unknown>> = this.room?.debug.server ?? {}
-    const counters = world[STARTERS[starter.name].entity] as Counters | undefined
+    const counters = world[starter.edits.entity] as Counters | undefined
     return countInputs(this.presses, counters?.ownedBy(this.room?.seat ?? 0)?.taps ?? 0)
   }
 

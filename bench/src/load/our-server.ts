@@ -3,7 +3,7 @@ import { type Room, type Rules, serve } from '@tickmesh/server'
 import type { Game, Shape } from '@tickmesh/shared'
 import { FIELD_SIZE } from './drive.ts'
 import { makeLoadGame, PLAYERS_PER_ROOM } from './load-game.ts'
-import type { StartedServer, Transport } from './messages.ts'
+import type { ServerSetup, StartedServer, Transport } from './messages.ts'
 import { RoomPhase, type TickMeter } from './tick-meter.ts'
 
 type LoadShape = ReturnType<typeof makeLoadGame> extends Game<infer S extends Shape> ? S : never
@@ -13,6 +13,7 @@ export async function startOurs(
   meter: TickMeter,
   transport: Transport,
   statesHz = hz,
+  deployed?: ServerSetup['deployed'],
 ): Promise<StartedServer> {
   const phases = new Map<string, RoomPhase>()
   const rules: Rules<LoadShape> = {
@@ -35,6 +36,11 @@ export async function startOurs(
     port: 0,
     host: '127.0.0.1',
     transport,
+    ...(deployed && {
+      webrtc: { portRange: { begin: deployed.udpPort, end: deployed.udpPort } },
+      keepMatches: true,
+      matchesDir: deployed.matchesDir,
+    }),
     development: false,
     maxRooms: 100_000,
     roomIdleMs: 500,

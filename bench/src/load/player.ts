@@ -56,19 +56,21 @@ export interface LoadPlayer {
   leave(): void
 }
 
+export type SocketClass = new (...args: ConstructorParameters<typeof RawSocket>) => Pick<RawSocket, 'send' | 'destroy'>
+
 /** What all players on a `RawSocket` have in common. */
 export abstract class RawPlayer implements LoadPlayer {
   playing = false
   states = 0
   bytesIn = 0
   failure: string | undefined
-  protected readonly socket: RawSocket
+  protected readonly socket: InstanceType<SocketClass>
   readonly hand: Hand
 
   /** `hello` is sent once the socket is open. */
-  constructor(port: number, path: string, hand: Hand, hello?: Uint8Array) {
+  constructor(port: number, path: string, hand: Hand, hello?: Uint8Array, Socket: SocketClass = RawSocket) {
     this.hand = hand
-    this.socket = new RawSocket(port, path, this, () => hello && this.socket.send(hello))
+    this.socket = new Socket(port, path, this, () => hello && this.socket.send(hello))
   }
 
   abstract onMessage(bytes: Uint8Array, from: number, to: number): void

@@ -51,6 +51,8 @@ export interface Place {
   readonly hz: number
   /** The states in a second, if not each tick has one. */
   readonly statesHz?: number
+  /** Only Tickmesh has this choice. */
+  readonly link?: 'webrtc' | undefined
 }
 
 export type Connect = (place: Place, user: ClientUser) => Promise<Client>

@@ -31,6 +31,6 @@ export function checkText({ problems, rounds }: { problems: readonly string[]; r
 }
 
 /** For the line below a table. */
-export function machineText(): string {
-  return `${cpus().length} cores of ${cpus()[0]?.model}, Node ${process.versions.node}`
+export function machineText(nodeVersion = process.versions.node): string {
+  return `${cpus().length} cores of ${cpus()[0]?.model}, Node ${nodeVersion}`
 }

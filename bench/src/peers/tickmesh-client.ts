@@ -13,12 +13,13 @@ interface Tap {
 /** The clients of this process share one definition, as those of Colyseus share one schema. */
 let game: ReturnType<typeof makeLoadGame> | undefined
 
-export const connect: Connect = async ({ port, room: id, hz, statesHz }, user) => {
+export const connect: Connect = async ({ port, room: id, hz, statesHz, link }, user) => {
   game ??= makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz)
   const tap: Tap = { received() {}, sent() {} }
   let dashed = user.input
   const room = await join(game, `ws://127.0.0.1:${port}/tickmesh`, {
     room: id,
+    link: link ?? 'websocket',
     wrapLink: (link) => tapped(link, tap),
     sample: () => {
       const { input } = user

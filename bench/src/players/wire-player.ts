@@ -13,14 +13,19 @@ import {
   INPUT,
   InputCodec,
   InputRing,
+  LEVEL_ACK_BYTES,
+  LEVEL_HEAD_BYTES,
+  LEVEL_PIECE,
   MAX_GROUP_TICKS,
+  packControl,
 } from '@tickmesh/shared/internal'
 import type { FrameSample } from '../interest/frame-sample.ts'
-import { Hand, helloOf, RawPlayer } from '../load/player.ts'
+import { Hand, helloOf, RawPlayer, type SocketClass } from '../load/player.ts'
 import { isSnapshot, readHead } from './snapshot-head.ts'
 
 /** A player that is this far beyond its lead waits for the server. */
 const SLACK_TICKS = 2
+const MAX_INPUTS_A_DATAGRAM = 12
 const VIEW_TICKS = 1.5
 const writer = new ByteWriter()
 const packet = new Uint8Array(1024)
@@ -37,7 +42,9 @@ export function wireOf(game: CompiledGame) {
     viewDelayMs: (VIEW_TICKS * 1000) / game.tickRate,
     /** Whether inputs say which snapshots are on the screen, for lag compensation. */
     hasViewStamps: true,
-    steer: (hand: Hand, ring: InputRing, slot: number) => hand.writeInto(ring, slot),
+    /** Replaces the WebSocket. Each message then repeats the inputs that the server has not confirmed. */
+    datagramSocket: undefined as SocketClass | undefined,
+    steer: (hand: Hand, ring: InputRing, tick: number, _ackTick: number) => hand.writeInto(ring, ring.slotFor(tick)),
   }
 }
 
@@ -71,7 +78,8 @@ export class WirePlayer extends RawPlayer {
 
   constructor(wire: Wire, { port, seed, path = '/tickmesh', sample, ...own }: Place) {
     const { game } = wire
-    super(port, path, new Hand(seed, game.tickRate), helloOf(game, { holdsInputs: true, ...wire.hello, ...own }))
+    const hello = helloOf(game, { holdsInputs: true, ...wire.hello, ...own })
+    super(port, path, new Hand(seed, game.tickRate), hello, wire.datagramSocket)
     this.#wire = wire
     this.#sample = sample
     this.#ring = new InputRing(game, 16)
@@ -80,6 +88,7 @@ export class WirePlayer extends RawPlayer {
   onMessage(bytes: Uint8Array, from: number, to: number): void {
     this.bytesIn += to - from
     if (bytes[from] === CONTROL) this.#control(bytes.slice(from + 1, to))
+    if (bytes[from] === LEVEL_PIECE) this.#acknowledgePiece(Buffer.from(bytes.subarray(from, to)))
     if (!isSnapshot(bytes[from])) return
     const head = this.#snapshot
     const bodyAt = readHead(this.#wire.game, head, bytes, from)
@@ -90,6 +99,15 @@ export class WirePlayer extends RawPlayer {
     this.#snapshotMs = performance.now()
     this.states++
     this.playing = true
+  }
+
+  #acknowledgePiece(piece: Buffer): void {
+    const have = piece.readUInt32LE(LEVEL_HEAD_BYTES - 4) + piece.length - LEVEL_HEAD_BYTES
+    if (have % LEVEL_ACK_BYTES === 0) this.send(packControl({ t: 'level', have }))
+  }
+
+  send(message: Uint8Array): void {
+    this.socket.send(message)
   }
 
   #control(bytes: Uint8Array): void {
@@ -105,30 +123,42 @@ export class WirePlayer extends RawPlayer {
   /** Makes the next input. Like the real client, it sends the inputs of a group together if the server asks for that. */
   sendInput(nowMs: number): void {
     if (!this.playing) return
-    const { game, head, codec, leadTicks, viewDelayMs, hasViewStamps, steer } = this.#wire
+    const { game, leadTicks, hasViewStamps, steer } = this.#wire
+    const isOrdered = this.#wire.datagramSocket === undefined
     const ring = this.#ring
     const ackTick = this.#snapshot.tick
     const due = ackTick + leadTicks + Math.floor(((nowMs - this.#snapshotMs) * game.tickRate) / 1000)
     const newest = Math.max(due, ring.newestTick + 1)
     if (newest > due + SLACK_TICKS) return
-    const count = this.#sentTick < 0 ? 1 : Math.min(MAX_GROUP_TICKS, newest - this.#sentTick)
+    const maxCount = isOrdered ? MAX_GROUP_TICKS : MAX_INPUTS_A_DATAGRAM
+    const count = this.#sentTick < 0 ? 1 : Math.min(maxCount, newest - this.#sentTick)
     for (let tick = Math.max(ring.newestTick, newest - count) + 1; tick <= newest; tick++) {
-      const slot = ring.slotFor(tick)
       this.hand.move()
-      steer(this.hand, ring, slot)
+      steer(this.hand, ring, tick, ackTick)
       // There is no screen here, so the stamp names the two newest ticks.
-      if (hasViewStamps) ring.setStamp(slot, 0, ackTick - 1, ackTick, 0)
+      if (hasViewStamps) ring.setStamp(ring.find(tick), 0, ackTick - 1, ackTick, 0)
+      // The server would take a skipped datagram for packet loss.
+      if (!isOrdered && tick % this.#groupTicks === 0) {
+        const { newestInputTick } = this.#snapshot
+        this.#sendUpTo(tick, newestInputTick < 0 ? 1 : Math.min(maxCount, tick - newestInputTick), nowMs)
+      }
     }
     this.inputs++
-    if (Math.floor(newest / this.#groupTicks) === Math.floor(this.#sentTick / this.#groupTicks)) return
+    if (isOrdered && Math.floor(newest / this.#groupTicks) !== Math.floor(this.#sentTick / this.#groupTicks))
+      this.#sendUpTo(newest, count, nowMs)
+  }
+
+  #sendUpTo(newest: number, count: number, nowMs: number): void {
+    const { head, codec, viewDelayMs } = this.#wire
     this.#sentTick = newest
-    head.count = count
+    head.count = Math.max(1, count)
+    head.confirmedTick = this.#snapshot.newestInputTick
     head.newestTick = newest
-    head.ackTick = ackTick
+    head.ackTick = this.#snapshot.tick
     head.ackHoldMs = nowMs - this.#snapshotMs
     head.interpolationDelayMs = viewDelayMs
     writer.start(packet).u8(INPUT)
-    codec.encode(writer, ring, head)
+    codec.encode(writer, this.#ring, head)
     this.socket.send(packet, writer.position)
   }
 }

@@ -31,7 +31,12 @@ function failureOf(error: unknown): string {
 }
 
 /** Starts the worker whose file is `NAME-process`, beside the file at the URL `base`. */
-export function gameWorker<Tasks extends Functions<Tasks>>(name: string, base: string): Worker<Tasks> {
+export function gameWorker<Tasks extends Functions<Tasks>>(
+  name: string,
+  base: string,
+  nodeFlags: readonly string[] = [],
+  env = process.env,
+): Worker<Tasks> {
   const file = new URL(`${name}-process.${RUNS_FROM_SOURCES ? 'ts' : 'js'}`, base)
-  return new Worker(name, file, { execArgv: [...process.execArgv, '--expose-gc'], isQuiet: true })
+  return new Worker(name, file, { execArgv: [...process.execArgv, '--expose-gc', ...nodeFlags], env, isQuiet: true })
 }

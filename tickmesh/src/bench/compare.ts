@@ -50,7 +50,7 @@ export interface Comparison {
 const OF_GAME = ['game', 'playedBy', 'roomSize', 'tickRate', 'snapshotRate']
 const SETTINGS = {
   game: [...OF_GAME, 'seed', 'secondsPerCell', 'roomOptions', 'networkModel'],
-  load: [...OF_GAME, 'url', 'secondsPerStep', 'endedBy'],
+  load: [...OF_GAME, 'url', 'hasWebRtc', 'keepsMatches', 'secondsPerStep', 'endedBy'],
 }
 
 /** Throws a NetError (`MALFORMED`) if `old` is not a result of the same bench and version. */

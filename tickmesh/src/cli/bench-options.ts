@@ -20,6 +20,9 @@ export const BENCH_HELP = `  tickmesh bench [options]
 
   With --players or --url, load-tests a server over real sockets, adding players in steps.
     --players 2000                maximum players; 100 by default with --url. Without --url, starts the built server
+                                  as "tickmesh deploy" sets it up
+    --no-webrtc                   players stay on WebSockets, as on a host without UDP
+    --no-keep-matches             the built server writes no journals
     --url wss://game.example      a running server that you own
     --metrics-token-file FILE     lets the bench read the CPU time of that server
     --seconds 5                   time measured per step
@@ -56,7 +59,7 @@ export interface BenchOptions {
 
 type Texts = Readonly<Record<string, string | undefined>>
 
-const FLAGS = ['json', 'random', 'no-messages']
+const FLAGS = ['json', 'random', 'no-messages', 'no-webrtc', 'no-keep-matches']
 const OF_GRID = ['only', 'grid', 'network', 'device']
 const OF_LOAD = ['players', 'url', 'max-seconds', 'metrics-token-file']
 const OF_BOTH = ['seconds', 'room-size', 'room-options', 'auth', 'seed', 'html', 'out', 'compare']
@@ -115,8 +118,13 @@ function refuseMixed(texts: Texts, isLoad: boolean): void {
   }
   if (isLoad) refuse(OF_GRID, 'chooses simulated networks, but --players and --url use real sockets. Leave it out.')
   else refuse(['max-seconds'], 'bounds a load test. Add --players, or leave it out.')
+  if (!isLoad) refuse(['no-webrtc', 'no-keep-matches'], 'is for a load test. Add --players, or leave it out.')
   if (texts.url === undefined) refuse(['metrics-token-file'], 'is for a server that runs already. Add --url.')
-  else refuse(['room-options'], 'cannot reach a server that runs already. Leave it out, or leave out --url.')
+  else
+    refuse(
+      ['room-options', 'no-keep-matches'],
+      'cannot reach a server that runs already. Leave it out, or leave out --url.',
+    )
   if (texts.only !== undefined) refuse(['grid'], 'and --only both choose the networks. Pass one of them.')
 }
 
@@ -150,6 +158,7 @@ function loadOf(texts: Texts, secondsPerStep = 5): Omit<LoadPlan, 'choices'> {
     mostSeconds,
     secondsPerStep,
     url: texts.url === undefined ? undefined : readUrl(texts.url),
+    allowed: { hasWebRtc: !texts['no-webrtc'], keepsMatches: !texts['no-keep-matches'] },
     metricsToken: readToken(texts['metrics-token-file']),
   }
 }

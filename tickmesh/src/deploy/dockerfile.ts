@@ -16,9 +16,19 @@ data/journals
 dist
 `
 
+/** How the image runs Node. The benches start their servers alike. */
+export const IMAGE_NODE_FLAGS = ['--min-semi-space-size=4']
+export const IMAGE_VARIABLES = {
+  NODE_ENV: 'production',
+  NODE_OPTIONS: '--max-semi-space-size=4',
+  MALLOC_ARENA_MAX: '2',
+  MALLOC_MMAP_THRESHOLD_: '131072',
+}
+const ASSIGNMENTS = Object.entries(IMAGE_VARIABLES).map((pair) => pair.join('='))
+
 /** pnpm makes a shell script of `.bin/tickmesh`. */
 const TICKMESH = 'node_modules/tickmesh/bin/tickmesh.js'
-const START = `node --min-semi-space-size=4 ${TICKMESH} start "$@"`
+const START = `node ${IMAGE_NODE_FLAGS.join(' ')} ${TICKMESH} start "$@"`
 const FROM_ROOT = 'chown -R 1000:1000 data && exec setpriv --reuid=1000 --regid=1000 --clear-groups'
 
 export function dockerfile({ folder, packageFile, publicValues, settings }: Project, hasVolumeOfRoot: boolean): string {
@@ -44,7 +54,7 @@ COPY --from=build /game/node_modules node_modules
 COPY --from=build /game/dist dist
 RUN install -d -o node -g node /data data
 # Little memory for new objects. On a large machine with many players, set 16.
-ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4 MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072
+ENV ${ASSIGNMENTS.join(' ')}
 ${kept}${carried && `# Your settings, from the .env files and the script "start". Variables on the host override them.\n${carried}`}${entrypoint(hasVolumeOfRoot, settings.carried.TICKMESH_DATABASE)}
 `
 }

@@ -61,7 +61,7 @@ export function planOf(project: Project, flags: Flags, existing?: string): Plan 
     )
   const hasKept =
     isDefault('TICKMESH_KEEP_MATCHES') && !/TICKMESH_KEEP_MATCHES\W+(?:value\W+)?false/.test(existing ?? '')
-  const keepsMatches = (options.keepMatches ?? hasKept) && options.cluster === undefined && !options.agones
+  const { keepsMatches, hasWebRtc } = featuresOf(project, hasKept)
   const name = readName(flags.name ?? earlier.name?.match(NAME)?.[0], project)
   const site = flags.domain ?? earlier.domain
   const domain = site === undefined ? undefined : readDomain(site)
@@ -81,9 +81,7 @@ export function planOf(project: Project, flags: Flags, existing?: string): Plan 
     region: earlier.region,
     postgres,
     database,
-    hasWebRtc:
-      options.webrtc !== undefined &&
-      'node-datachannel' in { ...packageFile.dependencies, ...packageFile.optionalDependencies },
+    hasWebRtc,
     keepsMatches,
     mayShard: isDefault('TICKMESH_SHARDS'),
     hasDedicatedCpu: isDefault('size = "performance-'),
@@ -91,6 +89,15 @@ export function planOf(project: Project, flags: Flags, existing?: string): Plan 
     variables,
     secrets: [...names].filter((key) => !(key in variables)),
     preserved: earlier.preserved,
+  }
+}
+
+/** The parts of a plan that change what a player costs. `tickmesh bench` measures with them. */
+export function featuresOf({ options, packageFile }: Pick<Project, 'options' | 'packageFile'>, keepsByDefault = true) {
+  const packages = { ...packageFile.dependencies, ...packageFile.optionalDependencies }
+  return {
+    hasWebRtc: options.webrtc !== undefined && 'node-datachannel' in packages,
+    keepsMatches: (options.keepMatches ?? keepsByDefault) && options.cluster === undefined && !options.agones,
   }
 }
 

@@ -21,6 +21,7 @@ function measure(players: number, { server, bench }: Machine, stalls: boolean): 
     tickLatenessP99Ms: stalls || players > 0.9 * server ? 80 : 2,
     overloadShare: 0,
     busyShare: Math.min(1, players / bench),
+    onWebRtc: 0,
     dropped: 0,
   }
   return { rooms: Math.ceil(players / 8), players, figures, before, after }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { LoadResult } from '../../src/bench/load/load-result.ts'
@@ -23,6 +23,19 @@ it('bench --players loads the built server, and reads its CPU time', SLOWLY, asy
   const { steps } = await bench('--players', '5')
   expect(steps[0]).toMatchObject({ players: 5, rooms: 2, serverCpuPct: expect.any(Number) })
   expect(Math.max(...steps.map(({ players }) => players))).toBe(5)
+})
+
+it.each([
+  { start: '--webrtc', flags: [], hasWebRtc: true, keepsMatches: true },
+  { start: '--webrtc', flags: ['--no-webrtc', '--no-keep-matches'], hasWebRtc: false, keepsMatches: false },
+  { start: '--no-keep-matches', flags: [], hasWebRtc: false, keepsMatches: false },
+])('bench $flags runs a game that starts with $start as deployed', SLOWLY, async ({ start, flags, ...features }) => {
+  const packageFile = { scripts: { start: `tickmesh start ${start}` }, dependencies: { 'node-datachannel': '*' } }
+  project.write({ 'package.json': JSON.stringify({ type: 'module', ...packageFile }) })
+  const result = await bench('--players', '2', ...flags)
+  expect(result).toMatchObject(features)
+  expect(result.steps[0]?.playersOnWebRtc).toBe(features.hasWebRtc ? 2 : 0)
+  expect(existsSync(join(project.folder, 'data'))).toBe(false)
 })
 
 it("bench --room-size 1 gives each player a room with the server's bots", SLOWLY, async () => {

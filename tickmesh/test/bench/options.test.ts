@@ -2,6 +2,8 @@ import { expect, it } from 'vitest'
 import { readBenchOptions } from '../../src/cli/bench-options.ts'
 
 it.each([
+  [['--no-webrtc'], 'Add --players'],
+  [['--url', 'localhost:8080', '--no-keep-matches'], 'runs already'],
   [['--player', '5'], 'npx tickmesh bench --help'],
   [['--players', '0'], 'from 1 to 20000'],
   [['--players', '5', '--max-seconds', '3'], 'one step needs 10'],

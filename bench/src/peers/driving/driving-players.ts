@@ -83,7 +83,8 @@ export async function startDrivingPlayers(setup: PlayersSetup, onEnd: (why: stri
     const seats: { player: DrivingPlayer; client: Client }[] = []
     for (let index = 0; index < PLAYERS_PER_ROOM; index++) {
       const player = new DrivingPlayer(watch, index, onEnd)
-      const client = await connect({ port: setup.ports[0] ?? 0, room: roomId(number), hz, statesHz }, player)
+      const place = { port: setup.ports[0] ?? 0, room: roomId(number), hz, statesHz, link: setup.link }
+      const client = await connect(place, player)
       await player.firstState()
       seats.push({ player, client })
     }

@@ -5,6 +5,10 @@
  * every tick. The clients of the hand-written servers and of socket.io send an input only if it has changed, and get
  * only the players who have changed. Those of Colyseus and nengi send an input in each tick.
  */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { freePort } from '../../../../scripts/free-ports.ts'
 import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
 import type { ServerKind, ServerSetup } from '../../load/messages.ts'
 import { type PeerId, type PeerSetup, titleOf } from '../contenders.ts'
@@ -24,6 +28,21 @@ function peer(id: PeerId): Entry {
   return { id, title: titleOf(id), hz, against: 'hand-written-ws', start: singleServer('peers', '', setup) }
 }
 
+const DEPLOYED: Entry = {
+  id: 'tickmesh-deployed',
+  title: 'Tickmesh on WebRTC, with kept matches',
+  hz,
+  link: 'webrtc',
+  against: 'colyseus',
+  serverGoal: 1,
+  async start(builds) {
+    const deployed = { udpPort: await freePort(), matchesDir: mkdtempSync(join(tmpdir(), 'tickmesh-peers-')) }
+    process.once('exit', () => rmSync(deployed.matchesDir, { recursive: true, force: true }))
+    const setup: ServerSetup = { kind: 'tickmesh', hz, statesHz, transport: 'ws', deployed }
+    return singleServer('ours', '', setup)(builds)
+  },
+}
+
 export const DEFAULTS: Workload = {
   id: 'defaults',
   title: 'players who steer and aim all the time, at 60 ticks and 20 states a second',
@@ -35,9 +54,10 @@ export const DEFAULTS: Workload = {
   rates: DEFAULT_RATES,
   entries: [
     ours('hand-written', 'ws'),
-    { ...ours('tickmesh', 'ws'), serverGoal: 0.85 },
+    { ...ours('tickmesh', 'ws'), serverGoal: 0.85, clientAgainst: 'colyseus', clientGoal: 0.8 },
     ours('hand-written', 'uws'),
     { ...ours('tickmesh', 'uws'), serverGoal: 1 },
+    DEPLOYED,
     peer('colyseus'),
     peer('socket-io'),
     peer('nengi'),

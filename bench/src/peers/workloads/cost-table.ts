@@ -14,21 +14,23 @@ type Figure = Exclude<keyof Cost, 'problem'>
 
 /** The figures are medians of the rounds, or null if there is none. Ratios are taken within each round. */
 export function costRowOf({ entry, rounds }: Measured, all: readonly Measured[]) {
-  const baseline = all.find((other) => other.entry.id === entry.against)
+  const roundsOf = (id: string) => all.find((other) => other.entry.id === id)?.rounds
   const read = (round: Cost | string | undefined, name: Figure) =>
     typeof round === 'object' ? round[name] : Number.NaN
   const values = (name: Figure) => rounds.map((round) => read(round, name))
-  const ratios = (name: Figure) => values(name).map((value, round) => value / read(baseline?.rounds[round], name))
+  const ratios = (name: Figure, against = entry.against) =>
+    values(name).map((value, round) => value / read(roundsOf(against)?.[round], name))
   return {
     id: entry.id,
     title: entry.title,
     against: entry.against,
+    clientAgainst: entry.clientAgainst,
     serverMicros: middle(values('serverMicros'), 0),
     idleMicros: middle(values('idleMicros'), 0),
     serverRatio: middle(ratios('serverMicros'), 2),
     serverGoal: entry.serverGoal ?? null,
     clientMicros: middle(values('clientMicros'), 0),
-    clientRatio: middle(ratios('clientMicros'), 2),
+    clientRatio: middle(ratios('clientMicros', entry.clientAgainst), 2),
     clientGoal: entry.clientGoal ?? null,
     bytesDown: middle(values('bytesDown'), 1),
     bytesUp: middle(values('bytesUp'), 1),
@@ -52,7 +54,7 @@ export function costTable(rows: readonly CostRow[], acts: string): string {
   const columns: Column<CostRow>[] = [
     ['server', ({ title }) => title],
     ['server CPU, µs', (row) => figure(row.serverMicros, 0) + idleText(row)],
-    ['against', (row) => row.against],
+    ['against', (row) => row.against + (row.clientAgainst ? `; client: ${row.clientAgainst}` : '')],
     ['times', (row) => ratioText(row.serverRatio, row.serverGoal)],
     ['client CPU, µs', (row) => figure(row.clientMicros, 0)],
     ['times', (row) => ratioText(row.clientRatio, row.clientGoal)],

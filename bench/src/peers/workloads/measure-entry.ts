@@ -26,7 +26,8 @@ export async function measureEntry(workload: Workload, entry: Entry, pace: Pace,
     const idle = servers.isCluster ? await withoutPlayers(servers, pace) : undefined
     const { rooms, rollMs } = pace
     const { ports } = servers
-    const setup: PlayersSetup = { workload: workload.id, client: client.href, ports, rooms, hz: entry.hz, rollMs }
+    const { hz, link } = entry
+    const setup: PlayersSetup = { workload: workload.id, client: client.href, ports, rooms, hz, link, rollMs }
     players = new Child('players', script, setup)
     await players.ask('joined', undefined, JOIN_TIMEOUT_MS)
     const ids = Array.from({ length: rooms }, (_, number) => roomId(number))

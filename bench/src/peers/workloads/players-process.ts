@@ -27,12 +27,15 @@ const players = await start(setup, (why) => {
 
 const timings = () => players.timings?.() ?? []
 
+const tcpBytes = (name: 'bytesRead' | 'bytesWritten') =>
+  setup.link === 'webrtc' ? Number.NaN : sum(sockets.map((socket) => socket[name]))
+
 function totals() {
   return {
     wallMs: performance.now(),
     cpuMicros: cpuMicros(),
-    bytesDown: sum(sockets.map(({ bytesRead }) => bytesRead)),
-    bytesUp: sum(sockets.map(({ bytesWritten }) => bytesWritten)),
+    bytesDown: tcpBytes('bytesRead'),
+    bytesUp: tcpBytes('bytesWritten'),
     states: sum(players.watches.map(({ states }) => states)),
     lateInputs: sum(timings().map(({ lateInputs }) => lateInputs)),
   }

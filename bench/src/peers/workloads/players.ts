@@ -13,6 +13,7 @@ export interface PlayersSetup {
   readonly ports: readonly number[]
   readonly rooms: number
   readonly hz: number
+  readonly link: 'webrtc' | undefined
   /** The time between two rolls in a room of the waiting players. */
   readonly rollMs: number
 }
@@ -25,7 +26,7 @@ export interface Players {
   timings?(): readonly Timing[]
 }
 
-/** What all players did since `start`. Bytes are those of TCP's payload. */
+/** What all players did since `start`. Bytes are those of TCP's payload, and NaN on WebRTC. */
 export interface PlayersFigures extends SeenActs {
   readonly wallMs: number
   readonly cpuMicros: number

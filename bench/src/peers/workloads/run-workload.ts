@@ -9,7 +9,7 @@
  * Figures are medians of the rounds, and ratios are taken within each round.
  *
  * - CPU is the user and system time of whole processes. That of the clients includes the bench's own timers.
- * - Bytes are the payload of TCP, so they include WebSocket headers and pings.
+ * - Bytes are the payload of TCP, so they include WebSocket headers and pings. Those of WebRTC are not counted.
  * - The age of a roll or a dash is the time from `send`, or from reading the key, until another player's client has it.
  * - Lead, lateness of snapshots and interpolation delay are means of `room.stats`, read at the start and at the end.
  * - The check: no connection ends, and each player sees each roll or dash of the others, 99 % of them within 250 ms.

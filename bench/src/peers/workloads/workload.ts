@@ -16,6 +16,10 @@ export interface Entry {
   readonly hz: number
   /** The id of the entry whose CPU time this one's is divided by. */
   readonly against: string
+  /** The same for the client, if that is another entry. */
+  readonly clientAgainst?: string
+  /** By default, clients use a WebSocket. */
+  readonly link?: 'webrtc'
   /** The largest ratios that meet Tickmesh's goals. */
   readonly serverGoal?: number
   readonly clientGoal?: number

@@ -5,7 +5,7 @@ import { gameWorker } from '../answer-tasks.ts'
 import type { GameFacts, PlayChoices } from '../bench-player.ts'
 import { sum } from '../statistics.ts'
 import type { Worker } from '../workers.ts'
-import type { Filled, PlayerFigures, PlayersTasks } from './players-process.ts'
+import type { Fill, Filled, PlayerFigures, PlayersTasks } from './players-process.ts'
 
 /** A process that is full answers late, and a join may wait for its time limit. */
 const PATIENCE_MS = 30_000
@@ -13,12 +13,14 @@ const PATIENCE_MS = 30_000
 export class Crowd {
   readonly #workers: readonly Worker<PlayersTasks>[]
   readonly #choices: PlayChoices
+  readonly #link: Fill['link']
   /** Keeps the rooms of this run apart from those of people, and of other runs. */
   readonly #prefix = `bench-${randomBytes(4).toString('hex')}`
 
-  constructor(processes: number, choices: PlayChoices) {
+  constructor(processes: number, choices: PlayChoices, link: Fill['link']) {
     this.#workers = Array.from({ length: processes }, () => gameWorker('players', import.meta.url))
     this.#choices = choices
+    this.#link = link
   }
 
   async facts(): Promise<GameFacts> {
@@ -36,7 +38,11 @@ export class Crowd {
     const filled = await Promise.all(
       this.#workers.map((worker, number) => {
         const rooms = all.filter((_, index) => index % this.#workers.length === number)
-        return worker.ask('fill', { choices: this.#choices, url, rooms, mostMs }, mostMs + PATIENCE_MS)
+        return worker.ask(
+          'fill',
+          { choices: this.#choices, link: this.#link, url, rooms, mostMs },
+          mostMs + PATIENCE_MS,
+        )
       }),
     )
     return { ...filled.find(({ refusal }) => refusal), players: sum(filled.map((one) => one.players)) }
@@ -49,6 +55,7 @@ export class Crowd {
       playerSeconds: sum(each('playerSeconds')),
       bytesIn: sum(each('bytesIn')),
       lateInputs: sum(each('lateInputs')),
+      onWebRtc: sum(each('onWebRtc')),
       dropped: sum(each('dropped')),
       tickLatenessP99Ms: Math.max(...each('tickLatenessP99Ms')),
       overloadShare: Math.max(...each('overloadShare')),

@@ -6,6 +6,7 @@ import { formatValue } from '../report-page/format.ts'
 
 /** One measurement. Figures of the server are null if its `/metrics` cannot be read. */
 export interface LoadStep extends Pick<RampStep, 'rooms' | 'players' | 'tickLatenessP99Ms'> {
+  readonly playersOnWebRtc: number
   readonly serverCpuPct: number | null
   readonly serverMemoryMb: number | null
   readonly lateInputsPct: number
@@ -16,7 +17,13 @@ export interface LoadStep extends Pick<RampStep, 'rooms' | 'players' | 'tickLate
   readonly problem: string | null
 }
 
-export interface LoadResult extends GameFacts {
+/** What the server has turned on. A result has these only if the bench started the server itself. */
+export interface Features {
+  readonly hasWebRtc: boolean
+  readonly keepsMatches: boolean
+}
+
+export interface LoadResult extends GameFacts, Partial<Features> {
   readonly kind: 'load'
   readonly version: 1
   /** Null: the bench started the server itself. */
@@ -37,6 +44,7 @@ export interface LoadResult extends GameFacts {
 /** The columns of the steps, in the terminal and the report. */
 export const STEP_COLUMNS: readonly (readonly [name: string, text: (step: LoadStep) => string])[] = [
   ['players', ({ players }) => String(players)],
+  ['on WebRTC', ({ playersOnWebRtc }) => String(playersOnWebRtc)],
   ['rooms', ({ rooms }) => String(rooms)],
   ['server CPU %', ({ serverCpuPct }) => formatValue(serverCpuPct, 1)],
   ['memory MB', ({ serverMemoryMb }) => formatValue(serverMemoryMb, 0)],
@@ -59,12 +67,25 @@ export const LOAD_FIGURES: readonly Figure<LoadResult>[] = [
   { ...COUNT, id: 'playersHeld', name: 'Players held', read: ({ playersHeld }) => playersHeld },
 ]
 
+export function serverText({ url, hasWebRtc, keepsMatches }: LoadResult): string {
+  return (
+    url ?? `the built server, with ${hasWebRtc ? 'WebRTC' : 'WebSockets'}${keepsMatches ? ' and kept matches' : ''}`
+  )
+}
+
 export function verdictOf(result: LoadResult): string {
-  if (result.needsBots === undefined || result.playersHeld === 0) return capacityOf(result)
-  const bots = result.needsBots
-    ? "That counts only people, and includes the cost of the server's bots."
-    : "Emptier rooms cost more per player, because the server's bots fill them: measure that with --room-size 1."
-  return `${capacityOf(result)} ${bots}`
+  const held = result.steps.findLast(({ players, problem }) => players === result.playersHeld && problem === null)
+  const sentences = [capacityOf(result)]
+  if (held?.serverMemoryMb) sentences.push(`With ${held.players} players, it took ${held.serverMemoryMb} MB of memory.`)
+  if (held !== undefined && result.hasWebRtc && held.playersOnWebRtc < held.players)
+    sentences.push(`Only ${held.playersOnWebRtc} of them used WebRTC, which costs more than a WebSocket.`)
+  if (held !== undefined && result.needsBots !== undefined)
+    sentences.push(
+      result.needsBots
+        ? "That counts only people, and includes the cost of the server's bots."
+        : "Emptier rooms cost more per player, because the server's bots fill them: measure that with --room-size 1.",
+    )
+  return sentences.join(' ')
 }
 
 function capacityOf({ playersHeld, playersPerCore, isEstimate }: LoadResult): string {

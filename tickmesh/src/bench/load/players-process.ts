@@ -15,7 +15,8 @@ export interface WantedRoom {
   readonly players: number
 }
 
-interface Fill {
+export interface Fill {
+  readonly link: 'auto' | 'websocket'
   readonly choices: PlayChoices
   readonly url: string
   readonly rooms: readonly WantedRoom[]
@@ -38,6 +39,8 @@ export interface PlayerFigures {
   readonly overloadShare: number
   /** The share of the time in which this process was busy. */
   readonly busyShare: number
+  /** How many players used WebRTC at the end. */
+  readonly onWebRtc: number
   /** How many players lost their connection. */
   readonly dropped: number
 }
@@ -80,7 +83,7 @@ async function fill(task: Fill): Promise<Filled> {
   return { players: [...played.values()].flat().length, ...(refusal && { refusal }) }
 }
 
-async function joinRoom({ choices, url }: Fill, id: string, index: number): Promise<Room<Shape>> {
+async function joinRoom({ choices, url, link }: Fill, id: string, index: number): Promise<Room<Shape>> {
   const module = await gameCopy(choices.file, 'page')
   // To predict costs each client as much as the whole match costs the server, so few would fit on this machine.
   unpredicted ??= { ...module.game, predict: () => false }
@@ -88,7 +91,7 @@ async function joinRoom({ choices, url }: Fill, id: string, index: number): Prom
   const player = benchPlayer({ ...module, game: unpredicted }, choices, place)
   const room = await join(unpredicted, url, {
     ...player.joinOptions,
-    link: 'websocket',
+    link,
     room: id,
     timeoutMs: JOIN_TIMEOUT_MS,
   })
@@ -127,6 +130,7 @@ async function measure(ms: number): Promise<PlayerFigures> {
     tickLatenessP99Ms: lateMs.length === 0 ? 0 : percentile(lateMs, 0.99),
     overloadShare: overloaded / Math.max(1, lateMs.length),
     busyShare: performance.eventLoopUtilization(loop).utilization,
+    onWebRtc: rooms.filter(({ open, stats }) => open && stats.link === 'webrtc').length,
     dropped: dropped + rooms.filter(({ open, connection }) => open && connection.state !== 'connected').length,
   }
 }

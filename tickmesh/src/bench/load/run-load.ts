@@ -1,13 +1,16 @@
 /** Loads a server over real sockets, step by step: the built server, or a server that runs already. */
 import { randomBytes } from 'node:crypto'
-import { availableParallelism } from 'node:os'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { availableParallelism, tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { IMAGE_NODE_FLAGS, IMAGE_VARIABLES } from '../../deploy/dockerfile.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { gameWorker } from '../answer-tasks.ts'
 import { OPENING_MS, type PlayChoices } from '../bench-player.ts'
 import { ProgressMeter } from '../progress-meter.ts'
 import { Crowd } from './crowd.ts'
-import type { LoadResult } from './load-result.ts'
+import type { Features, LoadResult } from './load-result.ts'
 import { explainRefusal } from './refusal.ts'
 import { type End, Search } from './search.ts'
 import { readMetrics } from './server-metrics.ts'
@@ -21,6 +24,8 @@ export interface LoadPlan {
   /** Undefined: the bench starts the built server. */
   readonly url: string | undefined
   readonly metricsToken: string | undefined
+  /** False for what the command line turns off. */
+  readonly allowed: Features
 }
 
 interface Target {
@@ -34,17 +39,27 @@ const MOST_PROCESSES = 16
 const SERVER_TIMEOUT_MS = 30_000
 /** New players send their first messages, and rooms that were left end. */
 const SETTLE_MS = OPENING_MS
+/** A new WebRTC connection gets extra snapshots for 5 s, until the server knows its loss. That costs more than usual play. */
+export const WEBRTC_SETTLE_MS = 7_000
 const LEAVE_MS = 2_000
 
 export async function runLoad(plan: LoadPlan): Promise<LoadResult> {
-  const { choices, url, metricsToken } = plan
-  const crowd = new Crowd(Math.max(1, Math.min(MOST_PROCESSES, availableParallelism() - 1)), choices)
+  const { choices, url, metricsToken, allowed } = plan
+  const processes = Math.max(1, Math.min(MOST_PROCESSES, availableParallelism() - 1))
+  const crowd = new Crowd(processes, choices, allowed.hasWebRtc ? 'auto' : 'websocket')
   if (url !== undefined) return await load(plan, crowd, { url, token: metricsToken, check: async () => {} })
-  const server = gameWorker<ServerTasks>('server', import.meta.url)
+  // As on a host, the author's own variables override those of the image.
+  const server = gameWorker<ServerTasks>('server', import.meta.url, IMAGE_NODE_FLAGS, {
+    ...IMAGE_VARIABLES,
+    ...process.env,
+  })
+  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-bench-'))
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))
   try {
     const token = randomBytes(16).toString('hex')
-    const own = await server.ask('start', { choices, token }, SERVER_TIMEOUT_MS)
-    return await load(plan, crowd, { url: own, token, check: () => server.ask('check', undefined, SERVER_TIMEOUT_MS) })
+    const own = await server.ask('start', { choices, token, allowed, folder }, SERVER_TIMEOUT_MS)
+    const check = () => server.ask('check', undefined, SERVER_TIMEOUT_MS)
+    return { ...(await load(plan, crowd, { url: own.url, token, check })), ...own.features }
   } finally {
     crowd.end()
     server.end()
@@ -93,7 +108,9 @@ async function takeSteps(plan: LoadPlan, crowd: Crowd, target: Target, search: S
       if (refusal === undefined && players < next) return timeUp
       // The players who got in before a refusal are a step, too.
       if (refusal === undefined || players > (search.steps.at(-1)?.players ?? 0)) {
-        await wait(SETTLE_MS)
+        const { onWebRtc } = await crowd.measure(SETTLE_MS)
+        const spareMs = Math.max(0, untilMs - secondsPerStep * 1000 - performance.now())
+        if (onWebRtc > 0) await wait(Math.min(WEBRTC_SETTLE_MS - SETTLE_MS, spareMs))
         const before = await readMetrics(target.url, target.token)
         const figures = await crowd.measure(secondsPerStep * 1000)
         const after = await readMetrics(target.url, target.token)

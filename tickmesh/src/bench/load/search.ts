@@ -116,6 +116,7 @@ function stepOf({ rooms, players, figures, before, after }: Measurement, setting
   const shown = {
     rooms,
     players,
+    playersOnWebRtc: figures.onWebRtc,
     serverCpuPct: cpuShare === undefined ? null : round(100 * cpuShare, 1),
     serverMemoryMb: after === undefined ? null : round(after.memoryBytes / 1e6),
     tickLatenessP99Ms: round(tickLatenessP99Ms, 1),

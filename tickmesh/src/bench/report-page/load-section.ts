@@ -1,11 +1,11 @@
 /** The report on a load test: the verdict, and each step with a bar for the server's CPU time. */
-import { type LoadResult, STEP_COLUMNS, verdictOf } from '../load/load-result.ts'
+import { type LoadResult, STEP_COLUMNS, serverText, verdictOf } from '../load/load-result.ts'
 import { fact, type Html, html } from './html.ts'
 
 export function loadSection(result: LoadResult): Html {
-  const { game, url, roomSize, playedBy, secondsPerStep, steps, end } = result
+  const { game, roomSize, playedBy, secondsPerStep, steps, end } = result
   const facts = [
-    fact('server', url ?? 'the built one, on this machine'),
+    fact('server', serverText(result)),
     fact('rooms', `${roomSize} ${playedBy}`),
     fact('time per step', `${secondsPerStep} s`),
   ]

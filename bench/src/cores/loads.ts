@@ -1,0 +1,61 @@
+/** Judges the measurements of one server, and looks for the load that nearly fills a core. */
+
+export interface Load {
+  readonly players: number
+  /** Of one core, in all threads and processes. */
+  readonly cpuShare: number
+  readonly memoryMb: number
+  readonly snapshotsPerSecond: number
+  /** Why the figures do not count. */
+  readonly problem: string | undefined
+}
+
+/** How much of what was due has happened, from 0 to 1. */
+export interface Shares {
+  readonly ticks: number
+  readonly snapshots: number
+  readonly inputsSent: number
+  readonly inputsInTime: number
+}
+
+/** Below this, a server has saved CPU time by doing less. */
+const MIN_SHARE = 0.95
+/** From this share of a core, admission control rejects new players. */
+const AIMED_CORE = 0.8
+const NEAR_FULL_CORE = 0.7
+const MAX_GROWTH = 5
+const MAX_TRIES = 4
+
+export function overloadOf({ ticks, snapshots, inputsSent, inputsInTime }: Shares): string | undefined {
+  const checks = [
+    [ticks, 'ticks ran'],
+    [snapshots, 'snapshots arrived'],
+    [inputsSent, 'inputs were sent'],
+    [inputsInTime, 'snapshots had no late input'],
+  ] as const
+  const failed = checks.find(([share]) => !(share >= MIN_SHARE))
+  return failed && `overload, only ${Math.floor(100 * failed[0])} % of ${failed[1]}`
+}
+
+/** Adds players in multiples of `step`. If the core does not fill, the result has a problem that says why. */
+export async function nearFullCore(usual: Load, step: number, measure: (players: number) => Promise<Load>) {
+  let held = usual
+  let failed: Load | undefined
+  let sharePerPlayer = usual.cpuShare / usual.players
+  for (let tries = 0; tries < MAX_TRIES && held.cpuShare < NEAR_FULL_CORE; tries++) {
+    const aimed = held.players + (AIMED_CORE - held.cpuShare) / sharePerPlayer
+    const max = failed === undefined ? held.players * MAX_GROWTH : (held.players + failed.players) / 2
+    const load = await measure(Math.max(held.players + step, step * Math.floor(Math.min(aimed, max) / step)))
+    if (load.problem !== undefined) {
+      failed = load
+      continue
+    }
+    // Further players cost less than the first. The bound keeps noise from making them seem free.
+    const slope = (load.cpuShare - held.cpuShare) / (load.players - held.players)
+    sharePerPlayer = Math.max(slope, load.cpuShare / load.players / 2)
+    held = load
+  }
+  if (held.cpuShare >= NEAR_FULL_CORE) return held
+  const why = failed === undefined ? `after ${MAX_TRIES} steps` : `at ${failed.players} players: ${failed.problem}`
+  return { ...held, problem: `the core is not full; the search ended ${why}` }
+}
