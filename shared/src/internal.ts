@@ -152,7 +152,12 @@ export { impairLink, type LinkImpairments } from './link/impaired-link.ts'
 export type { ImpairmentChange } from './link/impairment.ts'
 export type { Lane, Link, LinkReceiver } from './link/link.ts'
 export { createLinkPair, type LinkPairOptions } from './link/memory-link.ts'
-export { type NativeChannelEvents, type NativeChannelPeer, NativeChannels } from './link/native-channels.ts'
+export {
+  type NativeChannelEvents,
+  type NativeChannelPeer,
+  NativeChannels,
+  SCTP_SETTINGS,
+} from './link/native-channels.ts'
 export { useNative } from './link/native-use.ts'
 export { isNetworkProfile, NETWORK_PROFILES, type NetworkProfile, profileTrace } from './link/network-profiles.ts'
 export { type DelayTrace, loopDelays, type NetworkTrace, TRACE_STEP_MS } from './link/network-trace.ts'

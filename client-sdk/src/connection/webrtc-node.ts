@@ -2,13 +2,11 @@
  * WebRTC in Node, for bots and tests, by the optional package `node-datachannel`. In Node, importing `#webrtc` loads
  * this file. The library's threads end when nothing uses them, so that the process can exit.
  */
-import { MAX_CHANNEL_MESSAGE_BYTES, NativeChannels, nativeIceServers, useNative } from '@tickmesh/shared/internal'
+import { NativeChannels, nativeIceServers, SCTP_SETTINGS, useNative } from '@tickmesh/shared/internal'
 import type { PeerConnection } from 'node-datachannel'
 import type { OpenPeer, PeerEvents, PeerLike } from './webrtc-like.ts'
 
 const OFFER_WAIT_MS = 100
-/** Size of the library's own SCTP buffers, in bytes. The server sets the same size. */
-const SCTP_BUFFER_BYTES = MAX_CHANNEL_MESSAGE_BYTES
 
 /**
  * A bundler reaches this file when it builds a page for server rendering, and must not fail without the package. The
@@ -21,7 +19,7 @@ function loadLibrary(): Promise<typeof import('node-datachannel')> {
 /** Rejects if `node-datachannel` is not installed or does not load, or if there is no free UDP port. */
 export const openPeer: OpenPeer = async (iceServers, events) => {
   const { PeerConnection, cleanup, setSctpSettings } = await loadLibrary()
-  setSctpSettings({ sendBufferSize: SCTP_BUFFER_BYTES, recvBufferSize: SCTP_BUFFER_BYTES })
+  setSctpSettings(SCTP_SETTINGS)
   const release = useNative(globalThis, cleanup)
   let peer: PeerConnection | undefined
   try {

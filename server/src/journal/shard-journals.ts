@@ -61,12 +61,13 @@ export class ShardJournals {
 
   /**
    * What a tick's record has by default. A sibling applies states far sooner than it resimulates inputs, and cannot
-   * diverge. But states carry a game's `opaque` only once a second.
+   * diverge. A standby also saves the cost of physics. But states carry a game's `opaque` only once a second.
    */
   get mode(): StandbyMode {
-    return this.store?.syncsAll === true && this.#host.games.all.every(({ game }) => game.opaque === undefined)
-      ? 'states'
-      : 'inputs'
+    const games = this.#host.games.all.map(({ game }) => game)
+    if (games.some(({ opaque }) => opaque !== undefined)) return 'inputs'
+    const isExpensive = games.every(({ physics, defaults }) => physics !== undefined && defaults.replicatesPhysicsState)
+    return isExpensive || this.store?.syncsAll === true ? 'states' : 'inputs'
   }
 
   /** Call this with each membership, before the shard claims its copies. */

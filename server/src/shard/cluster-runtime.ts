@@ -59,6 +59,7 @@ export interface RuntimeParts {
     | 'build'
     | 'holders'
     | 'standbyMode'
+    | 'auditsDeterminism'
     | 'rebalance'
     | 'samplePresence'
     | 'region'

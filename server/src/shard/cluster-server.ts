@@ -308,6 +308,7 @@ export class ClusterServer {
         build: standbyBuildOfAll(games, standby.build),
         holders: standby.holders ?? 1,
         standbyMode: standby.mode ?? journals.mode,
+        auditsDeterminism: standby.mode === undefined,
         rebalance,
         samplePresence: this.#options.samplePresence,
         region: this.#parts.region,

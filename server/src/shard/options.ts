@@ -66,7 +66,7 @@ export interface StandbyOptions {
    *   the tick.
    * - `states`: the result of the tick. Choose it if the game is not deterministic, or is too expensive to simulate
    *   twice. After a takeover, state that the game keeps outside of its entities (its `opaque` option) may then be up
-   *   to a second old.
+   *   to a second old. In edition 3, this is the default for a game with `physics` and no `opaque`.
    */
   readonly mode?: StandbyMode
   /**

@@ -1,11 +1,6 @@
 /** Loads the optional package `node-datachannel`, and declares its types, so that programs compile without it. */
 import { NetError } from '@tickmesh/shared'
-import {
-  MAX_CHANNEL_MESSAGE_BYTES,
-  type NativeChannelPeer,
-  type NativeIceServer,
-  useNative,
-} from '@tickmesh/shared/internal'
+import { type NativeChannelPeer, type NativeIceServer, SCTP_SETTINGS, useNative } from '@tickmesh/shared/internal'
 import { addCommand } from '../platform/installer.ts'
 
 export interface NativePeer extends NativeChannelPeer {
@@ -36,9 +31,6 @@ export interface RtcNative {
   release(): void
 }
 
-/** Size of the library's buffers for each peer. The largest message must fit. */
-const SCTP_BUFFER_BYTES = MAX_CHANNEL_MESSAGE_BYTES
-
 /** Rejects with BAD_STATE if `node-datachannel` is missing or cannot be loaded. */
 export async function loadRtcNative(): Promise<RtcNative> {
   const { PeerConnection, cleanup, setSctpSettings } = await import(/* webpackIgnore: true */ 'node-datachannel').catch(
@@ -50,7 +42,7 @@ export async function loadRtcNative(): Promise<RtcNative> {
       )
     },
   )
-  setSctpSettings({ sendBufferSize: SCTP_BUFFER_BYTES, recvBufferSize: SCTP_BUFFER_BYTES })
+  setSctpSettings(SCTP_SETTINGS)
   return {
     createPeer: (config) => new PeerConnection('tickmesh', config),
     release: useNative(globalThis, cleanup),

@@ -54,7 +54,7 @@ export class RtcPeer {
         clearTimeout(timer)
         resolve()
       }
-      native.onGatheringStateChange(look)
+      if (native.gatheringState() !== 'complete') native.onGatheringStateChange(look)
       look(native.gatheringState())
     })
     try {

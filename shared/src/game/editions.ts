@@ -31,6 +31,8 @@ export interface EditionDefaults {
   readonly keepMatches: boolean
   /** With `keepMatches`, `standby.holders` is 0 for the `--shards` of one machine, which share their journals. */
   readonly failsOverByDisk: boolean
+  /** In a game with `physics`, `standby.mode` is `states`, but for a sample of the rooms. */
+  readonly replicatesPhysicsState: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -46,6 +48,7 @@ const FIRST: EditionDefaults = {
   upgrade: false,
   keepMatches: false,
   failsOverByDisk: false,
+  replicatesPhysicsState: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -66,6 +69,7 @@ const THIRD: EditionDefaults = {
   upgrade: true,
   keepMatches: true,
   failsOverByDisk: true,
+  replicatesPhysicsState: true,
 }
 
 /** Editions 1 and 2 have the defaults of the releases 22f92827 and be14f7d3. */

@@ -3,8 +3,19 @@
  * channel 1 carries datagrams. The library closes channels in its own threads, so sending can fail at any time. Such
  * errors are caught here. After `free`, the library is not called again, and the only event is `onFreed`.
  */
-import type { ChannelPort } from './channel-link.ts'
+import { type ChannelPort, MAX_CHANNEL_MESSAGE_BYTES } from './channel-link.ts'
 import type { Lane } from './link.ts'
+
+/**
+ * The library has one set of these for the whole process. The largest message must fit into a peer's buffers. An
+ * acknowledgement waits long enough to share the packet of the next snapshot or input, but well below the shortest
+ * retransmission timeout, which is 200 ms.
+ */
+export const SCTP_SETTINGS = {
+  sendBufferSize: MAX_CHANNEL_MESSAGE_BYTES,
+  recvBufferSize: MAX_CHANNEL_MESSAGE_BYTES,
+  delayedSackTime: 80,
+}
 
 /**
  * The functions of `node-datachannel` that are used here. They are declared again, so that programs without this
@@ -130,7 +141,8 @@ export class NativeChannels implements ChannelPort {
       events.onOpen()
     })
     channel.onClosed(() => this.#onGone())
-    channel.onError(() => this.#onGone())
+    // There is no `onError`, because a channel that fails also closes. Each callback is a handle of the event loop, which
+    // scans the handles of all peers for every message.
     channel.onMessage((message) => {
       if (this.#isFreed) return
       if (typeof message === 'string') events.onText(lane, message)

@@ -102,6 +102,12 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     before: 'With `--shards`, each match has a hot standby, unless you start with `--standby 0`.',
     after: 'With `--shards` on one machine, kept matches fail over from disk, unless you start with `--standby 1`.',
   },
+  replicatesPhysicsState: {
+    matters: ({ game }) => game.physics !== undefined && game.opaque === undefined,
+    before: 'Standbys resimulate the physics, unless you start with `--standby-mode states`.',
+    after:
+      'Standbys get states, which takes less CPU and more bandwidth, unless you start with `--standby-mode inputs`.',
+  },
 }
 
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {

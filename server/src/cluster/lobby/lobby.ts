@@ -28,6 +28,7 @@ import type { ShardEntries } from './shard-entries.ts'
 import { SharedState } from './shared-state.ts'
 import { dotKey } from './version-vector.ts'
 
+const LOAD_STEPS = 64
 export interface LobbyOptions {
   readonly life: ShardId
   /** Returns the XXH32 hash of a string. */
@@ -76,6 +77,7 @@ const MAX_ID_LENGTH = 128
 const MAX_CHANNEL_LENGTH = 256
 
 export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
+  #loadSteps = 0
   readonly parties: Parties
   readonly #options: LobbyOptions
   /** What each shard publishes about itself. */
@@ -201,7 +203,10 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   setLoad(load: number): void {
-    this.#publish(LOAD_KEY, Math.round(Math.min(1, Math.max(0, load)) * 64) / 64)
+    const steps = Math.min(1, Math.max(0, load)) * LOAD_STEPS
+    // A load near the edge of a step would otherwise wake all shards twice a second.
+    if (Math.abs(steps - this.#loadSteps) >= 1) this.#loadSteps = Math.round(steps)
+    this.#publish(LOAD_KEY, this.#loadSteps / LOAD_STEPS)
   }
 
   loadOf(shardId: ShardId): number {

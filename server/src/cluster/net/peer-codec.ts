@@ -3,9 +3,11 @@
  * The receiver of `body` must check its content.
  */
 import { NetError } from '@tickmesh/shared'
-import { decodeControl, encodeControl } from '@tickmesh/shared/internal'
+import { decodeControl, encodeControl, isRecord } from '@tickmesh/shared/internal'
+import { remember } from '../bounded-map.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
-import { isShardId } from '../shard-id.ts'
+import { isShardId, type ShardId } from '../shard-id.ts'
+import { COMMIT, isCommit, packCommit, unpackCommit } from './commit-codec.ts'
 
 export const MAX_ENVELOPE_BYTES = 4 * 1024 * 1024
 const LIMITS = {
@@ -24,6 +26,34 @@ const PARTS: ReadonlySet<string> = new Set<PeerEnvelope['part']>([
   'standby',
   'moves',
 ])
+
+/** Beyond this many, the oldest shard gets msgpack until its next commit arrives. */
+const MAX_BINARY_PEERS = 4_096
+
+/** Sends commits in their binary form to the shards that can read it. Those of be14f7d3 and earlier cannot. */
+export class PeerCodec {
+  readonly #cluster: string
+  readonly #binaryPeers = new Map<ShardId, true>()
+
+  constructor(cluster: string) {
+    this.#cluster = cluster
+  }
+
+  pack(envelope: PeerEnvelope): Uint8Array | undefined {
+    if (!isCommit(envelope)) return packEnvelope(envelope)
+    if (this.#binaryPeers.has(envelope.to)) return packCommit(envelope)
+    return packEnvelope({ ...envelope, body: { ...envelope.body, takesBinary: true } })
+  }
+
+  unpack(bytes: Uint8Array): PeerEnvelope | undefined {
+    const isBinary = bytes[0] === COMMIT
+    const envelope = (isBinary ? unpackCommit : unpackEnvelope)(bytes, this.#cluster)
+    if (envelope === undefined || this.#binaryPeers.has(envelope.from)) return envelope
+    if (isBinary || (isRecord(envelope.body) && envelope.body.takesBinary === true))
+      remember(this.#binaryPeers, envelope.from, true, MAX_BINARY_PEERS)
+    return envelope
+  }
+}
 
 /** Returns undefined if the message contains something that cannot be packed, or is too large. */
 export function packEnvelope({ from, to, part, body }: PeerEnvelope): Uint8Array | undefined {

@@ -13,7 +13,7 @@ import { targetOf } from './cluster-options.ts'
 import { DatagramSeal, SEAL_BYTES } from './datagram-seal.ts'
 import { FrameGatherer } from './frame-gatherer.ts'
 import type { Keyring } from './keyring.ts'
-import { packEnvelope, unpackEnvelope } from './peer-codec.ts'
+import { PeerCodec } from './peer-codec.ts'
 import { PEER_TLS, PeerStream } from './peer-stream.ts'
 import { CONSOLE_STREAM, PLAYER_STREAM } from './player-streams.ts'
 
@@ -60,6 +60,7 @@ export interface PeerTransportOptions {
 export class PeerTransport {
   readonly #options: PeerTransportOptions
   readonly #seal: DatagramSeal
+  readonly #codec: PeerCodec
   readonly #tls: Server
   readonly #peers = new Map<ClusterAddress, PeerStream>()
   /** The addresses to which connections stay open, and when the last datagram came from each. */
@@ -76,6 +77,7 @@ export class PeerTransport {
 
   constructor(options: PeerTransportOptions) {
     this.#options = options
+    this.#codec = new PeerCodec(options.cluster)
     this.#seal = new DatagramSeal(options.keyring)
     const pskCallback = (_: TLSSocket, identity: string): Buffer | null =>
       options.keyring.streamKeys().find((key) => key.identity === identity)?.psk ?? null
@@ -99,7 +101,7 @@ export class PeerTransport {
   /** Never throws. A message that cannot be packed or exceeds a limit is dropped, counted and logged. */
   send(address: ClusterAddress, envelope: PeerEnvelope, lane: PeerLane): void {
     if (this.#closed) return
-    const bytes = packEnvelope(envelope)
+    const bytes = this.#codec.pack(envelope)
     if (bytes === undefined)
       return this.#drop(
         1,
@@ -178,7 +180,7 @@ export class PeerTransport {
 
   #take(bytes: Uint8Array, from?: ClusterAddress): void {
     if (this.#closed) return
-    const envelope = unpackEnvelope(bytes, this.#options.cluster)
+    const envelope = this.#codec.unpack(bytes)
     if (envelope === undefined) {
       this.#counts.malformed++
       return

@@ -74,6 +74,8 @@ export interface ClusterNodeOptions {
   readonly holders?: number
   /** What the standbys get in each tick: the players' inputs (the default) or the room's state. */
   readonly standbyMode?: StandbyMode
+  /** @internal See `StandbyOptions`. */
+  readonly auditsDeterminism?: boolean
   /** The decisions that keep the protocols safe. Only tests set them: the simulation must find wrong ones. */
   readonly roomRules?: RoomRules
   readonly jobRules?: JobRules

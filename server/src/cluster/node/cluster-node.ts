@@ -152,6 +152,7 @@ export class ClusterNode {
         build: options.build ?? '',
         holders: options.holders ?? 1,
         mode: options.standbyMode ?? 'inputs',
+        auditsDeterminism: options.auditsDeterminism,
         candidates: (room) => rooms.eachCandidate(room),
         slackMs: (other) => membership.slackMs(other),
       },

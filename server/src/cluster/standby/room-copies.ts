@@ -170,7 +170,7 @@ export class RoomCopies {
     let isWhole = true
     let tick = first - 1
     for (let i = 0; i + 1 < records.length && isWhole && !copy.isFull; i += 2) {
-      const fit = rules.fits(copy, { ...offered, tick: tick + 1 })
+      const fit = rules.fits(copy, { owner: from, epoch, line, tick: tick + 1 })
       const stillTicks = i === 0 ? message.stillTicks : undefined
       const restsUntil = i + 2 === records.length ? message.restsUntil : undefined
       tick += stillTicks ?? 1
@@ -294,8 +294,8 @@ export class RoomCopies {
   }
 }
 
-function acknowledgementOf(copy: RoomCopy): StandbyMessage {
-  return { t: 'held', ...streamOf(copy), tick: copy.tick, counts: copy.isHolder, takesRests: true }
+function acknowledgementOf({ id, epoch, line, tick, isHolder }: RoomCopy): StandbyMessage {
+  return { t: 'held', room: id, epoch, line, tick, counts: isHolder, takesRests: true }
 }
 
 function streamOf({ id, epoch, line }: RoomCopy): OfStream {

@@ -42,6 +42,7 @@ export class RoomStream {
   readonly #log = new RecordLog(-1)
   readonly #avoided = new Map<ShardId, number>()
   #mode: StandbyMode
+  readonly #preferredMode: StandbyMode
   /** The standbys with complete copies, as last reported to the room. */
   #reported: readonly ShardId[] = []
   /** The first tick for which a standby had another result. From then on, standbys get states instead of inputs. */
@@ -68,7 +69,12 @@ export class RoomStream {
     context: StandbyContext,
     ackedMessages: AckedMessages,
     /** `isContinued`: whether the room had an earlier owner. */
-    room: { readonly id: string; readonly epoch: RoomEpoch; readonly isContinued: boolean },
+    room: {
+      readonly id: string
+      readonly epoch: RoomEpoch
+      readonly isContinued: boolean
+      readonly isAudited: boolean
+    },
     source: JournalSource,
   ) {
     this.id = room.id
@@ -76,6 +82,7 @@ export class RoomStream {
     this.#fence = room.isContinued ? 'wanted' : 'done'
     this.#source = source
     this.#mode = context.options.mode
+    this.#preferredMode = room.isAudited ? 'inputs' : context.options.mode
     this.#context = context
     this.#ackedMessages = ackedMessages
   }
@@ -489,7 +496,7 @@ export class RoomStream {
   #modeNow(): StandbyMode {
     const { options } = this.#context
     const isOther = ({ said: { build } }: StandbyShard) => build !== undefined && build !== options.build
-    return this.#diverged !== undefined || [...this.standbys.values()].some(isOther) ? 'states' : options.mode
+    return this.#diverged !== undefined || [...this.standbys.values()].some(isOther) ? 'states' : this.#preferredMode
   }
 
   /** Tells the room if its standbys with complete copies have changed, or what they get of each tick. */

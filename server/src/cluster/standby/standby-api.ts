@@ -63,6 +63,8 @@ export interface StandbyOptions {
   readonly holders: number
   /** What standbys get of each tick: the inputs, or the state after it, for a game that is not deterministic. */
   readonly mode: StandbyMode
+  /** Whether a sample of the rooms sends inputs whatever `mode` says, so that standbys still find a desync. */
+  readonly auditsDeterminism?: boolean | undefined
   /**
    * Returns the shards that could be standbys of a room, best first. Shards in other zones come first, because they do not
    * fail together with this shard. Draining shards are included only if there are no others. This shard is not included.

@@ -298,7 +298,8 @@ export class StandbyShard implements StandbyState {
   }
 
   #sendRecords(from: number, records: readonly Uint8Array[], stillTicks?: number, restsUntil?: number): void {
-    const message = { t: 'records', ...this.#room, line: this.line, from, records, counts: this.wasRequired } as const
+    const { room, epoch } = this.#room
+    const message = { t: 'records', room, epoch, line: this.line, from, records, counts: this.wasRequired } as const
     if (stillTicks === undefined && restsUntil === undefined) return this.#send(message)
     this.#send({ ...message, ...(stillTicks && { stillTicks }), ...(restsUntil && { restsUntil }) })
   }

@@ -18,6 +18,7 @@ import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
 
 const MOVED_MS = 30_000
 const MAX_MOVED = 10_000
+const AUDIT_EVERY_ROOMS = 16
 /** How often the timeouts of copies are checked. They last seconds, so this is often enough. */
 const COPIES_LOOK_MS = 700
 
@@ -43,6 +44,7 @@ export class Standby implements Protocol<StandbyMessage> {
    */
   readonly #moved = new Map<string, { readonly epoch: RoomEpoch; readonly untilMs: number }>()
   #line = 0
+  #openedRooms = 0
   #hasLeft = false
   #nowMs = 0
   #lookMs = Number.POSITIVE_INFINITY
@@ -114,7 +116,12 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#copies.forget(room)
     this.#copies.fence(room, epoch, nowMs)
     const isContinued = this.#taken.delete(room) || this.#moved.has(room)
-    this.#rooms.set(room, new RoomStream(this.#context, this.#ackedMessages, { id: room, epoch, isContinued }, source))
+    const { auditsDeterminism = false, holders } = this.#context.options
+    const isAudited = auditsDeterminism && holders > 0 && ++this.#openedRooms % AUDIT_EVERY_ROOMS === 0
+    this.#rooms.set(
+      room,
+      new RoomStream(this.#context, this.#ackedMessages, { id: room, epoch, isContinued, isAudited }, source),
+    )
     this.#watch(room, nowMs)
     this.#lookMs = nowMs
   }

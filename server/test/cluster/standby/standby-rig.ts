@@ -116,7 +116,7 @@ export class Shard extends SimulatedProcess {
   isOld = false
   replicas: ToyReplica[] = []
 
-  constructor(rig: Rig, { holders: standbys, rules, build }: RigOptions) {
+  constructor(rig: Rig, { holders: standbys, rules, build, more }: RigOptions) {
     super(rig)
     this.standby = new Standby(
       {
@@ -124,6 +124,7 @@ export class Shard extends SimulatedProcess {
         build: build(this.index),
         holders: standbys,
         mode: 'inputs',
+        ...more,
         slackMs: (other) => this.slackMs + (rig.of(other)?.slackMs ?? 0),
         candidates: () =>
           (this.view?.members ?? [])
@@ -192,6 +193,7 @@ export interface RigOptions {
   readonly holders: number
   readonly rules: StandbyRules
   readonly build: (shard: number) => string
+  readonly more?: { readonly mode: StandbyMode; readonly auditsDeterminism: boolean }
 }
 
 const TRUE: RigOptions = { seed: 1, weather: FAIR, holders: 1, rules: STANDBY_RULES, build: () => 'b' }

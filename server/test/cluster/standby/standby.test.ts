@@ -184,6 +184,17 @@ describe('standby', () => {
     expect(tries).toBeLessThan(12)
   })
 
+  it.each([
+    [true, 2],
+    [false, 0],
+  ])('with states and audits %s, %i of 32 rooms send inputs', (auditsDeterminism, count) => {
+    const rig = new Rig(2, { more: { mode: 'states', auditsDeterminism } })
+    const rooms = Array.from({ length: 32 }, (_, at) => rig.open(0, `r${at}`))
+    rig.run(1_000)
+    expect(rooms.filter(({ mode }) => mode === 'inputs')).toHaveLength(count)
+    expect(rig.violations).toEqual([])
+  })
+
   it('sends states while a standby runs another build', () => {
     const rig = new Rig(3, { build: (shard) => (shard === 1 ? 'new' : 'old') })
     const room = rig.open(0, 'r')
