@@ -2,6 +2,7 @@
 import { POSITION } from './body-state.ts'
 import { DISTANCE, type Engine, NORMAL, POINT } from './engine.ts'
 import { buffer, copyVector, type Freed } from './rapier-parts.ts'
+import { ShortLived } from './short-lived.ts'
 
 interface Contact extends Freed {
   getComponents(into: Float32Array): void
@@ -42,10 +43,11 @@ export function shapeQueries<Vector extends Freed>(
   rotationOf: (state: Float64Array) => Freed,
 ): Pick<Engine<Shape>, 'touches' | 'casts'> {
   const [first, second, third] = [newVector(), newVector(), newVector()]
+  const rotations = new ShortLived(rotationOf)
   return {
     touches(a, stateA, b, stateB, margin, touch) {
-      const turnA = rotationOf(stateA)
-      const turnB = rotationOf(stateB)
+      const turnA = rotations.make(stateA)
+      const turnB = rotations.make(stateB)
       const contact = a.contactShape(
         set(first, stateA, POSITION),
         turnA,
@@ -54,13 +56,13 @@ export function shapeQueries<Vector extends Freed>(
         turnB,
         margin,
       )
-      turnA.free()
-      turnB.free()
+      rotations.free(turnA)
+      rotations.free(turnB)
       return readContact(dimensions, contact, touch)
     },
 
     casts(shape, state, ray, hit) {
-      const turn = rotationOf(state)
+      const turn = rotations.make(state)
       const found = shape.castRayAndGetNormal(
         set(first, state, POSITION),
         turn,
@@ -69,7 +71,7 @@ export function shapeQueries<Vector extends Freed>(
         ray[DISTANCE] ?? 0,
         true,
       )
-      turn.free()
+      rotations.free(turn)
       return readRayHit(dimensions, found, ray, hit)
     },
   }

@@ -5,6 +5,7 @@ import { DYNAMIC, MANIFOLD_LENGTH, MAY_HAVE_PUSHED, NORMAL, POINT, PUSHED, TOO_F
 import type { IntList } from './int-list.ts'
 import { numberOf, PairFilter } from './pair-filter.ts'
 import { buffer, type Freed } from './rapier-parts.ts'
+import { ShortLived } from './short-lived.ts'
 
 const SLIDER_AXIS = 0
 /** Rapier looks no further than a body moves in a step, so this is only a limit that is never reached. */
@@ -74,7 +75,14 @@ function effectOf(manifold: Manifold, isClustered: boolean): number {
 
 /** A subclass adds the rest of `Scene`: `add`, `step` and `read`. Rapier's calls for these differ between 2D and 3D. */
 export abstract class RapierScene<Parts extends WorldParts> {
-  parts: Parts
+  readonly #parts: Parts
+  readonly #kinds: readonly { readonly name: string; readonly objects: ShortLived<Freed> }[]
+  /** A cleared scene holds no parts, because they have no finalizers, and the scene may be dropped. */
+  #isCleared = false
+  readonly #pairs = new ShortLived((a: number, b: number) =>
+    this.parts.narrowPhase.contact_pair(this.#colliders[a] ?? 0, this.#colliders[b] ?? 0),
+  )
+  readonly #manifolds = new ShortLived((pair: Pair, index: number) => pair.contactManifold(index))
   /** Rapier's handle of each body, by its number in the scene. It is 0 for scenery. */
   readonly handles: number[] = []
   readonly #colliders: number[] = []
@@ -86,7 +94,6 @@ export abstract class RapierScene<Parts extends WorldParts> {
   #count = 0
   readonly #dimensions: number
   readonly #dt: number
-  readonly #newParts: () => Parts
   readonly #neighbours: number[] = []
   #found = 0
   readonly #collect = (handle: number): void => {
@@ -95,11 +102,25 @@ export abstract class RapierScene<Parts extends WorldParts> {
     this.#neighbours[this.#found++] = other
   }
 
-  constructor(dimensions: number, dt: number, newParts: () => Parts) {
+  constructor(dimensions: number, dt: number, parts: Parts) {
     this.#dimensions = dimensions
     this.#dt = dt
-    this.#newParts = newParts
-    this.parts = newParts()
+    this.#parts = parts
+    this.#kinds = Object.entries(parts).map(([name, part]) => {
+      const Raw = part.constructor as new () => Freed
+      return { name, objects: new ShortLived(() => new Raw()) }
+    })
+  }
+
+  get parts(): Parts {
+    if (this.#isCleared) this.#makeParts()
+    return this.#parts
+  }
+
+  #makeParts(): void {
+    const parts: Record<string, Freed> = this.#parts
+    for (const { name, objects } of this.#kinds) parts[name] = objects.make()
+    this.#isCleared = false
   }
 
   /** Gives the next number of the scene to these handles. */
@@ -176,33 +197,33 @@ export abstract class RapierScene<Parts extends WorldParts> {
   /** Fills `touch` if the two pushed harder than the impulse `least`. Returns the greater impulse. */
   #readHarderPush(body: number, other: number, least: number, touch: Float64Array): number {
     const own = this.#colliders[body] ?? 0
-    const pair = this.parts.narrowPhase.contact_pair(own, this.#colliders[other] ?? 0)
+    const pair = this.#pairs.make(body, other)
     if (pair === undefined) return least
     // Rapier's normal points from the first collider of the pair to the second.
     const sign = pair.collider1() === own ? -1 : 1
     let hardest = least
     for (let index = 0; index < pair.numContactManifolds(); index++) {
-      const manifold = pair.contactManifold(index)
+      const manifold = this.#manifolds.make(pair, index)
       if (manifold === undefined) continue
       const impulse = impulseOf(manifold)
       if (impulse > hardest) {
         hardest = impulse
         this.#readPush(manifold, sign, touch)
       }
-      manifold.free()
+      this.#manifolds.free(manifold)
     }
-    pair.free()
+    this.#pairs.free(pair)
     return hardest
   }
 
   listManifolds(body: number, other: number, manifolds: IntList): void {
     const own = this.#colliders[body] ?? 0
-    const pair = this.parts.narrowPhase.contact_pair(own, this.#colliders[other] ?? 0)
+    const pair = this.#pairs.make(body, other)
     if (pair === undefined) return
     const isFirst = pair.collider1() === own
     const count = pair.numContactManifolds()
     for (let index = 0; index < count; index++) {
-      const manifold = pair.contactManifold(index)
+      const manifold = this.#manifolds.make(pair, index)
       if (manifold === undefined) continue
       const at = manifolds.extend(MANIFOLD_LENGTH)
       const { ints, floats } = manifolds
@@ -218,9 +239,9 @@ export abstract class RapierScene<Parts extends WorldParts> {
         for (let axis = 0; axis < this.#dimensions; axis++)
           floats[at + 5 + axis] = (isFirst ? -1 : 1) * (buffer[axis] ?? 0)
       }
-      manifold.free()
+      this.#manifolds.free(manifold)
     }
-    pair.free()
+    this.#pairs.free(pair)
   }
 
   /** The point is the middle of all points of the contact. */
@@ -237,10 +258,10 @@ export abstract class RapierScene<Parts extends WorldParts> {
   }
 
   clear(): void {
-    const { parts } = this
-    this.parts = this.#newParts()
+    if (this.#isCleared) return
+    this.#isCleared = true
     this.#count = 0
     this.filter.clear()
-    for (const part of Object.values(parts)) part.free()
+    for (const { name, objects } of this.#kinds) objects.free(this.#parts[name] as Freed)
   }
 }

@@ -18,6 +18,7 @@ import {
 } from './rapier-parts.ts'
 import { shapeQueries } from './rapier-queries.ts'
 import { type Joint, RapierScene } from './rapier-scene.ts'
+import { ShortLived } from './short-lived.ts'
 
 type Shape = ReturnType<Types.Shape['intoRaw']>
 type Vector = ReturnType<typeof Types.VectorOps.intoRaw>
@@ -42,6 +43,7 @@ function set(vector: Vector, values: Float64Array, at: number): Vector {
 const positionOf = ([x = 0, y = 0]: Float64Array) => ({ x, y })
 const angleOf = (state: Float64Array) => state[ANGLE] ?? 0
 const rotationOf = (state: Float64Array) => Rapier.RotationOps.intoRaw(angleOf(state))
+const rotations = new ShortLived(rotationOf)
 
 function shapeOf(shape: AnyShape): Types.Shape {
   if (shape.kind === 'box') return new Rapier.Cuboid(shape.width / 2, shape.height / 2)
@@ -80,7 +82,7 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
   readonly #gravity: Vector
 
   constructor(settings: Settings) {
-    super(2, settings.dt, newParts)
+    super(2, settings.dt, newParts())
     configure(this.#parameters, settings)
     this.#gravity = Rapier.VectorOps.intoRaw(settings.gravity)
   }
@@ -90,7 +92,7 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
     const isBody = mode !== SCENERY && mode !== ATTACHED
     const body = isBody ? this.#addBody(solid, mode, state) : this.handleOf(owner)
     const at = isBody ? zero : set(first, state, POSITION)
-    const rotation = isBody ? identity : rotationOf(state)
+    const rotation = isBody || Object.is(angleOf(state), 0) ? identity : rotations.make(state)
     const { shape, mass, friction, bounce } = solid
     const collider = colliders.createCollider(
       true,
@@ -118,7 +120,7 @@ class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       body,
       bodies,
     )
-    if (!isBody) rotation.free()
+    if (rotation !== identity) rotations.free(rotation)
     return this.addHandles(body, collider ?? 0, owner)
   }
 

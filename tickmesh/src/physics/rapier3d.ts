@@ -21,6 +21,7 @@ import {
 } from './rapier-parts.ts'
 import { shapeQueries } from './rapier-queries.ts'
 import { type Joint, RapierScene } from './rapier-scene.ts'
+import { ShortLived } from './short-lived.ts'
 
 type Shape = ReturnType<Types.Shape['intoRaw']>
 type Vector = ReturnType<typeof Types.VectorOps.intoRaw>
@@ -54,6 +55,7 @@ const quaternionOf = (state: Float64Array) => ({
   w: state[ROTATION + 3] ?? 0,
 })
 const rotationOf = (state: Float64Array) => Rapier.RotationOps.intoRaw(quaternionOf(state))
+const rotations = new ShortLived(rotationOf)
 
 function shapeOf(shape: AnyShape): Types.Shape {
   if (shape.kind === 'box')
@@ -102,7 +104,7 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
   readonly #gravity: Vector
 
   constructor(settings: Settings) {
-    super(3, settings.dt, newParts)
+    super(3, settings.dt, newParts())
     configure(this.#parameters, settings)
     this.#gravity = Rapier.VectorOps.intoRaw(full(settings.gravity))
   }
@@ -112,7 +114,7 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
     const isBody = mode !== SCENERY && mode !== ATTACHED
     const body = isBody ? this.#addBody(solid, mode, state) : this.handleOf(owner)
     const at = isBody ? zero : set(first, state, POSITION)
-    const rotation = isBody ? identity : rotationOf(state)
+    const rotation = isBody ? identity : rotations.make(state)
     const { shape, mass, friction, bounce } = solid
     const collider = colliders.createCollider(
       true,
@@ -141,7 +143,7 @@ class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<S
       body,
       bodies,
     )
-    if (!isBody) rotation.free()
+    if (!isBody) rotations.free(rotation)
     return this.addHandles(body, collider ?? 0, owner)
   }
 

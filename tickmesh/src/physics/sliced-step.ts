@@ -15,17 +15,20 @@ const LEAST_SUBSTEPS = 2
 /** With one pass, a box that is hit squarely and hard begins to tumble. */
 const PASSES = 3
 
-const READ_CLOCK = performance.now
+const stoppedClock = () => 0
 
-/** Rapier times its steps for statistics, which change no result. In development, the clock throws inside a step. */
-function stepWithClock(scene: { step(): void }): void {
-  const guarded = performance.now
-  if (guarded === READ_CLOCK) return scene.step()
-  performance.now = READ_CLOCK
+/**
+ * Rapier reads the clock for statistics, even with its profiler off. That changes no result, but it takes time, and in
+ * development, the clock throws inside a step.
+ */
+function stepWithoutClock(scene: { step(): void }): void {
+  const clock = performance
+  const { now } = clock
+  Reflect.set(clock, 'now', stoppedClock)
   try {
     scene.step()
   } finally {
-    performance.now = guarded
+    Reflect.set(clock, 'now', now)
   }
 }
 
@@ -67,12 +70,12 @@ export class SlicedStep {
 
   /** Returns true if a body hit a seam. The scene then has copies of parts, which fit only this step. */
   #step(job: Int32Array, dt: number): boolean {
-    stepWithClock(this.#scene)
+    stepWithoutClock(this.#scene)
     const hitSeam = isMendedJob(job) && this.#seams.wereHit(dt)
     if (hitSeam) {
       this.#startAgain(job)
       this.#seams.mend()
-      stepWithClock(this.#scene)
+      stepWithoutClock(this.#scene)
     }
     const things = this.#things
     for (let body = 0; things.isBody(body); body++)
