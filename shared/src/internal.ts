@@ -179,6 +179,7 @@ export {
 export type { Requests } from './requests/asking.ts'
 export { DeterminismGuard } from './sim/guard.ts'
 export { isOriginField, MAX_ORIGIN_INTS, type Origin, originKey } from './sim/origin.ts'
+export { LazyPast } from './sim/rewind/lazy-past.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,
@@ -370,7 +371,7 @@ export { advanceByMotion, moveEntity } from './world/advance.ts'
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'
 export { maxSnapshots, SnapshotRing } from './world/history.ts'
 export { levelOffset, pressOffset } from './world/input-view.ts'
-export { FRACTION_ONE, interpolate, mergeTable, mixRow } from './world/interpolate.ts'
+export { FRACTION_ONE, interpolate, mergeTable, mixRaw, mixRow } from './world/interpolate.ts'
 export { copyWorld, firstDifference, isSameWorld, saveWorld, tablesBase } from './world/live-rows.ts'
 export {
   LOCKED_GONE,

@@ -8,6 +8,7 @@ import {
   type CompiledEntity,
   copyRow,
   FLAG_ASLEEP,
+  findRow,
   HEADER_COUNTS,
   MAX_EXTRAPOLATED_TICKS,
   mergeTable,
@@ -35,24 +36,33 @@ export class HiddenTargets implements SeatViews {
   private readonly setup: InterestGame
   private readonly pages: SeatViews
   private readonly history: SnapshotSource
-  /** The types that steps may look at. Adding the others would only take time. */
-  private readonly used: CompiledEntity[] = []
-  /** One table of the whole world at the moment of `stamp`. Empty until the first shot. */
+  readonly hidden = this
+  private readonly types: readonly CompiledEntity[]
+  /** The types in which steps can have found an entity: by a query, or because they have read the table. */
+  private readonly used: CompiledEntity[]
+  /** One table of the whole world. Empty until it is first needed. */
   private whole = new Int32Array(0)
-  private readonly stamp = new Int32Array(3)
-  private readonly addedIds: Int32Array
-  private addedCount = 0
 
   constructor(setup: InterestGame, pages: SeatViews, history: SnapshotSource) {
     this.setup = setup
     this.pages = pages
     this.history = history
-    this.addedIds = new Int32Array(setup.total)
+    this.types = targetTypesOf(setup)
+    this.used = this.types.filter(({ hitbox }) => hitbox !== undefined)
   }
 
-  /** Whether this entity of the last rewound world was hidden from the shooter. */
-  wasHidden(id: unknown): boolean {
-    for (let n = 0; n < this.addedCount; n++) if (this.addedIds[n] === id) return true
+  /** Whether this entity was hidden from a seat in both of these snapshots. */
+  wasHidden(id: number, seat: number, older: number, newer: number): boolean {
+    const page = this.of(seat)
+    if (this.isIn(page.find(older), id) || this.isIn(page.find(newer), id)) return false
+    return this.isIn(this.history.find(older), id) || this.isIn(this.history.find(newer), id)
+  }
+
+  private isIn(ints: Int32Array | undefined, id: number): boolean {
+    for (let n = 0; ints !== undefined && n < this.used.length; n++) {
+      const type = this.used[n] as CompiledEntity
+      if (findRow(type, ints, ints[HEADER_COUNTS + type.index] ?? 0, id) >= 0) return true
+    }
     return false
   }
 
@@ -60,38 +70,21 @@ export class HiddenTargets implements SeatViews {
     return this.pages.of(seat)
   }
 
+  has(type: CompiledEntity): boolean {
+    return this.types.includes(type)
+  }
+
   addHidden(past: World, stamp: Int32Array): void {
-    if (this.whole.length === 0) this.prepare(past)
-    this.addedCount = 0
-    for (let n = 0; n < this.stamp.length; n++) this.stamp[n] = stamp[n] ?? 0
-    for (let n = 0; n < this.used.length; n++) this.add(this.used[n] as CompiledEntity, past)
+    for (const type of this.types) this.add(type, past, stamp)
     past.adopt()
   }
 
-  /** Rays find hitboxes and bodies by themselves. Any other type is added from the first time that a step asks for it. */
-  private prepare(past: World): void {
-    const { game } = this.setup
-    this.whole = new Int32Array(game.worldInts)
-    for (const type of targetTypesOf(this.setup)) {
-      if (type.hitbox !== undefined || game.physics?.bodies[type.index] !== undefined) {
-        this.used.push(type)
-        continue
-      }
-      const value = past.byName[type.name]
-      const get = () => {
-        Object.defineProperty(past.byName, type.name, { value })
-        this.used.push(type)
-        this.add(type, past)
-        past.adopt()
-        return value
-      }
-      Object.defineProperty(past.byName, type.name, { get })
-    }
-  }
-
   /** Both tables are sorted by id. They are merged from the end, so that no row is overwritten before it has moved. */
-  private add(type: CompiledEntity, past: World): void {
-    const { whole, stamp } = this
+  add(type: CompiledEntity, past: World, stamp: Int32Array): void {
+    if (!this.has(type)) return
+    if (!this.used.includes(type)) this.used.push(type)
+    if (this.whole.length === 0) this.whole = new Int32Array(this.setup.game.worldInts)
+    const { whole } = this
     const older = this.history.find(stamp[0] ?? 0)
     const newer = this.history.find(stamp[1] ?? 0)
     if (older === undefined || newer === undefined) return
@@ -113,7 +106,6 @@ export class HiddenTargets implements SeatViews {
       if (ahead >= 0) copyRow(type, ints, row--, ints, to)
       else {
         copyRow(type, whole, from, ints, to)
-        this.addedIds[this.addedCount++] = ints[ids + to] ?? 0
         if (older === newer) goOn(past, type, to, Math.min(fraction, MAX_EXTRAPOLATED_TICKS))
       }
       if (ahead <= 0) from--

@@ -97,7 +97,7 @@ export class Interest implements SeatViews {
     this.part = this.projection
     this.baseline = this.projection.baseline
     this.visible = this.projection.current
-    this.seatPast = new SeatPast(past, setup.game.worldInts)
+    this.seatPast = new SeatPast(past, setup.game)
     this.bodies = new SharedBodies(setup.game.seatRows, this.finder, this.events)
     this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
     if (sources.warnOfEyes !== undefined) this.eyes = new UnnamedEyes(setup, sources.warnOfEyes)

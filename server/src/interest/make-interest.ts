@@ -51,7 +51,7 @@ export function makeInterest(
   sim.context.views = rule.hitsHidden === false ? interest : targets
   if (rule.hitsHidden === undefined && rule.visible !== undefined)
     sim.context.observers.push(
-      hiddenHitWarning(world, targets, (message) => log({ level: 'warn', event: 'hidden-hit', message, room: id })),
+      hiddenHitWarning(sim, targets, (message) => log({ level: 'warn', event: 'hidden-hit', message, room: id })),
     )
   return interest
 }

@@ -2,18 +2,21 @@
  * A cache of past snapshots as clients had them. Judging shots needs the same snapshots repeatedly, and rebuilding them
  * is slow.
  */
-import type { SnapshotSource } from '@tickmesh/shared/internal'
+import type { CompiledGame, SnapshotSource } from '@tickmesh/shared/internal'
 import type { PastViews } from './past-views.ts'
 import type { SentViews } from './sent-views.ts'
 
-const KEPT = 16
+/** Each seat has two slots. If those would take more than this, seats share them, but at least `MIN_PAIRS` pairs stay. */
+const MAX_BYTES = 8 * 2 ** 20
+const MIN_PAIRS = 8
 
 export class SeatPast implements SnapshotSource {
   private readonly past: PastViews
-  private readonly memories: Int32Array[]
-  private readonly ticks = new Int32Array(KEPT).fill(-1)
-  private readonly seats = new Int32Array(KEPT).fill(-1)
-  private next = 0
+  private readonly worldInts: number
+  /** A slot gets its memory when it is first used. */
+  private readonly memories: (Int32Array | undefined)[]
+  private readonly ticks: Int32Array
+  private readonly seats: Int32Array
   /**
    * Index of the cached snapshot that `find` returned last. The next call of `find` must not overwrite it: a player's
    * screen is drawn from two snapshots, and the caller needs both at once.
@@ -22,9 +25,13 @@ export class SeatPast implements SnapshotSource {
   private seat = 0
   private sent: SentViews | undefined
 
-  constructor(past: PastViews, worldInts: number) {
+  constructor(past: PastViews, { worldInts, maxPlayers }: CompiledGame) {
+    const length = 2 * Math.min(maxPlayers, Math.max(MIN_PAIRS, Math.floor(MAX_BYTES / 8 / worldInts)))
     this.past = past
-    this.memories = Array.from({ length: KEPT }, () => new Int32Array(worldInts))
+    this.worldInts = worldInts
+    this.memories = Array.from({ length }, () => undefined)
+    this.ticks = new Int32Array(length).fill(-1)
+    this.seats = new Int32Array(length).fill(-1)
   }
 
   /** Selects the client whose past snapshots `find` returns from now on. */
@@ -36,7 +43,7 @@ export class SeatPast implements SnapshotSource {
 
   /** Drops a seat's snapshots. Call this when the seat gets another player. */
   forget(seat: number): void {
-    for (let slot = 0; slot < KEPT; slot++) if (this.seats[slot] === seat) this.ticks[slot] = -1
+    for (let slot = 0; slot < this.seats.length; slot++) if (this.seats[slot] === seat) this.ticks[slot] = -1
   }
 
   /**
@@ -45,18 +52,18 @@ export class SeatPast implements SnapshotSource {
    */
   find(tick: number): Int32Array | undefined {
     const { ticks, seats, seat, sent } = this
-    if (sent === undefined) return undefined
-    for (let slot = 0; slot < KEPT; slot++) {
+    if (sent === undefined || tick < 0) return undefined
+    const first = (2 * seat) % ticks.length
+    for (let slot = first; slot < first + 2; slot++) {
       if (ticks[slot] !== tick || seats[slot] !== seat) continue
       this.last = slot
       return this.memories[slot]
     }
-    const slot = this.next === this.last ? (this.next + 1) % KEPT : this.next
-    const memory = this.memories[slot]
-    if (memory === undefined) return undefined
+    const slot = first === this.last ? first + 1 : first
+    const memory = this.memories[slot] ?? new Int32Array(this.worldInts)
+    this.memories[slot] = memory
     ticks[slot] = -1
     if (!this.past.fill(sent, tick, memory)) return undefined
-    this.next = (slot + 1) % KEPT
     this.last = slot
     ticks[slot] = tick
     seats[slot] = seat

@@ -41,7 +41,6 @@ it('keeps each entity as the page had it, and adds the others at the same moment
       const hidden = haresOf(whole).filter(([id]) => !shown.some(([other]) => other === id))
       const expected = [...shown, ...hidden].slice(0, MAX).sort(([one], [other]) => one - other)
       const targets = new HiddenTargets(setup, { of: () => page }, real)
-      // The first read of a type adds its entities, and from then on `addHidden` does.
       for (let shot = 0; shot < 2; shot++) {
         worldAtStamp(page, 0, newer, fraction, past)
         targets.addHidden(past, Int32Array.of(0, newer, fraction))

@@ -23,6 +23,8 @@ export interface Carrier {
 /** Moves walkers that are drawn in the past with their platforms, which are drawn in the present. `walk` brings it. */
 export interface Riders {
   draw(display: object): void
+  /** True if the entities of this type may ride. */
+  carries(type: number): boolean
   /** Does the same for lag compensation, if the client in `seat` draws them so. */
   rewind(seen: object, seat: number, stamp: Int32Array, inputs: object): void
   /** Moves all riders from the moment of a view stamp to `tick`. Returns true if there are any. */

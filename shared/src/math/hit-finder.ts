@@ -11,12 +11,11 @@ export interface World {
   table(index: number): Table
 }
 
-interface Table {
+export interface Table {
   readonly count: number
-  readonly places: Places | undefined
+  readonly places: Pick<Places, 'openForHitbox' | 'close'> | undefined
   livesAt(row: number): boolean
   viewAt(row: number): object
-  get(id: number): object | undefined
 }
 
 /** A step's `ctx`. Pages and the checks of development notice when its `world` is read. */
@@ -220,7 +219,7 @@ function passes(
   if (skip?.(seen.viewAt(row))) return true
   if (immune === undefined) return false
   if (immune(seen.viewAt(row))) return true
-  const now = (present?.world[type] as Table | undefined)?.get(id)
+  const now = (present?.world[type] as ReadonlyMap<number, object> | undefined)?.get(id)
   return now !== undefined && immune(now)
 }
 

@@ -109,6 +109,10 @@ class PlatformRiders implements Riders {
     if (this.carryAll(seen, viewStamp, tick - game.inputDelayTicks - FRAME_TICKS)) inputs.isRepeatable = false
   }
 
+  carries(type: number): boolean {
+    return this.#types[type] !== undefined
+  }
+
   carryAll(seen: World, viewStamp: Int32Array, tick: number): boolean {
     let hasRiders = false
     stamp.set(viewStamp)

@@ -3,7 +3,7 @@
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
-import { COLUMN_ID, type CompiledGame } from '../game/compiled.ts'
+import { COLUMN_ID, type CompiledEntity, type CompiledGame } from '../game/compiled.ts'
 import type { Hit, HitFinder, Present, RayQuery, Target } from '../math/hit-finder.ts'
 import { checkRayStop } from '../math/ray-stops.ts'
 import { advanceByMotion } from '../world/advance.ts'
@@ -16,10 +16,12 @@ import type { TickInputs } from './tick-inputs.ts'
 
 export type { Hit, Present, RayQuery }
 
-type Visit = (id: number, type: string, part?: string) => void
+export type Finder = Pick<HitFinder, keyof HitFinder>
+
+export type Visit = (id: number, type: string, part?: string) => void
 
 /** The entity that casts a ray, with the ray's default origin. */
-type Shooter = { readonly id: number } & Partial<RayQuery['origin']>
+export type Shooter = { readonly id: number } & Partial<RayQuery['origin']>
 
 export interface QueryObserver {
   /** A step has cast a 2D ray in the rewound world. Observers get the angle, so that clients need no `sin` for them. */
@@ -43,6 +45,11 @@ export interface SeatViews {
    * view stamp.
    */
   addHidden?(past: World, stamp: Int32Array): void
+  /** @internal The same for one type. `has` is true if hidden entities of the type are added. */
+  readonly hidden?: {
+    has(type: CompiledEntity): boolean
+    add(type: CompiledEntity, past: World, stamp: Int32Array): void
+  }
 }
 
 /** If no new snapshot arrives, a client extrapolates the entities for at most this many ticks. */
@@ -86,7 +93,7 @@ export function makePastWorld(
   return new World(game, { strict, hidesServerFields, viewsLocked: LOCKED_PAST, blocks })
 }
 
-function targetsOf(game: CompiledGame): Target[] {
+export function targetsOf(game: CompiledGame): Target[] {
   const targets: Target[] = []
   for (const type of game.entities) {
     const { hitbox } = type
@@ -114,8 +121,8 @@ export class SeenWorld {
   tick = 0
   /** @internal Returns one of the viewer's entities as its screen drew it. */
   declare drawn: (entity: View) => View
-  /** Undefined if the game has no hitbox. Its clients then do not load that code. */
-  readonly #finder: HitFinder | undefined
+  /** @internal Undefined if the game has no hitbox. Its clients then do not load that code. */
+  declare finder: Finder | undefined
   readonly #observers: readonly QueryObserver[]
   /** The callback of the innermost running `within`. */
   #visit: Visit | undefined
@@ -135,7 +142,7 @@ export class SeenWorld {
     this.#inputs = inputs
     this.moment = moment
     this.world = moment.byName
-    this.#finder = game.entities.find(({ hitbox }) => hitbox !== undefined)?.hitbox?.finder(targetsOf(game), present)
+    this.finder = game.entities.find(({ hitbox }) => hitbox !== undefined)?.hitbox?.finder(targetsOf(game), present)
   }
 
   show(moment: World): void {
@@ -174,8 +181,8 @@ export class SeenWorld {
 
   raycast(from: View, angle: number, query: RayQuery = ANY_RAY): Hit | undefined {
     if (FULL_TEXTS && this.moment.strict) checkStepOptions('ctx.raycast', query)
-    if (FULL_TEXTS) checkRayStop(query.stopAt, 2, this.#finder !== undefined)
-    const hit = this.#finder?.raycast(this.moment, this.#shooterOf(from, query, 2), angle, query)
+    if (FULL_TEXTS) checkRayStop(query.stopAt, 2, this.finder !== undefined)
+    const hit = this.finder?.raycast(this.moment, this.#shooterOf(from, query, 2), angle, query)
     for (let i = 0; i < this.#observers.length; i++)
       this.#observers[i]?.cast?.(this.#shooterOf(from, query, 2), angle, query, hit)
     return hit
@@ -183,8 +190,8 @@ export class SeenWorld {
 
   raycast3(from: View, dx: number, dy: number, dz: number, query: RayQuery = ANY_RAY): Hit | undefined {
     if (FULL_TEXTS && this.moment.strict) checkStepOptions('ctx.raycast', query)
-    if (FULL_TEXTS) checkRayStop(query.stopAt, 3, this.#finder !== undefined)
-    const hit = this.#finder?.raycast3(this.moment, this.#shooterOf(from, query, 3), dx, dy, dz, query)
+    if (FULL_TEXTS) checkRayStop(query.stopAt, 3, this.finder !== undefined)
+    const hit = this.finder?.raycast3(this.moment, this.#shooterOf(from, query, 3), dx, dy, dz, query)
     for (let i = 0; i < this.#observers.length; i++)
       this.#observers[i]?.cast3?.(this.#shooterOf(from, query, 3), dx, dy, dz, query, hit)
     return hit
@@ -195,7 +202,7 @@ export class SeenWorld {
     const outer = this.#visit
     this.#visit = visit
     try {
-      this.#finder?.within(this.moment, x, y, radius, this.#observers.length === 0 ? visit : this.#observe, z)
+      this.finder?.within(this.moment, x, y, radius, this.#observers.length === 0 ? visit : this.#observe, z)
     } finally {
       this.#visit = outer
     }

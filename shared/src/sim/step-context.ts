@@ -83,8 +83,8 @@ export class Context {
   readonly #inputs: TickInputs
   readonly #events: EventLog
   readonly #options: ContextOptions
-  /** Made when a step first needs it. */
-  #past: PastWorld | undefined
+  /** @internal Made when a step first needs it. A room sets its own. */
+  declare past: Pick<PastWorld, keyof PastWorld> | undefined
   readonly #eventIndex: ReadonlyMap<string, CompiledRecord>
   readonly #commandIndex: ReadonlyMap<string, CompiledRecord>
 
@@ -152,7 +152,7 @@ export class Context {
       this.emitted.fill(0)
       this.#hasKeys = false
     }
-    this.#past?.forget()
+    this.past?.forget()
     this.actFor(0, 0)
   }
 
@@ -251,10 +251,10 @@ export class Context {
   }
 
   seenBy(entity: View): SeenWorld {
-    this.#past ??= new PastWorld(this.#live, this.#inputs, this.#options, this, this.observers)
+    this.past ??= new PastWorld(this.#live, this.#inputs, this.#options, this, this.observers)
     this.unsteady = FULL_TEXTS ? 'a step calls ctx.seenBy' : 'a step'
     for (let i = 0; i < this.observers.length; i++) this.observers[i]?.rewinding?.(entity)
-    let seen = this.#past.seenBy(this.game.attachments?.seatOf(entity) ?? entity.owner, this.views)
+    let seen = this.past.seenBy(this.game.attachments?.seatOf(entity) ?? entity.owner, this.views)
     seen.viewer = entity
     if (seen.moment === this.#live) this.hasLooked = true
     for (let i = 0; i < this.observers.length; i++) seen = this.observers[i]?.rewound?.(seen) ?? seen

@@ -21,7 +21,7 @@ function mixFloat(a: number, b: number, fraction: number): number {
 }
 
 /** Returns the raw value `fraction`/256 of the way from `a` to `b`. Angles take the shorter way round. */
-function mixRaw(field: AnyField, a: number, b: number, fraction: number): number {
+export function mixRaw(field: AnyField, a: number, b: number, fraction: number): number {
   // Return early: the calculation below would turn a float of -0 into 0.
   if (a === b || fraction === 0) return a
   if (field.kind === 'float32') return mixFloat(a, b, fraction)

@@ -22,10 +22,8 @@ export function teleportsOf(type: CompiledEntity, ints: Int32Array, row: number)
 }
 
 export function copyRow(type: CompiledEntity, from: Int32Array, row: number, out: Int32Array, to: number): void {
-  for (let column = 0; column < type.columns; column++) {
-    const at = type.base + column * type.rows
-    out[at + to] = from[at + row] ?? 0
-  }
+  const { base, columns, rows } = type
+  for (let at = base, end = base + columns * rows; at < end; at += rows) out[at + to] = from[at + row] as number
 }
 
 /** Sets the rows from `from` up to `to` to 0. Unused rows must be 0, so that equal worlds have equal memory. */

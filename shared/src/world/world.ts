@@ -106,6 +106,8 @@ export class World implements TableHost {
   hasPlatforms: boolean | undefined
   /** @internal `walk` sets this if its mesh has platforms. */
   declare riders: Riders | undefined
+  /** @internal Set in the world of a server's `ctx.seenBy`, where a table may be empty until this is called for it. */
+  declare rewindTable: ((index: number) => void) | undefined
   /** @deprecated Objects follow their entities by themselves. Called before and after entities get other rows. */
   rowWatcher: { beforeSettle(table: Table): void; afterSettle(table: Table): void } | undefined
   /** Number of spawns that failed because the table was full. */

@@ -35,6 +35,7 @@ function worldOf(call: string, entity: object, seen?: World): World {
       `physics.${call} got ${String(entity)}, which is no entity of a game with bodies.`,
       'Pass the entity itself, not a copy or its id.',
     )
+  rewindBodies(seen ?? world)
   if (world.byName[(entity as View).type]?.count !== 0 || !(entity as View).alive) return world
   if (seen !== undefined) return seen
   throw bad(
@@ -106,6 +107,11 @@ export function contacts(entity: object, visit: (contact: Contact) => void): voi
   } finally {
     stage.depth--
   }
+}
+
+function rewindBodies({ game, rewindTable }: World): void {
+  if (rewindTable === undefined) return
+  for (let index = 0; index < game.entities.length; index++) if (game.physics?.bodies[index]) rewindTable(index)
 }
 
 export function isResting(entity: object): boolean {

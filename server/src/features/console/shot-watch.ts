@@ -130,6 +130,7 @@ export class ShotWatch implements StepObserver {
     // The sync test runs each step twice.
     if (real === undefined || inTick.length === MOST_IN_TICK || inTick.some(({ by }) => by.id === id)) return
     const shot = { tick, seenTick: seen.tick, seat, by: { type, id }, queries: [...this.queries] }
+    for (const { index } of this.match.game.entities) seen.moment.rewindTable?.(index)
     this.shots.push({ ...shot, targets: targetsOf(seen.moment, real, shot, this.hits) })
   }
 }

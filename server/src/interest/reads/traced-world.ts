@@ -16,7 +16,7 @@ const PARAMETERS: Readonly<Record<string, string>> = { get: 'id', ownedBy: 'seat
 type SeenWorld = ReturnType<Simulation['context']['seenBy']>
 
 export function tracedWorld(
-  { tables, byName }: World,
+  { tables, byName }: Pick<World, 'tables'> & { readonly byName: Readonly<Record<string, unknown>> },
   report: Report,
   path = 'ctx.world',
 ): Readonly<Record<string, unknown>> {
@@ -30,7 +30,8 @@ export function tracedSeen(seen: SeenWorld, targets: readonly CompiledEntity[], 
   const ofTargets: Report = (read) => void (targets.includes(read.type) && report(read))
   return new Proxy(seen, {
     get(_, name) {
-      if (name === 'world') return tracedWorld(seen.moment, ofTargets, 'ctx.seenBy(…).world')
+      if (name === 'world')
+        return tracedWorld({ tables: seen.moment.tables, byName: seen.world }, ofTargets, 'ctx.seenBy(…).world')
       const value: unknown = Reflect.get(seen, name)
       if (typeof value !== 'function') return value
       for (const type of targets)

@@ -1,6 +1,13 @@
 /** The state of one match: the world and its latest snapshots, random numbers, attributes, and how the lobby shows it. */
 import { NetError, SeededRandom } from '@tickmesh/shared'
-import { type CompiledGame, DeterminismGuard, Simulation, SnapshotRing, SyncTest } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  DeterminismGuard,
+  LazyPast,
+  Simulation,
+  SnapshotRing,
+  SyncTest,
+} from '@tickmesh/shared/internal'
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
 import { DrawnNumbers } from './drawn-numbers.ts'
@@ -45,6 +52,8 @@ export class Match {
   readonly watchedTicks: number
   private readonly maxRewindTicks: number
   private readonly keptTicks: number
+  /** Made when a step first calls `ctx.seenBy`. */
+  private past: LazyPast | undefined
 
   /** `staleTicks`: how long a client with interest management may have outdated entities. */
   constructor(game: CompiledGame, options: RoomOptions, staleTicks: number) {
@@ -58,6 +67,13 @@ export class Match {
     this.watchedTicks = game.watch === undefined ? 0 : agoTicks + this.history.capacity
     const guard = development ? new DeterminismGuard() : undefined
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
+    this.sim.context.past = {
+      forget: () => this.past?.forget(),
+      seenBy: (owner, views) => {
+        this.past ??= new LazyPast(this.sim, this.history)
+        return this.past.seenBy(owner, views)
+      },
+    }
     this.sim.publicSeed = publicSeed
     this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
     if (game.presses.length > 0) this.sim.context.drawn = new DrawnNumbers(this.sim, this.keptTicks)
@@ -88,6 +104,7 @@ export class Match {
   store(): void {
     this.sim.settle()
     const { ints, blocks } = this.sim.world
+    if (this.tick <= this.history.newestTick) this.past?.snapshotChanged(this.tick)
     this.history.put(this.tick, ints)
     blocks?.age(ints)
     // Dropping writes instead would make the server differ from its clients and standbys.

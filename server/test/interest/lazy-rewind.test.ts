@@ -1,0 +1,149 @@
+import {
+  angle,
+  box,
+  circle,
+  defineGame,
+  fixed,
+  float32,
+  linear,
+  parentRef,
+  parts,
+  placeIndex,
+  SeededRandom,
+  sphere,
+} from '@tickmesh/shared'
+import { LazyPast, Simulation, SnapshotEncoder, World } from '@tickmesh/shared/internal'
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { rounds } from '../../../scripts/rounds.ts'
+import { HiddenTargets } from '../../src/interest/hidden-targets.ts'
+import { makeInterestGame } from '../../src/interest/interest-game.ts'
+
+const MAX = 12
+const number = fixed(-500, 500, 1 / 16)
+const place = { x: number, y: number }
+const entities = {
+  hero: { max: MAX, fields: { ...place, z: number }, hitbox: circle(3) },
+  hare: {
+    max: MAX,
+    fields: { ...place, vx: number },
+    hitbox: circle(5),
+    index: placeIndex(20),
+    motion: linear(['x', 'vx']),
+  },
+  cart: { max: MAX, fields: { x: float32(), y: float32(), turn: angle(10) }, hitbox: box(20, 4, { angle: 'turn' }) },
+  bird: { max: MAX, fields: { ...place, z: number }, hitbox: sphere(15) },
+  ogre: { max: MAX, fields: place, hitbox: parts({ head: circle(3, { at: { x: 9 } }), body: circle(5) }) },
+  coin: { max: MAX, fields: place },
+}
+const hat = { max: MAX, fields: { ...place, on: parentRef() }, hitbox: circle(4) }
+const plain = defineGame({ id: 'plain', maxPlayers: 3, input: {}, entities })
+const attached = defineGame({ id: 'attached', maxPlayers: 3, input: {}, entities: { ...entities, hat } })
+
+/** Entities come, go, move and teleport. Seat 0 has the room's world. The others lack entities, and have the rest a little off. */
+function fill(world, seed: number, tick: number, seat: number) {
+  const [lasting, now, own] = [0, 1 + tick, 10 * seat + tick + 10].map((n) => new SeededRandom(seed + n))
+  for (const { index, fields } of world.game.entities) {
+    for (let n = 1, count = 0, ids = 3 + 14 * lasting.next(); n <= ids; n++) {
+      const values = Object.fromEntries(
+        fields.map(({ name }) => [name, 100 * lasting.next() + 30 * now.next() ** 3 + seat]),
+      )
+      if ('on' in values) values.on = now.next() < 0.7 ? 0 : 100 * Math.floor(7 * now.next()) + 1
+      const isViewer = index === 0 && n <= 3
+      const teleports = now.next() < 0.1
+      if ((!isViewer && now.next() < 0.2) || ++count > MAX || (seat > 0 && own.next() < 0.5)) continue
+      const entity = world.spawn(index, 100 * index + n, isViewer ? n : 0)
+      world.assign(entity, values)
+      if (teleports) entity.teleported()
+    }
+  }
+  world.settle()
+  return world.ints
+}
+
+function roomOf(game, interest: string, seed: number) {
+  const [history, ...pages] = [0, 1, 2, 3].map((seat) => {
+    const ticks = [0, 1, 2].map((tick) => fill(new World(game), seed, tick, seat))
+    return { find: (tick) => ticks[tick] }
+  })
+  const setup = makeInterestGame(new SnapshotEncoder(game).layout, { visible: () => true })
+  return (isLazy: boolean) => {
+    const sim = new Simulation(game, { side: 'server', development: false, snapshots: history })
+    const shown = { of: (seat) => pages[seat - 1] }
+    fill(sim.world, seed, 3, 0)
+    sim.context.views = { shown, hidden: new HiddenTargets(setup, shown, history) }[interest]
+    if (isLazy) sim.context.past = new LazyPast(sim, history)
+    return sim
+  }
+}
+
+/** Returns all that random queries have told game code and observers. */
+function play({ context, inputs, world, game }, seed: number): string[] {
+  const random = new SeededRandom(seed)
+  const pick = (...values) => values[Math.floor(random.next() * values.length)]
+  const upTo = (max: number) => (random.next() < 0.03 ? pick(0, -9, Number.NaN, Infinity, 1e12) : max * random.next())
+  const told: string[] = []
+  const tell = (...values) => void told.push(JSON.stringify(values))
+  context.observers.push({ found: tell, searched: tell })
+  function ask(viewer, depth: number): void {
+    const seen = context.seenBy(viewer)
+    const visit = (...values) => {
+      tell(...values)
+      if (depth < 3 && random.next() < 0.1) ask(pick(viewer, world.find(pick(1, 2, 3))), depth + 1)
+      return random.next() < 0.5
+    }
+    const origin = pick(undefined, { x: upTo(120), y: upTo(120), z: upTo(120) })
+    const ray = { origin, maxDistance: pick(undefined, upTo(90)), ...pick({}, {}, { skip: visit }, { immune: visit }) }
+    tell(seen.tick, seen.self)
+    pick(
+      () => seen.within(upTo(120), upTo(120), upTo(25), visit, upTo(120)),
+      () => tell(seen.raycast(viewer, upTo(7), ray)),
+      () => tell(seen.raycast3(viewer, upTo(2) - 1, upTo(2) - 1, upTo(2) - 1, ray)),
+      () => {
+        for (const entity of seen.world[pick(...game.entities).name]) visit(entity)
+      },
+    )()
+  }
+  for (let tick = 0; tick < 12; tick++) {
+    context.begin(4)
+    for (const seat of [1, 2, 3]) {
+      const between = Math.floor(256 * random.next())
+      const odd = pick([2, 2, 0], [2, 2, 5], [2, 3, 9], [-1, -1, 0])
+      inputs.setStamp(seat, ...pick([0, 1, between], [1, 2, between], [0, 2, between], odd))
+    }
+    for (const seat of [1, 2, 3]) {
+      context.actFor(seat, seat)
+      for (let n = 0; n < 2; n++) ask(world.find(seat), 0)
+    }
+  }
+  return told
+}
+
+it.each([plain, attached].flatMap((game) => ['none', 'shown', 'hidden'].map((interest) => [game.id, interest, game])))(
+  'a lazy rewind has the results of a whole one: %s game, interest %s',
+  (_, interest, game) => {
+    const property = fc.property(fc.noShrink(fc.nat()), (seed) => {
+      const open = roomOf(game, interest, seed)
+      expect(play(open(true), seed)).toEqual(play(open(false), seed))
+    })
+    fc.assert(property, { numRuns: rounds(10, 150) })
+  },
+)
+
+it.each(['none', 'shown', 'hidden'])(
+  'a query rewinds no table, and `world` only the one that is read: interest %s',
+  (interest) => {
+    const { context, inputs, world } = roomOf(plain, interest, 1)(true)
+    inputs.setStamp(1, 1, 1, 0)
+    const seen = context.seenBy(world.find(1))
+    const rewound = () => seen.moment.tables.filter(({ count }) => count > 0).map(({ type }) => type.name)
+    let hits = 0
+    seen.within(50, 50, 25, () => hits++)
+    seen.raycast(seen.viewer, 1)
+    seen.raycast3(seen.viewer, 1, 1, 1)
+    expect(hits).toBeGreaterThan(0)
+    expect(rewound()).toEqual([])
+    expect(seen.world.coin.count).toBeGreaterThan(0)
+    expect(rewound()).toEqual(['coin'])
+  },
+)
