@@ -9,19 +9,19 @@ import {
   type CompiledField,
   type CompiledGame,
   clearRows,
-  copyRow,
   FRACTION_ONE,
   HEADER_COUNTS,
-  HEADER_TICK,
   LOCKED_SHOWN,
   makePastWorld,
   predictsAll,
+  tablesBase,
   World,
   worldAtStamp,
 } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import { RowPlan } from './row-plan.ts'
 
 /** Higher than any entity's id. */
 const NO_MORE = 0x7fff_ffff
@@ -29,7 +29,7 @@ const NO_MORE = 0x7fff_ffff
 /** Memory that `update` needs only while it runs, so all bots of a game share it. */
 interface Scratch {
   readonly past: World
-  readonly composed: Int32Array
+  readonly plan: RowPlan
 }
 const scratches = new WeakMap<CompiledGame, Scratch>()
 
@@ -43,6 +43,8 @@ export class BotView {
   readonly #scratch: Scratch
   /** For each entity type, the fields that are not public. */
   readonly #secrets: readonly (readonly CompiledField[])[]
+  /** For each type: 1 if its table has just the entities of the stamp's two snapshots. Then only smooth fields change. */
+  readonly #isPlayback: Uint8Array
 
   constructor(match: Match, player: ServerPlayer, interest: Interest | undefined) {
     const { game, sim } = match
@@ -50,11 +52,13 @@ export class BotView {
     this.#player = player
     this.#interest = interest
     this.world = new World(game, { viewsLocked: LOCKED_SHOWN, blocks: sim.world.blocks })
+    this.world.ints.fill(0, 0, tablesBase(game))
+    this.#isPlayback = new Uint8Array(game.entities.length)
     this.world.level = sim.world.level
     this.#secrets = game.entities.map(({ fields }) => fields.filter(({ field }) => field.visibility !== 'public'))
     this.#scratch = scratches.get(game) ?? {
       past: makePastWorld(game, false, true),
-      composed: new Int32Array(game.worldInts),
+      plan: new RowPlan(game),
     }
     scratches.set(game, this.#scratch)
   }
@@ -75,37 +79,46 @@ export class BotView {
   /** Call this when the tick's snapshot is stored. Returns false if there is nothing to see yet. */
   update(): boolean {
     const { game, tick } = this.#match
-    const past = this.#findPast()
-    if (past === undefined || predictsAll(game)) this.#setStamp(-1, -1, 0)
-    if (past === undefined) return false
-    const { composed } = this.#scratch
-    composed[HEADER_TICK] = tick
-    for (let index = 0; index < game.entities.length; index++)
-      this.#mergeTable(game.entities[index] as CompiledEntity, past, composed)
-    this.world.load(composed)
-    game.attachments?.putAll(this.world, this.#player.seat, past, this.#match.sim.world.ints)
+    const { world, stamp } = this
+    const { older, newer } = stamp
+    const hasPast = this.#findPast()
+    if (!hasPast || predictsAll(game)) this.#setStamp(-1, -1, 0)
+    if (!hasPast) return false
+    const isSamePair = older >= 0 && stamp.older === older && stamp.newer === newer && !game.attachments
+    if (!isSamePair) for (let index = 0; index < game.entities.length; index++) this.#isPlayback[index] = 0
+    world.tick = tick
+    try {
+      for (let index = 0; index < game.entities.length; index++)
+        this.#updateTable(game.entities[index] as CompiledEntity)
+    } finally {
+      world.adopt()
+    }
+    game.attachments?.putAll(world, this.#player.seat, this.#scratch.plan.a, this.#match.sim.world.ints)
     return true
   }
 
   /** The delay is that of a client on a perfect network: one snapshot interval. */
-  #findPast(): Int32Array | undefined {
+  #findPast(): boolean {
+    const { past, plan } = this.#scratch
     const { game, tick, history, window } = this.#match
     const { seat, snapshots } = this.#player
     const delayTicks = predictsAll(game) ? 0 : game.ticksPerSnapshot
     const viewTick = Math.min(tick, Math.max(tick - delayTicks, window.oldestView + 1, snapshots.firstTick))
     if (this.#interest === undefined) {
       this.#setStamp(viewTick, viewTick, 0)
-      return history.find(viewTick)
+      const snapshot = history.find(viewTick)
+      return plan.use(snapshot, snapshot, 0)
     }
     // Interest management decides what the bot sees only in the ticks of its snapshots.
     const before = snapshots.sent.atOrBefore(viewTick)
     const newer = Math.max(before, snapshots.sent.after(viewTick))
-    if (newer < 0) return undefined
+    if (newer < 0) return false
     const older = before < 0 ? newer : before
     const fraction = older === newer ? 0 : Math.floor(((viewTick - older) * FRACTION_ONE) / (newer - older))
     this.#setStamp(older, newer, fraction)
-    const { past } = this.#scratch
-    return worldAtStamp(this.#interest.of(seat), older, newer, fraction, past) ? past.ints : undefined
+    const source = this.#interest.of(seat)
+    if (!game.attachments) return plan.use(source.find(older), source.find(newer), fraction)
+    return worldAtStamp(source, older, newer, fraction, past) && plan.use(past.ints, past.ints, 0)
   }
 
   #setStamp(older: number, newer: number, fraction: number): void {
@@ -114,29 +127,79 @@ export class BotView {
     this.stamp.fraction = fraction
   }
 
-  /** Takes each entity from the present or from the past. Both tables are sorted by id. */
-  #mergeTable(type: CompiledEntity, past: Int32Array, out: Int32Array): void {
-    const present = this.#match.sim.world.ints
+  #updateTable(type: CompiledEntity): void {
+    const { plan } = this.#scratch
+    const source = this.#onlySource(type)
+    if (source !== undefined) {
+      copyTable(type, source, this.world)
+      this.#hideSecrets(type)
+      this.#isPlayback[type.index] = 0
+      return
+    }
+    const isPlayback = this.#chooseRows(type)
+    if (!isPlayback || this.#isPlayback[type.index] === 0) {
+      plan.copy(type, this.#match.sim.world.ints, this.world)
+      plan.interpolate(type, this.world.ints)
+      this.#isPlayback[type.index] = this.#hideSecrets(type) && isPlayback ? 1 : 0
+    } else plan.interpolate(type, this.world.ints)
+  }
+
+  /**
+   * Takes each entity from the present or from the past. All tables are sorted by id. Returns true if the present has
+   * made no difference.
+   */
+  #chooseRows(type: CompiledEntity): boolean {
+    const { plan } = this.#scratch
+    const { a, b } = plan
+    const { game, ints: present } = this.#match.sim.world
     const { seat } = this.#player
     const ids = type.base + COLUMN_ID * type.rows
     const owners = type.base + COLUMN_OWNER * type.rows
-    const countAt = HEADER_COUNTS + type.index
-    let to = 0
-    for (let then = 0, now = 0; to < type.max; ) {
-      const idThen = then < (past[countAt] ?? 0) ? (past[ids + then] ?? 0) : NO_MORE
-      const idNow = now < (present[countAt] ?? 0) ? (present[ids + now] ?? 0) : NO_MORE
+    const countA = a[HEADER_COUNTS + type.index] as number
+    const countB = b[HEADER_COUNTS + type.index] as number
+    const countNow = this.#needsPresent(type) ? (present[HEADER_COUNTS + type.index] as number) : 0
+    const isAllPresent = predictsAll(game)
+    let isPlayback = true
+    plan.begin(type)
+    for (let rowA = 0, rowB = 0, then = 0, now = 0; plan.count < type.max; ) {
+      const idA = rowA < countA ? (a[ids + rowA] as number) : NO_MORE
+      const idB = rowB < countB ? (b[ids + rowB] as number) : NO_MORE
+      const idThen = then < type.max ? Math.min(idA, idB) : NO_MORE
+      const idNow = now < countNow ? (present[ids + now] as number) : NO_MORE
       if (idThen === NO_MORE && idNow === NO_MORE) break
       const was = idThen <= idNow
       const is = idNow <= idThen
-      const isVisible = was || this.#interest === undefined || present[owners + now] === seat
-      if (is && isVisible && this.#predicts(type, now)) this.#show(type, present, now, out, to++)
-      else if (was && (is || !(predictsAll(this.#match.game) || past[owners + then] === seat)))
-        this.#show(type, past, then, out, to++)
-      if (was) then++
+      if (is && (was || this.#interest === undefined || present[owners + now] === seat) && this.#predicts(type, now)) {
+        plan.addPresent(idNow, now)
+        isPlayback = false
+      } else if (was) {
+        if (!is && (isAllPresent || (idA <= idB ? a[owners + rowA] : b[owners + rowB]) === seat)) isPlayback = false
+        else if (idB < idA) plan.addNewer(idB, rowB)
+        else plan.addOlder(idA, rowA, idA === idB ? rowB : -1)
+      }
       if (is) now++
+      if (!was) continue
+      then++
+      if (idA <= idB) rowA++
+      if (idB <= idA) rowB++
     }
-    clearRows(type, out, to, out[countAt] ?? 0)
-    out[countAt] = to
+    return isPlayback
+  }
+
+  /** Without interest, most tables come whole from the present or from the past. */
+  #onlySource(type: CompiledEntity): Int32Array | undefined {
+    const { game, ints } = this.#match.sim.world
+    if (this.#interest !== undefined) return undefined
+    if (predictsAll(game) || type.grid?.predict === true) return ints
+    return type.grid !== undefined || !this.#needsPresent(type) ? this.#scratch.plan.a : undefined
+  }
+
+  #needsPresent(type: CompiledEntity): boolean {
+    const { game, ints } = this.#match.sim.world
+    const { a, b } = this.#scratch.plan
+    const { seat } = this.#player
+    if (game.predict !== 'own' || type.grid !== undefined) return true
+    return ownsAny(seat, type, ints) || ownsAny(seat, type, a) || ownsAny(seat, type, b)
   }
 
   #predicts(type: CompiledEntity, row: number): boolean {
@@ -150,14 +213,46 @@ export class BotView {
     )
   }
 
-  #show(type: CompiledEntity, from: Int32Array, row: number, out: Int32Array, to: number): void {
-    copyRow(type, from, row, out, to)
+  /** Returns true if the result holds for as long as the table has the same rows. */
+  #hideSecrets(type: CompiledEntity): boolean {
+    const { ints } = this.world
+    const { seat } = this.#player
     const secrets = this.#secrets[type.index] as readonly CompiledField[]
-    const owner = from[type.base + COLUMN_OWNER * type.rows + row] ?? 0
+    const owners = type.base + COLUMN_OWNER * type.rows
+    const count = ints[HEADER_COUNTS + type.index] as number
+    let holds = true
     for (let i = 0; i < secrets.length; i++) {
       const { field, offset } = secrets[i] as CompiledField
-      const isTold = owner === this.#player.seat || (field.visibility === 'team' && this.isTeammate(owner))
-      if (field.visibility === 'server' || !isTold) out[offset + to] = field.initial
+      const { initial, visibility, smooth } = field
+      const isForServer = visibility === 'server'
+      const isForTeam = visibility === 'team'
+      if (isForTeam || (smooth && !isForServer)) holds = false
+      for (let row = 0; row < count; row++) {
+        const owner = ints[owners + row] as number
+        if (isForServer || !(owner === seat || (isForTeam && this.isTeammate(owner)))) ints[offset + row] = initial
+      }
     }
+    return holds
   }
+}
+
+function copyTable(type: CompiledEntity, from: Int32Array, world: World): void {
+  const { ints } = world
+  const { base, rows, columns, index } = type
+  const count = from[HEADER_COUNTS + index] as number
+  const before = ints[HEADER_COUNTS + index] as number
+  // The chunks of a grid keep their rows, and only their fields change.
+  const keepsRows = type.grid !== undefined && count === before
+  if (!keepsRows) world.table(index).objects.follow(ints, from, before)
+  for (let column = keepsRows ? columns - type.fields.length : 0; column < columns; column++)
+    for (let at = base + column * rows, end = at + count; at < end; at++) ints[at] = from[at] as number
+  clearRows(type, ints, count, before)
+  ints[HEADER_COUNTS + index] = count
+}
+
+function ownsAny(seat: number, type: CompiledEntity, ints: Int32Array): boolean {
+  const owners = type.base + COLUMN_OWNER * type.rows
+  for (let at = owners, end = owners + (ints[HEADER_COUNTS + type.index] as number); at < end; at++)
+    if (ints[at] === seat) return true
+  return false
 }
