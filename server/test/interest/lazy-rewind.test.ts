@@ -12,12 +12,22 @@ import {
   SeededRandom,
   sphere,
 } from '@tickmesh/shared'
-import { LazyPast, Simulation, SnapshotEncoder, World } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  LazyPast,
+  Simulation,
+  SnapshotEncoder,
+  type SnapshotSource,
+  type View,
+  World,
+} from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rounds.ts'
 import { HiddenTargets } from '../../src/interest/hidden-targets.ts'
 import { makeInterestGame } from '../../src/interest/interest-game.ts'
+
+type Stamp = [older: number, newer: number, fraction: number]
 
 const MAX = 12
 const number = fixed(-500, 500, 1 / 16)
@@ -41,8 +51,10 @@ const plain = defineGame({ id: 'plain', maxPlayers: 3, input: {}, entities })
 const attached = defineGame({ id: 'attached', maxPlayers: 3, input: {}, entities: { ...entities, hat } })
 
 /** Entities come, go, move and teleport. Seat 0 has the room's world. The others lack entities, and have the rest a little off. */
-function fill(world, seed: number, tick: number, seat: number) {
-  const [lasting, now, own] = [0, 1 + tick, 10 * seat + tick + 10].map((n) => new SeededRandom(seed + n))
+function fill(world: World, seed: number, tick: number, seat: number) {
+  const lasting = new SeededRandom(seed)
+  const now = new SeededRandom(seed + 1 + tick)
+  const own = new SeededRandom(seed + 10 * seat + tick + 10)
   for (const { index, fields } of world.game.entities) {
     for (let n = 1, count = 0, ids = 3 + 14 * lasting.next(); n <= ids; n++) {
       const values = Object.fromEntries(
@@ -61,15 +73,17 @@ function fill(world, seed: number, tick: number, seat: number) {
   return world.ints
 }
 
-function roomOf(game, interest: string, seed: number) {
-  const [history, ...pages] = [0, 1, 2, 3].map((seat) => {
+function roomOf(game: CompiledGame, interest: string, seed: number) {
+  const snapshotsOf = (seat: number): SnapshotSource => {
     const ticks = [0, 1, 2].map((tick) => fill(new World(game), seed, tick, seat))
     return { find: (tick) => ticks[tick] }
-  })
+  }
+  const history = snapshotsOf(0)
+  const pages = [1, 2, 3].map(snapshotsOf)
   const setup = makeInterestGame(new SnapshotEncoder(game).layout, { visible: () => true })
   return (isLazy: boolean) => {
     const sim = new Simulation(game, { side: 'server', development: false, snapshots: history })
-    const shown = { of: (seat) => pages[seat - 1] }
+    const shown = { of: (seat: number) => pages[seat - 1] as SnapshotSource }
     fill(sim.world, seed, 3, 0)
     sim.context.views = { shown, hidden: new HiddenTargets(setup, shown, history) }[interest]
     if (isLazy) sim.context.past = new LazyPast(sim, history)
@@ -78,29 +92,32 @@ function roomOf(game, interest: string, seed: number) {
 }
 
 /** Returns all that random queries have told game code and observers. */
-function play({ context, inputs, world, game }, seed: number): string[] {
+function play({ context, inputs, world, game }: Simulation, seed: number): string[] {
   const random = new SeededRandom(seed)
-  const pick = (...values) => values[Math.floor(random.next() * values.length)]
+  const pick = <Value>(...values: Value[]) => values[Math.floor(random.next() * values.length)] as Value
   const upTo = (max: number) => (random.next() < 0.03 ? pick(0, -9, Number.NaN, Infinity, 1e12) : max * random.next())
   const told: string[] = []
-  const tell = (...values) => void told.push(JSON.stringify(values))
+  const tell = (...values: unknown[]) => void told.push(JSON.stringify(values))
   context.observers.push({ found: tell, searched: tell })
-  function ask(viewer, depth: number): void {
+  function ask(viewer: View, depth: number): void {
     const seen = context.seenBy(viewer)
-    const visit = (...values) => {
+    const visit = (...values: unknown[]) => {
       tell(...values)
-      if (depth < 3 && random.next() < 0.1) ask(pick(viewer, world.find(pick(1, 2, 3))), depth + 1)
+      if (depth < 3 && random.next() < 0.1) ask(pick(viewer, world.find(pick(1, 2, 3)) as View), depth + 1)
       return random.next() < 0.5
     }
-    const origin = pick(undefined, { x: upTo(120), y: upTo(120), z: upTo(120) })
-    const ray = { origin, maxDistance: pick(undefined, upTo(90)), ...pick({}, {}, { skip: visit }, { immune: visit }) }
+    const ray = {
+      ...pick<object>({}, { origin: { x: upTo(120), y: upTo(120), z: upTo(120) } }),
+      ...pick<object>({}, { maxDistance: upTo(90) }),
+      ...pick<object>({}, {}, { skip: visit }, { immune: visit }),
+    }
     tell(seen.tick, seen.self)
     pick(
       () => seen.within(upTo(120), upTo(120), upTo(25), visit, upTo(120)),
       () => tell(seen.raycast(viewer, upTo(7), ray)),
       () => tell(seen.raycast3(viewer, upTo(2) - 1, upTo(2) - 1, upTo(2) - 1, ray)),
       () => {
-        for (const entity of seen.world[pick(...game.entities).name]) visit(entity)
+        for (const entity of seen.world[pick(...game.entities).name] as Iterable<View>) visit(entity)
       },
     )()
   }
@@ -108,34 +125,35 @@ function play({ context, inputs, world, game }, seed: number): string[] {
     context.begin(4)
     for (const seat of [1, 2, 3]) {
       const between = Math.floor(256 * random.next())
-      const odd = pick([2, 2, 0], [2, 2, 5], [2, 3, 9], [-1, -1, 0])
-      inputs.setStamp(seat, ...pick([0, 1, between], [1, 2, between], [0, 2, between], odd))
+      const odd = pick<Stamp>([2, 2, 0], [2, 2, 5], [2, 3, 9], [-1, -1, 0])
+      inputs.setStamp(seat, ...pick<Stamp>([0, 1, between], [1, 2, between], [0, 2, between], odd))
     }
     for (const seat of [1, 2, 3]) {
       context.actFor(seat, seat)
-      for (let n = 0; n < 2; n++) ask(world.find(seat), 0)
+      for (let n = 0; n < 2; n++) ask(world.find(seat) as View, 0)
     }
   }
   return told
 }
 
-it.each([plain, attached].flatMap((game) => ['none', 'shown', 'hidden'].map((interest) => [game.id, interest, game])))(
-  'a lazy rewind has the results of a whole one: %s game, interest %s',
-  (_, interest, game) => {
-    const property = fc.property(fc.noShrink(fc.nat()), (seed) => {
-      const open = roomOf(game, interest, seed)
-      expect(play(open(true), seed)).toEqual(play(open(false), seed))
-    })
-    fc.assert(property, { numRuns: rounds(10, 150) })
-  },
-)
+it.each(
+  [plain, attached].flatMap((game) =>
+    ['none', 'shown', 'hidden'].map((interest) => [game.id, interest, game] as const),
+  ),
+)('a lazy rewind has the results of a whole one: %s game, interest %s', (_, interest, game) => {
+  const property = fc.property(fc.noShrink(fc.nat()), (seed) => {
+    const open = roomOf(game, interest, seed)
+    expect(play(open(true), seed)).toEqual(play(open(false), seed))
+  })
+  fc.assert(property, { numRuns: rounds(10, 150) })
+})
 
 it.each(['none', 'shown', 'hidden'])(
   'a query rewinds no table, and `world` only the one that is read: interest %s',
   (interest) => {
     const { context, inputs, world } = roomOf(plain, interest, 1)(true)
     inputs.setStamp(1, 1, 1, 0)
-    const seen = context.seenBy(world.find(1))
+    const seen = context.seenBy(world.find(1) as View)
     const rewound = () => seen.moment.tables.filter(({ count }) => count > 0).map(({ type }) => type.name)
     let hits = 0
     seen.within(50, 50, 25, () => hits++)
@@ -143,7 +161,7 @@ it.each(['none', 'shown', 'hidden'])(
     seen.raycast3(seen.viewer, 1, 1, 1)
     expect(hits).toBeGreaterThan(0)
     expect(rewound()).toEqual([])
-    expect(seen.world.coin.count).toBeGreaterThan(0)
+    expect([...(seen.world.coin as Iterable<View>)]).not.toEqual([])
     expect(rewound()).toEqual(['coin'])
   },
 )
