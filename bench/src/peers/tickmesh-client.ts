@@ -32,8 +32,10 @@ export const connect: Connect = async ({ port, room: id, hz, statesHz, link }, u
   let { frames } = room.stats
   tap.received = (bytes) => {
     user.onBytes(bytes)
-    if (room.stats.frames === frames) return
+    const before = frames
+    // Each read of `stats` builds all its figures.
     frames = room.stats.frames
+    if (frames === before) return
     user.onState()
     // As with the other frameworks, this is the newest state that arrived, and not the smoothed one on the screen.
     for (const player of room.debug.server.player)

@@ -119,9 +119,16 @@ export class DelayModel {
     let messages = 0
     let recentMs = baseMs
     for (let age = 0; age < count; age++) {
-      // The slots in which a step begins and ends belong to it, too.
-      const olderMs = Math.max(this.#lastingFloorMs(age, 1, count), this.#lastingFloorMs(age + 1, 1, count))
-      const floorMs = Math.max(olderMs, this.#lastingFloorMs(age, -1, count), this.#lastingFloorMs(age - 1, -1, count))
+      // The slots in which a step begins and ends belong to it, too. Most slots are not near one, and need no search.
+      const floorMs =
+        Math.max(this.#floorMs(Math.max(0, age - 1)), this.#floorMs(Math.min(age + 1, count - 1))) > usualMs + STEP_MS
+          ? Math.max(
+              this.#lastingFloorMs(age, 1, count),
+              this.#lastingFloorMs(age + 1, 1, count),
+              this.#lastingFloorMs(age, -1, count),
+              this.#lastingFloorMs(age - 1, -1, count),
+            )
+          : baseMs
       const peakMs = this.#peakMs(age) - (floorMs > usualMs + STEP_MS ? floorMs - baseMs : 0)
       sorted[age] = peakMs > baseMs + STALL_MS ? baseMs : peakMs
       if (age < CALM_SLOTS || messages < CALM_MESSAGES) recentMs = Math.max(recentMs, sorted[age] ?? 0)
