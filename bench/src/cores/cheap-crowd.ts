@@ -11,6 +11,8 @@ import { randomHands } from './random-hands.ts'
 const AS_A_PAGE = { takesPriors: true, takesPieces: true, takesGroups: true, followsQueries: true, drawsCarried: true }
 /** These players do not adapt their lead, so it is long enough for a busy server. */
 const LEAD_SECONDS = 0.1
+/** A server lets only a few WebRTC offers of one address wait. */
+const JOINS_AT_ONCE = 3
 const JOIN_TIMEOUT_MS = 30_000
 
 export class CheapCrowd extends Swarm<WirePlayer> {
@@ -65,7 +67,7 @@ export class CheapCrowd extends Swarm<WirePlayer> {
     while (!first.playing && first.failure === undefined && performance.now() < untilMs) await wait(2)
     if (first.isRedirected) return
     this.players.push(first)
-    await this.join(count, this.#roomSize, make)
+    await this.join(count, JOINS_AT_ONCE, make)
   }
 
   get counts() {
