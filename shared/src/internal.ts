@@ -383,7 +383,7 @@ export {
   type WorldObserver,
   type WriteWatch,
 } from './world/row-view.ts'
-export { clearRows, copyRow, findRow, teleportsOf } from './world/rows.ts'
+export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/rows.ts'
 export { seatOfKey } from './world/spawn-key.ts'
 export { printAsPlain } from './world/to-plain.ts'
 export { discardPlaces, FIRST_KEYED_ID, type Table, type View, World } from './world/world.ts'

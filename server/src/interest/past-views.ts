@@ -4,10 +4,10 @@
  * result must equal the client's own, bit for bit.
  */
 import {
-  COLUMN_ID,
-  type CompiledEntity,
+  clearRows,
   copyRow,
   type Extrapolator,
+  gatherRows,
   HEADER_COUNTS,
   type SnapshotSource,
   tablesBase,
@@ -22,6 +22,7 @@ export class PastViews {
   private readonly expectations: Expectations
   private readonly extrapolator: Extrapolator
   private readonly carried: Int32Array
+  private readonly rows: Int32Array
 
   constructor(setup: InterestGame, history: SnapshotSource, expectations: Expectations, extrapolator: Extrapolator) {
     this.setup = setup
@@ -29,6 +30,7 @@ export class PastViews {
     this.expectations = expectations
     this.extrapolator = extrapolator
     this.carried = new Int32Array(setup.game.worldInts)
+    this.rows = new Int32Array(setup.total)
   }
 
   /**
@@ -46,6 +48,7 @@ export class PastViews {
     const start = sent.start(record)
     const end = sent.end(record)
     this.fillRows(sent, start, end, truth, out)
+    if (!sent.isPartial(record)) return true
     let isWhole = true
     for (let lag = nextLag(sent, start, end, WAITING); lag > 0; lag = nextLag(sent, start, end, lag)) {
       if (this.history.find(tick - lag) === undefined) isWhole = false
@@ -70,7 +73,7 @@ export class PastViews {
     }
   }
 
-  /** Copies the entities that the client was sent in this snapshot. `continueRates` adds those that it got earlier. */
+  /** Copies the entities that the client had in this snapshot. `continueRates` replaces those that it got earlier. */
   private fillRows(sent: SentViews, start: number, end: number, truth: Int32Array, out: Int32Array): void {
     const { tables } = this.setup
     let n = start
@@ -82,10 +85,9 @@ export class PastViews {
       const before = out[HEADER_COUNTS + index] ?? 0
       let row = 0
       for (; n < end && (sent.rows[n] ?? 0) < last; n++) {
-        if (sent.lags[n] === WAITING) continue
-        if (sent.lags[n] === 0) copyRow(type, truth, (sent.rows[n] ?? 0) - table.first, out, row)
-        row++
+        if (sent.lags[n] !== WAITING) this.rows[row++] = (sent.rows[n] ?? 0) - table.first
       }
+      gatherRows(type, truth, this.rows, row, out)
       out[HEADER_COUNTS + index] = row
       clearRows(type, out, row, before)
     }
@@ -155,12 +157,4 @@ function nextLag(sent: SentViews, start: number, end: number, below: number): nu
     if (lag < below && lag > largest) largest = lag
   }
   return largest
-}
-
-/** Sets the memory of entities that no longer exist to 0, so that equal snapshots are also equal in memory. */
-function clearRows(type: CompiledEntity, out: Int32Array, from: number, to: number): void {
-  for (let column = COLUMN_ID; column < type.columns; column++) {
-    const at = type.base + column * type.rows
-    for (let row = from; row < to; row++) out[at + row] = 0
-  }
 }

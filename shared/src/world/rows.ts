@@ -26,6 +26,19 @@ export function copyRow(type: CompiledEntity, from: Int32Array, row: number, out
   for (let at = base, end = base + columns * rows; at < end; at += rows) out[at + to] = from[at + row] as number
 }
 
+/** Copies the first `count` rows that `list` names to the top of the table in `out`. */
+export function gatherRows(
+  type: CompiledEntity,
+  from: Int32Array,
+  list: Int32Array,
+  count: number,
+  out: Int32Array,
+): void {
+  const { base, columns, rows } = type
+  for (let at = base, end = base + columns * rows; at < end; at += rows)
+    for (let to = 0; to < count; to++) out[at + to] = from[at + (list[to] as number)] as number
+}
+
 /** Sets the rows from `from` up to `to` to 0. Unused rows must be 0, so that equal worlds have equal memory. */
 export function clearRows(type: CompiledEntity, ints: Int32Array, from: number, to: number): void {
   for (let column = 0; from < to && column < type.columns; column++) {

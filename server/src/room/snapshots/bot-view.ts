@@ -199,7 +199,8 @@ export class BotView {
     const { a, b } = this.#scratch.plan
     const { seat } = this.#player
     if (game.predict !== 'own' || type.grid !== undefined) return true
-    return ownsAny(seat, type, ints) || ownsAny(seat, type, a) || ownsAny(seat, type, b)
+    if (ownsAny(seat, type, ints)) return true
+    return ownsAny(seat, type, a) || (a !== b && ownsAny(seat, type, b))
   }
 
   #predicts(type: CompiledEntity, row: number): boolean {

@@ -6,6 +6,7 @@ import {
   type CompiledGame,
   clearRows,
   copyRow,
+  gatherRows,
   HEADER_COUNTS,
   mixRaw,
   teleportsOf,
@@ -86,9 +87,11 @@ export class RowPlan {
     if (count === 0 && ints[countAt] === 0) return
     this.#ids[countAt] = count
     world.table(type.index).objects.follow(ints, this.#ids, ints[countAt])
+    // Most rows come from the older snapshot, and copying by columns is quicker.
+    gatherRows(type, a, this.#rows, count, ints)
     for (let to = 0; to < count; to++) {
       const source = this.#sources[to]
-      copyRow(type, source === OLDER ? a : source === NEWER ? b : present, this.#rows[to] as number, ints, to)
+      if (source !== OLDER) copyRow(type, source === NEWER ? b : present, this.#rows[to] as number, ints, to)
     }
     clearRows(type, ints, count, ints[countAt] as number)
     ints[countAt] = count
