@@ -3,6 +3,7 @@ import { messageOf } from '@tickmesh/shared/internal'
 import { PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
 import { addCommand } from '../platform/installer.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
+import { unusedTurn } from '../transport/rtc-ice-servers.ts'
 import { loadRtcNative } from '../transport/rtc-native.ts'
 import { boundTo, type WebRtcOptions, withResolvedBind } from '../transport/rtc-options.ts'
 import { namedAddresses, ownAddresses } from '../transport/rtc-reach.ts'
@@ -59,6 +60,9 @@ export function checkWebRtc(options: WebRtcOptions, seen: SeenWebRtc, isOptional
       'Set --webrtc-port-range to ports that are free, and --webrtc-bind-address to an address of this machine.'
     return fault('WEBRTC_PORTS', `No UDP port is free for WebRTC: ${portFault}.`, BY_WEBSOCKET, remedy)
   }
+  const unused = typeof iceServers === 'function' ? undefined : unusedTurn(iceServers, portRange)
+  if (unused !== undefined)
+    return warning('WEBRTC_TURN', unused.problem, 'Players who need the relay stay on a WebSocket.', unused.remedy)
   const addresses = namedAddresses(options, ownAddresses)
   const isPublic = addresses.some((address) => !PRIVATE_ADDRESSES.has(parseAddress(address) ?? []))
   const ports = portRange === undefined ? 'all UDP ports' : `UDP ports ${portRange.begin} to ${portRange.end}`

@@ -19,16 +19,38 @@ export function checkedIceServers(servers: IceServers): readonly (string | Nativ
   throw new NetError('BAD_ARGUMENT', `webrtc.iceServers has a wrong server at index ${wrong}.`, remedy)
 }
 
+/** Says why the native library would use none of the list's TURN servers. Undefined if it uses one, or none is listed. */
+export function unusedTurn(servers: IceServers, portRange?: { readonly begin: number; readonly end: number }) {
+  const urls = servers.flatMap((server) => (typeof server === 'string' ? server : server.urls))
+  const relays = urls.filter((url) => /^turns?:/i.test(url))
+  if (relays.length === 0) return undefined
+  const ignores = 'The server ignores the TURN servers of webrtc.iceServers, because'
+  if (relays.every((url) => /^turns:|\?transport=(tcp|tls)$/i.test(url)))
+    return { problem: `${ignores} it can reach them only over UDP.`, remedy: 'Add a turn: URL without ?transport=tcp.' }
+  if (portRange === undefined || portRange.begin !== portRange.end) return undefined
+  return {
+    problem: `${ignores} all players share UDP port ${portRange.begin}.`,
+    remedy: 'If players cannot reach that port, remove webrtc.portRange, or give it a port for each player.',
+  }
+}
+
 export class RtcIceServers {
   readonly #option: IceServersOption
   readonly #onFailure: (error: unknown) => unknown
   current: readonly (string | NativeIceServer)[] = []
+  /** The same list, as the option has named it. */
+  named: IceServers = []
 
   /** `onFailure` gets errors of the function. */
   constructor(option: IceServersOption, onFailure: (error: unknown) => unknown) {
     this.#option = option
     this.#onFailure = onFailure
-    if (typeof option !== 'function') this.current = checkedIceServers(option)
+    if (typeof option !== 'function') this.#use(option)
+  }
+
+  #use(servers: IceServers): void {
+    this.current = checkedIceServers(servers)
+    this.named = servers
   }
 
   /** Asks the function again. If it fails or takes too long, the servers that it named before are kept. */
@@ -40,7 +62,7 @@ export class RtcIceServers {
       timer = setTimeout(() => reject(new Error(`it took longer than ${PATIENCE_MS} ms`)), PATIENCE_MS)
     })
     try {
-      this.current = checkedIceServers(await Promise.race([option(), patience]))
+      this.#use(await Promise.race([option(), patience]))
     } catch (error) {
       this.#onFailure(error)
     } finally {

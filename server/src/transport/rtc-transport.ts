@@ -7,7 +7,7 @@ import { NetError } from '@tickmesh/shared'
 import type { Link, Scheduler } from '@tickmesh/shared/internal'
 import { messageOf } from '@tickmesh/shared/internal'
 import { hasCandidates, withPublicAddresses } from './rtc-answer.ts'
-import { RtcIceServers } from './rtc-ice-servers.ts'
+import { RtcIceServers, unusedTurn } from './rtc-ice-servers.ts'
 import { loadRtcNative, type RtcNative } from './rtc-native.ts'
 import { PROBE_OFFER, readOffer, writeOffer } from './rtc-offer.ts'
 import { checkRtcOptions, nativeConfig, publicAddresses, type WebRtcOptions, withResolvedBind } from './rtc-options.ts'
@@ -29,7 +29,7 @@ export interface RtcTransportOptions {
   readonly onTrouble?: (message: string) => void
   /** Reports each kind of trouble only once. */
   readonly reportsOnce?: boolean
-  /** Called once, if several peers have timed out and none has ever opened. */
+  /** Called once if several peers have timed out and none has ever opened, and once if TURN servers cannot be used. */
   readonly onUnreached?: (message: string) => void
 }
 
@@ -81,6 +81,7 @@ export class RtcTransport {
   readonly #peers = new Set<RtcPeer>()
   #closed = false
   #hasOpened = false
+  #hasWarnedOfTurn = false
   #timedOut = 0
 
   /**
@@ -148,8 +149,12 @@ export class RtcTransport {
   }
 
   /** Call this before `isOpenTo` and `answer`. It takes time only if the option `iceServers` is a function that does. */
-  refreshIceServers(): Promise<void> {
-    return this.#iceServers.refresh()
+  async refreshIceServers(): Promise<void> {
+    await this.#iceServers.refresh()
+    const unused = unusedTurn(this.#iceServers.named, this.#options.webrtc.portRange)
+    if (unused === undefined || this.#hasWarnedOfTurn) return
+    this.#hasWarnedOfTurn = true
+    this.#options.onUnreached?.(`${unused.problem} ${unused.remedy}`)
   }
 
   /** Whether a player with this address can reach the UDP ports at the addresses that it would get. */

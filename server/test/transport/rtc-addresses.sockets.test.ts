@@ -105,6 +105,15 @@ it('players can use a TURN server whose credentials were missing when the server
   expect(await offer()).toMatchObject({ code: 'MALFORMED' })
 })
 
+it('a server with one UDP port warns once that it ignores the TURN servers that a function returns', async () => {
+  const [port, relayPort] = [await freePort(), await freePort()]
+  const iceServers = () => [`turn:ada:secret@127.0.0.1:${relayPort}`]
+  const webrtc = { bindAddress: '127.0.0.1', portRange: { begin: port, end: port }, iceServers }
+  const server = await start({ webrtc, onUnreached: (message) => troubles.push(message) })
+  await connect(server.url())
+  expect(troubles).toEqual([expect.stringContaining('ignores the TURN servers')])
+})
+
 it('functions return the ICE servers for each connection, and the server survives one that fails', async () => {
   let asked = 0
   const server = await start({
