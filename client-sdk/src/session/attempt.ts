@@ -41,6 +41,8 @@ export interface Dialling extends LinkOptions {
 export interface AttemptOwner {
   /** Builds the first message. */
   hello(purpose: Purpose): object | Promise<object>
+  /** Counts the game's messages from the server. The old link may bring more while the new one opens. */
+  heard(): number
   /** Called when the client has said hello on the new link. From now on, the server may drop the old link. */
   onGreeted(attempt: Attempt, link: Link): void
   /** Called when the server to which the room will move is ready for inputs. */
@@ -93,7 +95,7 @@ export class Attempt implements HandshakeOwner {
       // A `redial` function may know only one transport.
       if (purpose === 'better' && link.ordered) return this.onEnd({ code: 'CONNECT_FAILED', message: '' })
       this.#handshake = new Handshake(link, this.#host, this, this.#dialling, url, LIMIT_MS)
-      this.#handshake.greet(hello)
+      this.#handshake.greet({ ...hello, heard: this.#owner.heard() })
       this.#owner.onGreeted(this, this.#handshake.link)
     } catch (error) {
       this.onEnd(error instanceof NetError ? error.reason : { code: 'CONNECT_FAILED', message: String(error) })

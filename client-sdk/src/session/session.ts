@@ -32,8 +32,8 @@ export interface ConnectionState {
 /** What the first message on a new link needs, so that the client continues as the same player. */
 export interface Resume {
   readonly secret: string
-  /** Game messages received from the server, in total. */
-  readonly heard: number
+  /** Game messages received from the server, in total. An `Attempt` fills this in itself. */
+  readonly heard?: number
   /** True if the room is about to move to the server that gets this message. */
   readonly prepare?: boolean
   /** True if the old link is silent, but open. A server that was only busy then leaves the client on that link. */
@@ -161,12 +161,12 @@ export class Session {
     hello: (purpose) =>
       this.#options.hello({
         secret: this.#secret,
-        heard: this.#room.messages.heard,
         prepare: purpose === 'prepare',
         switches: purpose === 'better' && this.#takesSwitch,
         probes: this.#isTrying,
         keepsOld: this.#reconnecting && this.#handshake !== undefined,
       }),
+    heard: () => this.#room.messages.heard,
     onGreeted: ({ plan }, link) => {
       // From now on, the room's server may close the old link. A standby may pass the hello on to it.
       if (plan.purpose !== 'prepare') this.#greeted = true
@@ -437,7 +437,7 @@ export class Session {
     if (!this.#room.continueWith(welcome, handshake.sentMs, owner))
       return this.#room.end({
         code: 'RESUME_REFUSED',
-        message: 'the server replaced this room with a new one. Join again.',
+        message: `the server replaced this room${FULL_TEXTS ? ' with a new one' : ''}. Join again.`,
       })
     // A listener that was just called may have left the room.
     if (this.#handshake !== handshake) return
@@ -497,7 +497,10 @@ export class Session {
     if (this.#reconnecting) return this.#redials.hurry(NOT_NEEDED)
     if (this.#handshake === undefined || !this.#canRetry) return
     if (this.#silence.doubt(this.#host.now()) === 'ask') return this.#room.ping()
-    this.#begin({ code: 'TIMED_OUT', message: 'the network was lost for a moment.' })
+    this.#begin({
+      code: 'TIMED_OUT',
+      message: FULL_TEXTS ? 'the network was lost for a moment.' : 'the network was lost.',
+    })
   }
 
   /** Closes all links, because some browsers keep no page with open ones. The player can come back in the grace time. */

@@ -26,6 +26,7 @@ import { PlayerParticipant } from '../room/seats/player-participant.ts'
 import { switchLink } from '../room/seats/switch-link.ts'
 import type { Bans } from './bans.ts'
 import { awaitedBots, takeSeatOfBot } from './bot-seats.ts'
+import { BurstInFlight, isInBurst } from './burst-in-flight.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
 import type { EarlyConnection, EarlyConnections } from './early-connections.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
@@ -260,10 +261,12 @@ export class Admission {
       throw new NetError('NOT_READY', 'this player has come back over a newer connection.', 'Use that one.')
     const isInAdvance = hello.prepare === true || hello.switches === true
     if (this.finder !== undefined && !isInAdvance) refuseSecondDial(place, secret, this.options.timer.nowMs())
+    const isSwitch = hello.switches === true && !player.connection.isEnding
+    if (isSwitch && isInBurst(player, hello.heard)) throw new BurstInFlight(player, this.options.timer)
     place.resumedMs = askedMs
     player.connection.client = this.clientOf(hello, room.match.game)
     try {
-      if (hello.switches === true && !player.connection.isEnding) switchLink(room, player, link, hello.heard)
+      if (isSwitch) switchLink(room, player, link, hello.heard)
       else room.seats.resume(player, link, hello.heard, hello.prepare === true)
       claim.returned(budget, this.options.timer.nowMs())
     } catch (error) {

@@ -11,6 +11,7 @@ import type { Grant } from '../connections/grant.ts'
 import type { Elsewhere } from '../connections/room-directory.ts'
 import { sendEnd, travelReason } from '../room/connection/player-connection.ts'
 import type { Participant } from '../room/seats/participant.ts'
+import { BurstInFlight } from './burst-in-flight.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
 import { EarlyInputs } from './early-inputs.ts'
 import type { HostedGame } from './hosted-games.ts'
@@ -180,12 +181,17 @@ export class Entrance {
     this.checkThen((signal) => admission.checkVisitor(hello, address, signal), enter)
   }
 
-  private enter(hello: HelloMessage, grant: Grant): void {
+  private enter(hello: HelloMessage, grant: Grant, mayWait = true): void {
     if (this.sentAfterTravel(hello)) return
     if (grant.elsewhere !== undefined) return this.goElsewhere(hello, grant.elsewhere)
     if (this.refusedVersion(hello, false)) return
     this.identified(grant)
-    this.admit(hello, grant)
+    try {
+      this.admit(hello, grant)
+    } catch (error) {
+      if (!(error instanceof BurstInFlight && mayWait)) throw error
+      return error.wait(hello.heard ?? 0, (heard) => this.orRefuse(() => this.enter({ ...hello, heard }, grant, false)))
+    }
     this.info.admitted?.()
   }
 

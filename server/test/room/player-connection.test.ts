@@ -41,6 +41,21 @@ it('after a reconnect, the client gets the messages that it has missed, and no o
   expect(connection.lostMessages).toBe(0)
 })
 
+it.each([
+  ['once, although the first welcome gets lost', false, 4],
+  ['not at all in a migration, where the old connection has brought them', true, 0],
+])('messages that are no longer kept count as lost %s', (_, isMigration, lost) => {
+  const connection = new PlayerConnection(new KeptLink(), { clock })
+  connection.greet(text('welcome'), [])
+  for (let n = 0; n < 5; n++) connection.sendMessage(new Uint8Array(300_000))
+  if (isMigration) connection.messages.assumeSentArrived()
+  for (const link of [new KeptLink(), new KeptLink()]) {
+    connection.attach(link)
+    connection.greet(text('back'), [], 0)
+  }
+  expect(connection.lostMessages).toBe(lost)
+})
+
 it('a player who is removed during a tick is told once the standbys have that tick', () => {
   const stream = { mode: 'inputs', heldTick: 4, urls: [], append: () => {} } as const
   const heldTo = (heldTick: number) => Object.assign(stream, { heldTick })

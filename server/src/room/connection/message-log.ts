@@ -33,6 +33,8 @@ export class MessageLog {
   private timeMs = 0
   private clockMs = 0
   private lostBefore = 0
+  /** The messages up to this number have arrived, or count in `lostBefore`. */
+  private accounted = 0
   private readonly kept: Kept[] = []
   private bytes = 0
   private readonly keptMs: number
@@ -77,8 +79,20 @@ export class MessageLog {
     return Math.min(Math.max(heard, this.forgotten), this.count)
   }
 
+  /** The size of the messages after the first `heard`. Infinity if some of them are no longer kept. */
+  missedBytes(heard = this.sent): number {
+    if (heard < this.forgotten) return Number.POSITIVE_INFINITY
+    return this.kept.slice(heard - this.forgotten).reduce((sum, { message }) => sum + message.length, 0)
+  }
+
+  /** Call this if the client has kept reading its old connection since it counted its messages, as in a migration. */
+  assumeSentArrived(): void {
+    this.accounted = Math.max(this.accounted, Math.min(this.sent, this.forgotten))
+  }
+
   takeMissed(heard = this.sent): readonly Uint8Array[] {
-    this.lostBefore += Math.max(0, this.forgotten - heard)
+    this.lostBefore += Math.max(0, this.forgotten - Math.max(heard, this.accounted))
+    this.accounted = this.forgotten
     const missed = this.kept.slice(this.settled(heard) - this.forgotten).map(({ message }) => message)
     this.departed = this.settled(heard)
     this.sent = this.count

@@ -191,6 +191,7 @@ export class Seats {
       this.absences.lostLink(player, connection.endReason ?? REPLACED)
       connection.end(REPLACED)
     }
+    if (goesOn) connection.messages.assumeSentArrived()
     player.reconnect(link, match.tick, time.nowMs(), goesOn)
     news.greet(player, match.tick + 1, { heard, keepsToken: wasMissing })
     if (wasMissing) this.returning.connected(player)
