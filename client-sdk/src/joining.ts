@@ -269,5 +269,9 @@ export function changed<S extends Shape>(
 }
 
 export function takenBack(): NetError {
-  return new NetError('LEFT', 'joining was cancelled by `signal`. Join again with a new one.', '')
+  return new NetError(
+    'LEFT',
+    FULL_TEXTS ? 'joining was cancelled by `signal`. Join again with a new one.' : 'cancelled.',
+    '',
+  )
 }

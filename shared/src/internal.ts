@@ -332,6 +332,7 @@ export {
   MAX_SPECTATOR_DELAY_MS,
   parseClientMessage,
   parseServerMessage,
+  THROTTLED_TICKS,
 } from './wire/messages/parse-control.ts'
 export { copyPlain, equalPlain, isPlainObject, type PlainObject, plainProblem } from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'

@@ -11,6 +11,7 @@ import {
   type InputMessageHead,
   type InputRing,
   type SnapshotRing,
+  THROTTLED_TICKS,
 } from '@tickmesh/shared/internal'
 import { ChangedInputs } from './changed-inputs.ts'
 import type { Outlet } from './current-link.ts'
@@ -26,6 +27,11 @@ const LEAST_REPEATED_TICK_MS = 8
 /** A datagram repeats origins only up to this size, so that a steady beam stays within the server's limit for bytes. */
 const DATAGRAM_ORIGIN_BYTES = 64
 const ORDERED_ORIGIN_BYTES = 512
+/** A queue has grown if inputs wait this much longer than before, and twice this in all. */
+const QUEUE_STEP_MS = 30
+/** Growth within this many ticks after a throttled time belongs to the same congestion. */
+const RELAPSE_TICKS = 120
+const MAX_THROTTLED_TICKS = 1_200
 
 export interface InputSources {
   readonly prediction: {
@@ -63,6 +69,11 @@ export class InputSender {
   /** The oldest input that waits for the end of its group; -1: none. */
   #waitingTick = -1
   #knownTick = -1
+  /** The uplink's shortest queue since it last grew. */
+  #queueMs = QUEUE_STEP_MS
+  #throttledUntil = -1
+  #throttledTicks = 0
+  #isThrottled = false
   #receivedTick = -1
   #receivedMs = 0
   /** The newest input at the last change of links. Press counters have 16 bits until the server has it. */
@@ -91,6 +102,19 @@ export class InputSender {
   received(tick: number, nowMs: number): void {
     this.#receivedTick = tick
     this.#receivedMs = nowMs
+  }
+
+  /**
+   * An input has waited `queueMs` in the uplink. Datagrams repeat unacknowledged inputs, so they grow with a queue. Each
+   * time that the queue grows, the client throttles them for twice as long. A steady queue comes from other traffic.
+   */
+  onQueue(queueMs: number): void {
+    if (queueMs > this.#queueMs + QUEUE_STEP_MS) {
+      const isAgain = this.#receivedTick < this.#throttledUntil + RELAPSE_TICKS
+      this.#throttledTicks = isAgain ? Math.min(MAX_THROTTLED_TICKS, 2 * (this.#throttledTicks + THROTTLED_TICKS)) : 0
+      this.#throttledUntil = this.#receivedTick + this.#throttledTicks
+    } else if (queueMs > this.#queueMs) return
+    this.#queueMs = Math.max(QUEUE_STEP_MS, queueMs)
   }
 
   gotFull(): void {
@@ -161,13 +185,16 @@ export class InputSender {
   sendTick(tick: number, nowMs: number, leadMs: number): void {
     if (this.origins.keep(tick)) this.changes.sentTick = tick
     if (this.changes.holds && this.changes.sentTick < tick) return
-    if (tick % this.groupTicks !== 0) {
+    if (tick % (this.#isThrottled && this.groupTicks === 1 ? THROTTLED_TICKS : this.groupTicks) !== 0) {
       if (this.#waitingTick < 0) this.#waitingTick = tick
       return
     }
     this.#send(tick, nowMs)
     this.sent.add(tick, nowMs, leadMs)
-    if (this.#link.ordered) return
+    // The server would take a shorter gap for a loss.
+    if (tick % THROTTLED_TICKS === 0)
+      this.#isThrottled = !this.#link.ordered && this.#receivedTick < this.#throttledUntil
+    if (this.#link.ordered || this.#isThrottled) return
     const tickMs = 1000 / this.#tickRate
     if (tickMs >= LEAST_REPEATED_TICK_MS && this.#counts.lostShare > LOSSY_SHARE) this.repeatMs = nowMs + tickMs / 2
   }

@@ -222,6 +222,8 @@ export class RoomClient {
     if (!Number.isNaN(sentMs)) {
       this.#clock.onSample(sentMs, serverSentMs - head.holdMs, serverSentMs, nowMs)
       counts.echoMs = nowMs - sentMs - head.holdMs
+      const upMs = counts.echoMs - (this.#clock.serverNow(nowMs) - serverSentMs)
+      sender.onQueue((upMs - this.#clock.delayMs / 2) | 0)
     }
     countHead(counts, head, this.#game.snapshotRate)
     sender.serverHas(head.newestInputTick)

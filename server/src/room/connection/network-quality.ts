@@ -52,8 +52,11 @@ const DOWNLINK_PACKETS = 128
 const MAX_IN_A_ROW = 10
 /** An input message counts as lost if this many later ones arrive first. */
 const OVERTAKEN_MESSAGES = 20
-/** A client counts as repeating its messages for this long after a repetition. */
+/** A client counts as repeating its messages if two repetitions have arrived within this time. */
 const REPEATING_MS = 250
+/** After so long a stall, many input messages arrive at once, in any order. Their gaps do not count for `REORDER_MS`. */
+const STALL_MS = 300
+const REORDER_MS = 50
 const ALL_ARRIVED = -1
 
 /** The arguments of `onRoundTrip`. All players share the object, so that it stays in the processor's cache. */
@@ -88,8 +91,12 @@ export class NetworkQuality {
   private lossyUntilMs = Number.NaN
   /** Lost snapshots are not counted before this time, because acknowledgements of extra snapshots may still arrive. */
   private usualAgainMs = Number.NEGATIVE_INFINITY
-  /** How many snapshots the last acknowledgement has skipped. */
+  /** The longest recent run of unacknowledged snapshots that does not count as lost yet. */
   private skipped = 0
+  private skippedMs = Number.NEGATIVE_INFINITY
+  private repeatsUntilMs = Number.NEGATIVE_INFINITY
+  private inputMs = Number.POSITIVE_INFINITY
+  private stallEndMs = Number.NEGATIVE_INFINITY
   private repeatedMs = Number.NEGATIVE_INFINITY
 
   onRoundTrip(nowMs: number, rttMs: number): void {
@@ -162,12 +169,18 @@ export class NetworkQuality {
     this.setThinning(0, nowMs)
   }
 
-  /** `advance`: how many messages newer than all earlier ones; 0 or less if it was overtaken or is a repetition. */
-  onInputMessage(nowMs: number, advance: number): void {
+  /**
+   * `advance`: how many messages newer than all earlier ones; 0 or less if it was overtaken or is a repetition.
+   * `isGapLost`: false if the client has not sent the messages in between.
+   */
+  onInputMessage(nowMs: number, advance: number, isGapLost = true): void {
     if (advance <= 0) {
       if (advance > -32) this.arrived |= 1 << -advance
       return
     }
+    if (nowMs - this.inputMs > STALL_MS) this.stallEndMs = nowMs
+    this.inputMs = nowMs
+    if (nowMs < this.stallEndMs + REORDER_MS) this.arrived = ALL_ARRIVED
     // After a longer gap, measure nothing: the connection was interrupted, or the page was in the background.
     if (advance <= MAX_IN_A_ROW) {
       for (let n = 0; n < advance; n++) {
@@ -176,22 +189,29 @@ export class NetworkQuality {
       }
       this.judgeLoss(nowMs)
     }
-    this.arrived = advance <= MAX_IN_A_ROW ? (this.arrived << advance) | 1 : ALL_ARRIVED
+    this.arrived =
+      advance <= MAX_IN_A_ROW ? (this.arrived << advance) | (isGapLost ? 1 : (1 << advance) - 1) : ALL_ARRIVED
   }
 
   /** Call this when the client has sent a message twice, which it does only while it misses snapshots. */
   onRepeat(nowMs: number): void {
+    // A single repetition may follow snapshots that were only out of order.
+    this.repeatsUntilMs = this.repeatedMs + REPEATING_MS
     this.repeatedMs = nowMs
   }
 
   /**
    * `skippedNow`: how many snapshots before the acknowledged snapshot were not acknowledged. Of snapshots that arrive
    * together, as after a stall, the client acknowledges only the newest. So they count as lost only if the client repeats
-   * its messages by the next acknowledgement. Even then, the first one may be jitter.
+   * its messages soon after. Even then, the first one may be jitter.
    */
   onAcknowledged(nowMs: number, skippedNow: number): void {
-    const skipped = nowMs - this.repeatedMs < REPEATING_MS ? this.skipped : 0
-    this.skipped = skippedNow
+    if (skippedNow > this.skipped || nowMs > this.skippedMs + REPEATING_MS) {
+      this.skipped = skippedNow
+      this.skippedMs = nowMs
+    }
+    const skipped = nowMs < this.repeatsUntilMs ? this.skipped : 0
+    this.skipped -= skipped
     this.overflow += (Math.min(1, skipped) - this.overflow) / OVERFLOW_PACKETS
     if (skipped > MAX_IN_A_ROW || this.lossy || nowMs < this.usualAgainMs) return
     for (let lost = 1; lost < skipped; lost++) this.downlinkLoss += (1 - this.downlinkLoss) / DOWNLINK_PACKETS

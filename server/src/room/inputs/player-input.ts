@@ -1,5 +1,11 @@
 /** What one player does: reads its input messages, and says which inputs each tick uses. Allocates nothing. */
-import type { CompiledGame, FrameHead, InputMessageHead, Simulation } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  type FrameHead,
+  type InputMessageHead,
+  type Simulation,
+  THROTTLED_TICKS,
+} from '@tickmesh/shared/internal'
 import type { ClientSnapshots } from '../connection/client-snapshots.ts'
 import type { WireTools } from '../connection/wire-tools.ts'
 import type { ViewWindow } from '../match/match.ts'
@@ -47,6 +53,8 @@ export class PlayerInput {
   /** When the message that `receivedTick` belongs to has arrived. */
   private firstReceivedAtMs = 0
   private isReported = true
+  /** True while the client seems to send fewer datagrams, because its uplink is congested. */
+  private isThrottled = false
   private readonly neverRepeats: boolean
 
   constructor(game: CompiledGame, snapshots: ClientSnapshots, options: PlayerInputOptions, nowMs: number) {
@@ -106,8 +114,10 @@ export class PlayerInput {
     const ticks = newestTick - newestBefore
     // A datagram repeats the inputs of lost ones. If it lacks some, the client has skipped those ticks, or has been cut off.
     const isWhole = ticks < 31 && (~newMask & ((1 << ticks) - 1)) === 0
-    const isFirst = newestBefore < 0 || (advance > 1 && (!isWhole || this.isAfterRest(newestBefore)))
-    this.snapshots.path.onInputMessage(this.receivedAtMs, isFirst ? 1 : advance)
+    const mayThrottle = groupTicks === 1 && newestTick % THROTTLED_TICKS === 0
+    this.isThrottled = mayThrottle && (this.isThrottled || ticks === THROTTLED_TICKS)
+    const isIntended = newestBefore < 0 || !isWhole || this.isThrottled || this.isAfterRest(newestBefore)
+    this.snapshots.path.onInputMessage(this.receivedAtMs, advance, !isIntended)
     if (this.neverRepeats) this.snapshots.path.onRepeat(this.receivedAtMs)
   }
 

@@ -19,6 +19,8 @@ export function switchLink(
   const { ackTick, lastFrameTick, wantsFull } = snapshots
   player.connection.end(REPLACED, true)
   player.reconnect(link, match.tick, time.nowMs(), true)
+  // Extra snapshots could congest a path that has carried the usual ones. So they begin only once loss is measured.
+  snapshots.path.lossy = false
   // The snapshots of an idle time count as acknowledged, but were never sent.
   if (!wantsFull && ackTick > snapshots.rest.wokenTick) {
     snapshots.ackTick = ackTick

@@ -24,6 +24,7 @@ function inputs(path: NetworkQuality, model: ConstructorParameters<typeof Impair
 }
 
 function missSnapshots(path: NetworkQuality, nowMs: number, skipped: number): void {
+  path.onRepeat(nowMs - 17)
   path.onRepeat(nowMs)
   path.onAcknowledged(nowMs, skipped)
 }

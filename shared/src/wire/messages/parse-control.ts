@@ -43,6 +43,8 @@ import { isEpochTriple } from './room-epoch.ts'
 export const MAX_SPECTATOR_DELAY_MS = 120_000
 /** The inputs of a group fit into one message. */
 export const MAX_GROUP_TICKS = 12
+/** On a congested uplink, a client sends datagrams only for the multiples of this many ticks. */
+export const THROTTLED_TICKS = 3
 
 const MAX_SEAT = 1000
 const MAX_PLAYER_ID_LENGTH = 64

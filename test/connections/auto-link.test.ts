@@ -1,0 +1,90 @@
+/** `link: 'auto'` is no worse than a WebSocket on the same network. */
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { searchRounds } from '../../scripts/rounds.ts'
+import { type Network, openLab, playOver, SHOTS } from './link-match.ts'
+
+const WIDE = 1_000_000
+
+async function expectNoWorse(network: Network): Promise<void> {
+  const socket = await playOver(network, 'websocket')
+  const auto = await playOver(network, 'auto')
+  expect(auto).toMatchObject({ link: 'webrtc', echoes: socket.echoes })
+  expect(auto.reconnects).toBeLessThanOrEqual(socket.reconnects)
+  // The two matches lose different packets.
+  expect(auto.shots).toBeGreaterThanOrEqual(socket.shots - 0.03 * SHOTS)
+  // With loss, the latency of so short a match depends on when the bursts fall.
+  if (network.loss > 0) return
+  expect(auto.snapshots).toBeLessThan(1.05 * socket.snapshots)
+  // Larger datagrams take longer on a narrow path, and throttled inputs need two more ticks of lead.
+  expect(auto.latencyMs).toBeLessThan(socket.latencyMs + (Math.min(network.uplink, network.downlink) < WIDE ? 100 : 25))
+}
+
+describe("link: 'auto' keeps up with a WebSocket", () => {
+  const clean = { seed: 1, rttMs: 120, loss: 0, lossBurst: 1, stallMs: 0, uplink: WIDE, downlink: WIDE }
+
+  it('on an uplink of 48 kbit/s that also stalls', { tags: ['long'] }, () =>
+    expectNoWorse({ ...clean, uplink: 6_000, stallMs: 400, groupsTicks: false }),
+  )
+
+  it('with any delay, loss, stalls and bandwidth', { tags: ['long'] }, async () => {
+    const bandwidth = fc.oneof(fc.constant(WIDE), fc.integer({ min: 6_000, max: 16_000 }))
+    const network = fc.record({
+      seed: fc.integer({ min: 1, max: 10_000 }),
+      rttMs: fc.integer({ min: 10, max: 200 }),
+      loss: fc.constantFrom(0, 0, 0.01, 0.05),
+      lossBurst: fc.constantFrom(1, 3),
+      stallMs: fc.oneof(fc.constant(0), fc.integer({ min: 50, max: 400 })),
+      uplink: bandwidth,
+      downlink: bandwidth,
+      groupsTicks: fc.boolean(),
+    })
+    await fc.assert(fc.asyncProperty(network, expectNoWorse), {
+      numRuns: searchRounds(8, 50, 100),
+      endOnFailure: true,
+    })
+  })
+})
+
+describe('the switch to WebRTC delivers each message once', () => {
+  const OPEN_MS = 1_000
+  const often = Array.from({ length: 40 }, (_, n) => OPEN_MS - 100 + 30 * n)
+
+  it.each([
+    ['a burst that has arrived while WebRTC opened', [OPEN_MS - 300], 60, 16_000, 1, undefined],
+    ['a large burst in flight', [OPEN_MS + 20], 60, 16_000, 1, undefined],
+    ['many small messages in flight', [OPEN_MS + 20], 5_000, 1, 1, undefined],
+    ['a long download, which postpones it', often, 5, 16_000, 2, undefined],
+    ['a spectator', [OPEN_MS - 600, OPEN_MS - 300, OPEN_MS], 50, 16_000, 1, 0],
+  ])('with %s', async (_, timesMs, count, size, expectedDials, spectateMs) => {
+    const lab = openLab()
+    const { scheduler } = lab
+    const sample = () => ({ look: Math.sin(scheduler.now()) })
+    if (spectateMs !== undefined) await lab.join({ path: { rttMs: 10 }, sample })
+    let [dials, sent] = [0, 0]
+    const room = await lab.join({
+      link: 'auto',
+      ...(spectateMs === undefined ? { sample } : { spectateMs }),
+      path: { rttMs: 100 },
+      tapClient: (inner) => Object.assign(inner, { kind: inner.ordered ? 'websocket' : 'webrtc' }),
+      redials: ({ better }) => {
+        dials++
+        // UDP is faster, so the welcome can overtake the burst.
+        const path = { rttMs: 50, ordered: !better }
+        return new Promise((open) => scheduler.at(Math.max(OPEN_MS, scheduler.now()), () => open(path)))
+      },
+    })
+    const got: number[] = []
+    room.onMessage('chunk', ({ n }) => got.push(n))
+    const served = lab.host.rooms.get('main')
+    const data = new Uint8Array(size)
+    for (const timeMs of timesMs)
+      scheduler.at(timeMs, () => {
+        for (let n = 0; n < count; n++) served?.broadcast('chunk', { n: sent++, data })
+      })
+    await lab.run(3_000)
+    expect(got).toEqual(Array.from({ length: timesMs.length * count }, (_, n) => n))
+    expect(room.stats).toMatchObject({ link: 'webrtc', reconnects: 0 })
+    expect([dials, served?.players.get(1)?.stats.lostMessages]).toEqual([expectedDials, 0])
+  })
+})
