@@ -99,13 +99,14 @@ function copyReportStyles() {
   })
 }
 
-function build() {
+async function build() {
   rmSync(lib, { recursive: true, force: true })
   for (const folder of Object.values(packages)) compile(folder)
   for (const folder of Object.values(packages)) copyCompiled(folder)
   cpSync(join(root, 'server', 'dashboard'), join(lib, 'server', 'dashboard'), { recursive: true })
   copyReportStyles()
   copyStarters()
+  await (await import('./bundle-server.mjs')).bundleServer(root)
 }
 
-if (!isPlainInstall()) build()
+if (!isPlainInstall()) await build()

@@ -194,6 +194,7 @@ export const parts: readonly Part[] = [
       page('operations/console.md', 'Admin console', 'live rooms and their replays; players, saves and bans'),
       page('operations/monitoring.md', 'Monitoring', 'health, metrics, logs'),
       page('operations/stopping.md', 'Graceful shutdown', 'draining a server or a shard, and how long to wait'),
+      page('operations/sleeping.md', 'Sleeping while nobody plays', 'stopping an empty server, and waking it'),
       page('operations/keeping-matches.md', 'Keeping matches', 'one server whose matches survive deploys and crashes'),
       page('operations/regions.md', 'Regions', 'servers near your players, with one account for all'),
       page('operations/releases.md', 'Deploys and rollbacks', 'versions, rolling updates, client reloads'),

@@ -79,6 +79,8 @@ export interface Server<S extends Shape = Shape> {
   drain(options?: DrainOptions): Promise<void>
   /** How long `drain` lets players continue by default, in ms: the option `ops.drainMs`. */
   readonly drainMs: number
+  /** @internal With `ops.sleepAfterMs`: whether the server has been unused for that long. Call it regularly. */
+  readonly maySleep?: (() => boolean) | undefined
   /**
    * Stops the server now: players are notified, `onLeave` and `onDispose` run, and all connections are closed. The app
    * of `attachTo` keeps running. Further calls return the same promise.
@@ -130,6 +132,7 @@ export function serverOf<S extends Shape>(made: Made<S>): Server<S> {
     unban: (subject) => made.bans.unban(subject),
     deleteWorld: (room, game) => host.sleeping.delete(room, game),
     drainMs: operations.drainMs,
+    maySleep: operations.idle && (() => operations.maySleep()),
     drain(options) {
       checkOptions('server.drain', options)
       return operations.drain(options)

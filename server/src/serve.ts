@@ -138,7 +138,7 @@ async function assemble<S extends Shape>(
   const lobby = () => cluster?.operator.lobby ?? ownLobby?.lobby
   const shown = { log, lines, database, bans, accounts, record, lobby, chores, keeper: kept?.hostOptions.keeper }
   routes.push(dashboard.open({ ...shown, host: host as unknown as RoomHost, shard: cluster, url: () => url() }))
-  const knock = (visit: Visit) => guard.knock(visit, performance.now())
+  const { knock, ask } = admissionOf(guard, operations)
   let carrier = 'other'
   const page = cluster?.currentPage(handleRequest) ?? handleRequest
   const front = await openFront(app, options, log, {
@@ -148,7 +148,7 @@ async function assemble<S extends Shape>(
     path,
     tls,
     knock,
-    ask: (visit, path) => guard.ask(visit, OPERATIONS_PATHS.has(path), performance.now()),
+    ask,
     whenTime: (address, go) => pages.when(address, go),
     accept: (link, entry, more) => host.accept(wrapLink(link), { transport: carrier, ...entry, ...more }),
     handleRequest:
@@ -281,6 +281,21 @@ async function openFront(app: HttpServer | undefined, given: InnerOptions, log: 
     warn('uWebSockets.js cannot use the server of attachTo, so players connect by ws.')
   if (tls !== undefined) warn("the option tls has no effect with attachTo. Give the certificate to the app's server.")
   return attachFront(app, options)
+}
+
+/** Each connection passes `knock`, and each HTTP request `ask`. */
+function admissionOf(guard: ConnectionGuard, { idle }: Operations) {
+  return {
+    knock(visit: Visit) {
+      idle?.visited()
+      return guard.knock(visit, performance.now())
+    },
+    ask(visit: Parameters<ConnectionGuard['ask']>[0], path: string) {
+      const isProbe = OPERATIONS_PATHS.has(path)
+      if (!isProbe) idle?.visited()
+      return guard.ask(visit, isProbe, performance.now())
+    },
+  }
 }
 
 /** Decides who may connect. */

@@ -82,6 +82,20 @@ afterEach(async () => {
 })
 afterAll(() => browser?.close())
 
+it('a player whose connection waits at a proxy reads that the server may be waking, and then plays', async () => {
+  const page = await browser.newPage()
+  pages.push(page)
+  let hasRead = false
+  await page.routeWebSocket(/./, async (socket) => {
+    await reads(page, 'The server may be waking up.')
+    hasRead = true
+    socket.connectToServer()
+  })
+  await page.goto(`http://localhost:${server.port}/`)
+  await expect.poll(() => (hasRead ? page.title() : ''), PATIENCE).toMatch(/1/)
+  await readsNothing(page)
+})
+
 it("a player reads the operators' notice as text while it holds, and stays out after a kick", async () => {
   const act = async (name: string, args: object) => {
     const headers = { 'Content-Type': 'application/json', Authorization: `Bearer ${TOKEN}` }

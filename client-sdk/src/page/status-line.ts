@@ -7,7 +7,7 @@ import { isOtherVersion } from '../session/other-version.ts'
 import { addStyle } from './add-style.ts'
 import { type AutoReload, autoReload, type ReloadedRoom, type ReloadWhen } from './auto-reload.ts'
 import { STATUS_STYLE } from './status-style.ts'
-import { ENGLISH, problemText, type StatusTexts } from './status-texts.ts'
+import { ENGLISH, problemText, type StatusTexts, WAKING } from './status-texts.ts'
 
 /** What the line listens to in a room of any game. */
 export type FollowedRoom = Pick<Room<Shape>, 'onConnection' | 'onStall' | 'onNotice'> & ReloadedRoom
@@ -60,11 +60,12 @@ export function statusLine<Joined extends FollowedRoom = FollowedRoom>(
 ): StatusLine<Joined> {
   checkOptions('statusLine', options)
   const { reloadWhen = 'asked', ...texts } = options
-  return new Line({ ...ENGLISH, ...texts }, autoReload({ reloadWhen }))
+  return new Line({ ...ENGLISH, waking: texts.joining ?? WAKING, ...texts }, autoReload({ reloadWhen }))
 }
 
 /** After this time, the line's style has hidden a brief text. */
 const BRIEF_MS = 8_500
+const WAKING_MS = 1_500
 
 class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
   readonly reloads: AutoReload<Joined>
@@ -74,6 +75,7 @@ class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
   readonly #texts: StatusTexts
   /** The server has said that the match is paused, or that it stops. */
   #isAnnounced = false
+  #hasJoined = false
   /** The operators' notice, and until when it holds. */
   #notice = ''
   #noticeEndMs = 0
@@ -94,7 +96,9 @@ class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
   }
 
   joining(): void {
-    this.#begin(this.#texts.joining, 'soon')
+    const { joining, waking = joining } = this.#texts
+    this.#begin(joining, 'soon')
+    if (!this.#hasJoined) this.#countdown = setInterval(() => this.#begin(waking), WAKING_MS)
   }
 
   waiting(code: NetErrorCode, message = ''): void {
@@ -108,6 +112,7 @@ class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
 
   follow(room: Joined): void {
     this.#leaveRoom()
+    this.#hasJoined = true
     this.#noticeEndMs = 0
     this.#rest()
     void this.reloads.room(room)

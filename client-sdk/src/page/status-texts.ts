@@ -8,6 +8,8 @@ import { ROOM_OF_OTHER_VERSION } from '@tickmesh/shared/internal'
  */
 export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, string>>> {
   readonly joining: string
+  /** Replaces `joining` if the first join takes over 1.5 s, as when the server sleeps. By default your own `joining`. */
+  readonly waking?: string
   readonly reconnecting: string
   /** Replaces `reconnecting` while a deploy moves the match to the next server. */
   readonly updating?: string
@@ -23,6 +25,8 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
   readonly reload: string
   readonly joinAgain: string
 }
+
+export const WAKING = 'Joining … The server may be waking up.'
 
 export const ENGLISH: StatusTexts = {
   joining: 'Joining …',

@@ -17,7 +17,8 @@
 import { createHmac, randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { assertPlain, checkOptions, copyPlain, isRoomId } from '@tickmesh/shared/internal'
-import { errors, jwtVerify } from 'jose'
+import { JOSEError, JWTExpired } from 'jose/errors'
+import { jwtVerify } from 'jose/jwt/verify'
 import { checkRoomId } from './check-room-id.ts'
 
 export interface TicketKey {
@@ -171,7 +172,7 @@ async function verify(
 ): Promise<Ticket> {
   const keyOf = ({ kid = '' }: { kid?: string }): Uint8Array => {
     const secret = secrets.get(kid)
-    if (secret === undefined) throw new errors.JOSEError(`there is no ticket key "${kid}". Use the keys of the issuer.`)
+    if (secret === undefined) throw new JOSEError(`there is no ticket key "${kid}". Use the keys of the issuer.`)
     return secret
   }
   try {
@@ -192,7 +193,7 @@ async function verify(
     if (identity !== undefined) assertPlain(identity, 'the identity')
     return { id: jti, room, seat, identity, expiresMs }
   } catch (error) {
-    if (!(error instanceof errors.JWTExpired)) throw invalid()
+    if (!(error instanceof JWTExpired)) throw invalid()
     throw new NetError('TICKET_EXPIRED', 'this ticket has expired.', 'Get a new one, and join at once.')
   }
 }

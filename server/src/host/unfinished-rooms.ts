@@ -45,6 +45,11 @@ export class UnfinishedRooms {
     this.keepWithinBounds()
   }
 
+  get isEmpty(): boolean {
+    this.forgetFinished()
+    return this.rooms.size === 0
+  }
+
   /** Call this when a player wants to join a room that has ended. In a cluster, its effects may still occupy the id. */
   makeWay(id: string): void {
     for (const room of this.rooms) if (room.id === id) room.effects.makeWay()

@@ -10,6 +10,7 @@ import type { SharedPort } from '../transport/shared-port.ts'
 import type { Agones } from './agones/agones.ts'
 import type { Occupancy } from './agones/allocation.ts'
 import { healthRoute, notReady, type ReadinessSource } from './health-route.ts'
+import { type IdleServer, IdleWatch } from './idle-watch.ts'
 import { metricsRoute } from './metrics-route.ts'
 import { type MetricsSource, ServerMetrics } from './server-metrics.ts'
 
@@ -28,6 +29,11 @@ export interface OpsOptions {
    * the old version's matches have this long to end. The `timeoutMs` of `drain` or `stopOnSignals` overrides it.
    */
   readonly drainMs?: number
+  /**
+   * Under `tickmesh start` or `stopOnSignals`, the process exits with code 0 after this long without clients, in ms. Set
+   * it only on a host that starts the server for the next request. The default, 0, means never.
+   */
+  readonly sleepAfterMs?: number
 }
 
 type OperatedShard = Pick<
@@ -35,7 +41,7 @@ type OperatedShard = Pick<
   'figures' | 'moveAway' | 'drain' | 'isLastOfVersion' | 'keepsRooms' | 'areAllInherited' | 'release'
 >
 
-export interface OperatedServer {
+export interface OperatedServer extends IdleServer {
   readonly host: Pick<RoomHost, 'stats' | 'counts' | 'runner' | 'bots' | 'drain'>
   /** Counts refused connections and requests since the start, by reason. */
   readonly guard: { readonly counts: { readonly refused: Readonly<Record<string, number>> } }
@@ -44,8 +50,6 @@ export interface OperatedServer {
   readonly lines?: LineCounts
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: OperatedShard | undefined
-  /** Whether the next server resumes the matches, so that a drain need not wait for them. */
-  readonly keepsMatches?: boolean
   readonly saves?: MetricsSource['saves']
   /** Undefined unless Agones runs this server. */
   readonly agones?: Pick<Agones, 'start' | 'stop'> | undefined
@@ -75,6 +79,8 @@ const LOOK_EVERY_MS = 50
 export class Operations {
   readonly routes: readonly HttpRoute[]
   readonly drainMs: number
+  /** Undefined if the server never sleeps. */
+  readonly idle: IdleWatch | undefined
   private phase: ReadinessSource['phase'] = 'starting'
   private readonly server: OperatedServer
   private readonly log: Log
@@ -88,6 +94,7 @@ export class Operations {
     this.drainMs = options.drainMs ?? DRAIN_MS
     this.server = server
     this.log = log
+    this.idle = idleWatchOf(server, options, log)
     const routes: HttpRoute[] = []
     if (health) routes.push(healthRoute(() => this.readiness()))
     if (metrics !== false) {
@@ -106,6 +113,10 @@ export class Operations {
     this.phase = 'serving'
     this.endWatch = this.server.watch?.()
     this.server.agones?.start(() => this.occupancy)
+  }
+
+  maySleep(): boolean {
+    return this.phase === 'serving' && this.idle?.maySleep(performance.now()) === true
   }
 
   /** Stops the server gently. Further calls return the same promise. */
@@ -237,6 +248,15 @@ export class Operations {
     const { refused } = guard.counts
     return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, saves, isReady }
   }
+}
+
+function idleWatchOf(server: OperatedServer, { sleepAfterMs = 0 }: OpsOptions, log: Log): IdleWatch | undefined {
+  if (sleepAfterMs <= 0) return undefined
+  const isOneMachine = server.cluster === undefined || server.sharedPort?.hasOtherMachines === false
+  if (isOneMachine && server.agones === undefined) return new IdleWatch(server, sleepAfterMs)
+  const message = '--sleep-after-ms has no effect, because this server belongs to a cluster or fleet.'
+  log({ level: 'warn', event: 'option-unused', message })
+  return undefined
 }
 
 function playersWere(count: number): string {

@@ -1,6 +1,6 @@
 /**
- * Shuts a game server down gracefully on SIGTERM and SIGINT. A second signal exits at once. If stopping takes too long,
- * a separate thread kills the process, even when the game's code blocks the event loop.
+ * Shuts a game server down gracefully on SIGTERM and SIGINT, and after `ops.sleepAfterMs`. A second signal exits at once.
+ * If stopping takes too long, a separate thread kills the process, even when the game's code blocks the event loop.
  */
 
 import { checkOptions } from '@tickmesh/shared/internal'
@@ -9,6 +9,8 @@ import { endProcessAfter } from '../platform/watchdog.ts'
 
 export interface Stoppable {
   readonly drainMs?: number
+  /** @internal */
+  readonly maySleep?: (() => boolean) | undefined
   drain(options: { readonly timeoutMs: number }): Promise<void>
 }
 
@@ -36,6 +38,7 @@ const TIMEOUT_MS = 30_000
  * to 2 s for sockets. The rest is for `onStopped`.
  */
 const CLOSE_MS = 8_000
+const IDLE_LOOK_MS = 250
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const
 /** Two equal signals within this time count as one. Under npm, Ctrl-C arrives twice: from the terminal and from npm. */
 const SAME_SIGNAL_MS = 300
@@ -45,6 +48,7 @@ export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () 
   checkOptions('stopOnSignals', options)
   const { timeoutMs = server.drainMs ?? TIMEOUT_MS, onStopping, onStopped } = options
   let first: { readonly signal: string; readonly atMs: number } | undefined
+  let isStopping = false
   const onSignal = (signal: string): void => {
     const nowMs = performance.now()
     if (first !== undefined) {
@@ -52,10 +56,18 @@ export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () 
       process.exit(1)
     }
     first = { signal, atMs: nowMs }
-    watchFor(timeoutMs + CLOSE_MS)
+    if (!isStopping) void stop()
+  }
+  const sleepIfIdle = (): void => {
+    if (server.maySleep?.() !== true) return
+    process.stdout.write('The server is unused, so it exits (--sleep-after-ms).\n')
     void stop()
   }
+  const idleLooks = server.maySleep && setInterval(sleepIfIdle, IDLE_LOOK_MS).unref()
   const stop = async (): Promise<void> => {
+    isStopping = true
+    clearInterval(idleLooks)
+    watchFor(timeoutMs + CLOSE_MS)
     let exitCode = 0
     const failed = (error: unknown): void => {
       process.stderr.write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`)
@@ -72,6 +84,7 @@ export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () 
   }
   for (const signal of SIGNALS) process.on(signal, onSignal)
   return () => {
+    clearInterval(idleLooks)
     for (const signal of SIGNALS) process.removeListener(signal, onSignal)
   }
 }

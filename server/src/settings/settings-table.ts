@@ -277,6 +277,11 @@ const operations = {
   'ops.drainMs': setting('drain-ms', ms(86_400_000), 'how long matches may run during a graceful shutdown', {
     usual: 30_000,
   }),
+  'ops.sleepAfterMs': setting(
+    'sleep-after-ms',
+    ms(86_400_000),
+    'exits after this long without clients, for a host that wakes the server; 0 is never',
+  ),
   agones: setting('agones', onOrOff, 'tells the Agones sidecar when the server is ready, healthy, allocated and done'),
   'agones.port': setting(
     'agones-port',

@@ -20,7 +20,7 @@ const HOSTS = new Map(
     render: { write: render, file: 'render.yaml' },
   }),
 )
-const FLAGS = { domain: TEXT, name: TEXT, origins: TEXT, postgres: FLAG, force: FLAG }
+const FLAGS = { domain: TEXT, name: TEXT, origins: TEXT, postgres: FLAG, sleep: FLAG, 'no-sleep': FLAG, force: FLAG }
 const TARGETS = `Name one of these, as in "npx tickmesh deploy fly":
   compose   a Linux machine with Docker Compose and Caddy
   fly       Fly.io
@@ -33,8 +33,10 @@ export async function run(args: readonly string[]): Promise<number> {
   const [target = ''] = names
   const host = HOSTS.get(target)
   if (host === undefined && target !== 'zip') throw new ProjectError(`Missing or unknown target. ${TARGETS}`)
-  if (host === undefined && (values.origins !== undefined || values.postgres))
-    throw new ProjectError('--origins and --postgres are settings of the server. Give them to the target that runs it.')
+  if (host === undefined && (values.origins !== undefined || values.postgres || values.sleep || values['no-sleep']))
+    throw new ProjectError(
+      '--sleep, --origins and --postgres are settings of the server. Give them to the target that runs it.',
+    )
   const existing = host && textOf(host.file)
   const before = [textOf('Dockerfile') ?? '', existing ?? ''] as const
   const project = await readProject(readImage(...before))

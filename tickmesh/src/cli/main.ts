@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The program `tickmesh`. Each command is in a file of its own, which is loaded only when it runs. */
-import { explained } from '../project/explained.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { useBundle } from './use-bundle.ts'
 
 interface Command {
   run(args: readonly string[]): Promise<number>
@@ -11,7 +11,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   new: () => import('./new.ts'),
   dev: () => import('./dev.ts'),
   build: () => import('./build.ts'),
-  start: () => import('./start.ts'),
+  start: () => useBundle().then(() => import('./start.ts')),
   deploy: () => import('./deploy.ts'),
   cluster: () => import('./cluster.ts'),
   doctor: () => import('./doctor.ts'),
@@ -52,6 +52,7 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
       [--shards auto]                       runs one shard per CPU core, behind one port
   tickmesh deploy TARGET [--domain host]    writes config files for compose, fly, railway or render, or a zip for portals
       [--name name] [--origins URL,...] [--postgres] [--force]
+      [--sleep | --no-sleep]                lets the server sleep while nobody plays, which costs less
   tickmesh cluster [--shards 3] [--bots 12] runs a local cluster to test failover; see "tickmesh cluster --help"
   tickmesh doctor [--json] [flags]          diagnoses deployment problems; takes the same flags as start
   tickmesh account find TEXT                finds players by id, login, or name prefix
@@ -91,7 +92,9 @@ async function exitAfterOutput(code: number): Promise<never> {
   process.exit(code)
 }
 
-main(process.argv.slice(2)).then(exitAfterOutput, (error: unknown) => {
+main(process.argv.slice(2)).then(exitAfterOutput, async (error: unknown) => {
+  // A static import would load Tickmesh before `useBundle`.
+  const { explained } = await import('../project/explained.ts')
   console.error(explained(error) ?? error)
   return exitAfterOutput(1)
 })

@@ -67,6 +67,7 @@ export function readHostFile(text: string) {
   return {
     postgres: TICKMESH_DATABASE === POSTGRES,
     deployment: TICKMESH_DEPLOYMENT,
+    sleeps: /^ *TICKMESH_SLEEP_AFTER_MS = ["']?[1-9]|sleepApplication: true|^ {4}plan: free/m.test(text),
     name: /(?:^app = |^ +name: |railway\.project\()["']([^"']+)/m.exec(text)?.[1],
     domain: /^ +domains: \["([^"]+)"]/m.exec(text)?.[1],
     region: /(?:^primary_region = ["']|^ +region: ["']?)([a-z]+)/m.exec(text)?.[1],

@@ -55,6 +55,8 @@ COPY --from=build /game/dist dist
 RUN install -d -o node -g node /data data
 # Little memory for new objects. On a large machine with many players, set 16.
 ENV ${ASSIGNMENTS.join(' ')}
+# Later starts reuse the compiled code.
+ENV NODE_COMPILE_CACHE=data/compile-cache
 ${kept}${carried && `# Your settings, from the .env files and the script "start". Variables on the host override them.\n${carried}`}${entrypoint(hasVolumeOfRoot, settings.carried.TICKMESH_DATABASE)}
 `
 }

@@ -1,5 +1,5 @@
 /**
- * The files and remaining steps for each host. All run one server that never sleeps. Hosts that act on a health check get
+ * The files and remaining steps for each host. All run one server. Hosts that act on a health check get
  * `/healthz`: `/readyz` fails while the server is full, and they would then cut it off or restart it.
  */
 
@@ -29,6 +29,8 @@ const REACHABLE = { PORT: '8080', TICKMESH_HOST: '0.0.0.0' }
 const UDP_PORT = 40_000
 /** The cores of Fly's largest machine. */
 const FLY_MOST_CORES = 16
+/** Longer than stored matches wait for their players, so that they end before the server sleeps. */
+const SLEEP_AFTER_MS = 300_000
 /** The version with which the tests check the file for Railway. */
 const RAILWAY_SDK = 'railway@3.16.0'
 
@@ -42,8 +44,10 @@ const lines = <Item>(items: readonly Item[], line: (item: Item) => string): stri
 function settings(plan: Plan, own: Readonly<Record<string, string>>, mostSeconds = Number.POSITIVE_INFINITY) {
   const drainMs = Math.min(plan.drainMs, (mostSeconds - SECONDS_TO_END) * 1000)
   const drain = Math.ceil(drainMs / 1000)
+  // Only Fly wakes a server that has exited by itself.
+  const awake = plan.project.options.ops?.sleepAfterMs ? { TICKMESH_SLEEP_AFTER_MS: '0' } : undefined
   return {
-    variables: Object.entries({ ...own, ...plan.variables, TICKMESH_DRAIN_MS: `${drainMs}` }),
+    variables: Object.entries({ ...awake, ...own, ...plan.variables, TICKMESH_DRAIN_MS: `${drainMs}` }),
     secrets: plan.secrets.filter((key) => !(key in own)),
     seconds: drain + SECONDS_TO_END,
     release: `Running matches end within ${drain} s${only(drainMs < plan.drainMs, ', because this host waits no longer')}.`,
@@ -81,12 +85,21 @@ function withoutUdp({ project }: Plan): Record<string, string> {
   return webrtc === undefined || mayRelay ? {} : { TICKMESH_WEBRTC: 'false' }
 }
 
-export function compose(plan: Plan): HostFiles {
-  const { name, domain, secrets, project } = plan
+function composeDomain({ domain, sleeps }: Plan): string {
+  if (sleeps)
+    throw new ProjectError(
+      'Your own machine costs the same while its server sleeps. Use --sleep with fly, railway or render.',
+    )
   if (domain === undefined)
     throw new ProjectError(
       'Caddy needs the name of the machine, to get a certificate. Add it: --domain game.example.com',
     )
+  return domain
+}
+
+export function compose(plan: Plan): HostFiles {
+  const { name, secrets, project } = plan
+  const domain = composeDomain(plan)
   const { usual, ports } = composeUdp(plan)
   const literal = (text: string) => text.split('$').join('$$')
   const own = {
@@ -172,7 +185,9 @@ export function fly(plan: Plan): HostFiles {
   const trusted = proxies(plan, FLY_PROXIES)
   const udp = { TICKMESH_WEBRTC_PORT_RANGE: `${UDP_PORT}`, TICKMESH_WEBRTC_BIND_ADDRESS: 'fly-global-services' }
   const own = { ...REACHABLE, TICKMESH_TRUSTED_PROXIES: trusted, ...allCores(plan), ...(hasWebRtc && udp) }
-  const { variables, secrets, seconds, release } = settings(plan, own, 300)
+  const idleMs = plan.project.options.ops?.sleepAfterMs || SLEEP_AFTER_MS
+  const sleep = plan.sleeps && { TICKMESH_SLEEP_AFTER_MS: `${idleMs}` }
+  const { variables, secrets, seconds, release } = settings(plan, { ...own, ...sleep }, 300)
   const ports = Array.from({ length: FLY_MOST_CORES }, (_, shard) => UDP_PORT + shard)
   const services = `
 # WebRTC takes one UDP port per process. These are enough for Fly's largest machine.
@@ -190,15 +205,19 @@ ${only(hasWebRtc, services)}
 [http_service]
 internal_port = 8080
 force_https = true
+# Leave this off: Fly's proxy does not see players on WebRTC. With "tickmesh deploy fly --sleep", the server stops itself.
 auto_stop_machines = "off"
 auto_start_machines = true
 concurrency = { type = "connections", soft_limit = 20000, hard_limit = 20000 }
 
-[[http_service.checks]]
+# A check of the service would keep players out after each start, until it has passed.
+[checks.alive]
+type = "http"
+port = 8080
 method = "GET"
 path = "/healthz"
-grace_period = "30s"
-interval = "15s"
+grace_period = "5s"
+interval = "10s"
 timeout = "5s"
 ${only(!postgres || plan.keepsMatches, '\n[mounts]\nsource = "saves"\ndestination = "/game/data"\ninitial_size = "1gb"\n')}
 # "shared-cpu-2x" with "1gb" costs less, but Fly throttles it to an eighth of a core if it stays busy. Matches then stutter.
@@ -224,6 +243,7 @@ ${hasDedicatedCpu ? 'size = "performance-1x"\nmemory = "2gb"' : 'size = "shared-
     table: summary(plan, {
       site: domain ?? `${name}.fly.dev`,
       setWhere: 'with "fly secrets set"',
+      sleep: `after ${idleMs / 1000} s without players or requests. Fly then bills only storage, and a dedicated IPv4 address.`,
       udp: 'once the app has a dedicated IPv4 address',
       cpu: hasDedicatedCpu
         ? 'One performance core. A shared CPU costs less, but Fly throttles it: see fly.toml.'
@@ -271,7 +291,7 @@ export default railway.defineRailway(() => {
     build: { builder: "DOCKERFILE" },
     replicas: 1,
     healthcheck: "/healthz",
-    deploy: { sleepApplication: false, overlapSeconds: 0, drainingSeconds: ${seconds} },${only(!postgres, '\n    volumeMounts: { "/game/data": saves },')}
+    deploy: { sleepApplication: ${plan.sleeps}, overlapSeconds: 0, drainingSeconds: ${seconds} },${only(!postgres, '\n    volumeMounts: { "/game/data": saves },')}
     // Railway's proxies have no fixed addresses, and name the player in X-Real-IP. Add no TCP proxy: it would let players set that header.
     // List each variable of the service: "railway config apply" deletes the others.
     env: {${lines(values, (value) => `      ${value},`)}
@@ -294,6 +314,7 @@ export default railway.defineRailway(() => {
       site: domain,
       setWhere: "in Railway's dashboard",
       lacksVolume: postgres,
+      sleep: `after 10 minutes without outgoing packets. Railway then bills no CPU or memory for it.${only(postgres, '\nPostgreSQL keeps running, and traffic to it keeps the server awake.')}`,
       whyOneProcess: 'Railway bills the memory and CPU of each idle shard',
       release,
     }),
@@ -302,16 +323,19 @@ export default railway.defineRailway(() => {
 
 export function render(given: Plan): HostFiles {
   const plan = withoutVolume(given)
-  const { name, domain, postgres, region = 'oregon' } = plan
+  const { name, domain, postgres, sleeps, region = 'oregon' } = plan
+  if (sleeps && !postgres)
+    throw new ProjectError("Only Render's free plan sleeps, and it keeps no files. Add --postgres, or use --no-sleep.")
+  const mayDelay = postgres && !sleeps
   const handsOver = postgres && plan.keepsMatches
   // Render refuses `maxShutdownDelaySeconds` for a service with a disk, and waits 30 s.
   const own = {
     ...REACHABLE,
     TICKMESH_TRUSTED_PROXIES: proxies(plan, RENDER_PROXIES),
     ...(!handsOver && allCores(plan)),
-    ...withoutUdp(plan),
+    ...(sleeps ? { TICKMESH_WEBRTC: 'false' } : withoutUdp(plan)),
   }
-  const { variables, secrets: asked, seconds, release } = settings(plan, own, postgres ? 300 : 30)
+  const { variables, secrets: asked, seconds, release } = settings(plan, own, mayDelay ? 300 : 30)
   const secrets = asked.filter((key) => !postgres || key !== 'DATABASE_URL')
   const values = [
     ...variables.map(([key, value]) => `key: ${key}, value: ${quoted(value)}`),
@@ -324,10 +348,9 @@ export function render(given: Plan): HostFiles {
     runtime: docker
     region: ${region}
     # The free plan sleeps, and keeps no files.
-    plan: 0.5c-512mb
+    plan: ${sleeps ? 'free' : '0.5c-512mb'}
     numInstances: 1
-    healthCheckPath: /healthz${only(domain, `\n    domains: ["${domain}"]`)}
-    ${postgres ? `maxShutdownDelaySeconds: ${seconds}` : 'disk: { name: saves, mountPath: /game/data, sizeGB: 1 }'}
+    healthCheckPath: /healthz${only(domain, `\n    domains: ["${domain}"]`)}${only(mayDelay, `\n    maxShutdownDelaySeconds: ${seconds}`)}${only(!postgres, '\n    disk: { name: saves, mountPath: /game/data, sizeGB: 1 }')}
     envVars:${lines(values, (value) => `      - { ${value} }`)}
 ${only(postgres, `databases:\n  - { name: "${name}-saves", region: ${region}, plan: 0.1c-256mb, ipAllowList: [] }\n`)}`
   return {
@@ -342,7 +365,10 @@ ${only(postgres, `databases:\n  - { name: "${name}-saves", region: ${region}, pl
       site: domain,
       setWhere: "in Render's dashboard",
       lacksVolume: postgres,
-      cpu: 'Half a core. If "tickmesh bench" shows that you need more, change the plan in render.yaml.',
+      sleep:
+        'after 15 minutes without requests or messages, on the free plan.\nThat has a tenth of a core, takes about a minute to wake, and needs --postgres, which you still pay for.',
+      whyNoRelay: only(sleeps, 'Render does not see players on WebRTC, and would stop their server'),
+      cpu: `${sleeps ? 'A tenth of' : 'Half'} a core. If "tickmesh bench" shows that you need more, change the plan in render.yaml.`,
       release,
     }),
   }

@@ -13,6 +13,8 @@ export interface Flags {
   readonly domain?: string
   readonly origins?: string
   readonly postgres?: boolean
+  readonly sleep?: boolean
+  readonly 'no-sleep'?: boolean
 }
 
 /** `name`, `domain` and `variables` have no character that means something in a host's file. */
@@ -32,6 +34,8 @@ export interface Plan {
   readonly mayShard: boolean
   /** Only Fly offers this choice. */
   readonly hasDedicatedCpu: boolean
+  /** The server sleeps while nobody plays. */
+  readonly sleeps: boolean
   readonly drainMs: number
   readonly variables: Readonly<Record<string, string>>
   /** The variables whose values the author must give to the host. */
@@ -85,6 +89,7 @@ export function planOf(project: Project, flags: Flags, existing?: string): Plan 
     keepsMatches,
     mayShard: isDefault('TICKMESH_SHARDS'),
     hasDedicatedCpu: isDefault('size = "performance-'),
+    sleeps: readSleep(flags, earlier.sleeps, project, database),
     drainMs: options.ops?.drainMs ?? USUAL_DRAIN_MS,
     variables,
     secrets: [...names].filter((key) => !(key in variables)),
@@ -99,6 +104,18 @@ export function featuresOf({ options, packageFile }: Pick<Project, 'options' | '
     hasWebRtc: options.webrtc !== undefined && 'node-datachannel' in packages,
     keepsMatches: (options.keepMatches ?? keepsByDefault) && options.cluster === undefined && !options.agones,
   }
+}
+
+function readSleep(flags: Flags, hasSlept: boolean, { options }: Project, database: string): boolean {
+  if (flags.sleep && flags['no-sleep']) throw new ProjectError('Give either --sleep or --no-sleep.')
+  if (flags['no-sleep'] || !(flags.sleep ?? hasSlept)) return false
+  if (options.cluster !== undefined || options.agones)
+    throw new ProjectError('A server in a cluster or fleet cannot sleep. Use --no-sleep.')
+  if (database === 'memory')
+    throw new ProjectError(
+      'The database is "memory", so each sleep would lose all saves. Name a file, or use --no-sleep.',
+    )
+  return true
 }
 
 /** For a host that gives a service with PostgreSQL no volume. Shards keep matches only on a volume, so they drain there. */

@@ -14,7 +14,11 @@ export interface HostFacts {
   readonly setWhere: string
   /** Completes "WebRTC …". Undefined if the host forwards no UDP. */
   readonly udp?: string
+  /** Why WebRTC is off even with a TURN server. */
+  readonly whyNoRelay?: string
   readonly cpu?: string
+  /** When the server would sleep, and what that saves. Undefined if the host cannot wake it. */
+  readonly sleep?: string
   /** Why this host should not run a shard per core. */
   readonly whyOneProcess?: string
   /** What a release does to matches that are not kept. */
@@ -31,6 +35,7 @@ export function summary(plan: Plan, host: HostFacts): readonly Row[] {
     ['Saves', saves(plan)],
     ['A release', release(plan, host)],
     ['A crash', crash(plan, host)],
+    ['When empty', whenEmpty(plan, host)],
     ['Transport', transport(plan, host)],
     ['CPU', `${host.cpu ?? ''}\n${processes(plan, host)}`.trim()],
     ['Settings', Object.keys(carried).join(', ')],
@@ -44,6 +49,15 @@ Open https://${host.site ?? 'YOUR-ADDRESS'}/dashboard, and enter the token.`,
     ],
   ]
   return rows.filter(([, text]) => text !== '')
+}
+
+function whenEmpty({ sleeps }: Plan, { sleep }: HostFacts): string {
+  if (sleep === undefined) return 'The server keeps running. On fly, railway and render, it can sleep.'
+  const effects = `${sleep}
+The first visitor waits for its start. Saves and persistent worlds are kept, but no timers or bots run meanwhile.`
+  return sleeps
+    ? `The server sleeps ${effects}\nTo keep it running, add --no-sleep --force.`
+    : `The server keeps running, so no player waits, and you pay for every hour.\nWith --sleep, it sleeps ${effects}`
 }
 
 function release({ keepsMatches }: Plan, host: HostFacts): string {
@@ -69,9 +83,10 @@ function saves({ database, postgres, secrets }: Plan): string {
   return `In ${place}, unless TICKMESH_DATABASE on the host names another database.`
 }
 
-function transport({ project, hasWebRtc }: Plan, { udp }: HostFacts): string {
+function transport({ project, hasWebRtc }: Plan, { udp, whyNoRelay }: HostFacts): string {
   const { webrtc } = project.options
   if (webrtc === undefined) return 'WebSocket. The game has not turned WebRTC on.'
+  if (whyNoRelay) return `WebSocket only, because ${whyNoRelay}.`
   if (udp === undefined)
     return 'WebSocket. This host forwards no UDP, so WebRTC would need a TURN server. The targets compose and fly have UDP.'
   if (!hasWebRtc)

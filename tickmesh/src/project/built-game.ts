@@ -6,6 +6,7 @@ import { readSettings, type ServeOptions, type Variables } from '@tickmesh/serve
 import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, COPY_OF } from './built-files.ts'
 import { loadBuiltEnv } from './env-files.ts'
 import { type GameModule, gameModule } from './game-module.ts'
+import { nodeModule } from './newer-node.ts'
 import { ProjectError } from './project-error.ts'
 
 const DEFAULT_PORT = 8080
@@ -30,6 +31,15 @@ export async function loadBuiltGame({ server } = builtFolders()): Promise<GameMo
   const file = join(server, BUILT_GAME)
   loadBuiltEnv(server)
   return gameModule(await import(pathToFileURL(file).href).catch(explainMissingFile), file)
+}
+
+/** Loads it for a server in this process: in production mode, and with errors that name the author's files and lines. */
+export function loadToServe(build?: BuiltFolders): Promise<GameModule> {
+  process.env.NODE_ENV ??= 'production'
+  process.setSourceMapsEnabled(true)
+  // Node would read the source map of each package at once, and Rapier's has megabytes.
+  nodeModule.setSourceMapsSupport?.(true, { nodeModules: process.execArgv.includes('--enable-source-maps') })
+  return loadBuiltGame(build)
 }
 
 /** The build cannot copy a file that server code names by a plain path, such as `maps/arena.json`. */

@@ -2,7 +2,7 @@
 import { type Server, stopOnSignals } from '@tickmesh/server/authors'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import type { PageOptions } from '../static-page/page-headers.ts'
-import { type BuiltFolders, loadBuiltGame } from './built-game.ts'
+import { type BuiltFolders, loadToServe } from './built-game.ts'
 import type { GameModule } from './game-module.ts'
 import { serveWithPage } from './serve-build.ts'
 
@@ -12,17 +12,16 @@ export async function startBuilt(
   settings: (module: GameModule) => InnerOptions | Promise<InnerOptions>,
   regionPorts?: PageOptions['regionPorts'],
 ): Promise<Server> {
-  process.env.NODE_ENV ??= 'production'
-  // Errors then name the author's files and lines.
-  process.setSourceMapsEnabled(true)
-  const module = await loadBuiltGame(build)
+  const module = await loadToServe(build)
   const options = await settings(module)
   const server = await serveWithPage(
     { ...module, page: { ...module.page, ...(regionPorts && { regionPorts }) } },
     options,
     build.page,
   )
-  stopOnSignals(server, {
+  // Shards sleep all together, when their supervisor says so.
+  const { drain, drainMs } = server
+  stopOnSignals(server.cluster === undefined ? server : { drain, drainMs }, {
     onStopping() {
       const { players, away } = server.stats
       if (players > away && options.keepMatches !== true) console.log(stoppingText(server.drainMs))

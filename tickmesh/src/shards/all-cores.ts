@@ -35,12 +35,18 @@ export async function serveOnAllCores(
         console.log(`${count}. To release a new build while people play: kill -HUP ${process.pid}`)
         share?.({ base: new URL(page).pathname, server: async () => page, page: async () => machine.page })
       },
+      sleep() {
+        console.log('All shards are unused, so they exit (--sleep-after-ms).')
+        void stopAll()
+      },
       failed(problem) {
         machine.supervisor.killAll()
         reject(new ProjectError(problem))
       },
     })
-    const stop = stopper(machine.supervisor, () => stopShards(machine).then(() => resolve(0)))
+    let stopping: Promise<void> | undefined
+    const stopAll = () => (stopping ??= stopShards(machine).then(() => resolve(0)))
+    const stop = stopper(machine.supervisor, stopAll)
     const release = releaser(machine, folder)
     process.on('SIGTERM', stop).on('SIGINT', stop)
     // A terminal that closes sends SIGHUP, too.

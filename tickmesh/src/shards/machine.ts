@@ -20,6 +20,8 @@ export interface MachineOptions {
   /** Called once, when all shards are ready. */
   ready(page: string, host: string | undefined): void
   failed(problem: string): void
+  /** Called once, when all shards have been unused for `ops.sleepAfterMs`. */
+  sleep(): void
 }
 
 const LOOK_MS = 250
@@ -33,6 +35,7 @@ const SLOW_MS = 3_000
 /** A shard hangs if it is silent at this many looks in a row: for 15 s, or for two minutes while it starts. */
 const HANGING_LOOKS = { running: 60, starting: 480 }
 const METRICS_MS = 2_000
+const PROBE = /^\w+ \/(?:healthz|readyz|metrics)[ ?]/
 
 /** What the machine has noted about one process. */
 interface Watched {
@@ -55,11 +58,14 @@ export class Machine {
   #wasReady = false
   #turn = 0
   #crashes = 0
+  /** When the last connection arrived, other than for a health check or metrics. */
+  #visitedMs = 0
 
   constructor(options: MachineOptions) {
     const { shards, build, args, failed } = options
     this.#options = options
     this.#door = new FrontDoor((socket, head, wanted) => {
+      if (!PROBE.test(head)) this.#visitedMs = performance.now()
       const shard = this.#choose(wanted)
       shard?.tell({ t: 'connection', head }, socket)
       return shard !== undefined
@@ -151,6 +157,14 @@ export class Machine {
       this.#options.ready(shards[0]?.pulse?.page ?? '', this.#open?.settings.host)
     }
     this.#door.retry()
+    if (trouble === '' && this.#maySleep()) this.#options.sleep()
+  }
+
+  #maySleep(): boolean {
+    const { shards, rolling } = this.supervisor
+    // The pulses may not show the newest connection yet.
+    const isQuiet = rolling === undefined && performance.now() - this.#visitedMs > SILENT_MS + LOOK_MS
+    return isQuiet && shards.every(({ pulse }) => pulse?.maySleep === true)
   }
 
   #watch(shard: ShardProcess, trouble: string): void {

@@ -41,6 +41,7 @@ export interface ShardPulse {
   readonly players: number
   readonly drainMs: number
   readonly keepsMatches?: boolean
+  readonly maySleep?: boolean
 }
 
 /** For the live table. A shard with a port of its own sends it with each pulse. */

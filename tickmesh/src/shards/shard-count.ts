@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { takeFlags } from '@tickmesh/server/advanced'
 import { loadEnvFiles, type ServeOptions } from '@tickmesh/server/authors'
 import { examineSettings, otherRuntime, requireNode } from '@tickmesh/server/internal'
-import { builtFolders, loadBuiltGame } from '../project/built-game.ts'
+import { builtFolders, loadToServe } from '../project/built-game.ts'
 import { builtVariable } from '../project/env-files.ts'
 import type { GameModule } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
@@ -45,10 +45,8 @@ async function fittingShards(args: readonly string[]): Promise<number | undefine
   const bytes = Math.min(totalmem(), process.constrainedMemory?.() || totalmem())
   const count = shardsForMachine(availableParallelism(), bytes)
   if (count === undefined || process.platform === 'win32' || otherRuntime() !== undefined) return undefined
-  // A single server goes on with this copy of the game, so it is loaded as `startBuilt` would load it.
-  process.env.NODE_ENV ??= 'production'
-  process.setSourceMapsEnabled(true)
-  const module = await loadBuiltGame()
+  // A single server goes on with this copy of the game.
+  const module = await loadToServe()
   await setImmediate()
   const why = process.getActiveResourcesInfo().includes('TCPServerWrap')
     ? "the game's code listens on a port of its own"

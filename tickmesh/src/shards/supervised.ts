@@ -1,6 +1,7 @@
 /** Runs `tickmesh start` as a shard that a supervisor has started: reports to it, obeys it, and ends with it. */
 
 import { Socket } from 'node:net'
+import { setTimeout as wait } from 'node:timers/promises'
 import type { Authority, Log, Server, Variables } from '@tickmesh/server/authors'
 import { glanceAt } from '@tickmesh/server/internal'
 import { Impairment } from '@tickmesh/shared'
@@ -107,7 +108,8 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
       server.resetLateness()
     }
     const { shardId, hasLease, knownMembers } = glanceAt(shard)
-    void say({ t: 'pulse', ...both, life: shardId, hasLease, knownMembers, drainMs, keepsMatches })
+    const maySleep = server.maySleep?.() === true
+    void say({ t: 'pulse', ...both, life: shardId, hasLease, knownMembers, drainMs, keepsMatches, maySleep })
   }
   pulse()
   setInterval(pulse, PULSE_MS)
@@ -125,9 +127,12 @@ function say(message: ShardMessage): Promise<unknown> {
 }
 
 function authorityOf(supervisor: Calls<SupervisorCalls>): Authority {
+  // A cluster's generation is the second of its start, and must be greater than that of the journals on disk.
+  const nextSecond = wait(Math.max(0, 1_010 - (performance.timeOrigin % 1_000) - performance.now()))
   return {
     name: 'supervisor',
-    read: () => supervisor.ask('readAuthority', undefined, AUTHORITY_MS),
+    isLossless: true,
+    read: () => nextSecond.then(() => supervisor.ask('readAuthority', undefined, AUTHORITY_MS)),
     replace: (before, value) => supervisor.ask('replaceAuthority', { before, value }, AUTHORITY_MS),
   }
 }

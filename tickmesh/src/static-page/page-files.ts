@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto'
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs'
 import { extname, join, sep } from 'node:path'
-import { gzipSync } from 'node:zlib'
+import { promisify } from 'node:util'
+import { gzip } from 'node:zlib'
 import { contentType } from 'mime-types'
 import { isHidden } from './page-paths.ts'
 
@@ -18,10 +19,16 @@ export interface PageFile {
   /** What `stampOf` returned when the file was listed. */
   readonly stamp: string | undefined
   /** Small files are kept, so that the page stays whole while a new build replaces its folder. */
-  readonly kept: { readonly plain: Buffer; readonly zipped: Buffer | undefined } | undefined
+  readonly kept: KeptFile | undefined
 }
 
-/** Larger files, and those beyond the total, are read from the disk for each request. */
+interface KeptFile {
+  readonly plain: Buffer
+  /** Compresses at the first call, in another thread, so that neither the server's start nor a tick waits for it. */
+  zipped(): Promise<Buffer>
+}
+
+/** Larger files, and those beyond the total, are read from the disk for each request. Compressed copies come on top. */
 const MAX_KEPT_FILE_BYTES = 8_388_608
 const MAX_KEPT_BYTES = 67_108_864
 const CHUNK_BYTES = 1_048_576
@@ -43,13 +50,18 @@ export function listFiles(folder: string, hashed: readonly string[]): ReadonlyMa
     const type = typeOf(name)
     const compresses = COMPRESSES.test(type)
     const plain = stats.size <= Math.min(MAX_KEPT_FILE_BYTES, freeBytes) ? readFileSync(path) : undefined
-    const kept = plain && { plain, zipped: compresses ? gzipSync(plain) : undefined }
-    freeBytes -= (plain?.length ?? 0) + (kept?.zipped?.length ?? 0)
+    const kept = plain && keep(plain)
+    freeBytes -= plain?.length ?? 0
     const digest = digestOf(plain === undefined ? chunksOf(path) : [plain])
     const kind = { type, compresses, isHashed: hashedNames.has(name), isCode: CODE.test(name) }
     files.set(name.normalize(), { ...kind, path, digest, stamp, kept })
   }
   return files
+}
+
+function keep(plain: Buffer): KeptFile {
+  let zipped: Promise<Buffer> | undefined
+  return { plain, zipped: () => (zipped ??= promisify(gzip)(plain)) }
 }
 
 /** Changes when the file is replaced, also by one of the same size and date. Undefined if the file is gone. */

@@ -4,7 +4,6 @@ import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:ht
 import { basename, dirname } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createGzip } from 'node:zlib'
-import send from 'send'
 import { digestOf, type PageFile, stampOf } from './page-files.ts'
 
 /** Compressing takes CPU time from the matches. While this many files are compressed, others are sent as they are. */
@@ -37,11 +36,16 @@ export function sendFile(request: IncomingMessage, response: ServerResponse, fil
   }
   response.setHeader('Content-Type', file.type)
   if (isZipped) response.setHeader('Content-Encoding', 'gzip')
-  const body = isZipped ? kept?.zipped : kept?.plain
-  if (body !== undefined)
+  const answer = (body: Buffer) =>
     response.writeHead(200, { 'Content-Length': body.length }).end(request.method === 'HEAD' ? undefined : body)
+  if (kept !== undefined && isZipped)
+    kept
+      .zipped()
+      .then(answer)
+      .catch(() => response.destroy())
+  else if (kept !== undefined) answer(kept.plain)
   else if (isZipped) streamZipped(request, response, file.path)
-  else stream(request, response, file.path)
+  else stream(request, response, file.path).catch(() => response.destroy())
   return true
 }
 
@@ -49,7 +53,8 @@ function takesGzip({ headers }: IncomingMessage): boolean {
   return /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i.test(String(headers['accept-encoding'] ?? ''))
 }
 
-function stream(request: IncomingMessage, response: ServerResponse, path: string): void {
+async function stream(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
+  const { default: send } = await import('send')
   // Dates are no proof of a version: builds and images may give all files the same.
   const options = { root: dirname(path), etag: false, lastModified: false, cacheControl: false }
   send(request, `/${encodeURIComponent(basename(path))}`, options)

@@ -52,7 +52,8 @@ it('Fly keeps its machine running, with a volume, and waits for the drain', () =
     app: 'boats',
     kill_timeout: 45,
     env: { PORT: '8080', TICKMESH_DRAIN_MS: '30000' },
-    http_service: { internal_port: 8080, auto_stop_machines: 'off', checks: [{ path: '/healthz' }] },
+    http_service: { internal_port: 8080, auto_stop_machines: 'off' },
+    checks: { alive: { port: 8080, path: '/healthz' } },
     mounts: { destination: '/game/data' },
   })
   const long = flyFile({ postgres: true }, { options: { ops: { drainMs: 600_000 } } })
@@ -61,6 +62,44 @@ it('Fly keeps its machine running, with a volume, and waits for the drain', () =
     env: { TICKMESH_DRAIN_MS: '285000', TICKMESH_DATABASE: 'env://DATABASE_URL' },
   })
   expect(long.mounts.destination).toBe('/game/data')
+})
+
+it("no health check stands between Fly's proxy and a server that has just started", () => {
+  expect(flyFile().http_service.checks).toBeUndefined()
+})
+
+describe('--sleep', () => {
+  const textOf = ({ files }) => Object.values(files)[1]
+
+  it.each([
+    [fly, /SLEEP_AFTER_MS = "300000".*auto_stop_machines = "off"\nauto_start_machines = true/s],
+    [railway, /sleepApplication: true/],
+    [render, /plan: free\n(?!.*(?:maxShutdown|disk:)).*TICKMESH_WEBRTC, value: "false"/s],
+  ])('is offered by %o, and holds until --no-sleep', (host, sleeping) => {
+    const write = (flags, existing) => host(planOf(project(), { postgres: true, ...flags }, existing))
+    const [awake, asleep] = [write({}), write({ sleep: true })]
+    expect(textOf(awake)).not.toMatch(sleeping)
+    expect(textOf(asleep)).toMatch(sleeping)
+    expect(new Map(awake.table).get('When empty')).toContain('With --sleep, it sleeps after')
+    expect(new Map(asleep.table).get('When empty')).toContain('The server sleeps after')
+    expect(write({}, textOf(asleep)).files).toEqual(asleep.files)
+    expect(write({ 'no-sleep': true }, textOf(asleep)).files).toEqual(awake.files)
+  })
+
+  it('takes its delay from the game, but no server exits on a host that would not wake it', () => {
+    const own = having({}, '--sleep-after-ms 60000')
+    expect(flyFile({ sleep: true }, own).env.TICKMESH_SLEEP_AFTER_MS).toBe('60000')
+    for (const host of [compose, fly, railway, render])
+      expect(textOf(host(plan(SITE, own)))).toMatch(/SLEEP_AFTER_MS[^"]*"0"/)
+  })
+
+  it('is refused where it would lose saves, or save nothing', () => {
+    expect(() => compose(plan({ ...SITE, sleep: true }))).toThrow('costs the same')
+    expect(() => render(plan({ sleep: true }))).toThrow('Add --postgres')
+    expect(() => plan({ sleep: true }, { options: { database: 'memory' } })).toThrow('lose all saves')
+    expect(() => plan({ sleep: true }, { options: { agones: true } })).toThrow('cannot sleep')
+    expect(() => plan({ sleep: true, 'no-sleep': true })).toThrow('either')
+  })
 })
 
 it('Render gets a disk or a longer time to stop, because it refuses both together', () => {

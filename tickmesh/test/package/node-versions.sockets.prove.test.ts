@@ -2,7 +2,7 @@
  * Serves and plays a game from the packed package on each version of Node that users have, with and without
  * uWebSockets.js. The versions come from npm.
  */
-import { cp, mkdir } from 'node:fs/promises'
+import { cp, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { repository, run } from './commands.ts'
@@ -33,6 +33,35 @@ async function nodeOf(major: string): Promise<string> {
   await run(target, ['npm', 'install', '--prefix', target, '--ignore-scripts', `${name}@${major}`])
   return join(target, 'node_modules', name, 'bin', 'node')
 }
+
+/** A built game that says where its Tickmesh comes from, and visits its own server. */
+const BUILT_GAME = `import { defineGame } from 'tickmesh'
+for (const name of ['client', 'server', 'server/advanced', 'testing', 'testing/advanced', 'local', 'tiled'])
+  await import('tickmesh/' + name)
+console.log(import.meta.resolve('tickmesh'))
+export const game = defineGame({ id: 'empty', input: {}, entities: {} })
+export const rules = { lasting: true }
+export async function onServer({ url, port }) {
+  const room = await (await import('tickmesh/client')).join(game, url)
+  const answers = ['/', '/metrics', '/dashboard'].map(async (path) => (await fetch('http://127.0.0.1:' + port + path)).status)
+  console.log('seat', room.seat, ...(await Promise.all(answers)))
+  await room.leave()
+}`
+
+it.each([
+  ['22', 'tickmesh/dist', []],
+  ['24', 'bundle', []],
+  ['26', 'bundle', []],
+  ['24', 'tickmesh/dist', ['--import=tickmesh/server']],
+])('on Node %s, "tickmesh start" runs from lib/%s with the flags %j', { timeout: SLOW }, async (major, from, flags) => {
+  for (const part of ['server', 'page']) await mkdir(join(packed.folder, 'dist', part), { recursive: true })
+  await writeFile(join(packed.folder, 'dist/page/index.html'), '<!doctype html>')
+  await writeFile(join(packed.folder, 'dist/server/game.mjs'), BUILT_GAME)
+  const start = ['node_modules/tickmesh/bin/tickmesh.js', 'start', '--host=127.0.0.1', '--port=0', '--sleep-after-ms=1']
+  const printed = await run(packed.folder, [await nodeOf(major), ...flags, ...start])
+  expect(printed).toContain(`/lib/${from}/`)
+  expect(printed).toContain('seat 1 200 200 200')
+})
 
 describe.each(['20', '22', '24', '26'])('Node %s', (major) => {
   it.for(['auto', 'uWebSockets.js'])(

@@ -67,6 +67,7 @@ export class AuthorityAgent implements TieBreaker {
   readonly #host: AgentHost
   readonly #keeper: RecordKeeper
   readonly #bootstrapGate: BootstrapGate
+  readonly #isLossless: boolean
   /** The shards that this shard has seen writing. They have the same authority. */
   #writers = new Set<ShardId>()
   /** The vote that waits until the keeper is free. */
@@ -89,6 +90,7 @@ export class AuthorityAgent implements TieBreaker {
     const { cluster, region, shardId, self, memory, times } = options
     this.#options = options
     this.#host = host
+    this.#isLossless = link.isLossless === true
     this.#newest = memory
     const knows = idOf(memory ?? { generation: 0, number: 0 })
     this.#keeper = new RecordKeeper({ cluster, region, shardId, name: self.name, knows }, link, host.note)
@@ -212,7 +214,7 @@ export class AuthorityAgent implements TieBreaker {
         const first = this.#first
         if (first === undefined || this.#isStopped || this.#host.membership() !== undefined) return
         if (!this.#isFirstShard(view, voters)) return
-        this.#beginMs ??= writers.some(({ waits }) => waits) ? nowMs + ANNOUNCE_MS : nowMs
+        this.#beginMs ??= !this.#isLossless && writers.some(({ waits }) => waits) ? nowMs + ANNOUNCE_MS : nowMs
         if (nowMs < this.#beginMs) this.#nextPollMs = this.#beginMs
         // The write that has counted may be an earlier one, with another generation.
         else this.#host.bootstrapped({ ...first, generation: view.generation }, nowMs)
@@ -256,7 +258,8 @@ export class AuthorityAgent implements TieBreaker {
     if (compareMemberships(before.view, this.#newest ?? { generation: 0, number: 0 }) > 0)
       this.#newest = { ...before.view, voterNames: before.voters.map(({ name }) => name) }
     const next = withMemory(before, this.#newest)
-    const whyNot = this.#bootstrapGate.whyNot(next, contactMs, nowMs)
+    const isUnused = this.#isLossless && before.voters.length === 0 && next.remembered === undefined
+    const whyNot = isUnused ? undefined : this.#bootstrapGate.whyNot(next, contactMs, nowMs)
     this.#waitsFor = whyNot ?? 'it has heard of a running cluster, and tries to join that'
     if (whyNot !== undefined || nowMs < this.#notBeforeMs)
       return isRunning && this.#writers.has(shardId) ? undefined : { next, waits: true }

@@ -24,6 +24,8 @@ export type AuthorityAnswer =
 /** How pure code reaches the authority. */
 export interface AuthorityLink {
   readonly name: string
+  /** No shard outlives the store's data. So an empty record proves that no cluster runs, and one can start at once. */
+  readonly isLossless?: boolean
   /** Sends a request. `done` gets the answer later, within `ClusterNode.call`. It is called once, or never. */
   ask(request: AuthorityRequest, done: (answer: AuthorityAnswer, nowMs: number) => void): void
 }

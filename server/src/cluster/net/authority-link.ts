@@ -12,6 +12,7 @@ import type { Authority } from './authorities/store-api.ts'
 export function linkTo(authority: Authority, call: (task: (nowMs: number) => void) => void): AuthorityLink {
   return {
     name: authority.name,
+    isLossless: authority.isLossless === true,
     ask(request, done) {
       void answerOf(authority, request).then((answer) => call((nowMs) => done(answer, nowMs)))
     },

@@ -8,6 +8,8 @@ import type { Stored } from '../../authority/authority.ts'
 export interface Authority {
   /** Names the store in the log and on the dashboard. It must contain no password. */
   readonly name: string
+  /** @internal No shard outlives the store's data. */
+  readonly isLossless?: boolean
   /** Returns what is stored. An older state does no harm, but delays decisions. Each shard asks once a second. */
   read(signal: AbortSignal): Promise<Stored>
   /**

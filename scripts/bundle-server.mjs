@@ -1,0 +1,113 @@
+/**
+ * Bundles `tickmesh start` and the package's entry points from `lib/` into `lib/bundle`, because Node needs over a second
+ * to load a thousand small modules. `tickmesh/src/cli/use-bundle.ts` switches to the result.
+ */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { isAbsolute, join, relative, sep } from 'node:path'
+import { build } from 'rolldown'
+import { Visitor } from 'rolldown/utils'
+
+/**
+ * These have many files, and parse nothing from the network. All other packages stay outside, where an author can
+ * update or instrument them.
+ */
+const INLINED = /^(?:openskill|prom-client|uqr)$/
+
+/**
+ * The files to which Node can resolve an export, from `lib/tickmesh/dist`.
+ * @param {string} root
+ */
+function entryFiles(root) {
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  const files = readdirSync(join(root, 'lib/tickmesh/dist'))
+  return [...JSON.stringify(exports).matchAll(/dist\/([^"*]+)(\*?)\.js"/g)].flatMap(([, name = '', star]) =>
+    star ? files.filter((file) => file.startsWith(name) && file.endsWith('.js')) : [`${name}.js`],
+  )
+}
+
+/**
+ * Lets each module find the files beside its original. `open-store.js` finds the bundled thread instead.
+ * @param {string} dir
+ * @returns {import('rolldown').Plugin}
+ */
+function originalUrls(dir) {
+  return {
+    name: 'original-urls',
+    transform: {
+      filter: { code: 'import.meta.url', id: { exclude: /open-store\.js$/ } },
+      handler(code, id) {
+        const url = `({ url: new URL('${relative(dir, id).split(sep).join('/')}', import.meta.url).href })`
+        /** @type {{ start: number, end: number }[]} */
+        const uses = []
+        /** @param {{ start: number, end: number, meta: { name: string } }} use */
+        const note = (use) => void (use.meta.name === 'import' && uses.push(use))
+        new Visitor({ MetaProperty: note }).visit(
+          this.parse(code),
+        )
+        return uses.reduceRight((text, { start, end }) => text.slice(0, start) + url + text.slice(end), code)
+      },
+    },
+  }
+}
+
+/**
+ * An `import` of a built-in module calls all its lazy getters. For `node:http`, that loads a whole HTTP client.
+ * @type {import('rolldown').Plugin}
+ */
+const lazyBuiltins = {
+  name: 'lazy-builtins',
+  renderChunk: (code) =>
+    code.replaceAll(
+      /^import (\{.*\}) from ("node:(?:http|crypto|util)");$/gm,
+      (_all, names, id) => `const ${names.replaceAll(' as ', ': ')} = process.getBuiltinModule(${id});`,
+    ),
+}
+
+/** @param {string} folder */
+function licenseOf(folder) {
+  const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+  const files = readdirSync(folder).filter((file) => /^(?:licen[sc]e|notice)/i.test(file))
+  return [`${name} ${version} (${license})`, ...files.map((file) => readFileSync(join(folder, file), 'utf8'))].join(
+    '\n\n',
+  )
+}
+
+/** @param {string} root */
+export async function bundleServer(root) {
+  const lib = join(root, 'lib')
+  const dir = join(lib, 'bundle')
+  const entries = ['cli/start.js', 'project/explained.js', ...entryFiles(root)].map((file) => [
+    `entry-${file.slice(0, -3).replaceAll('/', '-')}`,
+    join(lib, 'tickmesh/dist', file),
+  ])
+  const inputs = {
+    main: Object.fromEntries(entries),
+    thread: { 'database-thread': join(lib, 'server/dist/database/database-thread.js') },
+  }
+  const packages = new Set()
+  for (const [name, input] of Object.entries(inputs)) {
+    const { output } = await build({
+      input,
+      platform: 'node',
+      tsconfig: false,
+      external: (id, importer = '') =>
+        importer.startsWith(lib) && !/^[.#]/.test(id) && !isAbsolute(id) && !INLINED.test(id),
+      treeshake: { moduleSideEffects: 'no-external' },
+      plugins: [originalUrls(dir), lazyBuiltins],
+      checks: { ineffectiveDynamicImport: false, pluginTimings: false },
+      // Node's compile cache keeps an entry for each file name, so hashes would make it grow with each upgrade.
+      output: {
+        dir,
+        chunkFileNames: `${name}-[name].js`,
+        comments: false,
+        minifyInternalExports: false,
+        codeSplitting: { groups: [{ name: 'core', test: /cli.start\.js$/ }] },
+      },
+    })
+    for (const id of output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))) {
+      const [folder] = /^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id) ?? []
+      if (folder !== undefined && !id.startsWith(lib)) packages.add(folder)
+    }
+  }
+  writeFileSync(join(dir, 'LICENSES.txt'), [...packages].sort().map(licenseOf).join('\n\n'))
+}
