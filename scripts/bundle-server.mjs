@@ -41,9 +41,7 @@ function originalUrls(dir) {
         const uses = []
         /** @param {{ start: number, end: number, meta: { name: string } }} use */
         const note = (use) => void (use.meta.name === 'import' && uses.push(use))
-        new Visitor({ MetaProperty: note }).visit(
-          this.parse(code),
-        )
+        new Visitor({ MetaProperty: note }).visit(this.parse(code))
         return uses.reduceRight((text, { start, end }) => text.slice(0, start) + url + text.slice(end), code)
       },
     },

@@ -41,6 +41,7 @@ for (const name of ['client', 'server', 'server/advanced', 'testing', 'testing/a
 console.log(import.meta.resolve('tickmesh'))
 export const game = defineGame({ id: 'empty', input: {}, entities: {} })
 export const rules = { lasting: true }
+export const options = { console: { readTokens: [{ name: 'ann', token: '0123456789abcdef' }] } }
 export async function onServer({ url, port }) {
   const room = await (await import('tickmesh/client')).join(game, url)
   const answers = ['/', '/metrics', '/dashboard'].map(async (path) => (await fetch('http://127.0.0.1:' + port + path)).status)
