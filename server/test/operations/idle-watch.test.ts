@@ -1,13 +1,16 @@
 import { expect, it } from 'vitest'
-import { IdleWatch } from '../../src/operations/idle-watch.ts'
+import { type IdleServer, IdleWatch } from '../../src/operations/idle-watch.ts'
 
 const UNUSED = { connections: 0, seatsOfPeople: 0, size: 0, running: 0, isEmpty: true, problem: undefined }
 
-function watching(use, keepsMatches = false) {
+function watching(use: object, keepsMatches = false) {
   const state = { ...UNUSED, ...use }
   const rooms = new Map([['main', { parts: { effects: state }, lifecycle: { calls: state } }]])
   const host = { stats: state, bots: state, runner: { rooms, unfinished: state } }
-  const watch = new IdleWatch({ host, keepsMatches, saves: { database: state, unsavedRooms: 0 } }, 100)
+  const watch = new IdleWatch(
+    { host, keepsMatches, saves: { database: state, unsavedRooms: 0 } } as unknown as IdleServer,
+    100,
+  )
   watch.maySleep(0)
   return { watch, state }
 }

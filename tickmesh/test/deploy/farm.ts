@@ -36,4 +36,8 @@ export const rules = defineRules(game, {
   },
 })
 
-export const options = { webrtc: 'auto', authenticate: ({ auth }) => ({ id: auth }), limits: { maxBusyShare: 1 } }
+export const options = {
+  webrtc: 'auto',
+  authenticate: ({ auth }: { auth: string }) => ({ id: auth }),
+  limits: { maxBusyShare: 1 },
+}

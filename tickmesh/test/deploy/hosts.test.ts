@@ -69,14 +69,14 @@ it("no health check stands between Fly's proxy and a server that has just starte
 })
 
 describe('--sleep', () => {
-  const textOf = ({ files }) => Object.values(files)[1]
+  const textOf = ({ files }: ReturnType<typeof fly>) => Object.values(files)[1]
 
   it.each([
     [fly, /SLEEP_AFTER_MS = "300000".*auto_stop_machines = "off"\nauto_start_machines = true/s],
     [railway, /sleepApplication: true/],
     [render, /plan: free\n(?!.*(?:maxShutdown|disk:)).*TICKMESH_WEBRTC, value: "false"/s],
   ])('is offered by %o, and holds until --no-sleep', (host, sleeping) => {
-    const write = (flags, existing) => host(planOf(project(), { postgres: true, ...flags }, existing))
+    const write = (flags: Flags, existing?: string) => host(planOf(project(), { postgres: true, ...flags }, existing))
     const [awake, asleep] = [write({}), write({ sleep: true })]
     expect(textOf(awake)).not.toMatch(sleeping)
     expect(textOf(asleep)).toMatch(sleeping)

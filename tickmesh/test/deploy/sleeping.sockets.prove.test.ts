@@ -9,7 +9,7 @@ import { SampleProject } from '../cli/sample-project.ts'
 import { game } from './farm.ts'
 import { wakingProxy } from './waking-proxy.ts'
 
-const soon = (read) => expect.poll(read, { timeout: 40_000 })
+const soon = (read: () => unknown) => expect.poll(read, { timeout: 40_000 })
 
 async function postgresUrl() {
   const postgres = await startPostgres([])
@@ -19,10 +19,10 @@ async function postgresUrl() {
   return `postgres://game:secret@127.0.0.1:${postgres.port}/game`
 }
 
-async function deployed(database, flag) {
+async function deployed(database: string, flag: string) {
   const project = new SampleProject()
   onTestFinished(() => project.remove())
-  const read = (name) => readFileSync(`${project.folder}/${name}`, 'utf8')
+  const read = (name: string) => readFileSync(`${project.folder}/${name}`, 'utf8')
   project.write({
     'src/server.ts': readFileSync(new URL('farm.ts', import.meta.url), 'utf8'),
     'package.json': JSON.stringify({
@@ -34,7 +34,10 @@ async function deployed(database, flag) {
   })
   expect(await project.run('build').exited).toBe(0)
   expect(await project.run('deploy', 'fly', '--sleep').exited).toBe(0)
-  const { env, checks } = parse(read('fly.toml'))
+  const { env, checks } = parse(read('fly.toml')) as {
+    env: Record<string, string>
+    checks: { alive: { path: string } }
+  }
   const port = await freePort()
   Object.assign(project.variables, env, {
     PORT: `${port}`,
@@ -55,7 +58,7 @@ it.each([
   ['PostgreSQL', '--shards=2'],
 ])('on %s with %s, a server sleeps only when unused, and wakes whole', { timeout: 180_000 }, async (database, flag) => {
   const { project, read, proxy } = await deployed(database, flag)
-  async function visit(link, count) {
+  async function visit(link: 'webrtc' | 'websocket', count: number) {
     const player = await join(game, proxy.url, { auth: 'ann', link, retryMs: 60_000 })
     onTestFinished(() => void player.leave())
     expect(await player.request('harvest', {})).toEqual({ harvests: count, crops: count })
@@ -78,17 +81,17 @@ it.each([
   await staysAwake()
   project.write({ shop: '' })
   await soon(() => proxy.isRunning).toBe(false)
-  expect(await proxy.runs[0].exited).toBe(0)
+  expect(await proxy.runs[0]?.exited).toBe(0)
   const order = read('shop')
   expect(order).toMatch(/^(?!undefined).+\n$/)
 
   await (await visit('websocket', 2)).leave()
   // This visitor arrives while the server stops.
-  await proxy.runs.at(-1).prints(/unused/)
+  await proxy.runs.at(-1)?.prints(/unused/)
   await (await visit('websocket', 3)).leave()
   // Railway and Render stop the server themselves.
-  proxy.runs.at(-1).process.kill('SIGTERM')
-  expect(await proxy.runs.at(-1).exited).toBe(0)
+  proxy.runs.at(-1)?.process.kill('SIGTERM')
+  expect(await proxy.runs.at(-1)?.exited).toBe(0)
   await visit('websocket', 4)
   // A world that was saved with a pending effect may repeat it, with the same id.
   expect(read('shop').replaceAll(order, '')).toBe('')

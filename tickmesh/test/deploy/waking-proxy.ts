@@ -3,18 +3,21 @@
  * connection, and holds that until the port is open. Health checks go directly to the machine, and never start it.
  */
 import { once } from 'node:events'
-import { connect, createServer } from 'node:net'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { pipeline } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
 import { onTestFailed, onTestFinished } from 'vitest'
+import type { SampleProject } from '../cli/sample-project.ts'
+
+type Run = ReturnType<SampleProject['run']>
 
 /** `start` runs the server on `port`. */
-export async function wakingProxy(port, checkPath, start) {
-  const proxy = { url: '', runs: [], isRunning: false, sockets: new Set(), checks: 0 }
+export async function wakingProxy(port: number, checkPath: string, start: () => Run) {
+  const proxy = { url: '', runs: [] as Run[], isRunning: false, sockets: new Set<Socket>(), checks: 0 }
   function wake() {
     proxy.isRunning = true
     proxy.runs.push(start())
-    void proxy.runs.at(-1).exited.then(() => Object.assign(proxy, { isRunning: false }))
+    void proxy.runs.at(-1)?.exited.then(() => Object.assign(proxy, { isRunning: false }))
   }
   const server = createServer(async (client) => {
     proxy.sockets.add(client)
@@ -22,12 +25,12 @@ export async function wakingProxy(port, checkPath, start) {
     while (!client.destroyed) {
       if (!proxy.isRunning) wake()
       const machine = connect(port, '127.0.0.1')
-      if (await once(machine, 'connect').catch(() => false)) return pipeline(client, machine, client, () => {})
+      if (await once(machine, 'connect').catch(() => false)) return void pipeline(client, machine, client, () => {})
       await wait(50)
     }
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  proxy.url = `ws://127.0.0.1:${server.address().port}/tickmesh`
+  proxy.url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}/tickmesh`
   const check = () =>
     fetch(`http://127.0.0.1:${port}${checkPath}`, { method: 'HEAD' }).then(({ ok }) => ok && proxy.checks++, String)
   const checking = setInterval(() => proxy.isRunning && check(), 250)
