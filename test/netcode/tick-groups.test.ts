@@ -247,8 +247,15 @@ describe('a room whose players aim all the time', () => {
     }
   })
 
-  it('keeps its groups for a player whose datagrams all arrive', async () => {
+  it('has single ticks with any datagram player before edition 3, so that its messages do not wait', async () => {
     const match = new Match()
+    await match.start({ path: { ...path, ordered: false }, displayHz: 60 })
+    await match.lab.run(5_000)
+    expect(await match.second()).toMatchObject({ wakes: 60 })
+  })
+
+  it('keeps its groups for a player whose datagrams all arrive', async () => {
+    const match = new Match({}, { groupsTicks: true, game: makeTurrets(60, 20, 3) })
     await match.start({ path: { ...path, ordered: false }, displayHz: 60 })
     const { troubles } = match
     await match.lab.run(5_000)
@@ -257,7 +264,7 @@ describe('a room whose players aim all the time', () => {
   })
 
   it('has single ticks while a player loses datagrams, and no input is late when that player comes or goes', async () => {
-    const match = new Match()
+    const match = new Match({}, { groupsTicks: true, game: makeTurrets(60, 20, 3) })
     await match.start({ displayHz: 60 })
     const { troubles } = match
     const { room } = await match.join({ path: { ...path, ordered: false, loss: 0.2 } })

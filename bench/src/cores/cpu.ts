@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { freePortsInARow } from '../../../scripts/free-ports.ts'
-import { WEBRTC_SETTLE_MS } from '../../../tickmesh/src/bench/load/run-load.ts'
 import { readMetrics } from '../../../tickmesh/src/bench/load/server-metrics.ts'
 import { IMAGE_NODE_FLAGS } from '../../../tickmesh/src/deploy/dockerfile.ts'
 import { MAX_SHARDS, shardsForMachine } from '../../../tickmesh/src/shards/shard-count.ts'
@@ -50,6 +49,8 @@ export interface CpuRow extends Load {
 
 /** After a change of the load, empty rooms end, and new ones begin to group their ticks. */
 const SETTLE_MS = 3_000
+/** A direct WebRTC connection gets extra snapshots for 5 s, until the server knows its loss. */
+const WEBRTC_SETTLE_MS = 7_000
 /** Rooms end as soon as their players have left, and a rush of players gets in. */
 const FLAGS = ['--grace-ms', '0', '--room-idle-ms', '500', '--max-busy-share', '1']
 

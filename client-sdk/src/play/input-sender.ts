@@ -109,6 +109,8 @@ export class InputSender {
    * time that the queue grows, the client throttles them for twice as long. A steady queue comes from other traffic.
    */
   onQueue(queueMs: number): void {
+    // A WebSocket also waits for retransmissions. At a low tick rate, datagrams are few, and three ticks are long.
+    if (this.#link.ordered || this.#tickRate < 30) return
     if (queueMs > this.#queueMs + QUEUE_STEP_MS) {
       const isAgain = this.#receivedTick < this.#throttledUntil + RELAPSE_TICKS
       this.#throttledTicks = isAgain ? Math.min(MAX_THROTTLED_TICKS, 2 * (this.#throttledTicks + THROTTLED_TICKS)) : 0

@@ -103,7 +103,7 @@ export function assembleTraffic(core: Core, tools: WireTools, options: RoomOptio
   const inbox = new MessageInbox(match, hooks, time, changes, options)
   // All pages learn when groups end. In a game with secrets, that must not tell how many messages the others send.
   const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || hasSecrets(game)
-  const groups = new TickGroups(groupTicks, time, players, ignoresMessages ? undefined : inbox)
+  const groups = new TickGroups(groupTicks, time, players, ignoresMessages ? undefined : inbox, game)
   const news = new RoomNews({ match, time, players, changes, features, groups }, options)
   core.kept.add(news.announcement.kept)
   const commit = standby && new OutputCommit(standby, players)

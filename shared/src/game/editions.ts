@@ -33,6 +33,8 @@ export interface EditionDefaults {
   readonly failsOverByDisk: boolean
   /** In a game with `physics`, `standby.mode` is `states`, but for a sample of the rooms. */
   readonly replicatesPhysicsState: boolean
+  /** A room batches its ticks with datagram players, even if that delays the game's messages. */
+  readonly batchesDatagrams: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -49,6 +51,7 @@ const FIRST: EditionDefaults = {
   keepMatches: false,
   failsOverByDisk: false,
   replicatesPhysicsState: false,
+  batchesDatagrams: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -70,6 +73,7 @@ const THIRD: EditionDefaults = {
   keepMatches: true,
   failsOverByDisk: true,
   replicatesPhysicsState: true,
+  batchesDatagrams: true,
 }
 
 /** Editions 1 and 2 have the defaults of the releases 22f92827 and be14f7d3. */

@@ -102,6 +102,11 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     before: 'With `--shards`, each match has a hot standby, unless you start with `--standby 0`.',
     after: 'With `--shards` on one machine, kept matches fail over from disk, unless you start with `--standby 1`.',
   },
+  batchesDatagrams: {
+    matters: ({ game, rules }) => game.toServer.length + game.toClient.length > 0 && rules?.groupsTicks !== false,
+    before: 'A room with a WebRTC player never batches its ticks, which takes more CPU.',
+    after: 'A busy room with WebRTC players delays messages by up to 35 ms, unless you set `groupsTicks: false`.',
+  },
   replicatesPhysicsState: {
     matters: ({ game }) => game.physics !== undefined && game.opaque === undefined,
     before: 'Standbys resimulate the physics, unless you start with `--standby-mode states`.',

@@ -38,7 +38,8 @@ export function loadToServe(build?: BuiltFolders): Promise<GameModule> {
   process.env.NODE_ENV ??= 'production'
   process.setSourceMapsEnabled(true)
   // Node would read the source map of each package at once, and Rapier's has megabytes.
-  nodeModule.setSourceMapsSupport?.(true, { nodeModules: process.execArgv.includes('--enable-source-maps') })
+  const nodeFlags = `${process.execArgv} ${process.env.NODE_OPTIONS}`
+  nodeModule.setSourceMapsSupport?.(true, { nodeModules: nodeFlags.includes('--enable-source-maps') })
   return loadBuiltGame(build)
 }
 

@@ -58,8 +58,17 @@ export class TickGroups {
   /** Counts the game's messages. Undefined if the room has groups however many there are. */
   private readonly inbox: { readonly applied: number } | undefined
 
+  private readonly allowsDatagrams: boolean
+
   /** `size` is the number of ticks in a group. With 1, the room never groups its ticks. */
-  constructor(size: number, time: RoomTime, players: readonly ServerPlayer[], inbox: TickGroups['inbox']) {
+  constructor(
+    size: number,
+    time: RoomTime,
+    players: readonly ServerPlayer[],
+    inbox: TickGroups['inbox'],
+    game: CompiledGame,
+  ) {
+    this.allowsDatagrams = game.defaults.batchesDatagrams || game.toServer.length + game.toClient.length === 0
     this.size = size
     this.tickRate = time.handle.rate
     this.slowMs = (MOST_DELAY * 1000) / this.tickRate / (size - 1)
@@ -75,7 +84,7 @@ export class TickGroups {
     if (wasSlow) this.slowTicks++
     this.count()
     if (tick % size !== 0) return
-    if (this.isBusy && !this.isMoving && !this.hasLossyPlayer()) this.group()
+    if (this.isBusy && !this.isMoving && !this.needsSingleTicks()) this.group()
     else if (this.state === 'grouped') this.end(tick)
     else if (this.state === 'ending' && tick >= this.lastTick) {
       this.state = 'single'
@@ -113,11 +122,12 @@ export class TickGroups {
   }
 
   /** A client that loses datagrams needs snapshots between the usual ones, and so single ticks. */
-  private hasLossyPlayer(): boolean {
+  private needsSingleTicks(): boolean {
     const { players } = this
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (player?.connection.link.ordered === false && player.snapshots.path.hasMeasuredLoss) return true
+      if (player?.connection.link.ordered === false && (!this.allowsDatagrams || player.snapshots.path.hasMeasuredLoss))
+        return true
     }
     return false
   }

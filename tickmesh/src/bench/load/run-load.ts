@@ -39,8 +39,8 @@ const MOST_PROCESSES = 16
 const SERVER_TIMEOUT_MS = 30_000
 /** New players send their first messages, and rooms that were left end. */
 const SETTLE_MS = OPENING_MS
-/** A new WebRTC connection gets extra snapshots for 5 s, until the server knows its loss. That costs more than usual play. */
-export const WEBRTC_SETTLE_MS = 7_000
+/** By then, the last players have switched to WebRTC, and their rooms batch again. */
+const WEBRTC_SETTLE_MS = SETTLE_MS + 2_000
 const LEAVE_MS = 2_000
 
 export async function runLoad(plan: LoadPlan): Promise<LoadResult> {
