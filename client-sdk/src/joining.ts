@@ -214,8 +214,8 @@ function misfitOf({ seat, tickRate, maxPlayers }: Welcome, game: Game, isSpectat
   if (maxPlayers === game.maxPlayers && tickRate === game.tickRate) return undefined
   return new NetError(
     'SCHEMA_MISMATCH',
-    `the server runs ${tickRate} ticks/s for ${maxPlayers} players, this client ${game.tickRate} for ${game.maxPlayers}.`,
-    'Reload the page, or deploy both from one build.',
+    `the server runs ${tickRate} ticks/s for ${maxPlayers} players${FULL_TEXTS ? `, this client ${game.tickRate} for ${game.maxPlayers}` : ''}.`,
+    FULL_TEXTS ? 'Reload the page, or deploy both from one build.' : 'Reload the page.',
   )
 }
 

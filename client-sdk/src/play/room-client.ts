@@ -403,7 +403,9 @@ export class RoomClient {
     if (rest.isOn && !rest.isEndedBy(this.latch)) {
       prediction.advance(this.latch, this.display.playback.stamp)
       rest.inputTick = prediction.inputTick
-      return this.#sender.skipInRest(rest.inputTick)
+      // An idle player's input is never sent.
+      this.#sender.changes.mustSend(rest.inputTick)
+      return this.#sender.serverHas(rest.inputTick)
     }
     rest.end(prediction.inputTick)
     // A snapshot that has left late may come before the notice that the match has stood still for that long.
