@@ -110,7 +110,8 @@ export class InputSender {
    */
   onQueue(queueMs: number): void {
     // A WebSocket also waits for retransmissions. At a low tick rate, datagrams are few, and three ticks are long.
-    if (this.#link.ordered || this.#tickRate < 30) return
+    // A spectator has no inputs that could wait.
+    if (this.#link.ordered || this.#watches || this.#tickRate < 30) return
     if (queueMs > this.#queueMs + QUEUE_STEP_MS) {
       const isAgain = this.#receivedTick < this.#throttledUntil + RELAPSE_TICKS
       this.#throttledTicks = isAgain ? Math.min(MAX_THROTTLED_TICKS, 2 * (this.#throttledTicks + THROTTLED_TICKS)) : 0
