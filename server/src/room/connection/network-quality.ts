@@ -193,6 +193,12 @@ export class NetworkQuality {
       advance <= MAX_IN_A_ROW ? (this.arrived << advance) | (isGapLost ? 1 : (1 << advance) - 1) : ALL_ARRIVED
   }
 
+  /** The gap of an idle period is neither a loss nor a stall, so the losses just before it still count. */
+  onInputAfterRest(nowMs: number): void {
+    this.inputMs = nowMs
+    this.onInputMessage(nowMs, 1)
+  }
+
   /** Call this when the client has sent a message twice, which it does only while it misses snapshots. */
   onRepeat(nowMs: number): void {
     // A single repetition may follow snapshots that were only out of order.

@@ -116,8 +116,9 @@ export class PlayerInput {
     const isWhole = ticks < 31 && (~newMask & ((1 << ticks) - 1)) === 0
     const mayThrottle = groupTicks === 1 && newestTick % THROTTLED_TICKS === 0
     this.isThrottled = mayThrottle && (this.isThrottled || ticks === THROTTLED_TICKS)
-    const isIntended = newestBefore < 0 || !isWhole || this.isThrottled || this.isAfterRest(newestBefore)
-    this.snapshots.path.onInputMessage(this.receivedAtMs, advance, !isIntended)
+    const isIntended = newestBefore < 0 || !isWhole || this.isThrottled
+    if (advance > 1 && this.isAfterRest(newestBefore)) this.snapshots.path.onInputAfterRest(this.receivedAtMs)
+    else this.snapshots.path.onInputMessage(this.receivedAtMs, advance, !isIntended)
     if (this.neverRepeats) this.snapshots.path.onRepeat(this.receivedAtMs)
   }
 
