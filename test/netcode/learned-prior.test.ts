@@ -1,6 +1,15 @@
 /** Plays matches in virtual time, in which the server learns a prior and hands it to real clients. */
 import type { Room } from '@tickmesh/client'
-import { CONTROL, decodeControl, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
+import {
+  ByteReader,
+  CONTROL,
+  createFrameHead,
+  decodeControl,
+  decodeFrameHead,
+  type Lane,
+  type Link,
+  packControl,
+} from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions, type Path } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { makeArena } from '../../bench/src/codec/arena-game.ts'
@@ -142,6 +151,38 @@ describe('a prior that the server learns', () => {
     await match.lab.run(LEARNING_MS + 3_000)
     expect(client.priorsMs.length).toBeGreaterThan(0)
     client.expectHealthy()
+  })
+
+  it('is still announced after an idle period, if the snapshots just before it were lost', async () => {
+    const match = new Match()
+    await match.join()
+    await match.join()
+    await match.lab.run(LEARNING_MS)
+    let hasIdled = false
+    let lost = 0
+    const head = createFrameHead()
+    const reader = new ByteReader()
+    const tapServer = (link: Link) =>
+      intercepted(link, (lane, bytes) => {
+        hasIdled ||= controlOf(bytes).t === 'rest'
+        reader.start(bytes, 1)
+        const announces =
+          lane === 'datagram' && decodeFrameHead(reader, head, duel.ticksPerSnapshot, 0) && head.prior > 0
+        if (announces && !hasIdled) lost++
+        else link.send(lane, bytes)
+      })
+    // The player stops just before its snapshots begin to use the prior.
+    const stopMs = match.lab.scheduler.now() + 1_800
+    const sample = () => ({ aim: Math.min(match.lab.scheduler.now(), stopMs) / 10_000 })
+    const client = await match.join({ room: 'still', path: { rttMs: 200, ordered: false }, sample, tapServer })
+    await match.lab.run(4_000)
+    expect(hasIdled).toBe(true)
+    expect(lost).toBeGreaterThan(0)
+    await match.join({ room: 'still' })
+    await match.lab.run(1_000)
+    expect(client.room?.open).toBe(true)
+    expect(client.room?.stats.checkFailures).toBe(0)
+    expect([...(client.room?.debug.server.player ?? [])]).toHaveLength(2)
   })
 
   it('reaches spectators only after their delay', { tags: ['long'] }, async () => {

@@ -32,6 +32,14 @@ export class ClientPrior {
     return this.state === 'announced' ? this.number : 0
   }
 
+  /**
+   * Call this when the client says that it has decoded the snapshot of `tick`. The connection's `ackTick` does not prove
+   * that: it also advances in idle periods, and when fragments arrive.
+   */
+  onDecoded(tick: number): void {
+    if (this.state === 'announced' && tick >= this.firstTick) this.state = 'settled'
+  }
+
   /** Call this before each frame. `newest` is the prior that the client should have. */
   update(newest: LearnedPrior | undefined, connection: Connection, ackTick: number, tick: number, nowMs: number): void {
     if (this.state === 'settled') {
@@ -43,7 +51,7 @@ export class ClientPrior {
       this.usableMs = nowMs + (connection.link.ordered ? 0 : DATAGRAM_WAIT_MS)
       this.state = 'sent'
     }
-    if (this.state === 'announced' && ackTick >= this.firstTick) this.state = 'settled'
+
     if (this.state === 'sent' && nowMs >= this.usableMs) {
       this.entries = this.sent?.entries
       this.firstTick = tick

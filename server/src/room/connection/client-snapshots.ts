@@ -81,6 +81,7 @@ export class ClientSnapshots {
   /** Learns which snapshot the client has. Returns by how many ticks it is too new: above 0, it was never sent. */
   acknowledge(head: InputMessageHead, { receivedAtMs, plausibility }: Arrival, ordered: boolean): number {
     const { ackTick } = head
+    this.prior.onDecoded(ackTick)
     if (ackTick <= this.ackTick || ackTick <= (this.pieces?.newestTick ?? -1)) return 0
     const sentAtMs = this.sent.sentAt(ackTick)
     if (Number.isNaN(sentAtMs)) {
