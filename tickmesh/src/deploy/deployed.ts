@@ -11,6 +11,9 @@ export const POSTGRES = 'env://DATABASE_URL'
 /** In a Dockerfile, this precedes the variables that the author's settings must not change. */
 export const KEPT_NOTE = '# Kept as deployed. To use your settings, delete this line and run "tickmesh deploy" again: '
 
+/** Tells `--sleep` from an author's own edit of the host's setting, which must not change anything else. */
+export const SLEEP_NOTE = 'Written with --sleep.'
+
 /** A variable and its value in a Dockerfile, or in YAML, TOML or TypeScript. */
 const VARIABLE = /(TICKMESH_\w+)["']?(?:,?\s+value)?\s*[:=] *(?:"((?:\\.|[^"\\])*)"|'([^']*)'|([^\s,}]+))/g
 const COMMAND = /^(?:ENTRYPOINT|CMD) .*/gm
@@ -67,7 +70,7 @@ export function readHostFile(text: string) {
   return {
     postgres: TICKMESH_DATABASE === POSTGRES,
     deployment: TICKMESH_DEPLOYMENT,
-    sleeps: /^ *TICKMESH_SLEEP_AFTER_MS = ["']?[1-9]|sleepApplication: true|^ {4}plan: free/m.test(text),
+    sleeps: text.includes(SLEEP_NOTE) || /^ *TICKMESH_SLEEP_AFTER_MS = ["']?[1-9]/m.test(text),
     name: /(?:^app = |^ +name: |railway\.project\()["']([^"']+)/m.exec(text)?.[1],
     domain: /^ +domains: \["([^"]+)"]/m.exec(text)?.[1],
     region: /(?:^primary_region = ["']|^ +region: ["']?)([a-z]+)/m.exec(text)?.[1],

@@ -6,6 +6,7 @@
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
 import { MAX_SHARDS } from '../shards/shard-count.ts'
+import { SLEEP_NOTE } from './deployed.ts'
 import { dockerfile } from './dockerfile.ts'
 import { type Plan, withoutVolume } from './plan.ts'
 import { CONSOLE_TOKENS, type Row, summary } from './summary.ts'
@@ -291,7 +292,7 @@ export default railway.defineRailway(() => {
     build: { builder: "DOCKERFILE" },
     replicas: 1,
     healthcheck: "/healthz",
-    deploy: { sleepApplication: ${plan.sleeps}, overlapSeconds: 0, drainingSeconds: ${seconds} },${only(!postgres, '\n    volumeMounts: { "/game/data": saves },')}
+    deploy: { sleepApplication: ${plan.sleeps}, overlapSeconds: 0, drainingSeconds: ${seconds} },${only(plan.sleeps, ` // ${SLEEP_NOTE}`)}${only(!postgres, '\n    volumeMounts: { "/game/data": saves },')}
     // Railway's proxies have no fixed addresses, and name the player in X-Real-IP. Add no TCP proxy: it would let players set that header.
     // List each variable of the service: "railway config apply" deletes the others.
     env: {${lines(values, (value) => `      ${value},`)}
@@ -347,7 +348,7 @@ export function render(given: Plan): HostFiles {
     name: "${name}"
     runtime: docker
     region: ${region}
-    # The free plan sleeps, and keeps no files.
+    # The free plan sleeps, and keeps no files.${only(sleeps, ` ${SLEEP_NOTE}`)}
     plan: ${sleeps ? 'free' : '0.5c-512mb'}
     numInstances: 1
     healthCheckPath: /healthz${only(domain, `\n    domains: ["${domain}"]`)}${only(mayDelay, `\n    maxShutdownDelaySeconds: ${seconds}`)}${only(!postgres, '\n    disk: { name: saves, mountPath: /game/data, sizeGB: 1 }')}

@@ -86,6 +86,15 @@ describe('--sleep', () => {
     expect(write({ 'no-sleep': true }, textOf(asleep)).files).toEqual(awake.files)
   })
 
+  it.each([
+    [render, 'plan: 0.5c-512mb', 'plan: free'],
+    [railway, 'sleepApplication: false', 'sleepApplication: true'],
+  ])("is not implied by an author's edit of the file for %o", (host, written, edited) => {
+    const usual = host(plan({}))
+    expect(textOf(usual)).toContain(written)
+    expect(host(planOf(project(), {}, textOf(usual).replace(written, edited))).files).toEqual(usual.files)
+  })
+
   it('takes its delay from the game, but no server exits on a host that would not wake it', () => {
     const own = having({}, '--sleep-after-ms 60000')
     expect(flyFile({ sleep: true }, own).env.TICKMESH_SLEEP_AFTER_MS).toBe('60000')
