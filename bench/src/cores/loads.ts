@@ -2,7 +2,7 @@
 
 export interface Load {
   readonly players: number
-  /** Of one core, in all threads and processes. */
+  /** The CPU time of all threads and processes, as a share of one core. */
   readonly cpuShare: number
   readonly memoryMb: number
   readonly snapshotsPerSecond: number

@@ -8,7 +8,7 @@ import { ROOM_OF_OTHER_VERSION } from '@tickmesh/shared/internal'
  */
 export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, string>>> {
   readonly joining: string
-  /** Replaces `joining` if the first join takes over 1.5 s, as when the server sleeps. By default your own `joining`. */
+  /** Replaces `joining` if the first join takes over 1.5 s, as when the server sleeps. If you set only `joining`, that stays. */
   readonly waking?: string
   readonly reconnecting: string
   /** Replaces `reconnecting` while a deploy moves the match to the next server. */

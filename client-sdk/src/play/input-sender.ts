@@ -27,7 +27,7 @@ const LEAST_REPEATED_TICK_MS = 8
 /** A datagram repeats origins only up to this size, so that a steady beam stays within the server's limit for bytes. */
 const DATAGRAM_ORIGIN_BYTES = 64
 const ORDERED_ORIGIN_BYTES = 512
-/** A queue has grown if inputs wait this much longer than before, and twice this in all. */
+/** A rise of the queueing delay by more than this counts as congestion. Shorter delays are rounded up to it. */
 const QUEUE_STEP_MS = 30
 /** Growth within this many ticks after a throttled time belongs to the same congestion. */
 const RELAPSE_TICKS = 120

@@ -28,7 +28,6 @@ export interface NativeChannel {
   bufferedAmount(): number
   onOpen(run: () => void): void
   onClosed(run: () => void): void
-  onError(run: (error: string) => void): void
   onMessage(run: (message: string | Uint8Array | ArrayBuffer) => void): void
 }
 

@@ -35,22 +35,19 @@ export function advanceByMotion(world: World, dt: number): void {
   const outer = running.physicsRevision
   running.physicsRevision = world.physicsRevision
   try {
-    moveTables(world, dt)
+    for (let index = 0; index < world.tables.length; index++) moveTable(world, index, dt)
   } finally {
     running.physicsRevision = outer
   }
 }
 
-function moveTables(world: World, dt: number): void {
-  for (let index = 0; index < world.tables.length; index++) {
-    const table = world.table(index)
-    const { type } = table
-    if (type.motion === undefined) continue
-    const flags = type.base + COLUMN_FLAGS * type.rows
-    const { count } = table
-    for (let row = 0; row < count; row++) {
-      if (((world.ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) !== 0) continue
+/** Like `advanceByMotion`, for one entity type. */
+export function moveTable(world: World, index: number, dt: number): void {
+  const table = world.table(index)
+  const { type, count } = table
+  if (type.motion === undefined) return
+  const flags = type.base + COLUMN_FLAGS * type.rows
+  for (let row = 0; row < count; row++)
+    if (((world.ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) === 0)
       moveEntity(world, type, table.viewAt(row), dt)
-    }
-  }
 }

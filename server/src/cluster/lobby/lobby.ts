@@ -29,6 +29,7 @@ import { SharedState } from './shared-state.ts'
 import { dotKey } from './version-vector.ts'
 
 const LOAD_STEPS = 64
+
 export interface LobbyOptions {
   readonly life: ShardId
   /** Returns the XXH32 hash of a string. */

@@ -1,6 +1,6 @@
 /** A rewound world whose tables stay empty until something reads them. */
-import { COLUMN_FLAGS, type CompiledEntity, FLAG_ASLEEP, FLAG_DEAD, HEADER_COUNTS } from '../../game/compiled.ts'
-import { moveEntity } from '../../world/advance.ts'
+import { type CompiledEntity, HEADER_COUNTS } from '../../game/compiled.ts'
+import { moveTable } from '../../world/advance.ts'
 import { mergeTable } from '../../world/interpolate.ts'
 import { tablesBase } from '../../world/live-rows.ts'
 import { clearRows, copyRow } from '../../world/rows.ts'
@@ -100,20 +100,12 @@ export class PastTables {
     const type = this.world.game.entities[index] as CompiledEntity
     if (this.isEmpty(index)) {
       this.load(index)
-      if (type.motion !== undefined) for (let tick = this.extrapolatedTicks; tick > 0; tick--) this.#advance(type)
+      for (let tick = this.extrapolatedTicks; tick > 0; tick--)
+        moveTable(this.world, index, 1 / this.world.game.tickRate)
     }
     this.views?.hidden?.add(type, this.world, this.stamp)
     this.#states[index] = COMPLETE
     this.#adopt()
-  }
-
-  #advance(type: CompiledEntity): void {
-    const { world } = this
-    const table = world.table(type.index)
-    const flags = type.base + COLUMN_FLAGS * type.rows
-    for (let row = 0; row < table.count; row++)
-      if (((world.ints[flags + row] as number) & (FLAG_ASLEEP | FLAG_DEAD)) === 0)
-        moveEntity(world, type, table.viewAt(row), 1 / world.game.tickRate)
   }
 
   /** Attachments take another value of `loads` for another view. */

@@ -39,7 +39,7 @@ const MOST_PROCESSES = 16
 const SERVER_TIMEOUT_MS = 30_000
 /** New players send their first messages, and rooms that were left end. */
 const SETTLE_MS = OPENING_MS
-/** By then, the last players have switched to WebRTC, and their rooms batch again. */
+/** Leaves time for the newest players to switch to WebRTC, and for their rooms to resume tick batching. */
 const WEBRTC_SETTLE_MS = SETTLE_MS + 2_000
 const LEAVE_MS = 2_000
 
