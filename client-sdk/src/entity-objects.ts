@@ -49,12 +49,14 @@ export interface EntityObjects<Entity, Drawn> {
  *     })
  *     const { loop } = scene.game
  *     room.onFrame((view, frame) => {
+ *       if (!loop.started) return // The Phaser game was destroyed.
  *       balls.show(view.ball, frame)
  *       // In its own loop, Phaser would draw these positions one frame late.
  *       loop.sleep()
- *       loop.step(frame.nowMs)
+ *       if (loop.hasFpsLimit) loop.stepLimitFPS(frame.nowMs)
+ *       else loop.step(frame.nowMs)
  *     })
- *     room.onClose(() => loop.wake())
+ *     room.onClose(() => loop.started && loop.wake())
  *
  *     // three.js
  *     const balls = entityObjects({

@@ -15,13 +15,14 @@ const folder = join(docs, '.vitepress/cache/phaser')
 
 /** Goes into the client, where it has the room. With `?own-loop`, the recipe's calls of Phaser's loop do nothing. */
 const PROBE = `
-  const loop = location.search === '?own-loop' ? { sleep() {}, step() {}, wake() {} } : scene.game.loop
+  const loop = location.search === '?own-loop' ? { started: true, sleep() {}, step() {}, wake() {} } : scene.game.loop
   const [wanted, drawn] = [new Map(), new Map()]
   room.onFrame(({ fireball }) => fireball.count && wanted.set(document.timeline.currentTime, fireball.at(0).x))
   scene.game.events.on('postrender', () =>
     drawn.set(document.timeline.currentTime, scene.children.list.find(({ type }) => type === 'Arc')?.x))
   globalThis.onTime = () => [...wanted].slice(1).map(([time, x]) => drawn.get(time) === x)
   globalThis.leave = () => room.leave().then(() => drawn.clear())
+  globalThis.phaser = scene.game
   globalThis.drawnFrames = () => drawn.size
 `
 
@@ -57,5 +58,17 @@ test('with the documented wiring Phaser draws each frame at once, and in its own
   expect(await framesOnTime('')).toBe(60)
   await page.evaluate('leave()')
   await page.waitForFunction('drawnFrames() > 3')
+
+  await framesOnTime('')
+  const passFrames = () => page.evaluate('(async () => { for (let n = 0; n < 30; n++) await new Promise(requestAnimationFrame) })()')
+  const drawnFrames = await page.evaluate('phaser.loop.setFPSLimit(0.001), drawnFrames()')
+  await passFrames()
+  expect(await page.evaluate('drawnFrames()')).toBe(drawnFrames)
+  page.on('console', (message) => void (message.type() === 'error' && errors.push(message.text())))
+  await page.evaluate('phaser.loop.setFPSLimit(0), phaser.destroy(true)')
+  await passFrames()
+  expect(await page.evaluate('phaser.loop.started')).toBe(false)
+  await page.evaluate('leave()')
+  await passFrames()
   expect(errors).toEqual([])
 })

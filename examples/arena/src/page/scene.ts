@@ -61,6 +61,7 @@ export class Stage {
   }
 
   render(frame: Frame): void {
+    if (!this.loop.started) return // The Phaser game was destroyed.
     this.matchRuns = true
     const { view, nowMs } = frame
     const own = [...view.player].find(({ owner }) => owner === frame.own)
@@ -76,11 +77,13 @@ export class Stage {
     this.pickups.show(view.pickup, frame)
     this.debug.draw(frame.server?.player ?? [], frame.server?.rocket ?? [], nowMs)
     this.loop.sleep()
-    this.loop.step(nowMs)
+    if (this.loop.hasFpsLimit) this.loop.stepLimitFPS(nowMs)
+    else this.loop.step(nowMs)
   }
 
   /** Removes the match from the scene except the pickups, and lets Phaser's own loop run again. */
   endMatch(): void {
+    if (!this.loop.started) return
     this.matchRuns = false
     this.fighters.clear()
     this.rockets.clear()

@@ -67,13 +67,15 @@ export class Stage {
     this.#players.clear()
     const { loop } = this.#scene.game
     room.onFrame((view, frame) => {
+      if (!loop.started) return // The Phaser game was destroyed.
       this.#players.show(view.player, frame)
       this.#balls.show(view.ball, frame)
       // In its own loop, Phaser would draw these positions one frame late.
       loop.sleep()
-      loop.step(frame.nowMs)
+      if (loop.hasFpsLimit) loop.stepLimitFPS(frame.nowMs)
+      else loop.step(frame.nowMs)
     })
-    room.onClose(() => loop.wake())
+    room.onClose(() => loop.started && loop.wake())
   }
 
   celebrate(x: number, y: number): void {
