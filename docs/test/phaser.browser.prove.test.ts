@@ -60,7 +60,8 @@ test('with the documented wiring Phaser draws each frame at once, and in its own
   await page.waitForFunction('drawnFrames() > 3')
 
   await framesOnTime('')
-  const passFrames = () => page.evaluate('(async () => { for (let n = 0; n < 30; n++) await new Promise(requestAnimationFrame) })()')
+  const passFrames = () =>
+    page.evaluate('(async () => { for (let n = 0; n < 30; n++) await new Promise(requestAnimationFrame) })()')
   const drawnFrames = await page.evaluate('phaser.loop.setFPSLimit(0.001), drawnFrames()')
   await passFrames()
   expect(await page.evaluate('drawnFrames()')).toBe(drawnFrames)

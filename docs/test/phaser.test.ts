@@ -33,7 +33,9 @@ test('all docs and games that draw frames with Phaser stop its loop, step it, an
   const texts = withPhaser.filter(({ text }) => text.includes('.onFrame('))
   expect(texts.length).toBeGreaterThanOrEqual(5)
   const isWired = (text: string) =>
-    /loop\.started\) return.*loop\.sleep\(\).*loop\.stepLimitFPS\(.*loop\.step\(.*loop\.started.*loop\.wake\(\)/s.test(text)
+    /loop\.started\) return.*loop\.sleep\(\).*loop\.stepLimitFPS\(.*loop\.step\(.*loop\.started.*loop\.wake\(\)/s.test(
+      text,
+    )
   // The guide to maps draws its frames on a canvas, and only its tiles with Phaser.
   expect(texts.filter(({ text }) => !isWired(text)).map(({ path }) => path)).toEqual(['docs/guide/maps.md'])
 })

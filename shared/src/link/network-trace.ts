@@ -3,7 +3,7 @@
 /** The one-way delay of a packet that is sent at `timeMs`. Infinity if the packet is lost. */
 export type DelayTrace = (timeMs: number, byteLength: number) => number
 
-/** Starts a replay at `startMs`. `up` leads to the server. Recordings ignore the seed. */
+/** Starts a replay at `startMs`. `up` leads to the server. */
 export type NetworkTrace = (seed: number, startMs: number) => { readonly up: DelayTrace; readonly down: DelayTrace }
 
 export const TRACE_STEP_MS = 10

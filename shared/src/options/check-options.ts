@@ -3,6 +3,7 @@
  * file of the package that writes to the console: a function such as `int` has no log. Import it as `#check-options`.
  */
 import type { Advice, CompiledGame } from '../game/compiled.ts'
+import { isGuarding } from '../sim/guard.ts'
 import { HABITS, PAGE_HABITS, PLAYER_HABITS } from './habits.ts'
 import { habitsInHooks, timersInSteps } from './habits-in-hooks.ts'
 import { adviceForKey } from './key-codes.ts'
@@ -27,9 +28,9 @@ export function checkOptions(call: Call, options: unknown, warn?: Warn): void {
   for (const advice of unknownOptions(call, options)) advise(advice, warn)
 }
 
-/** For what a step calls. It warns after the step, because a console may read the clock, which throws in a step. */
+/** For what a step calls. It does not remember `options`, which may be a new object in every tick. */
 export function checkStepOptions(call: Call, options: unknown): void {
-  for (const advice of unknownOptions(call, options)) advise(advice, () => void Promise.resolve(advice).then(warnOnce))
+  for (const advice of unknownOptions(call, options)) advise(advice)
 }
 
 export function checkKeyCode(where: string, key: unknown): void {
@@ -60,12 +61,15 @@ export function advise(advice: Advice, warn: Warn = warnOnce): void {
   for (const listener of listeners?.size ? listeners : [warn]) listener(advice)
 }
 
-function warnOnce({ where, problem, remedy }: Advice): void {
+function warnOnce({ code, where, problem, remedy }: Advice): void {
   // Without the place, because the name may be passed on to further functions.
-  const key = where.slice(where.lastIndexOf('.') + 1)
+  const key = code === 'AMBIGUOUS_FILE' ? problem : where.slice(where.lastIndexOf('.') + 1)
   if (warned.has(key) || warned.size === MOST_WARNINGS) return
   warned.add(key)
-  globals.console?.warn(`[tickmesh] ${problem} ${remedy}`)
+  const print = () => globals.console?.warn(`[tickmesh] ${problem} ${remedy}`)
+  // A console may read the clock, which throws until the step has ended.
+  if (isGuarding()) void Promise.resolve().then(print)
+  else print()
 }
 
 /** Makes the names of other frameworks warn on the objects of a class. They stay undefined, and can still be set. */

@@ -20,6 +20,8 @@ interface DracoPrimitive {
   readonly attributes: { readonly POSITION?: number }
 }
 
+/** The first byte of vertices in the newer format of KHR_meshopt_compression. */
+const MESHOPT_VERSION_1 = 0xa1
 const MAX_DECODED_BYTES = 1_000_000_000
 const [TRIANGLES, UINT32] = [4, 5125] as const
 const DRACO_TYPES: Readonly<Record<number, Extract<keyof DecoderModule, `DT_${string}`>>> = {
@@ -109,9 +111,19 @@ async function decodeMeshopt(file: PlainFile): Promise<void> {
       damaged(`meshopt data has the mode ${shown(mode)}, with ${shown(count)} items of ${shown(byteStride)} bytes`)
     if (!fitsFilter(filter, byteStride))
       damaged(`meshopt data has the filter ${shown(filter)} for items of ${byteStride} bytes`)
-    const decoded = file.addBuffer(count * byteStride, (bytes) =>
-      decoder.decodeGltfBuffer(bytes, count, byteStride, file.bytesAt(compressed), mode, filter),
-    )
+    const decoded = file.addBuffer(count * byteStride, (bytes) => {
+      const source = file.bytesAt(compressed)
+      try {
+        decoder.decodeGltfBuffer(bytes, count, byteStride, source, mode, filter)
+      } catch (error) {
+        // The decoder's code -1 means that it does not know the first byte.
+        if (mode !== 'ATTRIBUTES' || source[0] !== MESHOPT_VERSION_1 || !String(error).endsWith(': -1')) throw error
+        refuse(
+          'the installed meshoptimizer is too old for its compression',
+          'With npm, run: npm install meshoptimizer@latest',
+        )
+      }
+    })
     return view.byteStride === undefined ? decoded : { ...decoded, byteStride: view.byteStride }
   })
 }

@@ -2,7 +2,7 @@
 
 import { type Accessor, type GLTF, MathUtils, type mat4, type Node, type Root, WebIO } from '@gltf-transform/core'
 import { NetError } from '@tickmesh/shared/authors'
-import { checkOptions } from '@tickmesh/shared/internal'
+import { advise, checkOptions } from '@tickmesh/shared/internal'
 import { decompress } from './decompress.ts'
 import { checkExtensions, geometryOf, type Instancing, instancingOf } from './geometry-json.ts'
 import { damaged, NOT_SOLID, nameOf, refuse, shown } from './gltf-error.ts'
@@ -35,6 +35,7 @@ export async function readGltf(file: unknown, options: GltfOptions = {}): Promis
   try {
     const opened = openFile(file)
     checkExtensions(opened.json)
+    warnIfStripped(opened.json)
     const { json: plain, buffers } = await decompress(opened, files)
     const json = geometryOf(plain, buffers)
     const resources = Object.fromEntries(buffers.map((bytes, index) => [`${index}.bin`, bytes]))
@@ -44,6 +45,20 @@ export async function readGltf(file: unknown, options: GltfOptions = {}): Promis
     if (error instanceof NetError) throw error
     return damaged(String(error))
   }
+}
+
+/** gltfpack drops names and custom properties by default, and does not record its options in the file. */
+function warnIfStripped({ asset, nodes = [], meshes = [] }: GLTF.IGLTF): void {
+  if (!String(asset.generator).startsWith('gltfpack')) return
+  const hasNames = nodes.some(({ name }) => name)
+  if (hasNames && [...nodes, ...meshes].some(({ extras }) => extras)) return
+  advise({
+    code: 'AMBIGUOUS_FILE',
+    where: 'readGltf',
+    problem: `gltfpack wrote this level without ${hasNames ? 'custom properties' : 'object names'}, so spawn points or solid: false may be lost.`,
+    remedy:
+      'Pack the original with `gltfpack -kn -ke`. If you did, give any named object the custom property solid: true.',
+  })
 }
 
 class SceneReader {

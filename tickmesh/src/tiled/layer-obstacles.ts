@@ -1,4 +1,5 @@
 /** Chooses the solid tiles or objects of a layer, and says where they are. */
+import { advise } from '@tickmesh/shared/internal'
 import { mapError, shown } from './json-part.ts'
 import { findLayer } from './layers.ts'
 import { merged, moved, type Obstacle, obstaclesOf } from './obstacles.ts'
@@ -24,8 +25,10 @@ export interface WallOptions {
   readonly tiles?: (tile: number, column: number, row: number) => boolean
   /** Selects the solid objects of an object layer. */
   readonly objects?: (object: TiledObject) => boolean
-  /** Uses the shapes from Tiled's collision editor instead of whole tiles. Tiles without shapes are not solid. */
+  /** Uses the shapes from Tiled's collision editor instead of whole tiles. */
   readonly shapes?: boolean
+  /** With `shapes`: whether a tile that has no shape is solid as a whole, as in Phaser. By default, it is not solid. */
+  readonly wholeTiles?: boolean
   /** World units per pixel; 1 by default. With `1 / map.tileWidth`, a tile is one unit wide. */
   readonly scale?: number
   /** Makes one-way platforms, which stop `moveBox` only from above. Each row of tiles is a platform. */
@@ -52,10 +55,27 @@ export function layerObstacles(map: TiledMap, name: string | number, options: Wa
         ? 'In Tiled, draw the walls as shapes on an object layer, and give that layer.'
         : "In Tiled, choose Map > Map Properties > Orientation > Orthogonal. Or keep the map, and let the game run on its grid as seen from above: wallsOf({ ...map, orientation: 'orthogonal', tileWidth: map.tileHeight }, layer).",
     )
-  const found = layer.kind === 'tiles' ? ofTiles(map, layer, options) : ofObjects(map, layer, options)
+  const leftOut = new Set<number>()
+  const usesShapes = (tile: number) => {
+    if (!options.shapes || tileOf(map, tile)?.shapes.length) return Boolean(options.shapes)
+    if (options.wholeTiles === undefined) leftOut.add(tile)
+    return !options.wholeTiles
+  }
+  const found =
+    layer.kind === 'tiles' ? ofTiles(map, layer, options, usesShapes) : ofObjects(map, layer, options, usesShapes)
+  // Tiles without shapes are usually decoration, unless a filter chose them, or the layer has nothing else but slopes.
+  if (leftOut.size > 0 && ((options.property ?? options[layer.kind]) !== undefined || found.every(isSlope)))
+    warn(
+      `The layer ${shown(name)} gets no walls from tiles without a collision shape, such as tile ${[...leftOut][0]}.`,
+      'Add `wholeTiles: true` to make them solid, as Phaser does, or `wholeTiles: false` to leave them out.',
+    )
   const joined = merged(found, !oneWay)
   return joined.map((obstacle) => moved(obstacle, (x, y) => ({ x: x * scale, y: y * scale }), scale, scale))
 }
+
+const isSlope = (obstacle: Obstacle) => 'points' in obstacle && obstacle.points.length <= 4
+
+const warn = (problem: string, remedy: string) => advise({ code: 'AMBIGUOUS_FILE', where: 'wallsOf', problem, remedy })
 
 function isSet(properties: TiledProperties | undefined, name: string): boolean {
   const value = properties && ownValue(properties, name)
@@ -74,7 +94,24 @@ function checkProperty({ tilesets }: TiledMap, name: string): void {
   )
 }
 
-function ofTiles(map: TiledMap, layer: TiledTileLayer, { property, tiles, shapes }: WallOptions): Obstacle[] {
+/** A level may have no such object, so only another spelling of the name is suspicious. */
+function checkObjectProperty({ name, objects }: TiledObjectLayer, property: string): void {
+  const other = objects
+    .flatMap(({ properties }) => (ownValue(properties, property) === undefined ? Object.keys(properties) : []))
+    .find((key) => key.trim().toLowerCase() === property.toLowerCase())
+  if (other !== undefined)
+    warn(
+      `An object of the layer ${shown(name)} is not solid, because its property is ${shown(other)}.`,
+      `In Tiled, rename it to ${shown(property)}.`,
+    )
+}
+
+function ofTiles(
+  map: TiledMap,
+  layer: TiledTileLayer,
+  { property, tiles }: WallOptions,
+  usesShapes: (tile: number) => boolean,
+): Obstacle[] {
   if (property !== undefined) checkProperty(map, property)
   const found: Obstacle[] = []
   for (let row = layer.top; row < layer.top + layer.height; row++) {
@@ -87,8 +124,9 @@ function ofTiles(map: TiledMap, layer: TiledTileLayer, { property, tiles, shapes
       const left = layer.offsetX + column * map.tileWidth
       const right = layer.offsetX + (column + 1) * map.tileWidth
       const last = found.at(-1)
-      if (shapes) found.push(...shapesInCell(map, tile, flipsAt(layer, column, row), { x: left, y: bottom }))
-      else if (last?.kind === 'rectangle' && last.top === top && last.right === left) last.right = right
+      if (usesShapes(tile)) found.push(...shapesInCell(map, tile, flipsAt(layer, column, row), { x: left, y: bottom }))
+      else if (last?.kind === 'rectangle' && last.top === top && last.bottom === bottom && last.right === left)
+        last.right = right
       else found.push({ kind: 'rectangle', left, top, right, bottom })
     }
   }
@@ -125,13 +163,19 @@ function shapesOf(
   return tile.shapes.flatMap(obstaclesOf).map((shape) => moved(shape, flipped, scaleX, scaleY))
 }
 
-function ofObjects(map: TiledMap, layer: TiledObjectLayer, { property, objects, shapes }: WallOptions): Obstacle[] {
+function ofObjects(
+  map: TiledMap,
+  layer: TiledObjectLayer,
+  { property, objects, shapes }: WallOptions,
+  usesShapes: (tile: number) => boolean,
+): Obstacle[] {
+  if (property !== undefined) checkObjectProperty(layer, property)
   return layer.objects.flatMap((object) => {
     if (objects !== undefined && !objects(object)) return []
     // This throws if the properties or shapes of the object's tile are needed, but unknown.
     const tile = shapes || property !== undefined ? tileOf(map, object.tile ?? 0) : undefined
     if (property !== undefined && !isSet(object.properties, property)) return []
-    if (!shapes || tile === undefined || object.flips === undefined) return obstaclesOf(object)
+    if (tile === undefined || object.flips === undefined || !usesShapes(object.tile ?? 0)) return obstaclesOf(object)
     const [scaleX, scaleY] = [object.width / (tile.width || 1), object.height / (tile.height || 1)]
     return shapesOf(tile, object.flips, scaleX, scaleY, placer(object.centre, object.angle))
   })

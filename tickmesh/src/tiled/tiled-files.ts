@@ -11,12 +11,27 @@ export type TiledFiles = { readonly [path: string]: unknown } | ((path: string) 
 const EXTENSIONS = { map: 'tmj', tileset: 'tsj', template: 'tj' } as const
 type Kind = keyof typeof EXTENSIONS
 
+/** JSON files that are mistaken for maps, by keys that only they have. */
+const FOREIGN: readonly (readonly [keys: readonly string[], name: string, remedy: string])[] = [
+  [
+    // A project, a separate level, and the "super simple export", which spells its key this way.
+    ['__header__', 'jsonVersion', 'layerInstances', 'uniqueIdentifer', 'neighbourLevels'],
+    'from LDtk',
+    "Turn on the Tiled export in LDtk's project settings. Open the level's .tmx file in Tiled, and save it as JSON (.tmj).",
+  ],
+  [['ogmoVersion'], 'from Ogmo Editor', 'Build the walls from its JSON yourself, or draw the map in Tiled.'],
+  [['automappingRulesFile'], 'a Tiled project', "Give the map's .tmj file."],
+  [['asset'], 'a glTF scene', "Use readGltf from 'tickmesh/gltf'."],
+]
+
 export function parseFile(file: unknown, kind: Kind, place: string): JsonPart {
   if (file instanceof Promise) throw mapError(`Got a promise for ${place}.`, 'Await it first: readTiled does not wait.')
   // `import()` and `import.meta.glob` give modules.
   const content = isObject(file) && 'default' in file ? file.default : file
   const text = content instanceof ArrayBuffer || ArrayBuffer.isView(content) ? decode(content, place) : content
   const json = new JsonPart(typeof text === 'string' ? parseText(text, kind, place) : text, place)
+  const foreign = json.has('orientation') ? undefined : FOREIGN.find(([keys]) => keys.some((key) => json.has(key)))
+  if (kind === 'map' && foreign !== undefined) throw mapError(`The file is ${foreign[1]}, not a Tiled map.`, foreign[2])
   const type = json.text('type', kind)
   if (type !== kind)
     throw mapError(`The type of ${place} is ${shown(type)}.`, `Give the ${kind}'s .${EXTENSIONS[kind]} file here.`)
@@ -41,8 +56,10 @@ function parseText(whole: string, kind: Kind, place: string): unknown {
   if (text === '') throw mapError(`The file of ${place} is empty.`, SAVE_AGAIN)
   if (/^<(?:!doctype html|html)/i.test(text))
     throw mapError(`Got a web page for ${place}.`, 'Check the address from which the file was fetched.')
+  if (text.startsWith('version https://git-lfs'))
+    throw mapError(`The file of ${place} is only a pointer of Git LFS.`, 'Run `git lfs pull`.')
   if (text.startsWith('<')) throw mapError(`The file of ${place} is XML (.tmx, .tsx or .tx).`, saveAsJson)
-  if (/^[^{\n]*\.(?:tm[jx]|ts[jx]|json)$/i.test(text))
+  if (/^[^{\n]*\.(?:tm[jx]|ts[jx]|json|ldtkl?)$/i.test(text))
     throw mapError(`Got the path ${shown(text)} for ${place}.`, 'Read or fetch the file, and give its content.')
   if (text.slice(0, 8).includes('\0'))
     throw mapError(`The file of ${place} is UTF-16, but was read as UTF-8.`, 'Give its bytes instead of a string.')

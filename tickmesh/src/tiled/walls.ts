@@ -55,7 +55,7 @@ export function sceneryOf(
   options: SceneryOptions = {},
 ): Scenery<Shape2 | Line2>[] {
   checkOptions('sceneryOf', options)
-  const { property: _p, tiles: _t, objects: _o, shapes: _s, scale: _c, ...surface } = options
+  const { property: _p, tiles: _t, objects: _o, shapes: _s, wholeTiles: _w, scale: _c, ...surface } = options
   return layerObstacles(map, layer, options).map((obstacle) => ({ shape: shapeOf(obstacle), ...surface }))
 }
 

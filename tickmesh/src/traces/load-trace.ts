@@ -11,6 +11,7 @@ import {
 import { encodingOf } from '../text-encoding.ts'
 import { mahimahiLink } from './mahimahi-link.ts'
 import { type ParsedTrace, parseTrace } from './parse-trace.ts'
+import { bandwidthLink, roundTripLink } from './sampled-links.ts'
 
 /** Throws BAD_ARGUMENT if the name is neither a profile nor a valid trace file. */
 export function loadTrace(name: string): NetworkTrace {
@@ -22,6 +23,13 @@ export function loadTrace(name: string): NetworkTrace {
   const trace = readTrace(name)
   if (trace.format === 'delays')
     return (_, startMs) => ({ up: loopDelays(trace.upMs, startMs), down: loopDelays(trace.downMs, startMs) })
+  if (trace.format === 'rtt')
+    return (seed, startMs) => ({
+      up: roundTripLink(trace, startMs, 2 * seed),
+      down: roundTripLink(trace, startMs, 2 * seed + 1),
+    })
+  if (trace.format === 'bandwidth')
+    return (_, startMs) => ({ up: bandwidthLink(trace.samples, startMs), down: bandwidthLink(trace.samples, startMs) })
   // Mahimahi has a file for each direction. A file without its counterpart serves both.
   const timesOf = (extension: string) => {
     const file = name.replace(/\.(up|down)$/, extension)

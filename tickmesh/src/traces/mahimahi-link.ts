@@ -3,7 +3,7 @@ import type { DelayTrace } from '@tickmesh/shared/internal'
 
 const BYTES_PER_OPPORTUNITY = 1_500
 /** The format has no propagation delay. This is the base delay of the profiles. */
-const BASE_MS = 20
+export const BASE_MS = 20
 
 /** The trace repeats after its last time, which must be above 0. Packets must be passed in the order of their times. */
 export function mahimahiLink(timesMs: readonly number[], startMs: number): DelayTrace {

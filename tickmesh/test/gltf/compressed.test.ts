@@ -1,6 +1,8 @@
+import { MeshoptDecoder } from 'meshoptimizer'
 import { type LevelMesh, NetError, SeededRandom, solidMesh } from 'tickmesh'
 import { readGltf } from 'tickmesh/gltf'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { collectAdvice } from '../collect-advice.ts'
 import { withDraco, withMeshopt } from './compressed-files.ts'
 import { glbOf, gltfWith } from './small-files.ts'
 
@@ -74,4 +76,28 @@ it('compressed data with a changed byte gives a valid mesh or an error, and the 
     }
     expect((await readGltf(file.json)).triangles).toHaveLength(6)
   }
+})
+
+it('a decoder that does not know the newer meshopt format is named as the cause', async () => {
+  const newer = glbOf({ ...files.meshopt, bytes: Buffer.from(files.meshopt.bytes).fill(0xa1, 0, 1) })
+  await expect(readGltf(newer)).rejects.toThrow('damaged')
+  // This is how meshoptimizer 0.22 fails.
+  const decode = vi.spyOn(MeshoptDecoder, 'decodeGltfBuffer').mockImplementation(() => {
+    throw new Error('Malformed buffer data: -1')
+  })
+  onTestFinished(() => decode.mockRestore())
+  await expect(readGltf(newer)).rejects.toThrow(/too old.*meshoptimizer@latest/)
+  await expect(readGltf(files.meshopt.json)).rejects.toThrow('damaged')
+})
+
+it.each([
+  ['gltfpack 1.3', {}, ['object names']],
+  ['gltfpack 1.3', { extras: { team: 1 } }, ['object names']],
+  ['gltfpack 1.3', { name: 'floor' }, ['custom properties']],
+  ['gltfpack 1.3', { name: 'floor', extras: { team: 1 } }, []],
+  ['Khronos glTF Blender I/O', {}, []],
+])('a level by %s with the node %j warns of %j', async (generator, node, missing) => {
+  const warnings = collectAdvice()
+  await readGltf(gltfWith({ asset: { version: '2.0', generator }, nodes: [{ ...node, mesh: 0 }] }).json)
+  expect(warnings).toEqual(missing.map((what) => expect.stringMatching(`without ${what}.*-kn -ke`)))
 })

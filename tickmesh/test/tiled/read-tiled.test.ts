@@ -240,6 +240,13 @@ describe('files', () => {
 
   test.each([
     ['XML', '<?xml version="1.0"?><map/>', /is XML.*save the map as JSON \(\.tmj\)/],
+    ['an LDtk project', '{"jsonVersion":"1.5.3","levels":[]}', /from LDtk.*Tiled export/],
+    ['an LDtk level', { layerInstances: [] }, /from LDtk/],
+    ["LDtk's simple export", { neighbourLevels: [], layers: ['Walls.png'] }, /from LDtk/],
+    ['an Ogmo level', { ogmoVersion: '3.4.0', layers: [] }, /from Ogmo/],
+    ['a Tiled project', { automappingRulesFile: '', folders: ['.'] }, /a Tiled project/],
+    ['glTF', { asset: { version: '2.0' } }, /readGltf/],
+    ['a pointer of Git LFS', 'version https://git-lfs.github.com/spec/v1', /git lfs pull/],
     ['a web page', '<!DOCTYPE html>', /web page/],
     ['a path', 'maps/cave.tmj', /Read or fetch the file/],
     ['a promise', Promise.resolve(json), /Await it/],

@@ -1,7 +1,9 @@
+import { DeterminismGuard } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { moveBox, rayWalls } from 'tickmesh'
 import { readTiled, sceneryOf, wallsOf } from 'tickmesh/tiled'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { collectAdvice } from '../collect-advice.ts'
 import { DIAGONAL, drawn, HORIZONTAL, mapOf, objects, property, tiles, tileset, VERTICAL } from './small-maps.ts'
 
 const box = (x: number, y: number, width: number, height: number) => ({ x, y, width, height })
@@ -121,4 +123,52 @@ test('each row of one-way tiles is a platform, and a box walks over tiles with s
   const hero = { x: 8, y: 24, vx: 60, vy: 0 }
   for (let tick = 0; tick < 100; tick++) moveBox(hero, 1 / 60, walls, { width: 12, height: 16, gravity: 900 })
   expect(hero).toEqual({ x: expect.closeTo(108), y: expect.closeTo(-8), vx: 60, vy: 0 })
+})
+
+/** Tile 1 has this shape, and tile 2 has none. Both collide, and tile 3 is decoration. */
+function partlyShaped(shape: object) {
+  const properties = [property('collides', 'bool', true)]
+  const described = [
+    { id: 0, properties, objectgroup: objects([shape]) },
+    { id: 1, properties },
+  ]
+  const layers = [tiles(drawn('1223')), objects([{ gid: 2, ...box(0, 32, 32, 32) }])]
+  return readTiled(mapOf(layers, { tilesets: [tileset({ tiles: described })] }))
+}
+
+test('with wholeTiles, tiles without a shape are solid beside those with one', () => {
+  const map = partlyShaped(box(0, 0, 16, 4))
+  const options = { property: 'collides', shapes: true, wholeTiles: true }
+  expect(wallsOf(map, 'walls', options)).toEqual([box(8, 2, 16, 4), box(32, 8, 32, 16)])
+  expect(sceneryOf(map, 'things', options)).toEqual([
+    { shape: { kind: 'box', width: 32, height: 32, at: { x: 16, y: 16 } } },
+  ])
+})
+
+test.each([
+  ['a property chose them', box(0, 0, 4, 4), 'walls', { property: 'collides' }, 1],
+  ['a function chose them', box(0, 0, 4, 4), 'walls', { tiles: () => true }, 1],
+  ['they are objects', box(0, 0, 4, 4), 'things', { property: 'collides' }, 1],
+  ['only slopes have shapes', { polygon: corners }, 'walls', {}, 1],
+  ['not if they look like decoration', box(0, 0, 4, 4), 'walls', {}, 0],
+])('tiles without a shape are left out with a warning: %s', (_, shape, layer, filter, count) => {
+  const [warnings, map, options] = [collectAdvice(), partlyShaped(shape), { ...filter, shapes: true }]
+  expect(wallsOf(map, layer, options)).toEqual(wallsOf(map, layer, { ...options, wholeTiles: false }))
+  expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/tile 2.*wholeTiles: true/)))
+})
+
+test('a step that builds walls gets its warning afterwards, when the console may read the clock', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => void Date.now())
+  onTestFinished(() => warn.mockRestore())
+  const map = partlyShaped({ polygon: corners })
+  new DeterminismGuard().run(() => wallsOf(map, 'walls', { shapes: true }))
+  await Promise.resolve()
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('wholeTiles')]])
+})
+
+test("another spelling of an object's property gives a warning", () => {
+  const warnings = collectAdvice()
+  const map = readTiled(mapOf([objects([{ ...box(0, 0, 4, 4), properties: [property('Solid ', 'bool', true)] }])]))
+  for (const name of ['solid', 'ice']) expect(wallsOf(map, 'things', { property: name })).toEqual([])
+  expect(warnings).toEqual([expect.stringContaining('rename it to "solid"')])
 })
