@@ -62,6 +62,8 @@ export class RoomClient {
   #lateTick = -1
   #noticeDueMs = Number.POSITIVE_INFINITY
   #isOver = false
+  /** Without a display, frames go on from this time although no new tick has run. */
+  #stalledMs = 0
 
   constructor(game: CompiledGame, link: Outlet, host: ClientHost, clock: ClockSync, options: PlayOptions) {
     this.#game = game
@@ -453,10 +455,19 @@ export class RoomClient {
     return true
   }
 
-  /** Draws the display frame for local time `nowMs`. Returns false until there is something to draw. */
+  /** Draws the display frame for local time `nowMs`. Returns false if there is nothing new to draw. */
   draw(nowMs: number): boolean {
-    if (!this.look(nowMs)) return false
     const { display } = this
+    // Without a display, the tick timer draws. It also fires between ticks, as when the lead has shrunk.
+    // A game with slow ticks needs those frames, or its snapshots and events would wait for the next tick.
+    if (this.#host.requestFrame === undefined && !this.#isOver && this.#tickMs <= MAX_WAIT_MS) {
+      if (this.prediction.tick !== display.drawnTick) this.#stalledMs = nowMs + 2 * this.#tickMs
+      else if (nowMs < this.#stalledMs) {
+        this.#sample(nowMs)
+        return false
+      }
+    }
+    if (!this.look(nowMs)) return false
     const isDrawn =
       this.#host.requestFrame === undefined
         ? display.drawNewestTick()

@@ -42,7 +42,7 @@ export class BotHands<S extends Shape> {
     room.onFrame((view) => {
       const player = this.#player ?? this.#playerOf(room, view)
       player.view = view
-      // Without a display, a client draws after each tick, and sometimes twice.
+      // A client with a display, or in a stall, draws a tick more than once.
       if (room.tick === this.#playedTick) return
       this.#playedTick = room.tick
       this.#input = this.decide(player)
