@@ -33,6 +33,10 @@ const USUAL_REMEDY = 'Correct this line. If it is right, correct the type that i
 const FIX_FIRST = 'Fix this first: it can keep TypeScript from checking your code.'
 const REMEDIES = [
   [
+    /in its own (initializer|type annotation)|circularly references itself/,
+    'If defineGame gets a function whose types use `typeof game`, wrap it: step: (hero, input, ctx): void => stepHero(hero, input, ctx). Otherwise, write out one type of the cycle.',
+  ],
+  [
     /because it is a read-only property/,
     'Change an attribute with room.setAttributes or player.setAttributes, and a character with its `change`. Otherwise, change a copy.',
   ],

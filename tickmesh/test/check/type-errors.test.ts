@@ -83,3 +83,35 @@ it.for<[string, Record<string, string>]>([
     { level: 'warning', remedy: expect.stringContaining('keep TypeScript from checking') },
   ])
 })
+
+it('functions that are typed by their own game are told to use a wrapper, which keeps the types', async () => {
+  const hooks = { stepHero: 'a, b, c', move: 'a', touch: 'a, b, c', stepWorld: 'a, b', predicts: 'a' }
+  const filesOf = (direct: string) => {
+    const [step, motion, onContact, stepWorld, predict] = Object.entries(hooks).map(([name, args]) =>
+      name === direct
+        ? `own.${name}`
+        : `(${args}): ${name === 'predicts' ? 'boolean' : 'void'} => own.${name}(${args})`,
+    )
+    return {
+      [`src/${direct}/own.ts`]: `import type { InputView, ShapeOf, StepContext, ViewOf, WorldView } from 'tickmesh'
+import type { game } from './game'
+type S = ShapeOf<typeof game>
+type Hero = ViewOf<S, 'hero'>
+export function stepHero(hero: Hero, input: InputView<S['inputs']>, ctx: StepContext<S>) { hero.x = input.run * ctx.dt }
+export function move(hero: Pick<Hero, 'x'>) { hero.x++ }
+export function touch(hero: Hero, _: unknown, ctx: StepContext<S>) { ctx.despawn(hero) }
+export function stepWorld(world: WorldView<S>, ctx: StepContext<S>) { world.hero.at(0).y = ctx.dt }
+export function predicts(hero: Pick<Hero, 'x'>) { return hero.x > 0 }`,
+      [`src/${direct}/game.ts`]: `import { axis, defineGame, int } from 'tickmesh'
+import * as own from './own'
+export const game = defineGame({ id: 'a', input: { run: axis() }, step: ${stepWorld}, predict: ${predict},
+  entities: { hero: { fields: { x: int(0, 9) }, step: ${step}, motion: ${motion}, onContact: ${onContact} } } })`,
+    }
+  }
+  const files = { 'tsconfig.json': configOf({}), ...filesOf('none'), ...filesOf('stepHero') }
+  const problems = await findTypeErrors(projectWith(files).folder)
+  const problemsIn = (folder: string) => problems.filter(({ place }) => place?.startsWith(`src/${folder}/`))
+  // The one planted mistake shows that the wrapped game is no `any`.
+  expect(problemsIn('none')).toMatchObject([{ message: expect.stringContaining("Property 'y'") }])
+  expect(problemsIn('stepHero')[0]?.remedy).toContain('wrap it')
+})
