@@ -37,3 +37,12 @@ it('bench finds that a game waits for the server, and a comparison shows what pr
   expect(readFileSync(join(project.folder, 'report.html'), 'utf8')).toContain('<h1>sample on bad networks</h1>')
   expect(readdirSync(project.folder).filter((name) => name.startsWith('.tickmesh'))).toEqual([])
 })
+
+it('bench suggests input delay for a fighter, alone and with more snapshots', async () => {
+  const fighter = readFileSync(new URL('../../../bench/src/genres/fighter.ts', import.meta.url), 'utf8')
+  project.write({ [GAME]: fighter, 'src/server.ts': "export * from './game.ts'" })
+  const { advice } = await bench('--only', 'websocket 100 0 0', '--seconds', '20')
+  expect(advice.map(({ setting }) => setting)).toEqual(
+    expect.arrayContaining(['inputDelayTicks: 3', 'inputDelayTicks: 3, snapshotRate: 60']),
+  )
+})

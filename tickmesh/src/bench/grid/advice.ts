@@ -27,6 +27,9 @@ export interface Trial {
 
 const FELT_PCT = 1
 const MANY_CORRECTIONS_PER_MINUTE = 30
+/** If players act on each other, a correction is often a hit that the player saw too late. */
+const MANY_ROLLBACKS_PER_MINUTE = 6
+const MAX_SNAPSHOT_RATE = 64
 const MANY_CLAMPED_PER_MINUTE = 30
 const MANY_BYTES_PER_SECOND = 10_000
 const SLOW_PRESS_MS = 40
@@ -48,13 +51,45 @@ export function byHowUsual(one: Condition, other: Condition): number {
 export function trialsFor(settings: Settings, cells: readonly GameCell[]): Trial[] {
   const [usual] = cells.toSorted(byHowUsual)
   if (usual === undefined) return []
-  const trials = [inputDelayTrial(settings, usual), snapshotRateTrial(settings, usual), rewindTrial(settings, cells)]
+  const trials = [
+    inputDelayTrial(settings, usual),
+    rollbackTrial(settings, usual),
+    snapshotRateTrial(settings, usual),
+    rewindTrial(settings, cells),
+  ]
   return trials.filter((trial) => trial !== undefined)
 }
 
-function inputDelayTrial({ tickRate, inputDelayTicks: now }: Settings, before: GameCell): Trial | undefined {
+/** The highest rate comes first. */
+function snapshotRatesOf(tickRate: number): number[] {
+  return Array.from({ length: 32 }, (_, less) => tickRate / (less + 1)).filter(Number.isInteger)
+}
+
+/** Input delay and more snapshots both shorten the time for which a client guesses others. One alone may not be enough. */
+function rollbackTrial(now: Settings, before: GameCell): Trial | undefined {
+  const inputDelayTicks = Math.max(now.inputDelayTicks, 1, Math.round((MORE_DELAY_MS * now.tickRate) / 1000))
+  const fastest = snapshotRatesOf(now.tickRate).find((rate) => rate <= MAX_SNAPSHOT_RATE) ?? 0
+  const snapshotRate = Math.max(now.snapshotRate, fastest)
+  if (now.predict === 'own' || before.correctionsPerMinute < MANY_ROLLBACKS_PER_MINUTE) return undefined
+  if (snapshotRate === now.snapshotRate || before.bytesPerSecond > MANY_BYTES_PER_SECOND) return undefined
+  const judge = (after: GameCell): Advice | undefined => {
+    if (after.correctionsPerMinute > 0.5 * before.correctionsPerMinute) return undefined
+    return {
+      setting: `inputDelayTicks: ${inputDelayTicks}, snapshotRate: ${snapshotRate}`,
+      text:
+        `Corrections go ${fromTo(before.correctionsPerMinute, after.correctionsPerMinute)} a minute, ` +
+        `and the age of others' moves ${fromTo(before.othersAgeMs, after.othersAgeMs)} ms, ` +
+        `but press to screen ${fromTo(before.pressToScreenMs, after.pressToScreenMs)} ms, and the download ` +
+        `${fromTo(before.bytesPerSecond / 1000, after.bytesPerSecond / 1000, 1)} kB/s. ${triedOn(before)}`,
+    }
+  }
+  return { before, changes: { inputDelayTicks, snapshotRate }, judge }
+}
+
+function inputDelayTrial({ tickRate, predict, inputDelayTicks: now }: Settings, before: GameCell): Trial | undefined {
   const inputDelayTicks = now + Math.max(1, Math.round((MORE_DELAY_MS * tickRate) / 1000))
-  if (before.correctionsPerMinute < MANY_CORRECTIONS_PER_MINUTE || inputDelayTicks > MOST_DELAY_TICKS) return undefined
+  const many = predict !== 'own' && now === 0 ? MANY_ROLLBACKS_PER_MINUTE : MANY_CORRECTIONS_PER_MINUTE
+  if (before.correctionsPerMinute < many || inputDelayTicks > MOST_DELAY_TICKS) return undefined
   const judge = (after: GameCell): Advice | undefined => {
     if (after.correctionsPerMinute > 0.8 * before.correctionsPerMinute) return undefined
     return {
@@ -70,7 +105,7 @@ function inputDelayTrial({ tickRate, inputDelayTicks: now }: Settings, before: G
 /** Tries fewer snapshots if there are many bytes, and otherwise more. */
 function snapshotRateTrial({ tickRate, snapshotRate: now }: Settings, before: GameCell): Trial | undefined {
   const savesBytes = before.bytesPerSecond > MANY_BYTES_PER_SECOND
-  const rates = Array.from({ length: 32 }, (_, less) => tickRate / (less + 1)).filter(Number.isInteger)
+  const rates = snapshotRatesOf(tickRate)
   const snapshotRate = savesBytes ? rates.find((rate) => rate < now) : rates.findLast((rate) => rate > now)
   if (snapshotRate === undefined || !(savesBytes || before.othersAgeMs !== null)) return undefined
   const judge = (after: GameCell): Advice | undefined => {

@@ -73,8 +73,8 @@ async function playGrid(
   let matchMs = expectedMs
   const fits = (keptMs = 0) => performance.now() + matchMs + keptMs <= untilMs
   const play = async (worker: GridWorker, condition: Condition, changes: Changes = {}): Promise<PlayedCell> => {
-    const [changed] = Object.keys(changes)
-    meter.begin(changed === undefined ? networkName(condition) : `trying ${changed}`)
+    const changed = Object.keys(changes).join(' and ')
+    meter.begin(changed === '' ? networkName(condition) : `trying ${changed}`)
     const startMs = performance.now()
     const { link, rttMs, jitterMs, lossPct, profile, device } = condition
     const network = { link, rttMs, jitterMs, lossPct, ...(profile && { profile }), ...(device && { device }) }

@@ -104,10 +104,10 @@ export class VirtualMatch {
   }
 }
 
-function changed(game: Game, { snapshotRate, inputDelayTicks }: Changes = {}): Game {
-  if (snapshotRate !== undefined)
-    return { ...game, snapshotRate, ticksPerSnapshot: Math.round(game.tickRate / snapshotRate) }
-  return inputDelayTicks === undefined ? game : { ...game, inputDelayTicks }
+function changed(game: Game, changes: Changes = {}): Game {
+  const { snapshotRate = game.snapshotRate, inputDelayTicks = game.inputDelayTicks } = changes
+  if (snapshotRate === game.snapshotRate && inputDelayTicks === game.inputDelayTicks) return game
+  return { ...game, inputDelayTicks, snapshotRate, ticksPerSnapshot: Math.round(game.tickRate / snapshotRate) }
 }
 
 function explainRefusal(error: unknown): never {
