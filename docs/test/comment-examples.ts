@@ -6,7 +6,8 @@ import type { Project } from '../.vitepress/projects.ts'
 /** The 30 functions that starters and recipes call most often: their entry, the file that declares them, their names. */
 const MOST_USED = [
   ['tickmesh', 'shared/src/game/define-game.ts', 'defineGame'],
-  ['tickmesh', 'shared/src/game/field.ts', 'int fixed angle bool enumeration entityRef ownerOnly'],
+  ['tickmesh', 'shared/src/game/field.ts', 'int fixed angle bool enumeration entityRef'],
+  ['tickmesh', 'shared/src/game/visibility.ts', 'ownerOnly'],
   ['tickmesh', 'shared/src/game/input.ts', 'stick press button'],
   ['tickmesh', 'shared/src/game/message.ts', 'text'],
   ['tickmesh', 'shared/src/blocks/block-fields.ts', 'list record'],

@@ -50,6 +50,7 @@ test.each([
 
 test.each([
   ['Field types', 'game/field.ts'],
+  ['Field types', 'game/visibility.ts'],
   ['Field types', 'game/message.ts'],
   ['Inputs', 'game/input.ts'],
   ['Motion', 'game/motion.ts'],

@@ -19,8 +19,6 @@ export {
   int,
   NO_ENTITY,
   type NumberOptions,
-  ownerOnly,
-  serverOnly,
 } from './game/field.ts'
 export { axis, axis2, button, press, privateInput, stick } from './game/input.ts'
 export { bytes, text } from './game/message.ts'
@@ -46,7 +44,7 @@ export type {
   ViewOf,
   WorldView,
 } from './game/shape.ts'
-export { teamOnly } from './game/teams.ts'
+export { ownerOnly, serverOnly, teamOnly } from './game/visibility.ts'
 export { JournalError } from './journal/journal-error.ts'
 export type { ReplayPlayer } from './journal/journal-note.ts'
 export { type Journal, type OpenOptions, openJournal } from './journal/open-journal.ts'

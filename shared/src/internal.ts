@@ -193,6 +193,7 @@ export { type Context, MAX_COMMANDS, type QueuedCommand } from './sim/step-conte
 export type { StepObserver } from './sim/step-observer.ts'
 export { describeDifference, describeEffects, notDeterministic, SyncTest } from './sim/sync-test.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
+export type { HiddenField, Unpredictable } from './sim/unpredictable.ts'
 export { whyAwake } from './sim/why-awake.ts'
 export { ClockDiscipline } from './time/clock-discipline.ts'
 export { type ClockEstimate, ClockFilter } from './time/clock-filter.ts'

@@ -16,6 +16,7 @@ import {
   firstDifference,
   HEADER_COUNTS,
   HEADER_TICK,
+  type HiddenField,
   hasOwnLevels,
   InputRing,
   predictsAll,
@@ -26,6 +27,7 @@ import {
   type SnapshotSource,
   saveWorld,
   TICK_STAMP,
+  type Unpredictable,
   type View,
   type World,
 } from '@tickmesh/shared/internal'
@@ -108,6 +110,7 @@ export class Prediction {
   readonly #nextRow: Int32Array
   readonly #events: EventTracker | undefined
   readonly #smoothing: Smoothing
+  readonly #unpredictable: Unpredictable | undefined
   readonly #pressOrder: PressOrder
   /** The server refuses the presses of inputs up to this tick, if it has not applied them yet. */
   #refusedTick = -1
@@ -155,6 +158,11 @@ export class Prediction {
     this.#sim.inputs.onOrigin = options.onOrigin
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat
+    for (const { fields } of game.entities)
+      for (const { field } of fields) {
+        const { Unpredictable } = field as HiddenField
+        if (Unpredictable) this.#unpredictable ??= new Unpredictable(this.#sim)
+      }
     // Bodies meet others without a look at the world.
     this.#skipOthers(game.predict === 'own' && seat !== 0 && !game.physics)
     this.inputs = new InputRing(game, Math.max(KEPT_TICKS, 2 ** Math.ceil(Math.log2(game.tickRate * KEPT_INPUTS_S))))
@@ -198,7 +206,7 @@ export class Prediction {
 
   /** True if the screen draws this entity in the present. With 'near', it then moves each body to its own moment. */
   predicts(view: View, world: World): boolean {
-    if (this.#game.predict !== 'near') return this.#sim.predicts(view, world)
+    if (this.#game.predict !== 'near') return this.#sim.predicts(view, world) && !this.#unpredictable?.has(view.id)
     return this.#game.attachments?.isAhead(view, this.seat, world) ?? view.owner === this.seat
   }
 
@@ -391,6 +399,7 @@ export class Prediction {
     this.#takenTick = tick
     this.results.neededFrom = tick - SPARE_TICKS
     const predicted = tick <= this.tick ? this.results.find(tick) : undefined
+    this.#unpredictable?.compare(confirmed, predicted, snapshot)
     if (predicted !== undefined && this.isAsPredicted(tick, predicted, snapshot)) {
       this.#events?.keepPass(tick)
       this.counts.skippedTicks += this.tick - tick

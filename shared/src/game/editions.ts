@@ -17,6 +17,8 @@ export interface EditionDefaults {
   readonly keepsOmittedScores: boolean
   /** The default budget of `interest` does not delay movement that clients cannot extrapolate. */
   readonly budgetSparesMovement: boolean
+  /** A client interpolates a predicted entity with hidden fields that keeps moving while its prediction stands still. */
+  readonly interpolatesHiddenMoves: boolean
   /** The option `direct` of `defineBots`. */
   readonly directBots: boolean
   /** The option `strict` of `accounts.change`. */
@@ -43,6 +45,7 @@ const FIRST: EditionDefaults = {
   raysStartAtHitbox: false,
   keepsOmittedScores: false,
   budgetSparesMovement: false,
+  interpolatesHiddenMoves: false,
   directBots: false,
   strictEdits: false,
   link: 'websocket',
@@ -65,6 +68,7 @@ const SECOND: EditionDefaults = {
 
 const THIRD: EditionDefaults = {
   ...SECOND,
+  interpolatesHiddenMoves: true,
   directBots: true,
   strictEdits: true,
   link: 'auto',

@@ -224,20 +224,3 @@ export function float32(options: { readonly smooth?: boolean } = {}): Field<numb
   checkOptions('float32', options)
   return publicField('float32', -INT32_MAX - 1, INT32_MAX, { smooth: options.smooth ?? true })
 }
-
-/**
- * Hides an entity's field from all players but the entity's owner. Other clients see its initial value.
- *
- *     fields: { ammo: ownerOnly(int(0, 99)) }
- */
-export function ownerOnly<Value>(field: Field<Value, 'public'>): Field<Value, 'owner'> {
-  return { ...field, visibility: 'owner' }
-}
-
-/**
- * Hides an entity's field from all clients, such as the card on top of the pile. In development, reading it in code that
- * also runs on clients throws an error.
- */
-export function serverOnly<Value>(field: Field<Value, 'public'>): Field<Value, 'server'> {
-  return { ...field, visibility: 'server' }
-}

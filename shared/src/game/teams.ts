@@ -5,7 +5,6 @@
 import type { BitSink } from '../wire/bytes/bit-model.ts'
 import { hashStep } from '../wire/bytes/hash.ts'
 import type { RangeDecoder } from '../wire/bytes/range-coder.ts'
-import type { Field } from './field.ts'
 
 export const MAX_TEAM = 2_147_483_647
 const TEAM_BITS = 31
@@ -104,14 +103,4 @@ export class Teams {
 /** The field brings the class, so that pages of games without teams do not load it. */
 export interface TeamField {
   readonly Teams?: typeof Teams
-}
-
-/**
- * Hides an entity's field from all players but the entity's owner and its teammates: `health: teamOnly(int(0, 100))`.
- * The rules make teams: `player.team = 2`. On other clients, the field has its initial value. If an entity has no
- * owner, no player gets the field.
- */
-export function teamOnly<Value>(field: Field<Value, 'public'>): Field<Value, 'team'> {
-  const hidden: Field<Value, 'team'> & TeamField = { ...field, visibility: 'team', Teams }
-  return hidden
 }

@@ -12,7 +12,8 @@ import { angleShift, fitsFloat, ROUNDING, rangeError } from '../game/quantize.ts
 import { mistake } from '../mistake.ts'
 import { defineObjectField, type FieldSource } from './field-object.ts'
 import { addHidden, showFields } from './own-properties.ts'
-import { LOCKED_SHOWN, mirrorOf, type PartMaker, type RowView, refuse } from './row-view.ts'
+import { mirrorOf, type PartMaker, type RowView, refuse } from './row-view.ts'
+import type { ServerField } from './server-field.ts'
 import { printAsPlain } from './to-plain.ts'
 
 interface Column {
@@ -227,39 +228,6 @@ function defineFlags(proto: object, name: string, { place, field, offset }: Colu
 }
 
 /**
- * Clients do not know server-only fields. On a client, reading such a field throws an error in development, and writing
- * it does nothing. Copies such as `{ ...rock }` have the field only on the server.
- */
-function hideOnClients(proto: object, makers: PartMaker[], name: string, { place }: Column, fields: object): void {
-  const shown = Object.getOwnPropertyDescriptor(fields, name)
-  // The chunks of a grid have no property.
-  if (shown === undefined) return
-  makers.push((view) =>
-    view.world.hidesServerFields || view.world.viewsLocked === LOCKED_SHOWN
-      ? view
-      : Object.defineProperty(view, name, shown),
-  )
-  Object.defineProperty(proto, name, {
-    get(this: RowView) {
-      if (this.world.hidesServerFields && this.world.strict) {
-        throw mistake(
-          'SERVER_ONLY',
-          place,
-          FULL_TEXTS && [
-            `${place} is a server-only field, but a client read it.`,
-            'Read it in the rules, or in a step if ctx.predicting is false. If clients must see it, use ownerOnly or a public field.',
-          ],
-        )
-      }
-      return shown.get?.call(this)
-    },
-    set(this: RowView, value: unknown) {
-      if (!this.world.hidesServerFields) shown.set?.call(this, value)
-    },
-  })
-}
-
-/**
  * Defines the property through which game code reads and writes a field. `offset` is where the field's values start in
  * `World.ints`. When all fields are defined, pass `makers` to the constructor of RowView.
  */
@@ -273,8 +241,8 @@ export function defineColumn(
   onWrite?: Column['onWrite'],
 ): void {
   const column = { place, field, offset, onWrite }
-  const isHidden = field.visibility === 'server'
-  const target = isHidden ? {} : proto
+  const { hide } = field as ServerField
+  const target = hide ? {} : proto
   if (field.block !== undefined) field.block.define(target, name, column, makers)
   else if (field.kind === 'angle') defineAngle(target, name, column)
   else if (field.kind === 'bool') defineBool(target, name, column)
@@ -282,5 +250,5 @@ export function defineColumn(
   else if (field.kind === 'enumeration') defineEnumeration(target, name, column)
   else if (field.kind === 'flags') defineFlags(target, name, column, makers)
   else defineNumber(target, name, column)
-  if (isHidden) hideOnClients(proto, makers, name, column, target)
+  hide?.(proto, makers, name, place, target)
 }

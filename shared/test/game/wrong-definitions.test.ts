@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { NetError } from '../../src/error.ts'
 import { compileGame } from '../../src/game/compile.ts'
-import { angle, bool, enumeration, fixed, flags, float32, int, ownerOnly, serverOnly } from '../../src/game/field.ts'
+import { angle, bool, enumeration, fixed, flags, float32, int } from '../../src/game/field.ts'
 import { axis2, press, privateInput } from '../../src/game/input.ts'
 import { text } from '../../src/game/message.ts'
 import { linear } from '../../src/game/motion.ts'
 import type { UntypedDefinition } from '../../src/game/untyped-definition.ts'
+import { ownerOnly, serverOnly } from '../../src/game/visibility.ts'
 import { box, circle, sphere } from '../../src/math/hitbox.ts'
 
 const x = fixed(0, 64, 1 / 256)

@@ -3,9 +3,10 @@
  * one player joins and shoots once.
  */
 import { defineGame } from '../../src/game/define-game.ts'
-import { fixed, int, ownerOnly } from '../../src/game/field.ts'
+import { fixed, int } from '../../src/game/field.ts'
 import { axis, press } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'
+import { ownerOnly } from '../../src/game/visibility.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { ByteWriter } from '../../src/wire/bytes/byte-writer.ts'
 import { InputCodec } from '../../src/wire/inputs/input-codec.ts'

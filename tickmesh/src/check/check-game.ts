@@ -14,7 +14,7 @@ import { type Copies, TwoRooms, type TwoRoomsOptions } from './two-rooms.ts'
 import { withUnknownOptions } from './unknown-options.ts'
 
 /** A game can work in spite of these, so they must not fail its tests. */
-const ONLY_IN_COMMAND = ['UNDECLARED_FIELD', 'WRONG_SAMPLE']
+const ONLY_IN_COMMAND = ['UNDECLARED_FIELD', 'WRONG_SAMPLE', 'HIDDEN_GUESS']
 
 export interface CheckedGame<S extends Shape> {
   readonly game: Game<S>

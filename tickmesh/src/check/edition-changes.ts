@@ -65,6 +65,14 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     before: 'The default budget of `interest` also delays movement that clients cannot extrapolate.',
     after: 'Movement that clients cannot extrapolate may exceed the budget, unless you set `budgetBytesPerSecond`.',
   },
+  interpolatesHiddenMoves: {
+    matters: ({ game: { predict, entities } }) =>
+      predict !== 'own' &&
+      predict !== 'near' &&
+      entities.some(({ fields }) => fields.some(({ field }) => ['owner', 'team'].includes(field.visibility))),
+    before: 'A predicted rival that only its hidden fields set in motion slides from snapshot to snapshot.',
+    after: 'A predicted rival that only its hidden fields set in motion is interpolated.',
+  },
   directBots: {
     matters: ({ bots }) => bots !== undefined && bots.direct === undefined,
     before: 'Each bot runs a complete client, which costs more CPU, unless you set `direct: true`.',

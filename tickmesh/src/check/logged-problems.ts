@@ -19,10 +19,11 @@ const WARNINGS: Readonly<Record<string, { readonly code: string; readonly where?
 
 export function addLoggedProblem({ event, message, stack }: LogLine, problems: Problems): void {
   const type = /"(\w+)"/.exec(message)?.[1]
-  if (event === 'hidden-read')
+  if (event === 'hidden-read' || event === 'hidden-guess')
     return problems.add({
-      level: 'error',
-      code: 'HIDDEN_READ',
+      ...(event === 'hidden-read'
+        ? { level: 'error', code: 'HIDDEN_READ' }
+        : { level: 'warning', code: 'HIDDEN_GUESS' }),
       where: message.split(' ')[0] ?? 'step',
       ...split(message, 2),
     })

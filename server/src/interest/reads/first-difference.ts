@@ -26,6 +26,7 @@ export function firstDifference(
   counts: Counts,
   a: Int32Array,
   b: Int32Array,
+  matters?: (field: CompiledField) => boolean,
 ): Difference | undefined {
   for (const type of game.entities) {
     if (type.grid !== undefined) {
@@ -40,7 +41,7 @@ export function firstDifference(
       const allowed = isBody && field.smooth ? BODY_STEPS : 0
       return rowsA.some((row, n) => Math.abs((a[offset + row] ?? 0) - (b[offset + (rowsB[n] ?? 0)] ?? 0)) > allowed)
     }
-    const found = type.fields.find(differs)
+    const found = type.fields.find((field) => matters?.(field) !== false && differs(field))
     if (found !== undefined) return { type, field: found.name }
   }
   return undefined

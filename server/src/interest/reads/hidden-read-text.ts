@@ -35,7 +35,7 @@ export function hiddenReadText(found: HiddenRead, interest: InterestGame | undef
   return `${place} uses ${[...codes.values()].slice(0, MOST_READS).join(' and ')}, but ${lack}. So ${wrong}. ${remedy}`
 }
 
-function describe(effect: HiddenRead['effect']): string {
+export function describe(effect: HiddenRead['effect']): string {
   if (effect === 'throws') return 'the step throws on the page'
   const { type, field } = effect
   if (type.grid !== undefined) return `the page predicts wrong cells of ${type.name}`

@@ -10,27 +10,32 @@ import { COLUMN_ID, type CompiledEntity, type CompiledGame, copyWorld } from '@t
 import { targetTypesOf } from '../hidden-targets.ts'
 import type { InterestGame } from '../interest-game.ts'
 import { type Counts, firstDifference, rowsOf } from './first-difference.ts'
+import { HiddenGuesses } from './hidden-guesses.ts'
 import { type HiddenPart, hiddenPartsOf, hide, type Sight } from './hidden-parts.ts'
 import { type HiddenRead, hiddenReadText } from './hidden-read-text.ts'
 import type { Rehearsal } from './rehearsal.ts'
 import type { WorldReads } from './world-reads.ts'
 
+type Warn = (event: 'hidden-read' | 'hidden-guess', message: string) => void
+
 export class HiddenReads {
+  readonly guesses: HiddenGuesses
   /** The types whose hidden entities `ctx.seenBy` has on the server. */
   readonly targets: readonly CompiledEntity[]
   /** The parts that were not reported yet. Entities come before fields, because hiding entities moves rows. */
   private parts: readonly HiddenPart[]
   private readonly game: CompiledGame
   private readonly interest: InterestGame | undefined
-  private readonly warn: (message: string) => void
+  private readonly warn: Warn
   private worlds: { readonly whole: Int32Array; readonly page: Int32Array; readonly part: Int32Array } | undefined
 
-  constructor(game: CompiledGame, interest: InterestGame | undefined, warn: (message: string) => void) {
+  constructor(game: CompiledGame, interest: InterestGame | undefined, warn: Warn) {
     this.game = game
     this.interest = interest
     this.warn = warn
     this.targets = interest === undefined ? [] : targetTypesOf(interest)
     this.parts = hiddenPartsOf(game, interest)
+    this.guesses = new HiddenGuesses(game, this.parts, (message) => warn('hidden-guess', message))
   }
 
   get types(): readonly CompiledEntity[] {
@@ -78,7 +83,8 @@ export class HiddenReads {
       )
       if (effect === undefined || (ofPart.length === 0 && !this.isBody(part))) continue
       this.parts = this.parts.filter((other) => other !== part)
-      this.warn(hiddenReadText({ part, reads: ofPart, effect }, this.interest))
+      this.guesses.forget(part)
+      this.warn('hidden-read', hiddenReadText({ part, reads: ofPart, effect }, this.interest))
     }
   }
 

@@ -37,10 +37,10 @@ export function watchSteps(
   room: () => object,
   { id, log, development }: WatchOptions,
 ): StepWatch | undefined {
-  const warn = (message: string) => log({ level: 'warn', event: 'hidden-read', message, room: id })
+  const warn = (event: string, message: string) => log({ level: 'warn', event, message, room: id })
   const check = FULL_TEXTS && development ? new HiddenReads(sim.game, interest?.setup, warn) : undefined
   const types = [...(interest?.roomState?.types ?? []), ...(check?.types ?? [])]
-  if (types.length === 0) return undefined
+  if (types.length === 0 && !check?.guesses.secrets.length) return undefined
   const sightOf = check && sightFinder(sim, interest, room)
   return new StepWatch(
     sim,
@@ -128,6 +128,7 @@ export class StepWatch {
       if (roomState?.learn(player, reads, rehearsal, again) === true) continue
       if (sight !== undefined) this.development?.check.examine(sight, reads, rehearsal, i === this.turn)
     }
+    if (sights[0] !== undefined) this.development?.check.guesses.examine(sights[0], rehearsal)
   }
 
   /** Returns the index of the player whose turn it is, else of a player who presses a button, else -1. */

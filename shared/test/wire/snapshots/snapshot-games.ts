@@ -4,21 +4,10 @@
  */
 import type { CompiledGame } from '../../../src/game/compiled.ts'
 import { defineGame } from '../../../src/game/define-game.ts'
-import {
-  angle,
-  bool,
-  entityRef,
-  enumeration,
-  fixed,
-  flags,
-  float32,
-  int,
-  ownerOnly,
-  serverOnly,
-} from '../../../src/game/field.ts'
+import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../../src/game/field.ts'
 import { axis2, button, press, privateInput } from '../../../src/game/input.ts'
 import { linear } from '../../../src/game/motion.ts'
-import { teamOnly } from '../../../src/game/teams.ts'
+import { ownerOnly, serverOnly, teamOnly } from '../../../src/game/visibility.ts'
 
 /**
  * Makes a game whose movement depends on `thrust`. With different values, client and server disagree. Moving a ship
