@@ -484,15 +484,8 @@ export class Prediction {
     for (let i = 0; i < type.fields.length; i++) {
       const { field, offset } = type.fields[i] as CompiledField
       if (a[offset + rowA] === b[offset + rowB]) continue
-      if (this.#isTold(field.visibility, b, b[type.base + COLUMN_OWNER * type.rows + rowB] ?? 0)) return true
+      if (field.visibility === 'public' || this.#unpredictable?.receives(field, type, b, rowB)) return true
     }
     return false
-  }
-
-  /** True if the snapshots of this client have such a field of an entity of `owner`. */
-  #isTold(visibility: CompiledField['field']['visibility'], snapshot: Int32Array, owner: number): boolean {
-    if (visibility === 'public' || visibility === 'server') return visibility === 'public'
-    if (owner === this.seat) return true
-    return visibility === 'team' && this.#game.teams?.together(snapshot, this.seat, owner) === true
   }
 }

@@ -3,7 +3,7 @@
  * as a rival's `ownerOnly` goal. Most hidden fields do not affect movement, so it judges by results: it compares each
  * snapshot with the prediction. The entities are still simulated, which shows when prediction works again.
  */
-import { type CompiledEntity, type CompiledField, HEADER_COUNTS, HEADER_TICK } from '../game/compiled.ts'
+import { COLUMN_OWNER, type CompiledEntity, type CompiledField, HEADER_COUNTS, HEADER_TICK } from '../game/compiled.ts'
 import { levelOffset } from '../world/input-view.ts'
 import { findRow } from '../world/rows.ts'
 import type { Simulation } from './simulation.ts'
@@ -51,6 +51,14 @@ export class Unpredictable {
 
   has(id: number): boolean {
     return (this.#streaks.get(id) ?? 0) < 0
+  }
+
+  /** True if this client's snapshots have a hidden field of the entity in `row`. */
+  receives({ visibility }: CompiledField['field'], type: CompiledEntity, snapshot: Int32Array, row: number): boolean {
+    const { game, seat } = this.#sim
+    const owner = snapshot[type.base + COLUMN_OWNER * type.rows + row] ?? 0
+    if (owner === seat) return visibility !== 'server'
+    return visibility === 'team' && game.teams?.together(snapshot, seat, owner) === true
   }
 
   /** `predicted` is what the client has computed from the snapshot `previous`, for the tick of `snapshot`. */
