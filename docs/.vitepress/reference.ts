@@ -20,8 +20,8 @@ interface Entry {
   readonly file: string
 }
 
-/** These are for the framework's own tools, not for authors. */
-const LEFT_OUT = /\/(advanced|cluster)$/
+/** These are for the framework's own tools, not for authors, or export nothing. */
+const LEFT_OUT = /\/(advanced|cluster|deterministic-math)$/
 /** The site shows this many characters of a line of code. The sources have longer ones. */
 const WIDTH = 74
 

@@ -1,6 +1,6 @@
 /**
  * In development, functions whose results can differ between machines or runs, such as Math.sin or Date.now, throw an
- * error while a step runs. This cannot catch `**` and `new Date`.
+ * error while a step runs. This cannot catch `**` and `new Date`. The functions of `tickmesh/deterministic-math` pass.
  */
 
 import { NetError } from '../error.ts'
@@ -18,7 +18,8 @@ const GUARDED: Readonly<Record<string, readonly string[]>> = {
 interface Guarded {
   readonly host: Record<string, unknown>
   readonly name: string
-  readonly original: unknown
+  /** Read anew for each run, because a game that loads later may replace the functions of `Math`. */
+  original: unknown
   readonly own: boolean
   readonly refusal: () => never
 }
@@ -33,7 +34,8 @@ function remedyFor(object: string, name: string, isMotion: boolean): string {
       ? 'A motion cannot draw random numbers. Give the entity a step that writes ctx.random() into a field and calls ctx.move(entity), or set the field in the rules.'
       : 'Use ctx.random().'
   if (object !== 'Math') return isMotion ? 'Count the time in a field: entity.age += dt.' : 'Use ctx.tick and ctx.dt.'
-  return RARE.test(name) ? 'Compute it with exp, log or pow of tickmesh.' : `Import ${name} from tickmesh.`
+  const own = RARE.test(name) ? 'Compute it with exp, log or pow of tickmesh.' : `Import ${name} from tickmesh.`
+  return `${own} Or begin the game's file with import 'tickmesh/deterministic-math', which also covers libraries.`
 }
 
 function refusal(object: string, name: string, isMotion: boolean): NetError {
@@ -68,7 +70,11 @@ export class DeterminismGuard {
   /** The `world` says whether a motion runs. */
   run(work: () => void, world?: { readonly clamping: boolean }): void {
     this.world = world
-    for (const { host, name, refusal: refuse } of this.guarded) host[name] = refuse
+    for (const guarded of this.guarded) {
+      const { host, name } = guarded
+      if (host[name] !== guarded.refusal) guarded.original = host[name]
+      if (!(host[name] as { isDeterministic?: true } | undefined)?.isDeterministic) host[name] = guarded.refusal
+    }
     try {
       work()
     } finally {

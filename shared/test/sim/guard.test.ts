@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { defineGame } from '../../src/game/define-game.ts'
 import { angle, fixed } from '../../src/game/field.ts'
 import { linear } from '../../src/game/motion.ts'
+import { replaceMath } from '../../src/math/replace-math.ts'
 import { Match } from './duel.ts'
 
 const turn = angle(12)
@@ -36,6 +37,7 @@ const forbidden: [string, string, string][] = [
   ['Math', 'sin', 'Import sin from tickmesh'],
   ['Math', 'pow', 'Import pow from tickmesh'],
   ['Math', 'log2', 'Compute it with exp, log or pow'],
+  ['Math', 'acos', "import 'tickmesh/deterministic-math'"],
   ['Math', 'random', 'Use ctx.random()'],
   ['Date', 'now', 'Use ctx.tick'],
   ['performance', 'now', 'Use ctx.tick'],
@@ -59,6 +61,19 @@ describe('the guard against nondeterministic steps', () => {
 
   it('allows operations that give the same result everywhere', () => {
     expect(() => play(() => Math.sqrt(2) + Math.floor(0.5) + Math.abs(-1) + Math.imul(2, 3))).not.toThrow()
+  })
+
+  it('allows the replaced Math, also if a match began before it was replaced, but still no random numbers', () => {
+    const native = Object.getOwnPropertyDescriptors(Math)
+    onTestFinished(() => void Object.defineProperties(Math, native))
+    const earlier = play(() => {})
+    replaceMath()
+    earlier.tick(2)
+    const names = Object.keys(native).filter((name) => typeof hosts.Math?.[name] === 'function' && name !== 'random')
+    expect(() => play(() => names.map((name) => hosts.Math?.[name]?.()))).not.toThrow()
+    expect(() => play(() => Math.random())).toThrow('NON_DETERMINISTIC')
+    Math.sin = (x) => x
+    expect(() => play(() => Math.sin(1))).toThrow('NON_DETERMINISTIC')
   })
 
   it('allows everything that the context offers', () => {

@@ -186,7 +186,7 @@ function mentions(tree: unknown, name: string): boolean {
   return isFound
 }
 
-function placeOf({ node, file }: Spot): string {
+export function placeOf({ node, file }: Pick<Spot, 'node' | 'file'>): string {
   const lines = file.text.slice(0, node.start).split('\n')
   const here = { originalLine: lines.length - 1, originalColumn: lines.at(-1)?.length ?? 0 }
   const there = { ...here, ...file.map?.findEntry(here.originalLine, here.originalColumn) }

@@ -1,11 +1,12 @@
 /** Runs the game's own TypeScript. It runs as a program, because version 7 has no API. */
 import { execFile } from 'node:child_process'
-import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
 import { addCommand } from '@tickmesh/server/internal'
 import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
+import { sourceFiles } from '../project/source-files.ts'
 import { errorsFirst, type PlacedProblem } from './problem.ts'
 
 const MOST = 20
@@ -45,12 +46,6 @@ const REMEDIES = [
     "Give the value a type. For a timer's data, write it at the parameter: respawn(room, { id }: { id: number }).",
   ],
 ] as const
-
-/** The files of `src` that have code. */
-export function sourceFiles(root: string): string[] {
-  const names = existsSync(join(root, 'src')) ? readdirSync(join(root, 'src'), { recursive: true }) : []
-  return names.map((name) => join(root, 'src', String(name))).filter((file) => /\.m?[jt]sx?$/.test(file))
-}
 
 /** What the author's tsconfig.json refuses is an error. In other files, such as JavaScript, likely mistakes are warnings. */
 export async function findTypeErrors(root: string): Promise<PlacedProblem[]> {

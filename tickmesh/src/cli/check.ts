@@ -5,12 +5,14 @@ import { styleText } from 'node:util'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { checkWithCopies } from '../check/check-game.ts'
 import { type EditionChange, effectLines, offeredEditions } from '../check/edition-changes.ts'
+import { adviseOnMath } from '../check/math-advice.ts'
 import { errorsFirst, type PlacedProblem, type Problem, Problems } from '../check/problem.ts'
 import type { RoomOptions } from '../check/side-room.ts'
 import { adviseOnKeys, adviseOnSource, readSource } from '../check/source-advice.ts'
-import { findTypeErrors, sourceFiles } from '../check/type-errors.ts'
+import { findTypeErrors } from '../check/type-errors.ts'
 import { withUnknownOptions } from '../check/unknown-options.ts'
 import { gamesOf } from '../project/game-module.ts'
+import { sourceFiles } from '../project/source-files.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { type LoadedGame, loadGame } from '../vite/load-game.ts'
 import { FLAG, readArguments, readCount, readRoomOptions, TEXT } from './command-line.ts'
@@ -80,6 +82,7 @@ async function check(
     const files = await read(game.files)
     const attributes = all.flatMap(({ game }) => Object.keys({ ...game.roomAttributes, ...game.playerAttributes }))
     const problems = [...adviseOnSource(files, attributes), ...adviseOnKeys(await read(sourceFiles(root)))]
+    problems.push(...(await adviseOnMath(root, game.files, game.resolve)))
     for (const [at, one] of all.entries()) {
       for (const change of offeredEditions(one)) editions.push({ game: one.game.id, ...change })
       const forServer = async () => gamesOf(await game.forServer())[at] ?? one

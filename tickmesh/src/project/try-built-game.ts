@@ -14,7 +14,7 @@ import { BUILT_GAME, BUILT_SERVER } from './built-files.ts'
 import { buildServer } from './load-version.ts'
 import { ProjectError } from './project-error.ts'
 
-const WITHOUT_EFFECTS = /^(?:tickmesh(?:\/physics[23]d)?|@tickmesh\/shared)$/
+const WITHOUT_EFFECTS = /^(?:tickmesh(?:\/physics[23]d|\/deterministic-math)?|@tickmesh\/shared)$/
 const REACHES_OUT = /\b(?:process|globalThis|global|fetch|WebSocket|EventSource|require|eval)\b|\bimport\s*[.(]/
 const LONGEST_MS = 20_000
 const LOADER = `process.setSourceMapsEnabled(true)

@@ -35,7 +35,7 @@ export function environments(
       ...game,
       resolve: {
         // Vite compiles an entry that is a TypeScript file itself, unless the list has its whole name.
-        external: [...FRAMEWORK, 'tickmesh/physics2d', 'tickmesh/physics3d'],
+        external: [...FRAMEWORK, 'tickmesh/physics2d', 'tickmesh/physics3d', 'tickmesh/deterministic-math'],
         conditions: ['source', ...defaultServerConditions],
         externalConditions: ['source', ...defaultExternalConditions],
       },

@@ -6,10 +6,13 @@ import { type GameModule, isGame } from '../project/game-module.ts'
 import { gameEnvironmentOf, importAnew, importGame } from './game-environment.ts'
 import { SCRIPT } from './named-files.ts'
 import { tickmesh } from './plugin.ts'
+import type { Resolve } from './shared-code.ts'
 
 export interface LoadedGame extends GameModule {
   /** The paths of the author's modules that the server has loaded. */
   readonly files: readonly string[]
+  /** Resolves an import as the page does. */
+  readonly resolve: Resolve
   /** Runs the game's modules anew, as another server would. */
   forServer(): Promise<GameModule>
   /** Runs the game's modules anew, as a page would: without `src/server.ts`, if `src/game.ts` has the game. */
@@ -41,7 +44,7 @@ export async function loadGame(root: string, mode?: 'production'): Promise<Loade
     const files = [...environment.moduleGraph.fileToModulesMap.keys()].filter(
       (file) => SCRIPT.test(file) && !file.includes('/node_modules/') && existsSync(file),
     )
-    return { ...loaded, files, forServer, forPage, close: () => vite.close() }
+    return { ...loaded, files, resolve: vite.config.createResolver(), forServer, forPage, close: () => vite.close() }
   } catch (error) {
     await vite.close()
     throw error

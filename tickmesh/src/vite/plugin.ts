@@ -29,9 +29,11 @@ import { passConnections, type ServedGame } from './game-connections.ts'
 import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './game-environment.ts'
 import { GameReloader } from './game-reloader.ts'
 import { hideSecrets } from './hide-secrets.ts'
+import { MathFirst } from './math-first.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
 import { borderInBuild, borderInDev, throwIfRefused } from './page-border.ts'
 import { consoleScript, PageConsole } from './page-console.ts'
+import { loadPhaserMath } from './phaser-math.ts'
 import { firstUseInBuild, prepareFirstUse } from './prepare-first-use.ts'
 import { requireRapier } from './require-rapier.ts'
 import { filesInBuild, filesInDev } from './server-files.ts'
@@ -67,6 +69,7 @@ const SAVING_MS = 200
 export function tickmesh(options: PluginOptions = {}): Plugin {
   checkOptions('tickmesh', options)
   let game: DevGame | undefined
+  let math: MathFirst | undefined
   /** When Vite restarts, it makes the new server before it closes the old one. */
   const reloaders = new WeakMap<object, { close(): Promise<void> }>()
   /** False if the project's configuration has this plugin already, and a command has added it once more. */
@@ -86,19 +89,10 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       isFirst = plugins.flat(Number.POSITIVE_INFINITY).find(isTickmesh) === plugin
       if (!isFirst) return undefined
       own = config
-      const server = command === 'serve' && (await hideSecrets(config)).server
-      // Vite then prints the errors of pages in the terminal.
-      const forwarding = config.server?.forwardConsole === undefined && { forwardConsole: true }
-      return {
-        ...(server && { server: { ...forwarding, ...server } }),
-        // The polyfill only lets Safari 16 fetch chunks a little earlier.
-        ...(config.build?.modulePreload === undefined ? { build: { modulePreload: { polyfill: false } } } : {}),
-        environments: environments(
-          command === 'build' ? findGameFile(config.root ?? process.cwd()) : undefined,
-          pageOutput(config, command),
-        ),
-      }
+      math = new MathFirst(config.root ?? process.cwd())
+      return addedConfig(config, command)
     },
+    configEnvironment: (name, _options, { command }) => (command === 'build' ? math?.buildOptions(name) : undefined),
     configResolved(config) {
       if (isFirst && config.command === 'build') loadEnvForBuild(config)
     },
@@ -108,6 +102,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         building,
         buildName(config),
         firstUseInBuild,
+        math?.inBuild(),
         writeManifest,
         copyToDist(own),
         ...filesInBuild(name, config),
@@ -116,12 +111,15 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
     load(id) {
       throwIfRefused(this.environment as DevEnvironment, id)
       if (this.environment.name === GAME_ENVIRONMENT) game?.dataFiles.noteVersion(id)
+      return loadPhaserMath(id, 'require')
     },
-    transform(code, id) {
+    async transform(given, id) {
       if (!isFirst) return undefined
-      if (this.environment.name !== GAME_ENVIRONMENT) return prepareFirstUse(this, code, id)
+      const withMath = await math?.transform(this, given, id)
+      const code = withMath?.code ?? given
+      if (this.environment.name !== GAME_ENVIRONMENT) return prepareFirstUse(this, code, id) ?? withMath
       game?.dataFiles.noteNamedFiles(this, code, id)
-      return filesInDev(this, code, id)
+      return filesInDev(this, code, id) ?? withMath
     },
     configureServer(vite) {
       if (isFirst) keepEnvLoaded(vite)
@@ -143,6 +141,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       },
     },
     hotUpdate(update) {
+      if (this.environment.name === 'client') math?.fileChanged(update)
       return game && fileChanged(game, update, this.environment.name)
     },
     async closeBundle() {
@@ -150,6 +149,21 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
     },
   }
   return plugin
+}
+
+async function addedConfig(config: UserConfig, command: 'build' | 'serve'): Promise<UserConfig> {
+  const server = command === 'serve' && (await hideSecrets(config)).server
+  // Vite then prints the errors of pages in the terminal.
+  const forwarding = config.server?.forwardConsole === undefined && { forwardConsole: true }
+  return {
+    ...(server && { server: { ...forwarding, ...server } }),
+    // The polyfill only lets Safari 16 fetch chunks a little earlier.
+    ...(config.build?.modulePreload === undefined ? { build: { modulePreload: { polyfill: false } } } : {}),
+    environments: environments(
+      command === 'build' ? findGameFile(config.root ?? process.cwd()) : undefined,
+      pageOutput(config, command),
+    ),
+  }
 }
 
 /** Vite calls this once for each environment. An empty list keeps it from updating the pages. */

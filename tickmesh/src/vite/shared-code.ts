@@ -15,7 +15,7 @@ interface Bundler {
 }
 
 /** Returns the file that an import means, with `/` between its folders. */
-type Resolve = (imported: string, importer: string) => Promise<string | undefined>
+export type Resolve = (imported: string, importer: string) => Promise<string | undefined>
 
 export interface SharedModule {
   /** The module's code as the author or a plugin wrote it, or the versions of an installed package. */
@@ -82,34 +82,38 @@ export function sharedCode(bundler: Bundler, resolve: Resolve, root: string): (i
   }
 }
 
-function isFile(id: string): boolean {
+export function isFile(id: string): boolean {
   return existsSync(id) && statSync(id).isFile()
 }
 
-function importsIn(code: string): string[] {
+export function importsIn(code: string): string[] {
   return [...code.replace(TYPE_IMPORT, '').matchAll(IMPORT)].map(([, , imported = '']) => imported)
 }
 
-/** The names and versions of a package and of all that it needs. Optional packages differ between machines, and do not count. */
 function versionsOf(folder: string): string {
-  const versions = new Set<string>()
+  return [...new Set(packagesOf(folder).map(({ name, version }) => `${name}@${version}`))].sort().join()
+}
+
+/** A package and all that it needs. Optional packages differ between machines, and do not count. */
+export function packagesOf(folder: string): { name: string; version: string }[] {
+  const packages = []
   // The loop also visits the folders that it adds.
   const folders = new Set([realpathSync(folder)])
   for (const one of folders) {
     const { name, version, dependencies, optionalDependencies } = JSON.parse(
       readFileSync(`${one}/package.json`, 'utf8'),
     )
-    versions.add(`${name}@${version}`)
+    packages.push({ name, version })
     for (const needed of Object.keys(dependencies ?? {})) {
       const found = IN_FRAMEWORK.test(needed) || optionalDependencies?.[needed] ? undefined : installed(needed, one)
       if (found !== undefined) folders.add(found)
     }
   }
-  return [...versions].sort().join()
+  return packages
 }
 
 /** Looks for a package as Node does: in the `node_modules` of this folder, and of those above it. */
-function installed(name: string, from: string): string | undefined {
+export function installed(name: string, from: string): string | undefined {
   const folder = join(from, 'node_modules', name)
   if (isFile(`${folder}/package.json`)) return realpathSync(folder)
   return dirname(from) === from ? undefined : installed(name, dirname(from))

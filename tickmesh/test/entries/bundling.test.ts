@@ -1,11 +1,26 @@
 // @module-tag long
+import { runInNewContext } from 'node:vm'
+import { minifySync } from 'vite'
 import { expect, it } from 'vitest'
+import { OPAQUE_MATH } from '../../src/vite/math-first.ts'
 import { bundle, ENTRIES, importing, PAGE_ENTRIES } from './entries.ts'
 
 const RAPIER = ['@dimforge/*']
 
 it('all entries for pages go into a classic script for ES2020, without a warning', async () => {
   expect((await bundle(importing(PAGE_ENTRIES), { external: RAPIER })).warnings).toEqual([])
+})
+
+it('deterministic-math survives tree shaking, and reports a minifier that replaces calls of Math', async () => {
+  async function errorsWith(define: Record<string, string>): Promise<string[]> {
+    const { code } = await bundle("import 'tickmesh/deterministic-math'", { define })
+    const errors: string[] = []
+    const console = { error: (text: string) => errors.push(text) }
+    expect(runInNewContext(`${minifySync('page.js', code).code};String(Math.sin)`, { console })).not.toContain('native')
+    return errors
+  }
+  expect(await errorsWith({})).toEqual([expect.stringContaining('NON_DETERMINISTIC')])
+  expect(await errorsWith(OPAQUE_MATH)).toEqual([])
 })
 
 it('a bundler for Node needs none of the optional packages, and webpack is told to leave them alone', async () => {

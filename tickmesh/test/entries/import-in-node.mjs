@@ -2,7 +2,9 @@
 import { setImmediate } from 'node:timers/promises'
 
 const listeners = (emitter) => emitter.eventNames().map((name) => `${String(name)} ${emitter.listenerCount(name)}`)
+const { sin } = Math
 const state = () => [
+  `${Math.sin === sin ? 'native' : 'replaced'} Math`,
   ...Reflect.ownKeys(globalThis).map((name) => `global ${String(name)}`),
   ...Object.entries(process.env).map(([name, value]) => `variable ${name}=${value}`),
   ...listeners(process).map((listener) => `listener ${listener}`),

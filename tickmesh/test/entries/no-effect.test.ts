@@ -6,12 +6,14 @@ import { UNBUNDLED_FLAGS } from '../../../scripts/source-flags.ts'
 import { audio, playSound } from '../../src/sound/index.ts'
 import { ENTRIES } from './entries.ts'
 
-it('importing any entry in Node leaves no global, variable, listener, timer or handle', {
+it('importing any entry in Node leaves no global, variable, listener, timer or handle, and only one changes Math', {
   tags: ['long'],
 }, async () => {
   const program = fileURLToPath(new URL('import-in-node.mjs', import.meta.url))
-  const { stdout } = await promisify(execFile)(process.execPath, [...UNBUNDLED_FLAGS, program, ...ENTRIES])
-  expect(JSON.parse(stdout)).toEqual([])
+  const math = 'tickmesh/deterministic-math'
+  const entries = [...ENTRIES.filter((entry) => entry !== math), math]
+  const { stdout } = await promisify(execFile)(process.execPath, [...UNBUNDLED_FLAGS, program, ...entries])
+  expect(JSON.parse(stdout)).toEqual([`${math}: replaced Math`])
 })
 
 it('in Node, playSound does nothing, and audio says that it needs a page', () => {

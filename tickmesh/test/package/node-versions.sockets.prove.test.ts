@@ -38,6 +38,9 @@ async function nodeOf(major: string): Promise<string> {
 const BUILT_GAME = `import { defineGame } from 'tickmesh'
 for (const name of ['client', 'server', 'server/advanced', 'testing', 'testing/advanced', 'local', 'tiled'])
   await import('tickmesh/' + name)
+if (!String(Math.sin).includes('native')) throw new Error('Math was replaced without the import')
+await import('tickmesh/deterministic-math')
+if (String(Math.sin).includes('native')) throw new Error('Math was not replaced')
 console.log(import.meta.resolve('tickmesh'))
 export const game = defineGame({ id: 'empty', input: {}, entities: {} })
 export const rules = { lasting: true }
@@ -62,6 +65,7 @@ it.each([
   const printed = await run(packed.folder, [await nodeOf(major), ...flags, ...start])
   expect(printed).toContain(`/lib/${from}/`)
   expect(printed).toContain('seat 1 200 200 200')
+  expect(printed).not.toContain('NON_DETERMINISTIC')
 })
 
 describe.each(['20', '22', '24', '26'])('Node %s', (major) => {

@@ -40,8 +40,8 @@ function eventCounter(dimensions: 2 | 3) {
 }
 
 /** Replays each owner's journal up to the tick at which the next one begins. */
-function replayJournals(dimensions: 2 | 3, files: Uint8Array[][]) {
-  const { game } = makePlayground(dimensions)
+function replayJournals(dimensions: 2 | 3, files: Uint8Array[][], variant) {
+  const { game } = makePlayground(dimensions, variant)
   const journals = files.map((chunks) => openJournal(Buffer.concat(chunks), game, { allowTruncated: true }))
   return journals.flatMap((journal, index) => {
     const replay = new Replay(journal)
@@ -55,10 +55,10 @@ function replayJournals(dimensions: 2 | 3, files: Uint8Array[][]) {
 /** Returns the hashes of the reference, and counts of what has happened and was compared. */
 export function expectSameBits(dimensions: 2 | 3, match: Awaited<ReturnType<typeof playMatch>>) {
   const events = eventCounter(dimensions)
-  const reference = recompute(dimensions, match.tape, events.eachTick)
+  const reference = recompute(dimensions, match.tape, events.eachTick, match.variant)
   // A client cannot know what the others will press. But a step from the server's state and inputs must give its result.
   const informed = match.clientSteps.filter(({ tick, start }) => start === reference.start[tick])
-  const replayed = replayJournals(dimensions, match.journals)
+  const replayed = replayJournals(dimensions, match.journals, match.variant)
   const firstWrongTicks = {
     owners: firstWrong(match.owners, reference.whole),
     standbys: firstWrong(match.standbys, reference.whole),

@@ -3,11 +3,12 @@ import { fileURLToPath } from 'node:url'
 import { build, defaultClientConditions } from 'vite'
 import type { Tape } from './recompute.ts'
 
-/** Returns page.ts with all that it imports, as one module. */
-export async function pageScript(): Promise<string> {
-  const entry = fileURLToPath(new URL('./page.ts', import.meta.url))
+/** Returns a file of this folder with all that it imports, as one module. */
+export async function pageScript(file = 'page.ts', define = {}): Promise<string> {
+  const entry = fileURLToPath(new URL(file, import.meta.url))
   const [{ output }] = await build({
     configFile: false,
+    define,
     logLevel: 'error',
     resolve: { conditions: ['source', ...defaultClientConditions] },
     build: {

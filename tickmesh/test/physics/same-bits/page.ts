@@ -6,12 +6,11 @@ await physicsReady()
 
 const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0))
 
-globalThis.recomputeTape = (dimensions: 2 | 3, json: string): string => {
+export function recomputeTape(dimensions: 2 | 3, json: string, variant = {}): string {
   const { head, keyframe, records } = JSON.parse(json)
-  const { whole, rolledBack } = recompute(dimensions, {
-    head,
-    keyframe: bytesOf(keyframe),
-    records: records.map(bytesOf),
-  })
+  const tape = { head, keyframe: bytesOf(keyframe), records: records.map(bytesOf) }
+  const { whole, rolledBack } = recompute(dimensions, tape, undefined, variant)
   return JSON.stringify({ whole, rolledBack })
 }
+
+globalThis.recomputeTape = recomputeTape

@@ -110,8 +110,8 @@ function watchClients(match: PlayedMatch, game): () => void {
 }
 
 /** In each of the `rounds`, the room moves once, and its shard is killed once. */
-export async function playMatch(dimensions: 2 | 3, ticks: number, rounds: number, afterRound = () => {}) {
-  const playground = makePlayground(dimensions)
+export async function playMatch(dimensions: 2 | 3, ticks: number, rounds: number, afterRound = () => {}, variant = {}) {
+  const playground = makePlayground(dimensions, variant)
   const { rules, pushes } = playgroundRules(playground)
   const match = new PlayedMatch()
   const cluster = new Cluster(playground.game, rules, match)
@@ -126,7 +126,7 @@ export async function playMatch(dimensions: 2 | 3, ticks: number, rounds: number
       const random = new SeededRandom(index + 1)
       // In a short match, players shoot more often, so that they hit something.
       const sample = scriptedInput(() => random.next(), Math.max(1 / 1_500, 2 / ticks), pauses)
-      const room = await cluster.join(makePlayground(dimensions).game, path, { sample, development: false })
+      const room = await cluster.join(makePlayground(dimensions, variant).game, path, { sample, development: false })
       room.onClose(({ message }) => match.problem(`a player has lost its seat: ${message}`))
       rooms.push(room)
     }
@@ -149,5 +149,5 @@ export async function playMatch(dimensions: 2 | 3, ticks: number, rounds: number
   } finally {
     stopWatching()
   }
-  return Object.assign(match, { pushes })
+  return Object.assign(match, { pushes, variant })
 }

@@ -60,7 +60,10 @@ function jointsIn(dimensions: 2 | 3, v) {
   ].map((joint) => ({ ...joint, to: joint.kind }))
 }
 
-export function makePlayground(dimensions: 2 | 3, { crateMass = 4, groundFriction = 0.6 } = {}) {
+export function makePlayground(
+  dimensions: 2 | 3,
+  { crateMass = 4, groundFriction = 0.6, extend = (definition) => definition } = {},
+) {
   const physics = physicsIn(dimensions, groundFriction)
   const { fields, body, box, round, v } = physics
   const joints = jointsIn(dimensions, v)
@@ -68,7 +71,7 @@ export function makePlayground(dimensions: 2 | 3, { crateMass = 4, groundFrictio
   const age = (entity, _input, ctx) => {
     if (++entity.age > 90) ctx.despawn(entity)
   }
-  const game = defineGame({
+  const definition = extend({
     id: `playground${dimensions}`,
     tickRate: 60,
     snapshotRate: 20,
@@ -152,7 +155,7 @@ export function makePlayground(dimensions: 2 | 3, { crateMass = 4, groundFrictio
       },
     },
   })
-  return { game, physics, joints }
+  return { game: defineGame(definition), physics, joints }
 }
 
 /** The rules push bodies from all places where they run. `pushes` counts that. */

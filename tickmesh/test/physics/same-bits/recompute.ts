@@ -32,8 +32,13 @@ export function hashStart({ game, world, inputs }: Simulation): number {
  * Returns hashes by tick: of the `whole` tick, of the entities at its `end`, of the `start` of its steps, and of the
  * entities when they have `stepped`. `rolledBack` is like `stepped`, but from a client after a rollback.
  */
-export function recompute(dimensions: 2 | 3, { head, keyframe, records }: Tape, eachTick = (_world) => {}) {
-  const { game } = makePlayground(dimensions)
+export function recompute(
+  dimensions: 2 | 3,
+  { head, keyframe, records }: Tape,
+  eachTick = (_world) => {},
+  variant = {},
+) {
+  const { game } = makePlayground(dimensions, variant)
   const hashes = { whole: [], end: [], start: [], stepped: [], rolledBack: [] }
   const replica = new Replica(game, head)
   replica.load(keyframe)
