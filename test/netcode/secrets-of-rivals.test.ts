@@ -30,10 +30,12 @@ interface Setup {
   readonly hasHat?: boolean
   readonly areMates?: boolean
   readonly goal?: number
+  readonly hasInterest?: boolean
+  readonly spectates?: boolean
 }
 
 /** Heroes start at 500, and walk to their goal at one unit a tick. */
-function lane({ by, predict = 'all', edition = 3, isFloat, hasHat, areMates, goal = 3000 }: Setup) {
+function lane({ by, predict = 'all', edition = 3, isFloat, hasHat, areMates, hasInterest, goal = 3000 }: Setup) {
   const game = defineGame({
     id: 'lane',
     edition,
@@ -58,6 +60,7 @@ function lane({ by, predict = 'all', edition = 3, isFloat, hasHat, areMates, goa
     },
   })
   const rules = defineRules(game, {
+    ...(hasInterest && { interest: { visible: () => true } }),
     onJoin(room, player) {
       player.team = areMates ? 1 : player.seat
       const goals = { open: goal, goal, plan: goal, path: [goal], order: { x: goal } }
@@ -73,10 +76,12 @@ async function play(setup: Setup) {
   const lab = new Lab({
     ...lane(setup),
     seed: 1,
+    spectators: {},
     log: ({ event, message }) => void (event === 'hidden-guess' && warnings.push(message)),
   })
   const player = { path: { rttMs: 100 }, sample: () => ({ run: 1 }), report: () => {} }
-  const [ann] = [await lab.join(player), await lab.join(player)]
+  const [first] = [await lab.join(player), await lab.join(player)]
+  const ann = setup.spectates ? await lab.join({ ...player, spectateMs: 0 }) : first
   const room = lab.host.rooms.get('main')
   const frames: { x: number; hat: number; tick: number; viewTick: number }[] = []
   ann.onFrame(({ hero, hat }, { tick, viewTick }) =>
@@ -96,6 +101,8 @@ it.each<Setup>([
   { by: 'goal', predict: () => true },
   { by: 'goal', isFloat: true },
   { by: 'goal', hasHat: true },
+  { by: 'goal', predict: () => true, hasInterest: true },
+  { by: 'goal', spectates: true },
   { by: 'plan' },
   { by: 'path' },
   { by: 'order' },

@@ -92,7 +92,7 @@ describe('--sleep', () => {
   ])("is not implied by an author's edit of the file for %o", (host, written, edited) => {
     const usual = host(plan({}))
     expect(textOf(usual)).toContain(written)
-    expect(host(planOf(project(), {}, textOf(usual).replace(written, edited))).files).toEqual(usual.files)
+    expect(host(planOf(project(), {}, textOf(usual)?.replace(written, edited))).files).toEqual(usual.files)
   })
 
   it('takes its delay from the game, but no server exits on a host that would not wake it', () => {

@@ -36,10 +36,10 @@ export function delaysOf(game: Game, watches: readonly PlayerWatch[], tickAt: Re
   }
 }
 
-/** The delay, or nothing if no frame showed the input. */
+/** The delay, or nothing if no frame showed the input, or a kill cam came first. */
 function untilShown({ atMs }: Probe, frames: readonly Frame[], shows: (frame: Frame) => boolean): number[] {
-  const frame = frames.find((one) => one.atMs >= atMs && shows(one))
-  return frame === undefined ? [] : [frame.atMs - atMs]
+  const frame = frames.find((one) => one.atMs >= atMs && (one.isKillCam || shows(one)))
+  return frame === undefined || frame.isKillCam ? [] : [frame.atMs - atMs]
 }
 
 function at(values: readonly number[], share: number): number | null {

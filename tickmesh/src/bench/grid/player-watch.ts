@@ -17,6 +17,8 @@ export interface Frame {
   /** The moments that the frame shows, in ticks: of predicted entities, and of other players. */
   readonly ownTick: number
   readonly othersTick: number
+  /** The frame shows another player's screen, as in a kill cam. */
+  readonly isKillCam: boolean
 }
 
 export interface Sample {
@@ -47,10 +49,11 @@ export class PlayerWatch {
     if (room.open) this.samples.push({ atMs, stats: room.stats, clockErrorMs: room.debug.serverNowMs - atMs })
   }
 
-  see(room: Room<Shape>, view: FrameView<Shape>, { nowMs: atMs, tick, viewTick }: FrameInfo): void {
+  see(room: Room<Shape>, view: FrameView<Shape>, { nowMs: atMs, tick, viewTick, watching }: FrameInfo): void {
     const { serverTick, ownCorrections, lastCorrection } = room.stats
     // If the client predicts all, another player's move shows as soon as a snapshot has it.
-    this.frames.push({ atMs, ownTick: tick, othersTick: this.#game.predict === 'all' ? serverTick : viewTick })
+    const othersTick = this.#game.predict === 'all' ? serverTick : viewTick
+    this.frames.push({ atMs, ownTick: tick, othersTick, isKillCam: watching !== undefined })
     if (ownCorrections > this.#ownCorrections && this.samples.length > 0)
       this.corrections.push({ atMs, size: lastCorrection })
     this.#ownCorrections = ownCorrections
