@@ -43,9 +43,6 @@ function refusal(object: string, name: string, isMotion: boolean): NetError {
   return new NetError('NON_DETERMINISTIC', problem, remedyFor(object, name, isMotion))
 }
 
-/** Whether a guarded step is running, even in another copy of Tickmesh. */
-export const isGuarding = (): boolean => 'isGuard' in globalThis.Date.now
-
 /** While `run` executes its callback, the forbidden functions throw an error. */
 export class DeterminismGuard {
   private readonly guarded: Guarded[] = []
@@ -61,6 +58,7 @@ export class DeterminismGuard {
         const refuse = () => {
           throw refusal(object, name, this.world?.clamping === true)
         }
+        // By this, `warnOnce` knows that a guarded step is running, even in another copy of Tickmesh.
         refuse.isGuard = true
         this.guarded.push({ host, name, original, own: hasOwn(host, name), refusal: refuse })
       }
