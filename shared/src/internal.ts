@@ -14,6 +14,7 @@ export {
 } from '#check-options'
 export { IN_DEVELOPMENT } from '#development'
 export { FULL_TEXTS } from '#texts'
+export { ComposedSlides } from './attach/composed-slides.ts'
 export { POSE_LENGTH, PoseFields, rotate } from './attach/pose.ts'
 export type { BlockType } from './blocks/block.ts'
 export type { WithArrays } from './blocks/block-api.ts'

@@ -1,7 +1,24 @@
 /** Tests that other players stand on a mesh's moving platform, on the screen and for shots. */
-import { bool, defineGame, fixed, int, level, parentRef, platformAt, press, solidMesh, stick, walk } from 'tickmesh'
+
+import fc from 'fast-check'
+import {
+  bool,
+  defineGame,
+  fixed,
+  int,
+  level,
+  parentRef,
+  platformAt,
+  press,
+  solidMesh,
+  stick,
+  walk,
+  watchable,
+} from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
+import { searchRounds } from '../../scripts/rounds.ts'
+import { expectContinuous } from './lifts.ts'
 
 const square = (x: number, y: number, half: number) => ({
   points: [x - half, y, -half, x - half, y, half, x + half, y, half, x + half, y, -half],
@@ -127,3 +144,74 @@ it('in the room of an earlier release, riders stay in the past, where that relea
   for (const error of errors) expect(error).toBeLessThan(4 / 60)
   expect(Math.abs(across)).toBeGreaterThan(0.5)
 })
+
+it.each([
+  ['own', 'own'],
+  ['all', 'all'],
+  ['a function', (entity, seat) => entity.owner === seat || entity.z > -0.5],
+])(
+  'with predict: %s, a walker that steps and jumps on and off a platform jumps on no screen',
+  { tags: ['long'] },
+  async (_, predict) => {
+    // The edge of this belt runs along z = 0.
+    const points = [-90, 0.1, -50, -90, 0.1, 0, 90, 0.1, 0, 90, 0.1, -50]
+    const belt = { ...square(0, 0, 1), points, path: [0, 0, 0, 0, 20, 80, 0, 0, 40, 0, 0, 0] }
+    const fields = {
+      x: place,
+      y: place,
+      z: place,
+      vx: place,
+      vy: place,
+      vz: place,
+      grounded: bool(),
+      tick: int(0, 1e9),
+    }
+    const step = (player, { move, jump }, ctx) => {
+      Object.assign(player, { tick: ctx.tick, vx: 0, vz: move.y * 3, vy: jump && player.grounded ? 6 : player.vy })
+      walk(player, ctx.dt, solidMesh(ctx.level), { radius: 0.4, height: 1.8 })
+    }
+    const input = { move: stick(), jump: press() }
+    const game = defineGame({
+      id: 'belt',
+      up: 'y',
+      predict,
+      level: level(),
+      watch: watchable(),
+      input,
+      entities: { player: { fields, step } },
+    })
+    const rules = {
+      onCreate: (room) => void room.setLevel({ ...square(0, 0, 90), platforms: [belt] }),
+      onJoin(room, player) {
+        room.spawn('player', { owner: player.seat, y: 0.2, z: -1 })
+        if (player.seat === 3) player.watch(room.players.get(2))
+      },
+    }
+    const legs = fc.array(fc.tuple(fc.integer({ min: 600, max: 900 }), fc.boolean()), { minLength: 4, maxLength: 6 })
+    const property = fc.asyncProperty(legs, async (walks) => {
+      const lab = new Lab({ game, rules, seed: 1, spectators: {} })
+      const move = { x: 0, y: 0 }
+      const path = { rttMs: 100 }
+      const clients = [
+        await lab.join({ path, sample: () => ({ move }) }),
+        await lab.join({ path }),
+        await lab.join({ path }),
+        await lab.join({ path, spectateMs: 0 }),
+      ]
+      await lab.run(1_000)
+      const screens = clients.map(() => [])
+      let lag = 0
+      clients[1].onFrame((_view, { tick, viewTick }) => {
+        lag = Math.max(lag, tick - viewTick)
+      })
+      for (const [n, client] of clients.entries()) client.onFrame((view) => void screens[n].push(view.player.at(0).x))
+      for (const [ms, jumps] of walks) {
+        move.y = move.y > 0 ? -1 : 1
+        if (jumps) clients[0].press('jump')
+        await lab.run(ms)
+      }
+      for (const [n, xs] of screens.entries()) expectContinuous(xs, [4 / 60], lag, `screen ${n}`)
+    })
+    await fc.assert(property, { numRuns: searchRounds(2, 8, 200) })
+  },
+)

@@ -16,6 +16,8 @@ export interface Correction {
 }
 
 const MAX_REWIND_TICKS = 30
+/** A drawn value is the mean of a second, whose frames show earlier ticks. */
+const SHOWN_TICKS = 60 + MAX_REWIND_TICKS
 const OF_A_SHOT = /^(hero\.(viewTick|range|near)|event shot|hooks)$/
 
 const numbersIn = (json: string): number[] => (json.startsWith('[') ? JSON.parse(json) : [])
@@ -30,6 +32,18 @@ export const OF_LAST_RELEASE: readonly Correction[] = [
       // A hero that was spawned after the press has not rolled in the press's tick.
       const isNew = (hero: number) => !idsAt(tick - MAX_REWIND_TICKS).includes(idsAt(tick)[hero] ?? 0)
       return numbersIn(before).every((roll, at) => roll === numbersIn(now)[at] || earlier.includes(roll) || isNew(at))
+    },
+  },
+  {
+    reason: 'A child jumped on the screen when it left a parent that was drawn ahead of playback. It now slides.',
+    fields: /^drawn pot, other: lags/,
+    applies({ match, tick, release }) {
+      const carriersAt = (at: number) => numbersIn(stateAt(release, 'pot.carrier', at))
+      const isDrop = (at: number) => carriersAt(at - 1).some((id, pot) => id !== 0 && carriersAt(at)[pot] === 0)
+      return (
+        match.traits.some((trait) => /^(platform|body.d)$/.test(trait)) &&
+        (release.states['pot.carrier'] ?? []).some(([at]) => at <= tick && at > tick - SHOWN_TICKS && isDrop(at))
+      )
     },
   },
 ]

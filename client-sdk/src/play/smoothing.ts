@@ -38,6 +38,8 @@ export class Smoothing {
   lastCorrection = 0
   /** How many of the player's own entities the last correction changed. */
   ownMoved = 0
+  /** Also gets each correction, to smooth the places of children on their parents. */
+  declare onRiders: ((before: Int32Array, after: Int32Array, confirmed: Int32Array) => void) | undefined
   #greatest = 0
   /** The share of each offset that the last `decay` has left. */
   #factor = 1
@@ -63,6 +65,7 @@ export class Smoothing {
     own: (type: CompiledEntity, row: number) => boolean = predicted,
     confirmed = before,
   ): number {
+    this.onRiders?.(before, after, confirmed)
     let moved = 0
     this.ownMoved = 0
     this.#greatest = 0
@@ -143,11 +146,6 @@ export class Smoothing {
   /** An entity that is drawn from snapshots must not slide when the prediction is corrected. */
   onPast(id: number): void {
     if (this.#offsets.size > 0 && this.#offsets.get(id)?.past === false) this.#offsets.delete(id)
-  }
-
-  /** The difference between the drawn and the real value of the field at `index`, in the field's smallest steps. */
-  offsetOf(id: number, index: number): number {
-    return this.#offsets.get(id)?.raw[index] ?? 0
   }
 
   decay(elapsedMs: number): void {

@@ -1,11 +1,11 @@
 /** A game's `parentRef` fields, and the numbering of its entities. It never changes. */
 
 import { wrong } from '../game/checks.ts'
-import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled.ts'
+import { type CompiledEntity, type CompiledField, HEADER_COUNTS } from '../game/compiled.ts'
 import type { ParentField } from '../game/parent-field.ts'
 import type { Up } from '../game/up.ts'
-import { findRow } from '../world/rows.ts'
-import { PoseFields } from './pose.ts'
+import { findRow, teleportsOf } from '../world/rows.ts'
+import { type Move, PoseFields } from './pose.ts'
 
 export interface Ref {
   readonly offset: number
@@ -19,6 +19,10 @@ export interface Kind {
   readonly first: number
   readonly refs: readonly Ref[]
   readonly pose: PoseFields
+  /** The smooth fields among its position and rotation. */
+  readonly sliding: readonly CompiledField[]
+  /** The offset of the public field `grounded`, which makes the type a character. */
+  readonly grounded: number | undefined
 }
 
 export class Family {
@@ -35,7 +39,12 @@ export class Family {
     let total = 0
     this.kinds = entities.map((type) => {
       total += type.max
-      return { type, first: total - type.max, refs: refsOf(type), pose: new PoseFields(type, up) }
+      const pose = new PoseFields(type, up)
+      const known = type.fields.filter(({ field }) => field.visibility === 'public')
+      const posed = [...pose.axes, ...pose.quaternion]
+      const sliding = known.filter((one) => one.field.smooth && (one.field.kind === 'angle' || posed.includes(one)))
+      const grounded = known.find(({ name }) => name === 'grounded')?.offset
+      return { type, first: total - type.max, refs: refsOf(type), pose, sliding, grounded }
     })
     this.attachable = this.kinds.filter(({ refs }) => refs.length > 0)
     this.total = total
@@ -46,6 +55,27 @@ export class Family {
 
   kindAt(at: number): Kind {
     return this.kinds[this.#typeOf[at] ?? 0] as Kind
+  }
+
+  /** Undefined if the entity is not in `ints`. */
+  kindOf(ints: Int32Array, id: number): Kind | undefined {
+    for (let n = 0; id !== 0 && n < this.kinds.length; n++) {
+      const kind = this.kinds[n] as Kind
+      if (kind.type.grid === undefined && rowIn(kind, ints, id) >= 0) return kind
+    }
+    return undefined
+  }
+
+  /** Reads the poses of an entity in two worlds into `move`. Returns its kind, or undefined if either lacks it. */
+  readMove(id: number, turns: boolean, from: Int32Array, to: Int32Array, move: Move): Kind | undefined {
+    const kind = this.kindOf(from, id)
+    const toRow = kind === undefined ? -1 : rowIn(kind, to, id)
+    if (kind === undefined || toRow < 0) return undefined
+    const fromRow = rowIn(kind, from, id)
+    kind.pose.read(from, fromRow, turns, move.from)
+    kind.pose.read(to, toRow, turns, move.to)
+    move.isTeleport = teleportsOf(kind.type, from, fromRow) !== teleportsOf(kind.type, to, toRow)
+    return kind
   }
 }
 

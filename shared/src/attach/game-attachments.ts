@@ -3,8 +3,7 @@ import type { CompiledEntity, PredictRule } from '../game/compiled.ts'
 import type { NearDrawing } from '../game/near.ts'
 import type { CompiledAttachments } from '../game/parent-field.ts'
 import { groundOf, type Up } from '../game/up.ts'
-import type { Context } from '../sim/step-context.ts'
-import type { World } from '../world/world.ts'
+import type { Simulation } from '../sim/simulation.ts'
 import type { Display } from './display.ts'
 import { DrawnChildren } from './drawn-children.ts'
 import { Family } from './family.ts'
@@ -17,9 +16,14 @@ export function attachmentsOf(entities: readonly CompiledEntity[], predict: Pred
 }
 
 class GameAttachments extends Relations implements CompiledAttachments {
-  carrierFor(world: World, context: Context): WorldCarrier {
-    context.observers.push(new SeenChildren(this, world))
-    return new WorldCarrier(this.family, world, this.linksOf(world))
+  carrierFor({ world, context, inputs }: Simulation): WorldCarrier {
+    context.observers.push(new SeenChildren(this, world, inputs))
+    return new WorldCarrier(
+      this.family,
+      world,
+      this.linksOf(world),
+      context.predicting ? undefined : this.keepHistories([world]),
+    )
   }
 
   screenFor(display: Display, near: NearDrawing | undefined): NearDrawing {

@@ -7,6 +7,7 @@ import { COLUMN_ID, type CompiledEntity, HEADER_COUNTS, type PredictRule } from 
 import { saveWorld } from '../world/live-rows.ts'
 import type { Table, View, World } from '../world/world.ts'
 import { columnOf, type Family, type Kind, parentIdOf, parentIn, type Ref, refOf, rowIn } from './family.ts'
+import { type ParentHistories, ParentHistory } from './parent-history.ts'
 import { Move } from './pose.ts'
 import { WorldLinks } from './world-links.ts'
 
@@ -17,6 +18,7 @@ export class Relations {
   readonly #given: PredictRule
   readonly ground: string
   readonly #links = new WeakMap<object, WorldLinks>()
+  readonly #histories = new WeakMap<object, ParentHistories>()
   readonly #move = new Move()
   /** The world of the last `keepPlayback`. */
   played = new Int32Array(0)
@@ -39,6 +41,23 @@ export class Relations {
       this.#links.set(world, links)
     }
     return links.refresh()
+  }
+
+  /** Starts the histories that these simulated worlds share. Returns undefined in an edition without them. */
+  keepHistories(worlds: readonly World[]): ParentHistories | undefined {
+    const game = worlds[0]?.game
+    if (game?.defaults.steadyRiders !== true) return undefined
+    const { attachable } = this.family
+    const start = (kinds: readonly Kind[]) => new ParentHistory(this.family, kinds, game.tickRate)
+    // With 'near', a free body is drawn at its own moment.
+    const played = attachable.filter(({ type }) => this.#given !== 'near' || !game.physics?.bodies[type.index])
+    const histories = { present: start(attachable), past: start(played) }
+    for (const world of worlds) this.#histories.set(world, histories)
+    return histories
+  }
+
+  historiesOf(live: object): ParentHistories | undefined {
+    return this.#histories.get(live)
   }
 
   hasParent(type: CompiledEntity, ints: Int32Array, row: number): boolean {

@@ -8,7 +8,9 @@ import type { Carrier } from '../game/attachments.ts'
 import { COLUMN_FLAGS, TELEPORT_MASK, TELEPORT_UNIT } from '../game/compiled.ts'
 import { teleportsOf } from '../world/rows.ts'
 import type { World } from '../world/world.ts'
+import { DriftWarning } from './drift-warning.ts'
 import { type Family, type Kind, parentIdOf, refOf } from './family.ts'
+import type { ParentHistories } from './parent-history.ts'
 import { Move, POSE_LENGTH } from './pose.ts'
 import type { WorldLinks } from './world-links.ts'
 
@@ -36,12 +38,18 @@ export class WorldCarrier implements Carrier {
   readonly #depths: Int32Array
   readonly #waits: Uint8Array
   readonly #move = new Move()
+  readonly #histories: ParentHistories | undefined
+  readonly #drift: DriftWarning | undefined
 
-  constructor(family: Family, world: World, links: WorldLinks) {
+  /** The carrier fills the server's `histories`. A client's display fills its own. */
+  constructor(family: Family, world: World, links: WorldLinks, histories: ParentHistories | undefined) {
     const { mostChildren, total } = family
     this.#family = family
     this.#world = world
     this.#links = links
+    this.#histories = histories
+    this.#move.isReversible = this.#move.keepsSign = world.game.defaults.steadyRiders
+    if (world.strict && !world.hidesServerFields && !this.#move.isReversible) this.#drift = new DriftWarning()
     this.#notes = new Int32Array(mostChildren * NOTE_LENGTH)
     this.#poses = new Float64Array(mostChildren * POSE_LENGTH)
     this.#order = new Int32Array(mostChildren)
@@ -52,7 +60,10 @@ export class WorldCarrier implements Carrier {
   step(stepRows: (type: number, from: number, to: number) => void, stepBodies: () => void): void {
     const { kinds, attachable } = this.#family
     const links = this.#links
+    const { ints, tick, game } = this.#world
     this.#note()
+    this.#histories?.present.note(ints, tick - 1)
+    if ((tick - 1) % game.ticksPerSnapshot === 0) this.#histories?.past.note(ints, tick - 1)
     const { count } = links
     this.#waits.fill(0)
     for (let n = 0; n < count; n++) {
@@ -122,6 +133,7 @@ export class WorldCarrier implements Carrier {
       hasMoved ||= from[i] !== to[i]
     }
     if (!hasMoved) return
+    this.#drift?.look(child, parent, ints, row, this.#move)
     child.pose.follow(parent.pose, ints, row, this.#move, ints, row)
     table.places?.moved(row)
   }

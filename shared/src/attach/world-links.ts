@@ -15,6 +15,8 @@ export class WorldLinks implements Links {
   /** By an entity's index: how many ancestors it has, and the seat that steers it, or 0. */
   readonly depths: Int32Array
   readonly drivers: Uint16Array
+  /** The result of `listAttachable`. */
+  readonly attachable: Int32Array
   readonly #family: Family
   readonly #world: World
   /** The children in the order of their tables. */
@@ -28,6 +30,7 @@ export class WorldLinks implements Links {
     this.#family = family
     this.#world = world
     this.children = new Int32Array(mostChildren)
+    this.attachable = new Int32Array(mostChildren)
     this.#found = new Int32Array(mostChildren)
     this.#path = new Int32Array(mostChildren + 2)
     this.parents = new Int32Array(total).fill(-1)
@@ -58,6 +61,25 @@ export class WorldLinks implements Links {
     const { type } = this.#world.byName[entity.type] as Table
     const isHere = entity.ints === this.#world.ints && entity.row < type.max
     return isHere ? (this.#family.kinds[type.index] as Kind).first + entity.row : -1
+  }
+
+  /** Lists the children, and `withFree` before them the entities whose `parentRef` names nothing. Returns how many. */
+  listAttachable(withFree: boolean): number {
+    const kinds = this.#family.attachable
+    let count = 0
+    for (let n = 0; withFree && n < kinds.length; n++) {
+      const { type, first } = kinds[n] as Kind
+      const end = first + this.#world.table(type.index).count
+      for (let at = first; at < end; at++) if (this.depths[at] === 0) this.attachable[count++] = at
+    }
+    for (let n = 0; n < this.count; n++) this.attachable[count++] = this.children[n] as number
+    return count
+  }
+
+  /** True if screens show this child on a new parent at once, like an item that a player picks up. Others slide there. */
+  snaps(at: number): boolean {
+    const isPickedUp = this.ownerAt(at) === 0 && this.ownerAt(this.parents[at] as number) !== 0
+    return this.#family.kindAt(at).grounded === undefined && (isPickedUp || !this.#world.game.defaults.steadyRiders)
   }
 
   rootOf(at: number): number {

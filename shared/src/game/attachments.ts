@@ -27,8 +27,8 @@ export interface Riders {
   carries(type: number): boolean
   /** Does the same for lag compensation, if the client in `seat` draws them so. */
   rewind(seen: object, seat: number, stamp: Int32Array, inputs: object): void
-  /** Moves all riders from the moment of a view stamp to `tick`. Returns true if there are any. */
-  carryAll(seen: object, stamp: Int32Array, tick: number): boolean
+  /** Moves all riders from the moment of a view stamp to `tick`. Returns true if there are any. `supports` gets each one's platform, from 1, at its type's `base` plus its row. */
+  carryAll(seen: object, stamp: Int32Array, tick: number, supports?: Int32Array): boolean
 }
 
 /** A `NearDrawing`. */
@@ -42,7 +42,7 @@ export interface Attachments {
   readonly code: string
   linksOf(world: object): Links
   /** Also makes `context.seenBy` put children on their parents. */
-  carrierFor(world: object, context: object): Carrier
+  carrierFor(simulation: object): Carrier
   /** Returns what puts the children of a display frame on their parents, after `near` has drawn the bodies. */
   screenFor(display: object, near: Drawing | undefined): Drawing
   hasParent(type: object, ints: Int32Array, row: number): boolean

@@ -140,7 +140,7 @@ export type PredictRule =
   | ((entity: object, seat: number, world: object, level: unknown) => boolean)
 
 export interface Advice {
-  readonly code: 'SNAPSHOT_RATE' | 'UNKNOWN_OPTION' | 'GLOBAL_TIMER' | 'AMBIGUOUS_FILE'
+  readonly code: 'SNAPSHOT_RATE' | 'UNKNOWN_OPTION' | 'GLOBAL_TIMER' | 'AMBIGUOUS_FILE' | 'CHILD_DRIFTS'
   readonly where: string
   readonly problem: string
   readonly remedy: string

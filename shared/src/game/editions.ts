@@ -19,6 +19,8 @@ export interface EditionDefaults {
   readonly budgetSparesMovement: boolean
   /** A client interpolates a predicted entity with hidden fields that keeps moving while its prediction stands still. */
   readonly interpolatesHiddenMoves: boolean
+  /** A child of a turning parent does not drift. Players slide onto a parent, and their jumps are drawn and hit relative to it. */
+  readonly steadyRiders: boolean
   /** The option `direct` of `defineBots`. */
   readonly directBots: boolean
   /** The option `strict` of `accounts.change`. */
@@ -46,6 +48,7 @@ const FIRST: EditionDefaults = {
   keepsOmittedScores: false,
   budgetSparesMovement: false,
   interpolatesHiddenMoves: false,
+  steadyRiders: false,
   directBots: false,
   strictEdits: false,
   link: 'websocket',
@@ -69,6 +72,7 @@ const SECOND: EditionDefaults = {
 const THIRD: EditionDefaults = {
   ...SECOND,
   interpolatesHiddenMoves: true,
+  steadyRiders: true,
   directBots: true,
   strictEdits: true,
   link: 'auto',

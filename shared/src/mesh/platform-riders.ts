@@ -3,15 +3,14 @@
  * player on or above a platform by the platform's movement between those times. Lag compensation does the same.
  */
 
-import type { Display } from '../attach/display.ts'
-import { addOffsets } from '../attach/offsets.ts'
+import { type Display, FRAME_TICKS } from '../attach/display.ts'
+import { DrawnRiders, type Ride, type RiderType } from '../attach/drawn-riders.ts'
 import type { Riders } from '../game/attachments.ts'
-import { COLUMN_ID, type CompiledEntity, type CompiledField, HEADER_COUNTS } from '../game/compiled.ts'
+import { COLUMN_ID, type CompiledEntity, type CompiledField } from '../game/compiled.ts'
 import { WALK_REVISION } from '../game/physics.ts'
 import type { TickInputs } from '../sim/tick-inputs.ts'
 import { FRACTION_ONE } from '../world/interpolate.ts'
 import { RowView } from '../world/row-view.ts'
-import { findRow } from '../world/rows.ts'
 import { discardPlaces, type Table, type View, World } from '../world/world.ts'
 import { onPath } from './level-mesh.ts'
 import type { MeshPart } from './mesh-part.ts'
@@ -20,8 +19,6 @@ import type { SolidMesh } from './solid-mesh.ts'
 
 /** A rider stays with its platform during a jump of this many of its heights. */
 const JUMP = 2
-/** On average, a screen shows the present this long before the tick of the input that it leads to. */
-const FRAME_TICKS = 1
 /** Rays go down at the middle of a rider, and at four points of its rim. */
 const RIM = [0, 0, 1, 0, -1, 0, 0, 1, 0, -1]
 
@@ -29,7 +26,7 @@ const RIM = [0, 0, 1, 0, -1, 0, 0, 1, 0, -1]
 const stamp = /* @__PURE__ */ new Float64Array(3)
 const shift = /* @__PURE__ */ new Float64Array(3)
 
-interface WalkerType {
+interface WalkerType extends RiderType {
   readonly axes: readonly CompiledField[]
   hasWalked: boolean
   /** As `walk` was last given them: for this type, or else for any. */
@@ -56,9 +53,7 @@ class PlatformRiders implements Riders {
   readonly #world: World
   /** By the index of the entity type. A client does not step all types that walk, so the fields decide which these are. */
   readonly #types: readonly (WalkerType | undefined)[]
-  /** On a screen: the platform on which each rider was drawn in the last frame, and in this one. */
-  #drawnOn = new Map<number, MeshPart>()
-  #drawing = new Map<number, MeshPart>()
+  #drawn: DrawnWalkers | undefined
 
   constructor(world: World, solid: SolidMesh) {
     this.#world = world
@@ -78,28 +73,8 @@ class PlatformRiders implements Riders {
   }
 
   draw(display: Display): void {
-    const { screen, prediction, playback, smoothing } = display
-    const { world, drawn, present } = screen
-    const last = this.#drawing
-    this.#drawing = this.#drawnOn
-    this.#drawnOn = last
-    if (this.#drawing.size > 0) this.#drawing.clear()
-    setStamp(playback.stamp.older, playback.stamp.newer, playback.stamp.fraction)
-    for (let index = 0; index < this.#types.length; index++) {
-      const walker = this.#types[index]
-      const { type, count } = world.table(index)
-      for (let row = 0; walker !== undefined && row < count; row++) {
-        const id = world.ints[type.base + COLUMN_ID * type.rows + row] ?? 0
-        const view = present.table(index).get(id)
-        if ((view !== undefined && prediction.predicts(view, present)) || screen.leaving?.entities.has(id)) continue
-        addOffsets(display, type, id, row, -1)
-        const platform = this.#carry(walker, world, row, display.drawnTick)
-        if (platform !== undefined) this.#drawing.set(id, platform)
-        const then = platform === last.get(id) ? -1 : findRow(type, drawn, drawn[HEADER_COUNTS + index] ?? 0, id)
-        if (then >= 0) smoothing.onSwitch(type, id, drawn, then, world.ints, row, true)
-        addOffsets(display, type, id, row, 1)
-      }
-    }
+    this.#drawn ??= new DrawnWalkers(display)
+    this.#drawn.draw(this.#types)
   }
 
   /** Earlier releases left riders in the past, so replays do. New journals have the result of a tick that moves one. */
@@ -113,73 +88,124 @@ class PlatformRiders implements Riders {
     return this.#types[type] !== undefined
   }
 
-  carryAll(seen: World, viewStamp: Int32Array, tick: number): boolean {
+  carryAll(seen: World, viewStamp: Int32Array, tick: number, supports?: Int32Array): boolean {
     let hasRiders = false
     stamp.set(viewStamp)
     for (let index = 0; index < this.#types.length; index++) {
       const walker = this.#types[index]
-      for (let row = 0; walker !== undefined && row < seen.table(index).count; row++)
-        if (this.#carry(walker, seen, row, tick)) hasRiders = true
+      for (let row = 0; walker !== undefined && row < seen.table(index).count; row++) {
+        const below = platformBelow(walker, seen, row)
+        if (supports !== undefined) supports[walker.type.base + row] = below + 1
+        if (below < 0) continue
+        carry(walker, walker.solid.platforms[below] as MeshPart, seen, row, tick)
+        hasRiders = true
+      }
     }
     discardPlaces(seen)
     return hasRiders
   }
+}
 
-  /** Moves a walker with the platform below it, from the time in `stamp` to `tick`. Returns that platform. */
-  #carry(walker: WalkerType, world: World, row: number, tick: number): MeshPart | undefined {
-    const { ints, game } = world
-    const platform = this.#platformBelow(walker, world, row)
-    if (platform === undefined) return undefined
-    const older = stamp[0] as number
-    const share = older === stamp[1] ? 0 : (stamp[2] as number) / FRACTION_ONE
-    shift.fill(0)
-    addOffset(platform, tick / game.tickRate, 1)
-    // The walker was interpolated between two snapshots, so its platform must be, too.
-    addOffset(platform, (older === stamp[1] ? shownTick() : older) / game.tickRate, share - 1)
-    addOffset(platform, (stamp[1] as number) / game.tickRate, -share)
-    for (let axis = 0; axis < 3; axis++) {
-      const { field, offset } = walker.axes[axis] as CompiledField
-      const raw = (ints[offset + row] ?? 0) + Math.round((shift[axis] as number) / field.step)
-      ints[offset + row] = Math.min(field.rawMax, Math.max(field.rawMin, raw))
-    }
-    return platform
+/** A support is the number of a platform, from 1. Only walkers on timeline 0, the past, have one. */
+class DrawnWalkers implements Ride {
+  support = 0
+  timeline = 0
+  readonly snaps = false
+  readonly #display: Display
+  readonly #riders: DrawnRiders
+  /** The walker that is being drawn, with its rows in the frame and in the past. */
+  #walker: WalkerType | undefined
+  #row = 0
+  #pastRow = 0
+
+  constructor(display: Display) {
+    this.#display = display
+    this.#riders = new DrawnRiders(display)
   }
 
-  /** Undefined if the fixed triangles are nearer than any platform. */
-  #platformBelow(
-    { axes, solid, radius, height }: WalkerType,
-    { ints, game }: World,
-    row: number,
-  ): MeshPart | undefined {
-    const { fixed, platforms } = solid
-    let found: MeshPart | undefined
-    ray.fill(0)
-    ray[4] = -1
-    ray[LENGTH] = radius + JUMP * height
-    onPath[3] = shownTick() / game.tickRate
-    for (let part = -1; part < platforms.length; part++) {
-      // A walker whose middle is above fixed ground of the same height stands on that ground.
-      for (let at = 0; at < (part < 0 ? 2 : RIM.length); at += 2) {
-        for (let axis = 0; axis < 3; axis++) {
-          const { field, offset } = axes[axis] as CompiledField
-          ray[axis] =
-            (ints[offset + row] ?? 0) * field.step + radius * (axis === 1 ? 1 : (RIM[at + axis / 2] as number))
-        }
-        if (!shortenRay(platforms[part] ?? fixed)) continue
-        if (part < 0) ray[LENGTH] = (ray[LENGTH] as number) - radius / 8
-        else found = platforms[part]
+  draw(types: readonly (WalkerType | undefined)[]): void {
+    const { screen, prediction, playback } = this.#display
+    const { world, past, present, leaving } = screen
+    setStamp(playback.stamp.older, playback.stamp.newer, playback.stamp.fraction)
+    this.#riders.begin()
+    for (let index = 0; index < types.length; index++) {
+      const walker = types[index]
+      const { type, count } = world.table(index)
+      this.#walker = walker
+      for (let row = 0; walker !== undefined && row < count; row++) {
+        const id = world.ints[type.base + COLUMN_ID * type.rows + row] ?? 0
+        const view = present.table(index).get(id)
+        this.#row = row
+        this.#pastRow = past.table(index).rowOf(id)
+        const isAhead = (view !== undefined && prediction.predicts(view, present)) || leaving?.entities.has(id)
+        this.timeline = isAhead || this.#pastRow < 0 ? 1 : 0
+        this.support = this.timeline === 0 ? platformBelow(walker, past, this.#pastRow) + 1 : 0
+        this.#riders.draw(walker, row, this)
       }
     }
-    return found
+  }
+
+  placeOn(support: number, asBefore: boolean): boolean {
+    const { world, past } = this.#display.screen
+    const walker = this.#walker
+    const platform = walker?.solid.platforms[support - 1]
+    if (asBefore || walker === undefined || platform === undefined) return false
+    for (let axis = 0; axis < 3; axis++) {
+      const { offset } = walker.axes[axis] as CompiledField
+      world.ints[offset + this.#row] = past.ints[offset + this.#pastRow] as number
+    }
+    carry(walker, platform, world, this.#row, this.#display.drawnTick)
+    return true
   }
 }
 
-function walkerTypeOf({ fields }: CompiledEntity, solid: SolidMesh): WalkerType | undefined {
+/** Moves a walker with a platform, from the time in `stamp` to `tick`. */
+function carry(walker: WalkerType, platform: MeshPart, { ints, game }: World, row: number, tick: number): void {
+  const older = stamp[0] as number
+  const share = older === stamp[1] ? 0 : (stamp[2] as number) / FRACTION_ONE
+  shift.fill(0)
+  addOffset(platform, tick / game.tickRate, 1)
+  // The walker was interpolated between two snapshots, so its platform must be, too.
+  addOffset(platform, (older === stamp[1] ? shownTick() : older) / game.tickRate, share - 1)
+  addOffset(platform, (stamp[1] as number) / game.tickRate, -share)
+  for (let axis = 0; axis < 3; axis++) {
+    const { field, offset } = walker.axes[axis] as CompiledField
+    const raw = (ints[offset + row] ?? 0) + Math.round((shift[axis] as number) / field.step)
+    ints[offset + row] = Math.min(field.rawMax, Math.max(field.rawMin, raw))
+  }
+}
+
+/** The platform's index; -1 if the fixed triangles are nearer than any platform. */
+function platformBelow({ axes, solid, radius, height }: WalkerType, { ints, game }: World, row: number): number {
+  const { fixed, platforms } = solid
+  let found = -1
+  ray.fill(0)
+  ray[4] = -1
+  ray[LENGTH] = radius + JUMP * height
+  onPath[3] = shownTick() / game.tickRate
+  for (let part = -1; part < platforms.length; part++) {
+    // A walker whose middle is above fixed ground of the same height stands on that ground.
+    for (let at = 0; at < (part < 0 ? 2 : RIM.length); at += 2) {
+      for (let axis = 0; axis < 3; axis++) {
+        const { field, offset } = axes[axis] as CompiledField
+        ray[axis] = (ints[offset + row] ?? 0) * field.step + radius * (axis === 1 ? 1 : (RIM[at + axis / 2] as number))
+      }
+      if (!shortenRay(platforms[part] ?? fixed)) continue
+      if (part < 0) ray[LENGTH] = (ray[LENGTH] as number) - radius / 8
+      else found = part
+    }
+  }
+  return found
+}
+
+function walkerTypeOf(type: CompiledEntity, solid: SolidMesh): WalkerType | undefined {
+  const { fields } = type
   const axes = ['x', 'y', 'z'].flatMap((axis) =>
     fields.filter(({ name, field }) => name === axis && field.kind === 'fixed'),
   )
   const canWalk = axes.length === 3 && fields.some(({ name }) => name === 'grounded')
-  return canWalk ? { axes, hasWalked: false, solid, radius: 0.5, height: 0.5 } : undefined
+  const sliding = axes.filter(({ field }) => field.smooth)
+  return canWalk ? { type, sliding, axes, hasWalked: false, solid, radius: 0.5, height: 0.5 } : undefined
 }
 
 function setStamp(older: number, newer: number, fraction: number): void {

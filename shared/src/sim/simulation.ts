@@ -92,7 +92,7 @@ export class Simulation {
     })
     this.actAsRules()
     this.#bodies = game.physics?.stepperFor(this.world, this.context)
-    this.#carrier = game.attachments?.carrierFor(this.world, this.context)
+    this.#carrier = game.attachments?.carrierFor(this)
     const { guard } = options
     const stepAll = () => this.#stepEntities()
     if (guard) this.#stepGuarded = () => guard.run(stepAll, this.world)

@@ -73,6 +73,12 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     before: 'A predicted rival that only its hidden fields set in motion slides from snapshot to snapshot.',
     after: 'A predicted rival that only its hidden fields set in motion is interpolated.',
   },
+  steadyRiders: {
+    matters: ({ game }) => game.attachments !== undefined,
+    before: 'A child drifts on a turning parent, and a player who jumps off a parent is drawn and hit apart from it.',
+    after:
+      'A child keeps its place on a turning parent. Players slide onto a parent, and their jumps are drawn and hit relative to it.',
+  },
   directBots: {
     matters: ({ bots }) => bots !== undefined && bots.direct === undefined,
     before: 'Each bot runs a complete client, which costs more CPU, unless you set `direct: true`.',

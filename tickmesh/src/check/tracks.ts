@@ -34,6 +34,7 @@ export interface Track {
   readonly of: PlacedType
   /** True if the screen's player owns the entity. */
   readonly isOwn: boolean
+  readonly hasOwner: boolean
   /** One point per display frame. */
   readonly drawn: readonly Point[]
   /** One point per tick. They cover the past and the present that the frames show. */

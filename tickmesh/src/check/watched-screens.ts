@@ -5,6 +5,7 @@ import type { Game, Shape } from '@tickmesh/shared/authors'
 import type { World } from '@tickmesh/shared/internal'
 import { DrawnApart } from './drawn-apart.ts'
 import type { Problems } from './problem.ts'
+import { ScreenJumps } from './screen-jumps.ts'
 import { Slides } from './slides.ts'
 import { Stutters } from './stutters.ts'
 import { distance, type PlacedType, type Point, placedTypes, ServerPlaces, type Track } from './tracks.ts'
@@ -28,6 +29,7 @@ interface Followed {
   readonly of: PlacedType
   readonly id: number
   readonly isOwn: boolean
+  readonly hasOwner: boolean
   readonly drawn: Point[]
 }
 
@@ -43,7 +45,7 @@ export class WatchedScreens {
   readonly #fadeTicks: number
   readonly #server: ServerPlaces
   readonly #serverWorld: () => World | undefined
-  readonly #tests: readonly (DrawnApart | Stutters | Slides)[]
+  readonly #tests: readonly (DrawnApart | Stutters | Slides | ScreenJumps)[]
   /** A client draws its own entities ahead of the server, so a finished clip waits for the server's ticks. */
   #waiting: Clip[] = []
 
@@ -52,7 +54,12 @@ export class WatchedScreens {
     this.#fadeTicks = Math.ceil(FADE_SECONDS * game.tickRate)
     this.#server = new ServerPlaces(this.#types, game.tickRate)
     this.#serverWorld = serverWorld
-    this.#tests = [new DrawnApart(game), new Stutters(game, rules, DISPLAY_HZ), new Slides(game)]
+    this.#tests = [
+      new DrawnApart(game),
+      new Stutters(game, rules, DISPLAY_HZ),
+      new Slides(game),
+      new ScreenJumps(game, DISPLAY_HZ),
+    ]
   }
 
   /** Only for players on a network without jitter or loss. Other screens have faults that the game cannot prevent. */
@@ -98,14 +105,21 @@ export class WatchedScreens {
     for (const test of this.#tests) test.advise(problems)
   }
 
-  #trackOf({ of, id, isOwn, drawn }: Followed, { firstTick, lastTick }: Clip): Track {
+  #trackOf({ of, id, isOwn, hasOwner, drawn }: Followed, { firstTick, lastTick }: Clip): Track {
     const server = []
     for (let tick = firstTick; tick <= lastTick; tick++) {
       const point = this.#server.at(tick, of, id)
       if (point !== undefined) server.push(point)
       else if (server.length > 0) break
     }
-    return { of, isOwn, drawn, server, isWhole: drawn.length === CLIP_FRAMES && server.length > lastTick - firstTick }
+    return {
+      of,
+      isOwn,
+      hasOwner,
+      drawn,
+      server,
+      isWhole: drawn.length === CLIP_FRAMES && server.length > lastTick - firstTick,
+    }
   }
 }
 
@@ -116,6 +130,7 @@ function sampleOf(view: View, types: readonly PlacedType[], seat: number): Follo
       of,
       id: entity.id,
       isOwn: entity.owner === seat,
+      hasOwner: entity.owner !== 0,
       point: pointOf(entity, of),
     })),
   )
@@ -127,7 +142,7 @@ function sampleOf(view: View, types: readonly PlacedType[], seat: number): Follo
       .sort((a, b) => a.away - b.away || 0)
       .filter((_, n, { length }) => n < SAMPLE || n % Math.ceil((length - SAMPLE) / SAMPLE) === 0),
   )
-  return [...own, ...others].map(({ of, id, isOwn }) => ({ of, id, isOwn, drawn: [] }))
+  return [...own, ...others].map(({ of, id, isOwn, hasOwner }) => ({ of, id, isOwn, hasOwner, drawn: [] }))
 }
 
 function pointOf(entity: DrawnEntity, { axes }: PlacedType): Point {

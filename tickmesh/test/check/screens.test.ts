@@ -1,5 +1,17 @@
 /** What `tickmesh check` says about the screens: each faulty game beside its fixed twin. */
-import { defineGame, defineRules, entityRef, fixed, float32, int, linear, parentRef, type Shape, stick } from 'tickmesh'
+import {
+  defineGame,
+  defineRules,
+  entityRef,
+  fixed,
+  float32,
+  int,
+  linear,
+  NO_ENTITY,
+  parentRef,
+  type Shape,
+  stick,
+} from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { type CheckedGame, checkGame, checkWithCopies } from '../../src/check/check-game.ts'
 import { Problems } from '../../src/check/problem.ts'
@@ -224,4 +236,33 @@ describe('an entity that jumps on the server', () => {
     expect(found.filter(({ level }) => level !== 'note')).toMatchObject(warning('SLIDES_ACROSS_JUMP', 'frog', 'frog'))
     expect(await checkGame(checked, { seconds: SECONDS })).toEqual([])
   })
+})
+
+/** Each player's hero boards and leaves a ferry that clients draw in the past. */
+function boarding(edition: 2 | 3) {
+  const game = defineGame({
+    id: 'boarding',
+    edition,
+    maxPlayers: 2,
+    input: {},
+    entities: {
+      ferry: { fields: { ...at, vx: place }, motion: linear(['x', 'vx']) },
+      hero: {
+        fields: { ...at, on: parentRef() },
+        step(hero, _input, { world, tick }) {
+          for (const ferry of world.ferry) hero.on = tick % 44 < 22 ? ferry.id : NO_ENTITY
+        },
+      },
+    },
+  })
+  const rules = defineRules(game, {
+    onCreate: (room) => void room.spawn('ferry', { vx: 10 }),
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, y: 50 * seat }),
+  })
+  return { game, rules }
+}
+
+it('a jump that only a screen has is reported, and a slide is not', async () => {
+  expect(await findings(boarding(2))).toMatchObject(warning('JUMPS_ON_SCREEN', 'hero', 'edition: 3'))
+  expect(await findings(boarding(3))).toEqual([])
 })

@@ -71,5 +71,7 @@ export function makeGame(
     ...made.map(({ steps }) => ({ entities: steps })),
   ])
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
-  return defineGame(definition as never) as unknown as Game<Sim>
+  const game = defineGame(definition as never) as unknown as Game<Sim>
+  // This default of edition 3 has no option.
+  return features.has('attachments') ? { ...game, defaults: { ...game.defaults, steadyRiders: true } } : game
 }

@@ -1,6 +1,8 @@
 /** What each feature declares in the simulated game. Its steps, rules, players and checks are in `features`. */
 import {
+  angle,
   axis2,
+  bool,
   clamp,
   entityRef,
   enumeration,
@@ -166,8 +168,9 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
     attachments: {
       entities: {
-        cart: { max: 1, fields: { x: place(), y: place() } },
-        load: { max: 1, fields: { x: place(), y: place(), on: parentRef() } },
+        hero: { fields: { on: parentRef(), grounded: bool() } },
+        cart: { max: 1, fields: { x: place(), y: place(), heading: angle(12) } },
+        load: { max: 1, fields: { x: place(), y: place(), on: parentRef({ turns: true }) } },
       },
     },
   }

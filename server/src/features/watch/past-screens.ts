@@ -6,6 +6,7 @@ import {
   type BlockStore,
   type CompiledEntity,
   type CompiledGame,
+  ComposedSlides,
   copyRow,
   copyWorld,
   EVENT_KEY,
@@ -15,6 +16,7 @@ import {
   findRow,
   HEADER_COUNTS,
   HEADER_SEED,
+  interpolate,
   layoutOf,
   MAX_ORIGIN_INTS,
   MAX_WINDOW_TICKS,
@@ -49,6 +51,8 @@ export interface Screen {
   otherEventsTo: number
   /** How far apart the moments are at which it draws its own entities and the others, in 256ths of a tick; -1: unknown. */
   gap: number
+  /** Made for the first frame. */
+  slides?: ComposedSlides
 }
 
 /** What is kept for each seat and tick: the view stamp, 1 if the player has pressed something, and its `drawsPast`. */
@@ -88,7 +92,9 @@ export class PastScreens implements EventSource {
   readonly #seenStamp = new Int32Array(STAMP_WIDTH)
   /** `#seen` before its riders were moved. Made when it is first needed. */
   #played: Int32Array | undefined
-  /** Only for a `predict` function. */
+  /** The platforms of the riders in `#seen`. */
+  readonly #platforms: Int32Array
+  /** Only for a `predict` function, and for attachments. */
   readonly #present: World
   /** A screen is drawn from two snapshots. */
   readonly #snapshots: readonly Int32Array[]
@@ -117,6 +123,7 @@ export class PastScreens implements EventSource {
     this.#seen = makePastWorld(game, false, true, this.blocks)
     this.#present = makePastWorld(game, false, true, this.blocks)
     this.#snapshots = [new Int32Array(game.worldInts), new Int32Array(game.worldInts)]
+    this.#platforms = new Int32Array(game.worldInts)
     this.#mixed = new Int32Array(game.worldInts)
     this.#drawnFields = game.entities.map(drawnFieldsOf)
     this.#eventStarts = new Int32Array(this.#past.events.maxPerTick)
@@ -157,13 +164,17 @@ export class PastScreens implements EventSource {
     }
     this.acts = stamps[at + PRESSED] === 1
     this.#estimateOwnLag(screen)
+    if (stamps[at + DRAWS_PAST] === 1) this.#platforms.fill(0)
     const played = stamps[at + DRAWS_PAST] === 1 ? this.#seen.ints : this.#carryRiders(tick)
     if (typeof this.#predict === 'function') this.#present.load(truth)
     this.#copySeats(truth)
+    screen.slides ??= new ComposedSlides(this.world, this.#sim.world, screen.seat)
     for (let index = 0; index < this.#layout.types.length; index++)
       this.#mergeTable(this.#layout.types[index] as TypePlan, truth, screen, tick)
     this.world.level = this.#seen.level
-    this.#game.attachments?.putAll(this.world, screen.seat, played, truth)
+    screen.slides.pastTick = tick - this.viewLag / FRACTION_ONE
+    screen.slides.presentTick = tick - this.ownLag / FRACTION_ONE
+    screen.slides.finish(played, this.#drawnPresent(tick) ?? truth, truth)
     this.#listEvents(screen, tick)
     return true
   }
@@ -184,7 +195,7 @@ export class PastScreens implements EventSource {
     if (riders === undefined) return this.#seen.ints
     this.#played ??= new Int32Array(this.#game.worldInts)
     copyWorld(this.#game, this.#seen.ints, this.#played)
-    riders.carryAll(this.#seen, this.#seenStamp, tick - this.ownLag / FRACTION_ONE)
+    riders.carryAll(this.#seen, this.#seenStamp, tick - this.ownLag / FRACTION_ONE, this.#platforms)
     return this.#played
   }
 
@@ -246,8 +257,11 @@ export class PastScreens implements EventSource {
         const id = present[ids + now] ?? 0
         this.#placeAsDrawn(type, id, tick, to)
         if (present[owners + now] === screen.seat && id < FIRST_KEYED_ID) this.#placeAsShot(type, id, tick, to, screen)
-        to++
-      } else if (order <= 0 && !isPredicted) copyRow(type, seen, old, ints, to++)
+        screen.slides?.note(index, to++)
+      } else if (order <= 0 && !isPredicted) {
+        copyRow(type, seen, old, ints, to)
+        screen.slides?.note(index, to++, this.#platforms[type.base + old])
+      }
       if (order >= 0) now++
       if (order <= 0) old++
     }
@@ -258,6 +272,16 @@ export class PastScreens implements EventSource {
     const predict = this.#predict
     if (typeof predict !== 'function') return true
     return predict(world.table(index).viewAt(row), seat, this.#present.byName, this.#seen.level)
+  }
+
+  /** The world at the moment of the screen's predicted entities. Only attachments need it. */
+  #drawnPresent(tick: number): Int32Array | undefined {
+    const newer = tick - Math.floor(this.ownLag / FRACTION_ONE)
+    const after = this.#past.find(newer)
+    const before = this.#past.find(newer - 1)
+    if (this.#game.attachments === undefined || after === undefined || before === undefined) return undefined
+    interpolate(this.#game, after, before, this.ownLag % FRACTION_ONE, this.#present)
+    return this.#present.ints
   }
 
   /** Moves the entity in the row `to` back to where the screen drew it. */
@@ -343,12 +367,14 @@ export class PastScreens implements EventSource {
 
 /**
  * Of an entity with a hitbox, only the place is drawn between two ticks. Its other fields are those after the tick, because
- * a page turns its camera at once, and the tick has shot with that aim.
+ * a page turns its camera at once, and the tick has shot with that aim. A character has the parent that goes with its place.
  */
 function drawnFieldsOf({ fields, hitbox }: CompiledEntity): number[] {
   const place = hitbox && [hitbox.x, hitbox.y, hitbox.dimensions === 3 ? hitbox.z : '']
+  const isCharacter = fields.some(({ name }) => name === 'grounded')
   return fields
-    .filter(({ name, field }) => field.smooth && field.visibility === 'public' && (place?.includes(name) ?? true))
+    .filter(({ field }) => field.visibility === 'public')
+    .filter(({ name, field }) => ('parent' in field ? isCharacter : field.smooth && (place?.includes(name) ?? true)))
     .map(({ offset }) => offset)
 }
 

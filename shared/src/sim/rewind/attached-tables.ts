@@ -1,4 +1,4 @@
-/** Rewinds the tables that attachments work on: those that can have children in them, and those that have a parent now. */
+/** Rewinds the tables that attachments work on: those that can have children in them, and those that have had a parent. */
 import { type Family, type Kind, type Ref, rowIn } from '../../attach/family.ts'
 import type { Relations } from '../../attach/relations.ts'
 import { advanceByMotion } from '../../world/advance.ts'
@@ -17,6 +17,8 @@ export function completeAttached(tables: PastTables, live: World, relations: Rel
   const links = relations.linksOf(live)
   for (let n = 0; n < links.count; n++)
     tables.complete(family.kindAt(links.parents[links.children[n] as number] as number).type.index)
+  const formerParents = relations.historiesOf(live)?.present.parentTypes
+  for (let n = 0; n < family.kinds.length; n++) if (formerParents?.[n] === 1) tables.complete(n)
   completeParents(tables, family, world)
   completeParents(tables, family, live)
 }

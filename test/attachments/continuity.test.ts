@@ -1,0 +1,150 @@
+/** Whatever changes a player's parent or timeline, each screen draws a continuous path, in the right place. */
+import fc from 'fast-check'
+import { float32 } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { searchRounds } from '../../scripts/rounds.ts'
+import { expectContinuous, LIFT_STEP, liftsGame, longestJump, MODES, playLifts, stepsOf } from './lifts.ts'
+
+const LONG = { tags: ['long'] }
+const actions = fc.array(
+  fc.record({
+    act: fc.constantFrom('jump', 'leap', 'drop', 'walk', 'wind'),
+    side: fc.constantFrom(-1, 0, 1),
+    ms: fc.integer({ min: 50, max: 900 }),
+  }),
+  { minLength: 4, maxLength: 8 },
+)
+const TOUR = (['wind', 'leap', 'drop', 'drop', 'jump'] as const).map((act) => ({ act, side: 1 as const, ms: 700 }))
+
+describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
+  it('no sequence of boarding, jumping, leaving and corrections makes a hero jump on any screen', LONG, async () => {
+    const property = fc.asyncProperty(
+      actions,
+      fc.constantFrom(100, 160, 40),
+      fc.constantFrom(3, 2),
+      async (acts, rttMs, edition) => {
+        const { lab, room, move, hopper, screens, truth } = await playLifts(liftsGame(mode, { edition }), rttMs)
+        const hero = room.world.hero.ownedBy(1)
+        for (const { act, side, ms } of acts) {
+          if (act === 'walk') move.x = side
+          else if (act === 'wind') hero.wind = 90 * side
+          else hopper.press(act)
+          await lab.run(ms)
+        }
+        hero.wind = move.x = 0
+        await lab.run(2_200)
+        const lag = Math.max(...screens.rival.map((frame) => frame.lag))
+        for (const [name, frames] of Object.entries(screens)) {
+          for (const axis of ['x', 'y']) {
+            const speeds = stepsOf(truth.map((real) => real[axis])).filter(Number.isFinite)
+            expectContinuous(
+              frames.map((frame) => frame[axis]),
+              speeds,
+              lag,
+              `${axis} of ${name}`,
+            )
+          }
+          expect(Math.max(...frames.map(({ x, hat }) => Math.abs(x - hat))), name).toBeLessThan(0.1)
+          expect(Math.abs(frames.at(-1).across - truth.at(-1).across), name).toBeLessThan(0.5)
+        }
+      },
+    )
+    await fc.assert(property, {
+      examples: [
+        [TOUR, 100, 2],
+        [TOUR, 100, 3],
+      ],
+      numRuns: searchRounds(3, 12, 300),
+      endOnFailure: true,
+    })
+  })
+})
+
+it.each([
+  ['lifts', 0],
+  ['lifts', 3],
+  ['own', 0],
+  ['own', 3],
+  ['near', 0],
+])(
+  "with %s predicted and an input delay of %i, a hop has the server's arc relative to its lift",
+  LONG,
+  async (mode, inputDelayTicks) => {
+    const { lab, hopper, screens, truth } = await playLifts(liftsGame(mode, { inputDelayTicks }), 100)
+    hopper.press('jump')
+    await lab.run(1_300)
+    const offArc = ({ x, y, lift }) =>
+      Math.min(...truth.slice(-90).map((real) => Math.hypot(x - lift - real.x + real.lift, y - real.y)))
+    for (const name in screens) {
+      expect(Math.max(...screens[name].map(({ y }) => y)), name).toBeGreaterThan(90)
+      // A frame lies between two ticks, in which the hero moves by up to 7.2 relative to the lift.
+      expect(Math.max(...screens[name].map(offArc)), name).toBeLessThan(4)
+    }
+  },
+)
+
+it.each([
+  ['at a hero', 'lifts', 'rival', {}],
+  ['at a hero, with an input delay,', 'lifts', 'rival', { inputDelayTicks: 3 }],
+  ['from a hero', 'own', 'hopper', {}],
+])('shots %s that hops, leaves and boards are judged where it was drawn', LONG, async (_, mode, shooter, options) => {
+  const judged = []
+  const onShot = ({ self, world }) =>
+    judged.push(shooter === 'hopper' ? [self.x] : [world.hero.ownedBy(1).x, world.hat.at(0).x])
+  const played = await playLifts(liftsGame(mode, options, onShot), 160)
+  const drawn = []
+  for (const act of ['jump', 'drop', 'jump', 'leap']) {
+    played.hopper.press(act)
+    for (let shot = 0; shot < 12; shot++) {
+      await played.lab.run(100)
+      drawn.push(played.screens[shooter].at(-1).x)
+      played[shooter].press('shoot')
+    }
+  }
+  await played.lab.run(400)
+  const errors = drawn.map((x, n) => Math.max(...judged[n].map((one) => Math.abs(one - x)))).sort((a, b) => b - a)
+  // A slide begins with a display frame, which the server knows only to within a tick.
+  expect(errors[0]).toBeLessThan(3 * LIFT_STEP)
+  expect(errors[6]).toBeLessThan(LIFT_STEP)
+})
+
+it.each([
+  ['in edition 2', { edition: 2 }],
+  ['with float positions', { place: float32() }],
+])('%s, a hero slides off its lift and onto it', async (_, options) => {
+  const { lab, hopper, screens } = await playLifts(liftsGame('lifts', options), 100)
+  for (const act of ['drop', 'jump']) {
+    hopper.press(act)
+    await lab.run(900)
+  }
+  expect(stepsOf(screens.rival.map(({ on }) => on)).filter(Boolean)).toHaveLength(2)
+  expect(longestJump(screens.rival.map(({ x }) => x))).toBeLessThan(2 * LIFT_STEP)
+})
+
+it('a correction slides a hero along its lift, and a teleport does not', async () => {
+  const { lab, room, screens } = await playLifts(liftsGame('own', { edition: 2 }), 100)
+  const hero = room.world.hero.ownedBy(1)
+  const longestStep = async () => {
+    hero.x += 100
+    await lab.run(700)
+    return Math.max(...stepsOf(screens.hopper.map(({ across }) => across)))
+  }
+  expect(await longestStep()).toBeLessThan(25)
+  hero.teleported()
+  expect(await longestStep()).toBeGreaterThan(99)
+})
+
+it.each([
+  ['is despawned', (room) => room.despawn(room.world.lift.at(0))],
+  ['teleports', (room) => Object.assign(room.world.lift.at(0), { x: -3000 }).teleported()],
+])('a hero in the air stays on its path when its lift %s', LONG, async (_, change) => {
+  for (const mode of ['own', 'lifts']) {
+    const { lab, room, hopper, screens } = await playLifts(liftsGame(mode), 100)
+    hopper.press('jump')
+    await lab.run(300)
+    change(room)
+    await lab.run(1_000)
+    for (const name of ['hopper', 'rival'])
+      expect(Math.max(...stepsOf(screens[name].map(({ x }) => x)).map(Math.abs)), `${mode} ${name}`).toBeLessThan(12)
+  }
+})
