@@ -111,7 +111,7 @@ it.each([
 it.each([
   ['in edition 2', { edition: 2 }],
   ['with float positions', { place: float32() }],
-])('%s, a hero slides off its lift and onto it', async (_, options) => {
+])('%s, a hero slides off its lift and onto it', LONG, async (_, options) => {
   const { lab, hopper, screens } = await playLifts(liftsGame('lifts', options), 100)
   for (const act of ['drop', 'jump']) {
     hopper.press(act)

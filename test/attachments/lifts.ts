@@ -112,7 +112,7 @@ export function longestJump(values: readonly number[]): number {
 }
 
 /** The share of its distance that a slide covers in one frame at 60 Hz. */
-export const SLIDE_SHARE = 1 - Math.exp(-1000 / 60 / 80)
+const SLIDE_SHARE = 1 - Math.exp(-1000 / 60 / 80)
 
 /**
  * A continuous path is the server's path plus a slide. A slide bridges two timelines, or a misprediction, so it is no
