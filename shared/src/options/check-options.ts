@@ -3,7 +3,6 @@
  * file of the package that writes to the console: a function such as `int` has no log. Import it as `#check-options`.
  */
 import type { Advice, CompiledGame } from '../game/compiled.ts'
-
 import { HABITS, PAGE_HABITS, PLAYER_HABITS } from './habits.ts'
 import { habitsInHooks, timersInSteps } from './habits-in-hooks.ts'
 import { adviceForKey } from './key-codes.ts'
@@ -68,7 +67,7 @@ function warnOnce({ code, where, problem, remedy }: Advice): void {
   warned.add(key)
   const print = () => globals.console?.warn(`[tickmesh] ${problem} ${remedy}`)
   // A console may read the clock, which throws until the step has ended.
-  if ('isGuard' in Date.now) void Promise.resolve().then(print)
+  if ('isGuard' in globalThis.Date.now) void Promise.resolve().then(print)
   else print()
 }
 
