@@ -1,7 +1,7 @@
 /** Gives all files of deploy/kubernetes to a real Kubernetes API server. No controller or kubelet runs, so no pod starts. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { parseAllDocuments } from 'yaml'
+import { parse, parseAllDocuments } from 'yaml'
 import { findServer } from '../../../scripts/servers.mjs'
 import { asAdmin, type HttpsStore } from '../cluster/authority/https-store.ts'
 import { startKubernetes } from '../cluster/authority/real-https-stores.ts'
@@ -44,7 +44,8 @@ describe.skipIf(apiServer === '' || etcd === '')('a real Kubernetes API server',
     const labels = { 'pod-security.kubernetes.io/enforce': 'baseline' }
     await ask('POST', '/api/v1/namespaces', { metadata: { name: 'tickmesh', labels } })
     await create({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace: 'tickmesh' } })
-    for (const manifest of manifests) if (!isOfAgones(manifest)) await create(manifest)
+    for (const manifest of manifests)
+      if (!isOfAgones(manifest) && manifest.kind !== 'ScaledObject') await create(manifest)
   }, 120_000)
   afterAll(() => server?.end())
 
@@ -72,7 +73,12 @@ describe.skipIf(apiServer === '' || etcd === '')('a real Kubernetes API server',
   })
 
   it('stores an autoscaler that keeps the founders, and removes a shard only after the one before has ended', async () => {
-    const { spec } = await ask('GET', '/apis/autoscaling/v2/namespaces/tickmesh/horizontalpodautoscalers/tickmesh')
+    const { metadata, spec: scaled } = parse(readFileSync(new URL('autoscaling.yaml', folder), 'utf8'))
+    // KEDA would make this autoscaler.
+    const { scaleTargetRef, minReplicaCount: minReplicas, maxReplicaCount: maxReplicas } = scaled
+    const { behavior } = scaled.advanced.horizontalPodAutoscalerConfig
+    const path = '/apis/autoscaling/v2/namespaces/tickmesh/horizontalpodautoscalers?fieldValidation=Strict'
+    const { spec } = await ask('POST', path, { metadata, spec: { scaleTargetRef, minReplicas, maxReplicas, behavior } })
     const { apiVersion, kind, name } = spec.scaleTargetRef
     const { spec: set } = await ask('GET', `/apis/${apiVersion}/namespaces/tickmesh/${kind.toLowerCase()}s/${name}`)
     const { containers, terminationGracePeriodSeconds } = set.template.spec

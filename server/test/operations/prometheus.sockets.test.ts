@@ -149,4 +149,31 @@ describe.skipIf(promtool === undefined)('promtool', () => {
     expect(complaint(['test', 'rules', file])).toBe('')
     rmSync(dir, { recursive: true })
   })
+
+  it("the autoscaler's query adds up the load of running pods, and has no result without any", ({ onTestFinished }) => {
+    const manifest = readFileSync(new URL('../../../deploy/kubernetes/autoscaling.yaml', import.meta.url), 'utf8')
+    const [, expr] = /query: (.*)/.exec(manifest) ?? []
+    const pod = (namespace: string, name: string, values: string) => ({
+      series: `tickmesh_busy_ratio{namespace="${namespace}",pod="${name}"}`,
+      values,
+    })
+    const at = (time: string, ...values: number[]) => ({
+      expr,
+      eval_time: time,
+      exp_samples: values.map((value) => ({ labels: '{}', value })),
+    })
+    const test = {
+      interval: '10s',
+      input_series: [
+        pod('tickmesh', 'a', '0.5x9 stale'),
+        pod('tickmesh', 'b', '0 0 0 1 stale'),
+        pod('other', 'a', '1x20'),
+      ],
+      promql_expr_test: [at('35s', 0.75), at('45s', 0.5), at('105s')],
+    }
+    const dir = mkdtempSync(join(tmpdir(), 'tickmesh-query-'))
+    onTestFinished(() => rmSync(dir, { recursive: true }))
+    writeFileSync(join(dir, 'test.yaml'), JSON.stringify({ evaluation_interval: '5s', tests: [test] }))
+    expect(complaint(['test', 'rules', join(dir, 'test.yaml')])).toBe('')
+  })
 })
