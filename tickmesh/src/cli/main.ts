@@ -13,6 +13,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   build: () => import('./build.ts'),
   start: () => useBundle().then(() => import('./start.ts')),
   deploy: () => import('./deploy.ts'),
+  prune: () => import('./prune.ts'),
   cluster: () => import('./cluster.ts'),
   doctor: () => import('./doctor.ts'),
   account: () => import('./account.ts'),
@@ -53,6 +54,7 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
   tickmesh deploy TARGET [--domain host]    writes config files for compose, fly, railway or render, or a zip for portals
       [--name name] [--origins URL,...] [--postgres] [--force]
       [--sleep | --no-sleep]                lets the server sleep while nobody plays, which costs less
+  tickmesh prune FOLDER                     copies only the packages that the built server needs, for an image
   tickmesh cluster [--shards 3] [--bots 12] runs a local cluster to test failover; see "tickmesh cluster --help"
   tickmesh doctor [--json] [flags]          diagnoses deployment problems; takes the same flags as start
   tickmesh account find TEXT                finds players by id, login, or name prefix
@@ -73,12 +75,17 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
   tickmesh restore FILE [--replace]         replaces the game's database with a backup
   tickmesh move-database [FILE]             copies the game's SQLite file into an empty PostgreSQL database
       [--database FILE|URL]                 selects the database for account, undo, backup, restore and move-database
+  tickmesh --version                        prints the version of Tickmesh
 `
 
 async function main([name = 'help', ...args]: readonly string[]): Promise<number> {
   const load = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined
   if (['help', '--help', '-h'].includes(name) || (args.includes('--help') && !HAS_OWN_HELP.has(name))) {
     console.log(HELP)
+    return 0
+  }
+  if (name === '--version' || name === '-v') {
+    console.log((await import('../project/installed-package.ts')).installedVersion())
     return 0
   }
   if (load === undefined) throw new ProjectError(`There is no command "${name}". Run "npx tickmesh help" to see all.`)

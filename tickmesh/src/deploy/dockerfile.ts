@@ -33,7 +33,7 @@ const FROM_ROOT = 'chown -R 1000:1000 data && exec setpriv --reuid=1000 --regid=
 
 export function dockerfile({ folder, packageFile, publicValues, settings }: Project, hasVolumeOfRoot: boolean): string {
   checkDependencies(packageFile)
-  const [program, install, prune] = installer(folder, packageFile)
+  const [program, install] = installer(folder, packageFile)
   // The page that the server serves joins that server.
   const values = Object.entries(publicValues).filter(([name]) => name !== 'VITE_SERVER_URL')
   const carried = Object.entries(settings.carried).map(envLine).join('')
@@ -45,12 +45,12 @@ COPY . .
 RUN ${program} ${install}
 # The build sees no .env file. Set the client's public variables here, as in: ENV VITE_TITLE="Boats"
 ${values.map(envLine).join('')}RUN ${packageFile.scripts?.build === undefined ? `node ${TICKMESH}` : `${program} run`} build
-RUN ${prune}
+RUN node ${TICKMESH} prune /pruned
 
 FROM node:24-trixie-slim
 WORKDIR /game
 COPY --from=build /game/package.json ./
-COPY --from=build /game/node_modules node_modules
+COPY --from=build /pruned/node_modules node_modules
 COPY --from=build /game/dist dist
 RUN install -d -o node -g node /data data
 # Little memory for new objects. On a large machine with many players, set 16.
@@ -90,11 +90,8 @@ function checkDependencies({ dependencies = {}, devDependencies }: PackageFile):
   }
 }
 
-/** Returns the package manager, its arguments to install all, and a command that leaves only what the server needs. */
-function installer(
-  folder: string,
-  { packageManager = '' }: PackageFile,
-): readonly [program: string, install: string, prune: string] {
+/** Returns the package manager, and its arguments to install from the lock file. */
+function installer(folder: string, { packageManager = '' }: PackageFile): readonly [program: string, install: string] {
   const found = LOCK_FILES.filter(([, file]) => existsSync(join(folder, file)))
   const managers = new Set(found.map(([name]) => name))
   const [manager] = [...managers].filter((name) => managers.size === 1 || packageManager.startsWith(`${name}@`))
@@ -104,16 +101,12 @@ function installer(
         ? 'The game has no lock file in its folder, so a host would get other packages than you. Run "npm install" here.'
         : `The game has ${found.map(([, file]) => file).join(' and ')}. Delete all but that of your package manager.`,
     )
-  if (manager === 'npm') return ['npm', 'ci', 'npm prune --omit=dev']
+  if (manager === 'npm') return ['npm', 'ci']
   const read = (file: string) => (existsSync(join(folder, file)) ? readFileSync(join(folder, file), 'utf8') : '')
   // pnpm notes its version in `.modules.yaml`.
   const notes = `${packageManager} ${read('node_modules/.modules.yaml')}`
   const version = new RegExp(`(?<=^${manager}@|packageManager\\W+${manager}@)\\d+\\.\\d+\\.\\d+`).exec(notes)?.[0]
-  if (manager === 'yarn' && read('yarn.lock').includes('__metadata:')) {
-    const yarn = `npx --yes --package=@yarnpkg/cli-dist@${version ?? 4} yarn`
-    return [yarn, 'install --immutable', `${yarn} workspaces focus --production`]
-  }
-  const program = `npx --yes ${manager}@${version ?? (manager === 'pnpm' ? 'latest' : 1)}`
-  const install = 'install --frozen-lockfile'
-  return [program, install, `rm -rf node_modules && ${program} ${install} --production`]
+  if (manager === 'yarn' && read('yarn.lock').includes('__metadata:'))
+    return [`npx --yes --package=@yarnpkg/cli-dist@${version ?? 4} yarn`, 'install --immutable']
+  return [`npx --yes ${manager}@${version ?? (manager === 'pnpm' ? 'latest' : 1)}`, 'install --frozen-lockfile']
 }

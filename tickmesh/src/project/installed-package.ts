@@ -8,7 +8,6 @@ import { RUNS_FROM_SOURCES } from './runs-from-sources.ts'
 
 interface PackageFile {
   readonly name?: string
-  readonly version?: string
   readonly private?: boolean
   readonly dependencies?: { readonly tickmesh?: string }
   readonly devDependencies?: { readonly tickmesh?: string }
@@ -27,6 +26,10 @@ function packageFolder(): string {
     if (name === 'tickmesh' && isPrivate !== true) return folder
   }
   throw new ProjectError('The package.json of Tickmesh is missing. Delete node_modules, and install again.')
+}
+
+export function installedVersion(): string {
+  return JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')).version
 }
 
 /** The folder that has one folder for each starter game. */
@@ -56,7 +59,7 @@ export function copyPacked(file: string, game: string): string {
 
 function installedDependency(): string {
   const folder = packageFolder()
-  const { version = '*' }: PackageFile = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+  const version = installedVersion()
   // In the repository, `npm run new` packs Tickmesh first.
   if (basename(dirname(folder)) !== 'node_modules') return `file:${join(folder, `tickmesh-${version}.tgz`)}`
   // pnpm keeps each package in a further node_modules, inside that of the project.

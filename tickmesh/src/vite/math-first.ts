@@ -5,11 +5,12 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join, posix, resolve } from 'node:path'
 import type { EnvironmentOptions, HotUpdateOptions, Plugin, Rollup } from 'vite'
+import { findPackage } from '../project/find-package.ts'
 import { sourceFiles } from '../project/source-files.ts'
 import { GAME_ENVIRONMENT } from './game-environment.ts'
 import { SCRIPT } from './named-files.ts'
 import { loadPhaserMath, withPhaserMath } from './phaser-math.ts'
-import { installed, packagesOf } from './shared-code.ts'
+import { packagesOf } from './shared-code.ts'
 
 export const MATH_ENTRY = 'tickmesh/deterministic-math'
 /** As a `define`, this keeps the minifier from turning `Math.pow` into `**`, and from computing calls itself. */
@@ -67,7 +68,7 @@ export class MathFirst {
     const { dependencies, optionalDependencies, devDependencies = {} } = JSON.parse(readFileSync(file, 'utf8').trim())
     const isMissing = (name: string) => !(name in { ...dependencies, ...optionalDependencies })
     const names = Object.keys(devDependencies).filter(isMissing)
-    const needed = names.flatMap((name) => installed(name, this.#root) ?? []).flatMap(packagesOf)
+    const needed = names.flatMap((name) => findPackage(name, this.#root) ?? []).flatMap(packagesOf)
     return [...new Set([...names, ...needed.flatMap(({ name }) => name ?? [])])].filter(isMissing)
   }
 

@@ -2,7 +2,8 @@
 
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
-import { dirname, join, posix } from 'node:path'
+import { posix } from 'node:path'
+import { findPackage } from '../project/find-package.ts'
 import { IN_FRAMEWORK } from './game-environment.ts'
 import { namedFiles, SCRIPT } from './named-files.ts'
 import { ANCHOR_WORDS, anchorsOf } from './named-paths.ts'
@@ -105,16 +106,9 @@ export function packagesOf(folder: string): { name: string; version: string }[] 
     )
     packages.push({ name, version })
     for (const needed of Object.keys(dependencies ?? {})) {
-      const found = IN_FRAMEWORK.test(needed) || optionalDependencies?.[needed] ? undefined : installed(needed, one)
+      const found = IN_FRAMEWORK.test(needed) || optionalDependencies?.[needed] ? undefined : findPackage(needed, one)
       if (found !== undefined) folders.add(found)
     }
   }
   return packages
-}
-
-/** Looks for a package as Node does: in the `node_modules` of this folder, and of those above it. */
-export function installed(name: string, from: string): string | undefined {
-  const folder = join(from, 'node_modules', name)
-  if (isFile(`${folder}/package.json`)) return realpathSync(folder)
-  return dirname(from) === from ? undefined : installed(name, dirname(from))
 }

@@ -1,0 +1,99 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { run } from '../../src/cli/prune.ts'
+
+let root: string
+const named = (...names: string[]) => Object.fromEntries(names.map((name) => [name, '*']))
+const optionalPeers = (...names: string[]) => ({
+  peerDependencies: named(...names),
+  peerDependenciesMeta: Object.fromEntries(names.map((name) => [name, { optional: true }])),
+})
+const install = (folder: string, manifest = {}) =>
+  write(`node_modules/${folder}/package.json`, JSON.stringify(manifest))
+const dependOn = (...names: string[]) =>
+  write('package.json', `\ufeff${JSON.stringify({ dependencies: named('tickmesh', ...names) })}`)
+
+function write(path: string, text = ''): void {
+  mkdirSync(dirname(join(root, path)), { recursive: true })
+  writeFileSync(join(root, path), text)
+}
+
+async function expectCopy(kept: readonly string[], dropped: readonly string[]): Promise<void> {
+  await run(['out'], root)
+  const inFolder = (folder: string) => [...kept, ...dropped].filter((path) => existsSync(join(root, folder, path)))
+  expect(inFolder('out/node_modules')).toEqual(kept)
+  expect(inFolder('node_modules')).toEqual([...kept, ...dropped])
+}
+
+beforeEach(() => {
+  vi.spyOn(console, 'log').mockImplementation(() => {})
+  root = realpathSync(mkdtempSync(join(tmpdir(), 'tickmesh-prune-')))
+  write('dist/server/game.mjs')
+  install('tickmesh', { name: 'tickmesh', ...optionalPeers('vite', 'react', 'pg') })
+  dependOn()
+})
+
+afterEach(() => {
+  vi.restoreAllMocks()
+  rmSync(root, { recursive: true })
+})
+
+it('keeps dependencies with all that they need, but no optional peer that is only for development', async () => {
+  const kept = ['paths', 'paths/node_modules/math', 'peer', '@native/linux', 'pg']
+  const dropped = ['math', 'three', 'vite', 'react', '@types/math', '@native/tool', 'paths-editor']
+  for (const name of [...kept, ...dropped]) install(name)
+  dependOn('paths')
+  install('paths', { dependencies: named('math', '@types/math'), ...optionalPeers('three') })
+  install('paths/node_modules/math', {
+    peerDependencies: named('peer', 'paths'),
+    optionalDependencies: named('@native/linux', '@native/absent'),
+  })
+  await expectCopy(kept, dropped)
+})
+
+it('keeps a development package that the server or a worker imports', async () => {
+  for (const name of ['three', '@a/b', 'c.js', 'vite']) install(name)
+  write('dist/server/game.mjs', 'import { A } from "three/a.js";\nimport "@a/b";\nif (isDev) import("vite");')
+  write('dist/server/worker-1.mjs', 'import "node:fs";\nimport "./game.mjs";\nexport * from "c.js";')
+  await expectCopy(['three', '@a/b', 'c.js'], ['vite'])
+})
+
+it("drops types, source maps and docs, but not licences, a package's data or generated code", async () => {
+  const kept = ['a/LICENSE.md', 'a/e1.map', 'a/docs/quest.md', 'a/a.node', 'a/lib/lib.dom.d.ts', '.prisma/client.js']
+  const dropped = ['a/README.md', 'a/a.d.mts', 'a/a.js.map', 'tickmesh/docs/a.jpg', '.vite/deps/a.js']
+  for (const path of [...kept, ...dropped]) write(`node_modules/${path}`)
+  install('a')
+  dependOn('a')
+  await expectCopy(kept, dropped)
+})
+
+it("keeps pnpm's links to the packages that stay", async ({ skip }) => {
+  skip(process.platform === 'win32', 'Windows lets only administrators make symbolic links.')
+  for (const name of ['a', 'b', 'vite']) install(`.pnpm/${name}@1/node_modules/${name}`, { dependencies: named('b') })
+  for (const name of ['a', 'vite', 'gone'])
+    symlinkSync(`.pnpm/${name}@1/node_modules/${name}`, join(root, 'node_modules', name))
+  symlinkSync('../../b@1/node_modules/b', join(root, 'node_modules/.pnpm/a@1/node_modules/b'))
+  dependOn('a')
+  await expectCopy(['a/package.json', '.pnpm/a@1/node_modules/b/package.json'], ['.pnpm/vite@1'])
+  expect(readdirSync(join(root, 'out/node_modules'))).toEqual(['.pnpm', 'a', 'tickmesh'])
+})
+
+it('refuses to write into packages, and says what is missing', async () => {
+  await expect(run([], root)).rejects.toThrow('Name a folder')
+  for (const folder of ['.', '', 'node_modules/.out']) await expect(run([folder], root)).rejects.toThrow('a new folder')
+  for (const folder of ['node_modules/tickmesh', 'dist/server']) {
+    rmSync(join(root, folder), { recursive: true })
+    await expect(run(['out'], root)).rejects.toThrow(`${folder} is missing`)
+  }
+})
