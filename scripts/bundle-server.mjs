@@ -11,7 +11,7 @@ import { Visitor } from 'rolldown/utils'
  * These have many files, and parse nothing from the network. All other packages stay outside, where an author can
  * update or instrument them.
  */
-const INLINED = /^(?:openskill|prom-client|uqr)$/
+const INLINED = /^(?:openskill|uqr)$/
 
 /**
  * The files to which Node can resolve an export, from `lib/tickmesh/dist`.

@@ -1,9 +1,9 @@
 /**
  * The package `tickmesh` that users install is the root package. Its entries, conditional imports and dependencies
  * follow from those of the workspaces whose compiled code it contains. `npm run lock` writes them into package.json, and
- * `npm run check` compares them.
+ * `npm run check` compares them. Its version goes the other way: into the workspaces, and into the server's code.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -19,6 +19,9 @@ interface Manifest {
 }
 
 const PACKED = ['shared', 'client-sdk', 'server', 'tickmesh']
+const VERSION_FILE = 'server/src/platform/version.ts'
+/** Workspaces outside the package have the version 0.0.0. */
+const VERSION_COPY = /(?<=VERSION = '|"(?:version|tickmesh|@tickmesh\/\w+)": ")(?!0\.0\.0)\d[^'"]*/g
 
 function manifestOf(root: string, folder: string): Manifest {
   return JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'))
@@ -63,16 +66,30 @@ function packageFields(root: string): Required<Manifest> {
   }
 }
 
-/** Returns one line for each field of the root's package.json that does not follow from the workspaces. */
+/** Returns the new text of each file whose copy of the version is outdated. */
+function outdatedVersions(root: string): (readonly [file: string, text: string])[] {
+  const read = (file: string) => readFileSync(join(root, file), 'utf8')
+  const { version } = JSON.parse(read('package.json'))
+  const workspaces = Object.keys(JSON.parse(read('package-lock.json')).packages)
+    .filter((folder) => folder !== '' && !folder.includes('node_modules'))
+    .map((folder) => `${folder}/package.json`)
+  return [...workspaces.filter((file) => existsSync(join(root, file))), VERSION_FILE]
+    .map((file) => [file, read(file).replaceAll(VERSION_COPY, version)] as const)
+    .filter(([file, text]) => text !== read(file))
+}
+
+/** Returns one line for each outdated version, and for each field of the root's package.json that does not follow from the workspaces. */
 export function packageFieldProblems(root: string): string[] {
   const manifest = manifestOf(root, '.')
   return Object.entries(packageFields(root))
     .filter(([name, wanted]) => JSON.stringify(manifest[name as keyof Manifest]) !== JSON.stringify(wanted))
     .map(([name]) => `package.json: "${name}" does not match the workspaces. Run \`npm run lock\`.`)
+    .concat(outdatedVersions(root).map(([file]) => `${file} lacks the version of package.json. Run \`npm run lock\`.`))
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const root = fileURLToPath(new URL('..', import.meta.url))
+  for (const [file, text] of outdatedVersions(root)) writeFileSync(join(root, file), text)
   const manifest = { ...manifestOf(root, '.'), ...packageFields(root) }
   writeFileSync(join(root, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
 }

@@ -2,7 +2,7 @@
 /** Talks to the server: sends the token, calls actions, and polls those whose answers the page shows. */
 import { redraw } from './redraw.js'
 
-/** @typedef {{ name: string, rights: string[], hasCluster: boolean, hasDatabase: boolean }} Session */
+/** @typedef {{ name: string, rights: string[], hasCluster: boolean, hasDatabase: boolean, version?: string }} Session */
 /**
  * @typedef {object} Poll
  * @property {string} name

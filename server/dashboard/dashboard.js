@@ -38,6 +38,7 @@ function draw() {
     (one) => html`<a href=${href(one.path)} aria-current=${one === tab ? 'page' : nothing}>${one.title}</a>`,
   )
   render(access.session && html`<nav>${links}</nav>${operator(access.session)}`, find('bar'))
+  render(access.session?.version, find('version'))
   const lines = problems.map((problem) => html`<p>${text(problem)}</p>`)
   render(lines, find('problems'))
   render([access.refusal === undefined ? nothing : signIn(access.refusal), overlays()], find('above'))

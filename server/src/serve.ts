@@ -34,6 +34,7 @@ import { OPERATIONS_PATHS, Operations } from './operations/operations.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { checkRuntime } from './platform/runtime.ts'
+import { VERSION } from './platform/version.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Rules } from './room/api/rules-api.ts'
 import { type Made, type Server, serverOf } from './running-server.ts'
@@ -267,7 +268,7 @@ async function start<S extends Shape>(parts: Starting<S>): Promise<void> {
   log({
     level: 'info',
     event: 'listening',
-    message: `players connect at ${url()}, by ${front.name}.${build}`,
+    message: `players connect at ${url()}, by ${front.name}.${build} This is Tickmesh ${VERSION}.`,
     ...about,
   })
 }

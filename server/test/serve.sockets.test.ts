@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
 import { type LogLine, type ServeOptions, type Server, serve } from '../src/index.ts'
+import { VERSION } from '../src/platform/version.ts'
 import { type Walkers, walkerRules, walkers } from './test-game.ts'
 import { skipWithout } from './transport/native-uws.ts'
 
@@ -81,7 +82,7 @@ describe.each(['ws', 'uWebSockets.js'] as const)('a served game over %s', (name)
     const lines: LogLine[] = []
     const server = await start({ log: (line) => lines.push(line) })
     expect(server.transport).toBe(name)
-    const message = `players connect at ${server.url}, by ${name}.`
+    const message = `players connect at ${server.url}, by ${name}. This is Tickmesh ${VERSION}.`
     const listening = { level: 'info', event: 'listening', message, transport: name, port: server.port, tls: false }
     expect(lines).toEqual([listening])
   })

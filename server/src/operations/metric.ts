@@ -1,4 +1,4 @@
-/** Turns figures into the plain data from which prom-client writes the text for Prometheus. */
+/** Writes figures in Prometheus's text format. Its client library needs Node 22, and would only join these lines. */
 import type { LogHistogram } from '../tick/log-histogram.ts'
 
 /**
@@ -8,6 +8,7 @@ import type { LogHistogram } from '../tick/log-histogram.ts'
 const FIRST_OCTAVE = 7
 const LAST_OCTAVE = 20
 const OCTAVES = Array.from({ length: LAST_OCTAVE - FIRST_OCTAVE + 1 }, (_, index) => FIRST_OCTAVE + index)
+const INFINITIES: Readonly<Record<string, string>> = { Infinity: '+Inf', '-Infinity': '-Inf' }
 
 /** Each value of a label, such as an error code, with its figure. No value may occur twice. */
 type LabelledFigures = Iterable<readonly [string, number]>
@@ -17,17 +18,26 @@ export type Metric =
   | readonly [name: string, help: string, figure: number | LogHistogram, label?: undefined]
   | readonly [name: string, help: string, figures: LabelledFigures, label: string]
 
-export function metricData([name, help, figure, label]: Metric): object {
-  const about = { name, help, type: name.endsWith('_total') ? 'counter' : 'gauge', aggregator: 'first' }
+export const METRICS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
+
+export function metricText([name, help, figure, label]: Metric): string {
+  const text = (samples: readonly string[], type = name.endsWith('_total') ? 'counter' : 'gauge') =>
+    `# HELP ${name} ${escaped(help)}\n# TYPE ${name} ${type}\n${samples.join('')}`
+  const sample = (suffix: string, value: number) => `${name}${suffix} ${INFINITIES[value] ?? value}\n`
   if (label !== undefined)
-    return { ...about, values: Array.from(figure, ([text, value]) => ({ labels: { [label]: text }, value })) }
-  if (typeof figure === 'number') return { ...about, values: [{ labels: {}, value: figure }] }
-  const part = (suffix: string, value: number, labels = {}) => ({ metricName: `${name}_${suffix}`, labels, value })
-  const values = [
-    ...OCTAVES.map((octave) => part('bucket', figure.countUpTo(octave), { le: 2 ** octave / 1e6 })),
-    part('bucket', figure.count, { le: '+Inf' }),
-    part('sum', figure.sum / 1000),
-    part('count', figure.count),
+    return text(
+      Array.from(figure, ([key, value]) => sample(`{${label}="${escaped(key).replaceAll('"', '\\"')}"}`, value)),
+    )
+  if (typeof figure === 'number') return text([sample('', figure)])
+  const samples = [
+    ...OCTAVES.map((octave) => sample(`_bucket{le="${2 ** octave / 1e6}"}`, figure.countUpTo(octave))),
+    sample('_bucket{le="+Inf"}', figure.count),
+    sample('_sum', figure.sum / 1000),
+    sample('_count', figure.count),
   ]
-  return { ...about, type: 'histogram', values }
+  return text(samples, 'histogram')
+}
+
+function escaped(text: string): string {
+  return text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
 }

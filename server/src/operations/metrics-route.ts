@@ -1,8 +1,8 @@
 /** Answers `/metrics`, for Prometheus. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { Registry } from 'prom-client'
 import type { HttpRoute } from '../connections/http-route.ts'
+import { METRICS_CONTENT_TYPE } from './metric.ts'
 import { answerPlainly, PrivateRoute } from './private-route.ts'
 
 const REFUSALS = {
@@ -36,6 +36,6 @@ async function answer(
     return answerPlainly(request, response, 500, 'The metrics could not be computed. Try again.')
   }
   if (response.destroyed) return
-  response.writeHead(200, { 'Content-Type': Registry.PROMETHEUS_CONTENT_TYPE, 'Cache-Control': 'no-store' })
+  response.writeHead(200, { 'Content-Type': METRICS_CONTENT_TYPE, 'Cache-Control': 'no-store' })
   response.end(request.method === 'HEAD' ? undefined : text)
 }

@@ -1,7 +1,6 @@
 /**
  * Metrics of the server's process, under the names that dashboards for Node expect. The first request for metrics
- * starts to sample the event loop's delay, every 20 ms. The default metrics of prom-client are not used, because they
- * cannot be stopped.
+ * starts to sample the event loop's delay, every 20 ms.
  */
 
 import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'

@@ -3,7 +3,6 @@
  * are requested. No label has a value that clients choose, so the number of time series is bounded.
  */
 import type { NetErrorCode } from '@tickmesh/shared'
-import { AggregatorRegistry } from 'prom-client'
 import type { AuthorityStatus } from '../cluster/authority/authority.ts'
 import type { VersionStatus } from '../cluster/node/cluster-node-api.ts'
 import type { Saves } from '../features/saves/saves.ts'
@@ -11,8 +10,9 @@ import type { HostCounts } from '../host/host-options.ts'
 import type { ServerStats } from '../host/server-stats.ts'
 import type { LineCounts } from '../log/line-counts.ts'
 import type { PlayCounts } from '../log/play-counts.ts'
+import { VERSION } from '../platform/version.ts'
 import type { ClusterFigures } from '../shard/options.ts'
-import { type Metric, metricData } from './metric.ts'
+import { type Metric, metricText } from './metric.ts'
 import { ProcessMetrics } from './process-metrics.ts'
 
 export interface MetricsSource {
@@ -124,7 +124,7 @@ export class ServerMetrics {
     this.source = source
   }
 
-  render(): Promise<string> {
+  async render(): Promise<string> {
     const source = this.source()
     const { cluster, saves } = source
     this.hasAuthority ||= cluster?.authority !== undefined
@@ -136,7 +136,7 @@ export class ServerMetrics {
       ...(saves === undefined ? [] : databaseMetrics(saves)),
       ...this.process.read(),
     ]
-    return AggregatorRegistry.aggregate([metrics.map(metricData)]).metrics()
+    return metrics.map(metricText).join('\n')
   }
 
   stop(): void {
@@ -154,6 +154,7 @@ function hostMetrics({
   // Prometheus sees no increase from a series that did not exist to 1.
   const dropped = new Map([...CLIENT_CODES.map((code) => [code, 0] as const), ...counts.dropped])
   return [
+    ['tickmesh_build_info', 'The version of Tickmesh; always 1.', [[VERSION, 1]], 'version'],
     ['tickmesh_ready', '1 if the server takes new players.', isReady ? 1 : 0],
     ['tickmesh_rooms', 'Rooms.', stats.rooms],
     ['tickmesh_rooms_resting', 'Rooms that run no ticks, because nothing changes.', stats.resting ?? 0],

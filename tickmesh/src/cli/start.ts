@@ -1,6 +1,7 @@
 /** `tickmesh start`: serves the built game and its page on one port. It needs neither Vite nor the sources. */
 import { settingsHelp } from '@tickmesh/server/authors'
 import { builtFolders, startOptions } from '../project/built-game.ts'
+import { installedVersion } from '../project/installed-package.ts'
 import { keepByDefault } from '../project/keep-by-default.ts'
 import { pageUrl } from '../project/page-url.ts'
 import { startBuilt } from '../project/start-built.ts'
@@ -36,6 +37,8 @@ export async function run(given: readonly string[]): Promise<number> {
   if (shards !== undefined) {
     const { serveOnAllCores } = await import('../shards/all-cores.ts')
     stopWithNpm()
+    // The supervisor does not pass on its shards' start lines.
+    console.log(`This is Tickmesh ${installedVersion()}.`)
     return serveOnAllCores(shards, args, sayWhere, share)
   }
   let host: string | undefined

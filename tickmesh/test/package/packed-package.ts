@@ -33,6 +33,8 @@ async function cached(name: string, fill: (folder: string) => Promise<unknown>):
 async function pack(destination: string): Promise<void> {
   const copy = await mkdtemp(join(tmpdir(), 'tickmesh-pack-'))
   try {
+    // After a change of the lock file, the copy would install through its links to this checkout's packages.
+    await run(repository, ['node', 'scripts/setup.mjs'])
     copyCheckout(repository, copy)
     await run(copy, ['npm', 'pack', '--silent', '--pack-destination', destination])
   } finally {

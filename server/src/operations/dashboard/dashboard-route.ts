@@ -8,6 +8,7 @@ import { text as textOf } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { HttpRoute } from '../../connections/http-route.ts'
+import { VERSION } from '../../platform/version.ts'
 import { answerPlainly } from '../private-route.ts'
 import { type ActionRunner, argsOf, boundedJson } from './action-runner.ts'
 import { type ConsoleDoor, refuseOtherSites } from './console-door.ts'
@@ -75,7 +76,13 @@ export function dashboardRoute(door: ConsoleDoor, source: ConsoleSource): HttpRo
     if (operator === undefined) throw stranger(door)
     const { hasCluster, hasDatabase } = source
     if (name === 'session')
-      return sendJson(response, 200, { name: operator.name, rights: operator.rights, hasCluster, hasDatabase })
+      return sendJson(response, 200, {
+        name: operator.name,
+        rights: operator.rights,
+        hasCluster,
+        hasDatabase,
+        version: VERSION,
+      })
     // The front has bounded the body.
     const args = argsOf(await textOf(request))
     sendJson(response, 200, await (await source.runner()).run({ name, args, operator }))
