@@ -97,7 +97,7 @@ async function follow(
     await mkdir(join(stage.root, stage.workdir), { recursive: true })
   } else if (name === 'ENV') {
     for (const [, key = '', quoted, plain = ''] of text.matchAll(/(\w+)=(?:"((?:\\.|[^"\\])*)"|(\S*))/g))
-      stage.variables[key] = quoted?.replaceAll(/\\(["$\\])/g, '$1') ?? plain
+      stage.variables[key] = inside(stage.root, quoted?.replaceAll(/\\(["$\\])/g, '$1') ?? plain)
   } else if (name === 'COPY') await copy(stage, text, context, stages)
   else if (name === 'RUN') await run(stage, text)
   else if (name === 'ENTRYPOINT') stage.entrypoint = JSON.parse(text)
@@ -157,10 +157,9 @@ async function copyFolder(context: string, folder: string, into: string, ignored
   }
 }
 
-function environment({ root, variables }: Stage): Record<string, string | undefined> {
-  const own = Object.entries(variables).map(([name, value]) => [name, inside(root, value)])
+function environment({ variables }: Stage): Record<string, string | undefined> {
   const { PATH, HOME, TMPDIR, NODE_EXTRA_CA_CERTS } = process.env
-  return { PATH, HOME, TMPDIR, NODE_EXTRA_CA_CERTS, ...Object.fromEntries(own) }
+  return { PATH, HOME, TMPDIR, NODE_EXTRA_CA_CERTS, ...variables }
 }
 
 /** Puts the absolute paths in a text into the folder that stands for the root. */

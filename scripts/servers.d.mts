@@ -10,6 +10,7 @@ export type ServerProgram =
   | 'postgres'
   | 'pgbouncer'
   | 'serf'
+  | 'actionlint'
   | 'consul'
   | 'kube-apiserver'
 

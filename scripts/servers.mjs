@@ -24,7 +24,7 @@ const PACKAGES = {
   serf: 'serf',
 }
 /** The programs that Debian lacks, with their packages of conda-forge. */
-const CONDA_PACKAGES = { consul: 'consul', 'kube-apiserver': 'kubernetes-server' }
+const CONDA_PACKAGES = { actionlint: 'actionlint', consul: 'consul', 'kube-apiserver': 'kubernetes-server' }
 /** What Debian's packages want for their web pages. The programs run without. */
 const PAGE_PARTS = /^(libjs|fonts)-/
 

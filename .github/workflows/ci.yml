@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -38,6 +39,8 @@ jobs:
 
   # The long tests need the signals and programs of Linux. Other systems run the quick tests, and make a game.
   other-systems:
+    # These systems are untested so far, so they cannot hold up a release.
+    if: github.ref_type != 'tag'
     strategy:
       fail-fast: false
       matrix:

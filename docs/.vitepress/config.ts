@@ -42,6 +42,8 @@ export default defineConfig({
   title: 'Tickmesh',
   description: 'Multiplayer browser games in TypeScript: the server decides, and players feel no delay.',
   lang: 'en',
+  // GitHub Pages serves a site below its repository's name.
+  base: process.env.DOCS_BASE ?? '/',
   srcDir: '.vitepress/cache/site',
   outDir: '.vitepress/dist',
   cleanUrls: true,

@@ -49,11 +49,10 @@ export function writePages(): Map<string, string> {
   return plain
 }
 
-/** Links to source files lead there. The root's `package.json` names it, as npm wants it: `"repository": "https://…"`. */
+/** Links to source files lead there. Only a build on GitHub knows the address. */
 function repository(): string | undefined {
-  const { repository } = JSON.parse(read('package.json')) as { repository?: string | { url: string } }
-  const url = typeof repository === 'object' ? repository.url : repository
-  return url && `${url.replace(/^git\+/, '').replace(/\.git$/, '')}/blob/main/`
+  const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name, GITHUB_REF_NAME: tag } = process.env
+  return server && name && tag ? `${server}/${name}/blob/${tag}/` : undefined
 }
 
 function read(file: string): string {

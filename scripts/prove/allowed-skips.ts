@@ -33,13 +33,14 @@ const SKIPS: readonly AllowedSkip[] = [
   without('etcd', /etcd|\/two-shards\.|\/real-https-stores\.|\/manifests\./),
   without('consul', /\/real-https-stores\..* Consul/),
   without('kube-apiserver', /\/real-https-stores\..* Kubernetes|\/manifests\./),
+  without('actionlint', /actionlint/),
   without('serf', /\/serf\./),
   without('promtool', /promtool/),
   without('turnserver', /coturn/),
   without('nginx', /test\/proxies\//),
   without('haproxy', /test\/proxies\//),
   without('caddy', /test\/proxies\/|\/deploy(ing\.|ed-)/),
-  [/\/last-release[.-]/, 'This clone has no history.', !hasHistory()],
+  [/\/last-release[.-]|\/rehearsal\..* last release/, 'This clone has no history.', !hasHistory()],
 ]
 
 /** The reasons that a test may give itself, with `context.skip(reason)`. */

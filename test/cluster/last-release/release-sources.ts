@@ -29,8 +29,8 @@ export function extract(commit: string, paths: readonly string[]): string {
 }
 
 /** Like `extract`, for the packages, which then import each other. */
-export function unpackRelease(commit: string): string {
-  const release = extract(commit, [...Object.values(PACKAGES), 'tickmesh'])
+export function unpackRelease(commit: string, ...otherPaths: string[]): string {
+  const release = extract(commit, [...Object.values(PACKAGES), 'tickmesh', ...otherPaths])
   mkdirSync(join(release, 'node_modules/@tickmesh'), { recursive: true })
   symlinkSync(join(root, 'node_modules'), join(release, '../node_modules'))
   for (const [name, path] of Object.entries(PACKAGES))

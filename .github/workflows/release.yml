@@ -1,0 +1,97 @@
+# A version's tag tests it, publishes it, and deploys its docs. CONTRIBUTING.md says what to set up once.
+name: Release
+
+on:
+  push:
+    tags: ["v[0-9]+.[0-9]+.[0-9]+"]
+
+permissions:
+  contents: read
+
+concurrency: release
+
+jobs:
+  test:
+    uses: ./.github/workflows/ci.yml
+
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    permissions:
+      contents: read
+      pages: read
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The rehearsal upgrades a game of the last release.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - name: Install the npm that package.json names
+        run: npm install --global "$(node --print 'require("./package.json").packageManager')"
+      - run: npm pack
+      - run: node --import tsx scripts/release/pack.ts tickmesh-*.tgz "$RUNNER_TEMP/packages"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: ${{ runner.temp }}/packages
+          if-no-files-found: error
+      - uses: actions/configure-pages@v5
+        id: pages
+      - run: npm run docs
+        env:
+          DOCS_BASE: ${{ steps.pages.outputs.base_path }}/
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: docs/.vitepress/dist
+          retention-days: 30
+      - run: npm run prove -- rehearsal
+
+  # Only this job may publish. It runs no code of the repository or its dependencies.
+  publish:
+    needs: [test, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+      # npm needs the token only until both packages exist and trust this workflow.
+      # A published package is skipped, so that the job can run again after a failure.
+      - id: publish
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          registry=$(npm config get registry)
+          [ -z "$NPM_TOKEN" ] || npm config set "${registry#*:}:_authToken" "$NPM_TOKEN"
+          version=${GITHUB_REF_NAME#v}
+          for name in tickmesh create-tickmesh; do
+            if [ "$(npm view "$name@$version" version 2>/dev/null)" = "$version" ]; then
+              echo "::warning::$name@$version is published already."
+            else
+              npm publish "./$name-$version.tgz" --provenance --access public
+            fi
+          done
+
+  docs:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deploy.outputs.page_url }}
+    steps:
+      - uses: actions/deploy-pages@v4
+        id: deploy

@@ -1,0 +1,28 @@
+/** What a release takes from GitHub: its tag, and the repository's address. */
+export interface Release {
+  readonly repository: string
+  readonly tag: string
+}
+
+/** Throws unless the tag, the version and the changelog agree. npm never lets a published version be replaced. */
+export function readRelease(env: NodeJS.ProcessEnv, version: string, changelog: string): Release {
+  const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name, GITHUB_REF_NAME: tag } = env
+  if (!server || !name) throw new Error('GITHUB_SERVER_URL or GITHUB_REPOSITORY is missing. Push a tag to release.')
+  if (tag !== `v${version}`) throw new Error(`The tag is ${tag}, but package.json says ${version}. Tag v${version}.`)
+  const [, heading] = /^## (\S+)/m.exec(changelog) ?? []
+  if (heading !== version) throw new Error(`CHANGELOG.md begins with "${heading}". Name that section ${version}.`)
+  return { repository: `${server}/${name}`, tag }
+}
+
+/** Code comes first, so that no link is found in it. */
+const CODE_OR_RELATIVE_LINK = /^```[\s\S]*?^```|`[^`\n]*`|\]\((?!#|\w+:)([^)\s]+)\)/gm
+
+/** A package page has no files beside its README. So links and pictures lead to the release's tag. */
+export function packageReadme(readme: string, { repository, tag }: Release): string {
+  return readme
+    .replace(/Tickmesh is not on npm yet[^.]*\./, 'Without a clone, begin with `npm create tickmesh@latest`.')
+    .replaceAll(CODE_OR_RELATIVE_LINK, (code, path?: string) => {
+      if (path === undefined) return code
+      return `](${repository}/${/\.(gif|jpg|png|svg|webp)$/.test(path) ? 'raw' : 'blob'}/${tag}/${path})`
+    })
+}

@@ -1,0 +1,30 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { packageReadme, readRelease } from '../release/release.ts'
+
+const ENV = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'a/b', GITHUB_REF_NAME: 'v1.2.3' }
+const release = readRelease(ENV, '1.2.3', '# Changelog\n\n## 1.2.3\n')
+
+it("a release needs the repository's address, and a tag and a changelog that name its version", () => {
+  expect(() => readRelease({ ...ENV, GITHUB_REPOSITORY: '' }, '1.2.3', '## 1.2.3')).toThrow('is missing')
+  expect(() => readRelease(ENV, '1.2.4', '## 1.2.4')).toThrow('Tag v1.2.4')
+  expect(() => readRelease(ENV, '1.2.3', '## Unreleased\n## 1.2.3')).toThrow('begins with "Unreleased"')
+})
+
+it('links and pictures lead to the tag, while code, anchors and URLs stay', () => {
+  expect(packageReadme('[![`a`](a.svg)](b.md#c)', release)).toBe(
+    '[![`a`](https://git.example/a/b/raw/v1.2.3/a.svg)](https://git.example/a/b/blob/v1.2.3/b.md#c)',
+  )
+  const others = '[a](#b) [a](https://c.example) `a[0](b)`\n```ts\na[0](b)\n```'
+  expect(packageReadme(others, release)).toBe(others)
+})
+
+it('the README of the package page has no relative link, and names the command that needs no clone', () => {
+  const root = new URL('../../', import.meta.url)
+  const readme = packageReadme(readFileSync(new URL('README.md', root), 'utf8'), release)
+  expect(readme).not.toMatch(/(\]\(|\]: |src="|href=")(?!https?:|#)|not on npm/)
+  expect(readme).toContain('npm create tickmesh@latest')
+  const paths = readme.match(/(?<=\/v1\.2\.3\/)[^)#]+/g) ?? []
+  expect(paths).toContain('docs/guide/index.md')
+  expect(paths.filter((path) => !existsSync(new URL(path, root)))).toEqual([])
+})
