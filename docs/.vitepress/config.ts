@@ -5,6 +5,8 @@ import { defineConfig, type MarkdownRenderer } from 'vitepress'
 import { parts } from './contents.ts'
 
 const site = fileURLToPath(new URL('cache/site', import.meta.url))
+/** GitHub Pages serves a site below its repository's name. VitePress adds this only to links to pages. */
+const base = process.env.DOCS_BASE ?? '/'
 const link = (file: string) => `/${file.replace(/(index)?\.md$/, '')}`
 const reference = (existsSync(`${site}/reference`) ? readdirSync(`${site}/reference`) : [])
   .map((file) => file.replace(/\.md$/, ''))
@@ -42,8 +44,7 @@ export default defineConfig({
   title: 'Tickmesh',
   description: 'Multiplayer browser games in TypeScript: the server decides, and players feel no delay.',
   lang: 'en',
-  // GitHub Pages serves a site below its repository's name.
-  base: process.env.DOCS_BASE ?? '/',
+  base,
   srcDir: '.vitepress/cache/site',
   outDir: '.vitepress/dist',
   cleanUrls: true,
@@ -60,7 +61,7 @@ export default defineConfig({
       { text: 'Recipes', link: '/recipes/' },
       { text: 'Manual', link: '/manual/' },
       { text: 'Reference', link: '/reference/tickmesh' },
-      { text: 'llms.txt', link: '/llms.txt', target: '_blank' },
+      { text: 'llms.txt', link: `${base}llms.txt`, target: '_blank' },
     ],
     outline: 'deep',
     sidebar: [
