@@ -122,3 +122,14 @@ export type PlaceOptions<S extends Shape> = Omit<JoinOptions<S>, 'room' | 'ticke
 
 /** The options of `join` that belong to one game. All others stay when the player travels into another game. */
 export type GameOptions<S extends Shape> = Pick<JoinOptions<S>, 'sample' | 'inputDelayTicks' | 'maxRollbackTicks'>
+
+export interface JoinAgainOptions {
+  /** Cancels the attempts: the promise then rejects with LEFT. */
+  readonly signal?: AbortSignal
+  /** A new ticket, if the server needs one. The ticket of the first join is used up. */
+  readonly ticket?: string
+  /** How long to keep trying while the server cannot be reached or rejects new players, in ms; 120,000 by default. */
+  readonly timeoutMs?: number
+  /** Called when an attempt has failed and another one follows. If it is left out, the `onRetry` of the first `join` is called. */
+  readonly onRetry?: (error: NetError) => void
+}

@@ -11,6 +11,8 @@ import {
   World,
 } from '@tickmesh/shared/internal'
 import { checkedSample } from './check-sample.ts'
+import { statsOf } from './collect-stats.ts'
+import type { JoinAgainOptions } from './join-options.ts'
 import { Listeners, listenersOf } from './listeners.ts'
 import type { ClientHost } from './play/client-host.ts'
 import { ClockSync } from './play/clock-sync.ts'
@@ -19,15 +21,14 @@ import type { Report } from './play/finding.ts'
 import type { PlayChoices } from './play/play-options.ts'
 import type { RoomClient } from './play/room-client.ts'
 import type { Stall } from './play/stall.ts'
-import type { FrameInfo, Notice, RoomPlayer, Unsubscribe } from './room.ts'
+import type { ConnectionState, FrameInfo, Notice, RoomPlayer, Unsubscribe } from './room.ts'
 import { sampled } from './sampled.ts'
 import { checkDeclared, checkKind, undeclared } from './session/game-messages.ts'
 import type { Handshake, Welcome } from './session/handshake.ts'
-import type { JoinAgainOptions } from './session/join-again.ts'
 import { withoutPass } from './session/join-travel.ts'
 import { RoomProtocol } from './session/room-protocol.ts'
-import type { ConnectionState, SessionOptions } from './session/session.ts'
-import { type RoomStats, statsOf } from './stats.ts'
+import type { SessionOptions } from './session/session.ts'
+import { type RoomStats } from './stats.ts'
 
 type Values = Readonly<Record<string, unknown>>
 

@@ -20,11 +20,9 @@ import type {
   RequestName,
   SentValues,
 } from '@tickmesh/shared/internal'
-import type { GameOptions } from './join-options.ts'
+import type { GameOptions, JoinAgainOptions } from './join-options.ts'
 import type { EventInfo } from './play/event-tracker.ts'
 import type { Stall } from './play/stall.ts'
-import type { JoinAgainOptions } from './session/join-again.ts'
-import type { ConnectionState } from './session/session.ts'
 import type { RoomStats } from './stats.ts'
 
 /** A function that removes the listener. */
@@ -299,4 +297,16 @@ export interface Room<S extends Shape> {
     game: Game<Next>,
     options?: GameOptions<Next> & { readonly signal?: AbortSignal },
   ): Promise<Room<Next>>
+}
+
+/** Whether a room is connected: `room.connection`, and what `room.onConnection` reports. */
+export interface ConnectionState {
+  /** While reconnecting, play continues as far as it can be predicted; `onStall` says when it stops. */
+  readonly state: 'connected' | 'reconnecting'
+  /** Why the connection was lost; only while reconnecting. */
+  readonly reason?: CloseReason
+  /** Index of the current attempt, from 1; 0 while connected. */
+  readonly attempt: number
+  /** The attempt starts in this many ms. */
+  readonly waitMs: number
 }

@@ -34,7 +34,6 @@ export {
   defineCharacter,
 } from './game/character.ts'
 export { isAskable } from './game/compile-input.ts'
-export type { Advice } from './game/compiled.ts'
 export {
   BUILT_IN_COLUMNS,
   COLUMN_FLAGS,
@@ -166,6 +165,7 @@ export type { Measure, Part } from './math/hitbox.ts'
 export { replaceMath } from './math/replace-math.ts'
 export { mistake } from './mistake.ts'
 export { nameWithSameWords, nearestName } from './nearest-name.ts'
+export type { Advice } from './options/advice.ts'
 export { adviceForTimer } from './options/global-timer.ts'
 export { REGION_NAME, REGION_NAMES } from './region-name.ts'
 export {

@@ -1,21 +1,12 @@
 /** Keeps trying to join while the server restarts or is full: for `room.joinAgain`, and for `join` with `retryMs`. */
+
 import { NetError, retryOf } from '@tickmesh/shared'
 import { waitUntil } from '../at-or-abort.ts'
+import type { JoinAgainOptions } from '../join-options.ts'
 import type { ClientHost, GuestKeeper } from '../play/client-host.ts'
 import { backoffMs } from './backoff.ts'
 import type { Welcome } from './handshake.ts'
 import type { SavedSession } from './saved-session.ts'
-
-export interface JoinAgainOptions {
-  /** Cancels the attempts: the promise then rejects with LEFT. */
-  readonly signal?: AbortSignal
-  /** A new ticket, if the server needs one. The ticket of the first join is used up. */
-  readonly ticket?: string
-  /** How long to keep trying while the server cannot be reached or rejects new players, in ms; 120,000 by default. */
-  readonly timeoutMs?: number
-  /** Called when an attempt has failed and another one follows. If it is left out, the `onRetry` of the first `join` is called. */
-  readonly onRetry?: (error: NetError) => void
-}
 
 /** What changes when a client joins again. All other options stay. */
 export interface Again extends Pick<JoinAgainOptions, 'signal' | 'ticket'> {

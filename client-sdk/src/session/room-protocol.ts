@@ -19,6 +19,7 @@ import type { ClockSync } from '../play/clock-sync.ts'
 import { OthersInputs } from '../play/others-inputs.ts'
 import type { PlayOptions } from '../play/play-options.ts'
 import { RoomClient } from '../play/room-client.ts'
+import type { ConnectionState } from '../room.ts'
 import { ClockExchange } from './clock-exchange.ts'
 import { GameMessages } from './game-messages.ts'
 import { type Handshake, isSnapshot, type Welcome } from './handshake.ts'
@@ -28,7 +29,7 @@ import type { OwnerChange } from './reconnects.ts'
 import { RoomAttributes } from './room-attributes.ts'
 import { RoomEnding } from './room-ending.ts'
 import { RoomLoop } from './room-loop.ts'
-import { CONNECTED, type ConnectionState, Session, type SessionOptions, type SessionRoom } from './session.ts'
+import { CONNECTED, Session, type SessionOptions, type SessionRoom } from './session.ts'
 
 /** While the client sends no inputs, it sends a ping this often, to acknowledge snapshots and to measure the clock. */
 const LOST_PING_MS = 500

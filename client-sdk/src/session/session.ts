@@ -3,11 +3,13 @@
  * same player. It changes to a better link, or to the server that the room moves to, in the same way
  * (docs/decisions/015-one-mechanism-resume.md).
  */
+
 import type { CloseReason } from '@tickmesh/shared'
 import { FRAME_PIECE, FULL_TEXTS, LEVEL_PIECE, type ServerMessage } from '@tickmesh/shared/internal'
 import type { LinkChoice } from '../connection/dial-options.ts'
 import type { ClientHost } from '../play/client-host.ts'
 import { CurrentLink } from '../play/current-link.ts'
+import type { ConnectionState } from '../room.ts'
 import { Attempt, type AttemptOwner, type Dialling, type Plan } from './attempt.ts'
 import { type Handshake, type HandshakeOwner, isSnapshot, type Welcome } from './handshake.ts'
 import { type OwnerChange, Reconnects } from './reconnects.ts'
@@ -16,18 +18,6 @@ import { retryResumeOf } from './retry-resume.ts'
 import type { RoomAddresses } from './room-addresses.ts'
 import { DEFAULT_SILENCE_MS, LOOK_MS, SilenceWatch } from './silence-watch.ts'
 import { WebRtcRetries } from './webrtc-retries.ts'
-
-/** Whether a room is connected: `room.connection`, and what `room.onConnection` reports. */
-export interface ConnectionState {
-  /** While reconnecting, play continues as far as it can be predicted; `onStall` says when it stops. */
-  readonly state: 'connected' | 'reconnecting'
-  /** Why the connection was lost; only while reconnecting. */
-  readonly reason?: CloseReason
-  /** Index of the current attempt, from 1; 0 while connected. */
-  readonly attempt: number
-  /** The attempt starts in this many ms. */
-  readonly waitMs: number
-}
 
 /** What the first message on a new link needs, so that the client continues as the same player. */
 export interface Resume {

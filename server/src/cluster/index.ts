@@ -37,7 +37,7 @@ export { parseAddress } from './gossip/addresses.ts'
 export type { NodeState } from './gossip/messages.ts'
 export { OUR_VERSIONS } from './gossip/messages.ts'
 export { Swim } from './gossip/swim.ts'
-export type { Lifeguard, SwimHost, SwimOptions, SwimTimes } from './gossip/swim-api.ts'
+export type { GossipMember, Lifeguard, SwimHost, SwimOptions, SwimTimes } from './gossip/swim-api.ts'
 export { ALL_OF_LIFEGUARD, GAME_TIMES, LAN_TIMES, NO_LIFEGUARD } from './gossip/swim-times.ts'
 export { encodeTags } from './gossip/tags.ts'
 export type { HostedRoom, HostingCounts, HostingNode, KeptHost, ShardCallbacks } from './hosting/api.ts'
@@ -70,13 +70,7 @@ export type {
 export { MOVE_RULES, MOVE_TIMES, type MoveRules, type MoveTimes } from './migration/migrate-rules.ts'
 export { Migrations, type MigrationsApi } from './migration/migrations.ts'
 export { MovePlanner } from './migration/move-planner.ts'
-export type {
-  ClusterNodeHost,
-  ClusterNodeOptions,
-  ClusterStatus,
-  GossipMember,
-  PeerEnvelope,
-} from './node/cluster-node-api.ts'
+export type { ClusterNodeHost, ClusterNodeOptions, ClusterStatus, PeerEnvelope } from './node/cluster-node-api.ts'
 export { NODE_RULES, type NodeRules } from './node/node-rules.ts'
 export type { CopyClaim, CreateRequest, LocateAnswer, OwnershipCallbacks, RoomPlace } from './ownership/api.ts'
 export { JOB_RULES, type JobRules } from './ownership/jobs.ts'

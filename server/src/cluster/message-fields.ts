@@ -10,7 +10,8 @@ import {
   readerOf,
   record,
 } from '@tickmesh/shared/internal'
-import type { MembershipId, RoomEpoch } from './membership/membership.ts'
+import type { RoomEpoch } from '../journal/epoch.ts'
+import type { MembershipId } from './membership-id.ts'
 import { isShardId, type ShardId } from './shard-id.ts'
 
 export const COUNT: Form<number> = is(isCount)

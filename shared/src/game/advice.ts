@@ -1,6 +1,6 @@
 /** Finds mistakes in a definition that cannot be errors, because released games may have them. */
 import { unknownOptions } from '#check-options'
-import type { Advice } from './compiled.ts'
+import type { Advice } from '../options/advice.ts'
 import type { UntypedDefinition } from './untyped-definition.ts'
 
 const FEWEST_SNAPSHOTS = 10

@@ -11,10 +11,12 @@
  *     entities   [id, owner, flags, fields...], max + 1 rows; if the table is full, `spawn` returns the last row,
  *                which is then ignored
  */
+
 import type { GameBlocks } from '../blocks/game-blocks.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import type { Hitbox } from '../math/hitbox.ts'
 import type { HitboxParts } from '../math/hitbox-parts.ts'
+import type { Advice } from '../options/advice.ts'
 import type { WatchDeclaration } from '../watch/watch-declaration.ts'
 import type { Attachments } from './attachments.ts'
 import type { CompiledPress, PressValuesCode } from './compiled-press.ts'
@@ -138,13 +140,6 @@ export type PredictRule =
   | 'near'
   | 'all'
   | ((entity: object, seat: number, world: object, level: unknown) => boolean)
-
-export interface Advice {
-  readonly code: 'SNAPSHOT_RATE' | 'UNKNOWN_OPTION' | 'GLOBAL_TIMER' | 'AMBIGUOUS_FILE' | 'CHILD_DRIFTS'
-  readonly where: string
-  readonly problem: string
-  readonly remedy: string
-}
 
 /** A game as Tickmesh runs it, with the defaults filled in. */
 export interface CompiledGame {

@@ -2,9 +2,9 @@
  * Warns of unknown names in what authors write. They are no errors, because released games may have them. This is the only
  * file of the package that writes to the console: a function such as `int` has no log. Import it as `#check-options`.
  */
-import type { Advice, CompiledGame } from '../game/compiled.ts'
+import type { Advice } from './advice.ts'
 import { HABITS, PAGE_HABITS, PLAYER_HABITS } from './habits.ts'
-import { habitsInHooks, timersInSteps } from './habits-in-hooks.ts'
+import { type GameCode, habitsInHooks, timersInSteps } from './habits-in-hooks.ts'
 import { adviceForKey } from './key-codes.ts'
 import { type Call, unknownOptions } from './unknown-options.ts'
 
@@ -39,7 +39,7 @@ export function checkKeyCode(where: string, key: unknown): void {
 
 /** Call this when a server starts. It does not run the rules. */
 export function checkNamesOf(
-  { game, rules }: { readonly game: CompiledGame; readonly rules: object },
+  { game, rules }: { readonly game: GameCode & { readonly advice?: readonly Advice[] }; readonly rules: object },
   development: boolean | undefined,
   warn: Warn,
 ): void {

@@ -1,4 +1,4 @@
-import type { Advice } from '../game/compiled.ts'
+import type { Advice } from './advice.ts'
 
 /**
  * The advice for rules that call `setTimeout` or `setInterval`. A server finds such calls in the text of its hooks.

@@ -1,6 +1,7 @@
 /** Reads the code of hooks, steps and motions, and finds timers and uses of `this` that belong to another framework. */
-import type { Advice, CompiledGame } from '../game/compiled.ts'
+
 import { hasOwn } from '../has-own.ts'
+import type { Advice } from './advice.ts'
 import { adviceForTimer } from './global-timer.ts'
 import { HABITS } from './habits.ts'
 
@@ -27,7 +28,13 @@ export function habitsInHooks(rules: object): Advice[] {
   })
 }
 
-export function timersInSteps({ code, entities }: CompiledGame): Advice[] {
+export interface GameCode {
+  /** The game's step, then the step and the motion of each entity type. */
+  readonly code: readonly unknown[]
+  readonly entities: readonly { readonly name: string }[]
+}
+
+export function timersInSteps({ code, entities }: GameCode): Advice[] {
   const places = ['step', ...entities.flatMap(({ name }) => [`entities.${name}.step`, `entities.${name}.motion`])]
   return places.flatMap((where, at): Advice | [] => {
     const timer = /\bset(Interval|Timeout)\b/.exec(String(code[at]).replace(COMMENTS_AND_TEXTS, ' '))

@@ -1,6 +1,7 @@
 /** Finds a key that is no `event.code`, such as `'e'` or `'UP'`, and names the code that the author meant. */
-import type { Advice } from '../game/compiled.ts'
+
 import { nearestName } from '../nearest-name.ts'
+import type { Advice } from './advice.ts'
 
 /** The keys of a usual keyboard that are no letter, digit or F key. */
 const USUAL = `Space Enter Escape Tab Backspace Delete Insert Home End PageUp PageDown CapsLock NumLock ScrollLock Pause

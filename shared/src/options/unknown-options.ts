@@ -1,7 +1,8 @@
 /** Finds the names in an options object that its function does not know, and what the author may have meant. */
-import type { Advice } from '../game/compiled.ts'
+
 import { hasOwn } from '../has-own.ts'
 import { nameWithSameWords, nearestName } from '../nearest-name.ts'
+import type { Advice } from './advice.ts'
 import { HABITS } from './habits.ts'
 import { KNOWN_OPTIONS } from './known-options.ts'
 

@@ -3,8 +3,9 @@
  * authority for a while, and the last cluster cannot run any more.
  */
 import type { SavedMembership } from '../membership/api.ts'
-import { compareMemberships, type MembershipId, majorityOf } from '../membership/membership.ts'
+import { compareMemberships, majorityOf } from '../membership/membership.ts'
 import { rememberedQuorums } from '../membership/saved-membership.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { AuthorityRecord } from './record.ts'
 

@@ -3,7 +3,7 @@
  * A read may be out of date. Only a write that succeeds proves that the record was as it was read.
  */
 import type { NoteEvent } from '../cluster-events.ts'
-import type { MembershipId } from '../membership/membership.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
 import {
   AUTHORITY_TIMEOUT_MS,

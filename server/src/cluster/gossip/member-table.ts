@@ -1,7 +1,8 @@
 /** All known members, with the own record and dead members. They are found by name, and probed in a random order. */
-import type { GossipMember } from '../node/cluster-node-api.ts'
+
 import type { ClusterAddress } from '../shard-id.ts'
 import type { Endpoint, Versions, WireState } from './messages.ts'
+import type { GossipMember } from './swim-api.ts'
 import { decodeTags, type Tags } from './tags.ts'
 
 /** The most members in the table. Each one takes about a kilobyte of memory. */

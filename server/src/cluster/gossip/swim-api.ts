@@ -1,6 +1,5 @@
 /** The options of gossip, and what it calls on its host. */
 import type { ClusterEvent } from '../cluster-events.ts'
-import type { GossipMember } from '../node/cluster-node-api.ts'
 import type { ClusterAddress } from '../shard-id.ts'
 
 /**
@@ -55,4 +54,13 @@ export interface SwimHost {
   /** Called when a member has joined, or has changed its tags or its state. */
   memberChanged(member: GossipMember, before: GossipMember | undefined): void
   note(event: ClusterEvent, message: string): void
+}
+
+/** A member as gossip sees it, for the dashboard and `serf members`. */
+export interface GossipMember {
+  readonly name: string
+  readonly address: ClusterAddress
+  readonly state: 'alive' | 'suspect' | 'dead' | 'left'
+  readonly incarnation: number
+  readonly tags: Readonly<Record<string, string>>
 }

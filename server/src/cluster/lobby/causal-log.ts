@@ -4,7 +4,7 @@
  */
 
 import { dropOldest } from '../bounded-map.ts'
-import type { MembershipId } from '../membership/membership.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { Stamp } from './hybrid-clock.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'

@@ -3,7 +3,8 @@
  * ones, to check that this is noticed.
  */
 
-import { compareMemberships, type Membership, type MembershipId, memberOf } from '../membership/membership.ts'
+import { compareMemberships, type Membership, memberOf } from '../membership/membership.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
 import { compareStamps, type Stamp } from './hybrid-clock.ts'
 

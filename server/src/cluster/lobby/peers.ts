@@ -2,7 +2,8 @@
  * Stores which data each other shard has, according to its last report (digest). Once all of them have received a
  * change, this shard need not keep it for them any more.
  */
-import type { Membership, MembershipId } from '../membership/membership.ts'
+import type { Membership } from '../membership/membership.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
 import { type DigestMessage, type KnownDigest, MAX_WAITING } from './lobby-messages.ts'
 import type { LobbyRules } from './lobby-rules.ts'

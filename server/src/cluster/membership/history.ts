@@ -3,8 +3,9 @@
  * removed shards. Brings other shards up to date, and asks them for what this one lacks.
  */
 import { dropOldest } from '../bounded-map.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
-import { compareMemberships, idOf, type Membership, type MembershipId, memberOf } from './membership.ts'
+import { compareMemberships, idOf, type Membership, memberOf } from './membership.ts'
 import { type ChainMessage, MAX_CHAIN, MAX_REMOVED } from './messages.ts'
 import { applyChange, type MembershipChange } from './next-membership.ts'
 

@@ -3,8 +3,10 @@
  * grant is valid for a fixed time, counted from just before the request was sent. Answers to very old requests, and
  * from voters with another membership, do not count. If the shard or a voter is slow, a grant may last up to twice as long.
  */
+
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
-import { idOf, type Membership, type MembershipId } from './membership.ts'
+import { idOf, type Membership } from './membership.ts'
 import type { AnswerMessage, AskMessage } from './messages.ts'
 import type { LeaseTimes, MembershipRules } from './rules.ts'
 

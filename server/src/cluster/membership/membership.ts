@@ -2,7 +2,9 @@
  * The membership: the numbered list of a cluster's shards, on which they agree by votes. It is plain data, decided
  * once, and the same on every shard. So all shards compute the same coordinator for a room.
  */
+
 import type { RoomEpoch } from '../../journal/epoch.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { ClusterAddress, ShardId } from '../shard-id.ts'
 
 export interface Member {
@@ -35,11 +37,6 @@ export interface Membership {
    * Sorted by shard id.
    */
   readonly voters: readonly ShardId[]
-}
-
-export interface MembershipId {
-  readonly generation: number
-  readonly number: number
 }
 
 export { compareEpochs, type RoomEpoch } from '../../journal/epoch.ts'

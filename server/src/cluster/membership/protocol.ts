@@ -5,6 +5,7 @@
 
 import type { AuthorityLink } from '../authority/authority.ts'
 import { AuthorityAgent } from '../authority/authority-agent.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { Protocol, ProtocolHost } from '../protocol.ts'
 import type { ShardId } from '../shard-id.ts'
 import type {
@@ -25,7 +26,6 @@ import {
   idOf,
   type Member,
   type Membership,
-  type MembershipId,
   memberOf,
   survivableLosses,
 } from './membership.ts'

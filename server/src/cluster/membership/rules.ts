@@ -19,7 +19,9 @@
  *    the extra time, unless the shard gives it back. So it equals a usual grant that was made later, also to older
  *    releases. A new cluster waits two leases before it runs a room.
  */
-import { compareMemberships, type MembershipId, majorityOf } from './membership.ts'
+
+import type { MembershipId } from '../membership-id.ts'
+import { compareMemberships, majorityOf } from './membership.ts'
 
 /**
  * Times in ms. The clocks of two shards may show different times, because they are never compared. But no clock may run

@@ -6,12 +6,14 @@
  * A slow member gets a longer grant. That is a promise to vote no earlier than the extra time has passed, unless the
  * member gives it back. So to all other shards, it looks like a usual grant that was made later.
  */
+
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { MembershipConfig } from './api.ts'
 import { type BallotHost, type BallotVoter, NextMembershipBallot, type Reason } from './ballot.ts'
 import { spreadVoters } from './choose-voters.ts'
 import { FailureDetector } from './failure-detector.ts'
-import { compareAges, idOf, type Membership, type MembershipId, memberOf } from './membership.ts'
+import { compareAges, idOf, type Membership, memberOf } from './membership.ts'
 import type { AnswerMessage, AskMessage, BallotMessage } from './messages.ts'
 import type { MembershipChange } from './next-membership.ts'
 import { PendingChanges } from './pending-changes.ts'

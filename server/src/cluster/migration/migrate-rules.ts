@@ -5,13 +5,8 @@
  *
  * Tests replace one function at a time by a wrong one, and check that the fault is found.
  */
-import {
-  compareEpochs,
-  compareMemberships,
-  isSameEpoch,
-  type MembershipId,
-  type RoomEpoch,
-} from '../membership/membership.ts'
+import { compareEpochs, compareMemberships, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
+import type { MembershipId } from '../membership-id.ts'
 
 /**
  * How the target of a move answers the handoff message, in which the old owner says that it has stopped the room. Until

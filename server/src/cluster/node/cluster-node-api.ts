@@ -6,6 +6,7 @@
 import type { StandbyMode } from '../../room/match/standby-stream.ts'
 import type { AuthorityLink } from '../authority/authority.ts'
 import type { ClusterEvent } from '../cluster-events.ts'
+import type { GossipMember } from '../gossip/swim-api.ts'
 import type { LobbyOptions } from '../lobby/lobby.ts'
 import type { LobbyRules } from '../lobby/lobby-rules.ts'
 import type { Bootstrap, MembershipStatus, SavedMembership, SelfDescription } from '../membership/api.ts'
@@ -111,15 +112,6 @@ export interface ClusterNodeHost extends OwnershipCallbacks, StandbyCallbacks, M
   note(event: ClusterEvent, message: string): void
   /** Why the other shards cannot read what this one sends, if that is so: it has another key than they. */
   otherKey?(): string | undefined
-}
-
-/** A member as gossip sees it, for the dashboard and `serf members`. */
-export interface GossipMember {
-  readonly name: string
-  readonly address: ClusterAddress
-  readonly state: 'alive' | 'suspect' | 'dead' | 'left'
-  readonly incarnation: number
-  readonly tags: Readonly<Record<string, string>>
 }
 
 /** A version of the game that shards of the cluster run. */

@@ -8,6 +8,7 @@
 import { ClusterClock } from '../clock/cluster-clock.ts'
 import { DistanceLog } from '../clock/distance-log.ts'
 import type { Swim } from '../gossip/swim.ts'
+import type { GossipMember } from '../gossip/swim-api.ts'
 import { Lobby } from '../lobby/lobby.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/lobby-rules.ts'
 import type { Membership } from '../membership/membership.ts'
@@ -23,7 +24,6 @@ import {
   type ClusterNodeHost,
   type ClusterNodeOptions,
   type ClusterStatus,
-  type GossipMember,
   LEFT,
   type PeerEnvelope,
 } from './cluster-node-api.ts'

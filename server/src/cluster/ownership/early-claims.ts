@@ -4,7 +4,8 @@
  * ones are dropped, and their senders repeat them.
  */
 
-import { compareMemberships, type MembershipId } from '../membership/membership.ts'
+import { compareMemberships } from '../membership/membership.ts'
+import type { MembershipId } from '../membership-id.ts'
 import type { ShardId } from '../shard-id.ts'
 import type { RoomMessage } from './messages.ts'
 

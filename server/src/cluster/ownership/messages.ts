@@ -15,7 +15,7 @@ import {
   shape,
   where,
 } from '@tickmesh/shared/internal'
-import type { MembershipId } from '../membership/membership.ts'
+import type { MembershipId } from '../membership-id.ts'
 import { COUNT, EPOCH, ROOM_ID, readerWithView, SHARD_ID, text } from '../message-fields.ts'
 import type { CopyClaim } from './api.ts'
 

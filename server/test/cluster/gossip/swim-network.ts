@@ -3,9 +3,8 @@ import { SeededRandom } from '@tickmesh/shared'
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import { Swim } from '../../../src/cluster/gossip/swim.ts'
-import type { SwimOptions } from '../../../src/cluster/gossip/swim-api.ts'
+import type { GossipMember, SwimOptions } from '../../../src/cluster/gossip/swim-api.ts'
 import { ALL_OF_LIFEGUARD, LAN_TIMES } from '../../../src/cluster/gossip/swim-times.ts'
-import type { GossipMember } from '../../../src/cluster/node/cluster-node-api.ts'
 import type { ClusterAddress } from '../../../src/cluster/shard-id.ts'
 
 export interface Change {

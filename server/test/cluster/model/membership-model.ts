@@ -18,9 +18,10 @@
  * - Losing a message is the same as not sending it, and no answer arrives twice.
  * - Any member may become the next owner, as if all had a copy of the room.
  */
-import type { MembershipId } from '../../../src/cluster/membership/membership.ts'
+
 import { majorityOf } from '../../../src/cluster/membership/membership.ts'
 import type { LeaseTimes, MembershipRules } from '../../../src/cluster/membership/rules.ts'
+import type { MembershipId } from '../../../src/cluster/membership-id.ts'
 import type { Model } from './explore.ts'
 import { epochOf, type Layout, type LeaseMessage, layoutOf, packMessage, unpackMessage, WORDS } from './layout.ts'
 
