@@ -141,7 +141,7 @@ async function assemble<S extends Shape>(
   routes.push(dashboard.open({ ...shown, host: host as unknown as RoomHost, shard: cluster, url: () => url() }))
   const { knock, ask } = admissionOf(guard, operations)
   let carrier = 'other'
-  const page = cluster?.currentPage(handleRequest) ?? handleRequest
+  const page = cluster?.pages.currentPage(handleRequest) ?? handleRequest
   const front = await openFront(app, options, log, {
     ...limits,
     port: options.port ?? 0,
@@ -153,7 +153,9 @@ async function assemble<S extends Shape>(
     whenTime: (address, go) => pages.when(address, go),
     accept: (link, entry, more) => host.accept(wrapLink(link), { transport: carrier, ...entry, ...more }),
     handleRequest:
-      app === undefined ? guardedHandler(routes, page, log, cluster?.findFile) : guardedHandler(routes, turnedOff, log),
+      app === undefined
+        ? guardedHandler(routes, page, log, cluster?.pages.findFile)
+        : guardedHandler(routes, turnedOff, log),
     onDefect,
   }).catch(async (error: unknown) => {
     await rtc.close()
@@ -164,7 +166,7 @@ async function assemble<S extends Shape>(
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
   const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations }
   await startWith(app, { ...parts, players, cluster, log, isClosed: () => isClosed })
-  return serverOf({ ...parts, answerPage: pageInApp(page, log, cluster?.findFile), cluster: cluster?.operator })
+  return serverOf({ ...parts, answerPage: pageInApp(page, log, cluster?.pages.findFile), cluster: cluster?.operator })
 }
 
 interface RoomsSetting extends Pick<Dashboard, 'keepPast'> {

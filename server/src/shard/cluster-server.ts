@@ -13,9 +13,7 @@ import { RoomGate } from '../cluster/hosting/room-directory.ts'
 import { EarlierShards } from '../cluster/membership/earlier-shards.ts'
 import { memberOf } from '../cluster/membership/membership.ts'
 import { advertisedHost, type CheckedClusterOptions, checkClusterOptions } from '../cluster/net/cluster-options.ts'
-import { FilesElsewhere } from '../cluster/net/files-elsewhere.ts'
 import { Keyring } from '../cluster/net/keyring.ts'
-import { PageHosts } from '../cluster/net/page-hosts.ts'
 import { PassedPlayers } from '../cluster/net/passed-players.ts'
 import { CONSOLE_STREAM, PlayerStreams } from '../cluster/net/player-streams.ts'
 import { SignedAddresses } from '../cluster/net/signed-address.ts'
@@ -39,7 +37,7 @@ import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import type { PageHandler, RequestHandler } from '../transport/front.ts'
+import type { PageHandler } from '../transport/front.ts'
 import { guardedHandler } from '../transport/guarded-handler.ts'
 import { figuresOf, hasCalmOthers } from './cluster-figures.ts'
 import { ClusterRuntime } from './cluster-runtime.ts'
@@ -49,6 +47,7 @@ import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './optio
 import { publicUrl } from './public-url.ts'
 import { RoomFinder } from './room-finder.ts'
 import { ShardCalls } from './shard-calls.ts'
+import { ShardPages } from './shard-pages.ts'
 import { standbyBuildOfAll } from './standby-build.ts'
 
 export interface ClusterServerParts extends ShardJournalOptions {
@@ -97,8 +96,7 @@ const PATIENCE_SHARE = 0.7
 export class ClusterServer {
   /** `server.cluster` */
   readonly operator: ServerCluster
-  /** Answers requests for files of the game's page that this shard does not have. */
-  readonly findFile: RequestHandler
+  readonly pages: ShardPages
   /** Carries the console's actions between shards. */
   readonly calls: ShardCalls
   readonly #options: ServeClusterOptions
@@ -107,8 +105,6 @@ export class ClusterServer {
   readonly #keyring: Keyring
   readonly #signedAddresses: SignedAddresses
   readonly #ingress: Ingress
-  readonly #files: FilesElsewhere
-  readonly #pageHosts: PageHosts
   readonly #earlier = new EarlierShards()
   readonly #finder: RoomFinder
   readonly #gate: RoomGate
@@ -148,10 +144,14 @@ export class ClusterServer {
     })
     this.#ingress = ingress
     this.calls = new ShardCalls(streams, () => ingress.others)
-    const files = new FilesElsewhere({ others: () => ingress.others, open: (address) => streams.open(address) })
-    this.#files = files
-    this.findFile = (request, response) => files.answer(request, response)
-    this.#pageHosts = new PageHosts(dataDir, cluster, performance.now())
+    this.pages = new ShardPages({
+      cluster,
+      dataDir,
+      others: () => ingress.others,
+      open: (address) => streams.open(address),
+      newerShard: () => this.#runtime?.node?.versions.later,
+      isOutdated: () => this.#drains !== undefined && this.isLastOfVersion,
+    })
     const finder = new RoomFinder(runtime, this.#earlier, parts.areAllHere)
     this.#finder = finder
     this.operator = new ClusterOperator({ runtime, finder, keyring, hosting: () => this.#rooms?.counts ?? NO_HOSTING })
@@ -230,24 +230,6 @@ export class ClusterServer {
     }
   }
 
-  /**
-   * A reload must give the current page. So while this shard's version is outdated, the returned function gets the page from
-   * a shard that stays. Before that, it does so only for reloads, by which members of a party catch up with their friends.
-   * That works only for the files of `servePage`: other handlers may need cookies or the address.
-   */
-  currentPage(own: PageHandler): PageHandler {
-    if (own.hasFile === undefined) return own
-    return (request, response, next) => {
-      const isReload = /max-age=0|no-cache/.test(request.headers['cache-control'] ?? '')
-      const later = isReload ? this.#runtime?.node?.versions.later : undefined
-      const isOutdated = this.#drains !== undefined && this.isLastOfVersion
-      if (later === undefined && !isOutdated) return own(request, response, next)
-      return this.#files
-        .sendPage(request, response, later && [later])
-        .then((isSent) => (isSent ? undefined : own(request, response, next)))
-    }
-  }
-
   /** Tells the game that a room is lost. */
   #report(room: string, onRoomLost: (room: string) => unknown): void {
     callGuarded(
@@ -323,8 +305,7 @@ export class ClusterServer {
         viewInstalled: ({ members }, before) => {
           this.#attachLobby(host)
           if (before === undefined) this.#finder.joined()
-          const urls = members.map(({ url }) => url)
-          this.#pageHosts.membersChanged(urls, performance.now())
+          this.pages.membersChanged(members)
           ingress.membersChanged(members, this.operator.address)
         },
         lifeEnded: (reason, isReplaced) => {
@@ -398,7 +379,7 @@ export class ClusterServer {
   get doors(): Pick<ConnectionGuardOptions, 'vouched' | 'isOurs'> {
     return {
       vouched: (signedAddress, visit) => this.#signedAddresses.addressOf(signedAddress, visit),
-      isOurs: (host) => this.#pageHosts.has(host, performance.now()),
+      isOurs: (host) => this.pages.isOwnHost(host),
     }
   }
 
