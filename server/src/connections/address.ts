@@ -1,58 +1,36 @@
 /**
- * Parses IP addresses, and groups them for limits: IPv6 addresses by their /64 network, because one household has such
- * a network.
+ * Finds a client's IP address, and groups addresses for limits: IPv6 addresses by their /64 network, because one
+ * household has such a network.
  */
 
 import { NetError } from '@tickmesh/shared'
+import { parseIpv4, parseIpv6, unmapped } from '../platform/ip-address.ts'
 import { accountOf } from '../store/account.ts'
 
-/** Eight groups of 16 bits. An IPv4 address is stored as ::ffff:a.b.c.d, in the last two groups. */
-type Groups = readonly number[]
+/** 16 bytes. An IPv4 address is stored as ::ffff:a.b.c.d. */
+type Ip = ArrayLike<number>
 
 /** Used for peers without an IP address, such as on a Unix socket. They all count as one address. */
 const UNKNOWN_ADDRESS = 'unknown'
 
-const GROUPS = 8
+const IPV4_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255]
 const MAX_TEXT = 64
 
 /** Parses an address. Returns undefined if the text is not an address. Ignores a zone, as in `fe80::1%eth0`. */
-export function parseAddress(text: string): Groups | undefined {
+export function parseAddress(text: string): Ip | undefined {
   if (text.length === 0 || text.length > MAX_TEXT) return undefined
   const bare = (text.split('%', 1)[0] ?? '').trim()
-  if (!bare.includes(':')) {
-    const low = parseIPv4(bare)
-    return low === undefined ? undefined : [0, 0, 0, 0, 0, 0xffff, ...low]
-  }
-  return parseIPv6(bare)
-}
-
-function parseIPv4(text: string): [number, number] | undefined {
-  const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(text)
-  if (match === null) return undefined
-  const [a = 256, b = 256, c = 256, d = 256] = match.slice(1).map(Number)
-  return a > 255 || b > 255 || c > 255 || d > 255 ? undefined : [a * 256 + b, c * 256 + d]
-}
-
-function parseIPv6(text: string): Groups | undefined {
-  const url = `http://[${text}]`
-  if (!/^[\da-f:.]+$/i.test(text) || !URL.canParse(url)) return undefined
-  // `URL` writes all groups as hexadecimal numbers, also those of an IPv4 address at the end.
-  const halves = new URL(url).hostname.split('::').map((half) => half.match(/\w+/g) ?? [])
-  const [head = [], tail = []] = halves.map((half) => half.map((group) => Number.parseInt(group, 16)))
-  return [...head, ...new Array<number>(GROUPS - head.length - tail.length).fill(0), ...tail]
-}
-
-function isIPv4(groups: Groups): boolean {
-  return groups[5] === 0xffff && groups.slice(0, 5).every((group) => group === 0)
+  if (bare.includes(':')) return parseIpv6(bare)
+  // Parts may be padded with zeros, as in 010.000.000.001. They are still decimal.
+  const ipv4 = parseIpv4(bare.replace(/\b0\d\d?\b/g, (part) => String(Number(part))))
+  return ipv4 && Uint8Array.of(...IPV4_PREFIX, ...ipv4)
 }
 
 /** Returns an address in the form that limits use: `203.0.113.7`, or `2001:db8:1:2::/64`. */
-export function countedAs(groups: Groups): string {
-  if (isIPv4(groups)) {
-    const [high = 0, low = 0] = groups.slice(6)
-    return `${high >> 8}.${high & 255}.${low >> 8}.${low & 255}`
-  }
-  const prefix = groups.slice(0, 4).map((group) => group.toString(16))
+export function countedAs(ip: Ip): string {
+  const bytes = unmapped(Uint8Array.from(ip))
+  if (bytes.length === 4) return bytes.join('.')
+  const prefix = [0, 2, 4, 6].map((at) => (((ip[at] ?? 0) << 8) | (ip[at + 1] ?? 0)).toString(16))
   return `${prefix.join(':')}::/64`
 }
 
@@ -63,7 +41,7 @@ const NAMED: Readonly<Record<string, readonly string[]>> = {
 }
 
 interface Range {
-  readonly groups: Groups
+  readonly ip: Ip
   /** How many of the 128 bits must match, from the left. */
   readonly bits: number
 }
@@ -76,28 +54,28 @@ export class AddressSet {
     this.ranges = texts.flatMap((text) => NAMED[text] ?? [text]).map(parseRange)
   }
 
-  has(groups: Groups): boolean {
-    return this.ranges.some((range) => startsAlike(groups, range))
+  has(ip: Ip): boolean {
+    return this.ranges.some((range) => startsAlike(ip, range))
   }
 }
 
 function parseRange(text: string): Range {
   const [address = '', length, ...rest] = text.split('/')
-  const groups = parseAddress(address)
-  const isShort = groups !== undefined && isIPv4(groups) && !address.includes(':')
+  const ip = parseAddress(address)
+  const isShort = !address.includes(':')
   const most = isShort ? 32 : 128
   const bits = length === undefined ? most : /^\d{1,3}$/.test(length) ? Number(length) : Number.NaN
-  if (groups === undefined || rest.length > 0 || !(bits >= 0 && bits <= most)) {
+  if (ip === undefined || rest.length > 0 || !(bits >= 0 && bits <= most)) {
     const remedy = 'Give addresses, ranges such as "10.0.0.0/8", or "loopback", "linklocal", "private".'
     throw new NetError('BAD_ARGUMENT', `"${text}" is not an IP address or a range of addresses.`, remedy)
   }
-  return { groups, bits: isShort ? 96 + bits : bits }
+  return { ip, bits: isShort ? 96 + bits : bits }
 }
 
-function startsAlike(groups: Groups, range: Range): boolean {
-  for (let i = 0; i * 16 < range.bits; i++) {
-    const ignored = Math.max(0, (i + 1) * 16 - range.bits)
-    if ((groups[i] ?? 0) >> ignored !== (range.groups[i] ?? 0) >> ignored) return false
+function startsAlike(ip: Ip, range: Range): boolean {
+  for (let i = 0; i * 8 < range.bits; i++) {
+    const ignored = Math.max(0, (i + 1) * 8 - range.bits)
+    if ((ip[i] ?? 0) >> ignored !== (range.ip[i] ?? 0) >> ignored) return false
   }
   return true
 }
@@ -151,6 +129,6 @@ export const LOOPBACK = new AddressSet(['loopback'])
  */
 export function subjectOf(who: unknown): string {
   const subject = accountOf(who) ?? ''
-  const groups = parseAddress(subject.replace(/\/64$/, ''))
-  return groups === undefined ? subject : countedAs(groups)
+  const ip = parseAddress(subject.replace(/\/64$/, ''))
+  return ip === undefined ? subject : countedAs(ip)
 }
