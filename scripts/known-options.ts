@@ -48,7 +48,7 @@ const SHARED: Readonly<Record<string, RegExp>> = {
 /** What Tickmesh's own code passes to public functions, beside their options. */
 const INNER: Readonly<Record<string, string>> = {
   join: 'carried',
-  joinOver: 'strictInputs hello',
+  joinOver: 'strictInputs hello wrapJoins',
   spectateOver: 'strictInputs report sample options',
   connectWebSocket: 'link iceServers webrtcTimeoutMs',
   openJournal: 'rank',

@@ -1,10 +1,10 @@
 /** Joins a room over an open link: says hello, and waits for the welcome and the first snapshot. */
 
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
-import { FULL_TEXTS, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { checkOptions, FULL_TEXTS, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { atOrAbort } from './at-or-abort.ts'
 import type { JoinAgainOptions, JoinOptions } from './join-options.ts'
-import { LiveRoom } from './live-room.ts'
+import { LiveRoom, type RoomJoins } from './live-room.ts'
 import type { ClientHost, GuestKeeper } from './play/client-host.ts'
 import type { PlayChoices } from './play/play-options.ts'
 import type { Prediction } from './play/prediction.ts'
@@ -23,6 +23,8 @@ export interface Spectating {
   /** Returns what a spectator adds to its hello. `from` is its room, if it comes back. */
   hello(from: LiveRoom | undefined): object
 }
+
+export type WrapJoins = (usual: RoomJoins, room: () => LiveRoom) => RoomJoins
 
 export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly spectate?: Spectating
@@ -49,6 +51,8 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly urls?: readonly string[]
   /** How many rooms in a row have ended soon after they were joined. The more, the longer `joinAgain` waits. */
   readonly shortRooms?: number
+  /** Lets `playLocally` decide where `joinAgain` and `joinDestination` lead. */
+  readonly wrapJoins?: WrapJoins
   /** Joins again, for `room.joinAgain` and `room.joinDestination`. */
   again?(game: Game<S>, changes: Again): Promise<Room<S>>
 }
@@ -238,6 +242,29 @@ function roomOf(game: Game, handshake: Handshake, host: ClientHost, welcome: Wel
     const back = { ...changes, carried: { ...way.carried, turnedBack: true } }
     return joinByTicket(join, game, back, ticket ?? where.travel.back)
   }
+  const reportNextRoom = (next: object): object => {
+    for (const observer of room.observers) observer.onNextRoom?.()
+    return next
+  }
+  let rejoining: Promise<object> | undefined
+  const joins: RoomJoins = {
+    joinDestination: (next, given) => followTravel(join, game, where.travel, next, given).then(reportNextRoom),
+    joinAgain: (options = {}) => {
+      checkOptions('room.joinAgain', options)
+      rejoining ??= room
+        .leave()
+        .then(() => {
+          const isShort = host.now() - joinedMs < SHORT_MS
+          const attempt = () => joinAgain(options, isShort ? shortRooms + 1 : 0)
+          return keepJoining(host, attempt, { ...(onRetry && { onRetry }), ...options }, isShort ? shortRooms : 0)
+        })
+        .then(reportNextRoom)
+        .finally(() => {
+          rejoining = undefined
+        })
+      return rejoining
+    },
+  }
   const room: LiveRoom = new LiveRoom(game, handshake, host, welcome, {
     ...way,
     development: way.development ?? false,
@@ -250,12 +277,7 @@ function roomOf(game: Game, handshake: Handshake, host: ClientHost, welcome: Wel
         where,
       ),
     ...(way.spectate && { prediction: way.spectate.prediction }),
-    joinDestination: (next, given) => followTravel(join, game, where.travel, next, given),
-    again: (asked) => {
-      const isShort = host.now() - joinedMs < SHORT_MS
-      const attempt = () => joinAgain(asked, isShort ? shortRooms + 1 : 0)
-      return keepJoining(host, attempt, { ...(onRetry && { onRetry }), ...asked }, isShort ? shortRooms : 0)
-    },
+    ...(way.wrapJoins?.(joins, () => room) ?? joins),
   })
   return room
 }

@@ -36,11 +36,15 @@ const NOTHING: Values = {}
 /** How far the server rewinds to judge shots, if it does not say so itself. */
 const DEFAULT_MAX_REWIND_MS = 500
 
-export interface LiveRoomOptions extends Omit<PlayChoices, 'sample'>, SessionOptions {
+export interface LiveRoomOptions extends Omit<PlayChoices, 'sample'>, SessionOptions, RoomJoins {
   readonly sample: PlayChoices['sample'] | undefined
   readonly report?: Report | undefined
   readonly inRegion?: string | undefined
-  readonly again: (options: JoinAgainOptions) => Promise<object>
+}
+
+/** The functions by which a room leads to the next one. */
+export interface RoomJoins {
+  readonly joinAgain: (options?: JoinAgainOptions) => Promise<object>
   readonly joinDestination: (game: Game, options?: object) => Promise<object>
 }
 
@@ -62,6 +66,8 @@ export class LiveRoom {
   readonly protocol: RoomProtocol
   readonly client: RoomClient
   readonly debug: { readonly server: Readonly<Record<string, unknown>>; readonly serverNowMs: number }
+  readonly joinAgain: RoomJoins['joinAgain']
+  readonly joinDestination: RoomJoins['joinDestination']
   level: object | undefined
   /** Keeps Vue from wrapping the room in a proxy, for which private fields do not work. */
   readonly [Symbol.toStringTag] = 'Room'
@@ -71,10 +77,6 @@ export class LiveRoom {
   readonly #stallListeners = new Listeners<[stall: Stall]>()
   readonly #eventListeners = new Map<string, Listeners<[values: Values, info: EventInfo]>>()
   readonly #withdrawnListeners = new Map<string, Listeners<[values: Values]>>()
-  readonly #again: LiveRoomOptions['again']
-  readonly #joinDestination: LiveRoomOptions['joinDestination']
-  /** The room that `joinAgain` leads to. */
-  #next: Promise<object> | undefined
 
   constructor(game: CompiledGame, handshake: Handshake, host: ClientHost, welcome: Welcome, options: LiveRoomOptions) {
     const sample = FULL_TEXTS && options.sample ? checkedSample(game, options.sample, options, host) : options.sample
@@ -86,8 +88,8 @@ export class LiveRoom {
     this.seat = welcome.seat
     this.resumed = welcome.resumed === true
     this.created = welcome.created
-    this.#again = options.again
-    this.#joinDestination = options.joinDestination
+    this.joinAgain = options.joinAgain
+    this.joinDestination = options.joinDestination
     this.protocol = new RoomProtocol(game, handshake, host, clock, welcome, {
       ...options,
       seat: welcome.seat,
@@ -223,25 +225,6 @@ export class LiveRoom {
     this.protocol.messages.on(name, listener as (values: Values) => void)
 
   leave = (): Promise<void> => this.protocol.ending.leave()
-
-  joinAgain = (options: JoinAgainOptions = {}): Promise<object> => {
-    checkOptions('room.joinAgain', options)
-    this.#next ??= this.leave()
-      .then(() => this.#again(options))
-      .then(this.#reportNextRoom)
-      .finally(() => {
-        this.#next = undefined
-      })
-    return this.#next
-  }
-
-  joinDestination = (game: Game, options?: object): Promise<object> =>
-    this.#joinDestination(game, options).then(this.#reportNextRoom)
-
-  readonly #reportNextRoom = (next: object): object => {
-    for (const observer of this.observers) observer.onNextRoom?.()
-    return next
-  }
 }
 
 if (FULL_TEXTS) nameHabits(LiveRoom.prototype, 'a client', 'room')

@@ -1,3 +1,4 @@
+import type { WrapJoins } from '@tickmesh/client/internal'
 import type { JoinOptions, Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
@@ -25,25 +26,29 @@ export async function playLocally<S extends Shape>(
   checkOptions('playLocally', all)
   const { bots, games, network, development, roomOptions, ...options } = all
   const server = localServer(game, rules, { bots, games, network, development, roomOptions })
-  /** The server ends with a room, unless the player travels. Joining again then takes another server. */
-  const own = <Of extends Shape>(room: Room<Of>, anew: Room<Of>['joinAgain']): Room<Of> => {
-    const { joinDestination, joinAgain } = room
+  /** The first room, and the same room after a travel was turned back. Only these can start over on a new server. */
+  const firstRooms = new WeakSet<object>()
+  /** The server ends with a room, unless the player travels. */
+  const entered = (joined: object, isFirst: boolean): Room<S> => {
+    const room = joined as Room<S>
+    if (isFirst) firstRooms.add(room)
     room.onClose(({ code }) => code === 'TRAVEL' || server.close())
-    room.joinDestination = async (next, given) =>
-      own(await joinDestination(next, given), () =>
-        Promise.reject(new NetError('ROOM_CLOSED', 'The local server has ended.')),
-      )
-    room.joinAgain = async (asked) => {
-      await room.leave()
-      return room.destination === undefined ? anew(asked) : own(await joinAgain(asked), anew)
-    }
     return room
   }
-  try {
-    return own(await server.join(options), ({ signal } = {}) => {
+  const wrapJoins: WrapJoins = (usual, room) => ({
+    joinDestination: async (next, given) => entered(await usual.joinDestination(next, given), false),
+    async joinAgain(asked = {}) {
+      await room().leave()
+      const isFirst = firstRooms.has(room())
+      if (room().destination !== undefined) return entered(await usual.joinAgain(asked), isFirst)
+      if (!isFirst) throw new NetError('ROOM_CLOSED', 'The local server has ended.')
       const { signal: _first, ...rest } = all
-      return playLocally(game, rules, { ...rest, ...(signal === undefined ? {} : { signal }) })
-    })
+      return playLocally(game, rules, { ...rest, ...(asked.signal && { signal: asked.signal }) })
+    },
+  })
+  try {
+    const joining = { ...options, wrapJoins }
+    return entered(await server.join(joining), true)
   } catch (error) {
     server.close()
     throw error
