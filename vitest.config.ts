@@ -16,8 +16,8 @@ import { defaultServerConditions } from 'vite'
 import { defineConfig, type TestUserConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { longPartOfCi, quickPartOfCi, restOf, tenthOf } from './scripts/prove/plan.ts'
-import { FOR_SERVERS, FOR_SHORT_RUNS, UNBUNDLED_FLAGS } from './scripts/source-flags.ts'
-import { projectOf, readSources, type TestFile, testFilesIn } from './scripts/test-files.ts'
+import { FOR_SERVERS, FOR_SHORT_RUNS, UNBUNDLED_FLAGS } from './scripts/rigs/source-flags.ts'
+import { projectOf, readSources, type TestFile, testFilesIn } from './scripts/rigs/test-files.ts'
 
 /**
  * Quick tests over sockets that take many seconds. They start first, so that no core is idle while the last of them runs.
@@ -105,8 +105,8 @@ function optionsOf(file: TestFile, { tags }: Plan, hasAllRounds: boolean): TestU
   const loader = file.needs === 'nothing' ? UNBUNDLED_FLAGS : FOR_SERVERS
   return {
     pool: 'forks',
-    setupFiles: ['./scripts/equal-bytes.ts', './scripts/fixed-seed.ts'],
-    // Read by scripts/rounds.ts.
+    setupFiles: ['./scripts/rigs/equal-bytes.ts', './scripts/rigs/fixed-seed.ts'],
+    // Read by scripts/rigs/rounds.ts.
     env: { FULL_ROUNDS: hasAllRounds ? 'yes' : 'no' },
     tags: [{ name: 'long', description: 'Runs in CI and in `npm run prove`, but not in `npm test`.' }],
     // The tests of the slow starters are long without a tag.
@@ -138,7 +138,7 @@ export default defineConfig(({ mode }) => {
   return {
     test: {
       projects: [...byName.values()].map((test) => ({ ssr, test })),
-      reporters: ['default', './scripts/tally-reporter.ts'],
+      reporters: ['default', './scripts/rigs/tally-reporter.ts'],
       sequence: { sequencer: plan.tags === undefined ? GivenOrder : SlowFirst },
       // By default Vitest leaves one core idle, which is half of a machine with two.
       maxWorkers: cores,

@@ -9,7 +9,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { createRequire } from 'node:module'
 import { dirname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { withInnerNamesDeprecated } from './inner-names.mjs'
+import { withInnerNamesDeprecated } from './package/inner-names.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const lib = join(root, 'lib')
@@ -92,7 +92,7 @@ function copyStarters() {
 
 /** The compiler leaves the style sheets of the bench's report behind. */
 function copyReportStyles() {
-  const page = join('bench', 'report-page', 'page')
+  const page = join('commands', 'bench', 'report-page', 'page')
   cpSync(join(root, 'tickmesh', 'src', page), join(lib, 'tickmesh', 'dist', page), {
     recursive: true,
     filter: (path) => !path.endsWith('.ts'),
@@ -106,7 +106,7 @@ async function build() {
   cpSync(join(root, 'server', 'dashboard'), join(lib, 'server', 'dashboard'), { recursive: true })
   copyReportStyles()
   copyStarters()
-  await (await import('./bundle-server.mjs')).bundleServer(root)
+  await (await import('./package/bundle-server.mjs')).bundleServer(root)
 }
 
 if (!isPlainInstall()) await build()

@@ -21,7 +21,7 @@ const reading = [
   { name: 'types of tickmesh, tests, benches and examples (tsc)', command: 'tsc -p test/tsconfig.json' },
   { name: 'types of the scripts (tsc)', command: 'tsc -p tsconfig.json' },
   { name: 'unused code (knip)', command: 'knip' },
-  { name: 'code rules', command: 'node --import ./scripts/load-sources.mjs scripts/code-rules.ts' },
+  { name: 'code rules', command: 'node --import ./scripts/load-sources.mjs scripts/checks/code-rules.ts' },
 ]
 /** Runs after the other steps, because it replaces the folders `dist`, to which imports may lead. */
 const build = {

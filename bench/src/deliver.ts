@@ -1,8 +1,8 @@
 /** Writes a bench's result where the options ask: `--out file.json`, `--compare old.json` and `--html report.html`. */
 
 import { writeFile } from 'node:fs/promises'
-import { showComparison } from '../../tickmesh/src/bench/comparison-text.ts'
-import { readJson } from '../../tickmesh/src/bench/read-result.ts'
+import { showComparison } from '../../tickmesh/src/commands/bench/comparison-text.ts'
+import { readJson } from '../../tickmesh/src/commands/bench/read-result.ts'
 import type { LatencyResult } from './latency/latency-result.ts'
 import { type Options, option } from './options.ts'
 import type { QualityResult } from './quality/quality-result.ts'

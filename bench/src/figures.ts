@@ -1,6 +1,6 @@
-import { median } from '../../tickmesh/src/bench/statistics.ts'
+import { median } from '../../tickmesh/src/testing/statistics.ts'
 
-export { mean, median, percentile, round, sum } from '../../tickmesh/src/bench/statistics.ts'
+export { mean, median, percentile, round, sum } from '../../tickmesh/src/testing/statistics.ts'
 
 /**
  * Divides each value of `ours` by the value of `theirs` at the same index, and returns the median of these ratios.

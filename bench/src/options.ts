@@ -3,7 +3,7 @@
  * be ignored.
  */
 import { parseArgs } from 'node:util'
-import { FLAG, readArguments, TEXT } from '../../tickmesh/src/cli/command-line.ts'
+import { FLAG, readArguments, TEXT } from '../../tickmesh/src/commands/command-line.ts'
 
 /** Checks and converts the value of one option. `text` is undefined if the option is missing. */
 type Reader<Value> = (text: string | undefined, flag: string) => Value

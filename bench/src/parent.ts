@@ -2,7 +2,7 @@
  * The inside of a process that `Child` has started. This loads no package of Tickmesh, because the servers with which
  * Tickmesh is compared use it, too.
  */
-import { Calls } from '../../tickmesh/src/shards/calls.ts'
+import { Calls } from '../../tickmesh/src/processes/calls.ts'
 
 export function setupFromParent<Setup>(): Setup {
   return JSON.parse(process.argv[2] ?? '{}')

@@ -1,6 +1,6 @@
 /** Plays matches in several processes at once. The results do not depend on which process plays which match. */
-import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
-import { shareOut, Worker } from '../../tickmesh/src/bench/workers.ts'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
+import { shareOut, Worker } from '../../tickmesh/src/commands/bench/workers.ts'
 
 /** Each process runs `file`, which answers `play`. If one process fails, all are ended, and the promise rejects. */
 export async function playAll<Play extends (task: never) => unknown, Report = Awaited<ReturnType<Play>>>(

@@ -1,8 +1,8 @@
 /** Terminal output of the bench commands: coloured headings and tables for people, and one JSON line for machines. */
 import { styleText } from 'node:util'
-import { table } from '../../tickmesh/src/bench/terminal.ts'
+import { table } from '../../tickmesh/src/commands/bench/terminal.ts'
 
-export { heading, progress, table } from '../../tickmesh/src/bench/terminal.ts'
+export { heading, progress, table } from '../../tickmesh/src/commands/bench/terminal.ts'
 
 /** Formats a figure and its target. The text is green if the value is at most the target, otherwise red. */
 export function judged(value: number, goal: number, unit = ''): string {

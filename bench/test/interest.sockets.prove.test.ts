@@ -1,6 +1,6 @@
 /** Runs a small interest bench with real sockets and processes. */
 import { expect, it, vi } from 'vitest'
-import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { run } from '../src/interest/interest.ts'
 
 it('a small room is measured with and without interest, and clients show only states that were once true', async () => {

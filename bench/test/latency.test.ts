@@ -2,8 +2,8 @@
 /** Tests the latency bench on virtual time, where the true delays are known. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Condition } from '../../tickmesh/src/bench/conditions.ts'
-import { ProgressMeter } from '../../tickmesh/src/bench/progress-meter.ts'
+import { ProgressMeter } from '../../tickmesh/src/commands/bench/progress-meter.ts'
+import type { Condition } from '../../tickmesh/src/traces/conditions.ts'
 import { percentile } from '../src/figures.ts'
 import { cellOf, distributionOf } from '../src/latency/distribution.ts'
 import { PressLog, type PressRecord, STAGES, stagesOf } from '../src/latency/press-log.ts'

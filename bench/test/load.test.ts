@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { mostHeld, nextRooms, rampEnd, refusal } from '../../tickmesh/src/bench/ramp.ts'
+import { mostHeld, nextRooms, rampEnd, refusal } from '../../tickmesh/src/commands/bench/ramp.ts'
 import { FrameScanner } from '../src/load/frame-scanner.ts'
 import type { ServerFigures } from '../src/load/measured-process.ts'
 import { type Step, stepOf } from '../src/load/step.ts'

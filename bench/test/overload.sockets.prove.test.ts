@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
-import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 
 it('the bench offers a server four times its players, of whom it turns most away and drops none', () => {
   const main = fileURLToPath(new URL('../src/main.ts', import.meta.url))

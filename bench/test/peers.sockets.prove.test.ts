@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { beforeAll, expect, it } from 'vitest'
-import { ownCheckout } from '../../scripts/own-checkout.ts'
+import { ownCheckout } from '../../scripts/rigs/own-checkout.ts'
 import { whyNot } from '../../server/test/transport/native-uws.ts'
 import { CONTENDER_IDS } from '../src/peers/contenders.ts'
 import { WAITING } from '../src/peers/dice/waiting-workload.ts'

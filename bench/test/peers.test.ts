@@ -1,7 +1,7 @@
 /** Tests the parts of the bench `peers` that judge: the check of moves, the verdict, the search and the table. */
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { lockViolations } from '../../scripts/lock-file.ts'
+import { lockViolations } from '../../scripts/package/lock-file.ts'
 import { MoveWatch } from '../src/peers/move-watch.ts'
 import { PEERS_FOLDER } from '../src/peers/peers-folder.ts'
 import { playersPerCore } from '../src/peers/per-core.ts'

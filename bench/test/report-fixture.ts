@@ -4,8 +4,8 @@
  */
 
 import { SeededRandom } from '@tickmesh/shared'
-import type { LinkKind } from '../../tickmesh/src/bench/conditions.ts'
-import type { Histogram, QualitySeries } from '../../tickmesh/src/bench/plot-data.ts'
+import type { Histogram, QualitySeries } from '../../tickmesh/src/commands/bench/plot-data.ts'
+import type { LinkKind } from '../../tickmesh/src/traces/conditions.ts'
 import type { LatencyCell, LatencyDistribution, LatencyResult } from '../src/latency/latency-result.ts'
 import type { QualityCell, QualityResult } from '../src/quality/quality-result.ts'
 

@@ -1,7 +1,7 @@
 /** Runs each part of the saves bench with real processes, at a small size. */
 
 import { expect, it } from 'vitest'
-import { findServer } from '../../scripts/servers.mjs'
+import { findServer } from '../../scripts/install/servers.mjs'
 import { measureCost } from '../src/saves/cost.ts'
 import { measureFar } from '../src/saves/far.ts'
 import { killServer, killShards } from '../src/saves/kills.ts'

@@ -2,7 +2,7 @@
 /** Runs the page that the size bench weighs in Chromium, to check that the bench counts the right files. */
 import { serve } from '@tickmesh/server'
 import { expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import { game } from '../src/size/minimal/src/game.ts'
 import { buildPage } from '../src/size/size.ts'
 

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { syncTest } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
-import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { loadGame } from '../src/synctest/games.ts'
 
 const MAIN = fileURLToPath(new URL('../src/synctest/main.ts', import.meta.url))

@@ -1,7 +1,7 @@
 import { type LevelMesh, platformAt, solidMesh } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it } from 'vitest'
-import { searchRounds, searchSeed } from '../../scripts/rounds.ts'
+import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'
 import { box, floor } from '../../shared/test/mesh/shapes.ts'
 import { countFailedWalks } from '../src/fights/random-walks.ts'
 import { walkingGame } from '../src/fights/walking-game.ts'

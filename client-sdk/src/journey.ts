@@ -2,16 +2,16 @@
 
 import { type Game, type LobbyPlace, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared'
 import { checkOptions, IN_DEVELOPMENT, type Travel } from '@tickmesh/shared/internal'
-import { waitUntil } from './at-or-abort.ts'
-import { join } from './join.ts'
-import type { GameOptions, JoinAgainOptions, JoinOptions } from './join-options.ts'
-import type { ClientHost } from './play/client-host.ts'
-import { realHost } from './real-host.ts'
-import { isPlace, type Regions } from './regions/regions-api.ts'
-import type { Room } from './room.ts'
+import type { GameOptions, JoinAgainOptions, JoinOptions } from './api/join-options.ts'
+import { isPlace, type Regions } from './api/regions-api.ts'
+import type { Room } from './api/room.ts'
+import { realHost } from './browser/real-host.ts'
+import { join } from './join/join.ts'
+import { waitUntil } from './platform/at-or-abort.ts'
+import type { ClientHost } from './platform/client-host.ts'
+import { standIn } from './room/stand-in.ts'
 import { keepJoining } from './session/join-again.ts'
 import { isOtherVersion } from './session/other-version.ts'
-import { standIn } from './stand-in.ts'
 
 /**
  * The URL of a server, a list of regions, a seat reservation from the lobby, or a function that joins, such as

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { addStyle } from '../src/page/add-style.ts'
+import { addStyle } from '../src/browser/add-style.ts'
 
 afterEach(() => vi.unstubAllGlobals())
 

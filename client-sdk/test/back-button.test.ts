@@ -1,7 +1,7 @@
 /** A player follows a link and comes back by the Back button, or the machine changes its network. */
 import { describe, expect, it } from 'vitest'
 import type { ConnectionState, JoinOptions } from '../src/index.ts'
-import { Watching } from '../src/play/watching.ts'
+import { Watching } from '../src/prediction/watching.ts'
 import type { Pond } from './pond-game.ts'
 import { PondLab } from './pond-lab.ts'
 import { Tab } from './tab.ts'

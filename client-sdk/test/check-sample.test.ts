@@ -1,7 +1,7 @@
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import { checkedSample } from '../src/check-sample.ts'
-import type { ClientHost } from '../src/play/client-host.ts'
+import { checkedSample } from '../src/diagnostics/check-sample.ts'
+import type { ClientHost } from '../src/platform/client-host.ts'
 import { pond } from './pond-game.ts'
 
 function warningsOf(values: unknown, game: CompiledGame = pond, development = true): string[] {

@@ -1,6 +1,6 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { afterEach, expect, it } from 'vitest'
-import { showInConsole } from '../src/console-rooms.ts'
+import { showInConsole } from '../src/room/console-rooms.ts'
 
 const warnings: string[] = []
 

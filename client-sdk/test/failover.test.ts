@@ -3,7 +3,7 @@
  * notice no more than a pause.
  */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import type { Room } from '../src/index.ts'
 import type { Pond } from './pond-game.ts'
 import { A, B, PondShards, SECOND } from './pond-shards.ts'

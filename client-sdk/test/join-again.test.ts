@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { type JoinOptions, joinThrough, type Room } from '../src/index.ts'
-import type { HandshakeOptions } from '../src/joining.ts'
+import type { HandshakeOptions } from '../src/room/joining.ts'
 import { FakeServer } from './fake-server.ts'
 import { type Pond, pond } from './pond-game.ts'
 import { PondLab, TestHost } from './pond-lab.ts'

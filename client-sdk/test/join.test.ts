@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { withSyncTest } from '../src/join.ts'
-import { RepeatTest } from '../src/play/repeat-test.ts'
+import { withSyncTest } from '../src/join/join.ts'
+import { RepeatTest } from '../src/prediction/repeat-test.ts'
 import { makePond } from './pond-game.ts'
 import { PondLab, TestHost } from './pond-lab.ts'
 

@@ -1,6 +1,6 @@
 /** Pages compare old and new lists, for example in React's `memo`. */
 import { describe, expect, it } from 'vitest'
-import { keepUnchanged } from '../src/keep-unchanged.ts'
+import { keepUnchanged } from '../src/platform/keep-unchanged.ts'
 
 const line = (id: number) => ({ id, by: { seat: id % 3 } })
 const lines = (...ids: readonly number[]) => ids.map(line)

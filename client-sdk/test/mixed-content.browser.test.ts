@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 
 it('the error names mixed content and wss:, with each kind of link', async () => {
   const entry = fileURLToPath(new URL('../src/connection/dial.ts', import.meta.url))

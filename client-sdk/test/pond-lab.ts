@@ -15,10 +15,10 @@ import {
   type RedialOptions,
   type Room,
 } from '../src/index.ts'
-import { connectAndJoin } from '../src/join.ts'
-import { LiveRoom } from '../src/live-room.ts'
-import { RepeatTest } from '../src/play/repeat-test.ts'
+import { connectAndJoin } from '../src/join/join.ts'
 import type { RoomClient } from '../src/play/room-client.ts'
+import { RepeatTest } from '../src/prediction/repeat-test.ts'
+import { LiveRoom } from '../src/room/live-room.ts'
 import type { FakePlayer } from './fake-player.ts'
 import { FakeServer, type FakeServerOptions } from './fake-server.ts'
 import { type Pond, pond } from './pond-game.ts'

@@ -1,7 +1,7 @@
 /** Two fake shards and a client on virtual time. One shard runs the room, the other one is its standby. */
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { type ConnectionState, type JoinOptions, joinThrough, type Stall } from '../src/index.ts'
-import { LiveRoom } from '../src/live-room.ts'
+import { LiveRoom } from '../src/room/live-room.ts'
 import { FakeShard } from './fake-shard.ts'
 import { type Pond, pond } from './pond-game.ts'
 import { type PageLink, PondLab, type PondOptions, TestHost } from './pond-lab.ts'

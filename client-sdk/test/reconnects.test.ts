@@ -1,6 +1,6 @@
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import { Reconnects } from '../src/session/reconnects.ts'
+import { Reconnects } from '../src/connection/reconnects.ts'
 
 const FIRST: EpochTriple = [1, 1, 1]
 const SECOND: EpochTriple = [1, 2, 1]

@@ -1,7 +1,7 @@
 import { NetError } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { joinThrough } from '../src/index.ts'
-import { LiveRoom } from '../src/live-room.ts'
+import { LiveRoom } from '../src/room/live-room.ts'
 import { pond } from './pond-game.ts'
 import { PondLab } from './pond-lab.ts'
 import { A, B, PondShards, SECOND } from './pond-shards.ts'

@@ -1,7 +1,7 @@
 /** Pages keep `room.attributes` and the like, for example in React's state, and compare them with the next ones. */
 import { describe, expect, it } from 'vitest'
 import type { Room } from '../src/index.ts'
-import { LiveRoom } from '../src/live-room.ts'
+import { LiveRoom } from '../src/room/live-room.ts'
 import { RoomAttributes } from '../src/session/room-attributes.ts'
 import type { Pond } from './pond-game.ts'
 import { PondLab } from './pond-lab.ts'

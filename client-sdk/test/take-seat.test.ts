@@ -1,6 +1,6 @@
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import { expect, it } from 'vitest'
-import { takeSeat } from '../src/lobby/take-seat.ts'
+import { takeSeat } from '../src/session/take-seat.ts'
 
 /** A server that refuses tickets, and players without one, with these codes. */
 async function joined(withTicket?: NetErrorCode, without?: NetErrorCode): Promise<string> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { LiveRoom } from '../src/live-room.ts'
-import { watchPage } from '../src/page/watch-page.ts'
+import type { LiveRoom } from '../src/room/live-room.ts'
+import { watchPage } from '../src/room/watch-page.ts'
 import { pond } from './pond-game.ts'
 import { PondLab } from './pond-lab.ts'
 

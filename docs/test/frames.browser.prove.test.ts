@@ -7,8 +7,8 @@ import type { Game, Rules, Shape } from 'tickmesh'
 import { type ServeOptions, serve, servePage } from 'tickmesh/server'
 import { build } from 'vite'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
-import { PORTAL_HOSTS, Portal } from '../../scripts/portal.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
+import { PORTAL_HOSTS, Portal } from '../../scripts/rigs/portal.ts'
 import { projectsOf, writeProjects } from '../.vitepress/projects.ts'
 
 const docs = fileURLToPath(new URL('..', import.meta.url))

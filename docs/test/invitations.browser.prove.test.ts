@@ -6,7 +6,7 @@ import type { Game, Rules, Shape } from 'tickmesh'
 import { serve, servePage } from 'tickmesh/server'
 import { build } from 'vite'
 import { expect, test } from 'vitest'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import { projectsOf, writeProjects } from '../.vitepress/projects.ts'
 
 const docs = fileURLToPath(new URL('..', import.meta.url))

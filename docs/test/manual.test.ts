@@ -27,7 +27,7 @@ function membersOf(path: string, type: string): string[] {
   return namesIn(body, /^ {2}(?:readonly )?(\w+)[?:(<]/gm)
 }
 
-const DEFINITION = 'shared/src/game/define-game.ts'
+const DEFINITION = 'shared/src/definition/define-game.ts'
 const SHAPE = 'shared/src/game/shape.ts'
 const RULES = 'server/src/room/api/rules-api.ts'
 
@@ -42,41 +42,43 @@ test.each([
   ['rules', 'Hooks', RULES, 'Rules'],
   ['rules', 'What `room` offers', RULES, 'Room'],
   ['rules', 'What `player` offers', RULES, 'Player'],
-  ['joining', 'Options of `join`', 'client-sdk/src/join-options.ts', 'JoinOptions'],
+  ['joining', 'Options of `join`', 'client-sdk/src/api/join-options.ts', 'JoinOptions'],
   ['lobby', 'Options of `lobby`', 'client-sdk/src/lobby/lobby-api.ts', 'LobbyOptions'],
 ])('%s.md, "%s", has all members in %s of %s', (page, heading, path, type) => {
   expect(missing(membersOf(path, type), page, heading)).toEqual([])
 })
 
 test.each([
-  ['Field types', 'game/field.ts'],
-  ['Field types', 'game/visibility.ts'],
-  ['Field types', 'game/message.ts'],
+  ['Field types', 'fields/field.ts'],
+  ['Field types', 'definition/visibility.ts'],
+  ['Field types', 'definition/message.ts'],
   ['Inputs', 'game/input.ts'],
   ['Motion', 'game/motion.ts'],
-  ['Hitboxes', 'math/hitbox.ts'],
-  ['Hitboxes', 'math/hitbox-parts.ts'],
+  ['Hitboxes', 'collision/hitbox.ts'],
+  ['Hitboxes', 'collision/hitbox-parts.ts'],
 ])('definition.md, "%s", has all public functions of %s', (heading, path) => {
   const functions = namesIn(read(`shared/src/${path}`), /^export function (\w+)/gm).filter((name) => name in tickmesh)
   expect(missing(functions, 'definition', heading)).toEqual([])
 })
 
 test.each([
-  ['client-sdk/src/room.ts', 'Room'],
-  ['client-sdk/src/room.ts', 'FrameInfo'],
-  ['client-sdk/src/play/event-tracker.ts', 'EventInfo'],
+  ['client-sdk/src/api/room.ts', 'Room'],
+  ['client-sdk/src/api/room.ts', 'FrameInfo'],
+  ['client-sdk/src/events/event-tracker.ts', 'EventInfo'],
 ])('client.md has all members in %s of %s', (path, type) => {
   expect(missing(membersOf(path, type), 'client')).toEqual([])
 })
 
 test('errors.md has each error code once, with what retryOf says', () => {
-  const codes = namesIn(read('shared/src/error.ts'), /^ {2}\| '(\w+)'/gm) as tickmesh.NetErrorCode[]
+  const codes = namesIn(read('shared/src/errors/error.ts'), /^ {2}\| '(\w+)'/gm) as tickmesh.NetErrorCode[]
   const rows = namesIn(read('docs/manual/errors.md'), /^\| (`\w+` \| (?:now|later|never)) \|/gm)
   expect(rows.sort()).toEqual(codes.map((code) => `\`${code}\` | ${tickmesh.retryOf(code)}`).sort())
 })
 
 test('errors.md has each finding of tickmesh check', () => {
-  const files = readdirSync(new URL('tickmesh/src/check/', root)).map((name) => `check/${name}`)
+  const files = ['testing/check', 'commands/check'].flatMap((folder) =>
+    readdirSync(new URL(`tickmesh/src/${folder}/`, root)).map((name) => `${folder}/${name}`),
+  )
   const code = [...files, 'cli/check.ts'].map((file) => read(`tickmesh/src/${file}`)).join('\n')
   expect(missing(namesIn(code, /(?:\.warn\(\s*|code: )'([A-Z_]+)'/g), 'errors')).toEqual([])
 })

@@ -6,8 +6,8 @@ import type { Game, Rules, Shape } from 'tickmesh'
 import { serve, servePage } from 'tickmesh/server'
 import { build } from 'vite'
 import { expect, onTestFinished, test } from 'vitest'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
-import { skipWebGl } from '../../scripts/skip-webgl.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
+import { skipWebGl } from '../../scripts/rigs/skip-webgl.ts'
 import { projectsOf, writeProjects } from '../.vitepress/projects.ts'
 
 const docs = fileURLToPath(new URL('..', import.meta.url))

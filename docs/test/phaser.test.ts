@@ -14,7 +14,7 @@ const sourcesOf = (folder: string) =>
 const starters = readdirSync(new URL('examples/starters', root))
   .map((name) => `examples/starters/${name}/src`)
   .filter((folder) => existsSync(new URL(folder, root)))
-const pages = [...docsFiles(/\.md$/).map((file) => `docs/${file}`), 'client-sdk/src/entity-objects.ts']
+const pages = [...docsFiles(/\.md$/).map((file) => `docs/${file}`), 'client-sdk/src/room/entity-objects.ts']
 const withPhaser = [
   ...pages.map((path) => ({ path, text: read(path) })),
   ...[...starters, 'examples/arena/src/page'].map((path) => ({ path, text: sourcesOf(path) })),

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import type { Browser, Frame, Locator, Page } from 'playwright-core'
 import { type PreviewServer, preview } from 'vite'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import { buildStages } from '../.vitepress/play/build.ts'
 import { allProjects, writeProjects } from '../.vitepress/projects.ts'
 

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { brokenLinks } from '../../scripts/doc-links.ts'
+import { brokenLinks } from '../../scripts/checks/doc-links.ts'
 import { pages } from '../.vitepress/contents.ts'
 import { ASSISTANTS, PICTURE, sitePath } from '../.vitepress/pages.ts'
 

@@ -1,6 +1,6 @@
 /** The tests that `npm run prove` may skip, and why. Any other skip fails the run. */
 import { spawnSync } from 'node:child_process'
-import { locateServer, type ServerProgram } from '../servers.mjs'
+import { locateServer, type ServerProgram } from '../install/servers.mjs'
 
 /** The pattern is tried on a test's path and name. */
 type AllowedSkip = readonly [tests: RegExp, reason: string, appliesHere?: boolean]

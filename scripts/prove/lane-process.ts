@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { posix } from 'node:path'
 import { inspect, stripVTControlCharacters } from 'node:util'
 import { createVitest, type Reporter } from 'vitest/node'
-import { Summary, secondsOf } from '../tally-reporter.ts'
+import { Summary, secondsOf } from '../rigs/tally-reporter.ts'
 import { reasonOfSkip } from './allowed-skips.ts'
 import type { FileResult } from './results.ts'
 

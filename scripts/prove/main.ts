@@ -1,9 +1,9 @@
 /** `npm run prove`, for the checkout in the current folder. CONTRIBUTING.md, "The regression suite", explains its options. */
 import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
-import { watchCheckout } from '../checkout.ts'
-import { Summary, slowestOf } from '../tally-reporter.ts'
-import { readSources, type TestFile, testFilesIn } from '../test-files.ts'
+import { watchCheckout } from '../rigs/checkout.ts'
+import { Summary, slowestOf } from '../rigs/tally-reporter.ts'
+import { readSources, type TestFile, testFilesIn } from '../rigs/test-files.ts'
 import type { LaneMessage } from './lane-process.ts'
 import { runLanes } from './lanes.ts'
 import { installProgramsFor } from './needed-programs.ts'

@@ -1,9 +1,9 @@
 /** Installs the programs that the chosen tests need, and no others. */
-import { ensureChromium } from '../chromium.mjs'
-import { ensureOtherBrowsers } from '../other-browsers.mjs'
-import { ensureServers, SERVER_PROGRAMS } from '../servers.mjs'
-import type { Sources, TestFile } from '../test-files.ts'
-import { ensureWine } from '../wine.mjs'
+import { ensureChromium } from '../install/chromium.mjs'
+import { ensureOtherBrowsers } from '../install/other-browsers.mjs'
+import { ensureServers, SERVER_PROGRAMS } from '../install/servers.mjs'
+import { ensureWine } from '../install/wine.mjs'
+import type { Sources, TestFile } from '../rigs/test-files.ts'
 import { Reach } from './reach.ts'
 
 /** Each of these is needed by the tests that reach a use of one of these functions. */

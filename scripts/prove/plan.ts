@@ -1,11 +1,11 @@
 /** Chooses the files of a run, and their order. */
-import { projectOf, type Sources, type TestFile, testFilesIn } from '../test-files.ts'
+import { projectOf, type Sources, type TestFile, testFilesIn } from '../rigs/test-files.ts'
 import { Reach } from './reach.ts'
 
 /** The files that take minutes, roughly the longest first. */
 const LONGEST = `same-bits- installers- deploying. deployed- ways-to-build. console.browser.prove windows. image.browser
   peers.sockets new-game- git-url. readme.sockets outlive. last-release simulate releases.`.split(/\s+/)
-const USES_ROUNDS = /FULL_ROUNDS|scripts\/rounds\.ts/
+const USES_ROUNDS = /FULL_ROUNDS|scripts\/rigs\/rounds\.ts/
 const SEARCHES = /from 'fast-check'|\bsearch(Rounds|Seeds?)\(/
 
 function rankOf({ path, tier }: TestFile): number {

@@ -1,6 +1,6 @@
 /** Finds the files that a test reaches, apart from the packages' sources: rigs, benches and the programs that it starts. */
 import { basename, dirname, join } from 'node:path/posix'
-import type { Sources } from '../test-files.ts'
+import type { Sources } from '../rigs/test-files.ts'
 
 const COMMENT_LINE = /^ *(\/\/|\/?\*).*$/gm
 const FILE_IN_STRING = /(?<![\w./-])[\w./-]+\.(tsx?|mjs|js)(?=['"`? ])/g

@@ -1,6 +1,6 @@
 /** Decides which edits discard the stored result of a test file. */
-import { hashOfFiles, sourcePaths } from '../checkout.ts'
-import { readSources } from '../test-files.ts'
+import { hashOfFiles, sourcePaths } from '../rigs/checkout.ts'
+import { readSources } from '../rigs/test-files.ts'
 import { Reach } from './reach.ts'
 
 /**

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { switchedBehaviour } from '../build-switches.ts'
+import { switchedBehaviour } from '../checks/build-switches.ts'
 
 const violationsIn = (code: string) => switchedBehaviour({ path: 'shared/src/row-view.ts', lines: ['', code] })
 

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { knownOptions, optionProblems, tableText } from '../known-options.ts'
+import { knownOptions, optionProblems, tableText } from '../checks/known-options.ts'
 
 const FILES = {
   'tsconfig.json': '{ "compilerOptions": { "lib": ["ES5"], "types": [], "target": "ES2023" } }',

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { SOURCE_FLAGS, UNBUNDLED_FLAGS } from '../source-flags.ts'
+import { SOURCE_FLAGS, UNBUNDLED_FLAGS } from '../rigs/source-flags.ts'
 
 const LONG = { tags: ['long'] }
 const FILES = {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { reasonOfSkip } from '../prove/allowed-skips.ts'
 import { isForVitest, readOptions } from '../prove/options.ts'
 import { longestFirst, tenthOf } from '../prove/plan.ts'
-import { testFilesIn } from '../test-files.ts'
+import { testFilesIn } from '../rigs/test-files.ts'
 
 const named = (name: string, count: number) =>
   Array.from({ length: count }, (_, at) => `test/${name}${at}.prove.test.ts`)

@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { findServer } from '../install/servers.mjs'
 import { programsFor } from '../prove/needed-programs.ts'
 import { longPartOfCi, quickPartOfCi, tenthOf } from '../prove/plan.ts'
 import { versionsOfTests } from '../prove/versions.ts'
-import { findServer } from '../servers.mjs'
-import { readSources, type TestFile, testFilesIn } from '../test-files.ts'
+import { readSources, type TestFile, testFilesIn } from '../rigs/test-files.ts'
 
 const pathsOf = (files: readonly TestFile[]) => files.map(({ path }) => path)
 /** The files that `npm run prove:rest` leaves out. */
 const leftOut = (files: Record<string, string>) =>
-  pathsOf(quickPartOfCi(new Map(Object.entries({ 'scripts/rounds.ts': 'process.env.FULL_ROUNDS', ...files }))))
+  pathsOf(quickPartOfCi(new Map(Object.entries({ 'scripts/rigs/rounds.ts': 'process.env.FULL_ROUNDS', ...files }))))
 
 it('a quick test is left out, and a long one never', () => {
   expect(leftOut({ 'a/test/quick.test.ts': '', 'a/test/long.sockets.prove.test.ts': '' })).toEqual([
@@ -26,19 +26,22 @@ it('a test runs again if it depends on the mode: itself, through imports, or thr
     'a/test/itself.test.ts': 'process.env.FULL_ROUNDS',
     'a/test/imports.test.ts': "import './rig.ts'",
     'a/test/rig.ts': "import './cases.ts'",
-    'a/test/cases.ts': "import { rounds } from '../../scripts/rounds.ts'",
+    'a/test/cases.ts': "import { rounds } from '../../scripts/rigs/rounds.ts'",
     'b/test/starts.test.ts': "fork(join(root, 'test/rig.ts'))",
   }
   expect(leftOut(files)).toEqual([])
 })
 
 it('neither a comment nor another file of the same name makes a test run again', () => {
-  const files = { 'a/test/game.test.ts': "// See `scripts/rounds.ts`.\nimport './rounds.ts'", 'a/test/rounds.ts': '' }
+  const files = {
+    'a/test/game.test.ts': "// See `scripts/rigs/rounds.ts`.\nimport './rounds.ts'",
+    'a/test/rounds.ts': '',
+  }
   expect(leftOut(files)).toEqual(['a/test/game.test.ts'])
 })
 
 it('all tests run again if a package depends on the mode', () => {
-  expect(leftOut({ 'a/src/index.ts': "import '../../scripts/rounds.ts'", 'b/test/quick.test.ts': '' })).toEqual([])
+  expect(leftOut({ 'a/src/index.ts': "import '../../scripts/rigs/rounds.ts'", 'b/test/quick.test.ts': '' })).toEqual([])
 })
 
 it('CI runs each quick or long file of this repository once, and its tenth', { tags: ['long'] }, () => {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { SOURCE_FLAGS } from '../source-flags.ts'
+import { SOURCE_FLAGS } from '../rigs/source-flags.ts'
 
 const MAIN = fileURLToPath(new URL('../prove/main.ts', import.meta.url))
 const PASSES = "it('passes', () => {})"

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { withInnerNamesDeprecated } from '../inner-names.mjs'
-import { addPublicNames, publicNameProblems } from '../public-names.ts'
+import { addPublicNames, publicNameProblems } from '../checks/public-names.ts'
+import { withInnerNamesDeprecated } from '../package/inner-names.mjs'
 
 const manifest = (name: string, sources: Record<string, string>) =>
   JSON.stringify({

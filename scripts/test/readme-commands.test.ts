@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { readmeCommands, withArguments } from '../readme-commands.ts'
+import { readmeCommands, withArguments } from '../rigs/readme-commands.ts'
 
 it('finds the commands of blocks and of the text, but none in a code block of another language', () => {
   const markdown = [

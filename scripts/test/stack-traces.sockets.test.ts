@@ -1,7 +1,7 @@
 /** Tests with sockets get the packages from the bundled build, and Vitest formats their stack traces. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { defineGame } from '../../shared/src/game/define-game.ts'
+import { defineGame } from '../../shared/src/definition/define-game.ts'
 
 it('the stack trace of an error in a test names the line of the source', () => {
   let stack = ''
@@ -10,7 +10,7 @@ it('the stack trace of an error in a test names the line of the source', () => {
   } catch (error) {
     stack = (error as Error).stack ?? ''
   }
-  const line = Number(/game[\\/]define-game\.ts:(\d+)/.exec(stack)?.[1])
-  const source = readFileSync(new URL('../../shared/src/game/define-game.ts', import.meta.url), 'utf8')
+  const line = Number(/definition[\\/]define-game\.ts:(\d+)/.exec(stack)?.[1])
+  const source = readFileSync(new URL('../../shared/src/definition/define-game.ts', import.meta.url), 'utf8')
   expect(source.split('\n')[line - 1], stack).toContain('return compileGame(')
 })

@@ -1,8 +1,8 @@
 /** What game authors import: everything of `@tickmesh/server` but the deprecated names. */
 
 export type { IceServer, IceServers, IceServersOption } from '@tickmesh/shared/internal'
-export type { Stored } from './cluster/authority/authority.ts'
-export type { Authority } from './cluster/net/authorities/store-api.ts'
+export type { Stored } from './cluster/membership/authority.ts'
+export type { Authority } from './cluster/net/tie-breakers/store-api.ts'
 export type { ClusterStatus } from './cluster/node/cluster-node-api.ts'
 export type { Authenticate, AuthRequest } from './connections/authentication.ts'
 export { DEFAULT_LIMITS, type Limits } from './connections/limits.ts'
@@ -19,6 +19,7 @@ export {
   type TicketsOptions,
 } from './connections/tickets.ts'
 export type { Accounts } from './database/accounts.ts'
+export { loadEnvFiles } from './env/env-files.ts'
 export type { Recording } from './features/recording/journal-recorder.ts'
 export { DEFAULT_SPECTATORS, type SpectatorLimits } from './features/spectators/spectator-limits.ts'
 export { DEFAULT_ROOM } from './host/default-room.ts'
@@ -55,4 +56,3 @@ export type { Identity } from './store/identities.ts'
 export type { FrontName, TlsFiles } from './transport/front.ts'
 export type { WebRtcOptions } from './transport/rtc-options.ts'
 export { type TurnCredentialsOptions, turnCredentials } from './transport/turn-credentials.ts'
-export { loadEnvFiles } from './typed/env-files.ts'

@@ -1,5 +1,5 @@
 /** Opens a single server's journal folder. Its file `server` is the lock. */
-import { CLUSTER_EVENTS, type NoteEvent } from './cluster/cluster-events.ts'
+import { CLUSTER_EVENTS, type NoteEvent } from './cluster/core/cluster-events.ts'
 import { ownFile } from './database/file-socket.ts'
 import type { CrashGuard } from './journal/crash-guard.ts'
 import { RestartJournals } from './journal/restart-journals.ts'

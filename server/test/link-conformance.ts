@@ -7,7 +7,7 @@ import assert from 'node:assert/strict'
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type Lane, type Link, POISON } from '@tickmesh/shared/internal'
 import { afterEach, describe, expect, it } from 'vitest'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 
 export interface LinkRig {
   /** The largest message that both sides accept on the reliable lane, from `a` to `b`. */

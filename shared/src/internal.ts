@@ -14,17 +14,41 @@ export {
 } from '#check-options'
 export { IN_DEVELOPMENT } from '#development'
 export { FULL_TEXTS } from '#texts'
-export { ComposedSlides } from './attach/composed-slides.ts'
-export { POSE_LENGTH, PoseFields, rotate } from './attach/pose.ts'
+export { ComposedSlides } from './attachments/composed-slides.ts'
+export { POSE_LENGTH, PoseFields, rotate } from './attachments/pose.ts'
 export type { BlockType } from './blocks/block.ts'
 export type { WithArrays } from './blocks/block-api.ts'
 export type { BlockStore } from './blocks/block-store.ts'
-export type { ChunkType } from './blocks/chunk-type.ts'
 export { copyBlocks } from './blocks/copy-blocks.ts'
-export { bytesBetween } from './blocks/encode-blocks.ts'
-export type { ListType } from './blocks/list-type.ts'
-export { type CellWatch, watchCells } from './blocks/watch-cells.ts'
-export { assert, messageOf } from './error.ts'
+export { type ModelTable, modelProbability } from './bytes/bit-model.ts'
+export { ByteReader } from './bytes/byte-reader.ts'
+export { ByteWriter } from './bytes/byte-writer.ts'
+export { hashStep, hashText } from './bytes/hash.ts'
+export { ArrivingPieces, PieceWindow } from './bytes/pieces.ts'
+export { type CellWatch, watchCells } from './collections/watch-cells.ts'
+export type { Measure, Part } from './collision/hitbox.ts'
+export { isAskable } from './definition/compile-input.ts'
+export type { OpaqueState, ShapeOf } from './definition/define-game.ts'
+export { describeDifference, describeEffects, notDeterministic, SyncTest } from './diagnostics/sync-test.ts'
+export { whyAwake } from './diagnostics/why-awake.ts'
+export { assert, messageOf } from './errors/error.ts'
+export { mistake } from './errors/mistake.ts'
+export { nameWithSameWords, nearestName } from './errors/nearest-name.ts'
+export type { AnyField } from './fields/field.ts'
+export { angleShift, fromRaw, ROUNDING, toRaw, wrapRawAngle } from './fields/quantize.ts'
+export {
+  LOCKED_GONE,
+  LOCKED_RESTING,
+  LOCKED_SHOWN,
+  OBSERVED,
+  refuse,
+  UNLOCKED,
+  type WorldObserver,
+  type WriteWatch,
+} from './fields/row-view.ts'
+export { printAsPlain } from './fields/to-plain.ts'
+export { groundOf } from './fields/up.ts'
+export type { Requests } from './game/asking.ts'
 export type { Links } from './game/attachments.ts'
 export {
   CHARACTERS,
@@ -33,7 +57,6 @@ export {
   type CharacterDefinition,
   defineCharacter,
 } from './game/character.ts'
-export { isAskable } from './game/compile-input.ts'
 export {
   BUILT_IN_COLUMNS,
   COLUMN_FLAGS,
@@ -57,18 +80,13 @@ export {
   TELEPORT_MASK,
   TELEPORT_UNIT,
 } from './game/compiled.ts'
-export type { PressLog, PressQueues } from './game/compiled-press.ts'
-export type { OpaqueState, ShapeOf } from './game/define-game.ts'
 export { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from './game/editions.ts'
-export type { AnyField } from './game/field.ts'
 export { codeFingerprint } from './game/fingerprint.ts'
 export type { MessageField, RequestField } from './game/message-field.ts'
 export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
-export { type Near, type NearDrawing, type NearFrame, type NearJudging, nearOf } from './game/near.ts'
 export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
 export { hasRevision, PHYSICS_REVISION, revisionNote } from './game/physics.ts'
-export { angleShift, fromRaw, ROUNDING, toRaw, wrapRawAngle } from './game/quantize.ts'
 export type {
   AnyView,
   Attributes,
@@ -83,18 +101,7 @@ export type {
 } from './game/shape.ts'
 export { MAX_TEAM, type Teams } from './game/teams.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
-export { groundOf } from './game/up.ts'
 export { MAX_BUILD_NAME, ROOM_OF_OTHER_VERSION, SERVER_UPDATING, versionsFit, versionText } from './game/version.ts'
-export { hasOwn } from './has-own.ts'
-export {
-  CODE_LETTERS,
-  codeWithoutRegion,
-  codeWithRegion,
-  isRegionalCode,
-  PARTY_CODE_LENGTH,
-  pastedPartyCode,
-  ROOM_CODE_LENGTH,
-} from './join-code.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,
@@ -127,11 +134,11 @@ export { gameAsRecorded, recordAt, recordsOf } from './journal/open-journal.ts'
 export { Replica, type ReplicaHead } from './journal/replica.ts'
 export { hashTick } from './journal/world-difference.ts'
 export { packBlocks, WorldPacker } from './journal/world-packer.ts'
+export { LazyPast } from './lazy-rewind/lazy-past.ts'
 export { hashLevel, type PackedLevel } from './level/level-codec.ts'
 export type { LevelDownload } from './level/level-download.ts'
 export { beginLevel, finishLevel, unpackLevelInSteps } from './level/level-in-steps.ts'
 export { LEVEL_ACK_BYTES, LEVEL_HEAD_BYTES, LEVEL_PIECE_BYTES, MAX_LEVEL_BYTES } from './level/level-limits.ts'
-export { packedLevelOf, useLevel } from './level/use-level.ts'
 export { POISON } from './link/buffer-pool.ts'
 export {
   ChannelLink,
@@ -161,13 +168,29 @@ export {
 export { useNative } from './link/native-use.ts'
 export { isNetworkProfile, NETWORK_PROFILES, type NetworkProfile, profileTrace } from './link/network-profiles.ts'
 export { type DelayTrace, loopDelays, type NetworkTrace, TRACE_STEP_MS } from './link/network-trace.ts'
-export type { Measure, Part } from './math/hitbox.ts'
 export { replaceMath } from './math/replace-math.ts'
-export { mistake } from './mistake.ts'
-export { nameWithSameWords, nearestName } from './nearest-name.ts'
+export {
+  CODE_LETTERS,
+  codeWithoutRegion,
+  codeWithRegion,
+  isRegionalCode,
+  PARTY_CODE_LENGTH,
+  pastedPartyCode,
+  ROOM_CODE_LENGTH,
+} from './names/join-code.ts'
+export { REGION_NAME, REGION_NAMES } from './names/region-name.ts'
+export {
+  MAX_CHARACTERS_OF_LETTER,
+  pastedCode,
+  pastedId,
+  safeLetters,
+  safeLine,
+  withoutInvisible,
+} from './names/typed-text.ts'
 export type { Advice } from './options/advice.ts'
 export { adviceForTimer } from './options/global-timer.ts'
-export { REGION_NAME, REGION_NAMES } from './region-name.ts'
+export { hasOwn } from './platform/has-own.ts'
+export type { PressLog, PressQueues } from './presses/compiled-press.ts'
 export {
   ANSWER_INDEX,
   ANSWERED,
@@ -178,10 +201,8 @@ export {
   requestOf,
   TOO_MANY,
 } from './requests/answer.ts'
-export type { Requests } from './requests/asking.ts'
 export { DeterminismGuard } from './sim/guard.ts'
-export { isOriginField, MAX_ORIGIN_INTS, type Origin, originKey } from './sim/origin.ts'
-export { LazyPast } from './sim/rewind/lazy-past.ts'
+export { isOriginField, MAX_ORIGIN_INTS, type Origin, originKey } from './sim/lag-compensation/origin.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,
@@ -189,14 +210,13 @@ export {
   SeenWorld as PastView,
   type SnapshotSource,
   worldAtStamp,
-} from './sim/seen-world.ts'
+} from './sim/lag-compensation/seen-world.ts'
+export { type Near, type NearDrawing, type NearFrame, type NearJudging, nearOf } from './sim/near.ts'
 export { Simulation, type SimulationOptions } from './sim/simulation.ts'
 export { type Context, MAX_COMMANDS, type QueuedCommand } from './sim/step-context.ts'
 export type { StepObserver } from './sim/step-observer.ts'
-export { describeDifference, describeEffects, notDeterministic, SyncTest } from './sim/sync-test.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
 export type { HiddenField, Unpredictable } from './sim/unpredictable.ts'
-export { whyAwake } from './sim/why-awake.ts'
 export { ClockDiscipline } from './time/clock-discipline.ts'
 export { type ClockEstimate, ClockFilter } from './time/clock-filter.ts'
 export { PeerClock } from './time/peer-clock.ts'
@@ -205,14 +225,6 @@ export type { Cancel, Scheduler } from './time/scheduler.ts'
 export { isSlowDevice, SLOW_DISPLAY_HZ, SLOW_FRAME_MS, slowScheduler } from './time/slow-device.ts'
 export { VirtualScheduler } from './time/virtual-scheduler.ts'
 export { atOnce, type Work } from './time/work.ts'
-export {
-  MAX_CHARACTERS_OF_LETTER,
-  pastedCode,
-  pastedId,
-  safeLetters,
-  safeLine,
-  withoutInvisible,
-} from './typed-text.ts'
 export { type Aside, MAX_ASIDE_BYTES, packAside, unpackAside } from './upgrade/aside.ts'
 export { carriedShare, fieldText, isSameField } from './upgrade/carry-value.ts'
 export { Conversion, type Cut } from './upgrade/conversion.ts'
@@ -254,11 +266,9 @@ export {
   writeWatchHead,
 } from './watch/watch-frame.ts'
 export { type WatchedScreen, watchedScreenOf } from './watch/watched-screen.ts'
-export { type ModelTable, modelProbability } from './wire/bytes/bit-model.ts'
-export { ByteReader } from './wire/bytes/byte-reader.ts'
-export { ByteWriter } from './wire/bytes/byte-writer.ts'
-export { hashStep, hashText } from './wire/bytes/hash.ts'
-export { ArrivingPieces, PieceWindow } from './wire/bytes/pieces.ts'
+export type { ChunkType } from './wire/blocks/chunk-type.ts'
+export { bytesBetween } from './wire/blocks/encode-blocks.ts'
+export type { ListType } from './wire/blocks/list-type.ts'
 export { holdTicks, isSameInput } from './wire/inputs/held-input.ts'
 export { InputCodec } from './wire/inputs/input-codec.ts'
 export { InputEncoder } from './wire/inputs/input-encoder.ts'
@@ -377,17 +387,7 @@ export { maxSnapshots, SnapshotRing } from './world/history.ts'
 export { levelOffset, pressOffset } from './world/input-view.ts'
 export { FRACTION_ONE, interpolate, mergeTable, mixRaw, mixRow } from './world/interpolate.ts'
 export { copyWorld, firstDifference, isSameWorld, saveWorld, tablesBase } from './world/live-rows.ts'
-export {
-  LOCKED_GONE,
-  LOCKED_RESTING,
-  LOCKED_SHOWN,
-  OBSERVED,
-  refuse,
-  UNLOCKED,
-  type WorldObserver,
-  type WriteWatch,
-} from './world/row-view.ts'
 export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/rows.ts'
 export { seatOfKey } from './world/spawn-key.ts'
-export { printAsPlain } from './world/to-plain.ts'
+export { packedLevelOf, useLevel } from './world/use-level.ts'
 export { discardPlaces, FIRST_KEYED_ID, type Table, type View, World } from './world/world.ts'

@@ -1,6 +1,6 @@
 /** Guests of pages and of clients in Node. */
 import { afterEach, expect, it, vi } from 'vitest'
-import { storedGuest } from '../../client-sdk/src/page/stored-guest.ts'
+import { storedGuest } from '../../client-sdk/src/browser/stored-guest.ts'
 import { accountLab } from './account-lab.ts'
 
 const GUEST = { id: expect.stringMatching(/^[0-9a-f]{32}$/), isGuest: true }

@@ -16,7 +16,7 @@ import {
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
 import { teleportsOf } from '../../shared/src/world/rows.ts'
-import { WAYS, Yard } from '../going-on/ways.ts'
+import { WAYS, Yard } from '../resume/ways.ts'
 import { kitchenGame } from './kitchen.ts'
 
 const place = fixed(-1000, 1000, 1 / 1024)

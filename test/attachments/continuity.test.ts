@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { float32 } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { searchRounds } from '../../scripts/rounds.ts'
+import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { expectContinuous, LIFT_STEP, liftsGame, longestJump, MODES, playLifts, stepsOf } from './lifts.ts'
 
 const LONG = { tags: ['long'] }

@@ -20,7 +20,7 @@ import { physics2d } from 'tickmesh/physics2d'
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { TapLink } from '../../tickmesh/src/bench/tap-link.ts'
+import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
 
 const path = { rttMs: 200 }
 const place = fixed(-100, 100, 1 / 1024)

@@ -17,7 +17,7 @@ import {
 } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { searchRounds } from '../../scripts/rounds.ts'
+import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { expectContinuous } from './lifts.ts'
 
 const square = (x: number, y: number, half: number) => ({

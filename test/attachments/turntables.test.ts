@@ -4,8 +4,8 @@ import { angle, defineGame, fixed, float32, NO_ENTITY, parentRef, press } from '
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it, vi } from 'vitest'
-import { rotateOnGrid } from '../../shared/src/attach/grid-rotation.ts'
-import { rotate } from '../../shared/src/attach/pose.ts'
+import { rotateOnGrid } from '../../shared/src/attachments/grid-rotation.ts'
+import { rotate } from '../../shared/src/attachments/pose.ts'
 
 const STEP = 1 / 256
 

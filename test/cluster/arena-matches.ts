@@ -2,7 +2,7 @@
 import { expect } from 'vitest'
 import { ArenaShards } from '../../bench/src/shards/arena-shards.ts'
 import type { Account, MatchPlayers } from '../../bench/src/shards/match-players.ts'
-import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
+import { shareUntilFailure } from '../../scripts/rigs/shared-set-up.ts'
 
 export const MATCHES = ['den', 'pit']
 export const BOTS = 3

@@ -5,7 +5,7 @@
 import { mkdirSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import { walkers } from '../../server/test/test-game.ts'
 import { Player } from './processes/player.ts'
 import { roomOn, walkersShards } from './processes/walkers-shards.ts'

@@ -3,7 +3,7 @@ import { join } from '@tickmesh/client'
 import { type ServeOptions, serve } from '@tickmesh/server'
 import { defineGame, fixed, int } from '@tickmesh/shared'
 import { afterEach, expect, it } from 'vitest'
-import { freePort } from '../../scripts/free-ports.ts'
+import { freePort } from '../../scripts/rigs/free-ports.ts'
 
 const KEYS = [Buffer.alloc(32, 7).toString('base64')]
 const HOSTS = ['127.0.0.2', '127.0.0.3'] as const

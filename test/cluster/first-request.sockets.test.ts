@@ -1,7 +1,7 @@
 import { lobby } from '@tickmesh/client'
 import { serve } from '@tickmesh/server'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { freePort } from '../../scripts/free-ports.ts'
+import { freePort } from '../../scripts/rigs/free-ports.ts'
 import { walkerRules, walkers } from '../../server/test/test-game.ts'
 
 it('a shard reserves seats as soon as it has joined, before any periodic task has run', async () => {

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
-import { readSources, type Sources, testFilesIn } from '../../scripts/test-files.ts'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
+import { readSources, type Sources, testFilesIn } from '../../scripts/rigs/test-files.ts'
 import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, unpackPrograms } from './last-release/peers.ts'
 
 const PATHS = ['README.md', 'docs', 'examples/starters', 'test', 'tickmesh/test']
@@ -35,7 +35,7 @@ const configOf = (outdated: readonly string[] = []) => `export default {
     testNamePattern: /^${outdated.map((name) => `(?!.*${name})`).join('')}/,
     execArgv: ${JSON.stringify(SOURCE_FLAGS)},
     server: { deps: { external: [${/\/(shared|server|client-sdk|tickmesh)\/src\/.*\.ts$/}] } },
-    setupFiles: ['./scripts/equal-bytes.ts', './scripts/fixed-seed.ts'],
+    setupFiles: ['./scripts/rigs/equal-bytes.ts', './scripts/rigs/fixed-seed.ts'],
     tags: [{ name: 'long' }],
     testTimeout: 1_200_000,
   },

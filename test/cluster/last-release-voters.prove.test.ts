@@ -1,13 +1,13 @@
 /** Runs the membership protocol of earlier releases beside today's, in virtual time, while voters change zones. */
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { MembershipProtocol } from '../../server/src/cluster/membership/protocol.ts'
+import type { MembershipProtocol } from '../../server/src/cluster/consensus/protocol.ts'
 import { Rig } from '../../server/test/cluster/membership/rig.ts'
 import { folderOfRelease, hasLastRelease, LAST_RELEASE, OLDER_RELEASE } from './last-release/peers.ts'
 
 /** One shard for each letter, which names its zone. Capital letters run `release`, and `-` does so without a zone. */
 async function started(release: string, shards: string): Promise<Rig> {
-  const path = join(folderOfRelease(release), 'server/src/cluster/membership/protocol.ts')
+  const path = join(folderOfRelease(release), 'server/src/cluster/consensus/protocol.ts')
   const old: { MembershipProtocol: typeof MembershipProtocol } = await import(path)
   const rig = new Rig()
   for (const [at, letter] of [...shards].entries()) {

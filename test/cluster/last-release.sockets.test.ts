@@ -1,7 +1,7 @@
 // @module-tag long
 /** Pages and shards of the last release of Tickmesh play together with today's, in both roles. */
 import { expect, it } from 'vitest'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, startPeer, unpackPeer } from './last-release/peers.ts'
 
 const PATIENCE = { timeout: 40_000, interval: 100 }

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { findServer, serverEnvironment } from '../../scripts/servers.mjs'
+import { findServer, serverEnvironment } from '../../scripts/install/servers.mjs'
 import { hasNamespaces, machinesRig, PATIENCE, SWITCH_ADDRESS } from './machines/machines-rig.ts'
 
 const JOIN = '--join 10.78.0.1,10.78.0.2,10.78.0.3'

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest'
 import type { Shard } from '../../bench/src/shards/shard.ts'
 import type { ShardOptions } from '../../bench/src/shards/shard-messages.ts'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { BOTS, expectInputsAccountedFor, MATCHES, players, SLOW, shards, shareMatches } from './arena-matches.ts'
 
 shareMatches()

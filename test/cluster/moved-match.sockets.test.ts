@@ -2,8 +2,8 @@
 import { join, type Room } from '@tickmesh/client'
 import { type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
-import { freePort } from '../../scripts/free-ports.ts'
-import { rounds } from '../../scripts/rounds.ts'
+import { freePort } from '../../scripts/rigs/free-ports.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
 import { RoundRobin } from '../proxies/round-robin.ts'
 

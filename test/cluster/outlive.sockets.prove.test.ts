@@ -1,7 +1,7 @@
 /** Tests what survives when real shards are killed, restarted and drained while SDK players are in their rooms. */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { eventually } from '../../scripts/eventually.ts'
+import { eventually } from '../../scripts/rigs/eventually.ts'
 import { RelayShards } from './outlive/relay-shards.ts'
 import { isPlaying, shoots, shotsOf } from './outlive/shots.ts'
 

@@ -4,7 +4,7 @@ import { join, lobby, type Room } from '@tickmesh/client'
 import { type Server, serve } from '@tickmesh/server'
 import type { NetError } from '@tickmesh/shared'
 import { afterEach, expect, it } from 'vitest'
-import { freePort } from '../../scripts/free-ports.ts'
+import { freePort } from '../../scripts/rigs/free-ports.ts'
 import { type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
 import { RoundRobin } from '../proxies/round-robin.ts'
 

@@ -1,6 +1,6 @@
 /** A room that runs its ticks in groups moves to another shard, or is taken over by it. */
 import { expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 import { makeTurrets, type Turrets, turretRules } from '../games/turret-game.ts'
 import { MovingMatch, type Played } from './moving-match.ts'
 

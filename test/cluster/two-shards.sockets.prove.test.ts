@@ -5,7 +5,7 @@ import { loseAuthority } from '../../bench/src/failover/kill-authority.ts'
 import { loseShard } from '../../bench/src/failover/kill-shard.ts'
 import { ArenaShards } from '../../bench/src/shards/arena-shards.ts'
 import type { MatchPlayers } from '../../bench/src/shards/match-players.ts'
-import { findServer } from '../../scripts/servers.mjs'
+import { findServer } from '../../scripts/install/servers.mjs'
 import { startPostgres } from '../stores/postgres-process.ts'
 
 const ROOMS = ['den']

@@ -1,7 +1,7 @@
 /** `link: 'auto'` is no worse than a WebSocket on the same network. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { searchRounds } from '../../scripts/rounds.ts'
+import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { type Network, openLab, playOver, SHOTS } from './link-match.ts'
 
 const WIDE = 1_000_000

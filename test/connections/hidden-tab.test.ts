@@ -4,7 +4,7 @@ import { axis, defineGame, fixed, int, press } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 
 const gameAt = (tickRate: number, snapshotRate: number) =>
   defineGame({

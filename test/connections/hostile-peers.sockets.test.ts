@@ -13,7 +13,7 @@ import { AttackPlayer, helloBytes } from '../../bench/src/hostile/attack-player.
 import { type AttackedGame, attackedGame, attackedRules } from '../../bench/src/hostile/attacked-game.ts'
 import { FrameFinder, frameOf, PING, TEXT } from '../../bench/src/hostile/frames.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
-import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
+import { shareUntilFailure } from '../../scripts/rigs/shared-set-up.ts'
 import { skipWithout } from '../../server/test/transport/native-uws.ts'
 
 const ROOM = 'arena'

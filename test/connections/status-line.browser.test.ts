@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { keepScreenshot } from '../../examples/arena/test/browser.ts'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import { gameOf } from './status-page/status-game.ts'
 
 const PATIENCE = { timeout: 60_000 }

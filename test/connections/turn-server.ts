@@ -5,8 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { freePort } from '../../scripts/free-ports.ts'
-import { findServer, serverEnvironment } from '../../scripts/servers.mjs'
+import { findServer, serverEnvironment } from '../../scripts/install/servers.mjs'
+import { freePort } from '../../scripts/rigs/free-ports.ts'
 
 const HOST = '127.0.0.1'
 

@@ -7,7 +7,7 @@ import { join } from '@tickmesh/client'
 import { type LogLine, type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
-import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 
 let server: Server<Duel> | undefined
 afterEach(() => server?.close())

@@ -5,7 +5,7 @@ import { type JoinOptions, join, type Room } from 'tickmesh/client'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, vi } from 'vitest'
 import { game as quest } from '../../examples/starters/quest/src/game.ts'
 import { game as strike } from '../../examples/starters/strike/src/game.ts'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import { type Running, SampleProject } from '../../tickmesh/test/cli/sample-project.ts'
 
 export type Starter = 'quest' | 'strike'

@@ -9,7 +9,7 @@ import type { Args } from '../../server/src/operations/dashboard/action.ts'
 import { DEV_ACTIONS } from '../../server/src/operations/dashboard/dev-actions.ts'
 import { OPERATOR_ACTIONS } from '../../server/src/operations/dashboard/operator-actions.ts'
 import { keepBots } from '../../tickmesh/src/bots/keep-bots.ts'
-import { Yard, purse as yardPurse } from '../going-on/ways.ts'
+import { Yard, purse as yardPurse } from '../resume/ways.ts'
 
 const game = defineGame({
   id: 'actions',

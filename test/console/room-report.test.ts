@@ -28,7 +28,7 @@ import { readMomentQuery } from '../../server/src/features/console/moment.ts'
 import { reportOf } from '../../server/src/features/console/room-report.ts'
 import { shortText } from '../../server/src/features/console/short-text.ts'
 import { atOnce } from '../../shared/src/time/work.ts'
-import { tableWith } from '../rest/table-game.ts'
+import { tableWith } from '../idle/table-game.ts'
 
 const metres = fixed(-500, 500, 1 / 16)
 const place = { x: metres, y: metres }

@@ -1,7 +1,7 @@
 // @module-tag long
 /** The differential test. CONTRIBUTING.md says how it works, and what to do if it fails. */
 import { describe } from 'vitest'
-import { chosenRows, searchSeed, searchSeeds } from '../../scripts/rounds.ts'
+import { chosenRows, searchSeed, searchSeeds } from '../../scripts/rigs/rounds.ts'
 import { LAST_RELEASE } from '../cluster/last-release/peers.ts'
 import { OF_LAST_RELEASE } from './corrections.ts'
 import { generatedMatch, releasedMatch } from './matches.ts'

@@ -2,7 +2,7 @@
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 import { dungeon, NEAR, type Speed } from './dungeon.ts'
 
 const byStage: Speed = (_, { world }) => world.stage.at(0).speed

@@ -5,7 +5,7 @@ import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { Shards } from '../../bench/src/shards/shards.ts'
-import { endingsInBackground } from '../../scripts/in-background.ts'
+import { endingsInBackground } from '../../scripts/rigs/in-background.ts'
 
 const host = '127.0.0.1'
 const key = Buffer.alloc(32, 7).toString('base64')

@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import type { PartyPage } from './party-page/main.ts'
 
 const PATIENCE = { timeout: 20_000 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 import { LobbyShards, Tab } from './lobby-shards.ts'
 
 const MINUTE_MS = 60_000

@@ -10,7 +10,7 @@ import { Impairment, type LobbyPlace } from '@tickmesh/shared'
 import { impairLink, type Link } from '@tickmesh/shared/internal'
 import { afterEach, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
-import { realTime } from '../../tickmesh/src/local/real-time.ts'
+import { realTime } from '../../tickmesh/src/platform/real-time.ts'
 
 const FAR_MS = 100
 const ends: (() => unknown)[] = []

@@ -6,7 +6,7 @@
 import { NetError, SeededRandom } from '@tickmesh/shared'
 import { createLinkPair, type Link, type Scheduler } from '@tickmesh/shared/internal'
 import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { join } from '../../client-sdk/src/join.ts'
+import { join } from '../../client-sdk/src/join/join.ts'
 import { Journey } from '../../client-sdk/src/journey.ts'
 import { lobby } from '../../client-sdk/src/lobby/lobby.ts'
 import { Saves } from '../../server/src/features/saves/saves.ts'
@@ -102,7 +102,7 @@ const fill = (region: string) => settled(join(town, regions, { ...ann, auth: reg
 beforeEach(async () => {
   // Virtual time would run on while these load.
   await import('../../client-sdk/src/regions/join-regions.ts')
-  await import('../../client-sdk/src/regions/lobby-regions.ts')
+  await import('../../client-sdk/src/lobby/lobby-regions.ts')
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
   store = new MemoryStore(timer.nowMs)
   homes = {}

@@ -4,7 +4,7 @@ import { type Rules, type Server, serve } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
 import { afterEach, describe, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
-import { endingsInBackground } from '../../scripts/in-background.ts'
+import { endingsInBackground } from '../../scripts/rigs/in-background.ts'
 
 const PATIENCE = { timeout: 20_000 }
 const KEYS = [Buffer.alloc(32, 7).toString('base64')]

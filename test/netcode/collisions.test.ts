@@ -6,7 +6,7 @@ import type { Room } from '@tickmesh/client'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { type Bumper, bumperRules, makeBumper, nearby, type PredictNearby, TOP_SPEED } from '../games/bumper-game.ts'
 import { clientOf } from './client-of.ts'
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { type Duel, duelRules, makeDuel, type SeenPlayer } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 
 interface Shot {
   readonly seen: readonly SeenPlayer[]

@@ -8,7 +8,7 @@ import { angle, axis, defineGame, fixed } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 
 const TURN = 0.11
 const PLACES = [100, 5_000] as const

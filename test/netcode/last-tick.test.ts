@@ -9,7 +9,7 @@ import { axis, button, defineGame, fixed, press, text } from '@tickmesh/shared'
 import { createLinkPair, type Link, type ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 
 const place = () => fixed(-10_000, 10_000, 1 / 256)
 const game = defineGame({

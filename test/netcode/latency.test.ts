@@ -4,7 +4,7 @@
  */
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { TapLink } from '../../tickmesh/src/bench/tap-link.ts'
+import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
 import { makeTurrets, turretRules } from '../games/turret-game.ts'
 
 const RTT_MS = 20

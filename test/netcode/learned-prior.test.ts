@@ -19,7 +19,7 @@ import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { blankPrior } from '../../shared/src/wire/snapshots/prior.ts'
 import { makeLayout } from '../../shared/src/wire/snapshots/snapshot-layout.ts'
-import { TapLink } from '../../tickmesh/src/bench/tap-link.ts'
+import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
 
 const ORDERED: Path = { rttMs: 60 }
 const LOSSY: Path = { rttMs: 120, jitterMs: 40, loss: 0.1, ordered: false }

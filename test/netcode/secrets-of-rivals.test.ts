@@ -18,7 +18,7 @@ import {
 import { checkGame } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { checkWithCopies } from '../../tickmesh/src/check/check-game.ts'
+import { checkWithCopies } from '../../tickmesh/src/testing/check/check-game.ts'
 
 const place = fixed(0, 4000, 1 / 256)
 

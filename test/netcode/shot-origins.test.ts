@@ -17,7 +17,7 @@ import { CONTROL, decodeControl, type Lane, type Link, packControl } from '@tick
 import { describe, expect, it } from 'vitest'
 import { changingOrigins } from '../../bench/src/fights/changed-page.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
-import { TapLink } from '../../tickmesh/src/bench/tap-link.ts'
+import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
 
 const WAY = 0.25
 const STEP = 1 / 1024

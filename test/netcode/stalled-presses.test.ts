@@ -1,6 +1,6 @@
 /** Only an outage of the player's network may cost a press (late-taps.test.ts). A stalled process must not. */
 import { expect, it } from 'vitest'
-import { searchSeeds } from '../../scripts/rounds.ts'
+import { searchSeeds } from '../../scripts/rigs/rounds.ts'
 import { lostPresses, randomPlan, type StallPlan } from './stalled-match.ts'
 
 const NONE = { plain: 0, withValues: 0, dropped: 0, refused: 0 }

@@ -4,7 +4,7 @@ import type { Rules } from '@tickmesh/server'
 import { CONTROL, decodeControl, INPUT, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions } from 'tickmesh/testing/advanced'
 import { describe, expect, it, vi } from 'vitest'
-import { TapLink } from '../../tickmesh/src/bench/tap-link.ts'
+import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
 import { makeTurrets, type Turrets, turretRules } from '../games/turret-game.ts'
 
 const path = { rttMs: 70 }

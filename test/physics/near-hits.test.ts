@@ -2,7 +2,7 @@
 import { openJournal, Replay } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { percentile } from '../../bench/src/figures.ts'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 import { RADIUS, type Spot, YardMatch } from './near-game.ts'
 
 interface Miss {

@@ -33,7 +33,11 @@ export default defineConfig({
     include: FILES,
     testNamePattern: new RegExp(`^${LEFT_OUT.map((name) => `(?!.*${name})`).join('')}`),
     tags: [{ name: 'long', skip: true }],
-    setupFiles: ['./scripts/equal-bytes.ts', './scripts/fixed-seed.ts', './test/production/check-variants.ts'],
+    setupFiles: [
+      './scripts/rigs/equal-bytes.ts',
+      './scripts/rigs/fixed-seed.ts',
+      './test/production/check-variants.ts',
+    ],
     env: { FULL_ROUNDS: 'no' },
     execArgv: ['--min-semi-space-size=32', '--no-turbo-inlining'],
     cache: false,

@@ -5,7 +5,7 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Shard } from '../../bench/src/shards/shard.ts'
-import { eventually } from '../../scripts/eventually.ts'
+import { eventually } from '../../scripts/rigs/eventually.ts'
 import { RelayShards } from '../cluster/outlive/relay-shards.ts'
 import { isPlaying, shoots } from '../cluster/outlive/shots.ts'
 

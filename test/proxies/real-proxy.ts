@@ -6,8 +6,8 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { eventually } from '../../scripts/eventually.ts'
-import { findServer, serverEnvironment } from '../../scripts/servers.mjs'
+import { findServer, serverEnvironment } from '../../scripts/install/servers.mjs'
+import { eventually } from '../../scripts/rigs/eventually.ts'
 
 export type ProxyProgram = 'nginx' | 'haproxy' | 'caddy'
 

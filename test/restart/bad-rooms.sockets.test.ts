@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { chosenRows } from '../../scripts/rounds.ts'
-import { SOURCE_FLAGS } from '../../scripts/source-flags.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { parseServerFile } from '../../server/src/journal/server-file.ts'
 
 const soon = (read) => expect.poll(read, { timeout: 30_000, interval: 20 })

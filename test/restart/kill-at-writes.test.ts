@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { coinsOn, purseIn } from '../../bench/src/saves/coins/coin-census.ts'
 import { purse, TOWN } from '../../bench/src/saves/coins/coin-game.ts'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 const SEATS = [TOWN, TOWN, 'cave-1', 'cave-1']

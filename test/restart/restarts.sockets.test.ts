@@ -7,8 +7,8 @@ import { defineCharacter, defineGame, int, press, request } from 'tickmesh'
 import { join, lobby, spectate } from 'tickmesh/client'
 import { serve } from 'tickmesh/server'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePort } from '../../scripts/free-ports.ts'
-import { findServer } from '../../scripts/servers.mjs'
+import { findServer } from '../../scripts/install/servers.mjs'
+import { freePort } from '../../scripts/rigs/free-ports.ts'
 import { startPostgres } from '../stores/postgres-process.ts'
 
 const LONG = { tags: ['long'] }

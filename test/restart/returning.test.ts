@@ -2,7 +2,7 @@
 import { defineBots, defineCharacter, defineGame, defineRules, int, press, request } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { openTab } from '../../bench/src/simulate/play/tab.ts'
-import { connectAndJoin } from '../../client-sdk/src/join.ts'
+import { connectAndJoin } from '../../client-sdk/src/join/join.ts'
 import { keepBots } from '../../tickmesh/src/bots/keep-bots.ts'
 import { hostsRig } from './hosts-rig.ts'
 

@@ -2,7 +2,7 @@
 import { defineCharacter, defineGame, defineRules, int, list, textField } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 
 const game = defineGame({
   id: 'loot',

@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
-import { rounds } from '../../scripts/rounds.ts'
-import { TapLink } from '../../tickmesh/src/bench/tap-link.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
+import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
 
 const PATH: Path = { rttMs: 60, jitterMs: 10 }
 const TICK_MS = 1000 / 60

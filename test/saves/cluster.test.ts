@@ -1,7 +1,7 @@
 /** Characters and lasting worlds on three shards, in virtual time. */
 import { defineCharacter } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rounds.ts'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'

@@ -1,6 +1,6 @@
 /** A database is judged by its writes. */
 import { expect, it } from 'vitest'
-import { isLasting } from '../../server/src/cluster/net/authorities/postgres-url.ts'
+import { isLasting } from '../../server/src/cluster/net/tie-breakers/postgres-url.ts'
 import type { Operation, Store } from '../../server/src/store/store-api.ts'
 import { hero, savingLab } from './saving-lab.ts'
 

@@ -3,8 +3,8 @@ import { defineGame, defineRules, int, list, SeededRandom } from 'tickmesh'
 import { Lab, type LabOptions } from 'tickmesh/testing/advanced'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
-import { packer } from '../../shared/src/blocks/encode-blocks.ts'
 import { GameBlocks } from '../../shared/src/blocks/game-blocks.ts'
+import { packer } from '../../shared/src/wire/blocks/encode-blocks.ts'
 import { GoldWatch, purse } from './town.ts'
 
 const CHESTS = 40

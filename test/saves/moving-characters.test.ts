@@ -1,6 +1,6 @@
 import { defineCharacter, int, toPlain } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { Yard } from '../going-on/ways.ts'
+import { Yard } from '../resume/ways.ts'
 import { ALL, knights, MENDABLE, NARROWED, NEW, RICH, store, stored } from './knights.ts'
 import { byHand, declared, type KnightRoom, type KnightRules } from './knights-lab.ts'
 

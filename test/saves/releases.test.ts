@@ -2,7 +2,7 @@
 /** No release or rollback loses, changes or doubles what a player owns or a lasting world has, unless the author's code says so. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { rounds, searchRounds } from '../../scripts/rounds.ts'
+import { rounds, searchRounds } from '../../scripts/rigs/rounds.ts'
 import { CHANGES, play, step } from './releases/steps.ts'
 import { STYLES } from './releases/version.ts'
 

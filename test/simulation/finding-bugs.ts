@@ -2,7 +2,7 @@
 import { expect } from 'vitest'
 import type { SeededBug } from '../../bench/src/simulate/seeded-bug.ts'
 import { findMistake, violationsWithout } from '../../bench/src/simulate/seeded-bugs.ts'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 
 /** CI looks for every third bug, and `npm run prove` for all. */
 export function bugsToFind(all: readonly SeededBug[]): SeededBug[] {

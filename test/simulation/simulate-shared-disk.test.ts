@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
-import { searchSeeds } from '../../scripts/rounds.ts'
+import { searchSeeds } from '../../scripts/rigs/rounds.ts'
 
 const LONG = { tags: ['long'] }
 

@@ -5,7 +5,7 @@ import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { foldHashes, playSeeds } from '../../bench/src/simulate/many-runs.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 
 it('simulations in other processes give the same results, in the order of their seeds', async () => {
   const all = [21, 22, 23].map((seed) => settingsOf(seed, { shards: 3, minutes: 0.4, faults: FAULTS }))

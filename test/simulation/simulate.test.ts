@@ -8,7 +8,7 @@ import { ownerOf } from '../../bench/src/simulate/play/owners.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { PLANTED } from '../../bench/src/simulate/seeded-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rounds } from '../../scripts/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { bugsToFind, expectFound } from './finding-bugs.ts'
 
 const anything = {

@@ -1,8 +1,8 @@
 /** Opens authorities by URL for the length of one test. */
 import { expect, onTestFinished } from 'vitest'
-import { openAuthority } from '../../server/src/cluster/net/authorities/open-authority.ts'
-import type { Authority } from '../../server/src/cluster/net/authorities/store-api.ts'
-import { patient } from '../../server/test/cluster/authority/conformance.ts'
+import { openAuthority } from '../../server/src/cluster/net/tie-breakers/open-authority.ts'
+import type { Authority } from '../../server/src/cluster/net/tie-breakers/store-api.ts'
+import { patient } from '../../server/test/cluster/tie-breaker/conformance.ts'
 
 /** It has characters that a URL must escape. */
 export const PASSWORD = 's3cret/@:%ä'

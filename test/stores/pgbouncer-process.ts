@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import pg from 'pg'
 import { StoreProcess } from '../../bench/src/failover/store-process.ts'
-import { freePort } from '../../scripts/free-ports.ts'
-import { findServer, serverEnvironment } from '../../scripts/servers.mjs'
+import { findServer, serverEnvironment } from '../../scripts/install/servers.mjs'
+import { freePort } from '../../scripts/rigs/free-ports.ts'
 import { OWNER, type PostgresProcess } from './postgres-process.ts'
 
 export async function startPgBouncer({ dir, port: postgresPort }: PostgresProcess, database: string, password: string) {

@@ -1,7 +1,7 @@
 /** PostgreSQL as hosts give it: their URLs, their poolers, and what can be wrong with them. */
 import { networkInterfaces } from 'node:os'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { findServer } from '../../scripts/servers.mjs'
+import { findServer } from '../../scripts/install/servers.mjs'
 import { openStore } from '../../server/src/database/open-store.ts'
 import type { RemoteStore } from '../../server/src/database/remote-store.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import pg from 'pg'
 import { StoreProcess } from '../../bench/src/failover/store-process.ts'
-import { freePort } from '../../scripts/free-ports.ts'
-import { findServer, serverEnvironment } from '../../scripts/servers.mjs'
+import { findServer, serverEnvironment } from '../../scripts/install/servers.mjs'
+import { freePort } from '../../scripts/rigs/free-ports.ts'
 import { makeCertificate } from './store-files.ts'
 
 /** PostgreSQL refuses to run as root, so root runs it as `nobody`. */

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { findServer } from '../../scripts/servers.mjs'
+import { findServer } from '../../scripts/install/servers.mjs'
 import { openStore } from '../../server/src/database/open-store.ts'
 import type { RemoteStore } from '../../server/src/database/remote-store.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'

@@ -1,9 +1,9 @@
 /** Tests the authority in PostgreSQL against a real server. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { findServer } from '../../scripts/servers.mjs'
-import { shareUntilFailure } from '../../scripts/shared-set-up.ts'
-import { openAuthority } from '../../server/src/cluster/net/authorities/open-authority.ts'
-import { describeAuthority, patient, readAgain, write } from '../../server/test/cluster/authority/conformance.ts'
+import { findServer } from '../../scripts/install/servers.mjs'
+import { shareUntilFailure } from '../../scripts/rigs/shared-set-up.ts'
+import { openAuthority } from '../../server/src/cluster/net/tie-breakers/open-authority.ts'
+import { describeAuthority, patient, readAgain, write } from '../../server/test/cluster/tie-breaker/conformance.ts'
 import { IN_URL, open, PASSWORD, refusalAt } from './open-for-test.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { backUpFiles } from './store-files.ts'

@@ -1,6 +1,6 @@
 /** The reader of `tickmesh diff` on a real PostgreSQL. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { findServer } from '../../scripts/servers.mjs'
+import { findServer } from '../../scripts/install/servers.mjs'
 import { openStore } from '../../server/src/database/open-store.ts'
 import { savedRows } from '../../server/src/database/saved-rows.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'

@@ -5,7 +5,7 @@ import type { CloseReason } from 'tickmesh'
 import { join, lobby, otherGame } from 'tickmesh/client'
 import { type ServeOptions, type Server, serve } from 'tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
-import { endingsInBackground } from '../../scripts/in-background.ts'
+import { endingsInBackground } from '../../scripts/rigs/in-background.ts'
 import { cave, caveOf, caveRules, games, playerOf, TO_CAVE, town, townRules } from './town-and-cave.ts'
 
 const servers: Server[] = []

@@ -2,7 +2,7 @@ import { describeGame } from '@tickmesh/shared/internal'
 import { defineGame, enumeration, grid, int, list, ownerOnly, record, textField } from 'tickmesh'
 import { testMatch, testUpgrade } from 'tickmesh/testing'
 import { beforeAll, expect, it } from 'vitest'
-import { compareGames } from '../../tickmesh/src/check/compare-games.ts'
+import { compareGames } from '../../tickmesh/src/commands/check/compare-games.ts'
 
 const FIELDS = {
   name: textField(8),

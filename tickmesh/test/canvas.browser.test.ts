@@ -7,7 +7,7 @@ import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { keepScreenshot } from '../../examples/arena/test/browser.ts'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import type { CanvasPage } from './canvas-page.ts'
 
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'"

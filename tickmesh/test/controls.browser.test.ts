@@ -7,7 +7,7 @@ import type { Browser, BrowserContext, CDPSession, Frame, Page } from 'playwrigh
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { keepScreenshot } from '../../examples/arena/test/browser.ts'
-import { launchChromium } from '../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import type { ControlsPage } from './controls-page.ts'
 
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; frame-src 'self'"

@@ -2,9 +2,8 @@
 
 import { describeGame } from '@tickmesh/shared/internal'
 import { afterAll, describe, expect, it, vi } from 'vitest'
-import { checkGame } from '../src/check/check-game.ts'
-import { compareGames } from '../src/check/compare-games.ts'
 import type { Room } from '../src/client.ts'
+import { compareGames } from '../src/commands/check/compare-games.ts'
 import {
   bytes,
   defineBots,
@@ -22,6 +21,7 @@ import {
 } from '../src/index.ts'
 import { playLocally } from '../src/local/index.ts'
 import { useRequest } from '../src/react/index.ts'
+import { checkGame } from '../src/testing/check/check-game.ts'
 import { testMatch } from '../src/testing/index.ts'
 import { hooked } from './react-root.ts'
 

@@ -17,8 +17,8 @@
 
 import { execFileSync } from 'node:child_process'
 import { cpus, loadavg } from 'node:os'
-import { shareOut } from '../../../tickmesh/src/bench/workers.ts'
 import { starters as allStarters } from '../../../tickmesh/src/cli/starters.ts'
+import { shareOut } from '../../../tickmesh/src/commands/bench/workers.ts'
 import { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
 import { round } from '../figures.ts'
 import { option, peekOption, readOptions } from '../options.ts'

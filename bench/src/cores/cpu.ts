@@ -4,10 +4,10 @@ import { availableParallelism, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { CompiledGame } from '@tickmesh/shared/internal'
-import { freePortsInARow } from '../../../scripts/free-ports.ts'
-import { readMetrics } from '../../../tickmesh/src/bench/load/server-metrics.ts'
-import { IMAGE_NODE_FLAGS } from '../../../tickmesh/src/deploy/dockerfile.ts'
-import { MAX_SHARDS, shardsForMachine } from '../../../tickmesh/src/shards/shard-count.ts'
+import { freePortsInARow } from '../../../scripts/rigs/free-ports.ts'
+import { readMetrics } from '../../../tickmesh/src/commands/bench/load/server-metrics.ts'
+import { IMAGE_NODE_FLAGS } from '../../../tickmesh/src/commands/deploy/dockerfile.ts'
+import { MAX_SHARDS, shardsForMachine } from '../../../tickmesh/src/supervisor/shard-count.ts'
 import { grown, round } from '../figures.ts'
 import { figure, tableOf } from '../peers/markdown-table.ts'
 import { problemText } from '../problem-text.ts'
@@ -55,7 +55,7 @@ const WEBRTC_SETTLE_MS = 7_000
 const FLAGS = ['--grace-ms', '0', '--room-idle-ms', '500', '--max-busy-share', '1']
 
 export async function measureCpu(game: StarterGame, setup: Setup, plan: CpuPlan): Promise<CpuRow[]> {
-  const { factsOf } = await game.import('bench/bench-player')
+  const { factsOf } = await game.import('commands/bench/bench-player')
   const module = await game.newestBuild()
   const { roomSize } = factsOf(module, game.choices)
   const {

@@ -19,7 +19,7 @@ const SETTLE_MS = 10_000
 
 export async function playThroughFaults(game: StarterGame, { matches, kills, shardFlags }: FaultPlan) {
   await game.countTaps()
-  const { factsOf } = await game.import('bench/bench-player')
+  const { factsOf } = await game.import('commands/bench/bench-player')
   const { roomSize } = factsOf(await game.newestBuild(), game.choices)
   return StartedGame.during(game.folder, ['--keep-matches', ...shardFlags], async (server) => {
     const players = Array.from({ length: matches * roomSize }, () => new TabPlayer())

@@ -1,6 +1,6 @@
 /** Makes the inputs of a `WirePlayer` for any starter: its stick turns in each tick, and all other inputs are random. */
 import { type CompiledGame, TICK_STAMP } from '@tickmesh/shared/internal'
-import { InputLatch } from '../../../client-sdk/src/play/input-latch.ts'
+import { InputLatch } from '../../../client-sdk/src/input/input-latch.ts'
 import { randomPlayer } from '../../../tickmesh/src/testing/random-player.ts'
 import type { Wire } from '../players/wire-player.ts'
 

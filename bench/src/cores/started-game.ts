@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
-import { freePort } from '../../../scripts/free-ports.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
 
 const PATIENCE_MS = 120_000
 const LOOK_MS = 100

@@ -2,8 +2,8 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { PlayChoices } from '../../../tickmesh/src/bench/bench-player.ts'
-import { IMAGE_VARIABLES } from '../../../tickmesh/src/deploy/dockerfile.ts'
+import type { PlayChoices } from '../../../tickmesh/src/commands/bench/bench-player.ts'
+import { IMAGE_VARIABLES } from '../../../tickmesh/src/commands/deploy/dockerfile.ts'
 import { run } from '../../../tickmesh/test/package/commands.ts'
 import type { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
 
@@ -15,8 +15,8 @@ export const EDITS = new Map([
 
 interface Installed {
   client: typeof import('../../../tickmesh/src/client.ts')
-  'bench/bench-player': typeof import('../../../tickmesh/src/bench/bench-player.ts')
-  'bench/game-copy': typeof import('../../../tickmesh/src/bench/game-copy.ts')
+  'commands/bench/bench-player': typeof import('../../../tickmesh/src/commands/bench/bench-player.ts')
+  'commands/bench/game-copy': typeof import('../../../tickmesh/src/commands/bench/game-copy.ts')
 }
 
 export class StarterGame {
@@ -78,7 +78,7 @@ export class StarterGame {
   }
 
   async newestBuild() {
-    const { gameCopy } = await this.import('bench/game-copy')
+    const { gameCopy } = await this.import('commands/bench/game-copy')
     return gameCopy(this.choices.file, `build-${this.#builds}`)
   }
 

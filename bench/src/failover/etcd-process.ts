@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../../../scripts/free-ports.ts'
+import { freePorts } from '../../../scripts/rigs/free-ports.ts'
 import { StoreProcess, storePrograms } from './store-process.ts'
 
 export interface EtcdProcess {
@@ -23,7 +23,7 @@ export interface EtcdProcess {
 export async function startEtcd(flags: readonly string[] = []): Promise<EtcdProcess> {
   const program = (await storePrograms()).findServer('etcd')
   if (program === undefined)
-    throw new Error('There is no etcd. Run `node scripts/servers.mjs`, or set ETCD_PATH to the executable.')
+    throw new Error('There is no etcd. Run `node scripts/install/servers.mjs`, or set ETCD_PATH to the executable.')
   const [port = 0, peerPort, healthPort] = await freePorts(3)
   const dir = mkdtempSync(join(tmpdir(), 'tickmesh-etcd-'))
   const dataDir = join(dir, 'data')

@@ -1,6 +1,6 @@
 /** Kills the cluster's authority while matches are played, starts it again, and records what the players noticed. */
 import { setTimeout as wait } from 'node:timers/promises'
-import { eventually } from '../../../scripts/eventually.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
 import { round } from '../figures.ts'
 import type { ArenaShards } from '../shards/arena-shards.ts'
 import { machineMs } from '../shards/machine-ms.ts'

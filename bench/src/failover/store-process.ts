@@ -7,7 +7,7 @@ const KEPT_OUTPUT_CHARS = 2_000
 
 /** Loads the script that finds programs. It is no part of this package, so it is not imported by name. */
 export function storePrograms(): Promise<{ findServer(name: 'etcd'): string | undefined }> {
-  return import(new URL('../../../scripts/servers.mjs', import.meta.url).href)
+  return import(new URL('../../../scripts/install/servers.mjs', import.meta.url).href)
 }
 
 export class StoreProcess {

@@ -10,7 +10,7 @@
  */
 import { SeededRandom } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
-import { type Condition, pathOf } from '../../../tickmesh/src/bench/conditions.ts'
+import { type Condition, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
 import { round } from '../figures.ts'
 import { Lab } from '../lab/lab.ts'
 import { game, PARRY, rules } from './duel-game.ts'

@@ -13,7 +13,7 @@
 import type { FrameView } from '@tickmesh/client'
 import { angle, axis, cos, defineGame, fixed, int, press, SeededRandom, sin, sphere, watchable } from '@tickmesh/shared'
 import { type Link, type ShapeOf, WATCH_PIECE } from '@tickmesh/shared/internal'
-import { type Condition, pathOf } from '../../../tickmesh/src/bench/conditions.ts'
+import { type Condition, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
 import { round } from '../figures.ts'
 import { Lab } from '../lab/lab.ts'
 import { DISPLAYS_HZ, type FightRow, type FightSettings, ROUND_TRIPS_MS } from './fight-row.ts'

@@ -18,7 +18,7 @@ import {
   sphere,
 } from '@tickmesh/shared'
 import type { Link, ShapeOf } from '@tickmesh/shared/internal'
-import { type Condition, pathOf } from '../../../tickmesh/src/bench/conditions.ts'
+import { type Condition, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
 import { Lab } from '../lab/lab.ts'
 
 export const PLACE_STEP = 1 / 1024

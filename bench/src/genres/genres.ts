@@ -8,8 +8,8 @@
  *     --json          the last line is one JSON object
  */
 import { fileURLToPath } from 'node:url'
-import { gameCopy } from '../../../tickmesh/src/bench/game-copy.ts'
-import { playCell } from '../../../tickmesh/src/bench/grid/play-cell.ts'
+import { gameCopy } from '../../../tickmesh/src/commands/bench/game-copy.ts'
+import { playCell } from '../../../tickmesh/src/commands/bench/grid/play-cell.ts'
 import { option, readOptions, SEED } from '../options.ts'
 import { finish, heading, table } from '../report.ts'
 

@@ -6,7 +6,7 @@
  */
 
 import { ALL_OF_LIFEGUARD, LAN_TIMES, type Lifeguard, NO_LIFEGUARD } from '@tickmesh/server/cluster'
-import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
+import { ProgressMeter } from '../../../tickmesh/src/commands/bench/progress-meter.ts'
 import { round } from '../figures.ts'
 import { option, readOptions } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'

@@ -23,14 +23,14 @@
  */
 
 import { styleText } from 'node:util'
+import { ProgressMeter } from '../../../tickmesh/src/commands/bench/progress-meter.ts'
 import {
   type Condition,
   conditionOf,
   gridOf,
   nameOf,
   networkModelText,
-} from '../../../tickmesh/src/bench/conditions.ts'
-import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
+} from '../../../tickmesh/src/traces/conditions.ts'
 import { DELIVERY, prepareDelivery } from '../deliver.ts'
 import { round } from '../figures.ts'
 import { JITTER_SHAPE, option, readOptions, SEED } from '../options.ts'

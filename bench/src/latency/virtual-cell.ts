@@ -1,8 +1,8 @@
 /** Simulates one network condition: two players, the server and the network in one process, in virtual time. */
 import { SeededRandom } from '@tickmesh/shared'
-import { type Condition, directionOf, type JitterShape } from '../../../tickmesh/src/bench/conditions.ts'
-import { pressTimes } from '../../../tickmesh/src/bench/press-times.ts'
-import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
+import { pressTimes } from '../../../tickmesh/src/commands/bench/press-times.ts'
+import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import { type Condition, directionOf, type JitterShape } from '../../../tickmesh/src/traces/conditions.ts'
 import { Lab } from '../lab/lab.ts'
 import { latencyRules } from './latency-game.ts'
 import { PLAYERS, PressFollower } from './press-follower.ts'

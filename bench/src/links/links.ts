@@ -21,7 +21,7 @@
 
 import { loadavg } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
-import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
+import { ProgressMeter } from '../../../tickmesh/src/commands/bench/progress-meter.ts'
 import { Child } from '../child.ts'
 import { option, readOptions, SEED } from '../options.ts'
 import { finish, heading, table } from '../report.ts'

@@ -9,7 +9,7 @@
  */
 
 import { setTimeout as wait } from 'node:timers/promises'
-import { mostHeld, nextRooms, rampEnd, refusal } from '../../../tickmesh/src/bench/ramp.ts'
+import { mostHeld, nextRooms, rampEnd, refusal } from '../../../tickmesh/src/commands/bench/ramp.ts'
 import { type ServerChild, startServerChild } from '../child.ts'
 import { stopwatch } from '../cpu-time.ts'
 import { median, medianRatio, round } from '../figures.ts'

@@ -1,7 +1,7 @@
 /** Like `RawSocket`, but over the data channels of the real client. */
 import { INPUT, type Link } from '@tickmesh/shared/internal'
 import { connectWebRtc } from '../../../client-sdk/src/connection/webrtc-link.ts'
-import { realTime } from '../../../tickmesh/src/local/real-time.ts'
+import { realTime } from '../../../tickmesh/src/platform/real-time.ts'
 import { problemText } from '../problem-text.ts'
 import type { ScannerHost } from './frame-scanner.ts'
 

@@ -6,7 +6,7 @@ import {
   type Link,
   PROVISIONAL_SNAPSHOT,
 } from '@tickmesh/shared/internal'
-import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
+import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
 import { machineMs } from '../shards/machine-ms.ts'
 import { isSnapshot, readHead } from './snapshot-head.ts'
 

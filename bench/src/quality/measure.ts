@@ -1,8 +1,8 @@
 /** Computes the figures of one network condition from what was recorded while the bots played under it. */
 
-import type { Condition } from '../../../tickmesh/src/bench/conditions.ts'
-import type { QualitySeries } from '../../../tickmesh/src/bench/plot-data.ts'
-import { histograms, tidy } from '../../../tickmesh/src/bench/plot-data.ts'
+import type { QualitySeries } from '../../../tickmesh/src/commands/bench/plot-data.ts'
+import { histograms, tidy } from '../../../tickmesh/src/commands/bench/plot-data.ts'
+import type { Condition } from '../../../tickmesh/src/traces/conditions.ts'
 import { mean, percentile, round, sum } from '../figures.ts'
 import type { CellTraces } from './play-cell.ts'
 import type { CorrectionNote, PlayerTrace } from './player-trace.ts'

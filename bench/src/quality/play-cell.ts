@@ -4,8 +4,8 @@
  */
 import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
-import { type Condition, type JitterShape, pathOf } from '../../../tickmesh/src/bench/conditions.ts'
-import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
+import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import { type Condition, type JitterShape, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
 import { Lab } from '../lab/lab.ts'
 import { type Brawl, brawlRules, makeBrawl } from './brawl.ts'
 import { type DrawnFighter, drawnHit } from './drawn-shot.ts'

@@ -3,7 +3,7 @@
  * server.
  */
 import type { CompiledGame } from '@tickmesh/shared/internal'
-import { InputTrace } from '../../../tickmesh/src/bench/input-trace.ts'
+import { InputTrace } from '../../../tickmesh/src/commands/bench/input-trace.ts'
 
 export interface CorrectionNote {
   readonly atMs: number

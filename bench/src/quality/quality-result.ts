@@ -3,8 +3,8 @@
  * cell has the figures of one network condition, for all players together.
  */
 
-import type { Condition } from '../../../tickmesh/src/bench/conditions.ts'
-import type { Histograms, QualitySeries } from '../../../tickmesh/src/bench/plot-data.ts'
+import type { Histograms, QualitySeries } from '../../../tickmesh/src/commands/bench/plot-data.ts'
+import type { Condition } from '../../../tickmesh/src/traces/conditions.ts'
 
 export interface QualityCell extends Condition {
   /** Clients estimate the server's clock. This is the median error of their estimates. */

@@ -19,14 +19,14 @@
  */
 
 import { availableParallelism } from 'node:os'
+import { ProgressMeter } from '../../../tickmesh/src/commands/bench/progress-meter.ts'
 import {
   type Condition,
   conditionOf,
   gridOf,
   nameOf,
   networkModelText,
-} from '../../../tickmesh/src/bench/conditions.ts'
-import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
+} from '../../../tickmesh/src/traces/conditions.ts'
 import { DELIVERY, prepareDelivery } from '../deliver.ts'
 import { JITTER_SHAPE, option, peekOption, readOptions, SEED } from '../options.ts'
 import { playAll } from '../play-all.ts'

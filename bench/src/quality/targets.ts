@@ -1,6 +1,7 @@
 /** Checks whether the results meet the targets of the quality bench. */
-import { nameOf } from '../../../tickmesh/src/bench/conditions.ts'
-import { keepsLimit } from '../../../tickmesh/src/bench/report-page/figure.ts'
+
+import { keepsLimit } from '../../../tickmesh/src/commands/bench/report-page/figure.ts'
+import { nameOf } from '../../../tickmesh/src/traces/conditions.ts'
 import { QUALITY_FIGURES, type QualityFigure } from '../report-page/quality-figures.ts'
 import type { QualityCell, QualityTarget } from './quality-result.ts'
 

@@ -15,7 +15,7 @@ import {
 } from '@tickmesh/client'
 import { type LobbyPlace, NetError } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
-import { connectAndJoin } from '../../../client-sdk/src/join.ts'
+import { connectAndJoin } from '../../../client-sdk/src/join/join.ts'
 import { pageHost } from './page-host.ts'
 import type { ReleasedCluster } from './released-cluster.ts'
 import { gameOf, type ReleaseGame, type ReleaseShape, type VersionName } from './versions.ts'

@@ -22,7 +22,7 @@
 
 import { cpus, loadavg } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
-import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
+import { ProgressMeter } from '../../../tickmesh/src/commands/bench/progress-meter.ts'
 import { round } from '../figures.ts'
 import { buildBench } from '../load/build-servers.ts'
 import { option, readOptions } from '../options.ts'

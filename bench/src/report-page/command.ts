@@ -5,9 +5,9 @@
 
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import type { Comparison } from '../../../tickmesh/src/bench/compare.ts'
-import { formatComparison } from '../../../tickmesh/src/bench/comparison-text.ts'
-import { readJson } from '../../../tickmesh/src/bench/read-result.ts'
+import type { Comparison } from '../../../tickmesh/src/commands/bench/compare.ts'
+import { formatComparison } from '../../../tickmesh/src/commands/bench/comparison-text.ts'
+import { readJson } from '../../../tickmesh/src/commands/bench/read-result.ts'
 import { writeReport } from '../deliver.ts'
 import type { LatencyResult } from '../latency/latency-result.ts'
 import { option, readCommandLine } from '../options.ts'

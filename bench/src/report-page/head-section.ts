@@ -1,8 +1,8 @@
 /** The top of the report: what was measured, on which networks, and whether the targets were met. */
 
-import type { Comparison } from '../../../tickmesh/src/bench/compare.ts'
-import { formatValue, withUnit } from '../../../tickmesh/src/bench/report-page/format.ts'
-import { fact, type Html, html } from '../../../tickmesh/src/bench/report-page/html.ts'
+import type { Comparison } from '../../../tickmesh/src/commands/bench/compare.ts'
+import { formatValue, withUnit } from '../../../tickmesh/src/commands/bench/report-page/format.ts'
+import { fact, type Html, html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
 import type { LatencyResult } from '../latency/latency-result.ts'
 import type { QualityResult, QualityTarget } from '../quality/quality-result.ts'
 

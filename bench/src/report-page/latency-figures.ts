@@ -3,7 +3,7 @@
  * lists.
  */
 
-import type { Figure } from '../../../tickmesh/src/bench/report-page/figure.ts'
+import type { Figure } from '../../../tickmesh/src/commands/bench/report-page/figure.ts'
 import type { LatencyCell, LatencyDistribution, LatencyStageName } from '../latency/latency-result.ts'
 
 export const STAGES: readonly { readonly id: LatencyStageName; readonly name: string; readonly about: string }[] = [

@@ -3,15 +3,15 @@
  * a table of percentiles. Simulated and real measurements are side by side.
  */
 
-import { LINKS } from '../../../tickmesh/src/bench/conditions.ts'
 import {
   type CellCondition,
   conditionKey,
   conditionLabel,
   levels,
-} from '../../../tickmesh/src/bench/report-page/condition.ts'
-import { formatValue } from '../../../tickmesh/src/bench/report-page/format.ts'
-import { type Html, html } from '../../../tickmesh/src/bench/report-page/html.ts'
+} from '../../../tickmesh/src/commands/bench/report-page/condition.ts'
+import { formatValue } from '../../../tickmesh/src/commands/bench/report-page/format.ts'
+import { type Html, html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
+import { LINKS } from '../../../tickmesh/src/traces/conditions.ts'
 import type { LatencyCell, LatencyResult } from '../latency/latency-result.ts'
 import { DESTINATIONS, PERCENTILES, STAGES } from './latency-figures.ts'
 

@@ -1,6 +1,6 @@
 /** Takes a picture of a report for the documentation, with the installed Chromium. */
 import { pathToFileURL } from 'node:url'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 
 const VIEWPORT = { width: 1280, height: 1000 }
 /** Ids of the figures whose heat maps the picture shows. It leaves out all other heat maps. */

@@ -3,7 +3,7 @@
  * that a comparison lists. Report and comparison both use this list.
  */
 
-import type { MappedFigure } from '../../../tickmesh/src/bench/report-page/figure.ts'
+import type { MappedFigure } from '../../../tickmesh/src/commands/bench/report-page/figure.ts'
 import type { QualityCell } from '../quality/quality-result.ts'
 
 export type QualityGroup = 'Time' | 'Inputs' | 'Snapshots' | 'Prediction' | 'Hits' | 'Bytes'

@@ -1,6 +1,6 @@
 /** The HTML report on the quality and latency benches. */
-import { comparisonSection } from '../../../tickmesh/src/bench/report-page/comparison-section.ts'
-import { renderPage } from '../../../tickmesh/src/bench/report-page/render-report.ts'
+import { comparisonSection } from '../../../tickmesh/src/commands/bench/report-page/comparison-section.ts'
+import { renderPage } from '../../../tickmesh/src/commands/bench/report-page/render-report.ts'
 import { headSection, type ReportInput, targetsSection } from './head-section.ts'
 import { latencySection } from './latency-section.ts'
 import { qualitySection } from './quality-section.ts'

@@ -1,7 +1,7 @@
 /** Starts the process that measures how many bytes the server allocates, and returns its figures. */
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { UNBUNDLED_FLAGS } from '../../../scripts/source-flags.ts'
+import { UNBUNDLED_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import type { Allocated } from './allocation-process.ts'
 
 /** How many bytes a tick with 16 players may allocate. */

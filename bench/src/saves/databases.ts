@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { findServer } from '../../../scripts/servers.mjs'
+import { findServer } from '../../../scripts/install/servers.mjs'
 import { openStore } from '../../../server/src/database/open-store.ts'
 import { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
@@ -29,7 +29,7 @@ export function startDatabase(kind: DatabaseKind): Promise<BenchDatabase> {
 
 export async function postgresDatabase(settings: readonly string[]) {
   if (findServer('postgres') === undefined)
-    throw new Error('There is no PostgreSQL. Run `node scripts/servers.mjs`, or add --databases sqlite.')
+    throw new Error('There is no PostgreSQL. Run `node scripts/install/servers.mjs`, or add --databases sqlite.')
   const postgres = await startPostgres(settings)
   const where = `postgres://admin@127.0.0.1:${postgres.port}/postgres?sslmode=disable`
   try {

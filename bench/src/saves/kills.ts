@@ -12,8 +12,8 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { SeededRandom } from '@tickmesh/shared'
-import { eventually } from '../../../scripts/eventually.ts'
-import { freePort, freePorts } from '../../../scripts/free-ports.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
+import { freePort, freePorts } from '../../../scripts/rigs/free-ports.ts'
 import { progress } from '../report.ts'
 import { Shards } from '../shards/shards.ts'
 import { READ_ROWS } from './coins/coin-census.ts'

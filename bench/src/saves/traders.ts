@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
-import { eventually } from '../../../scripts/eventually.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
 import { sum, sumEach } from '../figures.ts'
 import { CoinCensus, purseIn, type SavedRow } from './coins/coin-census.ts'
 import { coinGame, hasAct } from './coins/coin-game.ts'

@@ -1,6 +1,6 @@
 /** The script of the report on scale: a chart for each figure, over the number of shards. */
-import { startPage } from '../../../tickmesh/src/bench/report-page/page/details.ts'
-import { axis, framed, mount, seriesOf } from '../../../tickmesh/src/bench/report-page/page/plots.ts'
+import { startPage } from '../../../tickmesh/src/commands/bench/report-page/page/details.ts'
+import { axis, framed, mount, seriesOf } from '../../../tickmesh/src/commands/bench/report-page/page/plots.ts'
 import { FIGURE_NAMES, FIGURES, type FigureName, type ScaleRun } from './scale-result.ts'
 
 const HEIGHT = 150

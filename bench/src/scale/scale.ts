@@ -12,7 +12,7 @@ import {
   OLDER_RELEASE,
   unpackRelease,
 } from '../../../test/cluster/last-release/release-sources.ts'
-import { html } from '../../../tickmesh/src/bench/report-page/html.ts'
+import { html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
 import { Child } from '../child.ts'
 import { option, readOptions } from '../options.ts'
 import { problemText } from '../problem-text.ts'
@@ -96,7 +96,7 @@ async function measure(
 }
 
 async function writePage(file: string, runs: readonly ScaleRun[]): Promise<void> {
-  const { renderPage } = await import('../../../tickmesh/src/bench/report-page/render-report.ts')
+  const { renderPage } = await import('../../../tickmesh/src/commands/bench/report-page/render-report.ts')
   const [head = [], ...rows] = rowsOf(runs)
   const section = html`<section><h1>How a cluster's costs grow</h1>
 <p>Simulated: real cluster nodes in virtual time, without games and sockets.</p>

@@ -1,5 +1,5 @@
 /** One shard process, as its parent sees it. A restart makes a new `Shard`. */
-import { eventually } from '../../../scripts/eventually.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
 import { Child, type ChildExit } from '../child.ts'
 import {
   NO_STATUS,

@@ -16,7 +16,7 @@
  * A shard's `status` and `events` arrive a moment late, so wait for them with `eventually` or `settled`.
  */
 import { randomBytes } from 'node:crypto'
-import { eventually } from '../../../scripts/eventually.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
 import { Shard } from './shard.ts'
 import type { ShardEvent, ShardOptions } from './shard-messages.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import { availableParallelism } from 'node:os'
-import { shareOut } from '../../../tickmesh/src/bench/workers.ts'
+import { shareOut } from '../../../tickmesh/src/commands/bench/workers.ts'
 import { Child } from '../child.ts'
 import type { RunResult, RunSettings } from './run.ts'
 import type { Simulating } from './worker.ts'

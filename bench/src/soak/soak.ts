@@ -6,7 +6,7 @@
  */
 
 import { styleText } from 'node:util'
-import { ProgressMeter } from '../../../tickmesh/src/bench/progress-meter.ts'
+import { ProgressMeter } from '../../../tickmesh/src/commands/bench/progress-meter.ts'
 import { option, readOptions } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import type { GrownKind } from './heap-kinds.ts'

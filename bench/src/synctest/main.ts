@@ -7,7 +7,7 @@
 import { parseArgs, styleText } from 'node:util'
 import { syncTest } from 'tickmesh/testing'
 import { syncTestText } from 'tickmesh/testing/advanced'
-import { readCount } from '../../../tickmesh/src/cli/command-line.ts'
+import { readCount } from '../../../tickmesh/src/commands/command-line.ts'
 import { problemText } from '../problem-text.ts'
 import { finish, heading, progress } from '../report.ts'
 import { gameNames, loadGame } from './games.ts'

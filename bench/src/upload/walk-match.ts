@@ -3,7 +3,7 @@ import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
 import { CONTROL, decodeControl, INPUT, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
 import type { LabPlayerOptions } from 'tickmesh/testing/advanced'
-import { TapLink } from '../../../tickmesh/src/bench/tap-link.ts'
+import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
 import { Lab } from '../lab/lab.ts'
 import { makeWalk, SIZE, type Walk, walkRules } from './walk-game.ts'
 

@@ -15,7 +15,7 @@ import {
   toWebSocketClose,
 } from '@tickmesh/shared/internal'
 import { openWebSocket } from '#websocket'
-import { atOrAbort } from '../at-or-abort.ts'
+import { atOrAbort } from '../platform/at-or-abort.ts'
 import { remedyFor } from './connect-problems.ts'
 import { usualUrl } from './usual-url.ts'
 import type { WebSocketLike } from './websocket-like.ts'

@@ -1,7 +1,7 @@
 /** Sends at most two chat lines a second, as the lobby accepts. The others wait, also while it is not connected. */
 import { NetError } from '@tickmesh/shared'
 import { parseLobbyClientMessage } from '@tickmesh/shared/internal'
-import type { ClientHost } from '../play/client-host.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 
 /** Slightly less than the lobby accepts, because lines may arrive closer together than they were sent. */
 const AT_ONCE = 5

@@ -1,7 +1,7 @@
 /** Leads a reloaded page back to the room of its last quick match, if `resumeAfterReload` has kept its seat there. */
 import type { Game, LobbyPlace } from '@tickmesh/shared'
 import { serverUrl } from '../connection/server-url.ts'
-import type { ClientPage } from '../play/client-host.ts'
+import type { ClientPage } from '../platform/client-host.ts'
 import { isSeatKept } from '../session/saved-session.ts'
 
 type Version = Pick<Game, 'id' | 'schemaHash' | 'build'>

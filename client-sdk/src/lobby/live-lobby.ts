@@ -20,17 +20,17 @@ import {
   pastedPartyCode,
   roomOrder,
 } from '@tickmesh/shared/internal'
-import { keepUnchanged } from '../keep-unchanged.ts'
-import { EndListeners, Listeners } from '../listeners.ts'
-import type { ClientHost } from '../play/client-host.ts'
-import type { Unsubscribe } from '../room.ts'
+import { EndListeners, Listeners } from '../api/listeners.ts'
+import type { Unsubscribe } from '../api/room.ts'
+import type { ClientHost } from '../platform/client-host.ts'
+import { keepUnchanged } from '../platform/keep-unchanged.ts'
 import { backoffMs } from '../session/backoff.ts'
+import { VISITORS, type Visitor } from '../session/take-seat.ts'
 import { ChatLines } from './chat-lines.ts'
 import type { LastMatch } from './last-match.ts'
 import type { CreateOptions, Lobby, MatchOptions, QueueOptions } from './lobby-api.ts'
 import { LobbyConnection } from './lobby-connection.ts'
 import { LobbyList } from './lobby-list.ts'
-import { VISITORS, type Visitor } from './take-seat.ts'
 
 export interface LiveLobbyOptions {
   readonly host: ClientHost

@@ -12,7 +12,7 @@ import type {
   NetError,
   QueueProgress,
 } from '@tickmesh/shared'
-import type { Unsubscribe } from '../room.ts'
+import type { Unsubscribe } from '../api/room.ts'
 
 export interface LobbyOptions {
   /** Your name, as others see it; at most 32 characters. */

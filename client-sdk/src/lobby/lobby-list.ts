@@ -1,5 +1,5 @@
 /** A list of which the server sends only the changes, such as rooms or people. What has not changed stays the same object. */
-import { keepUnchanged } from '../keep-unchanged.ts'
+import { keepUnchanged } from '../platform/keep-unchanged.ts'
 
 export interface ListChange<Item> {
   /** True if `put` is the whole list. */

@@ -1,14 +1,14 @@
 /** `lobby`: connects to a lobby with the real clock and sockets. */
 import { type CloseReason, type Game, type LobbyFilter, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions, LOBBY_LISTS, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import type { Regions } from '../api/regions-api.ts'
+import { realHost } from '../browser/real-host.ts'
+import { wasReloaded } from '../browser/was-reloaded.ts'
 import { withReason } from '../connection/refused-page.ts'
 import { serverUrl } from '../connection/server-url.ts'
-import type { Dial } from '../join.ts'
-import { wasReloaded } from '../page/was-reloaded.ts'
-import type { ClientHost, ClientPage, GuestKeeper } from '../play/client-host.ts'
-import { realHost } from '../real-host.ts'
+import type { Dial } from '../join/join.ts'
+import type { ClientHost, ClientPage, GuestKeeper } from '../platform/client-host.ts'
 import { CLIENT_PARTS } from '../regions/client-parts.ts'
-import type { Regions } from '../regions/regions-api.ts'
 import { keeperOf } from '../session/guest-keeper.ts'
 import { isOtherVersion } from '../session/other-version.ts'
 import { SavedSession } from '../session/saved-session.ts'
@@ -46,7 +46,7 @@ export async function lobby<S extends Shape>(
   }
   if (typeof urls === 'string') return enter([urls], options)
   if (isList(urls)) return enter(urls, options)
-  return (await import('../regions/lobby-regions.ts')).lobbyInRegions(urls, options, enter, CLIENT_PARTS)
+  return (await import('./lobby-regions.ts')).lobbyInRegions(urls, options, enter, CLIENT_PARTS)
 }
 
 const isList: (urls: unknown) => urls is readonly string[] = Array.isArray

@@ -1,5 +1,5 @@
 /** The last twenty seconds of a room's stats. `record` runs in each display frame and allocates nothing. */
-import type { RoomStats } from '../stats.ts'
+import type { RoomStats } from '../api/stats.ts'
 
 /** Time between two samples. The history keeps `SLOTS` samples: 20.5 s in all. */
 export const SLOT_MS = 64

@@ -1,7 +1,7 @@
 /** The net graph: an overlay for development. It is an entry of its own, so that only pages that use it load it. */
 import { checkKeyCode, checkOptions, IN_DEVELOPMENT } from '@tickmesh/shared/internal'
-import { addStyle } from '../page/add-style.ts'
-import type { RoomStats } from '../stats.ts'
+import type { RoomStats } from '../api/stats.ts'
+import { addStyle } from '../browser/add-style.ts'
 import type { BadNetwork } from './bad-network.ts'
 import { Canvas } from './canvas.ts'
 import { FrameRate } from './frame-rate.ts'

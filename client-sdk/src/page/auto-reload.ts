@@ -2,11 +2,11 @@
 
 import { type CloseReason, type LobbyPlace, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { Listeners } from '../listeners.ts'
+import { Listeners } from '../api/listeners.ts'
+import type { Room, Unsubscribe } from '../api/room.ts'
+import { realHost } from '../browser/real-host.ts'
 import type { Lobby } from '../lobby/lobby-api.ts'
-import type { ClientHost } from '../play/client-host.ts'
-import { realHost } from '../real-host.ts'
-import type { Room, Unsubscribe } from '../room.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import { isOtherVersion } from '../session/other-version.ts'
 import { canCountReloads, countReload, forgetReloads, keepPlace, vainReloads } from './reload-memory.ts'
 

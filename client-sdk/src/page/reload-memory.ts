@@ -1,7 +1,7 @@
 /** What a page that reloads for a new version leaves in the tab's storage for the next page. */
 import type { LobbyPlace } from '@tickmesh/shared'
-import type { ClientHost, ClientPage } from '../play/client-host.ts'
-import { realHost } from '../real-host.ts'
+import { realHost } from '../browser/real-host.ts'
+import type { ClientHost, ClientPage } from '../platform/client-host.ts'
 
 const RELOADS_KEY = 'tickmesh reloads'
 const PLACE_KEY = 'tickmesh place'

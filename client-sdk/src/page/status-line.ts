@@ -2,9 +2,9 @@
 
 import type { CloseReason, NetErrorCode, Shape } from '@tickmesh/shared'
 import { checkOptions, SERVER_UPDATING } from '@tickmesh/shared/internal'
-import type { Notice, Room, Unsubscribe } from '../room.ts'
+import type { Notice, Room, Unsubscribe } from '../api/room.ts'
+import { addStyle } from '../browser/add-style.ts'
 import { isOtherVersion } from '../session/other-version.ts'
-import { addStyle } from './add-style.ts'
 import { type AutoReload, autoReload, type ReloadedRoom, type ReloadWhen } from './auto-reload.ts'
 import { STATUS_STYLE } from './status-style.ts'
 import { ENGLISH, problemText, type StatusTexts, WAKING } from './status-texts.ts'

@@ -7,13 +7,13 @@ import {
   type SnapshotRing,
   type WatchedScreen,
 } from '@tickmesh/shared/internal'
-import { drawnOrigin } from './drawn-origin.ts'
-import type { InputLatch } from './input-latch.ts'
-import { Leaving } from './leaving.ts'
-import { Playback } from './playback.ts'
-import type { Prediction } from './prediction.ts'
-import { Screen } from './screen.ts'
-import type { Smoothing } from './smoothing.ts'
+import { drawnOrigin } from '../input/drawn-origin.ts'
+import type { InputLatch } from '../input/input-latch.ts'
+import { Leaving } from '../interpolation/leaving.ts'
+import { Playback } from '../interpolation/playback.ts'
+import { Screen } from '../interpolation/screen.ts'
+import type { Smoothing } from '../interpolation/smoothing.ts'
+import type { Prediction } from '../prediction/prediction.ts'
 
 export class Display {
   declare readonly playback: Playback

@@ -1,7 +1,7 @@
 /** Options for the part of a room that runs in the client. */
-import type { EventListener } from './event-tracker.ts'
-import type { Prediction } from './prediction.ts'
-import type { RepeatTest } from './repeat-test.ts'
+import type { EventListener } from '../events/event-tracker.ts'
+import type { Prediction } from '../prediction/prediction.ts'
+import type { RepeatTest } from '../prediction/repeat-test.ts'
 import type { Stall } from './stall.ts'
 
 export interface PlayChoices {

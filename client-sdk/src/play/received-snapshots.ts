@@ -12,7 +12,7 @@ import {
   SnapshotRing,
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
-import type { OthersInputs } from './others-inputs.ts'
+import type { OthersInputs } from '../prediction/others-inputs.ts'
 
 /** Snapshots are kept to draw, to look up what the player saw when shooting, and as baselines of newer ones. */
 const KEPT_TICKS = 128

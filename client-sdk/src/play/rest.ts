@@ -3,9 +3,9 @@
  * snapshot of each later tick that would have had one (PROTOCOL.md, "Rests").
  */
 import { type CompiledGame, type FrameHead, type InputRing, isSameInput, packControl } from '@tickmesh/shared/internal'
-import type { Outlet } from './current-link.ts'
-import type { InputLatch } from './input-latch.ts'
-import type { Playback } from './playback.ts'
+import type { Outlet } from '../connection/current-link.ts'
+import type { InputLatch } from '../input/input-latch.ts'
+import type { Playback } from '../interpolation/playback.ts'
 import type { ReceivedSnapshots } from './received-snapshots.ts'
 
 /**

@@ -3,13 +3,13 @@
  * bundlers would move them into a chunk of their own, and games without regions would download more.
  */
 import { decodeControl, packControl } from '@tickmesh/shared/internal'
-import { atOrAbort } from '../at-or-abort.ts'
+import { realHost } from '../browser/real-host.ts'
 import { dial } from '../connection/dial.ts'
 import { serverUrl } from '../connection/server-url.ts'
-import { VISITORS } from '../lobby/take-seat.ts'
-import { realHost } from '../real-host.ts'
+import { atOrAbort } from '../platform/at-or-abort.ts'
 import { keeperOf } from '../session/guest-keeper.ts'
 import { isSeatKept } from '../session/saved-session.ts'
+import { VISITORS } from '../session/take-seat.ts'
 
 export const CLIENT_PARTS = {
   atOrAbort,

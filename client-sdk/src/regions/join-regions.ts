@@ -1,12 +1,12 @@
 /** `join` and `spectate` with a list of regions. Only pages that pass such a list load this file. */
 import { type Game, type LobbyPlace, NetError, type Shape } from '@tickmesh/shared'
-import type { HandshakeOptions } from '../joining.ts'
-import type { Room } from '../room.ts'
+import type { Regions } from '../api/regions-api.ts'
+import type { Room } from '../api/room.ts'
+import type { HandshakeOptions } from '../room/joining.ts'
 import type { ClientParts } from './client-parts.ts'
 import { spreadUrls } from './region-list.ts'
 import { isUnavailable, RegionPicker, type Target } from './region-picker.ts'
 import { type RegionWorld, realWorld } from './region-world.ts'
-import type { Regions } from './regions-api.ts'
 
 /** Joins at one server or cluster. */
 type JoinAt<S extends Shape> = (

@@ -1,8 +1,9 @@
 /** `pingRegions`: the round trip to each region, for a menu in which players choose. */
+
+import type { Regions } from '../api/regions-api.ts'
 import { CLIENT_PARTS } from './client-parts.ts'
 import { nearestFirst, RegionPicker } from './region-picker.ts'
 import { realWorld } from './region-world.ts'
-import type { Regions } from './regions-api.ts'
 
 /**
  * Measures the round trip to each region, in at most four seconds. The nearest comes first. A region that is down or is

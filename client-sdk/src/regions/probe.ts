@@ -3,7 +3,7 @@
  * connection limit as a player, and the time for DNS and TLS does not count.
  */
 import type { Link } from '@tickmesh/shared/internal'
-import type { ClientHost } from '../play/client-host.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import type { ClientParts } from './client-parts.ts'
 import { type Region, spreadUrls } from './region-list.ts'
 

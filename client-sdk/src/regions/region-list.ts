@@ -7,8 +7,8 @@ import {
   REGION_NAMES,
   ROOM_CODE_LENGTH,
 } from '@tickmesh/shared/internal'
+import type { Regions } from '../api/regions-api.ts'
 import type { ClientParts } from './client-parts.ts'
-import type { Regions } from './regions-api.ts'
 
 export interface Region {
   readonly name: string

@@ -1,9 +1,9 @@
 /** Decides in which order a client tries its regions, and remembers the nearest one and that of the tab. */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
+import type { Regions } from '../api/regions-api.ts'
 import { type Probed, probe } from './probe.ts'
 import { type Region, RegionList } from './region-list.ts'
 import type { RegionWorld } from './region-world.ts'
-import type { Regions } from './regions-api.ts'
 
 /** After this time all regions are measured again, because routes change. */
 const REMEMBERED_MS = 86_400_000

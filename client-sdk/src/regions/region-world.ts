@@ -1,9 +1,10 @@
 /** What choosing a region needs from its environment. Tests pass their own. */
-import { type SafeStorage, safeStorage } from '../page/safe-storage.ts'
-import { wasReloaded } from '../page/was-reloaded.ts'
+
+import type { Regions } from '../api/regions-api.ts'
+import { type SafeStorage, safeStorage } from '../browser/safe-storage.ts'
+import { wasReloaded } from '../browser/was-reloaded.ts'
 import type { ClientParts } from './client-parts.ts'
 import type { Prober } from './probe.ts'
-import type { Regions } from './regions-api.ts'
 
 export interface RegionWorld extends Prober {
   /** Outlasts the page, and all tabs share it. */

@@ -1,5 +1,5 @@
 /** Builds the elements of the scrubber. All texts go in as text, because they come from a file. */
-import { addStyle } from '../page/add-style.ts'
+import { addStyle } from '../browser/add-style.ts'
 import { SCRUBBER_STYLE } from './scrubber-style.ts'
 
 export function element<Tag extends keyof HTMLElementTagNameMap>(

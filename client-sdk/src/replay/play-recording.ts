@@ -1,7 +1,7 @@
 /** `playRecording`: opens a recorded match, and resolves to a room that plays it. */
 import { type Game, NetError, type OpenOptions, openJournal, type Shape } from '@tickmesh/shared'
 import { checkOptions, messageOf } from '@tickmesh/shared/internal'
-import { realHost } from '../real-host.ts'
+import { realHost } from '../browser/real-host.ts'
 import { playingRoom } from './playing-room.ts'
 import type { PlaybackOptions } from './recording-playback.ts'
 import type { ReplayRoom } from './replay-room.ts'

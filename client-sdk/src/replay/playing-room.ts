@@ -1,9 +1,9 @@
 /** Gives a playback all members of a room. */
 import { type CloseReason, type Journal, NetError, type Shape } from '@tickmesh/shared'
-import { EndListeners, listenersOf } from '../listeners.ts'
-import type { ClientHost } from '../play/client-host.ts'
-import type { EventInfo } from '../play/event-tracker.ts'
-import type { RoomFrame } from '../room.ts'
+import { EndListeners, listenersOf } from '../api/listeners.ts'
+import type { RoomFrame } from '../api/room.ts'
+import type { EventInfo } from '../events/event-tracker.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import { checkDeclared } from '../session/game-messages.ts'
 import { CONNECTED } from '../session/session.ts'
 import { type PlaybackOptions, RecordingPlayback } from './recording-playback.ts'

@@ -3,9 +3,9 @@
  * its attributes in place. In a room, each change makes a new object, and what has not changed stays the same one.
  */
 import { NetError, type Replay, type Seat } from '@tickmesh/shared'
-import { keepUnchanged } from '../keep-unchanged.ts'
-import { Listeners } from '../listeners.ts'
-import type { RoomPlayer } from '../room.ts'
+import { Listeners } from '../api/listeners.ts'
+import type { RoomPlayer } from '../api/room.ts'
+import { keepUnchanged } from '../platform/keep-unchanged.ts'
 
 export class RecordedPlayers {
   readonly listeners = new Listeners<[]>()

@@ -1,9 +1,9 @@
 /** Plays a tape in real time: runs the display frames, and reports events, players and attributes on the way. */
 import { type Journal, NetError, type Seat } from '@tickmesh/shared'
-import { Listeners } from '../listeners.ts'
-import type { ClientHost } from '../play/client-host.ts'
-import type { EventInfo } from '../play/event-tracker.ts'
-import type { RoomFrame } from '../room.ts'
+import { Listeners } from '../api/listeners.ts'
+import type { RoomFrame } from '../api/room.ts'
+import type { EventInfo } from '../events/event-tracker.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import { RecordedPlayers } from './recorded-players.ts'
 import { Tape } from './tape.ts'
 

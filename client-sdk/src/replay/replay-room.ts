@@ -1,6 +1,6 @@
 /** The client API of a recorded match. */
 import type { Journal, Seat, Shape } from '@tickmesh/shared'
-import type { Room } from '../room.ts'
+import type { Room } from '../api/room.ts'
 
 /**
  * The room that `playRecording` resolves to. Rendering code can treat it as a live room.

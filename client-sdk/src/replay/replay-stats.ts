@@ -1,5 +1,5 @@
 /** `room.stats` of a recording. It has no network and no prediction, so nearly all figures are 0. */
-import type { RoomStats } from '../stats.ts'
+import type { RoomStats } from '../api/stats.ts'
 
 export function replayStats(tick: number, drawnFrames: number): RoomStats {
   return {

@@ -4,7 +4,7 @@
  */
 import type { Journal, RecordOf, Seat, Shape } from '@tickmesh/shared'
 import { JournalCheck } from '@tickmesh/shared/internal'
-import type { RoomPlayer } from '../room.ts'
+import type { RoomPlayer } from '../api/room.ts'
 import { RecordedPlayers } from './recorded-players.ts'
 
 export interface Mark {

@@ -5,7 +5,7 @@
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { FULL_TEXTS, type Link } from '@tickmesh/shared/internal'
-import type { ClientHost } from '../play/client-host.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import { Handshake, type HandshakeOwner, type LinkOptions, type Welcome } from './handshake.ts'
 
 /** @internal What a `redial` function is called with. */

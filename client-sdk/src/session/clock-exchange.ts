@@ -1,6 +1,7 @@
 /** Measures the server's clock with pings: several on a new link, later single ones while it is silent. */
-import type { ClientHost } from '../play/client-host.ts'
-import type { ClockSync } from '../play/clock-sync.ts'
+
+import type { ClockSync } from '../clock-sync/clock-sync.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 
 const BURST = 5
 const BURST_INTERVAL_MS = 40

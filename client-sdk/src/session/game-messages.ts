@@ -10,8 +10,8 @@ import {
   packControl,
   type Requests,
 } from '@tickmesh/shared/internal'
-import { type Listeners, listenersOf } from '../listeners.ts'
-import type { Unsubscribe } from '../room.ts'
+import { type Listeners, listenersOf } from '../api/listeners.ts'
+import type { Unsubscribe } from '../api/room.ts'
 
 type Values = Readonly<Record<string, unknown>>
 type Declared = readonly { readonly name: string }[]

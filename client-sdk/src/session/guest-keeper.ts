@@ -1,5 +1,5 @@
 /** Decides which guest a client is. */
-import type { ClientHost, GuestKeeper } from '../play/client-host.ts'
+import type { ClientHost, GuestKeeper } from '../platform/client-host.ts'
 
 /**
  * `urls` are those that the author named, never those of a redirect: a server must not choose whose secret it gets or

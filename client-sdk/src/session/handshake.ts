@@ -20,9 +20,9 @@ import {
   SNAPSHOT,
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
+import { type CarrierKind, kindOf } from '../connection/current-link.ts'
 import { readServerMessage } from '../connection/read-control.ts'
-import type { ClientHost } from '../play/client-host.ts'
-import { type CarrierKind, kindOf } from '../play/current-link.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import type { RoomAddresses } from './room-addresses.ts'
 
 /** True for the first byte of a snapshot message. */

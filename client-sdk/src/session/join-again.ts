@@ -1,9 +1,9 @@
 /** Keeps trying to join while the server restarts or is full: for `room.joinAgain`, and for `join` with `retryMs`. */
 
 import { NetError, retryOf } from '@tickmesh/shared'
-import { waitUntil } from '../at-or-abort.ts'
-import type { JoinAgainOptions } from '../join-options.ts'
-import type { ClientHost, GuestKeeper } from '../play/client-host.ts'
+import type { JoinAgainOptions } from '../api/join-options.ts'
+import { waitUntil } from '../platform/at-or-abort.ts'
+import type { ClientHost, GuestKeeper } from '../platform/client-host.ts'
 import { backoffMs } from './backoff.ts'
 import type { Welcome } from './handshake.ts'
 import type { SavedSession } from './saved-session.ts'

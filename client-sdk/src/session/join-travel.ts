@@ -1,8 +1,8 @@
 /** Joins the room to which the rules have sent a player, or the room from which it came. */
 import { type Game, NetError } from '@tickmesh/shared'
 import { checkOptions, type Travel } from '@tickmesh/shared/internal'
-import { takeSeat } from '../lobby/take-seat.ts'
 import type { Again } from './join-again.ts'
+import { takeSeat } from './take-seat.ts'
 
 export type Asked = Omit<Again, 'urls' | 'keeper'>
 type Join = (game: Game, asked: Asked) => Promise<object>

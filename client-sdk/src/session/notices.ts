@@ -2,8 +2,8 @@
 
 import type { ServerMessage } from '@tickmesh/shared/internal'
 import { FULL_TEXTS } from '@tickmesh/shared/internal'
-import { Listeners } from '../listeners.ts'
-import type { Notice, Unsubscribe } from '../room.ts'
+import { Listeners } from '../api/listeners.ts'
+import type { Notice, Unsubscribe } from '../api/room.ts'
 
 type NoticeMessage = Extract<ServerMessage, { t: 'notice' }>
 

@@ -1,6 +1,6 @@
 /** Sends a room's reliable messages to the server: control messages at once, and the game's when the server is ready. */
 import { packControl } from '@tickmesh/shared/internal'
-import type { PlayCounts } from '../play/play-counts.ts'
+import type { PlayCounts } from '../connection/play-counts.ts'
 import type { Welcome } from './handshake.ts'
 import { MessagesToServer } from './messages-to-server.ts'
 import type { Session } from './session.ts'

@@ -5,7 +5,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { Cancel } from '@tickmesh/shared/internal'
-import type { ClientHost } from '../play/client-host.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import type { Attempt, Plan } from './attempt.ts'
 import { backoffMs } from './backoff.ts'
 import type { Refusal } from './handshake.ts'

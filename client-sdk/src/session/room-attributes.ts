@@ -4,9 +4,9 @@
  */
 import type { Seat } from '@tickmesh/shared'
 import type { ServerMessage } from '@tickmesh/shared/internal'
-import { keepUnchanged, patched } from '../keep-unchanged.ts'
-import { Listeners } from '../listeners.ts'
-import type { RoomPlayer } from '../room.ts'
+import { Listeners } from '../api/listeners.ts'
+import type { RoomPlayer } from '../api/room.ts'
+import { keepUnchanged, patched } from '../platform/keep-unchanged.ts'
 import type { Welcome } from './handshake.ts'
 
 export class RoomAttributes {

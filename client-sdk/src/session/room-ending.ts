@@ -1,7 +1,7 @@
 /** Ends a room. If the player leaves, the server still gets its last messages. If the match ends, the page sees the end. */
 import type { CloseReason } from '@tickmesh/shared'
-import { EndListeners } from '../listeners.ts'
-import type { ClientHost } from '../play/client-host.ts'
+import { EndListeners } from '../api/listeners.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import type { RoomClient } from '../play/room-client.ts'
 import type { Outbox } from './outbox.ts'
 import type { RoomLoop } from './room-loop.ts'

@@ -1,9 +1,9 @@
 /** Runs a room's ticks and display frames on the host's timers. It sleeps while the room rests and nothing needs ticks. */
-import { Listeners } from '../listeners.ts'
-import type { ClientHost } from '../play/client-host.ts'
-import type { ClockSync } from '../play/clock-sync.ts'
+import { Listeners } from '../api/listeners.ts'
+import type { RoomFrame } from '../api/room.ts'
+import type { ClockSync } from '../clock-sync/clock-sync.ts'
+import type { ClientHost } from '../platform/client-host.ts'
 import type { RoomClient } from '../play/room-client.ts'
-import type { RoomFrame } from '../room.ts'
 import type { Welcome } from './handshake.ts'
 
 /** A sleeping client reads its clock at least once a second. Hidden pages may do so a second late. */

@@ -3,7 +3,7 @@
  * stored while the page is open, because a duplicate of the tab would then take over the player.
  */
 import { type EpochTriple, isEpochTriple, type PlainObject } from '@tickmesh/shared/internal'
-import type { ClientPage } from '../play/client-host.ts'
+import type { ClientPage } from '../platform/client-host.ts'
 
 export interface Taken {
   readonly secret: string

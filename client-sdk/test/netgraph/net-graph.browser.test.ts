@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { describe, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 
 const GRAPH = '.tickmesh-net-graph'
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'"

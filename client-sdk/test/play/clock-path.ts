@@ -3,7 +3,7 @@
  * jump or stop. Everything runs on virtual time, and the same seed always gives the same result.
  */
 import { Impairment, type ImpairmentOptions } from '@tickmesh/shared'
-import { ClockSync } from '../../src/play/clock-sync.ts'
+import { ClockSync } from '../../src/clock-sync/clock-sync.ts'
 
 const EXCHANGE_MS = 50
 /** The clock counts as right while it is off by no more than this, in ms. */

@@ -1,8 +1,8 @@
 /** Checks the client's clock against the true server time. docs/benchmarks/networks.md quotes these bounds. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
-import { ClockSync } from '../../src/play/clock-sync.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
+import { ClockSync } from '../../src/clock-sync/clock-sync.ts'
 import { ClockPath, type Path, quantile, symmetric } from './clock-path.ts'
 
 const WARM_UP_S = 10

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { DelayModel } from '../../src/play/delay-model.ts'
+import { DelayModel } from '../../src/clock-sync/delay-model.ts'
 
 /** Sends 20 messages a second for a minute, which take 20 ms and `moreMs`. Returns the buffer above 22 ms, by time. */
 function buffers(moreMs: (sentMs: number) => number, limitMs = Number.POSITIVE_INFINITY) {

@@ -1,9 +1,9 @@
 import { SnapshotRing, World } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
+import { InputLatch } from '../../src/input/input-latch.ts'
+import { Smoothing } from '../../src/interpolation/smoothing.ts'
 import { Display } from '../../src/play/display.ts'
-import { InputLatch } from '../../src/play/input-latch.ts'
-import type { Prediction } from '../../src/play/prediction.ts'
-import { Smoothing } from '../../src/play/smoothing.ts'
+import type { Prediction } from '../../src/prediction/prediction.ts'
 import { pond } from '../pond-game.ts'
 
 const OWN = 1

@@ -1,6 +1,6 @@
 import { EventLog } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { EventTracker } from '../../src/play/event-tracker.ts'
+import { EventTracker } from '../../src/events/event-tracker.ts'
 import { pond } from '../pond-game.ts'
 
 const SEAT = 1

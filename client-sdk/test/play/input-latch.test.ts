@@ -1,6 +1,6 @@
 import { angle, axis2, button, defineGame, enumeration, int, press } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import { InputLatch } from '../../src/play/input-latch.ts'
+import { InputLatch } from '../../src/input/input-latch.ts'
 
 const game = defineGame({
   id: 'latch',

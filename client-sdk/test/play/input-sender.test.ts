@@ -7,8 +7,8 @@ import {
   type Link,
 } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { InputSender } from '../../src/play/input-sender.ts'
-import { createCounts } from '../../src/play/play-counts.ts'
+import { createCounts } from '../../src/connection/play-counts.ts'
+import { InputSender } from '../../src/input/input-sender.ts'
 import { pond } from '../pond-game.ts'
 
 const TICK_MS = 1000 / 60

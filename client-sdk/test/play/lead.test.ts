@@ -1,7 +1,7 @@
 import { Impairment } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import { SAFETY_MS } from '../../src/play/delay-model.ts'
-import { LeadController, MAX_LEAD_MS, MIN_LEAD_MS } from '../../src/play/lead.ts'
+import { SAFETY_MS } from '../../src/clock-sync/delay-model.ts'
+import { LeadController, MAX_LEAD_MS, MIN_LEAD_MS } from '../../src/clock-sync/lead.ts'
 
 function play(seed: number, model: ConstructorParameters<typeof Impairment>[0], seconds = 120, start = 30) {
   const path = new Impairment({ seed, ...model })

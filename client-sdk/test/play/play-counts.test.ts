@@ -1,6 +1,6 @@
 import { createFrameHead } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { countHead, createCounts, type PlayCounts } from '../../src/play/play-counts.ts'
+import { countHead, createCounts, type PlayCounts } from '../../src/connection/play-counts.ts'
 
 const SNAPSHOT_RATE = 20
 

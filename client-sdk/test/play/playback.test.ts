@@ -1,6 +1,6 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import { Playback } from '../../src/play/playback.ts'
+import { Playback } from '../../src/interpolation/playback.ts'
 
 const TICK_MS = 1000 / 60
 

@@ -1,6 +1,6 @@
 import { InputRing, SEAT_LEVELS } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { PressOrder } from '../../src/play/press-order.ts'
+import { PressOrder } from '../../src/prediction/press-order.ts'
 import { pond } from '../pond-game.ts'
 
 const SEAT = 2

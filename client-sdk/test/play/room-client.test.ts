@@ -1,6 +1,6 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../../scripts/rounds.ts'
+import { chosenRows } from '../../../scripts/rigs/rounds.ts'
 import { type PondClient, PondLab, type PondOptions } from '../pond-lab.ts'
 
 const ROUGH: PondOptions = {

@@ -1,7 +1,7 @@
 import { SnapshotRing, type View, World, worldAtStamp } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { Screen } from '../../src/play/screen.ts'
-import { Smoothing } from '../../src/play/smoothing.ts'
+import { Screen } from '../../src/interpolation/screen.ts'
+import { Smoothing } from '../../src/interpolation/smoothing.ts'
 import { pond } from '../pond-game.ts'
 
 const OWN = 1

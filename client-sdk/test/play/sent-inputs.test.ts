@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { ClockSync } from '../../src/play/clock-sync.ts'
-import { SentInputs } from '../../src/play/sent-inputs.ts'
+import { ClockSync } from '../../src/clock-sync/clock-sync.ts'
+import { SentInputs } from '../../src/input/sent-inputs.ts'
 
 describe('the list of sent inputs', () => {
   it('finds an input by the low 8 bits of its tick', () => {

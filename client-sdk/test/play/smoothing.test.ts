@@ -1,7 +1,7 @@
 import { angle, defineGame, fixed, float32, int } from '@tickmesh/shared'
 import { World } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { Smoothing } from '../../src/play/smoothing.ts'
+import { Smoothing } from '../../src/interpolation/smoothing.ts'
 
 const game = defineGame({
   id: 'smooth',

@@ -5,7 +5,7 @@ import { readSettings, type ServeOptions, serve, settingsHelp, stopOnSignals } f
 import { takeFlags } from '@tickmesh/server/advanced'
 import { NetError } from '@tickmesh/shared'
 import { type PageOptions, servePage } from 'tickmesh/server'
-import { readCount } from '../../../tickmesh/src/cli/command-line.ts'
+import { readCount } from '../../../tickmesh/src/commands/command-line.ts'
 import { builtPage } from '../../../tickmesh/src/project/built-game.ts'
 import { builtExample } from '../../build-example.ts'
 import { startBots } from './bots/start-bots.ts'

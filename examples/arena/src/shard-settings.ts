@@ -10,8 +10,8 @@ import {
   type Variables,
 } from '@tickmesh/server'
 import { takeFlags } from '@tickmesh/server/advanced'
-import { readCount } from '../../../tickmesh/src/cli/command-line.ts'
-import { localKeyFor } from '../../../tickmesh/src/shards/local-key.ts'
+import { readCount } from '../../../tickmesh/src/commands/command-line.ts'
+import { localKeyFor } from '../../../tickmesh/src/supervisor/local-key.ts'
 import { options as ownOptions } from './server-options.ts'
 
 export const SHARD_USAGE = `

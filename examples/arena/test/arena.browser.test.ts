@@ -2,9 +2,9 @@
 /** Two players in the arena, on two pages in Chromium and over real sockets. */
 import type { Browser, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
-import { skipWebGl } from '../../../scripts/skip-webgl.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { playerColor } from '../src/page/palette.ts'
 import { Example, keepScreenshot } from './browser.ts'
 

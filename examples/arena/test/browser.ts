@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
-import { renderWebGl } from '../../../scripts/skip-webgl.ts'
-import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
+import { renderWebGl } from '../../../scripts/rigs/skip-webgl.ts'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 
 const repository = new URL('../../../', import.meta.url)
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
-import { copyAsDocker } from '../../../scripts/carried-out-dockerfile.ts'
+import { copyAsDocker } from '../../../scripts/rigs/carried-out-dockerfile.ts'
 
 const repository = fileURLToPath(new URL('../../../', import.meta.url))
 const TAKEN = ['.npmrc', 'package.json', 'bench/package.json', 'server/src/serve.ts', 'server/dashboard/page.js']

@@ -10,11 +10,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
-import { type CarriedOutImage, carryOut } from '../../../scripts/carried-out-dockerfile.ts'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
-import { skipWebGl } from '../../../scripts/skip-webgl.ts'
-import { freeRow } from '../../../tickmesh/test/shards/cluster-command.ts'
+import { type CarriedOutImage, carryOut } from '../../../scripts/rigs/carried-out-dockerfile.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
+import { freeRow } from '../../../tickmesh/test/supervisor/cluster-command.ts'
 
 interface ComposeFile {
   readonly services: Readonly<

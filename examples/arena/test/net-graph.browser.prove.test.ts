@@ -1,8 +1,8 @@
 import type { Browser, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
-import { skipWebGl } from '../../../scripts/skip-webgl.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 /** The part of `window.__arena` that this test uses: see ../src/page/hooks.ts. */

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { skipWebGl } from '../../../scripts/skip-webgl.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 interface Fighter {

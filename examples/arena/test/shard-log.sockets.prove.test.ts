@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { LogLine } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
-import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 
 const program = fileURLToPath(new URL('../src/shard.ts', import.meta.url))
 const shards: ChildProcess[] = []

@@ -1,9 +1,9 @@
 /** The arena on a phone in Chromium. */
 import type { Browser } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
-import { skipWebGl } from '../../../scripts/skip-webgl.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
+import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { Example, keepScreenshot } from './browser.ts'
 
 interface OwnFighter {

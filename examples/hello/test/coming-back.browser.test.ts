@@ -2,8 +2,8 @@
 /** A player in Chromium whose server is started again, and who comes back by the Back button. */
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { chromiumPath } from '../../../scripts/chromium.mjs'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { chromiumPath } from '../../../scripts/install/chromium.mjs'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { Example } from '../../arena/test/browser.ts'
 
 let browser: Browser

@@ -1,8 +1,8 @@
 /** The smallest example in Chromium, with two players on two pages. */
 import type { Browser, Page } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { Example, keepScreenshot } from '../../arena/test/browser.ts'
 
 interface Dot {

@@ -1,4 +1,6 @@
 /** Names that `@tickmesh/server/cluster` exported in earlier releases. Old programs still import them. */
+
+import type { ClusterAddress, ShardId } from './core/shard-id.ts'
 import type { HostingNode, ShardCallbacks } from './hosting/api.ts'
 import { HostedRooms as Rooms } from './hosting/hosted-rooms.ts'
 import type { Bootstrap, SavedMembership } from './membership/api.ts'
@@ -9,17 +11,22 @@ import type { MigrationCallbacks, StoppedAt } from './migration/migrate-api.ts'
 import { ClusterNode as Node } from './node/cluster-node.ts'
 import type { PeerEnvelope } from './node/cluster-node-api.ts'
 import type { CopyClaim, CreateRequest, LocateAnswer, OwnershipCallbacks } from './ownership/api.ts'
-import type { ClusterAddress, ShardId } from './shard-id.ts'
 import type { CopiedRoom, StandbyCallbacks } from './standby/standby-api.ts'
 
+export {
+  /** @deprecated Use `MembershipProtocol`. */
+  MembershipProtocol as Views,
+} from './consensus/protocol.ts'
+export {
+  /** @deprecated Use `drawShardId`. */
+  drawShardId as drawLife,
+  /** @deprecated Use `isShardId`. */
+  isShardId as isLife,
+} from './core/shard-id.ts'
 export {
   /** @deprecated Use `compareMemberships`. */
   compareMemberships as compareViews,
 } from './membership/membership.ts'
-export {
-  /** @deprecated Use `MembershipProtocol`. */
-  MembershipProtocol as Views,
-} from './membership/protocol.ts'
 export {
   /** @deprecated Use `MEMBERSHIP_RULES`. */
   MEMBERSHIP_RULES as VIEW_RULES,
@@ -28,12 +35,6 @@ export {
   /** @deprecated Use `Ownership`. */
   Ownership as ClusterRooms,
 } from './ownership/ownership.ts'
-export {
-  /** @deprecated Use `drawShardId`. */
-  drawShardId as drawLife,
-  /** @deprecated Use `isShardId`. */
-  isShardId as isLife,
-} from './shard-id.ts'
 
 /** @deprecated Use `Bootstrap`. */
 export type Founding = Bootstrap

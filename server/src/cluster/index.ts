@@ -25,13 +25,9 @@
  */
 
 export type { StandbyReplica } from '../room/match/standby-stream.ts'
-export type {
-  AuthorityAnswer,
-  AuthorityLink,
-  AuthorityRequest,
-  AuthorityStatus,
-  Stored,
-} from './authority/authority.ts'
+export { MembershipProtocol } from './consensus/protocol.ts'
+export type { PeerLane } from './core/protocol.ts'
+export { drawShardId, isShardId, type ShardId } from './core/shard-id.ts'
 export * from './deprecated.ts'
 export { parseAddress } from './gossip/addresses.ts'
 export type { NodeState } from './gossip/messages.ts'
@@ -47,6 +43,13 @@ export type { ChatLine, ListedRoom, LobbyApi, OwnRoom, Party, PartyApi, Presence
 export { type LobbyMessage, parseLobbyMessage } from './lobby/lobby-messages.ts'
 export { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits, type LobbyRules } from './lobby/lobby-rules.ts'
 export type { Bootstrap, SavedMembership, SelfDescription } from './membership/api.ts'
+export type {
+  AuthorityAnswer,
+  AuthorityLink,
+  AuthorityRequest,
+  AuthorityStatus,
+  Stored,
+} from './membership/authority.ts'
 export {
   compareEpochs,
   compareMemberships,
@@ -57,7 +60,6 @@ export {
   type RoomEpoch,
 } from './membership/membership.ts'
 export type { MembershipMessage } from './membership/messages.ts'
-export { MembershipProtocol } from './membership/protocol.ts'
 export { type LeaseTimes, MEMBERSHIP_RULES, type MembershipRules } from './membership/rules.ts'
 export { ASK_EVERY_MS, EVIDENCE_MS, LEASE_TIMES } from './membership/times.ts'
 export type {
@@ -77,8 +79,6 @@ export { JOB_RULES, type JobRules } from './ownership/jobs.ts'
 export { parseRoomMessage, type RoomMessage } from './ownership/messages.ts'
 export { Ownership } from './ownership/ownership.ts'
 export { ROOM_RULES, type RoomRules } from './ownership/rules.ts'
-export type { PeerLane } from './protocol.ts'
-export { drawShardId, isShardId, type ShardId } from './shard-id.ts'
 export { Standby, type StandbyApi } from './standby/standby.ts'
 export type { CopiedRoom, JournalSource, StandbyCallbacks, StandbyStatus } from './standby/standby-api.ts'
 export { parseStandbyMessage, type StandbyMessage } from './standby/standby-messages.ts'

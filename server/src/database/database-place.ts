@@ -2,8 +2,8 @@
 import { existsSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { bare, processVariable, withHome } from '../typed/as-typed.ts'
-import { A_VARIABLE, whyNoPath } from '../typed/typed-path.ts'
+import { bare, processVariable, withHome } from '../env/as-typed.ts'
+import { A_VARIABLE, whyNoPath } from '../env/typed-path.ts'
 import { DEFAULT_DATABASE } from './default-database.ts'
 import { isUrl } from './requests.ts'
 

@@ -1,9 +1,10 @@
 /** `@tickmesh/server/database`: what the commands of `tickmesh` need of the database. Games cannot rely on it. */
+
+export { checkedPath, whyNoPath } from '../env/typed-path.ts'
 export { changeText } from '../features/saves/character-changes.ts'
 export { ActionRecord } from '../store/action-record.ts'
 export { Database } from '../store/database.ts'
 export type { EarlierState } from '../store/store-api.ts'
-export { checkedPath, whyNoPath } from '../typed/typed-path.ts'
 export { type Accounts, accountsFor } from './accounts.ts'
 export { backUp } from './back-up.ts'
 export type { EditOptions, EditResult } from './character-edits.ts'

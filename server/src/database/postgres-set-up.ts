@@ -1,5 +1,5 @@
 /** The statements with which each server brings PostgreSQL's tables and procedures up to date, in one transaction. */
-import { closeToPublic } from '../cluster/net/authorities/postgres-grants.ts'
+import { closeToPublic } from '../cluster/net/tie-breakers/postgres-grants.ts'
 import { SWEEP, TRANSACTIONS } from './all-sql.ts'
 import { batchOf, procedureOf, type StoredProcedure } from './procedures.ts'
 import { BATCHED } from './request-queue.ts'

@@ -1,7 +1,7 @@
 /** Runs the operations on PostgreSQL, over a few connections. A server has this in a thread of its own. */
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import { isLasting, postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/authorities/postgres-url.ts'
+import { isLasting, postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/tie-breakers/postgres-url.ts'
 import type { Given, Operation } from '../store/store-api.ts'
 import { TRANSACTIONS } from './all-sql.ts'
 import {

@@ -1,7 +1,7 @@
 /** Checks whether the store of `--authority` answers. It only reads, so a running cluster is not disturbed. */
-import { AUTHORITY_TIMEOUT_MS } from '../cluster/authority/authority.ts'
-import { openAuthority } from '../cluster/net/authorities/open-authority.ts'
-import type { Authority } from '../cluster/net/authorities/store-api.ts'
+import { AUTHORITY_TIMEOUT_MS } from '../cluster/membership/authority.ts'
+import { openAuthority } from '../cluster/net/tie-breakers/open-authority.ts'
+import type { Authority } from '../cluster/net/tie-breakers/store-api.ts'
 import { type Finding, ok, problemOf } from './finding.ts'
 
 const NO_VOTE = 'Without the store, a new cluster does not form, and two shards do not survive the loss of one.'

@@ -1,5 +1,6 @@
 /** Checks the cluster port of a shard, and what it finds at the addresses of `--join`. */
 import { messageOf } from '@tickmesh/shared/internal'
+import type { ClusterAddress } from '../cluster/core/shard-id.ts'
 import { joinAddress } from '../cluster/gossip/addresses.ts'
 import {
   advertisedHost,
@@ -10,7 +11,6 @@ import {
 } from '../cluster/net/cluster-options.ts'
 import { ClusterPort } from '../cluster/net/cluster-port.ts'
 import { Keyring } from '../cluster/net/keyring.ts'
-import type { ClusterAddress } from '../cluster/shard-id.ts'
 import { AddressSet, parseAddress } from '../connections/address.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
 import { checkAuthority } from './authority.ts'

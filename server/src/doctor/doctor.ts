@@ -1,9 +1,9 @@
 /** The doctor's interface. Its checks are loaded only when it is asked, because most servers never need them. */
 
+import type { Variables } from '../env/as-typed.ts'
 import { takeFlags } from '../settings/own-flags.ts'
 import { examineSettings } from '../settings/read-settings.ts'
 import type { InnerOptions, ServeOptions } from '../settings/serve-options.ts'
-import type { Variables } from '../typed/as-typed.ts'
 import type { Examined } from './examine.ts'
 import { type Finding, problemOf, reportOf, warning } from './finding.ts'
 

@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises'
 import { freemem, totalmem } from 'node:os'
 import { DEFAULT_LIMITS } from '../connections/limits.ts'
+import { processVariable } from '../env/as-typed.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { findUws } from '../transport/uws-module.ts'
-import { processVariable } from '../typed/as-typed.ts'
 import { type Finding, type Findings, ok, problem, warning } from './finding.ts'
 
 /** Returns the text of a file, or undefined if it cannot be read. */

@@ -1,5 +1,5 @@
 /** Checks where the shards are: in enough zones, and close to each other. */
-import { FAR_MS } from '../cluster/clock/distance-log.ts'
+import { FAR_MS } from '../cluster/clock-sync/distance-log.ts'
 import { chooseVoters } from '../cluster/membership/choose-voters.ts'
 import { describeZones, hasCriticalZone, zoneRemedy, zonesOf } from '../cluster/membership/zones.ts'
 import type { CheckedClusterOptions } from '../cluster/net/cluster-options.ts'

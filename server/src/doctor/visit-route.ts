@@ -6,7 +6,7 @@
 
 import { randomBytes } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
-import { remember } from '../cluster/bounded-map.ts'
+import { remember } from '../cluster/core/bounded-map.ts'
 import { AddressSet, originalAddress, parseAddress, withTrustedHeader } from '../connections/address.ts'
 import { answerJson, type HttpRoute } from '../connections/http-route.ts'
 import { asksFor } from '../connections/player-paths.ts'

@@ -4,7 +4,7 @@
  */
 import type { LobbyFilter } from '@tickmesh/shared'
 import { roomOrder } from '@tickmesh/shared/internal'
-import { firstNotBefore } from '../cluster/binary-search.ts'
+import { firstNotBefore } from '../cluster/core/binary-search.ts'
 import { matcherOf } from '../cluster/lobby/filters.ts'
 import type { ListedRoom } from '../cluster/lobby/lobby-api.ts'
 

@@ -1,7 +1,7 @@
 /** Carries out what lobby clients ask for: new rooms, seats, matches, and changes of their party. */
 import { type LobbyAttributes, type LobbyPlace, NetError } from '@tickmesh/shared'
 import { codeWithRegion, withoutInvisible } from '@tickmesh/shared/internal'
-import { drawRoomCode } from '../cluster/lobby/code.ts'
+import { drawRoomCode } from '../cluster/core/code.ts'
 import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import { UNLISTED } from '../room/api/made-with.ts'
 import type { LobbyAnswer, LobbyClient, LobbyRequest } from './lobby-client.ts'

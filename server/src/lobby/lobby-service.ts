@@ -14,17 +14,17 @@ import {
   readerOf,
   record,
 } from '@tickmesh/shared/internal'
-import { isRoomCode } from '../cluster/lobby/code.ts'
+import { isRoomCode } from '../cluster/core/code.ts'
+import { ROOM_ID, text, UNCHECKED } from '../cluster/core/message-fields.ts'
+import type { ShardId } from '../cluster/core/shard-id.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { Seeker, SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import { SEATS } from '../cluster/matchmaking/matchmaker.ts'
 import type { Answer } from '../cluster/matchmaking/peer-calls.ts'
 import type { Membership } from '../cluster/membership/membership.ts'
-import { ROOM_ID, text, UNCHECKED } from '../cluster/message-fields.ts'
 import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
 import { isRoomOf, type VersionOf, versionFields, versionIn } from '../cluster/ownership/versions.ts'
-import type { ShardId } from '../cluster/shard-id.ts'
 import type { ReservedSeats } from '../host/reservations.ts'
 import { LobbyVersions } from './lobby-versions.ts'
 

@@ -1,9 +1,9 @@
 /** Says which pages can play where, and with whom, while the shards of a cluster run several versions of the game. */
 import { NetError } from '@tickmesh/shared'
 import { ROOM_OF_OTHER_VERSION, versionsFit } from '@tickmesh/shared/internal'
+import type { ShardId } from '../cluster/core/shard-id.ts'
 import type { Member } from '../cluster/membership/membership.ts'
 import { isOutdated, runsVersion, type VersionOf, versionFields } from '../cluster/ownership/versions.ts'
-import type { ShardId } from '../cluster/shard-id.ts'
 
 /** It remembers some answers, because an update asks them for each client. So do not keep it while you wait. */
 export class LobbyVersions {

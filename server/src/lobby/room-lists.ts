@@ -1,6 +1,6 @@
 /** Gives each lobby client the list of rooms for its version and filter, and keeps all lists up to date. */
 import type { LobbyFilter } from '@tickmesh/shared'
-import { dropOldest } from '../cluster/bounded-map.ts'
+import { dropOldest } from '../cluster/core/bounded-map.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import { DEFAULT_LIMIT } from './best-rooms.ts'
 import type { LobbyClient } from './lobby-client.ts'

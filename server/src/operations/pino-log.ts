@@ -6,8 +6,8 @@
 import { styleText } from 'node:util'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { type DestinationStream, destination, pino, stdTimeFunctions } from 'pino'
+import { processVariable } from '../env/as-typed.ts'
 import type { Log, LogLine } from '../log/log-line.ts'
-import { processVariable } from '../typed/as-typed.ts'
 import { printable, REDACTED, SECRET_NAMES } from './log-scrub.ts'
 
 export type LogLevel = 'silent' | 'error' | 'warn' | 'info'

@@ -3,7 +3,7 @@
  * are requested. No label has a value that clients choose, so the number of time series is bounded.
  */
 import type { NetErrorCode } from '@tickmesh/shared'
-import type { AuthorityStatus } from '../cluster/authority/authority.ts'
+import type { AuthorityStatus } from '../cluster/membership/authority.ts'
 import type { VersionStatus } from '../cluster/node/cluster-node-api.ts'
 import type { Saves } from '../features/saves/saves.ts'
 import type { HostCounts } from '../host/host-options.ts'

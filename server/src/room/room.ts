@@ -18,6 +18,7 @@ import type { RoomReplica } from './backup/room-replica.ts'
 import type { WireTools } from './connection/wire-tools.ts'
 import type { Effects } from './effects/effects.ts'
 import type { SavesService } from './extension/room-feature.ts'
+import { RoomRest } from './idle/room-rest.ts'
 import { Lifecycle } from './lifecycle/lifecycle.ts'
 import type { RoomEnd } from './lifecycle/room-end.ts'
 import type { Match } from './match/match.ts'
@@ -27,7 +28,6 @@ import type { RoomOptions } from './match/room-options.ts'
 import type { RoomTime } from './match/room-time.ts'
 import type { RoomNews } from './output/room-news.ts'
 import { prefetch } from './players/prefetch.ts'
-import { RoomRest } from './rest/room-rest.ts'
 import {
   type AssemblyOptions,
   assembleCore,

@@ -3,7 +3,7 @@
  * this table. An option that is missing here does not compile.
  */
 import { REGION_NAME, REGION_NAMES } from '@tickmesh/shared/internal'
-import type { Authority } from '../cluster/net/authorities/store-api.ts'
+import type { Authority } from '../cluster/net/tie-breakers/store-api.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { DEFAULT_SPECTATORS } from '../features/spectators/spectator-limits.ts'
 import { AGONES_IDLE_MS } from '../operations/agones/agones.ts'

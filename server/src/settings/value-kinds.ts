@@ -2,9 +2,9 @@
 import { isIP } from 'node:net'
 import { AddressSet } from '../connections/address.ts'
 import { readOriginsFlag } from '../connections/origins.ts'
+import { bare, withHome } from '../env/as-typed.ts'
+import { whyNoPath } from '../env/typed-path.ts'
 import { levelNamed } from '../operations/pino-log.ts'
-import { bare, withHome } from '../typed/as-typed.ts'
-import { whyNoPath } from '../typed/typed-path.ts'
 
 export interface ValueKind {
   /** Stands for the value in help texts, such as `PORT`. Empty for flags without a value. */

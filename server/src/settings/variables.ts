@@ -2,9 +2,9 @@
 
 import { NetError } from '@tickmesh/shared'
 import { nameWithSameWords, nearestName } from '@tickmesh/shared/internal'
+import { bare, type Variables, withMeantNames } from '../env/as-typed.ts'
+import { bySource } from '../env/env-files.ts'
 import { levelNamed } from '../operations/pino-log.ts'
-import { bare, type Variables, withMeantNames } from '../typed/as-typed.ts'
-import { bySource } from '../typed/env-files.ts'
 import { SETTINGS } from './settings-table.ts'
 
 export interface Ignored {

@@ -4,12 +4,12 @@
  */
 import type { Duplex } from 'node:stream'
 import type { HelloMessage, Link } from '@tickmesh/shared/internal'
+import type { ClusterAddress, ShardId } from '../cluster/core/shard-id.ts'
 import type { Member } from '../cluster/membership/membership.ts'
 import { ClientProxy } from '../cluster/net/client-proxy.ts'
 import type { PlayerStreams } from '../cluster/net/player-streams.ts'
 import { ShardProbe } from '../cluster/net/shard-probe.ts'
 import type { SignedAddresses } from '../cluster/net/signed-address.ts'
-import type { ClusterAddress, ShardId } from '../cluster/shard-id.ts'
 import type { Elsewhere, OtherShard } from '../connections/room-directory.ts'
 
 export interface IngressOptions {

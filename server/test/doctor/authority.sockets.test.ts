@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import type { Authority } from '../../src/cluster/net/authorities/store-api.ts'
+import type { Authority } from '../../src/cluster/net/tie-breakers/store-api.ts'
 import { checkCluster } from '../../src/doctor/cluster.ts'
 
 async function findingsWith(authority: string | Authority): Promise<string[]> {

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { IS_WINDOWS, NO_FILE_MODES } from '../../../scripts/windows.ts'
+import { IS_WINDOWS, NO_FILE_MODES } from '../../../scripts/rigs/windows.ts'
 import { checkFiles, checkFolder, seeFolder } from '../../src/doctor/files.ts'
 import { examineSettings } from '../../src/settings/read-settings.ts'
 

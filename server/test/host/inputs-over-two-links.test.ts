@@ -5,7 +5,7 @@
 import { ByteWriter, createInputHead, INPUT, InputCodec } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { RawClient } from '../raw-client.ts'
 import { makeWalkers } from '../test-game.ts'
 import { line, SECOND, type TwoShards, twoShards } from './two-shards.ts'

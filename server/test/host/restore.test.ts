@@ -5,7 +5,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { ServerRoom } from '../../src/features/server-room.ts'
 import { SESSIONS } from '../../src/room/players/sessions.ts'
 import type { RawClient } from '../raw-client.ts'

@@ -1,7 +1,7 @@
 import { createLinkPair, INPUT, type Link } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { HostOptions } from '../../src/advanced.ts'
 import { ConnectionGuard } from '../../src/connections/connection-guard.ts'
 import type { Found } from '../../src/connections/room-directory.ts'

@@ -23,7 +23,7 @@ import {
 } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { HiddenTargets } from '../../src/interest/hidden-targets.ts'
 import { makeInterestGame } from '../../src/interest/interest-game.ts'
 

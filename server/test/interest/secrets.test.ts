@@ -5,7 +5,7 @@
 import { axis, defineGame, entityRef, fixed, Impairment, int, ownerOnly, press, serverOnly } from '@tickmesh/shared'
 import { createLinkPair, HEADER_COUNTS, type Link, type LinkReceiver } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../../scripts/rounds.ts'
+import { chosenRows } from '../../../scripts/rigs/rounds.ts'
 import type { Rules } from '../../src/index.ts'
 import { RawClient, TestServer } from '../raw-client.ts'
 

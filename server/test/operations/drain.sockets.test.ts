@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it } from 'vitest'
-import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { walkers } from '../test-game.ts'
 import { SocketPeer } from './socket-peer.ts'
 

@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
-import { findServer } from '../../../scripts/servers.mjs'
-import { asAdmin, type HttpsStore } from '../cluster/authority/https-store.ts'
-import { startKubernetes } from '../cluster/authority/real-https-stores.ts'
+import { findServer } from '../../../scripts/install/servers.mjs'
+import { asAdmin, type HttpsStore } from '../cluster/tie-breaker/https-store.ts'
+import { startKubernetes } from '../cluster/tie-breaker/real-https-stores.ts'
 
 interface Template {
   readonly spec: { readonly volumes?: readonly object[]; readonly template?: Template }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { findServer, serverEnvironment } from '../../../scripts/servers.mjs'
+import { findServer, serverEnvironment } from '../../../scripts/install/servers.mjs'
 import { type ServeOptions, serve } from '../../src/index.ts'
 import { walkerRules, walkers } from '../test-game.ts'
 

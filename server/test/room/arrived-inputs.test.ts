@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { ArrivedInputs, type InputReader } from '../../src/room/inputs/arrived-inputs.ts'
 
 function setUp(capacity = 4) {

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { processVariable } from '../../src/env/as-typed.ts'
 import { readSettings, type Variables } from '../../src/index.ts'
 import { levelOf } from '../../src/operations/pino-log.ts'
-import { processVariable } from '../../src/typed/as-typed.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'tickmesh-as-typed-'))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { databaseName, readDatabase, serverPlace } from '../../src/database/database-place.ts'
 import { checkDatabase } from '../../src/doctor/database.ts'
+import { loadEnvFiles } from '../../src/env/env-files.ts'
 import { readSettings } from '../../src/index.ts'
-import { loadEnvFiles } from '../../src/typed/env-files.ts'
 
 const URL = 'postgres://game:s3cret@127.0.0.1:1/game'
 const folder = mkdtempSync(join(tmpdir(), 'tickmesh-place-'))

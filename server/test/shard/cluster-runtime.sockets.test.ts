@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
-import { eventually } from '../../../scripts/eventually.ts'
-import { endingsInBackground } from '../../../scripts/in-background.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
+import { endingsInBackground } from '../../../scripts/rigs/in-background.ts'
 import { MembershipFile } from '../../src/cluster/net/membership-file.ts'
 import { Ends, spawnShard, startShard, type TestShard } from '../cluster/net/serf-rig.ts'
 

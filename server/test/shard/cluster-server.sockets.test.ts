@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join as joinPath } from 'node:path'
 import { afterEach, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
-import { endingsInBackground } from '../../../scripts/in-background.ts'
+import { endingsInBackground } from '../../../scripts/rigs/in-background.ts'
 import { type Server, serve } from '../../src/index.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 

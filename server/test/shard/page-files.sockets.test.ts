@@ -1,7 +1,7 @@
 // @module-tag long
 /** Tests shards with different builds of the game's page, as while a cluster gets a new version. */
 import { afterEach, expect, it } from 'vitest'
-import { endingsInBackground } from '../../../scripts/in-background.ts'
+import { endingsInBackground } from '../../../scripts/rigs/in-background.ts'
 import { type ServeOptions, type Server, serve } from '../../src/index.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 

@@ -1,6 +1,6 @@
 /** Tests real shards of two versions in one cluster: the same schema, with the build names "one" and "two". */
 import { afterEach, expect, it } from 'vitest'
-import { endingsInBackground } from '../../../scripts/in-background.ts'
+import { endingsInBackground } from '../../../scripts/rigs/in-background.ts'
 import { type Server, serve } from '../../src/index.ts'
 import type { PageHandler } from '../../src/transport/front.ts'
 import { SocketPeer } from '../operations/socket-peer.ts'

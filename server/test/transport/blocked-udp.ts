@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { onTestFinished } from 'vitest'
-import { freePort } from '../../../scripts/free-ports.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import type { WebRtcOptions } from '../../src/index.ts'
 
 const HOST = '127.0.0.1'

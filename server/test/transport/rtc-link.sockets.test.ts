@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { PeerLike } from '../../../client-sdk/src/connection/webrtc-like.ts'
 import { connectWebRtc } from '../../../client-sdk/src/connection/webrtc-link.ts'
 import { openPeer } from '../../../client-sdk/src/connection/webrtc-node.ts'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { canary, expectCanary, type LinkRig, linkConformance, Recorder, stepUntil } from '../link-conformance.ts'
 import { type RtcServer, scheduler, startRtcServer } from './rtc-server.ts'
 

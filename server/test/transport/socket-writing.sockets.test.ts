@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { PassThrough } from 'node:stream'
 import { TLSSocket } from 'node:tls'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { IS_WINDOWS } from '../../../scripts/windows.ts'
+import { IS_WINDOWS } from '../../../scripts/rigs/windows.ts'
 import { FrameWriter } from '../../src/transport/frame-writer.ts'
 import { descriptorOf, writeAtOnce } from '../../src/transport/socket-writing.ts'
 

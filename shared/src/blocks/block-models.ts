@@ -1,5 +1,5 @@
 /** The bit models with which blocks are compressed. The indexes are relative to the first of them. */
-import { ContextList } from '../wire/snapshots/snapshot-contexts.ts'
+import { ContextList } from '../bytes/snapshot-contexts.ts'
 
 /**
  * The first parts of a list's items have bit models of their own. All further parts share the models of the last of

@@ -6,7 +6,7 @@
  * 3. `age` recycles the blocks that no world has had for `keptTicks`. Every world that is kept, such as a snapshot, is
  *    a copy of a world that `age` has seen. So the store need not know who keeps worlds, only for how long.
  */
-import { assert } from '../error.ts'
+import { assert } from '../errors/error.ts'
 import { Block, type BlockColumn, type BlockType, blankBlock, NO_WORDS } from './block.ts'
 import { WordPool } from './word-pool.ts'
 

@@ -2,9 +2,9 @@
  * A block holds the contents of a list, a record, a text, or one chunk of a grid. A world has only its handle, an
  * integer. So saving, rolling back and rewinding a world copy no contents. docs/decisions/031-blocks-beside-the-world.md says why.
  */
-import type { ModelTable } from '../wire/bytes/bit-model.ts'
-import { hashFinishSigned, hashSteps } from '../wire/bytes/hash.ts'
-import type { RangeDecoder } from '../wire/bytes/range-coder.ts'
+import type { ModelTable } from '../bytes/bit-model.ts'
+import { hashFinishSigned, hashSteps } from '../bytes/hash.ts'
+import type { RangeDecoder } from '../bytes/range-coder.ts'
 
 /** Where the handles of one field are in a world's memory. */
 export interface BlockColumn {

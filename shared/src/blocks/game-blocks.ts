@@ -1,8 +1,8 @@
 /** The fields with blocks of one game, and how a client reads them from snapshots. Section 19 of PROTOCOL.md has the format. */
-import type { ModelTable } from '../wire/bytes/bit-model.ts'
-import { hashStep } from '../wire/bytes/hash.ts'
-import type { RangeDecoder } from '../wire/bytes/range-coder.ts'
-import { decodeResidual } from '../wire/bytes/residual-coder.ts'
+import type { ModelTable } from '../bytes/bit-model.ts'
+import { hashStep } from '../bytes/hash.ts'
+import type { RangeDecoder } from '../bytes/range-coder.ts'
+import { decodeResidual } from '../bytes/residual-coder.ts'
 import type { Block, BlockColumn, BlockType } from './block.ts'
 import { BLOCK_MODELS } from './block-models.ts'
 import { BlockStore } from './block-store.ts'

@@ -1,4 +1,4 @@
-/** What the core knows of `parentRef`. The field brings the code in shared/src/attach, so other games load none of it. */
+/** What the core knows of `parentRef`. The field brings the code in shared/src/attachments, so other games load none of it. */
 
 /** Which entities of a world are attached to which. An entity's index counts through all tables, by their `max`. */
 export interface Links {

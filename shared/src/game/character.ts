@@ -1,6 +1,6 @@
 /** `defineCharacter`. This file is small, because pages may import it. The server does the work, in features/saves. */
 import { checkOptions } from '#check-options'
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 
 type Frozen<Value> = { readonly [Key in keyof Value]: Frozen<Value[Key]> }
 

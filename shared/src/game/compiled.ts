@@ -13,20 +13,20 @@
  */
 
 import type { GameBlocks } from '../blocks/game-blocks.ts'
+import type { Hitbox } from '../collision/hitbox.ts'
+import type { HitboxParts } from '../collision/hitbox-parts.ts'
+import type { Places } from '../collision/places.ts'
+import type { AnyField } from '../fields/field.ts'
+import type { Up } from '../fields/up.ts'
 import type { LevelDeclaration } from '../level/level.ts'
-import type { Hitbox } from '../math/hitbox.ts'
-import type { HitboxParts } from '../math/hitbox-parts.ts'
 import type { Advice } from '../options/advice.ts'
-import type { WatchDeclaration } from '../watch/watch-declaration.ts'
+import type { CompiledPress, PressValuesCode } from '../presses/compiled-press.ts'
 import type { Attachments } from './attachments.ts'
-import type { CompiledPress, PressValuesCode } from './compiled-press.ts'
 import type { EditionDefaults } from './editions.ts'
-import type { AnyField } from './field.ts'
 import type { MessageField } from './message-field.ts'
 import type { CompiledPhysics } from './physics.ts'
-import type { Places } from './places.ts'
 import type { Teams } from './teams.ts'
-import type { Up } from './up.ts'
+import type { WatchDeclaration } from './watch-declaration.ts'
 
 export const HEADER_TICK = 0
 export const HEADER_NEXT_ID = 1

@@ -3,7 +3,7 @@
  * change a tuned game. Other code reads `game.defaults`, never the edition's number, and lets an explicit option win.
  *
  * A released row never changes. To change a default, add a column in which the released rows keep today's behaviour,
- * and describe it in tickmesh/src/check/edition-changes.ts.
+ * and describe it in tickmesh/src/commands/check/edition-changes.ts.
  */
 
 export interface EditionDefaults {

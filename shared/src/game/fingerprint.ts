@@ -2,7 +2,7 @@
  * A fingerprint of a game's code. Two processes with equal fingerprints should compute equal worlds, so one can replay
  * what the other did.
  */
-import { hashText } from '../wire/bytes/hash.ts'
+import { hashText } from '../bytes/hash.ts'
 import type { CompiledGame } from './compiled.ts'
 import { hasRevision } from './physics.ts'
 

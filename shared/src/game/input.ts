@@ -5,9 +5,9 @@
  */
 
 import { checkOptions } from '#check-options'
-import type { PressValuesCode } from './compiled-press.ts'
-import { type AnyField, bool, type Field, fixed } from './field.ts'
-import { PRESS_VALUES } from './press-values.ts'
+import { type AnyField, bool, type Field, fixed } from '../fields/field.ts'
+import type { PressValuesCode } from '../presses/compiled-press.ts'
+import { PRESS_VALUES } from '../presses/press-values.ts'
 
 /**
  * An input that counts how often the player presses. A step reads the number of presses in this tick: usually 0,

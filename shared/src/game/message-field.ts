@@ -1,6 +1,7 @@
 /** The kinds of fields that messages can have. No runtime code. */
-import type { AnswerInbox, AskingHost, AskingRoom, RequestOptions } from '../requests/asking.ts'
-import type { AnyField } from './field.ts'
+
+import type { AnyField } from '../fields/field.ts'
+import type { AnswerInbox, AskingHost, AskingRoom, RequestOptions } from './asking.ts'
 
 /**
  * Converts the values of a field that is not a number. The function that declares such a field brings this code, so a

@@ -2,7 +2,7 @@
  * What the core knows of physics. The code is in `tickmesh/physics2d` and `tickmesh/physics3d`, and a game brings it
  * along with its bodies. So games without bodies load none of it.
  */
-import type { AnyField, EntityId } from './field.ts'
+import type { AnyField, EntityId } from '../fields/field.ts'
 
 /**
  * The revision of the physics that new rooms use. A fix that changes what a step computes applies only from a revision

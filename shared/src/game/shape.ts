@@ -1,8 +1,8 @@
 /** The types that game code sees, derived from the game definition. No runtime code. */
 import type { ItemInit, List, ReadonlyList } from '../blocks/block-api.ts'
-import type { Wall } from '../math/keep-out.ts'
-import type { Obstacle3 } from '../math/ray-stops.ts'
-import type { EntityId, Field, Visibility } from './field.ts'
+import type { Wall } from '../collision/keep-out.ts'
+import type { Obstacle3 } from '../collision/ray-stops.ts'
+import type { EntityId, Field, Visibility } from '../fields/field.ts'
 import type { InputDefinition, Level, Press, PressWithValues } from './input.ts'
 import type { MessageFields, Text } from './message-field.ts'
 

@@ -2,9 +2,9 @@
  * Fields for a team. A game that has such a field gets one more column in the table of the players: each seat's team, or 0. A
  * client's copy of that column has only its own team: all other seats are 0 in that copy.
  */
-import type { BitSink } from '../wire/bytes/bit-model.ts'
-import { hashStep } from '../wire/bytes/hash.ts'
-import type { RangeDecoder } from '../wire/bytes/range-coder.ts'
+import type { BitSink } from '../bytes/bit-model.ts'
+import { hashStep } from '../bytes/hash.ts'
+import type { RangeDecoder } from '../bytes/range-coder.ts'
 
 export const MAX_TEAM = 2_147_483_647
 const TEAM_BITS = 31

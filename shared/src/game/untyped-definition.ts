@@ -1,15 +1,16 @@
 /** A game definition without the types that depend on the game, as the code that checks and compiles it sees it. */
+
+import type { Hitbox } from '../collision/hitbox.ts'
+import type { HitboxParts } from '../collision/hitbox-parts.ts'
+import type { AnyField } from '../fields/field.ts'
+import type { Up } from '../fields/up.ts'
 import type { LevelDeclaration } from '../level/level.ts'
-import type { Hitbox } from '../math/hitbox.ts'
-import type { HitboxParts } from '../math/hitbox-parts.ts'
-import type { WatchDeclaration } from '../watch/watch-declaration.ts'
 import type { CompiledEntity, CompiledGame, CompiledGrid, PlaceIndex, PredictRule } from './compiled.ts'
-import type { AnyField } from './field.ts'
 import type { InputDefinition } from './input.ts'
 import type { MessageField } from './message-field.ts'
 import type { LinearMotion } from './motion.ts'
 import type { Body, CompiledPhysics, Contact } from './physics.ts'
-import type { Up } from './up.ts'
+import type { WatchDeclaration } from './watch-declaration.ts'
 
 type AnyFunction = (...args: never[]) => unknown
 

@@ -2,7 +2,7 @@
  * The version of a game is its schema and its build name. Pages and shards of different versions must not meet: with
  * other fields they cannot read each other's bytes, and with other steps every prediction goes wrong.
  */
-import { hashText } from '../wire/bytes/hash.ts'
+import { hashText } from '../bytes/hash.ts'
 
 export const MAX_BUILD_NAME = 64
 const HASH_DIGITS = 8

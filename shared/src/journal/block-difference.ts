@@ -6,13 +6,13 @@
 import type { BlockColumn } from '../blocks/block.ts'
 import { BLOCK_MODELS } from '../blocks/block-models.ts'
 import type { BlockStore } from '../blocks/block-store.ts'
-import { keepPacked, packer, packWhole } from '../blocks/encode-blocks.ts'
 import { type GameBlocks, NO_BLOCK } from '../blocks/game-blocks.ts'
+import type { ByteReader } from '../bytes/byte-reader.ts'
+import type { ByteWriter } from '../bytes/byte-writer.ts'
+import { RangeDecoder } from '../bytes/range-coder.ts'
 import type { CompiledEntity, CompiledGame } from '../game/compiled.ts'
 import type { Work } from '../time/work.ts'
-import type { ByteReader } from '../wire/bytes/byte-reader.ts'
-import type { ByteWriter } from '../wire/bytes/byte-writer.ts'
-import { RangeDecoder } from '../wire/bytes/range-coder.ts'
+import { keepPacked, packer, packWhole } from '../wire/blocks/encode-blocks.ts'
 import { findRow } from '../world/rows.ts'
 
 export function writeBlocks(

@@ -5,8 +5,9 @@
  *     record    kind u8, length varint, `length` bytes, u32 CRC-32 of all these
  *     order     head, keyframe, then ticks and keyframes, end; the level of a room stands before the first tick
  */
+
+import { ByteWriter } from '../bytes/byte-writer.ts'
 import { atOnce, type Work } from '../time/work.ts'
-import { ByteWriter } from '../wire/bytes/byte-writer.ts'
 import { encodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
 import { crc32, signedCrc32 } from './crc32.ts'

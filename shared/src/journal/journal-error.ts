@@ -1,5 +1,5 @@
 /** The error that is thrown when a journal cannot be read, or when a replay gives another result than the recording. */
-import { NetError, type NetErrorCode } from '../error.ts'
+import { NetError, type NetErrorCode } from '../errors/error.ts'
 
 /**
  * - `foreign`: the file is not a journal.

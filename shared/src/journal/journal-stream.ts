@@ -6,11 +6,11 @@
  * FORMAT.md describes the format.
  */
 
-import { NetError } from '../error.ts'
+import { ByteWriter } from '../bytes/byte-writer.ts'
+import { NetError } from '../errors/error.ts'
 import { type CompiledGame, HEADER_TICK } from '../game/compiled.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
-import { ByteWriter } from '../wire/bytes/byte-writer.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
 import type { SnapshotRing } from '../world/history.ts'
 import { saveWorld } from '../world/live-rows.ts'

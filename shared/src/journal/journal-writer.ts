@@ -3,10 +3,10 @@
  * and `endTick`, in this order.
  */
 import { revisionNote } from '../game/physics.ts'
-import { packedLevelOf } from '../level/use-level.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { encodeControl } from '../wire/messages/control-codec.ts'
 import type { SnapshotRing } from '../world/history.ts'
+import { packedLevelOf } from '../world/use-level.ts'
 import {
   headRecord,
   JOURNAL_VERSION,

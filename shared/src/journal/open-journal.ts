@@ -3,14 +3,14 @@
  * belongs to another game.
  */
 import { checkOptions } from '#check-options'
+import { ByteReader } from '../bytes/byte-reader.ts'
+import { stopShowingFields } from '../fields/own-properties.ts'
 import type { CompiledGame } from '../game/compiled.ts'
 import { hasRevision, PHYSICS_REVISION } from '../game/physics.ts'
-import { ByteReader } from '../wire/bytes/byte-reader.ts'
 import { decodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
 import { isObject } from '../wire/messages/plain-data.ts'
 import { maxSnapshots } from '../world/history.ts'
-import { stopShowingFields } from '../world/own-properties.ts'
 import { World } from '../world/world.ts'
 import { crc32 } from './crc32.ts'
 import {

@@ -3,7 +3,7 @@
  * it does not. After an error, `seek` can still go to another part of the match.
  */
 
-import { fromRaw } from '../game/quantize.ts'
+import { fromRaw } from '../fields/quantize.ts'
 import type { Seat } from '../game/shape.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
 import { seatOfKey } from '../world/spawn-key.ts'

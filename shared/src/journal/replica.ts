@@ -5,11 +5,11 @@
  * states instead of inputs.
  */
 
+import { ByteReader } from '../bytes/byte-reader.ts'
+import { describeDifference } from '../diagnostics/sync-test.ts'
 import type { CompiledGame, CompiledPress } from '../game/compiled.ts'
 import { Simulation } from '../sim/simulation.ts'
-import { describeDifference } from '../sim/sync-test.ts'
 import { atOnce, type Work } from '../time/work.ts'
-import { ByteReader } from '../wire/bytes/byte-reader.ts'
 import { rememberWorld } from '../world/earlier-world.ts'
 import { EVENT_FIELDS } from '../world/event-log.ts'
 import { SnapshotRing } from '../world/history.ts'

@@ -5,6 +5,10 @@
  */
 
 import type { BlockStore } from '../blocks/block-store.ts'
+import type { ByteReader } from '../bytes/byte-reader.ts'
+import type { ByteWriter } from '../bytes/byte-writer.ts'
+import { hashFinishSigned, hashStep, hashSteps } from '../bytes/hash.ts'
+import type { AnyField } from '../fields/field.ts'
 import {
   BUILT_IN_COLUMNS,
   COLUMN_FLAGS,
@@ -17,12 +21,8 @@ import {
   SEAT_LEVELS,
   SEAT_PRESENT,
 } from '../game/compiled.ts'
-import type { AnyField } from '../game/field.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import type { Work } from '../time/work.ts'
-import type { ByteReader } from '../wire/bytes/byte-reader.ts'
-import type { ByteWriter } from '../wire/bytes/byte-writer.ts'
-import { hashFinishSigned, hashStep, hashSteps } from '../wire/bytes/hash.ts'
 import { tablesBase } from '../world/live-rows.ts'
 import { settleTable } from '../world/settle.ts'
 import { BlockReader, writeBlocks } from './block-difference.ts'

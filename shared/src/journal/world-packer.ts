@@ -1,9 +1,10 @@
 /** Packs a whole world in steps, while its match goes on. The result is a keyframe without past snapshots. */
-import { packWhole } from '../blocks/encode-blocks.ts'
+
+import { ByteWriter } from '../bytes/byte-writer.ts'
 import { type CompiledEntity, HEADER_COUNTS, HEADER_TICK } from '../game/compiled.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import type { Work } from '../time/work.ts'
-import { ByteWriter } from '../wire/bytes/byte-writer.ts'
+import { packWhole } from '../wire/blocks/encode-blocks.ts'
 import type { PlainObject } from '../wire/messages/plain-data.ts'
 import { SnapshotRing } from '../world/history.ts'
 import { liveInts, tablesBase } from '../world/live-rows.ts'

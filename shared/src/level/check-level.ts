@@ -1,5 +1,5 @@
 /** Checks that a level is data that JSON can express, and freezes it. */
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 import { MAX_LEVEL_DEPTH, MAX_LEVEL_JSON_BYTES } from './level-limits.ts'
 
 const PLAIN = 'Use only objects, arrays, finite numbers, strings, booleans and null. Derive the rest with perLevel.'

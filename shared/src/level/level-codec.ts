@@ -3,8 +3,8 @@
  * Rooms, standbys and clients of one process that have equal levels share one copy.
  */
 import { deflateSync, inflateSync, strFromU8, strToU8 } from 'fflate'
-import { NetError } from '../error.ts'
-import { hashFinish, hashStep } from '../wire/bytes/hash.ts'
+import { hashFinish, hashStep } from '../bytes/hash.ts'
+import { NetError } from '../errors/error.ts'
 import { checkLevel, freezeLevel } from './check-level.ts'
 import { MAX_LEVEL_BYTES, MAX_LEVEL_JSON_BYTES } from './level-limits.ts'
 

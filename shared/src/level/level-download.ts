@@ -1,6 +1,7 @@
 /** Collects the pieces of a room's level in a client. It outlives the connection, so no piece has to come twice. */
+
+import { ArrivingPieces } from '../bytes/pieces.ts'
 import type { CloseReason } from '../link/link.ts'
-import { ArrivingPieces } from '../wire/bytes/pieces.ts'
 import { unpackLevel } from './level-codec.ts'
 import { LEVEL_ACK_BYTES, LEVEL_HEAD_BYTES, MAX_LEVEL_BYTES } from './level-limits.ts'
 

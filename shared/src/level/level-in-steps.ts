@@ -1,7 +1,7 @@
 /** Packs and unpacks a large level in steps, in the format of level-codec.ts. Only servers load this file. */
 import { Deflate, Inflate, strToU8 } from 'fflate'
+import { hashFinish, hashStep } from '../bytes/hash.ts'
 import { atOnce, type Work } from '../time/work.ts'
-import { hashFinish, hashStep } from '../wire/bytes/hash.ts'
 import { checkLevel, freezeLevel } from './check-level.ts'
 import { parsePieces, piecesOf } from './json-in-steps.ts'
 import { byData, COMPRESSION, inUse, LENGTH_BYTES, type PackedLevel, packLevel, unpackLevel } from './level-codec.ts'

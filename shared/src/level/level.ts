@@ -2,7 +2,7 @@
  * A room's level: constant data that the rules set in `onCreate`. `level()` brings all code that only games with a level
  * need, so other pages do not load it.
  */
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 import { type PackedLevel, packLevel, unpackLevel } from './level-codec.ts'
 import { LevelDownload, type LevelListener } from './level-download.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import type { NetErrorCode } from '../error.ts'
+import type { NetErrorCode } from '../errors/error.ts'
 import type { CloseReason } from './link.ts'
 
 /**

@@ -2,7 +2,7 @@
  * STUN and TURN servers, as authors name them, and as the library `node-datachannel` takes them. Browsers take them
  * almost as they are.
  */
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 
 /** A STUN or TURN server, in the form that `RTCPeerConnection` has for it. */
 export interface IceServer {

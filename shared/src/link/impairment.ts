@@ -4,7 +4,7 @@
  * packets behind it.
  */
 import { checkOptions } from '#check-options'
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 import { FreezePlan } from './freeze-plan.ts'
 import type { DelayTrace } from './network-trace.ts'
 

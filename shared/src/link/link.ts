@@ -1,5 +1,5 @@
 /** A connection between two peers, over a WebSocket, over WebRTC or in memory. */
-import type { NetErrorCode } from '../error.ts'
+import type { NetErrorCode } from '../errors/error.ts'
 
 /**
  * Messages on `reliable` arrive in order, and none is lost. Those on `datagram` can be lost, reordered or duplicated. A

@@ -2,9 +2,9 @@
  * Seeded generators of wireless networks. Such networks rarely lose a packet. They stall: packets wait, and then arrive
  * in a burst. The parameters are statistics of the public recordings that docs/benchmarks/networks.md lists.
  */
-import { NetError } from '../error.ts'
-import { hasOwn } from '../has-own.ts'
+import { NetError } from '../errors/error.ts'
 import { SeededRandom } from '../math/random.ts'
+import { hasOwn } from '../platform/has-own.ts'
 import { loopDelays, type NetworkTrace, TRACE_STEP_MS } from './network-trace.ts'
 
 export const NETWORK_PROFILES = ['wifi', 'wifi-poor', 'lte', 'lte-driving', '5g', 'starlink'] as const

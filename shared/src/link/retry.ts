@@ -1,5 +1,5 @@
 /** Says for each error code whether it makes sense to join again. */
-import type { NetErrorCode } from '../error.ts'
+import type { NetErrorCode } from '../errors/error.ts'
 
 /**
  * `now`: joining again can help, at once. `later`: the server cannot accept the client at the moment. `never`: another

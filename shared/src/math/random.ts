@@ -1,8 +1,9 @@
 /**
  * Random numbers that are the same on every machine: a hash, and a sequence from a seed. Do not use them for secrets.
  */
-import { NetError } from '../error.ts'
-import { hashFinishSigned, hashStep } from '../wire/bytes/hash.ts'
+
+import { hashFinishSigned, hashStep } from '../bytes/hash.ts'
+import { NetError } from '../errors/error.ts'
 
 const TWO_32 = 4294967296
 

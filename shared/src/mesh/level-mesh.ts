@@ -1,5 +1,5 @@
 /** The triangles of a level in 3D as plain data, and the paths of its platforms. y is up. */
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 
 /** A collision mesh: static triangles and moving platforms. It is plain data, so it can be a room's level. */
 export interface LevelMesh {

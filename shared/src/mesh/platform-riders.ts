@@ -3,14 +3,14 @@
  * player on or above a platform by the platform's movement between those times. Lag compensation does the same.
  */
 
-import { type Display, FRAME_TICKS } from '../attach/display.ts'
-import { DrawnRiders, type Ride, type RiderType } from '../attach/drawn-riders.ts'
+import { type Display, FRAME_TICKS } from '../attachments/display.ts'
+import { DrawnRiders, type Ride, type RiderType } from '../attachments/drawn-riders.ts'
+import { RowView } from '../fields/row-view.ts'
 import type { Riders } from '../game/attachments.ts'
 import { COLUMN_ID, type CompiledEntity, type CompiledField } from '../game/compiled.ts'
 import { WALK_REVISION } from '../game/physics.ts'
 import type { TickInputs } from '../sim/tick-inputs.ts'
 import { FRACTION_ONE } from '../world/interpolate.ts'
-import { RowView } from '../world/row-view.ts'
 import { discardPlaces, type Table, type View, World } from '../world/world.ts'
 import { onPath } from './level-mesh.ts'
 import type { MeshPart } from './mesh-part.ts'

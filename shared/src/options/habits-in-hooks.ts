@@ -1,6 +1,6 @@
 /** Reads the code of hooks, steps and motions, and finds timers and uses of `this` that belong to another framework. */
 
-import { hasOwn } from '../has-own.ts'
+import { hasOwn } from '../platform/has-own.ts'
 import type { Advice } from './advice.ts'
 import { adviceForTimer } from './global-timer.ts'
 import { HABITS } from './habits.ts'

@@ -1,4 +1,4 @@
-// `npm run names` writes this file from the types: see scripts/known-options.ts.
+// `npm run names` writes this file from the types: see scripts/checks/known-options.ts.
 export const KNOWN_OPTIONS = {
   'Impairment': 'bandwidth delayMs duplicate freezeEveryMs freezeMs jitterMs jitterShape loss lossBurst queueBytes reorder reorderMs retransmitMs seed',
   'a 2D hitbox': 'angle at x y',

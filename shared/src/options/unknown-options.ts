@@ -1,7 +1,7 @@
 /** Finds the names in an options object that its function does not know, and what the author may have meant. */
 
-import { hasOwn } from '../has-own.ts'
-import { nameWithSameWords, nearestName } from '../nearest-name.ts'
+import { nameWithSameWords, nearestName } from '../errors/nearest-name.ts'
+import { hasOwn } from '../platform/has-own.ts'
 import type { Advice } from './advice.ts'
 import { HABITS } from './habits.ts'
 import { KNOWN_OPTIONS } from './known-options.ts'

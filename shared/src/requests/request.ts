@@ -1,6 +1,6 @@
 /** Declares a message to the server that gets an answer. */
 import { CHECKS_DEFINITIONS } from '#texts'
-import { entriesOf } from '../game/checks.ts'
+import { entriesOf } from '../fields/checks.ts'
 import type { MessageFields, RequestField } from '../game/message-field.ts'
 import { recordCoding } from '../wire/messages/field-codings.ts'
 import { isWhole } from '../wire/messages/message-checks.ts'

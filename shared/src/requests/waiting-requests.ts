@@ -1,5 +1,6 @@
 /** A client's requests, from when it sends them until it has both the answer and a snapshot that shows the effects. */
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
+import type { AnswerReader, AskingHost, AskingRoom, RequestOptions, Requests } from '../game/asking.ts'
 import { isCount } from '../wire/messages/message-checks.ts'
 import {
   ANSWERED,
@@ -10,7 +11,6 @@ import {
   REQUEST_NUMBER,
   TOO_MANY,
 } from './answer.ts'
-import type { AnswerReader, AskingHost, AskingRoom, RequestOptions, Requests } from './asking.ts'
 
 type Values = Readonly<Record<string, unknown>>
 

@@ -3,8 +3,8 @@
  * error while a step runs. This cannot catch `**` and `new Date`. The functions of `tickmesh/deterministic-math` pass.
  */
 
-import { NetError } from '../error.ts'
-import { hasOwn } from '../has-own.ts'
+import { NetError } from '../errors/error.ts'
+import { hasOwn } from '../platform/has-own.ts'
 
 const MATH =
   'sin cos tan asin acos atan atan2 sinh cosh tanh asinh acosh atanh exp expm1 log log2 log10 log1p pow hypot cbrt random'

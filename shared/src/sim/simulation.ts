@@ -4,6 +4,7 @@
  * same result on every machine.
  */
 import type { BlockStore } from '../blocks/block-store.ts'
+import { LOCKED_NOT_PREDICTED, UNLOCKED } from '../fields/row-view.ts'
 import type { Carrier } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
@@ -15,17 +16,16 @@ import {
   HEADER_SEED,
   predictsAll,
 } from '../game/compiled.ts'
-import type { PressLog } from '../game/compiled-press.ts'
 import { type BodyStepper, running } from '../game/physics.ts'
+import type { PressLog } from '../presses/compiled-press.ts'
 import { moveEntity } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { EventLog } from '../world/event-log.ts'
 import { levelOffset, pressOffset } from '../world/input-view.ts'
-import { LOCKED_NOT_PREDICTED, UNLOCKED } from '../world/row-view.ts'
 import type { Table } from '../world/table.ts'
 import { World } from '../world/world.ts'
 import type { DeterminismGuard } from './guard.ts'
-import type { SnapshotSource } from './seen-world.ts'
+import type { SnapshotSource } from './lag-compensation/seen-world.ts'
 import { Context, type QueuedCommand } from './step-context.ts'
 import { TickInputs } from './tick-inputs.ts'
 

@@ -1,6 +1,6 @@
 import type { CompiledGame } from '../game/compiled.ts'
 import type { View } from '../world/entity-view.ts'
-import type { QueryObserver, SeenWorld } from './seen-world.ts'
+import type { QueryObserver, SeenWorld } from './lag-compensation/seen-world.ts'
 
 /** Lets the server's tools follow what steps do with their `ctx`. Add one to `Context.observers`. */
 export interface StepObserver extends QueryObserver {

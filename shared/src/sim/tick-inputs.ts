@@ -4,7 +4,7 @@
  */
 import type { CompiledGame } from '../game/compiled.ts'
 import type { View } from '../world/entity-view.ts'
-import type { Origin } from './origin.ts'
+import type { Origin } from './lag-compensation/origin.ts'
 
 /** Number of integers that describe what a player's screen showed. STAMP_INTS in input-ring.ts explains them. */
 export const STAMP_WIDTH = 3

@@ -4,7 +4,7 @@
  * each exchange with a peer, and `update` every 1 to 3 s. Use a local clock that is never set, such as
  * `performance.now`.
  */
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 import { ClockDiscipline, STEP_MS } from './clock-discipline.ts'
 import { type ClockEstimate, ClockFilter } from './clock-filter.ts'
 import { type Interval, intersection } from './intersection.ts'

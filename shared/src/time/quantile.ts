@@ -3,7 +3,7 @@
  * values, the oldest are dropped earlier.
  */
 import { FULL_TEXTS } from '#texts'
-import { mistake } from '../mistake.ts'
+import { mistake } from '../errors/mistake.ts'
 
 export class WindowedQuantile {
   readonly #windowMs: number

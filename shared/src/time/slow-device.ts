@@ -1,5 +1,5 @@
 /** A simulated slow device: each display frame blocks the client's main thread, so its timers and messages wait. */
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 import type { Scheduler } from './scheduler.ts'
 
 export const SLOW_FRAME_MS = 30

@@ -2,7 +2,7 @@
  * Virtual time for tests and simulations. Timers run in the order of their times, and those with equal times in the
  * order in which they were added, so the same calls always give the same run.
  */
-import { NetError } from '../error.ts'
+import { NetError } from '../errors/error.ts'
 import type { Cancel, Scheduler } from './scheduler.ts'
 
 interface Alarm {

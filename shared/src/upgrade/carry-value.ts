@@ -1,5 +1,5 @@
 /** Decides whether a field of a new version can hold a value of the old version's field of the same name. */
-import { fromRaw, toRaw } from '../game/quantize.ts'
+import { fromRaw, toRaw } from '../fields/quantize.ts'
 import type { FieldDescription } from './description.ts'
 
 /** Steps such as 0.1 are not exact. A value counts as the same if it differs by less than this share of a step. */

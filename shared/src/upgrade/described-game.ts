@@ -1,16 +1,16 @@
 /** Makes a game from its description. It can read the state of that game's matches, but has no code to compute ticks. */
 
 import { checkWorldSize } from '#check-definition'
-import { list, record, textField } from '../blocks/block-fields.ts'
-import { grid } from '../blocks/grid.ts'
-import { compileEntities } from '../game/compile.ts'
-import { compileBlocks } from '../game/compile-entity.ts'
+import { list, record, textField } from '../collections/block-fields.ts'
+import { grid } from '../collections/grid.ts'
+import { compileEntities } from '../definition/compile.ts'
+import { compileBlocks } from '../definition/compile-entity.ts'
+import { type AnyField, type Field, int } from '../fields/field.ts'
 import { type CompiledGame, HEADER_COUNTS, SEAT_LEVELS } from '../game/compiled.ts'
 import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from '../game/editions.ts'
-import { type AnyField, type Field, int } from '../game/field.ts'
-import { PRESS_VALUES } from '../game/press-values.ts'
 import { Teams } from '../game/teams.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
+import { PRESS_VALUES } from '../presses/press-values.ts'
 import type { FieldDescription, GameDescription, RecordDescription } from './description.ts'
 
 interface SavedOpaque {

@@ -2,14 +2,15 @@
  * A game's definition as plain data, without its code. With it, a shard can read the matches of another version of the
  * game, and two versions can be compared.
  */
-import { MAX_LIST_NUMBERS, MAX_RECORD_FIELDS } from '../blocks/check-blocks.ts'
-import type { ListType } from '../blocks/list-type.ts'
-import { MAX_PER_TICK } from '../game/check-records.ts'
+
+import { hashText } from '../bytes/hash.ts'
+import { MAX_LIST_NUMBERS, MAX_RECORD_FIELDS } from '../definition/check-blocks.ts'
+import { MAX_PER_TICK } from '../definition/check-records.ts'
+import type { AnyField } from '../fields/field.ts'
 import type { CompiledGame, CompiledMessage, CompiledRecord } from '../game/compiled.ts'
-import type { AnyField } from '../game/field.ts'
 import type { MessageField } from '../game/message-field.ts'
 import { requestOf } from '../requests/answer.ts'
-import { hashText } from '../wire/bytes/hash.ts'
+import type { ListType } from '../wire/blocks/list-type.ts'
 import { isCount, isText, isWhole } from '../wire/messages/message-checks.ts'
 import { type Form, flag, is, listOf, oneOf, optional, record, where } from '../wire/messages/message-form.ts'
 

@@ -1,5 +1,5 @@
 /** Converts the attributes of a room or a player to another version of the game. */
-import { hasOwn } from '../has-own.ts'
+import { hasOwn } from '../platform/has-own.ts'
 import { copyPlain, equalPlain } from '../wire/messages/plain-data.ts'
 import type { Conversion } from './conversion.ts'
 import { type AttributeDescription, attributeKindOf } from './description.ts'

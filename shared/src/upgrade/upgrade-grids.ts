@@ -1,7 +1,7 @@
 /** Converts grids to another version of the game. Cells keep their coordinates. */
 
-import type { GridView } from '../blocks/grid-view.ts'
-import { fromRaw, toRaw } from '../game/quantize.ts'
+import type { GridView } from '../collections/grid-view.ts'
+import { fromRaw, toRaw } from '../fields/quantize.ts'
 import type { Work } from '../time/work.ts'
 import { equalPlain } from '../wire/messages/plain-data.ts'
 import type { World } from '../world/world.ts'

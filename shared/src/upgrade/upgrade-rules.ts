@@ -1,7 +1,7 @@
 /** What a game's rules say about matches of other versions: `rules.upgrade`. */
 import type { Grid, WithArrays } from '../blocks/block-api.ts'
-import { NetError } from '../error.ts'
-import type { EntityId } from '../game/field.ts'
+import { NetError } from '../errors/error.ts'
+import type { EntityId } from '../fields/field.ts'
 import type { EntityName, GridName, RecordOf, Seat, Shape } from '../game/shape.ts'
 import type { RenamedFrom } from './renames.ts'
 

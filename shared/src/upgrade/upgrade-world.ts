@@ -1,8 +1,8 @@
 /** Copies a world into one of another version of the game, by the names of inputs, entity types and grids. */
 
-import { keepPacked } from '../blocks/encode-blocks.ts'
 import { type CompiledLevel, HEADER_COUNTS, SEAT_PRESENT } from '../game/compiled.ts'
 import type { Work } from '../time/work.ts'
+import { keepPacked } from '../wire/blocks/encode-blocks.ts'
 import { levelOffset, pressOffset } from '../world/input-view.ts'
 import type { World } from '../world/world.ts'
 import { carryValue } from './carry-value.ts'

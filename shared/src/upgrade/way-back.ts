@@ -2,8 +2,9 @@
  * The way back in a rollback. The earlier build cannot know how to undo a later change. So the later build runs the
  * functions of `rules.upgrade.back`, and sends the values that they have set with the match.
  */
+
+import { fromRaw } from '../fields/quantize.ts'
 import type { CompiledGame } from '../game/compiled.ts'
-import { fromRaw } from '../game/quantize.ts'
 import type { Replica } from '../journal/replica.ts'
 import { decodeControl, encodeControl } from '../wire/messages/control-codec.ts'
 import { isCount, isRecord, isText } from '../wire/messages/message-checks.ts'

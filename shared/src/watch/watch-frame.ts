@@ -1,6 +1,6 @@
 /** The frames that show a page the screen of another player. "Watching a player" in PROTOCOL.md describes them. */
-import type { ByteReader } from '../wire/bytes/byte-reader.ts'
-import type { ByteWriter } from '../wire/bytes/byte-writer.ts'
+import type { ByteReader } from '../bytes/byte-reader.ts'
+import type { ByteWriter } from '../bytes/byte-writer.ts'
 
 /** Flag of a piece: it begins a frame. The pieces of an unfinished frame no longer count. */
 export const PIECE_FIRST = 4

@@ -1,6 +1,6 @@
 /** `watchable()` brings the code that shows another player's screen, so pages of other games do not load it. */
 import { checkOptions } from '#check-options'
-import type { WatchDeclaration } from './watch-declaration.ts'
+import type { WatchDeclaration } from '../game/watch-declaration.ts'
 import { WatchedScreen } from './watched-screen.ts'
 
 /**

@@ -3,16 +3,16 @@
  * only moves from one frame to the next. A frame is due when the page's own screen reaches the tick in which it was sent.
  */
 import type { BlockStore } from '../blocks/block-store.ts'
+import { ByteReader } from '../bytes/byte-reader.ts'
+import { fromRaw } from '../fields/quantize.ts'
+import { LOCKED_SHOWN } from '../fields/row-view.ts'
 import { type CompiledGame, HEADER_TICK } from '../game/compiled.ts'
-import { fromRaw } from '../game/quantize.ts'
-import { ByteReader } from '../wire/bytes/byte-reader.ts'
 import { PieceJoiner } from '../wire/snapshots/frame-piece.ts'
 import { SnapshotDecoder } from '../wire/snapshots/snapshot-decoder.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from '../world/event-log.ts'
 import { SnapshotRing } from '../world/history.ts'
 import { FRACTION_ONE, interpolate } from '../world/interpolate.ts'
 import { saveWorld } from '../world/live-rows.ts'
-import { LOCKED_SHOWN } from '../world/row-view.ts'
 import { seatOfKey } from '../world/spawn-key.ts'
 import { World } from '../world/world.ts'
 import {

@@ -2,10 +2,11 @@
  * Moves entities by their type's `motion`, with the inputs that their owners hold. Clients use it to keep entities
  * moving when no newer snapshot has arrived.
  */
+
+import { UNLOCKED } from '../fields/row-view.ts'
 import { COLUMN_FLAGS, COLUMN_OWNER, type CompiledEntity, FLAG_ASLEEP, FLAG_DEAD } from '../game/compiled.ts'
 import { running } from '../game/physics.ts'
 import type { View } from './entity-view.ts'
-import { UNLOCKED } from './row-view.ts'
 import type { World } from './world.ts'
 
 /**

@@ -7,14 +7,14 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import type { AnyField } from '../game/field.ts'
-import { angleShift, fitsFloat, ROUNDING, rangeError } from '../game/quantize.ts'
-import { mistake } from '../mistake.ts'
+import { mistake } from '../errors/mistake.ts'
+import type { AnyField } from '../fields/field.ts'
+import { addHidden, showFields } from '../fields/own-properties.ts'
+import { angleShift, fitsFloat, ROUNDING, rangeError } from '../fields/quantize.ts'
+import { mirrorOf, type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
+import { printAsPlain } from '../fields/to-plain.ts'
 import { defineObjectField, type FieldSource } from './field-object.ts'
-import { addHidden, showFields } from './own-properties.ts'
-import { mirrorOf, type PartMaker, type RowView, refuse } from './row-view.ts'
 import type { ServerField } from './server-field.ts'
-import { printAsPlain } from './to-plain.ts'
 
 interface Column {
   /** The field's name in error messages, such as `player.x`. */

@@ -3,9 +3,10 @@
  * the entity to other rows, and keeps the last values when the entity is gone. An object is made when it is first asked
  * for. docs/decisions/032-an-object-for-each-entity.md says why none is used for a second entity.
  */
+
+import { LOCKED_GONE, LOCKED_PAST, type ViewHost } from '../fields/row-view.ts'
 import { COLUMN_FLAGS, COLUMN_ID, type CompiledEntity, FLAG_DEAD, HEADER_COUNTS } from '../game/compiled.ts'
 import type { View, ViewClass } from './entity-view.ts'
-import { LOCKED_GONE, LOCKED_PAST, type ViewHost } from './row-view.ts'
 import { copyRow, findRow } from './rows.ts'
 
 /** The same memory as integers and as floats. */

@@ -1,5 +1,7 @@
 /** Makes the classes of entity objects: the fields of an entity type, and the properties that every entity has. */
 import { FULL_TEXTS } from '#texts'
+import { mistake } from '../errors/mistake.ts'
+import { type PartMaker, RowView, refuse, type ViewHost } from '../fields/row-view.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -10,9 +12,7 @@ import {
   TELEPORT_MASK,
   TELEPORT_UNIT,
 } from '../game/compiled.ts'
-import { mistake } from '../mistake.ts'
 import { defineColumn } from './column.ts'
-import { type PartMaker, RowView, refuse, type ViewHost } from './row-view.ts'
 
 export type View = RowView & {
   readonly id: number

@@ -4,11 +4,11 @@
  */
 
 import { FULL_TEXTS } from '#texts'
+import { mistake } from '../errors/mistake.ts'
+import { addHidden } from '../fields/own-properties.ts'
+import { LOCKED_INPUT, type PartMaker, RowView, type ViewHost } from '../fields/row-view.ts'
 import { type CompiledGame, type CompiledLevel, SEAT_LEVELS } from '../game/compiled.ts'
-import { mistake } from '../mistake.ts'
 import { defineColumn } from './column.ts'
-import { addHidden } from './own-properties.ts'
-import { LOCKED_INPUT, type PartMaker, RowView, type ViewHost } from './row-view.ts'
 
 /** All seats share the array `_pressed`. The entries of this seat start at `row * game.presses.length`. */
 export class SeatView extends RowView {

@@ -3,9 +3,9 @@
  * both see exactly the same integers.
  */
 
+import type { AnyField } from '../fields/field.ts'
+import { floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
 import { COLUMN_ID, type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '../game/compiled.ts'
-import type { AnyField } from '../game/field.ts'
-import { floatBits, floatOfBits, wrapRawAngle } from '../game/quantize.ts'
 import { tablesBase } from './live-rows.ts'
 import { clearRows, copyRow, teleportsOf } from './rows.ts'
 import type { World } from './world.ts'

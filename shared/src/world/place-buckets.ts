@@ -6,8 +6,8 @@
  * world's memory in another way must call `discard`.
  */
 
+import type { Candidates, Places } from '../collision/places.ts'
 import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled.ts'
-import type { Candidates, Places } from '../game/places.ts'
 import type { Memory } from './entity-objects.ts'
 import { RowSet } from './row-set.ts'
 import { type Axis, axisOf, CIRCLE, placeFieldsOf } from './within.ts'

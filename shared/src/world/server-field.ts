@@ -1,7 +1,7 @@
 /** The property of a `serverOnly` field. */
 import { FULL_TEXTS } from '#texts'
-import { mistake } from '../mistake.ts'
-import { LOCKED_SHOWN, type PartMaker, type RowView } from './row-view.ts'
+import { mistake } from '../errors/mistake.ts'
+import { LOCKED_SHOWN, type PartMaker, type RowView } from '../fields/row-view.ts'
 
 /** The field brings the function, so that other games do not load it. */
 export interface ServerField {

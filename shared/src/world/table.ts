@@ -1,5 +1,10 @@
 /** The entities of one type in a world, in the order of their ids. */
 import { FULL_TEXTS } from '#texts'
+import type { Places } from '../collision/places.ts'
+import { mistake } from '../errors/mistake.ts'
+import { addHidden } from '../fields/own-properties.ts'
+import type { ViewHost } from '../fields/row-view.ts'
+import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -9,14 +14,9 @@ import {
   FLAG_DEAD,
   HEADER_COUNTS,
 } from '../game/compiled.ts'
-import type { Places } from '../game/places.ts'
-import { mistake } from '../mistake.ts'
 import { EntityObjects, type Memory } from './entity-objects.ts'
 import type { View, ViewClass } from './entity-view.ts'
-import { addHidden } from './own-properties.ts'
-import type { ViewHost } from './row-view.ts'
 import { findRow } from './rows.ts'
-import { actAsArray, NOT_PLAIN } from './to-plain.ts'
 import { CIRCLE, Within } from './within.ts'
 
 export interface TableHost extends ViewHost {

@@ -1,12 +1,12 @@
 /** Finds the entities of a table whose centres are in a circle, in the order of their rows. */
 import { FULL_TEXTS } from '#texts'
-import { NetError } from '../error.ts'
+import type { Places } from '../collision/places.ts'
+import { NetError } from '../errors/error.ts'
+import { mistake } from '../errors/mistake.ts'
+import type { ViewHost } from '../fields/row-view.ts'
+import { groundOf, type Up } from '../fields/up.ts'
 import type { CompiledEntity } from '../game/compiled.ts'
-import type { Places } from '../game/places.ts'
-import { groundOf, type Up } from '../game/up.ts'
-import { mistake } from '../mistake.ts'
 import type { View } from './entity-view.ts'
-import type { ViewHost } from './row-view.ts'
 
 /** What this file needs of a table. */
 interface Table {

@@ -6,6 +6,9 @@
 
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
+import { hashInts } from '../bytes/hash.ts'
+import { mistake } from '../errors/mistake.ts'
+import { UNLOCKED, type WorldObserver, type WriteWatch } from '../fields/row-view.ts'
 import type { Riders } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
@@ -21,14 +24,11 @@ import {
   HEADER_TICK,
 } from '../game/compiled.ts'
 import { hasRevision, PHYSICS_REVISION } from '../game/physics.ts'
-import { mistake } from '../mistake.ts'
-import { hashInts } from '../wire/bytes/hash.ts'
 import { rememberTable } from './earlier-world.ts'
 import { makeMemory } from './entity-objects.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
 import { levelOffset, makeHeldClass, makeInputClass, type SeatView, type SeatViewClass } from './input-view.ts'
 import { copyWorld } from './live-rows.ts'
-import { UNLOCKED, type WorldObserver, type WriteWatch } from './row-view.ts'
 import { settleTable } from './settle.ts'
 import { Table, type TableHost } from './table.ts'
 

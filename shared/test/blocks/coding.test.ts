@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { searchRounds, searchSeed } from '../../../scripts/rounds.ts'
+import { searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import {
   angle,
   bool,
@@ -15,10 +15,10 @@ import {
   SeededRandom,
   textField,
 } from '../../src/authors.ts'
+import { ByteReader } from '../../src/bytes/byte-reader.ts'
+import { ByteWriter } from '../../src/bytes/byte-writer.ts'
 import { DifferenceReader, writeDifference } from '../../src/journal/world-difference.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
-import { ByteReader } from '../../src/wire/bytes/byte-reader.ts'
-import { ByteWriter } from '../../src/wire/bytes/byte-writer.ts'
 import { SnapshotDecoder } from '../../src/wire/snapshots/snapshot-decoder.ts'
 import { SnapshotEncoder } from '../../src/wire/snapshots/snapshot-encoder.ts'
 import { SnapshotRing } from '../../src/world/history.ts'

@@ -14,7 +14,7 @@ import {
   text,
   textField,
 } from '../../src/authors.ts'
-import { watchCells } from '../../src/blocks/watch-cells.ts'
+import { watchCells } from '../../src/collections/watch-cells.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { SnapshotRing } from '../../src/world/history.ts'
 

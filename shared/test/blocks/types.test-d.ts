@@ -10,7 +10,7 @@ import {
   record,
   textField,
 } from '../../src/authors.ts'
-import type { ShapeOf } from '../../src/game/define-game.ts'
+import type { ShapeOf } from '../../src/definition/define-game.ts'
 
 it('lists, records, texts and grids have the types that their declarations give', () => {
   const game = defineGame({

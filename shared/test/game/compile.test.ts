@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { compileGame } from '../../src/game/compile.ts'
-import { angle, bool, enumeration, fixed, int } from '../../src/game/field.ts'
+import { compileGame } from '../../src/definition/compile.ts'
+import { angle, bool, enumeration, fixed, int } from '../../src/fields/field.ts'
 import { axis, axis2, press, privateInput } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'
 import type { UntypedDefinition } from '../../src/game/untyped-definition.ts'

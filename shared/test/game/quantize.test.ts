@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { NetError } from '../../src/error.ts'
-import { type AnyField, angle, bool, enumeration, fixed, flags, float32, int } from '../../src/game/field.ts'
-import { fromRaw, toRaw } from '../../src/game/quantize.ts'
+import { NetError } from '../../src/errors/error.ts'
+import { type AnyField, angle, bool, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
+import { fromRaw, toRaw } from '../../src/fields/quantize.ts'
 
 const write = (field: AnyField, value: unknown) => toRaw(field, value, false, 'shot.x')
 const strictly = (field: AnyField, value: unknown) => () => toRaw(field, value, true, 'shot.x')

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { NetError } from '../../src/error.ts'
-import { compileGame } from '../../src/game/compile.ts'
-import { angle, bool, enumeration, fixed, flags, float32, int } from '../../src/game/field.ts'
+import { box, circle, sphere } from '../../src/collision/hitbox.ts'
+import { compileGame } from '../../src/definition/compile.ts'
+import { text } from '../../src/definition/message.ts'
+import { ownerOnly, serverOnly } from '../../src/definition/visibility.ts'
+import { NetError } from '../../src/errors/error.ts'
+import { angle, bool, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import { axis2, press, privateInput } from '../../src/game/input.ts'
-import { text } from '../../src/game/message.ts'
 import { linear } from '../../src/game/motion.ts'
 import type { UntypedDefinition } from '../../src/game/untyped-definition.ts'
-import { ownerOnly, serverOnly } from '../../src/game/visibility.ts'
-import { box, circle, sphere } from '../../src/math/hitbox.ts'
 
 const x = fixed(0, 64, 1 / 256)
 const good: UntypedDefinition = {

@@ -11,7 +11,7 @@ import {
 } from '@tickmesh/shared'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { crc32 } from '../../src/journal/crc32.ts'
 import { makeGame, recordSim, sparks } from './recorded-sim.ts'
 

@@ -1,7 +1,7 @@
 /** Journals of a world whose table is mostly empty, so that only its live rows are copied. */
 import { expect, it } from 'vitest'
-import { defineGame } from '../../src/game/define-game.ts'
-import { int } from '../../src/game/field.ts'
+import { defineGame } from '../../src/definition/define-game.ts'
+import { int } from '../../src/fields/field.ts'
 import { JournalStream } from '../../src/journal/journal-stream.ts'
 import { Replica } from '../../src/journal/replica.ts'
 import { Simulation } from '../../src/sim/simulation.ts'

@@ -14,7 +14,7 @@ import {
 } from '@tickmesh/shared'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { progressWidth, saveProgress } from '../../src/journal/go-on.ts'
 import { LivelySim, lively } from './lively-sim.ts'
 

@@ -1,7 +1,7 @@
 import { inflateRawSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { searchRounds } from '../../../scripts/rounds.ts'
+import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { defineGame, fixed, level, perLevel, privateInput, stick } from '../../src/authors.ts'
 import { packLevel, unpackLevel } from '../../src/level/level-codec.ts'
 import { LevelDownload } from '../../src/level/level-download.ts'

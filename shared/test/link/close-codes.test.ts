@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { NetErrorCode } from '../../src/error.ts'
+import type { NetErrorCode } from '../../src/errors/error.ts'
 import {
   fromWebSocketClose,
   toWebSocketClose,

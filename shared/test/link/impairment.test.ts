@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { Impairment, type ImpairmentChange, type ImpairmentOptions, NEVER } from '../../src/link/impairment.ts'
 
 /** Arrival delays of packets that are sent every 10 ms. NEVER stands for a lost packet. */

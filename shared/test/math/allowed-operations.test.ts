@@ -1,13 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 
-const folder = new URL('../../src/math/', import.meta.url)
+const folder = new URL('../../src/', import.meta.url)
 /** Functions whose results ECMAScript defines to the bit, and constants. */
 const allowed = new Set(['abs', 'floor', 'imul', 'max', 'min', 'sign', 'sqrt', 'LOG10E', 'LN2', 'LOG2E', 'PI', 'SQRT2'])
 
-test('shared/src/math uses only operations that give the same result in every engine', () => {
+test('math, collision and movement use only operations that give the same result in every engine', () => {
   const offences: string[] = []
-  const files = readdirSync(folder).filter((name) => name.endsWith('.ts'))
+  const files = ['math', 'collision', 'movement'].flatMap((part) =>
+    readdirSync(new URL(part, folder)).map((name) => `${part}/${name}`),
+  )
   for (const name of files) {
     const code = readFileSync(new URL(name, folder), 'utf8')
       .replace(/\/\*[\s\S]*?\*\//g, '')

@@ -1,6 +1,6 @@
 /** Checks that the deterministic math functions give the same bits in Firefox and WebKit as in Node. */
 import { expect, it } from 'vitest'
-import { evaluateIn, inOtherBrowsers } from '../../../scripts/launch-other-browser.ts'
+import { evaluateIn, inOtherBrowsers } from '../../../scripts/rigs/launch-other-browser.ts'
 import { fingerprintScript } from './fingerprint-script.ts'
 import { GOLDEN_MATH_FINGERPRINT, GOLDEN_MESH_FINGERPRINT } from './golden.ts'
 

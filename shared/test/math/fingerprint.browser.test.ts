@@ -1,7 +1,7 @@
 // @module-tag long
 /** Checks that the deterministic math functions give the same bits in Chromium as in Node. */
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { mathFingerprint } from './fingerprint.ts'
 import { fingerprintScript } from './fingerprint-script.ts'
 import { GOLDEN_MATH_FINGERPRINT, GOLDEN_MESH_FINGERPRINT } from './golden.ts'

@@ -3,13 +3,14 @@
  * Engines with the same fingerprint compute the same games. This file must not import from Node, because a browser test
  * bundles it.
  */
+
+import { box, box3, capsule, capsule3, circle, sphere } from '../../src/collision/hitbox.ts'
+import { keepOut } from '../../src/collision/keep-out.ts'
+import { raySegment } from '../../src/collision/rays2d.ts'
 import { exp, log } from '../../src/math/exponential.ts'
-import { box, box3, capsule, capsule3, circle, sphere } from '../../src/math/hitbox.ts'
 import { acos, asin, atan, atan2 } from '../../src/math/inverse-trig.ts'
-import { keepOut } from '../../src/math/keep-out.ts'
 import { pow } from '../../src/math/pow.ts'
 import { hash32, SeededRandom } from '../../src/math/random.ts'
-import { raySegment } from '../../src/math/rays2d.ts'
 import { angleDelta, hypot, lerp, roundHalfEven, wrapAngle } from '../../src/math/scalar.ts'
 import { cos, sin, tan } from '../../src/math/trig.ts'
 import { solidMesh } from '../../src/mesh/solid-mesh.ts'

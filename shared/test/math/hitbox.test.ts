@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { NetError } from '../../src/error.ts'
-import { box, box3, capsule, capsule3, circle, sphere } from '../../src/math/hitbox.ts'
+import { box, box3, capsule, capsule3, circle, sphere } from '../../src/collision/hitbox.ts'
+import { NetError } from '../../src/errors/error.ts'
 
 describe('a hitbox declaration', () => {
   test('uses the fields x and y and no angle in 2D by default', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { keepOut } from '../../src/math/keep-out.ts'
-import { circleTouchesBox, circleTouchesCircle } from '../../src/math/overlap2d.ts'
+import { keepOut } from '../../src/collision/keep-out.ts'
+import { circleTouchesBox, circleTouchesCircle } from '../../src/collision/overlap2d.ts'
 import { real } from './real.ts'
 
 const box = { x: 100, y: 50, width: 40, height: 20 }

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { keepOut, type Wall } from '../../src/math/keep-out.ts'
-import { keepOutOfWalls, rayWalls } from '../../src/math/many-walls.ts'
-import { rayBox, rayCircle, raySegment } from '../../src/math/rays2d.ts'
+import { keepOut, type Wall } from '../../src/collision/keep-out.ts'
+import { keepOutOfWalls, rayWalls } from '../../src/collision/many-walls.ts'
+import { rayBox, rayCircle, raySegment } from '../../src/collision/rays2d.ts'
 
 // Whole numbers make edges and corners meet exactly.
 const place = fc.integer({ min: -30, max: 30 })

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { defineGame } from '../../src/game/define-game.ts'
-import { fixed, float32, int } from '../../src/game/field.ts'
-import { placeIndex } from '../../src/game/place-index.ts'
-import type { Wall } from '../../src/math/keep-out.ts'
-import { keepOutOfWalls, rayWalls } from '../../src/math/many-walls.ts'
-import { moveBox } from '../../src/math/move-box.ts'
+import type { Wall } from '../../src/collision/keep-out.ts'
+import { keepOutOfWalls, rayWalls } from '../../src/collision/many-walls.ts'
+import { defineGame } from '../../src/definition/define-game.ts'
+import { fixed, float32, int } from '../../src/fields/field.ts'
+import { moveBox } from '../../src/movement/move-box.ts'
 import { advanceByMotion } from '../../src/world/advance.ts'
+import { placeIndex } from '../../src/world/place-index.ts'
 import { World } from '../../src/world/world.ts'
 
 const DT = 1 / 60

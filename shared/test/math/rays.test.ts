@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { circleTouchesBox, circleTouchesCircle } from '../../src/math/overlap2d.ts'
-import { sphereTouchesSphere } from '../../src/math/overlap3d.ts'
-import { rayBox, rayCapsule, rayCircle, rayOrientedBox, raySegment } from '../../src/math/rays2d.ts'
-import { rayBox3, rayCapsule3, raySphere, rayYawBox3 } from '../../src/math/rays3d.ts'
+import { circleTouchesBox, circleTouchesCircle } from '../../src/collision/overlap2d.ts'
+import { sphereTouchesSphere } from '../../src/collision/overlap3d.ts'
+import { rayBox, rayCapsule, rayCircle, rayOrientedBox, raySegment } from '../../src/collision/rays2d.ts'
+import { rayBox3, rayCapsule3, raySphere, rayYawBox3 } from '../../src/collision/rays3d.ts'
 import { real } from './real.ts'
 
 describe('edge cases of rays', () => {

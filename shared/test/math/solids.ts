@@ -3,7 +3,7 @@
  * formulas, which use the engine's own Math on purpose. Sources: Inigo Quilez, "2D distance functions" and "distance
  * functions".
  */
-import type { Hitbox2, Hitbox3 } from '../../src/math/hitbox.ts'
+import type { Hitbox2, Hitbox3 } from '../../src/collision/hitbox.ts'
 
 function boxDistance(...beyond: readonly number[]): number {
   const outside = Math.hypot(...beyond.map((gap) => Math.max(gap, 0)))

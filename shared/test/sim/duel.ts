@@ -1,12 +1,13 @@
 /** A small shooter game for tests, with steps that use everything that a step can do, and simulations of this game. */
+
+import { circle } from '../../src/collision/hitbox.ts'
+import { defineGame } from '../../src/definition/define-game.ts'
+import { serverOnly } from '../../src/definition/visibility.ts'
+import { angle, bool, entityRef, fixed, int } from '../../src/fields/field.ts'
+import { toRaw } from '../../src/fields/quantize.ts'
 import type { CompiledGame } from '../../src/game/compiled.ts'
-import { defineGame } from '../../src/game/define-game.ts'
-import { angle, bool, entityRef, fixed, int } from '../../src/game/field.ts'
 import { axis2, press } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'
-import { toRaw } from '../../src/game/quantize.ts'
-import { serverOnly } from '../../src/game/visibility.ts'
-import { circle } from '../../src/math/hitbox.ts'
 import { DeterminismGuard } from '../../src/sim/guard.ts'
 import { Simulation, type SimulationOptions } from '../../src/sim/simulation.ts'
 import type { View } from '../../src/world/entity-view.ts'

@@ -24,7 +24,7 @@ import {
   solidMesh,
   sphere,
 } from '../../src/authors.ts'
-import type { ShapeOf } from '../../src/game/define-game.ts'
+import type { ShapeOf } from '../../src/definition/define-game.ts'
 import { codeFingerprint } from '../../src/game/fingerprint.ts'
 import type { UntypedEntity } from '../../src/game/untyped-definition.ts'
 import { Match } from './duel.ts'

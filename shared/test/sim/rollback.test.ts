@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
+import { describeDifference } from '../../src/diagnostics/sync-test.ts'
 import { SeededRandom } from '../../src/math/random.ts'
-import { describeDifference } from '../../src/sim/sync-test.ts'
 import { type Actor, duel, Match, PLAYER, ROCKET } from './duel.ts'
 
 const TICKS = 200

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { defineGame } from '../../src/definition/define-game.ts'
+import { describeDifference, SyncTest } from '../../src/diagnostics/sync-test.ts'
+import { int } from '../../src/fields/field.ts'
 import type { CompiledGame } from '../../src/game/compiled.ts'
-import { defineGame } from '../../src/game/define-game.ts'
-import { int } from '../../src/game/field.ts'
 import { axis2, press } from '../../src/game/input.ts'
-import { describeDifference, SyncTest } from '../../src/sim/sync-test.ts'
 import { levelOffset, pressOffset } from '../../src/world/input-view.ts'
 import { duel, Match, PLAYER, ROCKET } from './duel.ts'
 

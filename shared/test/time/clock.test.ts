@@ -1,6 +1,6 @@
 /** Tests the clock filter and the clock that follows it, against a known true time. */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { ClockDiscipline, MAX_SLEW } from '../../src/time/clock-discipline.ts'
 import { ClockFilter } from '../../src/time/clock-filter.ts'
 

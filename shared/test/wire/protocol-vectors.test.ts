@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { LEARNING_RATES } from '../../src/bytes/bit-model.ts'
+import { hashText } from '../../src/bytes/hash.ts'
+import { RESIDUAL_CONTEXTS } from '../../src/bytes/residual-coder.ts'
 import { WEBSOCKET_CLOSE_CODES } from '../../src/link/close-codes.ts'
-import { LEARNING_RATES } from '../../src/wire/bytes/bit-model.ts'
-import { hashText } from '../../src/wire/bytes/hash.ts'
-import { RESIDUAL_CONTEXTS } from '../../src/wire/bytes/residual-coder.ts'
 import { PROTOCOL_VERSION } from '../../src/wire/messages/message-kind.ts'
 import { makeLayout } from '../../src/wire/snapshots/snapshot-layout.ts'
 import { tiny, vectors } from './protocol-vectors.ts'

@@ -2,13 +2,14 @@
  * Makes the worked example of PROTOCOL.md with the real code: a game called `tiny`, and the messages that are sent when
  * one player joins and shoots once.
  */
-import { defineGame } from '../../src/game/define-game.ts'
-import { fixed, int } from '../../src/game/field.ts'
+
+import { ByteWriter } from '../../src/bytes/byte-writer.ts'
+import { defineGame } from '../../src/definition/define-game.ts'
+import { ownerOnly } from '../../src/definition/visibility.ts'
+import { fixed, int } from '../../src/fields/field.ts'
 import { axis, press } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'
-import { ownerOnly } from '../../src/game/visibility.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
-import { ByteWriter } from '../../src/wire/bytes/byte-writer.ts'
 import { InputCodec } from '../../src/wire/inputs/input-codec.ts'
 import { createInputHead } from '../../src/wire/inputs/input-head.ts'
 import { InputRing } from '../../src/wire/inputs/input-ring.ts'

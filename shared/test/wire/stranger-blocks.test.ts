@@ -1,6 +1,6 @@
 /** Checks that section 19 of PROTOCOL.md is complete: a decoder written from its text reads what the real encoder writes. */
 import { describe, expect, it } from 'vitest'
-import { searchRounds, searchSeed } from '../../../scripts/rounds.ts'
+import { searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import {
   angle,
   bool,

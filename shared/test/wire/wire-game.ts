@@ -2,11 +2,12 @@
  * Games for tests of the input and message codecs: a simple arena, one with many kinds of inputs, and one with
  * messages.
  */
+
+import { defineGame } from '../../src/definition/define-game.ts'
+import { text } from '../../src/definition/message.ts'
+import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import type { CompiledGame } from '../../src/game/compiled.ts'
-import { defineGame } from '../../src/game/define-game.ts'
-import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/game/field.ts'
 import { axis2, button, press, privateInput } from '../../src/game/input.ts'
-import { text } from '../../src/game/message.ts'
 import type { InputRing } from '../../src/wire/inputs/input-ring.ts'
 
 export const arenaGame: CompiledGame = defineGame({

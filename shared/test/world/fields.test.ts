@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type AnyField, angle, fixed, int } from '../../src/game/field.ts'
-import { toRaw } from '../../src/game/quantize.ts'
+import { type AnyField, angle, fixed, int } from '../../src/fields/field.ts'
+import { toRaw } from '../../src/fields/quantize.ts'
+import { LOCKED_PAST, RowView } from '../../src/fields/row-view.ts'
 import { defineColumn } from '../../src/world/column.ts'
-import { LOCKED_PAST, RowView } from '../../src/world/row-view.ts'
 import { add, makeZoo, PLAYER, zoo } from './zoo.ts'
 
 const production = () => makeZoo({ strict: false })

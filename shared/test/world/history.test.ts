@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { defineGame } from '../../src/definition/define-game.ts'
+import { int } from '../../src/fields/field.ts'
 import { HEADER_TICK } from '../../src/game/compiled.ts'
-import { defineGame } from '../../src/game/define-game.ts'
-import { int } from '../../src/game/field.ts'
 import { SnapshotRing } from '../../src/world/history.ts'
 import { World } from '../../src/world/world.ts'
 

@@ -1,10 +1,11 @@
 /** A game with a field of every kind, and worlds of it. */
-import { defineGame } from '../../src/game/define-game.ts'
-import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/game/field.ts'
+
+import { circle } from '../../src/collision/hitbox.ts'
+import { defineGame } from '../../src/definition/define-game.ts'
+import { ownerOnly, serverOnly } from '../../src/definition/visibility.ts'
+import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import { axis2, press } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'
-import { ownerOnly, serverOnly } from '../../src/game/visibility.ts'
-import { circle } from '../../src/math/hitbox.ts'
 import type { View } from '../../src/world/entity-view.ts'
 import { World, type WorldOptions } from '../../src/world/world.ts'
 

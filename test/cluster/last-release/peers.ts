@@ -4,7 +4,7 @@ import { cpSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, onTestFinished } from 'vitest'
-import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { extract, hasLastRelease, LAST_RELEASE, OLDER_RELEASE, unpackRelease } from './release-sources.ts'
 
 export { hasLastRelease, LAST_RELEASE, OLDER_RELEASE }

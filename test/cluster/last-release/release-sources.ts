@@ -1,8 +1,8 @@
 /** Takes the sources of a release from git. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** After a release, write its commit here. */
@@ -12,6 +12,15 @@ export const OLDER_RELEASE = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const PACKAGES = { shared: 'shared', server: 'server', client: 'client-sdk' }
+/** Today's tests and benches load these files from a release too: today's path, and the path in older releases. */
+const MOVED_FILES = {
+  'scripts/rigs/equal-bytes.ts': 'scripts/equal-bytes.ts',
+  'scripts/rigs/fixed-seed.ts': 'scripts/fixed-seed.ts',
+  'server/src/cluster/consensus/protocol.ts': 'server/src/cluster/membership/protocol.ts',
+  'tickmesh/src/processes/calls.ts': 'tickmesh/src/shards/calls.ts',
+  'tickmesh/src/testing/random-messages.ts': 'tickmesh/src/check/random-messages.ts',
+  'tickmesh/src/testing/statistics.ts': 'tickmesh/src/bench/statistics.ts',
+}
 
 /** False in a clone that lacks the history of these releases. */
 export const hasLastRelease = spawnSync('git', ['cat-file', '-e', OLDER_RELEASE], { cwd: root }).status === 0
@@ -25,6 +34,11 @@ export function extract(commit: string, paths: readonly string[]): string {
     cwd: root,
   })
   execFileSync('tar', ['-xf', archive, '-C', release])
+  for (const [today, old] of Object.entries(MOVED_FILES)) {
+    if (!existsSync(join(release, old))) continue
+    mkdirSync(join(release, dirname(today)), { recursive: true })
+    writeFileSync(join(release, today), `export * from './${posix.relative(dirname(today), old)}'`)
+  }
   return release
 }
 

@@ -9,9 +9,9 @@ import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFailed, onTestFinished } from 'vitest'
 import { Child } from '../../../bench/src/child.ts'
-import { isRunning } from '../../../tickmesh/src/project/is-running.ts'
+import { isRunning } from '../../../tickmesh/src/processes/is-running.ts'
 import { type Running, SampleProject } from '../../../tickmesh/test/cli/sample-project.ts'
-import { builtProject } from '../../../tickmesh/test/shards/machine-rig.ts'
+import { builtProject } from '../../../tickmesh/test/supervisor/machine-rig.ts'
 import type { Players } from './players-process.ts'
 
 export const PATIENCE = { timeout: 120_000, interval: 1_000 }

@@ -10,8 +10,8 @@ import { onTestFinished } from 'vitest'
 import type { Shard } from '../../../bench/src/shards/shard.ts'
 import type { ShardOptions } from '../../../bench/src/shards/shard-messages.ts'
 import { Shards } from '../../../bench/src/shards/shards.ts'
-import { eventually } from '../../../scripts/eventually.ts'
-import { freePort } from '../../../scripts/free-ports.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { type Relay, relay } from './game.ts'
 
 interface RelayOptions extends ShardOptions {

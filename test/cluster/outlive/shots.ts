@@ -1,6 +1,6 @@
 /** Lets players of the game `relay` shoot, and checks that the server counts each shot once. */
 import type { Room } from '@tickmesh/client'
-import { eventually } from '../../../scripts/eventually.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
 import type { Relay } from './game.ts'
 
 /** How often `shoots` presses at most. */

@@ -1,7 +1,7 @@
 /** A player with a real WebSocket, which decodes and acknowledges every frame. */
 import { type CompiledGame, type Link, type LinkReceiver, SNAPSHOT, TAGGED_SNAPSHOT } from '@tickmesh/shared/internal'
 import { WebSocket } from 'ws'
-import { eventually } from '../../../scripts/eventually.ts'
+import { eventually } from '../../../scripts/rigs/eventually.ts'
 import { RawClient } from '../../../server/test/raw-client.ts'
 
 /** How many ticks the player's inputs are ahead of the newest snapshot. */

@@ -4,7 +4,7 @@ import { createLinkPair, type Link } from '@tickmesh/shared/internal'
 import { type Bots, type Game, SeededRandom, type Shape } from 'tickmesh'
 import { type Lab, type Path, randomPlayer } from 'tickmesh/testing/advanced'
 import { keepBots } from '../../../tickmesh/src/bots/keep-bots.ts'
-import { sendRandomMessages } from '../../../tickmesh/src/check/random-messages.ts'
+import { sendRandomMessages } from '../../../tickmesh/src/testing/random-messages.ts'
 import { type Match, NETWORKS, type Recording } from './match.ts'
 import type { Switchboard } from './switchboard.ts'
 

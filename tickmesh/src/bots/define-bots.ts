@@ -2,7 +2,7 @@ import type { FrameView, Room } from '@tickmesh/client'
 import type { Room as RulesRoom } from '@tickmesh/server/authors'
 import type { AnswerOf, Game, InputSample, RequestOptions, Seat, Shape } from '@tickmesh/shared/authors'
 import { checkOptions, type ReceivedValues, type RequestName, type SentValues } from '@tickmesh/shared/internal'
-import type { RequestState } from '../request-state.ts'
+import type { RequestState } from '../client-state/request-state.ts'
 
 /**
  * One bot, as its `play` function gets it: what a client knows, and what it can send. Each bot has one such object for

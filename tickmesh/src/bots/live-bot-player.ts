@@ -10,7 +10,7 @@ import {
   type Shape,
 } from '@tickmesh/shared/authors'
 import type { ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
-import { failedState, type RequestState, WAITING } from '../request-state.ts'
+import { failedState, type RequestState, WAITING } from '../client-state/request-state.ts'
 import type { BotSetting } from './bot-setting.ts'
 import type { BotPlayer } from './define-bots.ts'
 

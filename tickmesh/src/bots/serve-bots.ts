@@ -1,6 +1,6 @@
 import type { BotDoor } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
-import { realTime } from '../local/real-time.ts'
+import { realTime } from '../platform/real-time.ts'
 import type { Bots } from './define-bots.ts'
 import { type BotKeeper, keepBots } from './keep-bots.ts'
 

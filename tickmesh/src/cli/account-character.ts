@@ -3,11 +3,11 @@ import { randomUUID } from 'node:crypto'
 import { type Accounts, changeText, type EditOptions, type EditResult } from '@tickmesh/server/database'
 import { NetError } from '@tickmesh/shared'
 import { parseJson } from '@tickmesh/shared/internal'
-import { untyped } from '../check/compare-versions.ts'
-import { presentGame } from '../project/game-database.ts'
+import { untyped } from '../commands/check/compare-versions.ts'
+import { FLAG, type readArguments, readCount, TEXT } from '../commands/command-line.ts'
+import { presentGame } from '../commands/game-database.ts'
 import { gamesOf } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { FLAG, type readArguments, readCount, TEXT } from './command-line.ts'
 
 export const CHARACTER_FLAGS = {
   character: TEXT,

@@ -1,10 +1,10 @@
 /** `tickmesh account`: looks after the players in the game's database, also while the server runs. */
 import { isIP } from 'node:net'
 import { type Accounts, accountsFor } from '@tickmesh/server/database'
-import { DATABASE_FLAGS } from '../project/game-database.ts'
+import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.ts'
+import { DATABASE_FLAGS } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { CHARACTER_FLAGS, CHARACTER_VERBS, gamesInFolder } from './account-character.ts'
-import { FLAG, readArguments, readCount, TEXT } from './command-line.ts'
 import { printable } from './printable.ts'
 import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 

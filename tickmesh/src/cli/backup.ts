@@ -1,9 +1,9 @@
 /** `tickmesh backup`: copies the game's database into an SQLite file, also while the server runs. */
 import { backUp, checkedPath, placeOf } from '@tickmesh/server/database'
 import { NetError } from '@tickmesh/shared'
-import { DATABASE_FLAGS, findDatabase } from '../project/game-database.ts'
+import { readArguments } from '../commands/command-line.ts'
+import { DATABASE_FLAGS, findDatabase } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { readArguments } from './command-line.ts'
 
 export async function run(args: readonly string[]): Promise<number> {
   const { values, names } = readArguments(args, DATABASE_FLAGS, 1)

@@ -2,12 +2,12 @@
 import { accessSync, constants, readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { isSlowDevice, NETWORK_PROFILES } from '@tickmesh/shared/internal'
-import type { PlayChoices } from '../bench/bench-player.ts'
-import { type Condition, conditionOf, gridOf, USUAL_GRID, withProfiles } from '../bench/conditions.ts'
-import type { LoadPlan } from '../bench/load/run-load.ts'
+import type { PlayChoices } from '../commands/bench/bench-player.ts'
+import type { LoadPlan } from '../commands/bench/load/run-load.ts'
+import { readArguments, readCount, readRoomOptions } from '../commands/command-line.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { type Condition, conditionOf, gridOf, USUAL_GRID, withProfiles } from '../traces/conditions.ts'
 import { readNetworkNames } from '../traces/load-trace.ts'
-import { readArguments, readCount, readRoomOptions } from './command-line.ts'
 
 export const BENCH_HELP = `  tickmesh bench [options]
 

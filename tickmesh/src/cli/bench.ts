@@ -1,19 +1,19 @@
 /** `tickmesh bench`: measures the game of this folder, on bad networks or under load. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { compareResults } from '../bench/compare.ts'
-import { showComparison } from '../bench/comparison-text.ts'
-import { USUAL_GRID } from '../bench/conditions.ts'
-import type { GameResult } from '../bench/grid/game-result.ts'
-import { showGrid } from '../bench/grid/grid-text.ts'
-import { runGrid } from '../bench/grid/run-grid.ts'
-import type { LoadResult } from '../bench/load/load-result.ts'
-import { showLoad } from '../bench/load/load-text.ts'
-import { runLoad } from '../bench/load/run-load.ts'
-import { readJson, readOwnResult } from '../bench/read-result.ts'
+import { compareResults } from '../commands/bench/compare.ts'
+import { showComparison } from '../commands/bench/comparison-text.ts'
+import type { GameResult } from '../commands/bench/grid/game-result.ts'
+import { showGrid } from '../commands/bench/grid/grid-text.ts'
+import { runGrid } from '../commands/bench/grid/run-grid.ts'
+import type { LoadResult } from '../commands/bench/load/load-result.ts'
+import { showLoad } from '../commands/bench/load/load-text.ts'
+import { runLoad } from '../commands/bench/load/run-load.ts'
+import { readJson, readOwnResult } from '../commands/bench/read-result.ts'
 import { BUILT_GAME, BUILT_SERVER } from '../project/built-files.ts'
 import { findGameFile } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { USUAL_GRID } from '../traces/conditions.ts'
 import { BENCH_HELP, type BenchOptions, readBenchOptions } from './bench-options.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
@@ -68,7 +68,7 @@ async function gameFile({ load }: BenchOptions): Promise<string> {
     throw new ProjectError(`${built} is missing. Run "npx tickmesh build" first.`)
   const root = process.cwd()
   const source = findGameFile(root)
-  const { buildServer } = await import('../project/load-version.ts')
+  const { buildServer } = await import('../vite/load-version.ts')
   // Inside the project, the build finds the project's packages.
   const scratch = mkdtempSync(join(root, '.tickmesh-bench-'))
   process.once('exit', () => rmSync(scratch, { recursive: true, force: true }))
@@ -90,7 +90,7 @@ async function deliver(result: Result, old: Result | undefined, { json, out, htm
   }
   if (out !== undefined) writeFileSync(out, text)
   if (html === undefined) return
-  const { renderReport } = await import('../bench/report-page/render-report.ts')
+  const { renderReport } = await import('../commands/bench/report-page/render-report.ts')
   writeFileSync(html, await renderReport(result, comparison))
   console.error(`\nThe report is in ${html}.`)
 }

@@ -1,10 +1,10 @@
 /** `tickmesh build`: makes the files that `tickmesh start` serves. */
 
 import { normalizePath } from 'vite'
+import { readArguments, TEXT } from '../commands/command-line.ts'
 import { BUILT_SERVER } from '../project/built-files.ts'
 import { builtPage } from '../project/built-game.ts'
 import { buildGame } from '../vite/build-game.ts'
-import { readArguments, TEXT } from './command-line.ts'
 
 export async function run(args: readonly string[]): Promise<number> {
   const { base } = readArguments(args, { base: TEXT }).values

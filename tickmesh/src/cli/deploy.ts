@@ -2,15 +2,15 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DEFAULT_DATABASE } from '@tickmesh/server/database'
-import { dataChanges, readImage } from '../deploy/deployed.ts'
-import { DOCKERIGNORE } from '../deploy/dockerfile.ts'
-import { compose, fly, railway, render } from '../deploy/hosts.ts'
-import { zipPage } from '../deploy/page-zip.ts'
-import { planOf } from '../deploy/plan.ts'
-import { readProject } from '../deploy/project.ts'
-import { startVariables } from '../deploy/start-script.ts'
+import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
+import { dataChanges, readImage } from '../commands/deploy/deployed.ts'
+import { DOCKERIGNORE } from '../commands/deploy/dockerfile.ts'
+import { compose, fly, railway, render } from '../commands/deploy/hosts.ts'
+import { zipPage } from '../commands/deploy/page-zip.ts'
+import { planOf } from '../commands/deploy/plan.ts'
+import { readProject } from '../commands/deploy/project.ts'
+import { startVariables } from '../commands/deploy/start-script.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { FLAG, readArguments, TEXT } from './command-line.ts'
 
 const HOSTS = new Map(
   Object.entries({

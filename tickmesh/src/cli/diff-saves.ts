@@ -2,8 +2,8 @@
 import { styleText } from 'node:util'
 import { databaseName } from '@tickmesh/server/database'
 import { savedRows, type Tally, trySaves, type Verdict, type WayTrial } from '@tickmesh/server/try-saves'
-import type { SaveChange } from '../check/compare-saves.ts'
-import { type Comparison, untyped } from '../check/compare-versions.ts'
+import type { SaveChange } from '../commands/check/compare-saves.ts'
+import { type Comparison, untyped } from '../commands/check/compare-versions.ts'
 import { type GameModule, gamesOf } from '../project/game-module.ts'
 import { printable } from './printable.ts'
 

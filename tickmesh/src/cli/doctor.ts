@@ -5,10 +5,10 @@ import { settingsHelp } from '@tickmesh/server/authors'
 import { serverNeedsDatabase } from '@tickmesh/server/internal'
 import { loadBuiltGame, startOptions } from '../project/built-game.ts'
 import { gamesOf } from '../project/game-module.ts'
-import { sharingOptions } from '../shards/port-sharing.ts'
-import { clusterOfShard, joinsMachines } from '../shards/several-machines.ts'
-import { takeShards } from '../shards/shard-count.ts'
 import { framedBy } from '../static-page/page-headers.ts'
+import { sharingOptions } from '../supervisor/port-sharing.ts'
+import { clusterOfShard, joinsMachines } from '../supervisor/several-machines.ts'
+import { takeShards } from '../supervisor/shard-count.ts'
 
 const HELP = `  tickmesh doctor [--json] [flags of tickmesh start]
 

@@ -1,11 +1,11 @@
 /** `tickmesh prune`: copies the packages that the built server needs, for an image. It deletes nothing. */
 import { existsSync, realpathSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
-import { copyPackages } from '../deploy/copy-packages.ts'
-import { serverPackages } from '../deploy/server-packages.ts'
+import { readArguments } from '../commands/command-line.ts'
+import { copyPackages } from '../commands/deploy/copy-packages.ts'
+import { serverPackages } from '../commands/deploy/server-packages.ts'
 import { BUILT_SERVER } from '../project/built-files.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { readArguments } from './command-line.ts'
 
 export async function run(args: readonly string[], root = realpathSync('.')): Promise<number> {
   const [folder] = readArguments(args, {}, 1).names

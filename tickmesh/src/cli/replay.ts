@@ -5,11 +5,16 @@
 import { stopOnSignals } from '@tickmesh/server/authors'
 import { type Game, JournalError } from '@tickmesh/shared/authors'
 import { isRoomId } from '@tickmesh/shared/internal'
+import { FLAG, readArguments, readPort, TEXT } from '../commands/command-line.ts'
+import {
+  type CheckedRecording,
+  checkRecording,
+  printable,
+  recordingText,
+} from '../commands/recordings/check-recording.ts'
+import { hasSources, withGameOf } from '../commands/recordings/recorded-game.ts'
+import { readRecording } from '../commands/recordings/recording-file.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { type CheckedRecording, checkRecording, printable, recordingText } from '../recordings/check-recording.ts'
-import { hasSources, withGameOf } from '../recordings/recorded-game.ts'
-import { readRecording } from '../recordings/recording-file.ts'
-import { FLAG, readArguments, readPort, TEXT } from './command-line.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
 const CLOSE_MS = 2_000
@@ -110,7 +115,7 @@ async function show(call: Call, bytes: Uint8Array, { room }: CheckedRecording): 
     throw new ProjectError(
       "To show a recording, the game's sources and Vite are needed. To only check it, add --check.",
     )
-  const { showRecording } = await import('../recordings/show-recording.ts')
+  const { showRecording } = await import('../commands/recordings/show-recording.ts')
   const vite = await showRecording({ ...call, bytes })
   const { local = [], network = [] } = vite.resolvedUrls ?? {}
   // A page that takes its room from the address then leaves out its lobby.

@@ -9,9 +9,9 @@ import {
   type Replaces,
   restore,
 } from '@tickmesh/server/database'
-import { DATABASE_FLAGS, findDatabase } from '../project/game-database.ts'
+import { FLAG, readArguments } from '../commands/command-line.ts'
+import { DATABASE_FLAGS, findDatabase } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { FLAG, readArguments } from './command-line.ts'
 
 const AGAIN = 'Repeat those with "tickmesh account".'
 

@@ -5,10 +5,10 @@ import { installedVersion } from '../project/installed-package.ts'
 import { keepByDefault } from '../project/keep-by-default.ts'
 import { pageUrl } from '../project/page-url.ts'
 import { startBuilt } from '../project/start-built.ts'
-import { SUPERVISED } from '../shards/messages.ts'
-import { takeShards } from '../shards/shard-count.ts'
 import { behindTunnel, SHARE, startSharing } from '../share/share.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
+import { SUPERVISED } from '../supervisor/messages.ts'
+import { takeShards } from '../supervisor/shard-count.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
 const HELP = `  tickmesh start [flags]
@@ -31,11 +31,11 @@ export async function run(given: readonly string[]): Promise<number> {
     console.log(HELP)
     return 0
   }
-  if (process.env[SUPERVISED] !== undefined) return (await import('../shards/supervised.ts')).runSupervised(given)
+  if (process.env[SUPERVISED] !== undefined) return (await import('../supervisor/supervised.ts')).runSupervised(given)
   const { shards, args } = await takeShards(given)
   const share = args.includes(SHARE) ? await startSharing() : undefined
   if (shards !== undefined) {
-    const { serveOnAllCores } = await import('../shards/all-cores.ts')
+    const { serveOnAllCores } = await import('../supervisor/all-cores.ts')
     stopWithNpm()
     // The supervisor does not pass on its shards' start lines.
     console.log(`This is Tickmesh ${installedVersion()}.`)

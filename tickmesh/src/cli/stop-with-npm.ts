@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process'
 import { fstatSync, readFileSync, statSync } from 'node:fs'
 import { devNull } from 'node:os'
-import { isRunning } from '../project/is-running.ts'
+import { isRunning } from '../processes/is-running.ts'
 
 const IS_WINDOWS = process.platform === 'win32'
 const LOOK_EVERY_MS = 500

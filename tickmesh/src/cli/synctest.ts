@@ -1,11 +1,11 @@
 /** `tickmesh synctest`: tests that the server and all browsers compute the same match. */
 
 import { styleText } from 'node:util'
+import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.ts'
 import { gamesOf } from '../project/game-module.ts'
 import { syncTest } from '../testing/sync-test.ts'
 import { syncTestText } from '../testing/sync-test-text.ts'
 import { loadGame } from '../vite/load-game.ts'
-import { FLAG, readArguments, readCount, TEXT } from './command-line.ts'
 
 export async function run(args: readonly string[]): Promise<number> {
   const { values } = readArguments(args, { seconds: TEXT, seed: TEXT, players: TEXT, json: FLAG })

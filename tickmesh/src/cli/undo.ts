@@ -11,9 +11,9 @@ import {
 } from '@tickmesh/server/database'
 import { isPlayerKey } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
-import { DATABASE_FLAGS } from '../project/game-database.ts'
+import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
+import { DATABASE_FLAGS } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { FLAG, readArguments, TEXT } from './command-line.ts'
 import { printable } from './printable.ts'
 import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 

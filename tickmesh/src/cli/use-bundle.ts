@@ -1,11 +1,11 @@
-/** Makes Node load the installed package from its bundle, so that a server starts sooner. See `scripts/bundle-server.mjs`. */
+/** Makes Node load the installed package from its bundle, so that a server starts sooner. See `scripts/package/bundle-server.mjs`. */
 import { existsSync, readdirSync } from 'node:fs'
 import { nodeModule } from '../project/newer-node.ts'
 
 const FILES = new URL('../', import.meta.url).href
 const BUNDLE = new URL('../../bundle/', FILES)
 /** Each entry point that has state imports this module. */
-const CORE = new URL('../../shared/dist/error.js', FILES).href
+const CORE = new URL('../../shared/dist/errors/error.js', FILES).href
 
 /** The game's own imports get the bundle too, because game and server must share one copy of Tickmesh. */
 export async function useBundle(): Promise<void> {

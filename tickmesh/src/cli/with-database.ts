@@ -2,8 +2,8 @@
 import { randomInt } from 'node:crypto'
 import { ActionRecord, Database, visitStore } from '@tickmesh/server/database'
 import { UNKNOWN_OPERATION } from '@tickmesh/server/internal'
-import { realTime } from '../local/real-time.ts'
-import { findDatabase } from '../project/game-database.ts'
+import { findDatabase } from '../commands/game-database.ts'
+import { realTime } from '../platform/real-time.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { printable } from './printable.ts'
 

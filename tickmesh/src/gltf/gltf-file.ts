@@ -1,7 +1,7 @@
 /** Turns what authors have of a .glb or .gltf file into its JSON and its buffers. It reads no file and no URL. */
 
 import { BufferUtils, type GLTF } from '@gltf-transform/core'
-import { encodingOf } from '../text-encoding.ts'
+import { encodingOf } from '../platform/text-encoding.ts'
 import { damaged, EXPORT_AGAIN, refuse, shown } from './gltf-error.ts'
 
 export type Bytes = ArrayBuffer | ArrayBufferView

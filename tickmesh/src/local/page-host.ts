@@ -1,6 +1,6 @@
 import type { ClientHost } from '@tickmesh/client'
 import { realHost } from '@tickmesh/client/internal'
-import { realTime } from './real-time.ts'
+import { realTime } from '../platform/real-time.ts'
 
 /**
  * What the clients of players need from the page. Unlike a client of a real server, they do not leave the room when the

@@ -6,9 +6,9 @@ import { createLinkPair, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/inte
 import type { Bots } from '../bots/define-bots.ts'
 import { serveBots } from '../bots/serve-bots.ts'
 import { gamesWithBots, type ServedGame } from '../bots/served-game.ts'
+import { realTime } from '../platform/real-time.ts'
 import { directionOf, type LocalNetwork } from './network.ts'
 import { isHidden, onShown, whenShown } from './page-visibility.ts'
-import { realTime } from './real-time.ts'
 
 export interface LocalServerOptions<S extends Shape> {
   /** Players that the server controls, from `defineBots`. */

@@ -1,5 +1,5 @@
-import type { WrapJoins } from '@tickmesh/client/internal'
 import type { JoinOptions, Room } from '@tickmesh/client'
+import type { WrapJoins } from '@tickmesh/client/internal'
 import type { Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'

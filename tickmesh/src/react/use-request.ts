@@ -3,7 +3,7 @@ import type { Room } from '@tickmesh/client'
 import { type AnswerOf, NetError, type RequestOptions, type Shape } from '@tickmesh/shared/authors'
 import type { RequestName, SentValues } from '@tickmesh/shared/internal'
 import { useCallback, useRef, useState } from 'react'
-import { failedState, type RequestState, WAITING } from '../request-state.ts'
+import { failedState, type RequestState, WAITING } from '../client-state/request-state.ts'
 
 export interface UsedRequest<S extends Shape, Name extends RequestName<S>> extends RequestState<AnswerOf<S, Name>> {
   /** Sends the request. Resolves to the response, or to undefined if the request fails. Never rejects. */

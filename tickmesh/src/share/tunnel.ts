@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
+import { endWithThisProcess } from '../processes/end-with-this-process.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { endWithThisProcess } from '../shards/end-with-this-process.ts'
 
 /** The first one that is installed runs. `link` and `ready` match lines of its output. */
 const PROGRAMS = [

@@ -1,6 +1,6 @@
 /** `tickmesh/testing`: plays matches of your game in virtual time, for tests. */
-export { type CheckedGame, type CheckOptions, checkGame } from '../check/check-game.ts'
-export type { Problem } from '../check/problem.ts'
+export { type CheckedGame, type CheckOptions, checkGame } from './check/check-game.ts'
+export type { Problem } from './check/problem.ts'
 export type { EntityState } from './entity-state.ts'
 export { type SyncTestOptions, type SyncTestResult, syncTest } from './sync-test.ts'
 export type { TestBot } from './test-bot.ts'

@@ -9,9 +9,9 @@ import { type Game, type InputSample, SeededRandom, type Shape } from '@tickmesh
 import { checkOptions } from '@tickmesh/shared/internal'
 import { BotHands } from '../bots/bot-hands.ts'
 import type { Bots } from '../bots/define-bots.ts'
-import { sendRandomMessages } from '../check/random-messages.ts'
 import { GameErrors } from './game-errors.ts'
 import { Lab, type Path } from './lab.ts'
+import { sendRandomMessages } from './random-messages.ts'
 import { randomPlayer } from './random-player.ts'
 import { Reach } from './reach.ts'
 

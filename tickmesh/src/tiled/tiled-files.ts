@@ -1,5 +1,5 @@
 /** Turns what authors have of a file (text, bytes or parsed JSON) into JSON, and finds the files that a map names. */
-import { encodingOf } from '../text-encoding.ts'
+import { encodingOf } from '../platform/text-encoding.ts'
 import { isObject, JsonPart, mapError, SAVE_AGAIN, shown } from './json-part.ts'
 
 /**

@@ -8,7 +8,7 @@ import {
   type NetworkTrace,
   profileTrace,
 } from '@tickmesh/shared/internal'
-import { encodingOf } from '../text-encoding.ts'
+import { encodingOf } from '../platform/text-encoding.ts'
 import { mahimahiLink } from './mahimahi-link.ts'
 import { type ParsedTrace, parseTrace } from './parse-trace.ts'
 import { bandwidthLink, roundTripLink } from './sampled-links.ts'

@@ -6,8 +6,8 @@ import type { ServeOptions } from '@tickmesh/server/authors'
 import { Impairment } from '@tickmesh/shared'
 import { impairLink, type Link } from '@tickmesh/shared/internal'
 import type { Plugin } from 'vite'
-import { type Condition, directionOf } from '../bench/conditions.ts'
-import { realTime } from '../local/real-time.ts'
+import { realTime } from '../platform/real-time.ts'
+import { type Condition, directionOf } from '../traces/conditions.ts'
 import { loadTrace } from '../traces/load-trace.ts'
 
 /** The values mean the same as in `tickmesh bench`. */

@@ -2,11 +2,11 @@
 import { createBuilder } from 'vite'
 import { findGameFile } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { tryBuiltGame } from '../project/try-built-game.ts'
 import { chunksOf } from './built-chunks.ts'
 import { explainError } from './explain-error.ts'
 import { GAME_ENVIRONMENT } from './game-environment.ts'
 import { tickmesh } from './plugin.ts'
+import { tryBuiltGame } from './try-built-game.ts'
 
 /**
  * `base` replaces that of the project's Vite configuration.

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import type { Comparison } from '../../src/bench/compare.ts'
-import type { GameResult } from '../../src/bench/grid/game-result.ts'
+import type { Comparison } from '../../src/commands/bench/compare.ts'
+import type { GameResult } from '../../src/commands/bench/grid/game-result.ts'
 import { SampleProject } from '../cli/sample-project.ts'
 
 const GAME = 'src/game.ts'

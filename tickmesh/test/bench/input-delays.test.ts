@@ -1,7 +1,7 @@
 import { axis, defineGame, fixed, type Game } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { delaysOf } from '../../src/bench/grid/input-delays.ts'
-import { PlayerWatch } from '../../src/bench/grid/player-watch.ts'
+import { delaysOf } from '../../src/commands/bench/grid/input-delays.ts'
+import { PlayerWatch } from '../../src/commands/bench/grid/player-watch.ts'
 
 it('does not count a kill cam as latency', () => {
   const entities = { dot: { fields: { x: fixed(0, 9, 1) } } }

@@ -1,7 +1,7 @@
 import { ByteWriter, createInputHead, INPUT, InputEncoder, InputRing } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { pond } from '../../../client-sdk/test/pond-game.ts'
-import { InputTrace } from '../../src/bench/input-trace.ts'
+import { InputTrace } from '../../src/commands/bench/input-trace.ts'
 
 it.each([
   [true, 15],

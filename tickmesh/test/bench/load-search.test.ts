@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { explainRefusal } from '../../src/bench/load/refusal.ts'
-import { type Measurement, Search } from '../../src/bench/load/search.ts'
-import { metricsIn } from '../../src/bench/load/server-metrics.ts'
+import { explainRefusal } from '../../src/commands/bench/load/refusal.ts'
+import { type Measurement, Search } from '../../src/commands/bench/load/search.ts'
+import { metricsIn } from '../../src/commands/bench/load/server-metrics.ts'
 
 interface Machine {
   /** With this many players, the server's core is full, and the bench's process. */

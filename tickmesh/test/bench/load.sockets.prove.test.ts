@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import type { LoadResult } from '../../src/bench/load/load-result.ts'
+import type { LoadResult } from '../../src/commands/bench/load/load-result.ts'
 import { SampleProject } from '../cli/sample-project.ts'
 
 const SLOWLY = { timeout: 120_000 }

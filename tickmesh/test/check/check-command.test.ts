@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { SampleProject } from '../cli/sample-project.ts'
 
 const PROGRAM = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))

@@ -13,7 +13,7 @@ import {
 } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { describe, expect, it } from 'vitest'
-import { type CheckedGame, checkGame } from '../../src/check/check-game.ts'
+import { type CheckedGame, checkGame } from '../../src/testing/check/check-game.ts'
 import * as tag from '../testing/tag-game.ts'
 import * as faulty from './faulty-game/src/game.ts'
 

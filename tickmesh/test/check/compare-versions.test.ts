@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { compareVersions } from '../../src/check/compare-versions.ts'
+import { compareVersions } from '../../src/commands/check/compare-versions.ts'
 import { defineGame, int } from '../../src/index.ts'
 import type { GameModule } from '../../src/project/game-module.ts'
 

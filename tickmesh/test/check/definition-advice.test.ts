@@ -1,7 +1,7 @@
 import { defineGame, defineRules, int } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { checkGame } from '../../src/check/check-game.ts'
+import { checkGame } from '../../src/testing/check/check-game.ts'
 
 function gameWith(rates: { tickRate: number; snapshotRate?: number }) {
   const game = defineGame({ id: 'rates', ...rates, input: {}, entities: { dot: { fields: { x: int(0, 9) } } } })

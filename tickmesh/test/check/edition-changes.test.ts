@@ -1,7 +1,7 @@
 import { bool, circle, defineBots, defineCharacter, defineGame, entityRef, fixed, int } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { expect, it } from 'vitest'
-import { editionChange, offeredEditions } from '../../src/check/edition-changes.ts'
+import { editionChange, offeredEditions } from '../../src/commands/check/edition-changes.ts'
 
 const place = fixed(-9, 9, 1 / 4)
 const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool() }

@@ -1,10 +1,10 @@
 import { type CompiledGame, checkNamesOf, Simulation } from '@tickmesh/shared/internal'
 import { defineGame, fixed, int, keepOut, linear } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { adviseOnBounds } from '../../src/check/bound-advice.ts'
-import { Moment } from '../../src/check/moment.ts'
-import { Problems } from '../../src/check/problem.ts'
-import { adviseOnRounding } from '../../src/check/rounding-advice.ts'
+import { adviseOnBounds } from '../../src/testing/check/bound-advice.ts'
+import { Moment } from '../../src/testing/check/moment.ts'
+import { Problems } from '../../src/testing/check/problem.ts'
+import { adviseOnRounding } from '../../src/testing/check/rounding-advice.ts'
 
 type Ship = { x: number; y: number; vx: number; n: number; teleported(): void }
 type Change = (ship: Ship, dt: number) => unknown

@@ -1,6 +1,6 @@
 import { defineGame, defineRules, type Field, fixed, int, press, type Shape, stick } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { type CheckedGame, checkGame } from '../../src/check/check-game.ts'
+import { type CheckedGame, checkGame } from '../../src/testing/check/check-game.ts'
 
 type Ship = { x: number; vx: number }
 type Held = { readonly move: { readonly x: number } }

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { adviseOnMath } from '../../src/check/math-advice.ts'
+import { adviseOnMath } from '../../src/commands/check/math-advice.ts'
 
 const LINE = "import 'tickmesh/deterministic-math'\n"
 const GAME = "import './tuning.ts'\nexport const game = defineGame({})\n"

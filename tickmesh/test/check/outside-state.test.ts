@@ -1,7 +1,7 @@
 // @module-tag long
 import { axis2, defineGame, defineRules, fixed, int, level, type Rules, type Shape, type ShapeOf } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { type CheckedGame, type CheckOptions, checkGame, checkWithCopies } from '../../src/check/check-game.ts'
+import { type CheckedGame, type CheckOptions, checkGame, checkWithCopies } from '../../src/testing/check/check-game.ts'
 
 /** Stands for the variables of a game's module. */
 interface Module {

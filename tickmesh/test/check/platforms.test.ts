@@ -1,6 +1,6 @@
 import { bool, defineGame, defineRules, fixed, int, type LevelMesh, solidMesh, walk } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { checkGame } from '../../src/check/check-game.ts'
+import { checkGame } from '../../src/testing/check/check-game.ts'
 
 const FLOOR = { points: [-99, 0, -99, 0, 0, 99, 99, 0, -99], triangles: [0, 1, 2] }
 const LIFT: LevelMesh = { ...FLOOR, platforms: [{ ...FLOOR, path: [0, 0, -9, 0, 1, 0, -8, 0, 2, 0, -9, 0] }] }

@@ -13,9 +13,9 @@ import {
   stick,
 } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { type CheckedGame, checkGame, checkWithCopies } from '../../src/check/check-game.ts'
-import { Problems } from '../../src/check/problem.ts'
-import { RandomMatch } from '../../src/check/random-match.ts'
+import { type CheckedGame, checkGame, checkWithCopies } from '../../src/testing/check/check-game.ts'
+import { Problems } from '../../src/testing/check/problem.ts'
+import { RandomMatch } from '../../src/testing/check/random-match.ts'
 
 const place = fixed(-500, 500, 1 / 256)
 const at = { x: place, y: place }

@@ -1,7 +1,7 @@
 import { defineGame, defineRules } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { checkGame } from '../../src/check/check-game.ts'
-import { adviseOnKeys, adviseOnSource } from '../../src/check/source-advice.ts'
+import { adviseOnKeys, adviseOnSource } from '../../src/commands/check/source-advice.ts'
+import { checkGame } from '../../src/testing/check/check-game.ts'
 
 const adviceOn = (text: string) => adviseOnSource([{ name: 'src/server.ts', text }], ['score', 'chat'])
 

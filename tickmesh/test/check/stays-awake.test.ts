@@ -1,6 +1,6 @@
 import { defineGame, defineRules, int } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { findWhatKeepsAwake } from '../../src/check/stays-awake.ts'
+import { findWhatKeepsAwake } from '../../src/testing/check/stays-awake.ts'
 
 type Step = (dot: { x: number }, ctx: { tick: number; random(): number }) => unknown
 

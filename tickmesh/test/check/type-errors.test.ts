@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, it, onTestFinished } from 'vitest'
-import { findTypeErrors } from '../../src/check/type-errors.ts'
+import { findTypeErrors } from '../../src/commands/check/type-errors.ts'
 import { SampleProject } from '../cli/sample-project.ts'
 
 function projectWith(files: Readonly<Record<string, string>>, packages = ['typescript']): SampleProject {

@@ -1,7 +1,7 @@
 import { button, defineBots, defineGame, defineRules, flags, int, list, record, type Shape, textField } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { type CheckedGame, checkGame, checkWithCopies } from '../../src/check/check-game.ts'
+import { type CheckedGame, checkGame, checkWithCopies } from '../../src/testing/check/check-game.ts'
 
 const item = record({ count: int(0, 9) })
 const game = defineGame({

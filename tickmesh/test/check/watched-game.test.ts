@@ -1,7 +1,7 @@
 import { defineGame, request } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { Problems } from '../../src/check/problem.ts'
-import { WatchedGame } from '../../src/check/watched-game.ts'
+import { Problems } from '../../src/testing/check/problem.ts'
+import { WatchedGame } from '../../src/testing/check/watched-game.ts'
 
 const game = defineGame({
   id: 'fails',

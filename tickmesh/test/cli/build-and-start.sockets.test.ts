@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from 'tickmesh/client'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
-import { IS_WINDOWS, NO_SIGNALS } from '../../../scripts/windows.ts'
+import { IS_WINDOWS, NO_SIGNALS } from '../../../scripts/rigs/windows.ts'
 import { game } from './sample-game/src/game.ts'
 import { type Running, SampleProject } from './sample-project.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { readArguments, readPort } from '../../src/cli/command-line.ts'
 import { addresses, readNetwork } from '../../src/cli/dev.ts'
+import { readArguments, readPort } from '../../src/commands/command-line.ts'
 
 describe('the command line', () => {
   it('gives options and names', () => {

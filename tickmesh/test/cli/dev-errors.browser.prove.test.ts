@@ -1,6 +1,6 @@
 /** Errors under `tickmesh dev`, in Chromium. vite/page-console.test.ts has the quick tests. */
 import { expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { SampleProject } from './sample-project.ts'
 
 it("shows the server's errors in the overlay until they are mended, and the page's in the terminal", async () => {

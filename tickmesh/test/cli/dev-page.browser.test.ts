@@ -2,8 +2,8 @@
 /** Opens a page of `tickmesh dev` in Chromium, as a phone in the same network does. */
 import type { Browser, ConsoleMessage } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { SampleProject } from './sample-project.ts'
 
 let project: SampleProject

@@ -1,6 +1,6 @@
 import { join } from 'tickmesh/client'
 import { afterAll, describe, expect, it } from 'vitest'
-import { IS_WINDOWS, NO_SIGNALS } from '../../../scripts/windows.ts'
+import { IS_WINDOWS, NO_SIGNALS } from '../../../scripts/rigs/windows.ts'
 import { game } from './sample-game/src/game.ts'
 import { SampleProject } from './sample-project.ts'
 

@@ -2,8 +2,8 @@
 /** Edits the React starter while its page is open in Chromium. */
 import type { Browser } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { shareUntilFailure } from '../../../scripts/shared-set-up.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { SampleProject } from './sample-project.ts'
 
 const party = new URL('../../../examples/starters/party', import.meta.url)

@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
-import { inOtherBrowsers, resultOfPage } from '../../../scripts/launch-other-browser.ts'
+import { inOtherBrowsers, resultOfPage } from '../../../scripts/rigs/launch-other-browser.ts'
 import { SampleProject } from './sample-project.ts'
 
 const TURNS = 3

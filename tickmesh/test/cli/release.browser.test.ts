@@ -4,9 +4,9 @@ import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePort } from '../../../scripts/free-ports.ts'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { rounds } from '../../../scripts/rounds.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { SampleProject } from './sample-project.ts'
 
 const PATIENCE = { timeout: 60_000 }

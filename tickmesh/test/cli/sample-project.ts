@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symli
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { SOURCE_FLAGS } from '../../../scripts/source-flags.ts'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 
 const PACKAGE = fileURLToPath(new URL('../..', import.meta.url))
 const MAIN = join(PACKAGE, 'src', 'cli', 'main.ts')

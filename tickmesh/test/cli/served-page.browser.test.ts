@@ -3,8 +3,8 @@
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
-import { rounds } from '../../../scripts/rounds.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { SampleProject } from './sample-project.ts'
 
 const PAGE = `

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { SampleProject } from './sample-project.ts'
 
 const FILES = {

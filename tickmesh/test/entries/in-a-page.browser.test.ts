@@ -1,7 +1,7 @@
 // @module-tag long
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { bundle, importing, PAGE_ENTRIES } from './entries.ts'
 
 let browser: Browser

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { UNBUNDLED_FLAGS } from '../../../scripts/source-flags.ts'
+import { UNBUNDLED_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { audio, playSound } from '../../src/sound/index.ts'
 import { ENTRIES } from './entries.ts'
 

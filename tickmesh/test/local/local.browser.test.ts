@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 import { build } from 'vite'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 
 interface Bundle {
   readonly code: string

@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { freePort } from '../../../scripts/free-ports.ts'
-import { launchChromium } from '../../../scripts/launch-chromium.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { repository, run } from './commands.ts'
 import { PackedPackage } from './packed-package.ts'
 

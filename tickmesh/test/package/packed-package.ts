@@ -3,7 +3,7 @@ import { cpSync, existsSync } from 'node:fs'
 import { copyFile, mkdir, mkdtemp, readdir, realpath, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { copyCheckout, hashOfFiles, sourcePaths } from '../../../scripts/checkout.ts'
+import { copyCheckout, hashOfFiles, sourcePaths } from '../../../scripts/rigs/checkout.ts'
 import { repository, run, Servers } from './commands.ts'
 
 const CACHE = join(repository, 'node_modules', '.cache', 'tickmesh-packed')

@@ -6,9 +6,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, it } from 'vitest'
-import { freePort } from '../../../scripts/free-ports.ts'
-import { ownCheckout } from '../../../scripts/own-checkout.ts'
-import { readmeCommands, withArguments } from '../../../scripts/readme-commands.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import { ownCheckout } from '../../../scripts/rigs/own-checkout.ts'
+import { readmeCommands, withArguments } from '../../../scripts/rigs/readme-commands.ts'
 import { run, Servers } from './commands.ts'
 
 const clone = ownCheckout()

@@ -1,7 +1,7 @@
 /** Runs the README's commands in cmd.exe, with Windows' Node and npm, under Wine. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest'
-import { freePort } from '../../../scripts/free-ports.ts'
-import { whyNoWine } from '../../../scripts/wine.mjs'
+import { whyNoWine } from '../../../scripts/install/wine.mjs'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { WineClone } from './wine-clone.ts'
 
 const SLOW = { timeout: 600_000 }

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect } from 'vitest'
-import { WINDOWS_NODE } from '../../../scripts/wine.mjs'
+import { WINDOWS_NODE } from '../../../scripts/install/wine.mjs'
 import { repository, run } from './commands.ts'
 
 /** Each Node loads this first. Wine's keep-alive breaks connections, and Wine shows links as plain folders. */

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { findServer } from '../../../scripts/servers.mjs'
+import { findServer } from '../../../scripts/install/servers.mjs'
 import { repository, run } from './commands.ts'
 
 const actionlint = findServer('actionlint') ?? ''

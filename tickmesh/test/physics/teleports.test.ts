@@ -3,7 +3,7 @@ import { physics2d } from 'tickmesh/physics2d'
 import { physics3d } from 'tickmesh/physics3d'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../../scripts/rounds.ts'
+import { chosenRows } from '../../../scripts/rigs/rounds.ts'
 import { benchTop } from './bench-top.ts'
 
 const speedOf = ({ vx, vy, vz = 0 }) => Math.hypot(vx, vy, vz)

@@ -2,7 +2,7 @@ import { defineGame } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { gameModule } from '../../src/project/game-module.ts'
 import { keepByDefault } from '../../src/project/keep-by-default.ts'
-import { sharingOptions, withEditionDefaults } from '../../src/shards/port-sharing.ts'
+import { sharingOptions, withEditionDefaults } from '../../src/supervisor/port-sharing.ts'
 
 const of = (edition: number) =>
   gameModule({ game: defineGame({ id: 'pond', edition, input: {}, entities: {} }), rules: {} }, 'game.ts')

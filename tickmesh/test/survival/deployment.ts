@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'tickmesh/client'
 import { expect, onTestFailed, onTestFinished } from 'vitest'
-import { freePort } from '../../../scripts/free-ports.ts'
-import { isRunning } from '../../src/project/is-running.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import { isRunning } from '../../src/processes/is-running.ts'
 import { game } from './mine.ts'
 
 export const soon = (read) => expect.poll(read, { timeout: 90_000 })

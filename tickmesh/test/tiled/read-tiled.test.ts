@@ -14,7 +14,7 @@ import {
   wallsOf,
 } from 'tickmesh/tiled'
 import { describe, expect, test } from 'vitest'
-import { searchRounds } from '../../../scripts/rounds.ts'
+import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { DIAGONAL, HORIZONTAL, mapOf, objects, property, TURNED, tiles, tileset, VERTICAL } from './small-maps.ts'
 
 const PACK = { '': (bytes: Buffer) => bytes, zlib: deflateSync, gzip: gzipSync }

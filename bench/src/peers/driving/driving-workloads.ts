@@ -8,7 +8,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePort } from '../../../../scripts/free-ports.ts'
+import { freePort } from '../../../../scripts/rigs/free-ports.ts'
 import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
 import type { ServerKind, ServerSetup } from '../../load/messages.ts'
 import { type PeerId, type PeerSetup, titleOf } from '../contenders.ts'

@@ -1,6 +1,7 @@
 /** The baseline of the bench: a client with constant buffers, as most netcode tutorials build it. */
-import { LiveRoom } from '../../../../client-sdk/src/live-room.ts'
-import { DelayModel } from '../../../../client-sdk/src/play/delay-model.ts'
+
+import { DelayModel } from '../../../../client-sdk/src/clock-sync/delay-model.ts'
+import { LiveRoom } from '../../../../client-sdk/src/room/live-room.ts'
 
 /** Both come on top of the path's median one-way delay, which the baseline knows in advance. */
 export const FIXED_LEAD_MS = 25

@@ -5,7 +5,7 @@
 import type { Room, RoomStats } from '@tickmesh/client'
 import { angle, axis, circle, defineGame, fixed, int, press, SeededRandom } from '@tickmesh/shared'
 import { type NetworkTrace, type ShapeOf, TRACE_STEP_MS } from '@tickmesh/shared/internal'
-import { type Condition, pathOf } from '../../../../tickmesh/src/bench/conditions.ts'
+import { type Condition, pathOf } from '../../../../tickmesh/src/traces/conditions.ts'
 import { loadTrace } from '../../../../tickmesh/src/traces/load-trace.ts'
 import { mean, percentile } from '../../figures.ts'
 import { Lab } from '../../lab/lab.ts'

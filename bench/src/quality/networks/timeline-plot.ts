@@ -1,5 +1,5 @@
 /** Draws matches over time as SVG: the path's delay in each direction, the buffer that covers it, and the missed shots. */
-import { type Html, html } from '../../../../tickmesh/src/bench/report-page/html.ts'
+import { type Html, html } from '../../../../tickmesh/src/commands/bench/report-page/html.ts'
 import { type Played, STEP_MS } from './target-practice.ts'
 
 type Series = Played['series']

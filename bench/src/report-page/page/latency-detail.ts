@@ -1,9 +1,9 @@
 /** Shows the latency of one network condition in detail: percentile curves and tables. */
 
-import { type CellCondition, conditionLabel } from '../../../../tickmesh/src/bench/report-page/condition.ts'
-import { formatValue } from '../../../../tickmesh/src/bench/report-page/format.ts'
-import { element } from '../../../../tickmesh/src/bench/report-page/page/dom.ts'
-import type { Colour, Destroy } from '../../../../tickmesh/src/bench/report-page/page/plots.ts'
+import { type CellCondition, conditionLabel } from '../../../../tickmesh/src/commands/bench/report-page/condition.ts'
+import { formatValue } from '../../../../tickmesh/src/commands/bench/report-page/format.ts'
+import { element } from '../../../../tickmesh/src/commands/bench/report-page/page/dom.ts'
+import type { Colour, Destroy } from '../../../../tickmesh/src/commands/bench/report-page/page/plots.ts'
 import type { LatencyCell } from '../../latency/latency-result.ts'
 import { DESTINATIONS, PERCENTILES, STAGES } from '../latency-figures.ts'
 import { percentilePlot } from './percentile-plot.ts'

@@ -1,13 +1,13 @@
 /** The script of the report on quality and latency. It reads the results from the page itself and loads nothing. */
 
-import { type CellCondition, conditionKey } from '../../../../tickmesh/src/bench/report-page/condition.ts'
+import { type CellCondition, conditionKey } from '../../../../tickmesh/src/commands/bench/report-page/condition.ts'
 import {
   connectCells,
   connectChoice,
   type OpenDialog,
   type Show,
   startPage,
-} from '../../../../tickmesh/src/bench/report-page/page/details.ts'
+} from '../../../../tickmesh/src/commands/bench/report-page/page/details.ts'
 import type { LatencyResult } from '../../latency/latency-result.ts'
 import type { QualityResult } from '../../quality/quality-result.ts'
 import { showLatency } from './latency-detail.ts'

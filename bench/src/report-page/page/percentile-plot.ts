@@ -7,7 +7,7 @@ import {
   framed,
   mount,
   seriesOf,
-} from '../../../../tickmesh/src/bench/report-page/page/plots.ts'
+} from '../../../../tickmesh/src/commands/bench/report-page/page/plots.ts'
 import { percentileCurve, type Step } from './percentile-curve.ts'
 
 export interface PercentileLine {

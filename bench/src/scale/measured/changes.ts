@@ -1,5 +1,5 @@
 /** Measures a cluster whose shards come and go. */
-import { median } from '../../../../tickmesh/src/bench/statistics.ts'
+import { median } from '../../../../tickmesh/src/testing/statistics.ts'
 import type { Fleet } from './fleet.ts'
 
 /** A rolling update replaces these machines. The first has the matchmaker. */

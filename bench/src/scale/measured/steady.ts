@@ -1,6 +1,6 @@
 /** Measures a cluster in which matches end and begin, and no shard comes or goes. */
 import { Mover } from '../../../../server/src/cluster/node/mover.ts'
-import { mean, median } from '../../../../tickmesh/src/bench/statistics.ts'
+import { mean, median } from '../../../../tickmesh/src/testing/statistics.ts'
 import { type Fleet, MODES } from './fleet.ts'
 import type { GameShard } from './game-shard.ts'
 import { timeTask } from './task-timer.ts'

@@ -20,7 +20,7 @@ import {
   watchable,
 } from '@tickmesh/shared'
 import { physics2d } from 'tickmesh/physics2d'
-import type { GameShape } from '../../../../shared/src/game/define-game.ts'
+import type { GameShape } from '../../../../shared/src/definition/define-game.ts'
 import { COIN_PARTS } from '../../saves/coins/coin-game.ts'
 import type { Build } from './builds.ts'
 

@@ -4,8 +4,8 @@
  */
 import type { ClientHost, Room } from '@tickmesh/client'
 import { type CloseReason, type Game, NetError, type SeededRandom } from '@tickmesh/shared'
-import { connectAndJoin } from '../../../../client-sdk/src/join.ts'
-import { watching } from '../../../../client-sdk/src/spectate.ts'
+import { connectAndJoin } from '../../../../client-sdk/src/join/join.ts'
+import { watching } from '../../../../client-sdk/src/join/spectate.ts'
 import type { BuildName } from '../game/builds.ts'
 import { isRanked } from '../game/features/ranked.ts'
 import { DELAY_MS } from '../game/features/spectators.ts'

@@ -1,5 +1,5 @@
 import { pinoLog, type ServeOptions } from '@tickmesh/server'
-import { BotCrowd } from '../../../../tickmesh/src/shards/bot-crowd.ts'
+import { BotCrowd } from '../../../../tickmesh/src/commands/cluster/bot-crowd.ts'
 
 /** Lets the bots of `file` play on a server. Their problems go to the terminal, or else into the log, as JSON. */
 export function startBots(file: string, url: string, count: number, { logLevel }: ServeOptions): BotCrowd | undefined {

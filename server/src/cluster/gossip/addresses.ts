@@ -3,7 +3,7 @@
  * address has only one form, because peers compare the bytes: an IPv4 address written as IPv6 becomes plain IPv4.
  */
 import { formatIpv6, parseIpv4, parseIpv6, unmapped } from '../../platform/ip-address.ts'
-import type { ClusterAddress } from '../shard-id.ts'
+import type { ClusterAddress } from '../core/shard-id.ts'
 import type { Endpoint } from './messages.ts'
 
 /** Returns undefined if the text is not an IP address with a port from 1 to 65535. */

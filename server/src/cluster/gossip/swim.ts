@@ -7,7 +7,7 @@
  * Sources: Das, Gupta, Motivala: SWIM (2002); Dadgar, Phillips, Currey: Lifeguard (2017).
  */
 import { NetError } from '@tickmesh/shared'
-import type { ClusterAddress } from '../shard-id.ts'
+import type { ClusterAddress } from '../core/shard-id.ts'
 import { parseAddress } from './addresses.ts'
 import { Awareness } from './awareness.ts'
 import { Exchanges } from './exchanges.ts'

@@ -9,10 +9,10 @@ import { abandonMatch, blaming, replayRefusal } from '../../journal/resume-journ
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
 import { whenFinished } from '../../journal/when-finished.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { StoppedAt } from '../migration/migrate-api.ts'
 import type { CopyClaim } from '../ownership/api.ts'
-import type { ShardId } from '../shard-id.ts'
 import {
   type HostedRoom,
   type HostingCounts,

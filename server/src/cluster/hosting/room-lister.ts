@@ -1,10 +1,10 @@
 /** Lists the rooms of a shard in the lobby, and sends only what has changed. */
 import { versionText } from '@tickmesh/shared/internal'
 import type { RoomListing } from '../../room/api/room-listing.ts'
-import type { NoteEvent } from '../cluster-events.ts'
+import type { NoteEvent } from '../core/cluster-events.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { LobbyApi, OwnRoom } from '../lobby/lobby-api.ts'
 import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 
 export interface ListableRoom {
   readonly match: {

@@ -16,7 +16,7 @@ import {
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import { MAX_HANDOFF_BYTES } from '../../room/players/handoff-inputs.ts'
-import { bytes, COUNT } from '../message-fields.ts'
+import { bytes, COUNT } from '../core/message-fields.ts'
 import type { UpgradeCallbacks } from '../migration/migrate-api.ts'
 import type { HostingOptions, KeptRoom } from './api.ts'
 

@@ -3,8 +3,8 @@
  * another sets the same ban, the ban stays.
  */
 import { NetError } from '@tickmesh/shared'
-import type { DotStore } from './dot-store.ts'
-import type { SendOperation } from './operation.ts'
+import type { DotStore } from './crdt/dot-store.ts'
+import type { SendOperation } from './crdt/operation.ts'
 
 const MAX_SUBJECT_LENGTH = 256
 

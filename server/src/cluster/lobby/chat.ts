@@ -3,10 +3,10 @@
  * answers.
  */
 
-import { compareStamps, type Stamp } from './hybrid-clock.ts'
+import { compareStamps, type Stamp } from './crdt/hybrid-clock.ts'
+import type { HashTree, Leaf } from './crdt/merkle.ts'
 import type { ChatLine } from './lobby-api.ts'
 import type { LobbyLimits } from './lobby-rules.ts'
-import type { HashTree, Leaf } from './merkle.ts'
 import { canonical } from './plain.ts'
 
 export interface StampedLine extends ChatLine {

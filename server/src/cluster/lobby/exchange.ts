@@ -6,10 +6,15 @@
  * While all members are known to have the same data, they compare ten times less often. A digest names every member, so
  * a large cluster also compares less often, unless it has members whose pushes do not reach everyone.
  */
+
+import type { ProtocolHost } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { idOf, type Membership } from '../membership/membership.ts'
-import type { ProtocolHost } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
-import type { AllShardEntries } from './all-shard-entries.ts'
+import type { AllShardEntries } from './crdt/all-shard-entries.ts'
+import type { Operation } from './crdt/operation.ts'
+import type { MapEntry } from './crdt/shard-entries.ts'
+import type { SharedState } from './crdt/shared-state.ts'
+import { vectorOf } from './crdt/version-vector.ts'
 import {
   type DeltaMessage,
   type DigestMessage,
@@ -20,14 +25,10 @@ import {
   type WholeMessage,
 } from './lobby-messages.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
-import type { Operation } from './operation.ts'
 import { afterChunk, type Peer, Peers, UNKNOWN } from './peers.ts'
 import { packedSize } from './plain.ts'
 import { Pushes } from './pushes.ts'
-import type { MapEntry } from './shard-entries.ts'
-import type { SharedState } from './shared-state.ts'
 import { cutWhole, WholeAssembly, WholeSender } from './snapshots.ts'
-import { vectorOf } from './version-vector.ts'
 
 export interface ExchangeOptions {
   readonly shardId: ShardId

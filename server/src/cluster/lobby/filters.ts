@@ -1,6 +1,6 @@
 /** Decides which of the listed rooms a lobby client sees. */
 import type { LobbyFilter } from '@tickmesh/shared'
-import { isRoomCode } from './code.ts'
+import { isRoomCode } from '../core/code.ts'
 import type { ListedRoom } from './lobby-api.ts'
 
 type Value = string | number | boolean

@@ -4,10 +4,10 @@
  * display only: a room's owner decides whether a seat is free.
  */
 import { is, isRecord, listOf, oneOf, optional, readerOf, record, shape } from '@tickmesh/shared/internal'
+import { COUNT, SHARD_ID, text } from '../core/message-fields.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, type Member } from '../membership/membership.ts'
-import { COUNT, SHARD_ID, text } from '../message-fields.ts'
-import type { ShardId } from '../shard-id.ts'
-import type { AllShardEntries } from './all-shard-entries.ts'
+import type { AllShardEntries } from './crdt/all-shard-entries.ts'
 import type { ListedRoom, OwnRoom, Presence, RoomCount } from './lobby-api.ts'
 import { People } from './people.ts'
 import type { Plain } from './plain.ts'

@@ -3,8 +3,8 @@
  * a moment.
  */
 
+import type { ShardId } from '../core/shard-id.ts'
 import type { Membership, RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 
 /** A room in the list. The player count is for display only: the room's owner decides whether a seat is free. */
 export interface ListedRoom {

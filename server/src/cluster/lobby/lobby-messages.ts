@@ -14,13 +14,13 @@ import {
   shape,
   where,
 } from '@tickmesh/shared/internal'
-import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../message-fields.ts'
-import type { MapDigest } from './all-shard-entries.ts'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-fields.ts'
 import type { StampedLine } from './chat.ts'
-import type { DotEntry } from './dot-store.ts'
-import { LEAVES } from './merkle.ts'
-import { DOT, DOTS, KEY, MAX_ITEMS, OPERATION, STAMP, STORE, TEXT, VALUE } from './operation.ts'
-import type { MapChunk, MapEntry } from './shard-entries.ts'
+import type { MapDigest } from './crdt/all-shard-entries.ts'
+import type { DotEntry } from './crdt/dot-store.ts'
+import { LEAVES } from './crdt/merkle.ts'
+import { DOT, DOTS, KEY, MAX_ITEMS, OPERATION, STAMP, STORE, TEXT, VALUE } from './crdt/operation.ts'
+import type { MapChunk, MapEntry } from './crdt/shard-entries.ts'
 
 export type LobbyMessage = Read<typeof MESSAGE>
 export type DigestMessage = Extract<LobbyMessage, { readonly type: 'digest' }>

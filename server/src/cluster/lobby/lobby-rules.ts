@@ -3,10 +3,10 @@
  * ones, to check that this is noticed.
  */
 
+import type { MembershipId } from '../core/membership-id.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, type Membership, memberOf } from '../membership/membership.ts'
-import type { MembershipId } from '../membership-id.ts'
-import type { ShardId } from '../shard-id.ts'
-import { compareStamps, type Stamp } from './hybrid-clock.ts'
+import { compareStamps, type Stamp } from './crdt/hybrid-clock.ts'
 
 export const LOBBY_RULES = {
   /** Whether to accept a shard's data. True only if the shard is a member of the cluster. */

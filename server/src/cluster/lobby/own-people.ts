@@ -4,8 +4,8 @@
  * only party members there, whom their friends' shards must know, and a sample of those who stay, while the list has
  * room for them.
  */
-import type { ShardId } from '../shard-id.ts'
-import type { AllShardEntries } from './all-shard-entries.ts'
+import type { ShardId } from '../core/shard-id.ts'
+import type { AllShardEntries } from './crdt/all-shard-entries.ts'
 import { PRESENCE_KEY } from './listing.ts'
 import type { Presence } from './lobby-api.ts'
 import { AWAY, type People } from './people.ts'

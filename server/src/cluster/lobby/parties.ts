@@ -3,11 +3,11 @@
  * party, and each further one adds a member. If a player is in several parties, the newest entry counts. When the leader
  * leaves, the member who joined first becomes the leader.
  */
-import type { ShardId } from '../shard-id.ts'
-import type { DotEntry, DotStore } from './dot-store.ts'
-import { compareStamps, type Stamp } from './hybrid-clock.ts'
+import type { ShardId } from '../core/shard-id.ts'
+import type { DotEntry, DotStore } from './crdt/dot-store.ts'
+import { compareStamps, type Stamp } from './crdt/hybrid-clock.ts'
+import type { SendOperation } from './crdt/operation.ts'
 import type { Party, PartyApi } from './lobby-api.ts'
-import type { SendOperation } from './operation.ts'
 import type { Plain } from './plain.ts'
 
 /** The regular clean-up deletes at most this many ended parties at a time, and as many abandoned ones. */

@@ -2,13 +2,14 @@
  * Stores which data each other shard has, according to its last report (digest). Once all of them have received a
  * change, this shard need not keep it for them any more.
  */
+
+import type { MembershipId } from '../core/membership-id.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { Membership } from '../membership/membership.ts'
-import type { MembershipId } from '../membership-id.ts'
-import type { ShardId } from '../shard-id.ts'
+import type { MapChunk, MapVersion } from './crdt/shard-entries.ts'
+import type { Dot, VersionVector } from './crdt/version-vector.ts'
 import { type DigestMessage, type KnownDigest, MAX_WAITING } from './lobby-messages.ts'
 import type { LobbyRules } from './lobby-rules.ts'
-import type { MapChunk, MapVersion } from './shard-entries.ts'
-import type { Dot, VersionVector } from './version-vector.ts'
 
 export interface Peer {
   readonly shardId: ShardId

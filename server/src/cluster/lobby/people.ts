@@ -2,7 +2,7 @@
  * Who is connected to the lobby, as far as this shard knows. A person who changes the shard is listed by both for a
  * moment, and counts as present if one of them says so.
  */
-import type { ShardId } from '../shard-id.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { Presence } from './lobby-api.ts'
 
 /** What `where` says of a party member who has lost the connection, and may come back. */

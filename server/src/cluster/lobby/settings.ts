@@ -1,8 +1,8 @@
 /** Operators' settings. If two shards write the same key at the same time, the value with the later timestamp wins. */
 import { NetError } from '@tickmesh/shared'
-import type { DotStore } from './dot-store.ts'
+import type { DotStore } from './crdt/dot-store.ts'
+import type { SendOperation } from './crdt/operation.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
-import type { SendOperation } from './operation.ts'
 import { type Plain, problemOf } from './plain.ts'
 
 export interface SettingsOptions {

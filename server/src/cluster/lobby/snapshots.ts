@@ -2,14 +2,14 @@
  * Splits the whole shared state into parts, sends a few at a time, and puts them together again. Only one state is
  * received at a time, and its size is limited.
  */
-import type { ProtocolHost } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
+import type { ProtocolHost } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { StampedLine } from './chat.ts'
-import type { DotEntry } from './dot-store.ts'
+import type { DotEntry } from './crdt/dot-store.ts'
+import type { WholeState } from './crdt/shared-state.ts'
+import { dotsOf, vectorOf } from './crdt/version-vector.ts'
 import type { WholeMessage } from './lobby-messages.ts'
 import { packedSize } from './plain.ts'
-import type { WholeState } from './shared-state.ts'
-import { dotsOf, vectorOf } from './version-vector.ts'
 
 const ITEM_OVERHEAD = 220
 const DOT_SIZE = 48

@@ -3,7 +3,7 @@
  * reply must check it.
  */
 import { flag, kindsOf, optional, type Read, readerOf } from '@tickmesh/shared/internal'
-import { COUNT, text, UNCHECKED } from '../message-fields.ts'
+import { COUNT, text, UNCHECKED } from '../core/message-fields.ts'
 
 export type CallsMessage = Read<typeof MESSAGE>
 export type CallMessage = Extract<CallsMessage, { readonly k: 'call' }>

@@ -11,8 +11,8 @@ import {
   record,
   where,
 } from '@tickmesh/shared/internal'
+import { FINITE, text, UNCHECKED } from '../core/message-fields.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
-import { FINITE, text, UNCHECKED } from '../message-fields.ts'
 
 export interface Seeker {
   /** A group of players who stay together, at most as many as a room has seats. */

@@ -8,11 +8,11 @@
  */
 
 import { isCount } from '@tickmesh/shared/internal'
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
 import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
 import { type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
-import type { ShardId } from '../shard-id.ts'
 import { parseSeeker, type Seeker } from './criteria.ts'
 import { OpenRooms, type RoomList } from './open-rooms.ts'
 import type { Answer, PeerCalls } from './peer-calls.ts'

@@ -5,8 +5,8 @@
  */
 import type { NetErrorCode } from '@tickmesh/shared'
 import { isErrorCode } from '@tickmesh/shared/internal'
-import { type Protocol, type ProtocolHost, SLACK_MS } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { CallMessage, CallsMessage, ReplyMessage } from './call-messages.ts'
 
 export type Answer =

@@ -3,7 +3,7 @@
  * version, the names of the attributes, and whether there is a skill. A game has only a few shapes. A table groups the
  * rooms by the values of these attributes, then by how full they are, and sorts each group by skill and id.
  */
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
 import { isPrivate } from '../lobby/filters.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
 import { isRoomOf, runsVersion, type VersionOf } from '../ownership/versions.ts'

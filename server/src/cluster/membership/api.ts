@@ -1,7 +1,8 @@
 /** The options, events and status of the membership protocol. */
-import type { AuthorityLink, AuthorityStatus } from '../authority/authority.ts'
-import type { ClusterEvent } from '../cluster-events.ts'
-import type { ClusterAddress, ShardId } from '../shard-id.ts'
+
+import type { ClusterEvent } from '../core/cluster-events.ts'
+import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
+import type { AuthorityLink, AuthorityStatus } from './authority.ts'
 import type { Member, Membership } from './membership.ts'
 import type { LeaseTimes, MembershipRules } from './rules.ts'
 

@@ -8,7 +8,7 @@
  * An earlier cluster may still run. So the new cluster starts only if it has so many of the earlier cluster's voters that
  * the others are no majority.
  */
-import type { ShardId } from '../shard-id.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { KnownShard, MembershipConfig, SavedMembership } from './api.ts'
 import { compareBallots, MAX_ROUNDS_AHEAD, sameBallot } from './ballot.ts'
 import { chooseVoters } from './choose-voters.ts'

@@ -4,8 +4,8 @@
  */
 
 import type { RoomEpoch } from '../../journal/epoch.ts'
-import type { MembershipId } from '../membership-id.ts'
-import type { ClusterAddress, ShardId } from '../shard-id.ts'
+import type { MembershipId } from '../core/membership-id.ts'
+import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 
 export interface Member {
   readonly life: ShardId

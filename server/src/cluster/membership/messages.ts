@@ -12,8 +12,8 @@ import {
   shape,
   where,
 } from '@tickmesh/shared/internal'
-import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../message-fields.ts'
-import type { ShardId } from '../shard-id.ts'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-fields.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { SavedMembership } from './api.ts'
 import { MAX_VOTERS, type Member, type Membership } from './membership.ts'
 import {

@@ -3,7 +3,7 @@
  * weight, zone or draining state. A request is dropped after three seconds, so shards repeat it as long as they need
  * it.
  */
-import type { ShardId } from '../shard-id.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { type Membership, memberOf } from './membership.ts'
 import { MAX_CHANGES, MAX_JOINS, type MemberChange, type NewMember } from './next-membership.ts'
 

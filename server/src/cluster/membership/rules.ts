@@ -20,7 +20,7 @@
  *    releases. A new cluster waits two leases before it runs a room.
  */
 
-import type { MembershipId } from '../membership-id.ts'
+import type { MembershipId } from '../core/membership-id.ts'
 import { compareMemberships, majorityOf } from './membership.ts'
 
 /**

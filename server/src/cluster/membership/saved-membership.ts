@@ -1,5 +1,5 @@
 /** What a shard saves to survive a restart. A new cluster starts only if enough of the saved voters take part. */
-import type { ShardId } from '../shard-id.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { KnownShard, SavedMembership } from './api.ts'
 import { compareMemberships, type Membership, memberOf } from './membership.ts'
 import type { MembershipChange } from './next-membership.ts'

@@ -6,10 +6,10 @@
  */
 
 import { cutText } from '@tickmesh/shared/internal'
-import { Arrivals } from '../arrivals.ts'
+import { Arrivals } from '../core/arrivals.ts'
+import { firstDue } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
-import { firstDue } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { HandoffAnswer } from './migrate-rules.ts'
 import type { Handoff, MoveContext } from './move-memory.ts'
 import { MAX_WHY, type MoveMessageOf } from './move-messages.ts'

@@ -16,9 +16,9 @@
  * the whole state.
  */
 
+import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { Ownership } from '../ownership/ownership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { Standby } from '../standby/standby.ts'
 
 /** What the owner passes on to the target when it has stopped a room. */

@@ -3,9 +3,9 @@
  * few outgoing moves run at a time. The rules that keep moves safe are in `migrate-rules.ts`.
  */
 
+import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, idOf, type Membership, memberOf } from '../membership/membership.ts'
-import type { PeerLane, Protocol, ProtocolHost } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
 import { IncomingMoves } from './incoming-move.ts'
 import type { MigrationCallbacks, MoveOutcome, MoveParts, MoveStatus } from './migrate-api.ts'
 import { MOVE_RULES, MOVE_TIMES, type MoveRules, type MoveTimes } from './migrate-rules.ts'

@@ -3,8 +3,8 @@
  * earlier state.
  */
 
+import type { ShardId } from '../core/shard-id.ts'
 import type { Membership, RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { MigrationCallbacks, MoveOutcome, MoveParts, MoveStatus, StoppedAt } from './migrate-api.ts'
 import type { HandoffAnswer, MoveRules, MoveTimes } from './migrate-rules.ts'
 import type { MoveMessageBody, MoveMessageOf } from './move-messages.ts'

@@ -5,8 +5,8 @@
  */
 import { flag, is, kindsOf, MAX_LEVEL_BYTES, oneOf, optional, type Read } from '@tickmesh/shared/internal'
 import { MAX_HANDOFF_BYTES } from '../../room/players/handoff-inputs.ts'
-import type { MembershipId } from '../membership-id.ts'
-import { bytes, COUNT, EPOCH, ROOM_ID, readerWithView, text, whole } from '../message-fields.ts'
+import type { MembershipId } from '../core/membership-id.ts'
+import { bytes, COUNT, EPOCH, ROOM_ID, readerWithView, text, whole } from '../core/message-fields.ts'
 
 export type MoveMessage = { readonly view: MembershipId } & MoveMessageBody
 

@@ -8,8 +8,8 @@
  */
 
 import { STRAINED_LOAD } from '../../tick/strained-load.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, type Membership, memberOf } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { MoveOutcome } from './migrate-api.ts'
 
 export interface PlanFacts {

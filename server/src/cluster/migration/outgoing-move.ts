@@ -7,10 +7,10 @@
  * shard continues.
  */
 
+import { firstDue } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, isSameEpoch, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { LocateAnswer } from '../ownership/api.ts'
-import { firstDue } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { MoveOutcome } from './migrate-api.ts'
 import type { MoveContext, Outgoing, Stranded, WaitingMove } from './move-memory.ts'
 import { MOVE_PIECE_BYTES, type MoveMessageOf } from './move-messages.ts'

@@ -5,8 +5,8 @@ import {
   type AuthorityAnswer,
   type AuthorityLink,
   type AuthorityRequest,
-} from '../authority/authority.ts'
-import type { Authority } from './authorities/store-api.ts'
+} from '../membership/authority.ts'
+import type { Authority } from './tie-breakers/store-api.ts'
 
 /** `call` runs a task in the node that has asked, if that still runs. */
 export function linkTo(authority: Authority, call: (task: (nowMs: number) => void) => void): AuthorityLink {

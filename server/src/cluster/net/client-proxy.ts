@@ -23,7 +23,7 @@ import {
 import { WebSocket } from 'ws'
 import type { Elsewhere, ProxyConnection } from '../../connections/room-directory.ts'
 import { VOUCHER_HEADER } from '../../transport/front.ts'
-import { isShardId, type ShardId } from '../shard-id.ts'
+import { isShardId, type ShardId } from '../core/shard-id.ts'
 
 const MAX_HOPS = 3
 /** The WebSocket close code of a program that stops. */

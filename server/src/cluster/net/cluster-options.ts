@@ -2,9 +2,9 @@
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
 import { NetError } from '@tickmesh/shared'
+import type { ClusterAddress } from '../core/shard-id.ts'
 import type { Bootstrap } from '../membership/api.ts'
-import type { ClusterAddress } from '../shard-id.ts'
-import type { Authority } from './authorities/store-api.ts'
+import type { Authority } from './tie-breakers/store-api.ts'
 
 export interface ClusterOptions {
   /** The name of the cluster. Shards of other clusters are never let in. 1 to 64 letters, digits, `.`, `-` and `_`. */

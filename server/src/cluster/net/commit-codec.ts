@@ -7,8 +7,8 @@
  * `records` continues with `stillTicks` and `restsUntil` (0 for none), and then each record after its length.
  */
 import { ByteReader, ByteWriter, isRecord } from '@tickmesh/shared/internal'
+import { isShardId } from '../core/shard-id.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
-import { isShardId } from '../shard-id.ts'
 import { RUN_RECORDS, type StandbyMessage } from '../standby/standby-messages.ts'
 
 type CommitEnvelope = PeerEnvelope & { readonly body: Extract<StandbyMessage, { readonly t: 'records' | 'held' }> }

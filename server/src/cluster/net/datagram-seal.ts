@@ -13,7 +13,7 @@
 
 import { createCipheriv, randomBytes } from 'node:crypto'
 import { assert } from '@tickmesh/shared/internal'
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
 import { PEER_DATAGRAM } from './cluster-port.ts'
 import { decrypt, type Keyring, TAG_BYTES } from './keyring.ts'
 import { ReplayWindow } from './replay-window.ts'

@@ -8,8 +8,8 @@ import { once } from 'node:events'
 import { type IncomingMessage, request, type ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { answerPlainly } from '../../transport/front.ts'
+import type { ClusterAddress } from '../core/shard-id.ts'
 import type { Member } from '../membership/membership.ts'
-import type { ClusterAddress } from '../shard-id.ts'
 
 /** The most shards that are asked for one file. */
 const MAX_ASKED = 4

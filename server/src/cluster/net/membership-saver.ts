@@ -4,7 +4,7 @@
  * file is still there.
  */
 import { describeDiskError } from '../../log/disk-error.ts'
-import type { NoteEvent } from '../cluster-events.ts'
+import type { NoteEvent } from '../core/cluster-events.ts'
 import type { SavedMembership } from '../membership/api.ts'
 
 export interface MembershipSaverOptions {

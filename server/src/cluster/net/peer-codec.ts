@@ -4,9 +4,9 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { decodeControl, encodeControl, isRecord } from '@tickmesh/shared/internal'
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
+import { isShardId, type ShardId } from '../core/shard-id.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
-import { isShardId, type ShardId } from '../shard-id.ts'
 import { COMMIT, isCommit, packCommit, unpackCommit } from './commit-codec.ts'
 
 export const MAX_ENVELOPE_BYTES = 4 * 1024 * 1024

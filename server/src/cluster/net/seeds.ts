@@ -5,9 +5,9 @@
  */
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
-import type { NoteEvent } from '../cluster-events.ts'
+import type { NoteEvent } from '../core/cluster-events.ts'
+import type { ClusterAddress } from '../core/shard-id.ts'
 import { joinAddress } from '../gossip/addresses.ts'
-import type { ClusterAddress } from '../shard-id.ts'
 import { CLUSTER_PORT, splitHostPort } from './cluster-options.ts'
 
 export interface SeedsOptions {

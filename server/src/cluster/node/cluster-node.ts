@@ -5,20 +5,20 @@
  * Before it handles anything, it checks the lease: if the process was paused, the lease may have ended without notice.
  * Once the shard has left the cluster, the node does nothing more.
  */
-import { ClusterClock } from '../clock/cluster-clock.ts'
-import { DistanceLog } from '../clock/distance-log.ts'
+import { ClusterClock } from '../clock-sync/cluster-clock.ts'
+import { DistanceLog } from '../clock-sync/distance-log.ts'
+import { MembershipProtocol } from '../consensus/protocol.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { Swim } from '../gossip/swim.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
 import { Lobby } from '../lobby/lobby.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/lobby-rules.ts'
 import type { Membership } from '../membership/membership.ts'
-import { MembershipProtocol } from '../membership/protocol.ts'
 import { ASK_EVERY_MS, EVIDENCE_MS } from '../membership/times.ts'
 import type { Migrations } from '../migration/migrations.ts'
 import { Jobs } from '../ownership/jobs.ts'
 import { Ownership } from '../ownership/ownership.ts'
-import { type Protocol, type ProtocolHost, SLACK_MS } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
 import { Standby } from '../standby/standby.ts'
 import {
   type ClusterNodeHost,

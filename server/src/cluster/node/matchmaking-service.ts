@@ -1,12 +1,12 @@
 /** Calls between shards, and matchmaking. Only one shard of the cluster makes the matches. */
 
+import type { Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { CallsMessage } from '../matchmaking/call-messages.ts'
 import { type MatchHost, Matchmaker } from '../matchmaking/matchmaker.ts'
 import { PeerCalls } from '../matchmaking/peer-calls.ts'
 import { type Membership, memberOf, oldestOf } from '../membership/membership.ts'
-import type { Protocol, ProtocolHost } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
 
 export interface MatchmakingServiceOptions {
   readonly shardId: ShardId

@@ -3,6 +3,8 @@
  * the load.
  */
 
+import type { Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { Lobby } from '../lobby/lobby.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { MoveParts, MovesStatus } from '../migration/migrate-api.ts'
@@ -11,8 +13,6 @@ import { Migrations } from '../migration/migrations.ts'
 import type { MoveMessage } from '../migration/move-messages.ts'
 import { MovePlanner, type Plan, type PlanFacts } from '../migration/move-planner.ts'
 import type { Ownership } from '../ownership/ownership.ts'
-import type { Protocol, ProtocolHost } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { Standby } from '../standby/standby.ts'
 import type { ClusterNodeHost, ClusterNodeOptions } from './cluster-node-api.ts'
 import type { ShardVersions } from './shard-versions.ts'

@@ -3,10 +3,10 @@
  * continue it. It is `lost` for a minute after its coordinator has given it up.
  */
 
+import type { ShardId } from '../core/shard-id.ts'
 import type { Lobby } from '../lobby/lobby.ts'
 import { compareEpochs, type Membership, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { RoomClaim } from '../ownership/messages.ts'
-import type { ShardId } from '../shard-id.ts'
 
 /**
  * How long the lobby shows a room as recovering, once the leases of removed shards have ended. A room that had ended just

@@ -3,11 +3,11 @@
  * any version, so it never makes a page reload.
  */
 
+import type { ShardId } from '../core/shard-id.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { Member, Membership } from '../membership/membership.ts'
 import { gamesIn, isOutdated, runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { ClusterNodeOptions, VersionStatus } from './cluster-node-api.ts'
 
 type Counted = { -readonly [Key in keyof VersionStatus]: VersionStatus[Key] }

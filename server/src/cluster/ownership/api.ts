@@ -4,8 +4,8 @@
  */
 
 import type { CopyClaim } from '../../journal/epoch.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 
 export interface RoomPlace {
   readonly id: string

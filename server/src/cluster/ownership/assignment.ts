@@ -5,10 +5,10 @@
  */
 
 import { STRAINED_LOAD } from '../../tick/strained-load.ts'
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
+import { firstDue, postpone } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { Member, RoomEpoch } from '../membership/membership.ts'
-import { firstDue, postpone } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
 import { type Answers, answersTo } from './answers.ts'
 import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 import type { CoordinatedRooms } from './coordinated-rooms.ts'

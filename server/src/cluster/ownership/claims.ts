@@ -5,8 +5,8 @@
  * members knows all its rooms.
  */
 
-import { firstDue } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
+import { firstDue } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 import { CHUNK_ROOMS, type RoomMessageBody } from './messages.ts'
 

@@ -1,7 +1,7 @@
 /** What the parts of the ownership protocol share. */
 
+import type { ShardId } from '../core/shard-id.ts'
 import type { Membership, RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { OwnershipCallbacks } from './api.ts'
 import type { EndedRooms } from './ended-rooms.ts'
 import type { Ring, TextHash } from './hash-ring.ts'

@@ -1,6 +1,7 @@
 /** What a coordinator knows about its rooms, under one membership: where each of them runs, and which are lost. */
+
+import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, memberOf, type RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { RoomPlace } from './api.ts'
 import { IncomingClaims } from './claims.ts'
 import type { Installed, RoomsContext } from './context.ts'

@@ -4,8 +4,8 @@
  * leases of removed shards must have ended. Otherwise a room could get two owners.
  */
 
+import type { ShardId } from '../core/shard-id.ts'
 import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import { Assignment, BEING_TAKEN_OVER } from './assignment.ts'
 import type { ClaimChunk } from './claims.ts'
 import type { Installed, RoomsContext } from './context.ts'

@@ -2,7 +2,7 @@
  * Remembers which rooms have ended, and the epoch of each room's last owner. After a change of membership, new
  * coordinators get the latest entries, so that no shard continues an ended room from an old copy.
  */
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
 import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
 import type { RoomClaim } from './messages.ts'
 

@@ -13,9 +13,9 @@
 
 import { hash32, NetError } from '@tickmesh/shared'
 import { assert } from '@tickmesh/shared/internal'
-import { firstNotBefore } from '../binary-search.ts'
+import { firstNotBefore } from '../core/binary-search.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { Member, Membership } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 
 /** Computes the hash XXH32 of a text, as an unsigned integer. */
 export type TextHash = (text: string) => number

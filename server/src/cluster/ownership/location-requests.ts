@@ -4,10 +4,10 @@
  * room runs on another shard, its place is kept for a second, because many players may look for the same room.
  */
 
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
+import { firstDue, postpone } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { memberOf } from '../membership/membership.ts'
-import { firstDue, postpone } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from './api.ts'
 import { type Installed, MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 import type { CoordinatorAnswer } from './messages.ts'

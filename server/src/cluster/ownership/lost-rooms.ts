@@ -1,5 +1,5 @@
 /** Rooms that are lost, because their owners were removed and no other shard has taken them over. */
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
 import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
 import type { RoomClaim } from './messages.ts'
 

@@ -15,8 +15,8 @@ import {
   shape,
   where,
 } from '@tickmesh/shared/internal'
-import type { MembershipId } from '../membership-id.ts'
-import { COUNT, EPOCH, ROOM_ID, readerWithView, SHARD_ID, text } from '../message-fields.ts'
+import type { MembershipId } from '../core/membership-id.ts'
+import { COUNT, EPOCH, ROOM_ID, readerWithView, SHARD_ID, text } from '../core/message-fields.ts'
 import type { CopyClaim } from './api.ts'
 
 export type RoomClaim = Read<typeof CLAIMS>[number]

@@ -4,9 +4,9 @@
  * does not start the room again.
  */
 
+import { firstDue, postpone } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { isSameEpoch, memberOf, type RoomEpoch } from '../membership/membership.ts'
-import { firstDue, postpone } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
 import { type Answers, answersTo, settle } from './answers.ts'
 import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 import type { Attributes, RoomClaim } from './messages.ts'

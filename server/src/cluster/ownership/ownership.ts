@@ -8,6 +8,8 @@
 
 import { assertPlain } from '@tickmesh/shared/internal'
 import { checkRoomId } from '../../connections/check-room-id.ts'
+import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import {
   compareMemberships,
   idOf,
@@ -16,8 +18,6 @@ import {
   memberOf,
   type RoomEpoch,
 } from '../membership/membership.ts'
-import type { PeerLane, Protocol, ProtocolHost } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { CreateRequest, LocateAnswer, OwnershipCallbacks, RoomPlace } from './api.ts'
 import { noClaims, OutgoingClaims } from './claims.ts'
 import type { ClusterRoomsOptions, Installed, RoomsContext } from './context.ts'

@@ -5,9 +5,9 @@
  */
 
 import { STRAINED_LOAD } from '../../tick/strained-load.ts'
-import { drawCode } from '../lobby/code.ts'
+import { drawCode } from '../core/code.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { Member } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { Ring } from './hash-ring.ts'
 
 const CHOICES = 2

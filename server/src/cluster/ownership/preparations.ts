@@ -2,7 +2,7 @@
  * Rooms that this shard was asked to continue, and whose copies still lack ticks that must be computed first. That can
  * take seconds. So it is done in slices, one room after another, and the shard keeps its lease.
  */
-import type { ShardId } from '../shard-id.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { RoomMessageBody } from './messages.ts'
 
 /** How long one slice takes, and the pause after it. */

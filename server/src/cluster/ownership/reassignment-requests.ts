@@ -4,9 +4,9 @@
  * requests fail.
  */
 
+import { firstDue, postpone } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import { firstDue, postpone } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
 import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
 
 const TIMEOUT_MS = 2_000

@@ -3,7 +3,7 @@
  * members have reported their rooms and copies, and until the leases of removed shards have ended. Then the shard with
  * the best copy continues each room that no shard runs. A room without a copy is lost.
  */
-import type { ShardId } from '../shard-id.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { CopyClaim } from './api.ts'
 import type { Assignment } from './assignment.ts'
 import { LEASE_LOOK_MS, type RoomsContext } from './context.ts'

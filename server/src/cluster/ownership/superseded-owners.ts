@@ -2,9 +2,10 @@
  * Shards that must close a room, because another owner of the room has a greater epoch. Each of them gets a message
  * about it until it confirms that the room is closed.
  */
+
+import { firstDue } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import { firstDue } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
 import { RETRY_MS, type RoomsContext } from './context.ts'
 
 interface SupersededOwner {

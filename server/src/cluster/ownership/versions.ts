@@ -5,8 +5,8 @@
  * A shard with several games has the versions of all of them, with commas between them.
  */
 import { versionsFit } from '@tickmesh/shared/internal'
+import type { ShardId } from '../core/shard-id.ts'
 import type { Member } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 
 /** Returns the version that a shard runs, or undefined if it is not known yet. */
 export type VersionOf = (shard: ShardId) => string | undefined

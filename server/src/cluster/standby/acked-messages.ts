@@ -3,8 +3,8 @@
  * other shards delete their copies of the room, or refuse data from earlier owners. The messages are repeated even
  * after the room itself has ended.
  */
-import { firstDue, postpone } from '../retry.ts'
-import type { ShardId } from '../shard-id.ts'
+import { firstDue, postpone } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { RETRY_MS, type StandbyContext } from './standby-context.ts'
 import type { StandbyMessage } from './standby-messages.ts'
 

@@ -7,10 +7,10 @@
  */
 
 import type { StandbyReplica } from '../../room/match/standby-stream.ts'
-import { Arrivals, type Arriving } from '../arrivals.ts'
-import { remember } from '../bounded-map.ts'
+import { Arrivals, type Arriving } from '../core/arrivals.ts'
+import { remember } from '../core/bounded-map.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import { RoomCopy } from './room-copy.ts'
 import type { CopiedRoom } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'

@@ -7,8 +7,8 @@
  * standby in the owner's zone is replaced if another zone has a shard for it.
  */
 import type { StandbyMode, TickRecord } from '../../room/match/standby-stream.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { AckedMessages } from './acked-messages.ts'
 import { firstTickOf, RecordLog } from './record-log.ts'
 import type { JournalSource, ProtectedStatus } from './standby-api.ts'

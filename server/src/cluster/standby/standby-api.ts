@@ -6,8 +6,8 @@
  * refuses everything from earlier owners.
  */
 import type { Keyframe, StandbyMode, StandbyReplica } from '../../room/match/standby-stream.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { StandbyState } from './standby-rules.ts'
 
 /** Where the owner gets keyframes, which are full snapshots of a room. */

@@ -15,7 +15,7 @@ import {
   where,
 } from '@tickmesh/shared/internal'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
-import { bytes, EPOCH, ROOM_ID, text, whole } from '../message-fields.ts'
+import { bytes, EPOCH, ROOM_ID, text, whole } from '../core/message-fields.ts'
 
 export type StandbyMessage = Read<typeof MESSAGE>
 export type ReplicateMessage = Extract<StandbyMessage, { readonly t: 'hold' }>

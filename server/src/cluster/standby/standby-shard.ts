@@ -5,8 +5,8 @@
  */
 import { PieceWindow } from '@tickmesh/shared/internal'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import type { ShardId } from '../shard-id.ts'
 import type { RecordLog } from './record-log.ts'
 import { RETRY_MS, type StandbyContext } from './standby-context.ts'
 import {

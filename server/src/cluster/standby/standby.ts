@@ -4,10 +4,10 @@
  * decisions on which safety rests are in `standby-rules.ts`.
  */
 import type { StandbyReplica, TickRecord } from '../../room/match/standby-stream.ts'
-import { remember } from '../bounded-map.ts'
+import { remember } from '../core/bounded-map.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, isSameEpoch, type Membership, type RoomEpoch } from '../membership/membership.ts'
-import { type Protocol, type ProtocolHost, SLACK_MS } from '../protocol.ts'
-import type { ShardId } from '../shard-id.ts'
 import { AckedMessages } from './acked-messages.ts'
 import { RoomCopies } from './room-copies.ts'
 import { RoomStream } from './room-stream.ts'

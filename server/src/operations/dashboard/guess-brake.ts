@@ -5,7 +5,7 @@
  * sign the operator out.
  */
 import { NetError } from '@tickmesh/shared'
-import { remember } from '../../cluster/bounded-map.ts'
+import { remember } from '../../cluster/core/bounded-map.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { LogLimitClock } from '../log-limit.ts'
 

@@ -1,5 +1,5 @@
 /** Records which rooms moved from one shard to another: follows the changes of the lobby's list of rooms. */
-import { remember } from '../../cluster/bounded-map.ts'
+import { remember } from '../../cluster/core/bounded-map.ts'
 import type { LobbyApi } from '../../cluster/lobby/lobby-api.ts'
 import { type Membership, memberOf } from '../../cluster/membership/membership.ts'
 import type { JourneyEntry } from './dashboard-state.ts'

@@ -2,7 +2,7 @@
  * Decides whether a room's ticks run. They wait
  *
  * - while an `async` `onCreate` or `onRestore` runs, but not for long: then the room closes,
- * - while the room rests, which rest/room-rest.ts decides,
+ * - while the room rests, which idle/room-rest.ts decides,
  * - while the room is stopped for a move to another shard,
  * - while the author has paused the room in the console,
  * - after a takeover or a failed move, for a short time, until the players have connected again.

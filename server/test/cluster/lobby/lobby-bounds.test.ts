@@ -1,9 +1,9 @@
 import type { LobbyFilter } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
+import { ShardEntries } from '../../../src/cluster/lobby/crdt/shard-entries.ts'
 import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { LOBBY_RULES } from '../../../src/cluster/lobby/lobby-rules.ts'
-import { ShardEntries } from '../../../src/cluster/lobby/shard-entries.ts'
 import { BestRooms } from '../../../src/lobby/best-rooms.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
 

@@ -1,13 +1,13 @@
 /** What the lobby's replication costs in a large cluster. With pushes to 3 members at a time, 13 shards are large. */
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { AllShardEntries } from '../../../src/cluster/lobby/all-shard-entries.ts'
-import { DotStore } from '../../../src/cluster/lobby/dot-store.ts'
+import { AllShardEntries } from '../../../src/cluster/lobby/crdt/all-shard-entries.ts'
+import { DotStore } from '../../../src/cluster/lobby/crdt/dot-store.ts'
+import { HashTree } from '../../../src/cluster/lobby/crdt/merkle.ts'
+import { SharedState } from '../../../src/cluster/lobby/crdt/shared-state.ts'
 import type { LobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits } from '../../../src/cluster/lobby/lobby-rules.ts'
-import { HashTree } from '../../../src/cluster/lobby/merkle.ts'
 import { Parties } from '../../../src/cluster/lobby/parties.ts'
-import { SharedState } from '../../../src/cluster/lobby/shared-state.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf, testHash } from './lobby-net.ts'
 
 const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { Bans } from '../../../src/cluster/lobby/bans.ts'
+import type { OperationBody } from '../../../src/cluster/lobby/crdt/operation.ts'
+import { SharedState } from '../../../src/cluster/lobby/crdt/shared-state.ts'
 import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/cluster/lobby/lobby-rules.ts'
-import type { OperationBody } from '../../../src/cluster/lobby/operation.ts'
 import { Parties } from '../../../src/cluster/lobby/parties.ts'
 import { Settings } from '../../../src/cluster/lobby/settings.ts'
-import { SharedState } from '../../../src/cluster/lobby/shared-state.ts'
 import { lifeOf, testHash } from './lobby-net.ts'
 
 const options = { shardId: lifeOf(1), hash: testHash, limits: LOBBY_LIMITS, rules: LOBBY_RULES }

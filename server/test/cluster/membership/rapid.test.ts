@@ -3,7 +3,7 @@
  * them, the membership protocol is five times slower than by default.
  */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { chooseVoters } from '../../../src/cluster/membership/choose-voters.ts'
 import { Machine, Rig } from './rig.ts'
 

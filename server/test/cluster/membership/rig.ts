@@ -4,14 +4,14 @@
  */
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
-import type { AuthorityLink } from '../../../src/cluster/authority/authority.ts'
+import { MembershipProtocol } from '../../../src/cluster/consensus/protocol.ts'
+import type { PeerLane } from '../../../src/cluster/core/protocol.ts'
+import { drawShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { Bootstrap, SavedMembership } from '../../../src/cluster/membership/api.ts'
+import type { AuthorityLink } from '../../../src/cluster/membership/authority.ts'
 import { compareMemberships, type Membership, memberOf } from '../../../src/cluster/membership/membership.ts'
 import { type MembershipMessage, parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
-import { MembershipProtocol } from '../../../src/cluster/membership/protocol.ts'
 import { type LeaseTimes, MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/rules.ts'
-import type { PeerLane } from '../../../src/cluster/protocol.ts'
-import { drawShardId } from '../../../src/cluster/shard-id.ts'
 
 export interface RigOptions {
   readonly seed?: number

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it, test } from 'vitest'
+import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import type { MigrationCallbacks, MoveOutcome, MoveParts } from '../../../src/cluster/migration/migrate-api.ts'
 import { Migrations } from '../../../src/cluster/migration/migrations.ts'
 import { type MoveMessage, parseMoveMessage } from '../../../src/cluster/migration/move-messages.ts'
-import type { ShardId } from '../../../src/cluster/shard-id.ts'
 import type { CopiedRoom } from '../../../src/cluster/standby/standby-api.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 

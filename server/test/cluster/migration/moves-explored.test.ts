@@ -5,7 +5,7 @@
  * what is simplified.
  */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { MOVE_RULES, type MoveRules } from '../../../src/cluster/migration/migrate-rules.ts'
 import { explore, type Model } from '../model/explore.ts'
 import { type MoveCase, MoveModel, type MoveState } from './move-model.ts'

@@ -4,7 +4,7 @@
  * bugs into the rules on purpose, and checks that they are found. `membership-model.ts` says what the model simplifies.
  */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/rules.ts'
 import { explore, type Model } from './explore.ts'
 import { type Mistake, type ViewCase, ViewModel } from './membership-model.ts'

@@ -8,7 +8,7 @@ import { createSocket } from 'node:dgram'
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { afterEach, expect, test } from 'vitest'
-import { eventually } from '../../../../scripts/eventually.ts'
+import { eventually } from '../../../../scripts/rigs/eventually.ts'
 import { closing, envelope, KEY, openPeer, until } from './port-rig.ts'
 import { Ends, startShard, type TestShard } from './serf-rig.ts'
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { IS_WINDOWS } from '../../../../scripts/windows.ts'
+import { IS_WINDOWS } from '../../../../scripts/rigs/windows.ts'
 import { MembershipFile } from '../../../src/cluster/net/membership-file.ts'
 
 const memory = { generation: 7, number: 3, voterNames: ['a', 'b', 'c'], nextVoterNames: ['a', 'b'] }

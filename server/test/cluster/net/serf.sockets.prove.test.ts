@@ -3,7 +3,7 @@
  * tests run in parallel, because Serf is slow.
  */
 import { describe, expect, test } from 'vitest'
-import { eventually } from '../../../../scripts/eventually.ts'
+import { eventually } from '../../../../scripts/rigs/eventually.ts'
 import { Ends, hasSerf, SerfAgent, spawnShard, startShard } from './serf-rig.ts'
 
 const KEY = Buffer.alloc(32, 42).toString('base64')

@@ -5,7 +5,7 @@
 import { PROTOCOL_VERSION, packControl } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { WebSocket } from 'ws'
-import { endingsInBackground } from '../../../../scripts/in-background.ts'
+import { endingsInBackground } from '../../../../scripts/rigs/in-background.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import { SignedAddresses } from '../../../src/cluster/net/signed-address.ts'
 import { serve } from '../../../src/index.ts'

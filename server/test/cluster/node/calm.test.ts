@@ -1,6 +1,6 @@
 /** Tests what shards send while nothing happens, and that they still notice trouble as soon. Runs in virtual time. */
 import { expect, it } from 'vitest'
-import { chosenRows, rounds } from '../../../../scripts/rounds.ts'
+import { chosenRows, rounds } from '../../../../scripts/rigs/rounds.ts'
 import type { NodesRig } from './nodes-rig.ts'
 import { dies, runnersOf, runningRoom } from './owner-dies.ts'
 

@@ -3,7 +3,7 @@
  * delay of 0.3 ms. Most of the time should be the wait until the lease of the dead shard has ended.
  */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
 import { type Death, dies, runnersOf, runningRoom } from './owner-dies.ts'
 

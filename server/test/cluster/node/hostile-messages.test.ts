@@ -4,9 +4,9 @@
  */
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import { expect, test } from 'vitest'
+import { isShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'
 import { parseMessage } from '../../../src/cluster/node/network.ts'
-import { isShardId } from '../../../src/cluster/shard-id.ts'
 import { ToyReplica } from '../standby/standby-rig.ts'
 import { messagesOf, type PartBody } from './hostile-corpus.ts'
 import { NodesRig, type RigNode } from './nodes-rig.ts'

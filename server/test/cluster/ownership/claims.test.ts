@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { type HomeAmong, idsWith, idWith } from './ids-with.ts'
 import { BAD, FAIR, Rig } from './rooms-rig.ts'
 import { lifeOf, numbers } from './test-membership.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds, searchSeed } from '../../../../scripts/rounds.ts'
+import { rounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import type { Member } from '../../../src/cluster/membership/membership.ts'
 import { makeRing } from '../../../src/cluster/ownership/hash-ring.ts'
 import { hash, memberOf, membershipOf, numbers } from './test-membership.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { STRAINED_LOAD } from '../../../src/tick/strained-load.ts'
 import { idsWith, idWith } from './ids-with.ts'

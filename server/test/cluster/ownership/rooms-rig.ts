@@ -6,12 +6,12 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
+import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
 import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import type { CopyClaim, CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { parseRoomMessage, type RoomMessage } from '../../../src/cluster/ownership/messages.ts'
 import { Ownership } from '../../../src/cluster/ownership/ownership.ts'
 import { ROOM_RULES, type RoomRules } from '../../../src/cluster/ownership/rules.ts'
-import type { ShardId } from '../../../src/cluster/shard-id.ts'
 import { hash, lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'
 
 export const FAIR: Weather = { delayMs: 1, spreadMs: 4 }

@@ -1,6 +1,6 @@
 /** Tests the standbys of rooms that rest. */
 import { describe, expect, it } from 'vitest'
-import { searchSeeds } from '../../../../scripts/rounds.ts'
+import { searchSeeds } from '../../../../scripts/rigs/rounds.ts'
 import { lifeOf } from '../ownership/test-membership.ts'
 import { BAD, Rig, type RigOptions, TICK_MS } from './standby-rig.ts'
 

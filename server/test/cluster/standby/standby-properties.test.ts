@@ -3,7 +3,7 @@
  * any one shard. The test also puts bugs into the rules on purpose, and checks that they are found.
  */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { STANDBY_RULES, type StandbyRules } from '../../../src/cluster/standby/standby-rules.ts'
 import { lifeOf } from '../ownership/test-membership.ts'
 import { BAD, Rig, type ToyRoom } from './standby-rig.ts'

@@ -4,9 +4,9 @@
  */
 import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
+import type { PeerLane } from '../../../src/cluster/core/protocol.ts'
+import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
 import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/cluster/membership/membership.ts'
-import type { PeerLane } from '../../../src/cluster/protocol.ts'
-import type { ShardId } from '../../../src/cluster/shard-id.ts'
 import { Standby } from '../../../src/cluster/standby/standby.ts'
 import { parseStandbyMessage, type StandbyMessage } from '../../../src/cluster/standby/standby-messages.ts'
 import { STANDBY_RULES, type StandbyRules } from '../../../src/cluster/standby/standby-rules.ts'

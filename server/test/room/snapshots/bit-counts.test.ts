@@ -1,8 +1,8 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { modelProbability } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import { modelWord } from '../../../../shared/src/wire/bytes/bit-model.ts'
-import { RangeEncoder } from '../../../../shared/src/wire/bytes/range-coder.ts'
+import { modelWord } from '../../../../shared/src/bytes/bit-model.ts'
+import { RangeEncoder } from '../../../../shared/src/bytes/range-coder.ts'
 import { applyLearnedPrior } from '../../../../shared/src/wire/snapshots/learned-prior.ts'
 import { BitCounts } from '../../../src/room/connection/bit-counts.ts'
 

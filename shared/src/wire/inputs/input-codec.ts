@@ -2,9 +2,10 @@
  * Decodes the input messages of clients. Section 7 of PROTOCOL.md describes the format. A malformed message is refused
  * without an exception, and changes nothing.
  */
+
+import { BitReader } from '../../bytes/bit-reader.ts'
+import type { ByteReader } from '../../bytes/byte-reader.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
-import { BitReader } from '../bytes/bit-reader.ts'
-import type { ByteReader } from '../bytes/byte-reader.ts'
 import { InputEncoder, LONG_GROWTH } from './input-encoder.ts'
 import { copyInputHead, createInputHead, type InputMessageHead, MAX_RECORDS, readInputHead } from './input-head.ts'
 import { type InputRing, STAMP_INTS, TICK_STAMP } from './input-ring.ts'

@@ -4,10 +4,10 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import { assert } from '../../error.ts'
+import { BitWriter } from '../../bytes/bit-writer.ts'
+import type { ByteWriter } from '../../bytes/byte-writer.ts'
+import { assert } from '../../errors/error.ts'
 import type { CompiledGame, CompiledLevel } from '../../game/compiled.ts'
-import { BitWriter } from '../bytes/bit-writer.ts'
-import type { ByteWriter } from '../bytes/byte-writer.ts'
 import { type InputMessageHead, MAX_RECORDS, sendsAck, writeInputHead } from './input-head.ts'
 import { type InputRing, TICK_STAMP } from './input-ring.ts'
 import { ViewStampWriter } from './view-stamp-codec.ts'

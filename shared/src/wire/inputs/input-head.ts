@@ -2,10 +2,11 @@
  * The head of an input message: which ticks it contains, and which snapshots the client has received. Section 7 of
  * PROTOCOL.md describes the format.
  */
+
+import type { ByteReader } from '../../bytes/byte-reader.ts'
+import type { ByteWriter } from '../../bytes/byte-writer.ts'
+import { nearTick } from '../../bytes/near-tick.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
-import type { ByteReader } from '../bytes/byte-reader.ts'
-import type { ByteWriter } from '../bytes/byte-writer.ts'
-import { nearTick } from '../bytes/near-tick.ts'
 import type { InputRing } from './input-ring.ts'
 import { readOrigins, writeOrigins } from './origin-codec.ts'
 

@@ -3,10 +3,10 @@
  * new tick overwrites the oldest one.
  */
 import { FULL_TEXTS } from '#texts'
-import { assert } from '../../error.ts'
+import { assert } from '../../errors/error.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
-import type { PressLog } from '../../game/compiled-press.ts'
-import type { Origin } from '../../sim/origin.ts'
+import type { PressLog } from '../../presses/compiled-press.ts'
+import type { Origin } from '../../sim/lag-compensation/origin.ts'
 
 /**
  * A view stamp says which moment the player's screen showed, in three integers: [older tick, newer tick, fraction].

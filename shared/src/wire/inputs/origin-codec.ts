@@ -1,7 +1,8 @@
 /** Encodes the origins in the head of an input message. Section 7 of PROTOCOL.md describes the format ("origins"). */
-import { MAX_ORIGIN_INTS } from '../../sim/origin.ts'
-import type { ByteReader } from '../bytes/byte-reader.ts'
-import type { ByteWriter } from '../bytes/byte-writer.ts'
+
+import type { ByteReader } from '../../bytes/byte-reader.ts'
+import type { ByteWriter } from '../../bytes/byte-writer.ts'
+import { MAX_ORIGIN_INTS } from '../../sim/lag-compensation/origin.ts'
 import type { InputRing } from './input-ring.ts'
 
 /** The low bits of an origin's first byte. The flags of a head never have them. */

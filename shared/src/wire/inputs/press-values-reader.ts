@@ -1,8 +1,9 @@
 /** Reads what `writePressValues` wrote, and keeps it until the whole message was checked. Allocates nothing. */
+
+import type { BitReader } from '../../bytes/bit-reader.ts'
 import type { CompiledGame, CompiledPress } from '../../game/compiled.ts'
-import type { PressLog } from '../../game/compiled-press.ts'
-import type { BitReader } from '../bytes/bit-reader.ts'
-import { bitsOfValue, countBitsOf } from './press-values-writer.ts'
+import type { PressLog } from '../../presses/compiled-press.ts'
+import { bitsOfValue, countBitsOf } from '../../presses/press-values-writer.ts'
 
 export class PressValuesReader {
   private readonly presses: readonly CompiledPress[]

@@ -2,9 +2,10 @@
  * Encodes what the player's screen showed when an input was made. Section 7 of PROTOCOL.md describes the format ("view
  * stamps"). A client can lie about it, so the room must check each stamp.
  */
+
+import type { BitReader } from '../../bytes/bit-reader.ts'
+import type { BitWriter } from '../../bytes/bit-writer.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
-import type { BitReader } from '../bytes/bit-reader.ts'
-import type { BitWriter } from '../bytes/bit-writer.ts'
 import { STAMP_INTS } from './input-ring.ts'
 
 /**

@@ -2,7 +2,7 @@
  * Checks plain data that the game's own code made. The error names the place of the mistake, and what to write in that
  * place.
  */
-import { NetError } from '../../error.ts'
+import { NetError } from '../../errors/error.ts'
 import type { Plain } from '../../game/shape.ts'
 import { isObject, MAX_PLAIN_DEPTH, MAX_PLAIN_VALUES, plainProblem } from './plain-data.ts'
 import { findUnsendable } from './unsendable.ts'

@@ -4,9 +4,9 @@
  * attributes changes nothing.
  */
 
-import { NetError } from '../../error.ts'
+import { NetError } from '../../errors/error.ts'
 import type { Plain } from '../../game/shape.ts'
-import { hasOwn } from '../../has-own.ts'
+import { hasOwn } from '../../platform/has-own.ts'
 import { assertPlain } from './assert-plain.ts'
 import {
   type Budget,

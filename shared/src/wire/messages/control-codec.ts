@@ -4,8 +4,8 @@
  */
 import { check, pack, unpack } from '#msgpack'
 import { FULL_TEXTS } from '#texts'
-import { NetError } from '../../error.ts'
-import { mistake } from '../../mistake.ts'
+import { NetError } from '../../errors/error.ts'
+import { mistake } from '../../errors/mistake.ts'
 import { CONTROL_LIMITS, type ControlLimits, type Decoded } from './msgpack-scan.ts'
 import { findUnsendable } from './unsendable.ts'
 

@@ -1,6 +1,6 @@
 /** The control messages between client and server: everything except inputs and snapshots. */
 
-import type { NetErrorCode } from '../../error.ts'
+import type { NetErrorCode } from '../../errors/error.ts'
 import type { AttributePatch } from './attribute-patch.ts'
 import type { PlainObject } from './plain-data.ts'
 import type { EpochTriple } from './room-epoch.ts'

@@ -1,8 +1,8 @@
 /** Converts texts, bytes, lists and records in messages. Lists and records are sent as arrays. */
 import { FULL_TEXTS } from '#texts'
-import type { NetError } from '../../error.ts'
+import type { NetError } from '../../errors/error.ts'
+import { mistake } from '../../errors/mistake.ts'
 import type { MessageCoding, MessageField, MessageFields } from '../../game/message-field.ts'
-import { mistake } from '../../mistake.ts'
 import { decodeFields, decodeValue, encodeFields, encodeValue } from './message-codec.ts'
 import { wellFormed } from './well-formed.ts'
 

@@ -2,12 +2,12 @@
 
 import { advise } from '#check-options'
 import { FULL_TEXTS } from '#texts'
+import { mistake } from '../../errors/mistake.ts'
+import type { AnyField } from '../../fields/field.ts'
+import { fromRaw, toRaw } from '../../fields/quantize.ts'
 import type { CompiledMessage } from '../../game/compiled.ts'
-import type { AnyField } from '../../game/field.ts'
 import type { MessageField } from '../../game/message-field.ts'
-import { fromRaw, toRaw } from '../../game/quantize.ts'
-import { hasOwn } from '../../has-own.ts'
-import { mistake } from '../../mistake.ts'
+import { hasOwn } from '../../platform/has-own.ts'
 import { isObject } from './plain-data.ts'
 
 type Values = Readonly<Record<string, unknown>>

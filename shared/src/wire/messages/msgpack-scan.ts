@@ -3,7 +3,7 @@
  * of up to 53 bits, UTF-8 strings, binary, arrays, and maps with safe string keys. The check does not recurse, and
  * takes time proportional to the number of bytes.
  */
-import type { NetErrorCode } from '../../error.ts'
+import type { NetErrorCode } from '../../errors/error.ts'
 import { FORBIDDEN_KEYS } from './plain-data.ts'
 
 export interface ControlLimits {

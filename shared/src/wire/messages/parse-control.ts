@@ -4,10 +4,10 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import type { NetErrorCode } from '../../error.ts'
+import type { NetErrorCode } from '../../errors/error.ts'
 import { MAX_BUILD_NAME } from '../../game/version.ts'
-import { hasOwn } from '../../has-own.ts'
 import { isErrorCode } from '../../link/close-codes.ts'
+import { hasOwn } from '../../platform/has-own.ts'
 import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
 import { isAttributePatch } from './attribute-patch.ts'
 import type {

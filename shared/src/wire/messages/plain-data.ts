@@ -5,7 +5,7 @@
 
 import { FULL_TEXTS } from '#texts'
 import type { Plain } from '../../game/shape.ts'
-import { hasOwn } from '../../has-own.ts'
+import { hasOwn } from '../../platform/has-own.ts'
 import { wellFormed } from './well-formed.ts'
 
 export type PlainObject = { [key: string]: Plain }

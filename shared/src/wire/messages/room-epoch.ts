@@ -7,7 +7,7 @@
  * and the welcome are enough while everything works. The byte catches most other faults, such as a proxy that joins two
  * different connections.
  */
-import { hashFinish, hashStep } from '../bytes/hash.ts'
+import { hashFinish, hashStep } from '../../bytes/hash.ts'
 
 export type EpochTriple = readonly [generation: number, view: number, k: number]
 

@@ -6,9 +6,9 @@
  * All that differs between clients is in this head, or in the tail. So the body is encoded once for all clients with
  * the same baseline. One stream for each client would save two or three bytes, and cost an encoding for each.
  */
-import type { ByteReader } from '../bytes/byte-reader.ts'
-import type { ByteWriter } from '../bytes/byte-writer.ts'
-import { nearTick } from '../bytes/near-tick.ts'
+import type { ByteReader } from '../../bytes/byte-reader.ts'
+import type { ByteWriter } from '../../bytes/byte-writer.ts'
+import { nearTick } from '../../bytes/near-tick.ts'
 
 /** The head of a snapshot message. One object is reused for all messages to a client. */
 export interface FrameHead {

@@ -1,5 +1,5 @@
 /** The messages in which a large frame travels. "Frames in pieces" in PROTOCOL.md describes them. */
-import { ArrivingPieces } from '../bytes/pieces.ts'
+import { ArrivingPieces } from '../../bytes/pieces.ts'
 import { FRAME_PIECE } from '../messages/message-kind.ts'
 
 /** About twice what the largest world that `defineGame` accepts takes if it is full of noise. */

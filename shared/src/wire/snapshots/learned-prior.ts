@@ -2,7 +2,7 @@
  * The form in which a server sends a prior that it has learned: a list of bit models that get other start values. Section
  * 9 of PROTOCOL.md describes it. Any bytes give valid bit models, so a bad prior can only make frames fail their check.
  */
-import type { ModelTable } from '../bytes/bit-model.ts'
+import type { ModelTable } from '../../bytes/bit-model.ts'
 
 /** An entry has 8 bits for the number of bit models to skip, 12 for the probability, and 4 for the root of the count. */
 export const PRIOR_ENTRY_BYTES = 3

@@ -4,9 +4,9 @@
  * same values.
  */
 import { FULL_TEXTS } from '#texts'
-import { wrong } from '../../game/checks.ts'
-import { MAX_SEEN, type ModelTable, modelWord } from '../bytes/bit-model.ts'
-import { hashText } from '../bytes/hash.ts'
+import { MAX_SEEN, type ModelTable, modelWord } from '../../bytes/bit-model.ts'
+import { hashText } from '../../bytes/hash.ts'
+import { wrong } from '../../fields/checks.ts'
 
 /** Raise this when priors from older versions cannot be used any more. */
 const PRIOR_VERSION = 1

@@ -2,8 +2,9 @@
  * Computes a hash of the public state in a snapshot. The server sends it with each frame, so that the client can check
  * whether it decoded the same world.
  */
+
+import { hashFinish, hashStep, hashSteps } from '../../bytes/hash.ts'
 import { HEADER_COUNTS, HEADER_SEED, SEAT_PRESENT } from '../../game/compiled.ts'
-import { hashFinish, hashStep, hashSteps } from '../bytes/hash.ts'
 import type { SnapshotLayout, TypePlan } from './snapshot-layout.ts'
 
 /** Hashes the public state in `memory`. `start` is the hash of the snapshot's tick and events. */

@@ -7,10 +7,10 @@
  * world. Each client's private fields follow in a part of their own (the tail).
  */
 import type { BlockStore } from '../../blocks/block-store.ts'
-import { NetError } from '../../error.ts'
+import type { ModelTable } from '../../bytes/bit-model.ts'
+import { RangeEncoder } from '../../bytes/range-coder.ts'
+import { NetError } from '../../errors/error.ts'
 import type { CompiledGame } from '../../game/compiled.ts'
-import type { ModelTable } from '../bytes/bit-model.ts'
-import { RangeEncoder } from '../bytes/range-coder.ts'
 import type { BodyInput } from './body-input.ts'
 import { makeLayout, type SnapshotLayout } from './snapshot-layout.ts'
 import { encodeTailFields, hasNews } from './snapshot-tail.ts'

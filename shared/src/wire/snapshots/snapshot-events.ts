@@ -1,9 +1,10 @@
 /** Encodes and decodes the events between the baseline and the new snapshot, in the order in which they happened. */
+
+import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
+import { hashStep } from '../../bytes/hash.ts'
+import type { RangeDecoder } from '../../bytes/range-coder.ts'
+import { decodeResidual, decodeSymbol, encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, type EventLog } from '../../world/event-log.ts'
-import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
-import { hashStep } from '../bytes/hash.ts'
-import type { RangeDecoder } from '../bytes/range-coder.ts'
-import { decodeResidual, decodeSymbol, encodeResidual, encodeSymbol } from '../bytes/residual-coder.ts'
 import { decodeKey, encodeKey } from './snapshot-keys.ts'
 import { MAX_EVENTS_PER_TICK, type SnapshotLayout } from './snapshot-layout.ts'
 import { decodeValue, encodeValue, inRange } from './snapshot-values.ts'

@@ -3,7 +3,7 @@
  * functions, with the inputs that their owners held.
  */
 import { HEADER_COUNTS, SEAT_PRESENT } from '../../game/compiled.ts'
-import type { SnapshotSource } from '../../sim/seen-world.ts'
+import type { SnapshotSource } from '../../sim/lag-compensation/seen-world.ts'
 import { World } from '../../world/world.ts'
 import { CODING_FLOAT, type SnapshotLayout, type TypePlan } from './snapshot-layout.ts'
 import { moveLinear, moveRows } from './snapshot-motion.ts'

@@ -1,9 +1,10 @@
 /** Encodes and decodes the ids of new entities and the keys of events (see world/spawn-key.ts). */
+
+import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
+import type { RangeDecoder } from '../../bytes/range-coder.ts'
+import { decodeResidual, decodeSymbol, encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
 import { KEY_ORDINALS } from '../../world/spawn-key.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
-import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
-import type { RangeDecoder } from '../bytes/range-coder.ts'
-import { decodeResidual, decodeSymbol, encodeResidual, encodeSymbol } from '../bytes/residual-coder.ts'
 import type { KeyPlan, SnapshotLayout } from './snapshot-layout.ts'
 
 const STAMP_BITS = 14

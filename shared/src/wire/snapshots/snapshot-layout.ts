@@ -6,12 +6,12 @@
  * PROTOCOL.md say what each bit model is for.
  */
 import type { BlockType } from '../../blocks/block.ts'
+import type { ModelTable } from '../../bytes/bit-model.ts'
+import { ContextList } from '../../bytes/snapshot-contexts.ts'
+import type { AnyField } from '../../fields/field.ts'
+import { angleShift } from '../../fields/quantize.ts'
 import { COLUMN_FLAGS, COLUMN_ID, COLUMN_OWNER, type CompiledEntity, type CompiledGame } from '../../game/compiled.ts'
-import type { AnyField } from '../../game/field.ts'
-import { angleShift } from '../../game/quantize.ts'
 import { levelOffset, pressOffset } from '../../world/input-view.ts'
-import type { ModelTable } from '../bytes/bit-model.ts'
-import { ContextList } from './snapshot-contexts.ts'
 
 /**
  * A baseline can be at most this many ticks older than the snapshot. If it is older, the caller must send a full frame.

@@ -3,9 +3,9 @@
  * what the bit's model belongs to.
  */
 import { BLOCK_MODELS } from '../../blocks/block-models.ts'
+import { type BitSink, type ModelTable, modelProbability } from '../../bytes/bit-model.ts'
+import { RangeEncoder } from '../../bytes/range-coder.ts'
 import type { CompiledEntity } from '../../game/compiled.ts'
-import { type BitSink, type ModelTable, modelProbability } from '../bytes/bit-model.ts'
-import { RangeEncoder } from '../bytes/range-coder.ts'
 import type { BodyInput } from './body-input.ts'
 import { AGE_CLASSES, type SnapshotLayout } from './snapshot-layout.ts'
 import { encodeTailFields, hasNews } from './snapshot-tail.ts'

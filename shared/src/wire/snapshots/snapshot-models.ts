@@ -2,7 +2,7 @@
  * The bit models (probabilities) of a snapshot codec. They adapt while a frame is coded, and are set back to their
  * start values before the next frame.
  */
-import type { ModelTable } from '../bytes/bit-model.ts'
+import type { ModelTable } from '../../bytes/bit-model.ts'
 import { applyLearnedPrior } from './learned-prior.ts'
 import { parsePrior } from './prior.ts'
 import { AGE_CLASSES, type SnapshotLayout } from './snapshot-layout.ts'

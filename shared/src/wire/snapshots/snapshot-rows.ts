@@ -1,8 +1,9 @@
 /** Encodes single entities of a snapshot. Section 11 of PROTOCOL.md describes the format. */
+
+import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
+import { encodeNonZero, encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
 import { FLAG_ASLEEP } from '../../game/compiled.ts'
 import { seatOfKey } from '../../world/spawn-key.ts'
-import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
-import { encodeNonZero, encodeResidual, encodeSymbol } from '../bytes/residual-coder.ts'
 import type { TypePlan } from './snapshot-layout.ts'
 import { encodeDifference, encodeValue } from './snapshot-values.ts'
 

@@ -1,8 +1,9 @@
 /** Encodes and decodes which seats are taken, and which inputs their players changed in which tick. */
+
+import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
+import type { RangeDecoder } from '../../bytes/range-coder.ts'
+import { decodeNonZero, decodeSymbol, encodeSymbol } from '../../bytes/residual-coder.ts'
 import { SEAT_PRESENT } from '../../game/compiled.ts'
-import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
-import type { RangeDecoder } from '../bytes/range-coder.ts'
-import { decodeNonZero, decodeSymbol, encodeSymbol } from '../bytes/residual-coder.ts'
 import type { BodyPart } from './body-input.ts'
 import { bitsFor, type LevelPlan, type SnapshotLayout } from './snapshot-layout.ts'
 import type { HeldTimeline } from './snapshot-timeline.ts'

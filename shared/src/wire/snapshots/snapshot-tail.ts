@@ -4,13 +4,13 @@
  * It takes no bytes if nothing changed, and otherwise ends with a 16-bit check.
  */
 import type { BlockStore } from '../../blocks/block-store.ts'
-import { encodeBlock } from '../../blocks/encode-blocks.ts'
+import type { BitSink } from '../../bytes/bit-model.ts'
+import { hashFinish, hashStep } from '../../bytes/hash.ts'
+import type { RangeDecoder } from '../../bytes/range-coder.ts'
+import { decodeResidual, encodeResidual } from '../../bytes/residual-coder.ts'
 import { HEADER_COUNTS } from '../../game/compiled.ts'
 import { findRow } from '../../world/rows.ts'
-import type { BitSink } from '../bytes/bit-model.ts'
-import { hashFinish, hashStep } from '../bytes/hash.ts'
-import type { RangeDecoder } from '../bytes/range-coder.ts'
-import { decodeResidual, encodeResidual } from '../bytes/residual-coder.ts'
+import { encodeBlock } from '../blocks/encode-blocks.ts'
 import type { SnapshotLayout, TypePlan } from './snapshot-layout.ts'
 import type { SnapshotModels } from './snapshot-models.ts'
 import { decodeValue, encodeValue, inRange } from './snapshot-values.ts'

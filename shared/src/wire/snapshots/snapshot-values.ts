@@ -2,10 +2,11 @@
  * Computes, encodes and applies the difference between a field's value and its prediction. Values wrap to 32 bits. Call
  * `inRange` after decoding, because damaged data can give any value.
  */
-import { ROUNDING } from '../../game/quantize.ts'
-import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
-import type { RangeDecoder } from '../bytes/range-coder.ts'
-import { decodeNonZero, encodeNonZero } from '../bytes/residual-coder.ts'
+
+import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
+import type { RangeDecoder } from '../../bytes/range-coder.ts'
+import { decodeNonZero, encodeNonZero } from '../../bytes/residual-coder.ts'
+import { ROUNDING } from '../../fields/quantize.ts'
 import {
   CODING_FLOAT,
   CODING_PLAIN,
@@ -78,7 +79,7 @@ export function decodeValue(
 
 /**
  * Returns the position after one tick, in multiples of the field's step. It must give the same result as
- * game/linear-motion.ts.
+ * definition/linear-motion.ts.
  */
 export function linearTick(position: FieldPlan, velocity: FieldPlan, at: number, speed: number, dt: number): number {
   const raw = (at * position.step + speed * velocity.step * dt) / position.step + ROUNDING - ROUNDING

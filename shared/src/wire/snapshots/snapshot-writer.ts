@@ -3,13 +3,13 @@
  * of PROTOCOL.md describes the format.
  */
 
-import { encodePublicBlocks } from '../../blocks/encode-blocks.ts'
-import { assert, NetError } from '../../error.ts'
+import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
+import { hashStep } from '../../bytes/hash.ts'
+import { encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
+import { assert, NetError } from '../../errors/error.ts'
 import { HEADER_COUNTS, HEADER_SEED, HEADER_TICK } from '../../game/compiled.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
-import type { BitSink, ModelTable } from '../bytes/bit-model.ts'
-import { hashStep } from '../bytes/hash.ts'
-import { encodeResidual, encodeSymbol } from '../bytes/residual-coder.ts'
+import { encodePublicBlocks } from '../blocks/encode-blocks.ts'
 import type { BodyInput, BodyPart } from './body-input.ts'
 import { publicHash } from './snapshot-check.ts'
 import { encodeEvents } from './snapshot-events.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { rounds, searchRounds, searchSeed } from '../../../../scripts/rounds.ts'
+import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { applyPatch, diffAttributes, isAttributePatch } from '../../../src/wire/messages/attribute-patch.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
 import { copyPlain } from '../../../src/wire/messages/plain-data.ts'

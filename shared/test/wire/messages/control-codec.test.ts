@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { searchRounds, searchSeed } from '../../../../scripts/rounds.ts'
+import { searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
 import { CONTROL_LIMITS } from '../../../src/wire/messages/msgpack-scan.ts'
 import { seeded } from '../seeded.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { searchRounds, searchSeed } from '../../../../scripts/rounds.ts'
+import { searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
 import type { ClientMessage, ServerMessage } from '../../../src/wire/messages/control-messages.ts'
 import { parseClientMessage, parseServerMessage } from '../../../src/wire/messages/parse-control.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { rounds, searchRounds, searchSeed } from '../../../../scripts/rounds.ts'
+import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import type { CompiledMessage } from '../../../src/game/compiled.ts'
 import { listenToAdvice } from '../../../src/options/check-options.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds, searchRounds, searchSeed } from '../../../../scripts/rounds.ts'
+import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import * as small from '../../../src/wire/messages/msgpack-browser.ts'
 import * as full from '../../../src/wire/messages/msgpack-node.ts'
 import {

@@ -1,7 +1,7 @@
 /** Lists, records and bytes in messages, and the declaration of requests. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { searchRounds } from '../../../../scripts/rounds.ts'
+import { searchRounds } from '../../../../scripts/rigs/rounds.ts'
 import {
   bool,
   bytes,
@@ -17,11 +17,11 @@ import {
   text,
   textField,
 } from '../../../src/authors.ts'
+import { hashText } from '../../../src/bytes/hash.ts'
 import type { CompiledMessage } from '../../../src/game/compiled.ts'
 import { checkedSizeOf } from '../../../src/game/message-size.ts'
 import { WaitingRequests } from '../../../src/requests/waiting-requests.ts'
 import { describeGame, GAME_DESCRIPTION } from '../../../src/upgrade/description.ts'
-import { hashText } from '../../../src/wire/bytes/hash.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
 import { decodeMessage, encodeMessage } from '../../../src/wire/messages/message-codec.ts'
 import { packControl } from '../../../src/wire/messages/pack-control.ts'

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { searchRounds, searchSeed } from '../../../../scripts/rounds.ts'
-import { ByteReader } from '../../../src/wire/bytes/byte-reader.ts'
-import { ByteWriter } from '../../../src/wire/bytes/byte-writer.ts'
+import { searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
+import { ByteReader } from '../../../src/bytes/byte-reader.ts'
+import { ByteWriter } from '../../../src/bytes/byte-writer.ts'
 import {
   createFrameHead,
   decodeFrameHead,

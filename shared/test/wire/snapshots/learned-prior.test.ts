@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { freshModels, modelWord } from '../../../src/wire/bytes/bit-model.ts'
-import { RangeDecoder, RangeEncoder } from '../../../src/wire/bytes/range-coder.ts'
+import { freshModels, modelWord } from '../../../src/bytes/bit-model.ts'
+import { RangeDecoder, RangeEncoder } from '../../../src/bytes/range-coder.ts'
 import { applyLearnedPrior, nextPriorNumber } from '../../../src/wire/snapshots/learned-prior.ts'
 
 test('the example of a learned prior in PROTOCOL.md sets the models that the page names', () => {

@@ -1,6 +1,7 @@
 /** Finds the start values of bit models that make example frames smallest. */
-import { assert, NetError } from '../../../src/error.ts'
-import type { BitSink, ModelTable } from '../../../src/wire/bytes/bit-model.ts'
+
+import type { BitSink, ModelTable } from '../../../src/bytes/bit-model.ts'
+import { assert, NetError } from '../../../src/errors/error.ts'
 import {
   CONFIDENCES,
   EVEN_LEVEL,

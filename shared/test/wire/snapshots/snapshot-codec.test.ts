@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds, searchSeed } from '../../../../scripts/rounds.ts'
+import { rounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import type { CompiledGame } from '../../../src/game/compiled.ts'
 import { HEADER_COUNTS, HEADER_SEED, SEAT_PRESENT } from '../../../src/game/compiled.ts'
 import { SeededRandom } from '../../../src/math/random.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { searchRounds, searchSeed } from '../../../../scripts/rounds.ts'
+import { searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import type { CompiledGame } from '../../../src/game/compiled.ts'
 import { HEADER_COUNTS } from '../../../src/game/compiled.ts'
 import { SeededRandom } from '../../../src/math/random.ts'

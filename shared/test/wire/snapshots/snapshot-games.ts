@@ -2,12 +2,13 @@
  * Games for tests of the snapshot codec. They have every kind of field, and types that move by a function,
  * linearly or not at all.
  */
+
+import { defineGame } from '../../../src/definition/define-game.ts'
+import { ownerOnly, serverOnly, teamOnly } from '../../../src/definition/visibility.ts'
+import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../../src/fields/field.ts'
 import type { CompiledGame } from '../../../src/game/compiled.ts'
-import { defineGame } from '../../../src/game/define-game.ts'
-import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../../src/game/field.ts'
 import { axis2, button, press, privateInput } from '../../../src/game/input.ts'
 import { linear } from '../../../src/game/motion.ts'
-import { ownerOnly, serverOnly, teamOnly } from '../../../src/game/visibility.ts'
 
 /**
  * Makes a game whose movement depends on `thrust`. With different values, client and server disagree. Moving a ship

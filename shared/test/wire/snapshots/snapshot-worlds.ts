@@ -2,6 +2,8 @@
  * Makes random worlds for tests of the snapshot codec: a baseline, the ticks after it, and a later snapshot. Most
  * values are drawn as raw integers instead of simulated, so that everything occurs that a world can contain.
  */
+
+import type { AnyField } from '../../../src/fields/field.ts'
 import {
   type CompiledEntity,
   type CompiledGame,
@@ -11,7 +13,6 @@ import {
   HEADER_TICK,
   SEAT_LEVELS,
 } from '../../../src/game/compiled.ts'
-import type { AnyField } from '../../../src/game/field.ts'
 import type { SeededRandom } from '../../../src/math/random.ts'
 import type { BodyInput } from '../../../src/wire/snapshots/body-input.ts'
 import type { EventSource } from '../../../src/wire/snapshots/snapshot-events.ts'

@@ -1,7 +1,7 @@
 /** With `tickmesh/deterministic-math`, three.js, Phaser, gl-matrix and sat compute the same bits wherever a tick runs. */
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../../scripts/launch-chromium.ts'
-import { evaluateIn, inOtherBrowsers } from '../../../../scripts/launch-other-browser.ts'
+import { launchChromium } from '../../../../scripts/rigs/launch-chromium.ts'
+import { evaluateIn, inOtherBrowsers } from '../../../../scripts/rigs/launch-other-browser.ts'
 import { OPAQUE_MATH } from '../../../src/vite/math-first.ts'
 import { expectAtLeast, expectSameBits, firstDifference } from './compare.ts'
 import { libraryHashes, WITH_LIBRARIES } from './libraries.ts'

@@ -3,8 +3,8 @@
  * compared between the owners, the standbys, the clients, the replays, three browsers, and a run without any interruption.
  */
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { launchChromium } from '../../../../scripts/launch-chromium.ts'
-import { evaluateIn, inOtherBrowsers } from '../../../../scripts/launch-other-browser.ts'
+import { launchChromium } from '../../../../scripts/rigs/launch-chromium.ts'
+import { evaluateIn, inOtherBrowsers } from '../../../../scripts/rigs/launch-other-browser.ts'
 import { expectAtLeast, expectSameBits, firstDifference } from './compare.ts'
 import { jsonOf, pageScript } from './page-script.ts'
 import { playMatch } from './played-match.ts'

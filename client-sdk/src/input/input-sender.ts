@@ -1,0 +1,269 @@
+/**
+ * Sends a client's newest inputs to the server and acknowledges snapshots. Spectators, who have no inputs, only
+ * acknowledge. Runs in every tick and allocates nothing per message.
+ */
+import {
+  ByteWriter,
+  type CompiledGame,
+  createInputHead,
+  INPUT,
+  InputEncoder,
+  type InputMessageHead,
+  type InputRing,
+  type SnapshotRing,
+  THROTTLED_TICKS,
+} from '@tickmesh/shared/internal'
+import type { Outlet } from '../connection/current-link.ts'
+import type { PlayCounts } from '../connection/play-counts.ts'
+import { ChangedInputs } from './changed-inputs.ts'
+import { SentInputs } from './sent-inputs.ts'
+import { SentOrigins } from './sent-origins.ts'
+
+const MAX_INPUTS_A_MESSAGE = 12
+/** If more than this share of the snapshots is lost, each input message is sent twice. */
+const LOSSY_SHARE = 0.005
+/** If ticks are shorter than this, no message is sent twice, because a server accepts at most 400 messages a second. */
+const LEAST_REPEATED_TICK_MS = 8
+/** A datagram repeats origins only up to this size, so that a steady beam stays within the server's limit for bytes. */
+const DATAGRAM_ORIGIN_BYTES = 64
+const ORDERED_ORIGIN_BYTES = 512
+/** A rise of the queueing delay by more than this counts as congestion. Shorter delays are rounded up to it. */
+const QUEUE_STEP_MS = 30
+/** Growth within this many ticks after a throttled time belongs to the same congestion. */
+const RELAPSE_TICKS = 120
+const MAX_THROTTLED_TICKS = 1_200
+
+export interface InputSources {
+  readonly prediction: {
+    readonly inputs: InputRing
+    readonly firstInputTick: number
+    readonly inputDelayTicks?: number
+  }
+  readonly snapshots: Pick<SnapshotRing, 'find' | 'newestTick'>
+  readonly playback: { readonly delayMs: number }
+}
+
+export class InputSender {
+  /** True if the client needs a full snapshot. Its messages then ask for one. */
+  needsFull = false
+  /** The server runs this many ticks at once. So their inputs wait for the last one, and travel in one message. */
+  groupTicks = 1
+  readonly sent = new SentInputs()
+  readonly changes: ChangedInputs
+  readonly origins: SentOrigins
+  /** True if the server on the current link has said that inputs may have origins. */
+  takesOrigins = false
+  /** Local time at which the last message is sent again. */
+  repeatMs = Number.POSITIVE_INFINITY
+  readonly #link: Outlet
+  readonly #sources: InputSources
+  readonly #counts: PlayCounts
+  readonly #tickRate: number
+  readonly #watches: boolean
+  readonly #head: InputMessageHead
+  readonly #encoder: InputEncoder
+  readonly #writer = new ByteWriter()
+  /** Links read the bytes only during `send`, so all messages can use the same buffer, and one view for each length. */
+  readonly #bytes = new Uint8Array(2048)
+  readonly #views: Uint8Array[] = []
+  /** The oldest input that waits for the end of its group; -1: none. */
+  #waitingTick = -1
+  #knownTick = -1
+  /** The uplink's shortest queue since it last grew. */
+  #queueMs = QUEUE_STEP_MS
+  #throttledUntil = -1
+  #throttledTicks = 0
+  #isThrottled = false
+  #receivedTick = -1
+  #receivedMs = 0
+  /** The newest input at the last change of links. Press counters have 16 bits until the server has it. */
+  #replacedTick = -1
+
+  constructor(game: CompiledGame, link: Outlet, seat: number, sources: InputSources, counts: PlayCounts) {
+    this.#link = link
+    this.#sources = sources
+    this.#counts = counts
+    this.#tickRate = game.tickRate
+    this.#watches = seat === 0
+    this.changes = new ChangedInputs(game, sources.prediction.inputs, sources.snapshots)
+    this.origins = new SentOrigins(game, sources.prediction.inputs, sources.prediction.inputDelayTicks)
+    this.#head = createInputHead(game)
+    this.#encoder = new InputEncoder(game)
+  }
+
+  /** The server has the inputs up to `tick`, so they need not be sent again. */
+  serverHas(tick: number): void {
+    if (tick > this.#knownTick) this.#knownTick = tick
+    // Only an input that was made for this link proves that the server there has the values of earlier presses.
+    if (tick > this.#replacedTick) this.#head.confirmedTick = tick
+  }
+
+  /** The snapshot of `tick` was decoded. The next message acknowledges it. */
+  received(tick: number, nowMs: number): void {
+    this.#receivedTick = tick
+    this.#receivedMs = nowMs
+  }
+
+  /**
+   * An input has waited `queueMs` in the uplink. Datagrams repeat unacknowledged inputs, so they grow with a queue. Each
+   * time that the queue grows, the client throttles them for twice as long. A steady queue comes from other traffic.
+   */
+  onQueue(queueMs: number): void {
+    // A WebSocket also waits for retransmissions. At a low tick rate, datagrams are few, and three ticks are long.
+    // A spectator has no inputs that could wait.
+    if (this.#link.ordered || this.#watches || this.#tickRate < 30) return
+    if (queueMs > this.#queueMs + QUEUE_STEP_MS) {
+      const isAgain = this.#receivedTick < this.#throttledUntil + RELAPSE_TICKS
+      this.#throttledTicks = isAgain ? Math.min(MAX_THROTTLED_TICKS, 2 * (this.#throttledTicks + THROTTLED_TICKS)) : 0
+      this.#throttledUntil = this.#receivedTick + this.#throttledTicks
+    } else if (queueMs > this.#queueMs) return
+    this.#queueMs = Math.max(QUEUE_STEP_MS, queueMs)
+  }
+
+  gotFull(): void {
+    this.needsFull = false
+    this.#head.suspectTypes.fill(0)
+  }
+
+  /** Tells the server of a wrong checksum. `motionTypes` has a 1 for each type whose predicted movement may be why. */
+  suspect(motionTypes: Uint8Array): void {
+    const { suspectTypes } = this.#head
+    for (let type = 0; type < motionTypes.length; type++) {
+      if (motionTypes[type] === 1) suspectTypes[type >> 3] = (suspectTypes[type >> 3] ?? 0) | (1 << (type & 7))
+    }
+  }
+
+  /**
+   * Continues on a new link. Sends inputs again that the server may not have, except those before tick `oldest`, which
+   * would be too late. If another server took over, `committedTick` is the newest tick that it knows.
+   * `keptTick` is the newest snapshot that the client has kept then.
+   */
+  linkReplaced(nowMs: number, oldest: number, committedTick?: number, keptTick = -1): void {
+    const { newestTick } = this.#sources.prediction.inputs
+    const known = committedTick ?? Math.min(this.#knownTick, this.#receivedTick)
+    this.#knownTick = committedTick ?? this.#knownTick
+    this.gotFull()
+    // A new link begins with a full snapshot, unless the new owner has the acknowledged snapshot, too.
+    this.#receivedTick = this.#watches ? -1 : keptTick
+    this.#head.ackTick = -1
+    this.sent.forget()
+    this.repeatMs = Number.POSITIVE_INFINITY
+    this.groupTicks = 1
+    this.#waitingTick = -1
+    this.#replacedTick = newestTick
+    this.changes.restart(newestTick)
+    // The server's next report is about inputs that are sent again, so it must not count for the lead.
+    this.sent.add(newestTick, Number.NaN, Number.NaN)
+    this.#head.confirmedTick = -1
+    if (newestTick < 0 || this.#watches) return
+    let from = Math.max(known + 1, oldest, this.#sources.prediction.firstInputTick)
+    if (from <= this.sent.withheldTick && this.sent.expiredTick > known) this.#send(this.sent.expiredTick, nowMs, 1)
+    for (; from <= newestTick; from += MAX_INPUTS_A_MESSAGE) {
+      const tick = Math.min(newestTick, from + MAX_INPUTS_A_MESSAGE - 1)
+      // A client that has slept through a rest has no inputs for some ticks.
+      if (this.#sources.prediction.inputs.find(tick) >= 0) this.#send(tick, nowMs, tick - from + 1)
+    }
+  }
+
+  /** Sends one input, without measuring by it how long inputs take. */
+  sendOne(tick: number, nowMs: number): void {
+    this.changes.mustSend(tick)
+    this.#send(tick, nowMs, 1)
+  }
+
+  /** Call this when the input of `tick` is made, before the tick is simulated. */
+  made(tick: number, hasPress = false): void {
+    // The server to which the room will move gets the same messages, and may know neither origins nor inputs that hold.
+    const mayShoot = this.origins.offer(tick, this.takesOrigins && !this.#link.also, hasPress)
+    this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, mayShoot || this.#waitingTick >= 0)
+  }
+
+  /** Sends the input of `tick`, unless it is left out or waits. It was due `leadMs` ahead of the server's clock. */
+  sendTick(tick: number, nowMs: number, leadMs: number): void {
+    if (this.origins.keep(tick)) this.changes.sentTick = tick
+    if (this.changes.holds && this.changes.sentTick < tick) return
+    if (tick % (this.#isThrottled && this.groupTicks === 1 ? THROTTLED_TICKS : this.groupTicks) !== 0) {
+      if (this.#waitingTick < 0) this.#waitingTick = tick
+      return
+    }
+    this.#send(tick, nowMs)
+    this.sent.add(tick, nowMs, leadMs)
+    // The server would take a shorter gap for a loss.
+    if (tick % THROTTLED_TICKS === 0)
+      this.#isThrottled = !this.#link.ordered && this.#receivedTick < this.#throttledUntil
+    if (this.#link.ordered || this.#isThrottled) return
+    const tickMs = 1000 / this.#tickRate
+    if (tickMs >= LEAST_REPEATED_TICK_MS && this.#counts.lostShare > LOSSY_SHARE) this.repeatMs = nowMs + tickMs / 2
+  }
+
+  /** Sends the inputs that wait for the end of their group. Call this if the next tick may not come in time. */
+  flush(nowMs: number): void {
+    if (this.#waitingTick < 0) return
+    const { sentTick } = this.changes
+    this.#send(sentTick, nowMs)
+    // This message has waited, so it says nothing about the lead.
+    this.sent.add(sentTick, nowMs, Number.NaN)
+  }
+
+  /** On a lossy path, each message is sent twice, half a tick apart: bursts of losses then do less harm. */
+  repeatIfDue(nowMs: number): void {
+    if (nowMs < this.repeatMs) return
+    this.repeatMs = Number.POSITIVE_INFINITY
+    this.#sendAgain(nowMs)
+  }
+
+  /** Sends the newest input again to acknowledge the newest snapshot, unless a message already did. */
+  acknowledge(nowMs: number): void {
+    this.flush(nowMs)
+    if (this.#head.ackTick !== this.#receivedTick) this.#sendAgain(nowMs)
+  }
+
+  /** Sends the newest inputs for a second link, and stops grouping them, as the server will on that link. */
+  repeat(nowMs: number): void {
+    this.groupTicks = 1
+    if (this.#waitingTick < 0) this.#sendAgain(nowMs)
+    else this.flush(nowMs)
+  }
+
+  #sendAgain(nowMs: number): void {
+    // The newest ticks may have no input, if the client skipped them. So send the newest input that was sent.
+    const { holds, sentTick } = this.changes
+    const tick = holds ? sentTick : this.#sources.prediction.inputs.newestTick
+    if (tick >= 0) this.#send(tick, nowMs)
+  }
+
+  /** Sends the last `count` inputs up to `tick`. 0 means all that the server may lack. */
+  #send(tick: number, nowMs: number, count = 0): void {
+    const head = this.#head
+    const writer = this.#writer
+    const link = this.#link
+    const watches = this.#watches
+    const isOrdered = link.ordered
+    const { prediction, playback } = this.#sources
+    if (watches && head.ackTick === this.#receivedTick && !this.needsFull) return
+    head.newestTick = tick
+    const waitingTick = this.#waitingTick < 0 ? tick : this.#waitingTick
+    const fromTick = isOrdered || watches ? waitingTick : Math.max(this.#knownTick + 1, prediction.firstInputTick)
+    head.count = count > 0 ? count : Math.max(1, Math.min(MAX_INPUTS_A_MESSAGE, tick - fromTick + 1))
+    this.#waitingTick = -1
+    if (!watches && tick !== this.sent.expiredTick) head.count = Math.min(head.count, tick - this.sent.withheldTick)
+    if (head.count < 1) return this.changes.mustSend(prediction.inputs.newestTick)
+    head.ackTick = this.#receivedTick
+    head.ackHoldMs = nowMs - this.#receivedMs
+    head.interpolationDelayMs = playback.delayMs
+    head.needsFull = this.needsFull
+    head.holds = this.changes.holds && link.also === undefined
+    head.originBytes = !this.takesOrigins || link.also ? 0 : isOrdered ? ORDERED_ORIGIN_BYTES : DATAGRAM_ORIGIN_BYTES
+    // Press counters are sent with 8 bits, or with 16 if the server may have missed many presses.
+    const isNew = this.#knownTick < this.#replacedTick
+    head.wideCounters = isNew || (!isOrdered && tick - this.#knownTick > this.#tickRate)
+    if (!isOrdered) head.wideCounters ||= prediction.inputs.pressLog?.hasLists === true
+    writer.start(this.#bytes)
+    writer.u8(INPUT)
+    this.#encoder.encode(writer, prediction.inputs, head)
+    this.#counts.bytesOut += writer.position
+    const message = this.#views[writer.position] ?? this.#bytes.subarray(0, writer.position)
+    this.#views[writer.position] = message
+    link.send('datagram', message)
+  }
+}

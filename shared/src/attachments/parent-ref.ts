@@ -1,0 +1,30 @@
+/** The field that attaches an entity to another. */
+import { checkOptions } from '#check-options'
+import { type EntityId, entityRef, type Field } from '../fields/field.ts'
+import type { ParentField } from '../game/parent-field.ts'
+import { attachmentsOf } from './game-attachments.ts'
+
+/**
+ * A field with the id of the entity's parent. It attaches an item to a hand, or a passenger to a van. `NO_ENTITY`
+ * detaches it. A child moves with its parent, steps after it, and is drawn on it on every screen.
+ *
+ *     pot: { fields: { x: place, y: place, carrier: parentRef() } },
+ *     // In the step of a cook:
+ *     if (input.grab && pot.carrier === NO_ENTITY) pot.carrier = cook.id
+ *
+ * Clients predict all unowned entities of a type with this field, so a step can grab them. If a type has several such
+ * fields, the first that is set counts.
+ */
+export function parentRef(
+  options: {
+    /** The parent's `step` and `motion` get the inputs of this entity's owner, whose client predicts the parent. */
+    readonly steers?: boolean
+    /** The child also turns with its parent: by the parent's first `angle` field, or the rotation of a 3D body. */
+    readonly turns?: boolean
+  } = {},
+): Field<EntityId, 'public'> {
+  checkOptions('parentRef', options)
+  const parent = { steers: options.steers === true, turns: options.turns === true, compile: attachmentsOf }
+  const field: Field<EntityId, 'public'> & ParentField = { ...entityRef(), parent }
+  return field
+}

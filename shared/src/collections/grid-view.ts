@@ -1,0 +1,156 @@
+/** The object that game code gets for a grid. block-api.ts documents its methods. */
+import { FULL_TEXTS } from '#texts'
+import type { Block } from '../blocks/block.ts'
+import type { Grid } from '../blocks/block-api.ts'
+import { mistake } from '../errors/mistake.ts'
+import { addHidden } from '../fields/own-properties.ts'
+import { fromRaw, toRaw } from '../fields/quantize.ts'
+import { refuse } from '../fields/row-view.ts'
+import { type CompiledGrid, HEADER_COUNTS } from '../game/compiled.ts'
+import type { ChunkType } from '../wire/blocks/chunk-type.ts'
+import { findRow } from '../world/rows.ts'
+import type { Table } from '../world/table.ts'
+import type { World } from '../world/world.ts'
+import { indexesOf } from './indexes.ts'
+
+const NO_INDEXES = /* @__PURE__ */ indexesOf(Object.prototype, { get: refuseIndex, set: refuseIndex })
+
+export class GridView implements Grid<unknown> {
+  readonly width: number
+  readonly height: number
+  readonly cellSize: number
+  declare readonly chunk: ChunkType
+  declare readonly definition: CompiledGrid
+  /** How many chunks the whole grid has. */
+  declare readonly chunks: number
+  readonly #world: World
+  readonly #table: Table
+  readonly #firstId: number
+  readonly #handles: number
+  /** True on a client that does not know the cells. */
+  readonly #isHidden: boolean
+
+  constructor(world: World, table: Table, definition: CompiledGrid, chunk: ChunkType, firstId: number) {
+    Object.setPrototypeOf(GridView.prototype, NO_INDEXES)
+    this.width = definition.width
+    this.height = definition.height
+    this.cellSize = definition.cellSize
+    addHidden(this, { chunk, definition, chunks: table.type.max })
+    this.#world = world
+    this.#table = table
+    this.#firstId = firstId
+    this.#handles = table.type.fields[0]?.offset ?? 0
+    this.#isHidden = world.hidesServerFields && chunk.cell.visibility === 'server'
+  }
+
+  has(x: number, y: number): boolean {
+    return this.#rowAt(x, y) >= 0
+  }
+
+  get(x: number, y: number): unknown {
+    const chunk = this.chunk
+    if (this.#isHidden && this.#world.strict) throw this.#secret()
+    const stored = chunk.read(this.#blockAt(this.#rowAt(x, y)).words, this.#indexOf(x, y))
+    return fromRaw(chunk.cell, stored + chunk.cell.rawMin)
+  }
+
+  set(x: number, y: number, value: unknown): void {
+    if (this.#mayWrite()) this.#put(x, y, this.#stored(value))
+  }
+
+  fill(x: number, y: number, width: number, height: number, value: unknown): void {
+    if (!this.#mayWrite()) return
+    this.#check(x, y, 'fill(x, y, width, height, value)')
+    this.#check(width, height, 'fill(x, y, width, height, value)')
+    const stored = this.#stored(value)
+    const right = Math.min(this.width, Math.floor(x) + Math.floor(width))
+    const bottom = Math.min(this.height, Math.floor(y) + Math.floor(height))
+    for (let row = Math.max(0, Math.floor(y)); row < bottom; row++)
+      for (let column = Math.max(0, Math.floor(x)); column < right; column++) this.#put(column, row, stored)
+  }
+
+  /** The contents of the chunk with this index. Undefined if this world lacks it. */
+  chunkAt(index: number): Block | undefined {
+    const row = this.#rowOf(index)
+    return row < 0 ? undefined : this.#blockAt(row)
+  }
+
+  #stored(value: unknown): number {
+    const { cell } = this.chunk
+    return toRaw(cell, value, this.#world.strict, this.#table.type.name) - cell.rawMin
+  }
+
+  #mayWrite(): boolean {
+    const world = this.#world
+    if (world.viewsLocked) refuse(this.#table.viewAt(0), `a cell of ${this.#table.type.name}`)
+    return !(world.viewsLocked || this.#isHidden || (world.hidesServerFields && !this.definition.predict))
+  }
+
+  #put(x: number, y: number, stored: number): void {
+    const chunk = this.chunk
+    const row = this.#rowAt(x, y)
+    const index = this.#indexOf(x, y)
+    if (row < 0 || chunk.read(this.#blockAt(row).words, index) === stored) return
+    const { blocks, ints } = this.#world
+    if (blocks !== undefined) chunk.write(blocks.write(ints, this.#handles + row, chunk).words, index, stored)
+  }
+
+  #indexOf(x: number, y: number): number {
+    const { shift } = this.chunk
+    const mask = (1 << shift) - 1
+    return ((y & mask) << shift) | (x & mask)
+  }
+
+  /** The row of the chunk that has this cell, or -1. */
+  #rowAt(x: number, y: number): number {
+    if (!(x >= 0 && x < this.width && y >= 0 && y < this.height)) {
+      this.#check(x, y, 'get(x, y), has(x, y) or set(x, y, value)')
+      return -1
+    }
+    const { shift } = this.chunk
+    return this.#rowOf((y >> shift) * this.definition.across + (x >> shift))
+  }
+
+  #rowOf(index: number): number {
+    const { type } = this.#table
+    const { ints } = this.#world
+    const count = ints[HEADER_COUNTS + type.index] ?? 0
+    return count === type.max ? index : findRow(type, ints, count, this.#firstId + index)
+  }
+
+  #blockAt(row: number): Block {
+    const { blocks, ints } = this.#world
+    return row < 0 || blocks === undefined ? this.chunk.blank : blocks.read(ints[this.#handles + row] ?? 0, this.chunk)
+  }
+
+  /** In development, a coordinate that is no number throws. In production, its cell is outside of the grid. */
+  #check(x: unknown, y: unknown, call: string): void {
+    if (!this.#world.strict || (isNumber(x) && isNumber(y))) return
+    const { name } = this.#table.type
+    throw mistake(
+      'BAD_ARGUMENT',
+      name,
+      FULL_TEXTS && [`${name} got ${String(x)} and ${String(y)} instead of two numbers.`, `Call ${call}.`],
+    )
+  }
+
+  #secret(): Error {
+    const { name } = this.#table.type
+    return mistake(
+      'SERVER_ONLY',
+      name,
+      FULL_TEXTS && [
+        `${name} is a server-only grid, but a client read it.`,
+        'Read it in a command, or only if ctx.predicting is false.',
+      ],
+    )
+  }
+}
+
+function refuseIndex(): never {
+  throw mistake('BAD_ARGUMENT', 'grid[…]', FULL_TEXTS && ['a grid is no array.', 'Call get(x, y) or set(x, y, value).'])
+}
+
+function isNumber(value: unknown): boolean {
+  return typeof value === 'number' && !Number.isNaN(value)
+}

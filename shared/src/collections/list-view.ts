@@ -1,0 +1,234 @@
+/** The object that game code gets for a list. block-api.ts documents its methods. */
+import { FULL_TEXTS } from '#texts'
+import type { List } from '../blocks/block-api.ts'
+import { mistake } from '../errors/mistake.ts'
+import { type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
+import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
+import type { ListColumn } from '../wire/blocks/list-type.ts'
+import { defineObjectField, type FieldSource } from '../world/field-object.ts'
+import { blockOf, draftOf, misuse, tooLong } from './field-access.ts'
+import { indexesOf } from './indexes.ts'
+
+/** For JavaScript, which has no types to stop it: `hand[0]`, and the other methods of arrays, which use such indexes. */
+const AS_ARRAY = /* @__PURE__ */ indexesOf<ListView>(Array.prototype, {
+  get: (list, index) => (Number.isInteger(index) && index >= 0 ? list.at(index) : undefined),
+  set: (list, index, item) => (index === list.length ? list.splice(index, 0, item) : list.set(index, item)),
+})
+
+export function defineList(proto: object, name: string, column: ListColumn, makers: PartMaker[]): void {
+  Object.setPrototypeOf(ListView.prototype, AS_ARRAY)
+  defineObjectField<ListView>(proto, name, makers, {
+    ...column,
+    block: column.type,
+    make: (source) => new ListView(source, column),
+    assign: (list, items) => list.assign(items),
+  })
+}
+
+class ListView implements List<unknown> {
+  readonly notPlain = NOT_PLAIN
+  readonly #source: FieldSource
+  readonly #column: ListColumn
+
+  constructor(source: FieldSource, column: ListColumn) {
+    this.#source = source
+    this.#column = column
+  }
+
+  get #view(): RowView {
+    return this.#source.view
+  }
+
+  get [Symbol.isConcatSpreadable](): boolean {
+    return true
+  }
+
+  get length(): number {
+    return blockOf(this.#view, this.#column).length / this.#column.type.width
+  }
+
+  set length(length: number) {
+    if (this.#has(length, this.length + 1) && length < this.length) draftOf(this.#view, this.#column, length)
+  }
+
+  get max(): number {
+    return this.#column.type.max
+  }
+
+  at(index: number): unknown {
+    const { items, width } = this.#column.type
+    const { words, length } = blockOf(this.#view, this.#column)
+    const at = Math.trunc(index) * width + (index <= -1 ? length : 0)
+    return at >= 0 && at < length ? items.read(words, at) : undefined
+  }
+
+  indexOf(item: unknown, from = 0): number {
+    const { items, width } = this.#column.type
+    const { words, length } = blockOf(this.#view, this.#column)
+    const first = Math.max(0, Math.trunc(from) * width + (from <= -1 ? length : 0))
+    for (let at = first; at < length; at += width) if (isEqual(items.read(words, at), item)) return at / width
+    return -1
+  }
+
+  includes(item: unknown, from = 0): boolean {
+    return this.indexOf(item, from) >= 0
+  }
+
+  findIndex(test: (item: unknown, index: number) => boolean): number {
+    for (let index = 0; index < this.length; index++) if (test(this.at(index), index)) return index
+    return -1
+  }
+
+  find(test: (item: unknown, index: number) => boolean): unknown {
+    const index = this.findIndex(test)
+    return index < 0 ? undefined : this.at(index)
+  }
+
+  toArray(): unknown[] {
+    return Array.from(this)
+  }
+
+  toJSON(): unknown[] {
+    return this.toArray()
+  }
+
+  [Symbol.iterator](): Iterator<unknown> {
+    return new ListIterator(this)
+  }
+
+  push(...items: unknown[]): boolean {
+    return this.insert(this.length, ...items)
+  }
+
+  unshift(...items: unknown[]): boolean {
+    return this.insert(0, ...items)
+  }
+
+  insert(index: number, ...items: unknown[]): boolean {
+    const { length } = this
+    const { width, max } = this.#column.type
+    const count = items.length
+    if (length + count > max) this.#view.world.watchWrite?.(this.#view, this.#column.place, items, 'full')
+    if (!this.#has(index, length + 1) || length + count > max) return false
+    // In development, a wrong item throws before the list has changed.
+    if (this.#view.world.strict) for (let n = 0; n < count; n++) this.#convert(items[n])
+    const draft = draftOf(this.#view, this.#column, length + count)
+    draft?.words.copyWithin((index + count) * width, index * width, length * width)
+    for (let n = 0; n < count; n++) draft?.words.set(this.#convert(items[n]), (index + n) * width)
+    return draft !== undefined
+  }
+
+  /** The method of arrays would leave holes on its way. If the result does not fit, nothing changes. */
+  splice(...change: [start: number, count: number, ...items: unknown[]]): unknown[] {
+    const items = this.toArray()
+    const removed = items.splice(...change)
+    if (items.length > this.max) tooLong(this.#view, this.#column, items.length, 'items')
+    else if (this.#view.locked && refuse(this.#view, this.#column.place, 'changed')) return []
+    else this.assign(items)
+    return items.length > this.max ? [] : removed
+  }
+
+  set(index: number, item: unknown): void {
+    if (this.#has(index, this.length)) this.#put(index, this.#convert(item))
+  }
+
+  update(index: number, changes: unknown): void {
+    if (!this.#has(index, this.length)) return
+    const { type, place } = this.#column
+    this.#view.world.watchWrite?.(this.#view, place, changes, 'item')
+    const { words } = blockOf(this.#view, this.#column)
+    this.#put(index, type.items.convert(changes, this.#view.world.strict, place, words, index * type.width))
+  }
+
+  removeAt(index: number): unknown {
+    const { length } = this
+    const { width } = this.#column.type
+    if (!this.#has(index, length)) return undefined
+    const item = this.at(index)
+    const draft = draftOf(this.#view, this.#column, length - 1)
+    draft?.words.copyWithin(index * width, (index + 1) * width, length * width)
+    return draft && item
+  }
+
+  pop(): unknown {
+    return this.length === 0 ? undefined : this.removeAt(this.length - 1)
+  }
+
+  shift(): unknown {
+    return this.length === 0 ? undefined : this.removeAt(0)
+  }
+
+  clear(): void {
+    this.length = 0
+  }
+
+  assign(items: Iterable<unknown>): void {
+    if (items === this) return
+    const { type } = this.#column
+    const all = Array.isArray(items) ? items : this.#arrayOf(items)
+    // The arrays of a character are frozen.
+    if (all.length > type.max || Object.isFrozen(all))
+      this.#view.world.watchWrite?.(this.#view, this.#column.place, all)
+    if (all.length > type.max) tooLong(this.#view, this.#column, all.length, 'items')
+    const count = Math.min(all.length, type.max)
+    // In development, a wrong item throws before the list has changed.
+    if (this.#view.world.strict) for (const item of all) this.#convert(item)
+    const draft = draftOf(this.#view, this.#column, count)
+    for (let index = 0; index < count; index++) draft?.words.set(this.#convert(all[index]), index * type.width)
+  }
+
+  #arrayOf(items: Iterable<unknown>): unknown[] {
+    if (typeof items === 'object' && typeof items?.[Symbol.iterator] === 'function') return Array.from(items)
+    const { place } = this.#column
+    throw mistake('BAD_ARGUMENT', place, FULL_TEXTS && [`${place} was set to ${String(items)}.`, 'Give an array.'])
+  }
+
+  #convert(item: unknown): Int32Array {
+    // In development, `convert` throws, unless any value fits.
+    if (item === undefined) this.#view.world.misused = this.#column.place
+    this.#view.world.watchWrite?.(this.#view, this.#column.place, item, 'item')
+    return this.#column.type.items.convert(item, this.#view.world.strict, this.#column.place)
+  }
+
+  #put(index: number, words: Int32Array): void {
+    draftOf(this.#view, this.#column, this.length)?.words.set(words, index * words.length)
+  }
+
+  #has(index: number, count: number): boolean {
+    if (Number.isInteger(index) && index >= 0 && index < count) return true
+    const { place } = this.#column
+    misuse(
+      this.#view,
+      place,
+      FULL_TEXTS && [`${place} has no index ${index}: its length is ${this.length}.`, 'Check `length` first.'],
+    )
+    return false
+  }
+}
+if (FULL_TEXTS) actAsArray(ListView.prototype)
+
+/** Records are equal if all their fields are. */
+function isEqual(item: unknown, other: unknown): boolean {
+  if (typeof item !== 'object' || typeof other !== 'object' || other === null) return item === other
+  const [mine, theirs] = [item, other] as Record<string, unknown>[]
+  for (const name in mine) if (!isEqual(mine[name], theirs?.[name])) return false
+  return true
+}
+
+/** The iterator returns itself as the result of each step, so that a loop allocates only one object. */
+class ListIterator implements Iterator<unknown> {
+  done = false
+  value: unknown
+  #index = 0
+  readonly #list: ListView
+
+  constructor(list: ListView) {
+    this.#list = list
+  }
+
+  next(): IteratorResult<unknown> {
+    this.value = this.#list.at(this.#index++)
+    this.done = this.value === undefined
+    return this as IteratorResult<unknown>
+  }
+}

@@ -1,0 +1,53 @@
+/** Gives each field of an entity type a place in a world's memory. */
+
+import type { AnyField } from '../fields/field.ts'
+import type { Up } from '../fields/up.ts'
+import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '../game/compiled.ts'
+import type { UntypedEntity } from '../game/untyped-definition.ts'
+import { linearMotion, linearPairs } from './linear-motion.ts'
+
+export function compileEntity(
+  name: string,
+  entity: UntypedEntity,
+  index: number,
+  base: number,
+  up: Up,
+): CompiledEntity {
+  const max = entity.max ?? 256
+  const rows = max + 1
+  const fields = Object.entries(entity.fields).map(([name, field], at) => {
+    const column = BUILT_IN_COLUMNS + at
+    return { name, field, column, offset: base + column * rows }
+  })
+  const { hitbox, motion } = entity
+  const linear = typeof motion === 'object' ? linearPairs(fields, motion) : []
+  return {
+    name,
+    index,
+    max,
+    rows,
+    base,
+    columns: BUILT_IN_COLUMNS + fields.length,
+    fields,
+    hitbox,
+    placeIndex: entity.index?.on(up),
+    motion:
+      typeof motion === 'object' ? linearMotion(fields, linear) : (motion?.bind(entity) as CompiledEntity['motion']),
+    linear,
+    step: entity.step?.bind(entity),
+    grid: entity.grid,
+  }
+}
+
+/** The first field with blocks brings the code for all of them. A table begins with its ids. */
+export function compileBlocks(entities: readonly CompiledEntity[]): CompiledGame['blocks'] {
+  let first: AnyField['block']
+  const columns = entities.flatMap(({ index: table, base: ids, rows, fields }) =>
+    fields.flatMap(({ field: { block: type, visibility }, offset }) => {
+      first ??= type
+      const isPublic = visibility === 'public'
+      return type ? [{ type, table, rows, countAt: HEADER_COUNTS + table, ids, offset, isPublic }] : []
+    }),
+  )
+  return first?.compile(columns)
+}

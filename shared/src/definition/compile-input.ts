@@ -1,0 +1,59 @@
+/** Gives each input of a game definition an index. */
+
+import type { CompiledEntity, CompiledLevel, CompiledPress } from '../game/compiled.ts'
+import { type InputDefinition, toLevel } from '../game/input.ts'
+import type { LevelDeclaration } from '../level/level.ts'
+import type { DeclaredPress, PressValuesCode } from '../presses/compiled-press.ts'
+import { heldLevelsOf } from './probe-motion.ts'
+
+export interface CompiledInputs {
+  readonly levels: CompiledLevel[]
+  readonly presses: CompiledPress[]
+  /** For each `stick()`, the index of its `x` in `levels`. Its `y` comes next. */
+  readonly sticks: number[]
+  readonly pressValues?: PressValuesCode
+}
+
+export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>, seatRows: number): CompiledInputs {
+  const levels: CompiledLevel[] = []
+  const presses: DeclaredPress[] = []
+  const sticks: number[] = []
+  let pressValues: PressValuesCode | undefined
+  for (const [name, input] of Object.entries(inputs)) {
+    if (input.kind === 'press') {
+      presses.push({ name, index: presses.length, values: input.values, perTick: input.perTick })
+      pressValues ??= input.code
+      continue
+    }
+    if (input.kind === 'level' && input.isStick === true) sticks.push(levels.length)
+    const level = toLevel(input)
+    for (const { name: part, field } of level.parts)
+      levels.push({ name, part, field, index: levels.length, shared: false, private: level.private })
+  }
+  if (pressValues) return { levels, presses: pressValues.place(presses, seatRows), sticks, pressValues }
+  return { levels, presses: presses as CompiledPress[], sticks }
+}
+
+/**
+ * Marks the inputs that the game's `motion` functions read, or `all` that are not private. The server sends them to all
+ * clients, which run these functions, too.
+ */
+export function markShared(
+  levels: readonly CompiledLevel[],
+  entities: readonly CompiledEntity[],
+  dt: number,
+  all: boolean,
+  roomLevel: LevelDeclaration | undefined,
+): CompiledLevel[] {
+  const read = new Set<string>()
+  for (const entity of entities) {
+    if (entity.motion === undefined || entity.linear.length > 0) continue
+    for (const name of heldLevelsOf(entity, levels, dt, roomLevel)) read.add(name)
+  }
+  return levels.map((level) => ({ ...level, shared: !level.private && (all || read.has(level.name)) }))
+}
+
+/** True for an input that snapshots lack, but that a client may ask for, because the steps that it predicts read it. */
+export function isAskable(level: CompiledLevel): boolean {
+  return !level.shared && !level.private
+}

@@ -1,0 +1,277 @@
+/**
+ * `defineGame` and the types of a game definition. A game has only this one definition, which server and client share.
+ */
+import type { Grid, ReadonlyGrid } from '../blocks/block-api.ts'
+import type { Hitbox } from '../collision/hitbox.ts'
+import type { HitboxParts } from '../collision/hitbox-parts.ts'
+import type { CompiledGame, PlaceIndex } from '../game/compiled.ts'
+import type { LinearMotion, MotionFunction } from '../game/motion.ts'
+import type { Body, Contact } from '../game/physics.ts'
+import type {
+  Attributes,
+  EntityView,
+  Fields,
+  Grids,
+  Inputs,
+  InputView,
+  Messages,
+  ReadonlyAnyView,
+  ReadonlyWorldView,
+  Records,
+  Seat,
+  Shape,
+  StepContext,
+  WorldView,
+} from '../game/shape.ts'
+import type { WatchDeclaration } from '../game/watch-declaration.ts'
+import type { LevelDeclaration } from '../level/level.ts'
+import { compileGame } from './compile.ts'
+
+export interface GameShape<
+  I extends Inputs,
+  E extends Records,
+  Ev extends Records,
+  C extends Records,
+  Ts extends Messages,
+  Tc extends Messages,
+  Ra extends Attributes,
+  Pa extends Attributes,
+  O = undefined,
+  L = undefined,
+  G extends Grids = None,
+  H = unknown,
+> extends Shape {
+  readonly inputs: I
+  readonly entities: E
+  readonly events: Ev
+  readonly commands: C
+  readonly toServer: Ts
+  readonly toClient: Tc
+  readonly roomAttributes: Ra
+  readonly playerAttributes: Pa
+  readonly opaque: O
+  readonly level: L
+  readonly hitboxes?: H
+  /** `unknown` without grids: with `{}`, TypeScript would refuse to cast a `Room<Shape>` to this game's `Room`. */
+  readonly grids: keyof G extends never ? unknown : { readonly [Name in keyof G]: Grid<CellOf<G[Name]>> }
+  readonly readonlyGrids: { readonly [Name in keyof G]: ReadonlyGrid<CellOf<G[Name]>> }
+}
+type CellOf<Declared> = Declared extends { readonly cellType?: infer Cell } ? Cell : never
+
+/** Creates, saves and loads game state that is not in the fields of entities. */
+export interface OpaqueState<O> {
+  create(): O
+  save(state: O): Uint8Array
+  load(state: O, bytes: Uint8Array): void
+}
+
+export interface EntityDefinition<Name extends string, F extends Fields, S extends Shape> {
+  /** At most 60 fields. */
+  readonly fields: F
+  /**
+   * The maximum number of entities of this type at the same time: 1 to 16,384, 256 by default. Memory for all of them
+   * is reserved at the start.
+   */
+  readonly max?: number
+  /**
+   * The shape that rays and area queries can hit. Its centre is in the fields `x`, `y` (and `z` in 3D), unless the
+   * hitbox names others. For several shapes, such as a head and a body, use `parts`.
+   */
+  readonly hitbox?: Hitbox | HitboxParts
+  /** A spatial index that speeds up `within` for many entities: `placeIndex(5)`, with the usual query radius. */
+  readonly index?: PlaceIndex
+  /** How the entity moves by itself in one tick: `linear(['x', 'vx'])`, or a function. */
+  readonly motion?: MotionFunction<F, S['inputs'], S['level']> | LinearMotion<keyof F & string>
+  /** Advances the entity by one tick. Without it, `motion` moves the entity. */
+  step?(entity: EntityView<Name, F>, input: InputView<S['inputs']>, ctx: StepContext<S>): void
+  /**
+   * Makes the entity a rigid body that falls, rolls and collides: `physics.body({ shape: … })`, with
+   * `...physics.fields` among its fields. Bodies move after the steps of all entities, and before the game's own
+   * `step`.
+   */
+  readonly body?: Body<keyof F & string>
+  /**
+   * Called after the bodies have moved, for each thing that this body pushed or was pushed by in this tick. A sleeping
+   * body gets no calls. A sensor gets a call in each tick for each body in it.
+   */
+  onContact?(entity: EntityView<Name, F>, contact: Contact, ctx: StepContext<S>): void
+}
+
+/**
+ * Client-side prediction: which entities react to a client's inputs without delay. The client interpolates all others,
+ * slightly in the past. Predicted code can read interpolated entities, but cannot change them.
+ *
+ * - `'own'` (default without bodies): the entities that the player owns. This is the cheapest, and shots hit what the
+ * player saw.
+ * - `'near'` (default with bodies, and only for them): the client simulates everything, as with `'all'`. It draws the
+ *   player's own entities and the bodies that it can reach soon in the present, distant bodies in the past, and the
+ *   others in between. So a ball responds immediately, and does not jump when others kick it. `ctx.seenBy` follows the
+ *   same rule.
+ * - `'all'`: all entities, as if the other players kept holding the same inputs. Collisions between players look right.
+ *   When another player's input changes, that player slides to the corrected position. `ctx.seenBy` returns the
+ *   present, because the screen shows it, so shots can miss a player who has just turned. After each snapshot, the
+ *   client must roll back and resimulate the whole world for every tick since, unless its prediction was right. In this
+ *   mode and with `'near'`, the game's own `step` also runs on clients.
+ * - a function `(entity, seat, world, level) => boolean`, for example to predict the player's entities and the ball.
+ *   `world` has the client's entities, read-only, for a result that depends on another entity. The function runs for
+ *   each entity in each tick, so it must be fast, and depend only on its arguments. When its result changes, the entity
+ *   slides to its new position within a quarter of a second. If several unowned entities emit events or spawn others,
+ *   predict all of them or none.
+ */
+export type Predict<S extends Shape = Shape> =
+  | 'own'
+  | 'near'
+  | 'all'
+  | ((entity: ReadonlyAnyView<S>, seat: Seat, world: ReadonlyWorldView<S>, level: S['level']) => boolean)
+
+export interface GameDefinition<
+  I extends Inputs,
+  E extends Records,
+  Ev extends Records,
+  C extends Records,
+  Ts extends Messages,
+  Tc extends Messages,
+  Ra extends Attributes,
+  Pa extends Attributes,
+  O,
+  S extends Shape = GameShape<I, E, Ev, C, Ts, Tc, Ra, Pa, O>,
+  L = undefined,
+  G extends Grids = None,
+> {
+  /** A short name that never changes: a to z, 0 to 9 and `-`. Client and server must have the same. */
+  readonly id: string
+  /**
+   * Chooses the game's defaults, so that an upgrade of Tickmesh does not change them. New games use 3. A game that
+   * names none has edition 2. `tickmesh check` says what another edition would change.
+   */
+  readonly edition?: number | undefined
+  /**
+   * Names this version of the steps, in at most 64 characters. A client can join only servers with the same name.
+   * `tickmesh build` sets a name from the game's code, unless you do.
+   */
+  readonly build?: string | undefined
+  /** Simulation steps per second, 1 to 240; 60 by default. */
+  readonly tickRate?: number
+  /**
+   * Snapshots per second that the server sends. Must divide `tickRate`. The default is 20, or the next lower divisor.
+   *
+   * At most 32 ticks may lie between two snapshots. If an entity spawns and despawns between two snapshots, the server
+   * sends an extra one, unless the server is overloaded.
+   */
+  readonly snapshotRate?: number
+  /** The maximum number of players in a room: 1 to 1,000, 16 by default. */
+  readonly maxPlayers?: number
+  /**
+   * The vertical axis of a 3D game: `'y'` as in three.js and glTF, or `'z'`. The other two are the ground. Interest,
+   * `within` and `placeIndex` measure on the ground. Hitboxes and bodies stand on it, and bodies fall towards it.
+   * Without this option, distances are measured in `x` and `y`, while 3D hitboxes and bodies have `y` upwards.
+   */
+  readonly up?: 'y' | 'z'
+  /** The inputs of a player, at most 32. `stick()` and `axis2()` count as two. */
+  readonly input: I
+  /** The types of networked objects, by name. `{}` for games of attributes and messages only, such as card games. */
+  readonly entities: { readonly [Name in keyof E]: EntityDefinition<Name & string, E[Name], S> }
+  /** Gives each room constant data of its own, such as a map: `level<Arena>()`. The rules set it in `onCreate`. */
+  readonly level?: LevelDeclaration<L>
+  /** Grids of cells that steps and rules change: `{ ground: grid(600, 600, int(0, 100)) }`. They are part of `world`. */
+  readonly grids?: G
+  readonly events?: Ev
+  readonly commands?: C
+  readonly messages?: { readonly toServer?: Ts; readonly toClient?: Tc }
+  /**
+   * Replicated data that rarely changes, such as names and scores. The initial values given here also define the types.
+   */
+  readonly attributes?: { readonly room?: Ra; readonly player?: Pa }
+  /** Which entities a client predicts. By default `'own'`, those that the player owns; `'near'` if there are bodies. */
+  readonly predict?: NoInfer<Predict<S>>
+  /**
+   * Delays the effect of a player's inputs by this many ticks, also on the player's own screen: 0 to 30, 0 by default.
+   * Clients then predict less, and need fewer corrections. Three ticks at 60 Hz are hardly noticeable. A client can
+   * choose another delay when it joins.
+   */
+  readonly inputDelayTicks?: number
+  /** Lets the rules show one player the screen of another, live or as a kill cam: `watchable({ maxMsAgo: 3_000 })`. */
+  readonly watch?: WatchDeclaration
+  /**
+   * Simulates whatever is not part of any entity's `step`, such as the rules of a round. It runs after the steps of the
+   * entities: on the server, and with `predict: 'near'` or `'all'` also on clients.
+   */
+  step?(world: WorldView<S>, ctx: StepContext<S>): void
+  /**
+   * Statistics about your game that make its snapshots smaller. Most games need none: without them, the server
+   * learns its own while it runs, unless the rules have `interest`. In Tickmesh's repository, `npm run bench -- train`
+   * computes them. Client and server must have the same ones.
+   */
+  readonly prior?: string
+  /**
+   * State that is not in the fields of entities. For physics, give entities a `body` instead. A rollback does not
+   * restore this state. So predicted steps must rebuild it from the entities' fields.
+   */
+  readonly opaque?: OpaqueState<O>
+}
+
+/** A checked game definition, as `defineGame` returns it. */
+export interface Game<S extends Shape = Shape> extends CompiledGame {
+  /** @internal Never set at run time. TypeScript reads the game's types from it. */
+  readonly shape?: S
+}
+
+/** The types of a game, for code outside its definition: `type Arena = ShapeOf<typeof arena>`. */
+export type ShapeOf<G> = G extends Game<infer S> ? S : never
+
+/**
+ * From this, TypeScript infers the hitbox of each entity type, and so the names of the parts. No definition matches it.
+ * It is part of a union, because in an intersection TypeScript 5.5 loses the types of the arguments of steps.
+ */
+type WithHitboxes<H> = {
+  readonly id: never
+  readonly entities: { readonly [Name in keyof H]: { readonly hitbox?: H[Name] } }
+}
+
+type None = Record<never, never>
+
+/**
+ * Defines a game: its inputs, its entities and how they move. Server and client import the same definition. A mistake
+ * in it throws BAD_DEFINITION with its location and a fix.
+ *
+ *     export const game = defineGame({
+ *       id: 'hello',
+ *       edition: 3,
+ *       input: { move: stick() },
+ *       entities: {
+ *         hero: {
+ *           fields: { x: fixed(0, 800, 1 / 256), y: fixed(0, 600, 1 / 256) },
+ *           motion(hero, { move }, dt) {
+ *             hero.x += move.x * 200 * dt
+ *             hero.y += move.y * 200 * dt
+ *           },
+ *         },
+ *       },
+ *     })
+ *
+ * `motion` changes the entity, and returns nothing. It gets the inputs of the entity's owner, so the rules spawn the
+ * entity with `owner: player.seat`. For presses, events and other entities, add a `step` that calls `ctx.move(hero)`.
+ *
+ * A name of an entity type, field, input, event, command or message begins with a letter, and has up to 40 letters and
+ * digits.
+ */
+export function defineGame<
+  const I extends Inputs,
+  const E extends Records,
+  const Ev extends Records = None,
+  const C extends Records = None,
+  const Ts extends Messages = None,
+  const Tc extends Messages = None,
+  Ra extends Attributes = None,
+  Pa extends Attributes = None,
+  O = undefined,
+  L = undefined,
+  G extends Grids = None,
+  H = unknown,
+>(
+  definition:
+    | GameDefinition<I, E, Ev, C, Ts, Tc, Ra, Pa, O, GameShape<I, E, Ev, C, Ts, Tc, Ra, Pa, O, L, G, H>, L, G>
+    | WithHitboxes<H>,
+): Game<GameShape<I, E, Ev, C, Ts, Tc, Ra, Pa, O, L, G, H>> {
+  return compileGame(definition as unknown as Parameters<typeof compileGame>[0])
+}

@@ -1,0 +1,28 @@
+/** Texts and bytes for the messages that server and clients send each other. */
+import { CHECKS_DEFINITIONS } from '#texts'
+import { wrong } from '../fields/checks.ts'
+import type { Bytes, Text } from '../game/message-field.ts'
+import { bytesCoding, textCoding } from '../wire/messages/field-codings.ts'
+
+/**
+ * A string in a message, with at most `maxLength` UTF-16 code units (1 to 4,096). In an entity, use `textField`.
+ *
+ *     messages: { toServer: { chat: { line: text(200) } } }
+ */
+export function text(maxLength: number): Text {
+  if (CHECKS_DEFINITIONS && !(Number.isInteger(maxLength) && maxLength >= 1 && maxLength <= 4096)) {
+    throw wrong([`text(${maxLength}) has an unusable length.`, 'Choose 1 to 4096.'])
+  }
+  return { kind: 'text', maxLength, coding: textCoding(maxLength) }
+}
+
+/**
+ * A `Uint8Array` in a message, with at most `maxLength` bytes: `paint: { pixels: bytes(1024) }`. The limit is 8,192 in
+ * messages to the server, and 16,384 in those to clients.
+ */
+export function bytes(maxLength: number): Bytes {
+  if (CHECKS_DEFINITIONS && !(Number.isInteger(maxLength) && maxLength >= 1 && maxLength <= 16_384)) {
+    throw wrong([`bytes(${maxLength}) has an unusable length.`, 'Choose 1 to 16384, and send more in parts.'])
+  }
+  return { kind: 'bytes', maxLength, coding: bytesCoding(maxLength) }
+}

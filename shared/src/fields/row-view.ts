@@ -1,0 +1,145 @@
+/**
+ * The base of all objects through which game code reads and writes a row of a world's memory: an entity, or a player's
+ * inputs. Its fields are its own enumerable properties, as in plain data, and all else is hidden.
+ */
+
+import { FULL_TEXTS } from '#texts'
+import type { BlockStore } from '../blocks/block-store.ts'
+import { NetError } from '../errors/error.ts'
+import { addHidden, showFields } from './own-properties.ts'
+import { printAsPlain } from './to-plain.ts'
+
+/**
+ * Reasons why a row (an entity, or a player's inputs) is read-only. UNLOCKED must be 0, because setters test
+ * `!view.locked`.
+ */
+export const UNLOCKED = 0
+export const LOCKED_NOT_PREDICTED = 1
+export const LOCKED_PAST = 2
+export const LOCKED_INPUT = 3
+export const LOCKED_SHOWN = 4
+export const LOCKED_GONE = 5
+/** The room rests. A write wakes it, and is then carried out. */
+export const LOCKED_RESTING = 6
+/** The row is writable, but its writes take the slow path of locked rows, and the world's observer sees them. */
+export const OBSERVED = -1
+
+/** Production builds leave out the reasons, because only the checks of development need them. */
+const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> = FULL_TEXTS
+  ? {
+      [LOCKED_NOT_PREDICTED]: [
+        'this client does not predict the entity, so only the server can change it',
+        "Let clients predict it: set `predict` in defineGame, for example to 'all'. Or declare a command, and ask the server by ctx.command(...). For an unowned item that players carry, give it a parentRef() field.",
+      ],
+      [LOCKED_PAST]: [
+        'entities of the past cannot be changed',
+        'Find the present entity by its id, or use ctx.command(...).',
+      ],
+      [LOCKED_INPUT]: ['inputs cannot be changed', 'Copy the value, and change the copy.'],
+      [LOCKED_SHOWN]: [
+        'a client cannot change the entities it renders',
+        "Change them in a step, or in the server's rules. To ask the server, use room.send(...).",
+      ],
+      [LOCKED_GONE]: [
+        'this entity is gone: it was despawned, or its room has ended',
+        'Check `alive` before you use an entity that you have kept, also after an `await`. Or keep its `id`, and call room.find(id). In a step or motion, do not use setTimeout: count ticks in a field.',
+      ],
+    }
+  : {}
+
+/** `value` is for the field at `place`, or one `item` of it. `full`: the list has no room for an item. */
+export type WriteWatch = (view: RowView, place: string, value: unknown, how?: 'item' | 'full') => void
+
+/** Lets the server follow a world's entities at the moment of each change, in rules and in steps. */
+export interface WorldObserver {
+  /** A new entity has got the values that were given to `spawn`. */
+  spawned(entity: RowView, given: Readonly<Record<string, unknown>>): void
+  /** An entity of `seat` was despawned, or has another owner now. */
+  lost(entity: RowView, seat: number): void
+  /** In production: true if a write to an entity that is gone still counts. `writing` is then called for it. */
+  acceptsLateWrite(entity: RowView, place: string): boolean
+  /** A field of an `OBSERVED` entity is about to be written. Returns another entity that gets the same write, if any. */
+  writing(entity: RowView, offset: number): RowView | undefined
+  /** Despawned entities are gone, and the others are sorted by id. */
+  settled(): void
+  /** A snapshot has replaced the world. */
+  loaded(): void
+}
+
+export interface ViewHost {
+  readonly ints: Int32Array
+  readonly floats: Float32Array
+  /** True in development: a value that is out of range, or a write that is not allowed, throws an error. */
+  readonly strict: boolean
+  /** True while a `motion` runs or `walk` writes: values that leave a field's range are clamped, even in development. */
+  readonly clamping: boolean
+  /** True on clients, which do not know server-only fields. */
+  readonly hidesServerFields: boolean
+  /** Why game code cannot write to entities: one of the reasons above, or UNLOCKED. */
+  readonly viewsLocked: number
+  /** Ends the rest of the room, which unlocks its entities. */
+  readonly wake?: (() => void) | undefined
+  readonly lastSeat: number
+  readonly tick: number
+  /** How often the world was settled or loaded. */
+  readonly settles: number
+  /** @internal Has the bit `1 << seat` for each seat of which the running step has read a press. */
+  pressesRead?: number
+  /** The newest list or text that got a write which it could not carry out in full. */
+  misused?: string | undefined
+  /** In development, `walk` sets this if its mesh has platforms. */
+  hasPlatforms?: boolean | undefined
+  /** Only on servers, also that of an offline game. It gets the writes that may be clamped, cut or replaced. */
+  readonly watchWrite?: WriteWatch | undefined
+  /** @internal */
+  readonly observer?: WorldObserver | undefined
+  /** The contents of lists, texts and grids. Undefined if the game has none, or if only motions use this world. */
+  readonly blocks?: BlockStore | undefined
+}
+
+export type PartMaker = (view: RowView) => object
+
+/**
+ * Subclasses add the game's fields as properties. Names that begin with an underscore cannot clash with them, because
+ * field names contain none.
+ */
+export class RowView {
+  /** The world's memory. Once an entity is gone, other memory with its last values. */
+  declare ints: Int32Array
+  declare floats: Float32Array
+  declare row: number
+  /** UNLOCKED, or the reason why the row is read-only. */
+  declare locked: number
+  declare readonly world: ViewHost
+  declare readonly _parts: object[]
+
+  constructor(world: ViewHost, row: number, makers: readonly PartMaker[], locked = UNLOCKED) {
+    addHidden(this, { ints: world.ints, floats: world.floats, row, locked, world, _parts: [] })
+    showFields(this)
+    for (const make of makers) this._parts.push(make(this))
+  }
+}
+if (FULL_TEXTS) printAsPlain(RowView.prototype)
+
+/** Call this before a field is written. Returns the row that must get the same write, if there is one. */
+export function mirrorOf(view: RowView, offset: number): RowView | undefined {
+  return view.locked ? view.world.observer?.writing(view, offset) : undefined
+}
+
+/**
+ * Handles an attempt to write to a read-only entity or input: throws READ_ONLY in development, and does nothing in
+ * production. `place` is a name such as `player.x`. Returns false if the write may happen after all.
+ */
+export function refuse(view: RowView, place: string, action = 'written'): boolean {
+  if (FULL_TEXTS && !(view instanceof RowView))
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `${place} was ${action}, but it is only a copy.`,
+      'Get the entity itself by its `id`.',
+    )
+  if (view.locked === LOCKED_RESTING) view.world.wake?.()
+  if (view.locked === LOCKED_GONE && !view.world.strict) return !view.world.observer?.acceptsLateWrite(view, place)
+  if (!(view.locked > UNLOCKED && view.world.strict)) return view.locked > UNLOCKED
+  const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']
+  throw new NetError('READ_ONLY', `${place} was ${action}, but ${why}.`, remedy)
+}

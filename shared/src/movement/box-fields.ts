@@ -1,0 +1,90 @@
+/**
+ * Copies a box's `x`, `y`, `vx` and `vy` to an array and back. One `moveBox` serves several entity types, so V8 would
+ * not inline their accessors, and would allocate each number. Hence this file goes to the world's memory where it can.
+ */
+
+import { ROUNDING } from '../fields/quantize.ts'
+import { RowView } from '../fields/row-view.ts'
+import type { CompiledGame } from '../game/compiled.ts'
+
+export interface MovingBox {
+  x: number
+  y: number
+  vx: number
+  vy: number
+}
+
+const NAMES = ['x', 'y', 'vx', 'vy'] as const
+
+/** For each of `NAMES`: where its values start, and its step and raw range. */
+interface Columns {
+  readonly offsets: Int32Array
+  readonly steps: Float64Array
+  readonly least: Int32Array
+  readonly most: Int32Array
+  /** Keep a place index up to date. */
+  readonly onWrites: readonly (((view: RowView) => void) | undefined)[]
+}
+
+/** By the prototype of an entity type's objects. False if only the accessors can handle one of its fields. */
+const columnsByType = /* @__PURE__ */ new WeakMap<object, Columns | false>()
+
+function columnsOf(view: RowView): Columns | false {
+  const prototype = Object.getPrototypeOf(view) as object
+  let columns = columnsByType.get(prototype)
+  if (columns === undefined) {
+    columns = findColumns(view)
+    columnsByType.set(prototype, columns)
+  }
+  return columns
+}
+
+function findColumns(view: RowView & { readonly type?: string; readonly world: { game?: CompiledGame } }) {
+  const entity = view.world.game?.entities.find(({ name }) => name === view.type)
+  const found = NAMES.flatMap((wanted) => entity?.fields.find(({ name }) => name === wanted) ?? [])
+  const plain = found.filter(({ field }) => ['int', 'fixed'].includes(field.kind) && field.visibility !== 'server')
+  if (entity === undefined || plain.length < NAMES.length) return false
+  return {
+    offsets: Int32Array.from(plain, ({ offset }) => offset),
+    steps: Float64Array.from(plain, ({ field }) => field.step),
+    least: Int32Array.from(plain, ({ field }) => field.rawMin),
+    most: Int32Array.from(plain, ({ field }) => field.rawMax),
+    onWrites: NAMES.map((name) => entity.placeIndex?.watch(name, entity.index)),
+  }
+}
+
+export function readBox(box: MovingBox, numbers: Float64Array): void {
+  const columns = box instanceof RowView && columnsOf(box)
+  if (!columns) {
+    numbers[0] = box.x
+    numbers[1] = box.y
+    numbers[2] = box.vx
+    numbers[3] = box.vy
+    return
+  }
+  const { ints, row } = box
+  for (let index = 0; index < NAMES.length; index++)
+    numbers[index] = (ints[(columns.offsets[index] as number) + row] as number) * (columns.steps[index] as number)
+}
+
+export function writeBox(box: MovingBox, numbers: Float64Array): void {
+  if (box instanceof RowView && !box.locked && writeInRange(box, numbers)) return
+  box.x = numbers[0] as number
+  box.y = numbers[1] as number
+  box.vx = numbers[2] as number
+  box.vy = numbers[3] as number
+}
+
+/** Returns false if the accessors must write the numbers, because they report one that is out of range. */
+function writeInRange(view: RowView, numbers: Float64Array): boolean {
+  const columns = columnsOf(view)
+  if (!columns) return false
+  for (let index = 0; index < NAMES.length; index++) {
+    const raw = (numbers[index] as number) / (columns.steps[index] as number) + ROUNDING - ROUNDING
+    const clamped = Math.min(Math.max(raw, columns.least[index] as number), columns.most[index] as number)
+    if (clamped !== raw && (!view.world.clamping || view.world.watchWrite !== undefined)) return false
+    view.ints[(columns.offsets[index] as number) + view.row] = clamped
+    columns.onWrites[index]?.(view)
+  }
+  return true
+}

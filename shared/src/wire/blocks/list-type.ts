@@ -1,0 +1,132 @@
+/** Blocks that are a row of items: lists, records (one item), and texts (an item for each UTF-16 code unit). */
+
+import { type Block, type BlockColumn, blankBlock, NO_WORDS } from '../../blocks/block.ts'
+import { BLOCK_MODELS, PART_MODELS } from '../../blocks/block-models.ts'
+import { GameBlocks, READ_AHEAD } from '../../blocks/game-blocks.ts'
+import type { ModelTable } from '../../bytes/bit-model.ts'
+import type { RangeDecoder } from '../../bytes/range-coder.ts'
+import { decodeNonZero, decodeResidual } from '../../bytes/residual-coder.ts'
+import type { BlockPlace, FieldBlocks } from '../../fields/field-blocks.ts'
+import type { PartMaker } from '../../fields/row-view.ts'
+import { bitsFor, type ValuePlan, valuePlan } from '../snapshots/snapshot-layout.ts'
+import { decodeValue, inRange } from '../snapshots/snapshot-values.ts'
+import { ItemFormat, type ItemPart } from './item-format.ts'
+
+export interface ListColumn extends BlockPlace {
+  readonly type: ListType
+}
+
+type Define = (proto: object, name: string, column: ListColumn, makers: PartMaker[]) => void
+
+/** What a number takes on the wire beside the bits of its range, at most. */
+const EXTRA_BITS = 6
+
+export class ListType implements FieldBlocks {
+  readonly blank: Block
+  readonly items: ItemFormat
+  /** How many words an item has. */
+  readonly width: number
+  /** A block has `least` to `max` items. */
+  readonly least: number
+  readonly max: number
+  readonly #define: Define
+  #plans: readonly ValuePlan[] | undefined
+
+  /** `least` is 1 for a record, and otherwise 0. */
+  constructor(parts: readonly ItemPart[], least: number, max: number, define: Define) {
+    this.items = new ItemFormat(parts)
+    this.width = parts.length
+    this.least = least
+    this.max = max
+    this.#define = define
+    this.blank = blankBlock(this, least === 0 ? NO_WORDS : this.items.initial)
+  }
+
+  /** Made late, because the parts of a list in a message need not be numbers. */
+  get plans(): readonly ValuePlan[] {
+    this.#plans ??= this.items.parts.map(({ field }) => valuePlan(field))
+    return this.#plans
+  }
+
+  get maxBits(): number {
+    const bits = this.plans.map(({ rawMin, rawMax }) => bitsFor(rawMax - rawMin + 1) + EXTRA_BITS)
+    return this.max * bits.reduce((sum, each) => sum + each, 0)
+  }
+
+  schema(textOf: (field: never) => unknown): unknown[] {
+    return [this.max, this.items.parts.map(({ name, field }) => [name, textOf(field as never)])]
+  }
+
+  define(proto: object, name: string, { place, offset }: BlockPlace, makers: PartMaker[]): void {
+    this.#define(proto, name, { place, offset, type: this }, makers)
+  }
+
+  compile(columns: readonly BlockColumn[]): GameBlocks {
+    return new GameBlocks(columns)
+  }
+
+  decodeLength(decoder: RangeDecoder, models: ModelTable, base: number, old: Block): number {
+    const count = old.length / this.width + decodeResidual(decoder, models, base + BLOCK_MODELS.length)
+    return count >= this.least && count <= this.max ? count * this.width : -1
+  }
+
+  /** The reverse of `encodeList`. `from` is the index of the old item that is expected next. */
+  decode(decoder: RangeDecoder, models: ModelTable, base: number, old: Block, draft: Block): boolean {
+    const { width } = this
+    const count = draft.length / width
+    const known = old.length / width
+    for (let index = 0, from = 0; index < count; index++) {
+      const run = decodeRun(decoder, models, base, Math.min(count - index, known - from))
+      if (run < 0 || decoder.overrun > READ_AHEAD) return false
+      copyItems(old, from * width, draft, index * width, run * width)
+      index += run
+      from += run
+      if (index === count) break
+      if (known > 0 && decoder.decodeBit(models, base + BLOCK_MODELS.jumps) === 1) {
+        from += decodeNonZero(decoder, models, base + BLOCK_MODELS.distance)
+        if (from < 0 || from >= known) return false
+        copyItems(old, from * width, draft, index * width, width)
+      } else if (!this.#decodeItem(decoder, models, base, old, from, draft, index)) return false
+      if (from < known) from++
+    }
+    return true
+  }
+
+  #decodeItem(
+    decoder: RangeDecoder,
+    models: ModelTable,
+    base: number,
+    old: Block,
+    from: number,
+    draft: Block,
+    index: number,
+  ): boolean {
+    const { width, plans } = this
+    const isNearOld = from * width < old.length && decoder.decodeBit(models, base + BLOCK_MODELS.nearOld) === 1
+    const near = isNearOld ? old.words : index === 0 ? this.items.initial : draft.words
+    const at = (isNearOld ? from : Math.max(0, index - 1)) * width
+    for (let n = 0; n < width; n++) {
+      const plan = plans[n] as ValuePlan
+      const value = decodeValue(decoder, models, plan, base + partModels(n), near[at + n] ?? 0)
+      if (!inRange(plan, value)) return false
+      draft.words[index * width + n] = value
+    }
+    return true
+  }
+}
+
+export function partModels(part: number): number {
+  return BLOCK_MODELS.parts[Math.min(part, PART_MODELS - 1)] ?? 0
+}
+
+/** Reads how many of the next `most` items are as before. -1: the data is invalid. */
+function decodeRun(decoder: RangeDecoder, models: ModelTable, base: number, most: number): number {
+  if (most === 0 || decoder.decodeBit(models, base + BLOCK_MODELS.runEnds) === 0) return most
+  if (decoder.decodeBit(models, base + BLOCK_MODELS.runBegins) === 0) return 0
+  const run = decoder.decodeDirect(bitsFor(most))
+  return run < most ? run : -1
+}
+
+function copyItems(from: Block, at: number, to: Block, into: number, words: number): void {
+  for (let n = 0; n < words; n++) to.words[into + n] = from.words[at + n] ?? 0
+}

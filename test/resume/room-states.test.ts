@@ -1,0 +1,308 @@
+/** Takes every state of a room through every way in which a match goes on. */
+import { packAside } from '@tickmesh/shared/internal'
+import { SeededRandom } from 'tickmesh'
+import { Lab } from 'tickmesh/testing/advanced'
+import { describe, expect, it } from 'vitest'
+import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { Ledger } from '../../server/src/room/backup/ledger.ts'
+import { ROOM_STATES } from '../../server/src/room/backup/room-states.ts'
+import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
+import { purse, WAYS, Yard, yardGame } from './ways.ts'
+
+/** Gives the room the state, and returns the check for afterwards. `isKept`: the state must have gone on. */
+type Case = (yard: Yard) => Promise<(isKept: boolean) => void | Promise<void>>
+
+const LOST = { code: 'CONNECTION_LOST', message: '' } as const
+/** Longer than a room waits for pages that reload. */
+const SETTLED_MS = 11_000
+
+const CASES: Record<keyof typeof ROOM_STATES, Case> = {
+  async LISTING(yard) {
+    yard.room.list({ attributes: { mode: 'tag' } })
+    yard.room.setSeats(3)
+    return () => expect(yard.core.match.listing).toEqual({ attributes: { mode: 'tag' }, seats: 3 })
+  },
+  async RANDOM(yard) {
+    yard.room.random()
+    const twin = new SeededRandom(0)
+    twin.restore(yard.core.match.random.state())
+    return (isKept) => expect(yard.room.random() === twin.next()).toBe(isKept)
+  },
+  async TIMERS(yard) {
+    for (const data of ['a', 'b', 'c']) yard.room.schedule('ring', 5_000, data)
+    yard.room.schedule('ring', 5_000, 'never').cancel()
+    return () => {
+      expect([yard.room.unschedule('ring', 'b'), yard.room.unschedule('ring', 'b')]).toEqual([true, false])
+      yard.rig.run(SETTLED_MS + 5_000)
+      expect(yard.calls).toEqual(['ring a', 'ring c'])
+    }
+  },
+  async EFFECTS(yard) {
+    yard.room.effect('post', 'a')
+    return () => {
+      expect(yard.core.core.effects.pending).toMatchObject([{ name: 'post', data: 'a' }])
+      yard.isOutsideAway = false
+      yard.rig.run(SETTLED_MS + 3_000)
+      expect([yard.calls[0], yard.core.core.effects.size]).toEqual(['post a', 0])
+    }
+  },
+  async ASIDE(yard) {
+    // A version with the timer `chime` has left this.
+    const others = [{ list: 'timers', name: 'chime', value: { id: 1, dueTick: 9, everyTicks: 0, data: null } }]
+    const bytes = packAside({ tables: [], columns: [], grids: [], others })
+    const ledger = new Ledger()
+    ledger.apply([ROOM_STATES.ASIDE.noteOf({ at: 0, bytes, keys: [] })])
+    const { kept, match } = yard.core.core
+    kept.adopt({ ledger, match }, 'world')
+    yard.core.time.handle.wake()
+    return () => expect(yard.core.core.kept.notes('world')).toContainEqual(['aside', 0, bytes, []])
+  },
+  async SESSIONS(yard) {
+    const { client } = await yard.join('bob')
+    client.link.close(LOST)
+    return (isKept) => {
+      const players = [...yard.room.players.values()].map(({ identity, connected }) => [identity, connected])
+      expect(players.slice(1)).toEqual(isKept ? [['bob', false]] : [])
+    }
+  },
+  async TEAMS(yard) {
+    const { player } = await yard.join('bob')
+    player.team = 7
+    return (isKept) => expect(yard.room.players.get(player.seat)?.team).toBe(isKept ? 7 : undefined)
+  },
+  async IDLE_TIMES(yard) {
+    yard.rig.run(2_000)
+    return (isKept) => expect(yard.room.players.get(1).idleMs > 2_000).toBe(isKept)
+  },
+  async RUN(yard) {
+    const runOf = () => yard.core.saves?.run.id
+    const before = runOf()
+    return (isKept) => expect([typeof runOf(), runOf() === before]).toEqual(['string', isKept])
+  },
+  async SAVED_ROWS(yard) {
+    const { player } = await yard.join('bob')
+    purse.change(player, (data) => void Object.assign(data, { gold: 5 }))
+    return async (isKept) => {
+      const again = isKept ? yard.room.players.get(player.seat) : (await yard.join('bob')).player
+      expect(again && purse.of(again)).toEqual({ gold: 5 })
+    }
+  },
+  async RESERVATIONS(yard) {
+    const seat = yard.core.seats.free.reserve('ticket', yard.core.time.nowMs() + 60_000)
+    yard.core.time.handle.wake()
+    return (isKept) => {
+      const { untilMs = 0, ticketId } = yard.core.seats.free.reservations.get(seat) ?? {}
+      expect([ticketId, untilMs > yard.core.time.nowMs()]).toEqual(isKept ? ['ticket', true] : [undefined, false])
+    }
+  },
+  async CLOSING(yard) {
+    // The tick that the next room runs first is the match's last.
+    const { end } = yard.core
+    const reason = { code: 'ROOM_CLOSED', message: 'Time is up.' } as const
+    end.endTick = () => {}
+    end.reason = reason
+    yard.core.time.handle.wake()
+    return (isKept) => {
+      yard.rig.run(SETTLED_MS)
+      expect(yard.owner === undefined).toBe(isKept)
+    }
+  },
+  async DEPARTURES(yard) {
+    const { client, player } = await yard.join('bob')
+    expect(yard.room.travel(player, { room: 'cave' })).toBe(true)
+    return (isKept) => {
+      const again = yard.owner?.server.connect()
+      again?.hello({ room: 'main', resume: client.welcome?.resume, epoch: client.welcome?.epoch })
+      yard.rig.run(100)
+      expect(JSON.stringify([again?.messages, again?.closed]).includes('cave')).toBe(isKept)
+    }
+  },
+  async DUE_TRAVELS(yard) {
+    const { player } = await yard.join('bob', false)
+    expect(yard.room.travel(player, { room: 'cave' })).toBe(true)
+    return () => {
+      yard.rig.run(SETTLED_MS)
+      expect(yard.room.players.has(player.seat)).toBe(false)
+    }
+  },
+  async ANNOUNCEMENT(yard) {
+    yard.core.news.announcement.set('Maintenance at noon.', 600_000)
+    return (isKept) =>
+      expect(yard.core.news.announcement.now?.message).toBe(isKept ? 'Maintenance at noon.' : undefined)
+  },
+  async WATCHES(yard) {
+    const { player } = await yard.join('bob')
+    const ann = yard.room.players.get(1)
+    ann.watch(player)
+    player.watch(ann)
+    yard.rig.run(100)
+    player.watch(undefined)
+    return (isKept) =>
+      expect([1, 2].map((seat) => yard.room.players.get(seat)?.watching)).toEqual([isKept ? 2 : undefined, undefined])
+  },
+}
+
+async function goOn(way: keyof typeof WAYS, give: Case, game = WAYS[way].game, changes = {}) {
+  const yard = new Yard(game, changes)
+  await yard.join('ann')
+  const check = await give(yard)
+  yard.rig.run(100)
+  const before = yard.core
+  await WAYS[way].go(yard)
+  return { yard, check, before }
+}
+
+const ALL_WAYS = Object.keys(WAYS) as (keyof typeof WAYS)[]
+
+it('each state of a room has a case here', () => {
+  expect(Object.keys(CASES)).toEqual(Object.keys(ROOM_STATES))
+})
+
+/** An upgrade is a move, too, and a restart reads the same notes as a failover. So these ways need only some states. */
+const SAMPLED_WAYS: readonly string[] = ['move', 'restart']
+
+describe.each(ALL_WAYS)('by %s', (way) => {
+  const isChosen = (_: unknown, at: number) => !SAMPLED_WAYS.includes(way) || way === SAMPLED_WAYS[at % 4]
+  const names = Object.keys(ROOM_STATES) as (keyof typeof ROOM_STATES)[]
+  // A room that ends is what goes to sleep.
+  it.each(chosenRows(names, isChosen).filter((name) => name !== 'CLOSING' || way !== 'waking'))(
+    '%s goes on as long as it lasts',
+    { tags: ['long'] },
+    async (name) => {
+      const { yard, check, before } = await goOn(way, CASES[name])
+      expect(yard.core).not.toBe(before)
+      await check(way !== 'waking' || ROOM_STATES[name].lasts === 'world')
+    },
+  )
+
+  it.each([
+    ['timer', 'TIMERS', { timers: { chime() {} } }, 'no rules.timers.ring any more'],
+    ['effect', 'EFFECTS', { effects: { mail() {} } }, 'no rules.effects.post any more'],
+  ] as const)(
+    'rules that lack the function of a running %s never lose it',
+    { tags: ['long'] },
+    async (_, name, changes, why) => {
+      const { yard, before } = await goOn(way, CASES[name], WAYS[way].game, changes)
+      if (way === 'upgrade' || way === 'waking')
+        return expect(yard.log).toMatch(/set aside.*1 × (timers.ring|effects.post)|3 × timers.ring/)
+      const core = yard.owner?.server.host.runner.roomNamed('main')
+      expect(core === undefined || core === before || core.match.tick === 0).toBe(true)
+      expect(yard.log).toContain(why)
+    },
+  )
+})
+
+describe.each(['upgrade', 'restart'] as const)('a release that adds the first teamOnly field, by %s', (way) => {
+  const game = yardGame({ build: 'two', hasTeams: true })
+
+  it('keeps the teams, and tells them to steps and pages', { tags: ['long'] }, async () => {
+    const { yard, check } = await goOn(way, CASES.TEAMS, game)
+    await check(true)
+    const { game: compiled, ints } = yard.core.match.sim.world
+    expect(compiled.teams?.of(ints, 2)).toBe(7)
+  })
+
+  it('is refused if the rules have kept a text in player.team', { tags: ['long'] }, async () => {
+    const give: Case = async (yard) => {
+      Object.assign((await yard.join('bob')).player, { team: 'red' })
+      return () => {}
+    }
+    expect((await goOn(way, give, game)).yard.log).toContain('player.team is "red"')
+  })
+})
+
+it('a ranked match from a shard that notes no teams keeps those of its roster with the first teamOnly field', () => {
+  const lab = new Lab({ game: yardGame({ hasTeams: true }), rules: {}, seed: 1 })
+  const { world } = lab.host.runner.openRoom('main').match.sim
+  const player = { seat: 1, who: {}, stay: { state: 'here' } }
+  const teams = new PlayerTeams(world, [player], () => ({ teamOf: () => 2 }), { id: 'main', log: () => {} })
+  teams.adopt({ ledger: new Ledger() })
+  expect([teams.of(player), world.game.teams?.of(world.ints, 1)]).toEqual([2, 2])
+})
+
+describe('the Timer of a named timer', () => {
+  async function ringing() {
+    const yard = new Yard()
+    await yard.join('ann')
+    const timer = yard.room.schedule('ring', 5_000, 'old')
+    yard.rig.run(100)
+    return { yard, timer }
+  }
+
+  it.each(['moved away and back', 'slept'])(
+    'stops it after the room has %s, and no other timer',
+    { tags: ['long'] },
+    async (how) => {
+      const { yard, timer } = await ringing()
+      if (how === 'slept') {
+        yard.sleep()
+        yard.open()
+        await yard.join('ann')
+      } else {
+        yard.move()
+        yard.rig.run(1_000)
+        yard.move(yard.rig.shards[0])
+      }
+      yard.room.schedule('ring', 5_000, 'new')
+      timer.cancel()
+      timer.cancel()
+      yard.rig.run(7_000)
+      expect(yard.calls).toEqual(['ring new'])
+    },
+  )
+
+  it.each(['move', 'sleep'] as const)(
+    'names the remedy while the room is out of reach after a %s',
+    { tags: ['long'] },
+    async (way) => {
+      const { yard, timer } = await ringing()
+      yard[way]()
+      timer.cancel()
+      expect(yard.log).toContain('Call room.unschedule("ring")')
+    },
+  )
+})
+
+it('a move does not reserve the seat of an earlier traveller again', async () => {
+  const yard = new Yard()
+  await yard.join('ann')
+  yard.room.travel((await yard.join('bob')).player, { room: 'main' })
+  const { reservations } = yard.core.seats.free
+  expect(reservations.size).toBe(1)
+  // This stands for a traveller who has come, and left again.
+  reservations.clear()
+  yard.rig.run(2_000)
+  yard.move()
+  yard.rig.run(100)
+  expect(yard.core.seats.free.reservations.size).toBe(0)
+})
+
+it.each(['move', 'failover', 'restart'] as const)(
+  'a player who is kicked in the last tick before a %s stays out',
+  { tags: ['long'] },
+  async (way) => {
+    const yard = new Yard()
+    await yard.join('ann')
+    const { player } = await yard.join('bob')
+    // The seat becomes free in the tick after the kick, which this shard never runs.
+    yard.core.seats.enterAndLeave = () => {}
+    yard.room.kick(player, 'Go home.')
+    yard.rig.run(100)
+    await WAYS[way].go(yard)
+    yard.rig.run(1_000)
+    expect([...yard.room.players.keys()]).toEqual([1])
+  },
+)
+
+it('a match that is upgraded twice between two ticks keeps its players', async () => {
+  const yard = new Yard(yardGame({ build: 'two' }))
+  const { client } = await yard.join('ann')
+  yard.move()
+  const { tick } = yard.core.match
+  yard.move(yard.rig.shards[0])
+  expect([yard.owner, yard.core.match.tick, yard.room.players.size]).toEqual([yard.rig.shards[0], tick, 1])
+  const again = yard.owner.server.connect()
+  again.hello({ room: 'main', resume: client.welcome.resume, epoch: client.welcome.epoch })
+  yard.rig.run(100)
+  expect([again.closed, again.welcome?.playerId]).toEqual([undefined, client.welcome.playerId])
+})

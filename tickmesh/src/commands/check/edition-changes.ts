@@ -1,0 +1,153 @@
+/** Says what another edition would change for one game. It leaves out defaults that the game overrides or does not use. */
+import {
+  type CompiledEntity,
+  EDITIONS,
+  type EditionDefaults,
+  IMPLIED_EDITION,
+  predictsAll,
+} from '@tickmesh/shared/internal'
+import type { ProjectGame } from '../../project/game-module.ts'
+import { untyped } from './compare-versions.ts'
+
+export interface EditionChange {
+  readonly from: number
+  readonly to: number
+  /** Sentences about how the game behaves in the edition `to`. */
+  readonly effects: readonly string[]
+}
+
+interface Column {
+  matters(game: ProjectGame): boolean
+  /** The behaviour of the editions from before the default changed, and that of the later ones. */
+  readonly before: string
+  readonly after: string
+}
+
+const has = ({ fields }: CompiledEntity, ...names: string[]) =>
+  names.every((name) => fields.some((field) => field.name === name))
+const canWalk = (type: CompiledEntity) => has(type, 'x', 'y', 'z', 'vx', 'vy', 'vz', 'grounded')
+
+function hasCarried({ game }: ProjectGame): boolean {
+  const hasJoints = game.physics?.bodies.some((body) => body !== undefined && body.joints.length > 0) === true
+  return (hasJoints && game.predict === 'near') || game.entities.some((type) => canWalk(type) && has(type, 'tick'))
+}
+
+function hasHitboxElsewhere(type: CompiledEntity): boolean {
+  const { hitbox } = type
+  if (hitbox === undefined || !has(type, 'x', 'y')) return false
+  return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
+}
+
+const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
+  jumpsUphill: {
+    matters: ({ game }) => game.entities.some(canWalk),
+    before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
+    after: '`walk` raises a jump up a slope, unless you pass `jumpsUphill: false`.',
+  },
+  drawsCarried: {
+    matters: hasCarried,
+    before: 'Other players on moving platforms, and jointed bodies, are drawn at their own interpolated positions.',
+    after: 'Other players are drawn on their moving platform, and joints stay closed. Remove your own correction.',
+  },
+  raysStartAtHitbox: {
+    matters: ({ game }) => game.entities.some(hasHitboxElsewhere),
+    before: "A ray starts at the shooter's `x`, `y` and `z`, unless you pass `origin`.",
+    after: "A ray starts at the fields that the shooter's hitbox names, unless you pass `origin`.",
+  },
+  keepsOmittedScores: {
+    matters: (game) => untyped(game).rules.character?.definition.boards !== undefined,
+    before: 'A leaderboard entry is deleted if `boards` omits its score.',
+    after: 'A leaderboard entry stays if `boards` omits its score. Return `null` to delete it.',
+  },
+  budgetSparesMovement: {
+    matters: ({ game, rules: { interest } }) =>
+      interest !== undefined && interest.budgetBytesPerSecond === undefined && !predictsAll(game),
+    before: 'The default budget of `interest` also delays movement that clients cannot extrapolate.',
+    after: 'Movement that clients cannot extrapolate may exceed the budget, unless you set `budgetBytesPerSecond`.',
+  },
+  interpolatesHiddenMoves: {
+    matters: ({ game: { predict, entities } }) =>
+      predict !== 'own' &&
+      predict !== 'near' &&
+      entities.some(({ fields }) => fields.some(({ field }) => ['owner', 'team'].includes(field.visibility))),
+    before: 'A predicted rival that only its hidden fields set in motion slides from snapshot to snapshot.',
+    after: 'A predicted rival that only its hidden fields set in motion is interpolated.',
+  },
+  steadyRiders: {
+    matters: ({ game }) => game.attachments !== undefined,
+    before: 'A child drifts on a turning parent, and a player who jumps off a parent is drawn and hit apart from it.',
+    after:
+      'A child keeps its place on a turning parent. Players slide onto a parent, and their jumps are drawn and hit relative to it.',
+  },
+  directBots: {
+    matters: ({ bots }) => bots !== undefined && bots.direct === undefined,
+    before: 'Each bot runs a complete client, which costs more CPU, unless you set `direct: true`.',
+    after: 'Bots read the room directly, cost less CPU and keep it from going idle, unless you set `direct: false`.',
+  },
+  strictEdits: {
+    matters: ({ rules }) => rules.character !== undefined,
+    before: "An operator's edit may add an item that is unlike the others in its list, unless it is `strict`.",
+    after: "An operator's edit needs `force` to add an item that is unlike the others in its list.",
+  },
+  link: {
+    // A flag or a variable may turn WebRTC on.
+    matters: () => true,
+    before: "Players stay on a WebSocket, unless you join with `link: 'auto'`.",
+    after: "Players switch to WebRTC if the server offers it, unless you join with `link: 'websocket'`.",
+  },
+  resumeAfterReload: {
+    matters: () => true,
+    before: 'A player who reloads the page loses the seat, unless you join with `resumeAfterReload: true`.',
+    after: 'A reloaded or closed page keeps its seat for `graceMs`, unless you join with `resumeAfterReload: false`.',
+  },
+  upgrade: {
+    matters: ({ rules }) => rules.upgrade === undefined && !rules.lasting,
+    before: 'Running matches end on their version of the game, unless the rules have `upgrade`.',
+    after: 'Running matches move to a new version of the game, unless the rules have `upgrade: false`.',
+  },
+  keepMatches: {
+    matters: () => true,
+    before: 'A restart of `tickmesh start` ends all matches, unless you start with `--keep-matches`.',
+    after:
+      '`tickmesh start` does not drain, and resumes matches from `data/journals`, unless you start with `--no-keep-matches`. Add that folder to `.gitignore`.',
+  },
+  failsOverByDisk: {
+    matters: () => true,
+    before: 'With `--shards`, each match has a hot standby, unless you start with `--standby 0`.',
+    after: 'With `--shards` on one machine, kept matches fail over from disk, unless you start with `--standby 1`.',
+  },
+  batchesDatagrams: {
+    matters: ({ game, rules }) => game.toServer.length + game.toClient.length > 0 && rules?.groupsTicks !== false,
+    before: 'A room with a WebRTC player never batches its ticks, which takes more CPU.',
+    after: 'A busy room with WebRTC players delays messages by up to 35 ms, unless you set `groupsTicks: false`.',
+  },
+  replicatesPhysicsState: {
+    matters: ({ game }) => game.physics !== undefined && game.opaque === undefined,
+    before: 'Standbys resimulate the physics, unless you start with `--standby-mode states`.',
+    after:
+      'Standbys get states, which takes less CPU and more bandwidth, unless you start with `--standby-mode inputs`.',
+  },
+}
+
+export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
+  const effects = (Object.keys(COLUMNS) as (keyof EditionDefaults)[])
+    .filter((name) => EDITIONS[from]?.[name] !== EDITIONS[to]?.[name] && COLUMNS[name].matters(game))
+    .map((name) => COLUMNS[name][to > from ? 'after' : 'before'])
+  return { from, to, effects }
+}
+
+/**
+ * The editions that the author may consider: the newest, and the first if it would change a game that has the edition
+ * after it. Such a game may name no edition because it was written before there were any.
+ */
+export function offeredEditions(game: ProjectGame): EditionChange[] {
+  const { edition } = game.game
+  const newest = Math.max(...Object.keys(EDITIONS).map(Number))
+  const back = edition === IMPLIED_EDITION ? [editionChange(game, edition, 1)] : []
+  const forth = edition < newest ? [editionChange(game, edition, newest)] : []
+  return [...back.filter(({ effects }) => effects.length > 0), ...forth]
+}
+
+export function effectLines({ effects }: EditionChange): string[] {
+  return effects.length === 0 ? ['  Nothing that this game uses.'] : effects.map((effect) => `  ${effect}`)
+}

@@ -1,0 +1,107 @@
+/** `checkGame`: finds mistakes in a game by reading its definition, and by playing a match with random players. */
+
+import type { GameWithRules, Rules } from '@tickmesh/server/host'
+import type { Game, Shape } from '@tickmesh/shared/authors'
+import { checkNamesOf, checkOptions } from '@tickmesh/shared/internal'
+import type { Bots } from '../../bots/define-bots.ts'
+import { adviseOnDefinition, USES_DATE } from './definition-advice.ts'
+import { findServerVariable, findUnsentState } from './outside-state.ts'
+import { type Problem, Problems } from './problem.ts'
+import { RandomMatch } from './random-match.ts'
+import type { RoomOptions } from './side-room.ts'
+import { findWhatKeepsAwake } from './stays-awake.ts'
+import { type Copies, TwoRooms, type TwoRoomsOptions } from './two-rooms.ts'
+import { withUnknownOptions } from './unknown-options.ts'
+
+/** A game can work in spite of these, so they must not fail its tests. */
+const ONLY_IN_COMMAND = ['UNDECLARED_FIELD', 'WRONG_SAMPLE', 'HIDDEN_GUESS']
+
+export interface CheckedGame<S extends Shape> {
+  readonly game: Game<S>
+  readonly rules: Rules<S>
+  readonly bots?: Bots<S> | undefined
+  /** The server's other games. With them, the check finds a `room.travel` into an unknown game. It does not play them. */
+  readonly games?: readonly GameWithRules[] | undefined
+}
+
+export interface CheckOptions {
+  /** How long the random players play, in seconds of virtual time; 15 by default. */
+  readonly seconds?: number
+  readonly seed?: number
+  /** The text of the game's files. With it, the check also warns of inputs without effect, and of entity types that nothing spawns. */
+  readonly source?: string
+  /**
+   * Adds a problem of the level `note` with what the players of the check never reached, such as a command. The check
+   * says nothing about such parts. On by default if there is a `source`.
+   */
+  readonly notes?: boolean
+  /** What the rules get as `room.options`. With a list, the match has the first options, and rooms beside it the others. */
+  readonly roomOptions?: RoomOptions | readonly RoomOptions[] | undefined
+}
+
+/**
+ * Checks a game: its definition, and what happens when random players and its bots play it in virtual time. Returns the
+ * problems that it found, errors first.
+ *
+ *     expect(await checkGame({ game, rules })).toEqual([])
+ *
+ * `tickmesh check` runs your modules several times, but this function has only one copy of them. So it misses a
+ * variable that gets the same value in all rooms, and a counter that only the rules use. In its short matches beside
+ * other rooms, the check ignores errors and runs no effects.
+ */
+export function checkGame<S extends Shape>(
+  checked: CheckedGame<S>,
+  options: CheckOptions = {},
+): Promise<readonly Problem[]> {
+  const only = checked as unknown as CheckedGame<Shape>
+  checkOptions('checkGame.checked', checked)
+  checkOptions('checkGame', options)
+  return withUnknownOptions('warning', () =>
+    checkWithCopies(only, { forServer: async () => only, forPage: async () => only.game }, options, false),
+  )
+}
+
+/** Like `checkGame`. It finds more if `copies` runs the game's modules anew. `checkGame` passes false for `isCommand`, because users' tests expect an empty list. */
+export async function checkWithCopies(
+  { game, rules, bots, games }: CheckedGame<Shape>,
+  copies: Copies,
+  options: CheckOptions,
+  isCommand = true,
+): Promise<readonly Problem[]> {
+  const problems = new Problems()
+  adviseOnDefinition(game, rules, problems)
+  let where = 'rules'
+  try {
+    // The match gets wrapped hooks, so its server cannot read their code.
+    checkNamesOf({ game, rules }, true, (found) => problems.warn(found.code, found.where, found.problem, found.remedy))
+    const { seed = 1, source } = options
+    const roomOptions = [options.roomOptions ?? []].flat()
+    const match = new RandomMatch({ game, rules, games }, problems, seed, roomOptions[0])
+    where = 'match'
+    const { seconds = 15, notes = source !== undefined } = options
+    await match.play(bots, { seconds, source, notes, screens: isCommand })
+    // A motion that disagrees is often a sign of state outside the world. Other errors would only mislead the search.
+    const isBroken = problems.list.some(
+      ({ level, where, stack, message }) =>
+        (level === 'error' && (stack !== undefined || !where.endsWith('.motion'))) || message === USES_DATE,
+    )
+    const { moments } = match
+    if (!isBroken && moments.length > 0)
+      await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problems)
+    if (isCommand && !problems.hasErrors) {
+      const note = await findWhatKeepsAwake({ game, rules, page: game, seed, id: 'idle', roomOptions: roomOptions[0] })
+      if (note !== undefined) problems.add(note)
+    }
+  } catch (error) {
+    problems.threw(where, error, { level: 'error', remedy: 'Fix the code that the stack trace points to.' })
+  }
+  return problems.list.filter(({ code }) => isCommand || !ONLY_IN_COMMAND.includes(code))
+}
+
+/** Stops at the first finding, because the later tests would find the same mistake again. */
+async function findOutsideState(game: Game, options: TwoRoomsOptions, problems: Problems): Promise<void> {
+  const { copies, moments } = options
+  const problem = findUnsentState(game, moments) ?? findServerVariable(game, await copies.forPage(), moments)
+  if (problem === undefined) await new TwoRooms(options, problems).check()
+  else problems.add(problem)
+}
