@@ -23,7 +23,7 @@ import { projectOf, readSources, type TestFile, testFilesIn } from './scripts/ri
  * Quick tests over sockets that take many seconds. They start first, so that no core is idle while the last of them runs.
  * Those with a cluster stand last, because they need a core at any moment, and the first two build a game.
  */
-const SLOW = 'dev build-and-start rtc-link fronts http kubernetes agones moved-match cluster-runtime'.split(' ')
+const SLOW = 'dev build-and-start rtc-link listeners http kubernetes agones migrated-match cluster-runtime'.split(' ')
 
 // Tests compare paths. The temporary folder is behind a link on macOS, and may have a short name (RUNNER~1) on Windows.
 process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir())

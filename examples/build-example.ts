@@ -19,7 +19,7 @@ import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
 import { hashOf, writeAtomically } from '../scripts/loader/cache.mjs'
-import { isRunning } from '../tickmesh/src/processes/is-running.ts'
+import { isRunning } from '../tickmesh/src/processes/is-process-running.ts'
 import { BUILT_SERVER } from '../tickmesh/src/project/built-files.ts'
 
 // These paths start at an example's folder, which may be in another checkout.

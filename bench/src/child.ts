@@ -1,7 +1,7 @@
 /** Starts and controls a child process of a bench. The child's end is `parent.ts`. */
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { Worker } from '../../tickmesh/src/commands/bench/workers.ts'
-import type { Functions } from '../../tickmesh/src/processes/calls.ts'
+import type { Functions } from '../../tickmesh/src/processes/process-rpc.ts'
 
 export interface ChildExit {
   readonly code: number | null

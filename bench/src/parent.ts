@@ -2,7 +2,7 @@
  * The inside of a process that `Child` has started. This loads no package of Tickmesh, because the servers with which
  * Tickmesh is compared use it, too.
  */
-import { Calls } from '../../tickmesh/src/processes/calls.ts'
+import { ProcessRpc } from '../../tickmesh/src/processes/process-rpc.ts'
 
 export function setupFromParent<Setup>(): Setup {
   return JSON.parse(process.argv[2] ?? '{}')
@@ -14,7 +14,7 @@ export function setupFromParent<Setup>(): Setup {
  */
 export function answerParent<Own extends object>(functions: Own, onStop?: () => Promise<unknown>): Own {
   const stop = () => Promise.resolve(onStop?.()).finally(() => process.exit(0))
-  new Calls(process, { ...functions, stop }, (error) => (error instanceof Error && error.stack) || String(error))
+  new ProcessRpc(process, { ...functions, stop }, (error) => (error instanceof Error && error.stack) || String(error))
   process.on('disconnect', () => process.exit(0))
   // The parent may have ended while this process was starting.
   if (!process.connected) process.exit(0)

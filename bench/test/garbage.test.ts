@@ -40,11 +40,11 @@ test('walks and rays in a mesh allocate nothing', () => {
 test.each([
   ['everything', BYTES_GOAL],
   ['interest', 3 * BYTES_GOAL],
-])('ticks that paint cells and edit lists allocate next to nothing, with frames that have %s', (mode, mostBytes) => {
+])('ticks that paint cells and edit lists allocate next to nothing, with frames that have %s', (mode, maxBytes) => {
   const script = new URL('../src/world/blocks-garbage-process.ts', import.meta.url)
   const { bytesPerTick, frames } = measureScript<{ bytesPerTick: number; frames: number }>(script, [mode])
   expect(frames).toBeGreaterThan(2_000)
-  expect(bytesPerTick).toBeLessThanOrEqual(mostBytes)
+  expect(bytesPerTick).toBeLessThanOrEqual(maxBytes)
 })
 
 test('interest allocates next to nothing for armies and hordes', () => {
@@ -67,11 +67,11 @@ test('characters and a lasting world allocate nothing in the ticks between their
 test.each([
   ['an ordinary tick', [], 'plain', 16],
   ['a tick that waits for it', ['synced'], 'standby', 96],
-])('the journal of `keepMatches` allocates next to nothing for %s', (_, args, without, mostBytes) => {
+])('the journal of `keepMatches` allocates next to nothing for %s', (_, args, without, maxBytes) => {
   const script = new URL('../src/restart/garbage-process.ts', import.meta.url)
   const measure = (mode: string) =>
     measureScript<{ bytesPerTick: number; frames: number; saved: number }>(script, [mode, ...args])
   const [base, kept] = [measure(without), measure('journal')]
   expect(Math.min(base.frames, kept.frames, kept.saved)).toBeGreaterThan(15_000)
-  expect(kept.bytesPerTick - base.bytesPerTick).toBeLessThan(mostBytes)
+  expect(kept.bytesPerTick - base.bytesPerTick).toBeLessThan(maxBytes)
 })

@@ -2,8 +2,8 @@
 import { defineGame, fixed, int, linear } from '@tickmesh/shared'
 import { HEADER_COUNTS, World } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import type { ShownFrame } from '../src/interest/frame-sample.ts'
 import { AIMED_IN_VIEW, fieldSize, VIEW_RADIUS } from '../src/interest/interest-game.ts'
+import type { ShownFrame } from '../src/interest/snapshot-sampler.ts'
 import { indexTruth, type Staleness, StalenessMeter } from '../src/interest/staleness.ts'
 
 /** The test world: a ship stands still, and a drone flies 1 unit to the right per tick until it turns. */

@@ -3,7 +3,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ProgressMeter } from '../../tickmesh/src/commands/bench/progress-meter.ts'
-import type { Condition } from '../../tickmesh/src/traces/conditions.ts'
+import type { Condition } from '../../tickmesh/src/traces/network-conditions.ts'
 import { percentile } from '../src/figures.ts'
 import { cellOf, distributionOf } from '../src/latency/distribution.ts'
 import { PressLog, type PressRecord, STAGES, stagesOf } from '../src/latency/press-log.ts'

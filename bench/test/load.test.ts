@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { mostHeld, nextRooms, rampEnd, refusal } from '../../tickmesh/src/commands/bench/ramp.ts'
+import { maxHeld, nextRooms, rampEnd, refusal } from '../../tickmesh/src/commands/bench/load-ramp.ts'
 import { FrameScanner } from '../src/load/frame-scanner.ts'
 import type { ServerFigures } from '../src/load/measured-process.ts'
 import { type Step, stepOf } from '../src/load/step.ts'
@@ -43,9 +43,9 @@ describe('the ramp of rooms', () => {
         steps.push(step(rooms, { cpuShare, tickLatenessP99Ms: rooms > limit ? 100 : 1 }))
         rooms = nextRooms(steps, HZ, 20)
       }
-      const most = mostHeld(steps, HZ)?.rooms ?? 0
-      expect(most).toBeLessThanOrEqual(limit)
-      expect(most).toBeGreaterThanOrEqual(Math.floor(limit * 0.9))
+      const max = maxHeld(steps, HZ)?.rooms ?? 0
+      expect(max).toBeLessThanOrEqual(limit)
+      expect(max).toBeGreaterThanOrEqual(Math.floor(limit * 0.9))
       expect(steps.length).toBeLessThan(12)
     }
   })

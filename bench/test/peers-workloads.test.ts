@@ -1,20 +1,20 @@
 /** Tests the parts of the workloads of `peers` that play and judge: the hands, the check of acts, and the table. */
 import { defineGame } from '@tickmesh/shared'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { FLOATS_PER_PLAYER, HandRooms } from '../src/load/hand-written-rooms.ts'
+import { FLOATS_PER_PLAYER, HandWrittenRooms } from '../src/load/hand-written-rooms.ts'
 import { TickMeter } from '../src/load/tick-meter.ts'
 import { Driver, isNews } from '../src/peers/driving/driver.ts'
 import { DEFAULT_RATES } from '../src/peers/driving/rates.ts'
 import { writeInput } from '../src/peers/hand-written-format.ts'
 import { run } from '../src/peers/peers.ts'
-import { ActWatch } from '../src/peers/workloads/act-watch.ts'
+import { ActionMonitor } from '../src/peers/workloads/action-monitor.ts'
 import { costOf } from '../src/peers/workloads/cost.ts'
 import { costRowOf, costTable } from '../src/peers/workloads/cost-table.ts'
 import type { PlayersFigures } from '../src/peers/workloads/players.ts'
 
 describe('the check of acts', () => {
   it('measures the time until each other player has a state that counts the act', () => {
-    const watch = new ActWatch(3)
+    const watch = new ActionMonitor(3)
     watch.acted(0, 100)
     watch.saw(0, 1, 105)
     watch.saw(1, 1, 120)
@@ -59,7 +59,7 @@ describe('the players who drive', () => {
 it('a hand-written room with fewer states than ticks sends only changed players, and all after a join', () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] })
   onTestFinished(() => void vi.useRealTimers())
-  const rooms = new HandRooms(50, new TickMeter(20), 10)
+  const rooms = new HandWrittenRooms(50, new TickMeter(20), 10)
   const sentIds: number[][] = []
   function send(state: Buffer): void {
     const length = (state.length - 8) / (4 * FLOATS_PER_PLAYER)

@@ -2,15 +2,15 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { lockViolations } from '../../scripts/package/lock-file.ts'
-import { MoveWatch } from '../src/peers/move-watch.ts'
+import { type Played, problemOf, type Turn, turnOf } from '../src/peers/measurement.ts'
+import { MovementMonitor } from '../src/peers/movement-monitor.ts'
 import { PEERS_FOLDER } from '../src/peers/peers-folder.ts'
 import { playersPerCore } from '../src/peers/per-core.ts'
 import { markdownTable, standingOf } from '../src/peers/standings.ts'
-import { type Played, problemOf, type Turn, turnOf } from '../src/peers/turn.ts'
 
 /** Two players who know each other. The framework calls them 'a' and 'b'. */
-function twoPlayers(): MoveWatch {
-  const watch = new MoveWatch(2)
+function twoPlayers(): MovementMonitor {
+  const watch = new MovementMonitor(2)
   watch.saw(0, 'b', watch.firstAim(1), 0, 0, 0)
   watch.saw(1, 'a', watch.firstAim(0), 0, 0, 0)
   return watch
@@ -18,7 +18,7 @@ function twoPlayers(): MoveWatch {
 
 describe('the check of moves', () => {
   it('knows all players once each has seen the first aim of each other one', () => {
-    const watch = new MoveWatch(2)
+    const watch = new MovementMonitor(2)
     watch.saw(0, 'a', watch.firstAim(0), 0, 0, 0)
     watch.saw(0, 'b', 512, 0, 0, 0)
     watch.saw(1, 'a', watch.firstAim(0), 0, 0, 0)
@@ -105,10 +105,10 @@ describe('the verdict on a measurement', () => {
 
 describe('the search for players per core', () => {
   it('comes within a tenth of the limit from below and from above, and names the limit', async () => {
-    for (const most of [7, 50, 230]) {
-      const found = await playersPerCore(50, 2, async (rooms) => turn({}, rooms > most ? 2_000_000 : 1_000_000))
-      expect(found.players).toBeLessThanOrEqual(most * 16)
-      expect(found.players).toBeGreaterThanOrEqual(most * 16 * 0.9)
+    for (const max of [7, 50, 230]) {
+      const found = await playersPerCore(50, 2, async (rooms) => turn({}, rooms > max ? 2_000_000 : 1_000_000))
+      expect(found.players).toBeLessThanOrEqual(max * 16)
+      expect(found.players).toBeGreaterThanOrEqual(max * 16 * 0.9)
       expect(found.limit).toBe('core full')
     }
   })

@@ -4,7 +4,7 @@
  * worse.
  */
 import { describe, expect, it } from 'vitest'
-import { type Condition, gridOf } from '../../tickmesh/src/traces/conditions.ts'
+import { type Condition, gridOf } from '../../tickmesh/src/traces/network-conditions.ts'
 import { makeBrawl } from '../src/quality/brawl.ts'
 import { measureCell } from '../src/quality/measure.ts'
 import { type CellTraces, playCell } from '../src/quality/play-cell.ts'

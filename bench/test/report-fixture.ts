@@ -5,7 +5,7 @@
 
 import { SeededRandom } from '@tickmesh/shared'
 import type { Histogram, QualitySeries } from '../../tickmesh/src/commands/bench/plot-data.ts'
-import type { LinkKind } from '../../tickmesh/src/traces/conditions.ts'
+import type { LinkKind } from '../../tickmesh/src/traces/network-conditions.ts'
 import type { LatencyCell, LatencyDistribution, LatencyResult } from '../src/latency/latency-result.ts'
 import type { QualityCell, QualityResult } from '../src/quality/quality-result.ts'
 

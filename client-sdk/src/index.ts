@@ -12,9 +12,8 @@ export type { DialOptions, LinkChoice, LinkKind } from './connection/dial.ts'
 export { type ConnectOptions, connectWebSocket } from './connection/websocket-link.ts'
 export type { EventInfo } from './events/event-tracker.ts'
 export { type Dial, join } from './join/join.ts'
-export { type JoinOverOptions, joinOver, joinThrough } from './join/join-over.ts'
+export { type JoinOverOptions, joinOver, joinThrough } from './join/join-custom-transport.ts'
 export { type SpectateOptions, spectate, spectateOver } from './join/spectate.ts'
-export { type OtherGame, otherGame, type PlayTarget } from './journey.ts'
 export { type KeepPlayingOptions, keepPlaying } from './keep-playing.ts'
 export { lobby, lobbyOver } from './lobby/lobby.ts'
 export type { CreateOptions, Lobby, LobbyOptions, MatchOptions } from './lobby/lobby-api.ts'
@@ -26,11 +25,11 @@ export {
   type ReloadState,
   type ReloadWhen,
 } from './page/auto-reload.ts'
-export { placeBeforeReload } from './page/reload-memory.ts'
+export { placeBeforeReload } from './page/reload-storage.ts'
 export { type FollowedRoom, type StatusLine, type StatusLineOptions, statusLine } from './page/status-line.ts'
 export type { StatusTexts } from './page/status-texts.ts'
 export type { ClientHost, ClientPage } from './platform/client-host.ts'
-export type { Stall } from './play/stall.ts'
+export type { Stall } from './play/stall-detector.ts'
 export { pingRegions } from './regions/ping-regions.ts'
 export {
   type EntityObjects,
@@ -40,4 +39,5 @@ export {
   type Identified,
   type RoomOf,
 } from './room/entity-objects.ts'
-export type { Redial, RedialOptions } from './session/attempt.ts'
+export type { Redial, RedialOptions } from './session/reconnect-attempt.ts'
+export { type OtherGame, otherGame, type PlayTarget } from './travel-follower.ts'

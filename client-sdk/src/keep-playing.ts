@@ -5,10 +5,10 @@ import { checkOptions } from '@tickmesh/shared/internal'
 import type { JoinOptions } from './api/join-options.ts'
 import { isPlace } from './api/regions-api.ts'
 import type { Room } from './api/room.ts'
-import { Journey, type OtherGame, otherGame, type PlayTarget } from './journey.ts'
 import type { ReloadWhen } from './page/auto-reload.ts'
 import { statusLine } from './page/status-line.ts'
 import type { StatusTexts } from './page/status-texts.ts'
+import { type OtherGame, otherGame, type PlayTarget, TravelFollower } from './travel-follower.ts'
 
 export interface KeepPlayingOptions<S extends Shape> extends JoinOptions<S> {
   /** The other games into which the rules may send the player, each from `otherGame`. */
@@ -49,10 +49,10 @@ export function keepPlaying<S extends Shape>(
   checkOptions('keepPlaying', options)
   const { texts, reloadWhen: when, games, ...rest } = options
   const first = otherGame(game, options, play)
-  const journey = new Journey(first, games)
+  const travelFollower = new TravelFollower(first, games)
   // The page's function knows only rooms of the first game.
   const reloadWhen =
-    typeof when === 'function' ? (room: object) => journey.now === first && when(room as Room<S>) : when
+    typeof when === 'function' ? (room: object) => travelFollower.now === first && when(room as Room<S>) : when
   const line = statusLine<Room<Shape>>({ ...texts, reloadWhen })
   const place = typeof where === 'object' && isPlace(where) ? where : undefined
   const asked: JoinOptions<S> = {
@@ -64,11 +64,11 @@ export function keepPlaying<S extends Shape>(
       options.onRetry?.(error)
     },
   }
-  const start = () => journey.start(where, asked)
+  const start = () => travelFollower.start(where, asked)
   const enter = (join: typeof start): void => {
     void line.reloads.room(join(), place).then(opened, (error: unknown) => {
       const { code, message } = error instanceof NetError ? { code: error.code, message: error.text } : UNKNOWN
-      const next = journey.isOver(code) ? start : join
+      const next = travelFollower.isOver(code) ? start : join
       line.ended({ code, message }, () => {
         line.joining()
         enter(next)
@@ -82,7 +82,7 @@ export function keepPlaying<S extends Shape>(
     room.onClose((reason) => {
       const { code } = reason
       const isFinal = code !== 'TRAVEL' && retryOf(code) === 'never'
-      const next = isFinal && journey.isOver(code) ? start : () => journey.next(room)
+      const next = isFinal && travelFollower.isOver(code) ? start : () => travelFollower.next(room)
       const again = () => {
         if (code === 'TRAVEL') line.joining()
         else line.reconnecting()
@@ -91,7 +91,7 @@ export function keepPlaying<S extends Shape>(
       if (isFinal || line.reloads.state === 'reloading') line.ended(reason, again)
       else again()
     })
-    journey.now.play?.(room)
+    travelFollower.now.play?.(room)
   }
   line.joining()
   enter(start)

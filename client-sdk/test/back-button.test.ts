@@ -1,7 +1,7 @@
 /** A player follows a link and comes back by the Back button, or the machine changes its network. */
 import { describe, expect, it } from 'vitest'
 import type { ConnectionState, JoinOptions } from '../src/index.ts'
-import { Watching } from '../src/prediction/watching.ts'
+import { SpectatorPrediction } from '../src/prediction/spectator-prediction.ts'
 import type { Pond } from './pond-game.ts'
 import { PondLab } from './pond-lab.ts'
 import { Tab } from './tab.ts'
@@ -80,7 +80,7 @@ it('a page that watches the room leaves the seat to the player who may come back
   tab.followLink()
   await lab.run(500)
   const kept = [...tab.kept]
-  const watching = { spectate: { hello: () => ({ spectate: 0 }), prediction: Watching }, timeoutMs: 1_000 }
+  const watching = { spectate: { hello: () => ({ spectate: 0 }), prediction: SpectatorPrediction }, timeoutMs: 1_000 }
   lab.joinByAddress(tab.load(), watching).joined.catch(() => {})
   await lab.run(500)
   expect(lab.server.hellos.at(-1)).toMatchObject({ spectate: 0 })

@@ -48,9 +48,9 @@ describe('a room whose shard dies', () => {
         ownCorrections,
         corrections,
       })
-      const { most, leastX, leastTick, leastView } = lab.steps()
-      expect(most).toBeLessThan(STEP)
-      expect(Math.min(leastX, leastTick, leastView)).toBeGreaterThanOrEqual(0)
+      const { max, minX, minTick, minView } = lab.steps()
+      expect(max).toBeLessThan(STEP)
+      expect(Math.min(minX, minTick, minView)).toBeGreaterThanOrEqual(0)
       const player = lab.b.players[0]
       expect(player?.applied[0]).toBe(1)
       expect(player?.late).toBe(0)
@@ -149,8 +149,8 @@ describe('a room whose shard dies', () => {
     lab.b.goOnFrom(lab.a, lab.a.tick, SECOND, 0)
     await lab.run(1_500)
     expect(lab.states.at(-1)?.state).toBe('connected')
-    expect(lab.steps().leastView).toBeGreaterThanOrEqual(0)
-    expect(lab.steps().most).toBeLessThan(STEP)
+    expect(lab.steps().minView).toBeGreaterThanOrEqual(0)
+    expect(lab.steps().max).toBeLessThan(STEP)
     expect(room.stats.serverTick).toBeGreaterThan(lab.b.tick - 8)
     // The client simulates ahead of the new shard, as it did before the failure.
     expect(room.stats.predictedTick).toBeGreaterThan(lab.b.tick)
@@ -175,7 +175,7 @@ describe('a room whose shard dies', () => {
     old.dead = false
     await lab.run(2_000)
     expect({ url: room.url, failovers: room.stats.failovers }).toEqual({ url: B, failovers: 1 })
-    expect(lab.steps().most).toBeLessThan(STEP)
+    expect(lab.steps().max).toBeLessThan(STEP)
     expect(lab.dials).toHaveLength(3)
   })
 
@@ -370,9 +370,9 @@ describe('a room that moves to another shard', () => {
       const player = lab.b.players[0]
       expect({ late: player?.late, applied: player?.applied[0] }).toEqual({ late: 0, applied: presses.made })
       expect(appliedByA).toBeLessThan(presses.made)
-      const { most, leastX, leastTick, leastView } = lab.steps()
-      expect(most).toBeLessThan(STEP)
-      expect(Math.min(leastX, leastTick, leastView)).toBeGreaterThanOrEqual(0)
+      const { max, minX, minTick, minView } = lab.steps()
+      expect(max).toBeLessThan(STEP)
+      expect(Math.min(minX, minTick, minView)).toBeGreaterThanOrEqual(0)
       // The client closed the old link without leaving the room.
       expect(lab.dials[0]?.link.closedWith).toBe('REPLACED')
       expect(lab.a.players[0]?.messages.some(({ t }) => t === 'leave')).toBe(false)

@@ -33,7 +33,7 @@ export class FakePlayer {
   ackTick = -1
   lastFrameTick = -1
   newest = -1
-  leastMarginMs = Number.NaN
+  minMarginMs = Number.NaN
   late = 0
   allLate = 0
   far = 0

@@ -266,7 +266,7 @@ export class FakeServer {
       const tick = head.newestTick - age
       player.inputs.push({ tick, atMs: this.now() })
       const marginMs = this.tickZeroMs + tick * this.tickMs - this.now()
-      if (!(marginMs >= player.leastMarginMs)) player.leastMarginMs = marginMs
+      if (!(marginMs >= player.minMarginMs)) player.minMarginMs = marginMs
       if (tick > this.tick) continue
       player.late++
       player.allLate++
@@ -348,7 +348,7 @@ export class FakeServer {
     head.baselineTick = baselineTick
     head.newestInputTick = player.newest
     head.usedCount = Math.min(32, tick - player.lastFrameTick)
-    head.marginMs = player.leastMarginMs
+    head.marginMs = player.minMarginMs
     head.lateInputs = player.late
     head.echo = player.echo
     head.holdMs = this.now() - player.echoAtMs
@@ -372,7 +372,7 @@ export class FakeServer {
     player.link.send(baselineTick < 0 ? 'reliable' : 'datagram', player.mangle?.(frame) ?? frame)
     if (baselineTick < 0) player.wantsFull = false
     player.lastFrameTick = this.tick
-    player.leastMarginMs = Number.NaN
+    player.minMarginMs = Number.NaN
     player.late = 0
     player.echo = -1
   }

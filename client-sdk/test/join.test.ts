@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { withSyncTest } from '../src/join/join.ts'
-import { RepeatTest } from '../src/prediction/repeat-test.ts'
+import { ClientSyncTest } from '../src/prediction/client-sync-test.ts'
 import { makePond } from './pond-game.ts'
 import { PondLab, TestHost } from './pond-lab.ts'
 
@@ -148,9 +148,9 @@ describe('joining', () => {
   })
 
   it('loads the code of the sync test only if `development` or `syncTestTicks` ask for it', async () => {
-    expect((await withSyncTest({ development: true })).repeatTest).toBe(RepeatTest)
-    expect((await withSyncTest({ syncTestTicks: 3 })).repeatTest).toBe(RepeatTest)
-    expect((await withSyncTest({ development: true, syncTestTicks: 0 })).repeatTest).toBe(RepeatTest)
+    expect((await withSyncTest({ development: true })).repeatTest).toBe(ClientSyncTest)
+    expect((await withSyncTest({ syncTestTicks: 3 })).repeatTest).toBe(ClientSyncTest)
+    expect((await withSyncTest({ development: true, syncTestTicks: 0 })).repeatTest).toBe(ClientSyncTest)
     expect(await withSyncTest({ syncTestTicks: 0 })).toEqual({ syncTestTicks: 0 })
     expect(await withSyncTest({})).toEqual({})
   })

@@ -17,8 +17,8 @@ import {
 } from '../src/index.ts'
 import { connectAndJoin } from '../src/join/join.ts'
 import type { RoomClient } from '../src/play/room-client.ts'
-import { RepeatTest } from '../src/prediction/repeat-test.ts'
-import { LiveRoom } from '../src/room/live-room.ts'
+import { ClientSyncTest } from '../src/prediction/client-sync-test.ts'
+import { JoinedRoom } from '../src/room/joined-room.ts'
 import type { FakePlayer } from './fake-player.ts'
 import { FakeServer, type FakeServerOptions } from './fake-server.ts'
 import { type Pond, pond } from './pond-game.ts'
@@ -245,7 +245,7 @@ export class PondLab {
       joined: connectAndJoin(
         this.game,
         'ws://pond.test',
-        { development: true, repeatTest: RepeatTest, ...options },
+        { development: true, repeatTest: ClientSyncTest, ...options },
         host,
         open,
       ),
@@ -266,7 +266,7 @@ export class PondLab {
   async join(options: PondOptions = {}): Promise<PondClient> {
     const { joined, ...rest } = this.dial(options)
     const room = await this.settle(joined)
-    if (!(room instanceof LiveRoom)) throw new Error('join() did not return a LiveRoom')
+    if (!(room instanceof JoinedRoom)) throw new Error('join() did not return a JoinedRoom')
     return { room, client: room.client, ...rest }
   }
 

@@ -1,7 +1,7 @@
 /** Two fake shards and a client on virtual time. One shard runs the room, the other one is its standby. */
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { type ConnectionState, type JoinOptions, joinThrough, type Stall } from '../src/index.ts'
-import { LiveRoom } from '../src/room/live-room.ts'
+import { JoinedRoom } from '../src/room/joined-room.ts'
 import { FakeShard } from './fake-shard.ts'
 import { type Pond, pond } from './pond-game.ts'
 import { type PageLink, PondLab, type PondOptions, TestHost } from './pond-lab.ts'
@@ -34,7 +34,7 @@ export class PondShards extends PondLab {
     this.host = new TestHost(this.scheduler, 777.7, 60)
   }
 
-  async play(options: JoinOptions<Pond> = {}, path: PondOptions = {}): Promise<LiveRoom> {
+  async play(options: JoinOptions<Pond> = {}, path: PondOptions = {}): Promise<JoinedRoom> {
     const open = async (url: string, { signal }: { signal?: AbortSignal }): Promise<Link> => {
       const { link, far } = this.connect(this.host, path.ordered ?? true, path)
       this.dials.push({ url, atMs: this.scheduler.now(), link })
@@ -46,7 +46,7 @@ export class PondShards extends PondLab {
     const sample = () => ({ move: { x: 0.5, y: 0 } })
     const joined = joinThrough(pond, A, this.host, open, { development: true, sample, ...options })
     const room = await this.settle(joined)
-    if (!(room instanceof LiveRoom)) throw new Error('join() did not return a LiveRoom')
+    if (!(room instanceof JoinedRoom)) throw new Error('join() did not return a JoinedRoom')
     room.onConnection((state) => this.states.push(state))
     room.onStall((stall) => this.stalls.push(stall))
     room.onEvent('fired', (_values: never, { predicted }) => this.events.push(predicted ? 'predicted' : 'told'))
@@ -59,13 +59,13 @@ export class PondShards extends PondLab {
     return room
   }
 
-  steps(): { readonly most: number; readonly leastX: number; readonly leastTick: number; readonly leastView: number } {
+  steps(): { readonly max: number; readonly minX: number; readonly minTick: number; readonly minView: number } {
     const pairs = this.drawn.slice(1).map((frame, n) => [this.drawn[n] ?? frame, frame] as const)
     return {
-      most: Math.max(...pairs.map(([before, after]) => after.x - before.x)),
-      leastX: Math.min(...pairs.map(([before, after]) => after.x - before.x)),
-      leastTick: Math.min(...pairs.map(([before, after]) => after.tick - before.tick)),
-      leastView: Math.min(...pairs.map(([before, after]) => after.viewTick - before.viewTick)),
+      max: Math.max(...pairs.map(([before, after]) => after.x - before.x)),
+      minX: Math.min(...pairs.map(([before, after]) => after.x - before.x)),
+      minTick: Math.min(...pairs.map(([before, after]) => after.tick - before.tick)),
+      minView: Math.min(...pairs.map(([before, after]) => after.viewTick - before.viewTick)),
     }
   }
 }

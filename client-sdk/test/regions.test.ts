@@ -5,9 +5,9 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { isPlace } from '../src/api/regions-api.ts'
 import type { JoinOptions, Regions, Room } from '../src/index.ts'
 import type { ClientPage } from '../src/platform/client-host.ts'
-import { CLIENT_PARTS } from '../src/regions/client-parts.ts'
+import { CLIENT_PARTS } from '../src/regions/client-dependencies.ts'
 import { joinInRegions } from '../src/regions/join-regions.ts'
-import { type RegionWorld, realWorld } from '../src/regions/region-world.ts'
+import { type RegionEnvironment, realEnvironment } from '../src/regions/region-environment.ts'
 import { type Pond, pond } from './pond-game.ts'
 import { TestHost } from './pond-lab.ts'
 
@@ -37,7 +37,7 @@ class Earth {
   openLinks = 0
   world = this.load(false, new Map())
 
-  load(wasReloaded: boolean, stored: Map<string, string>): RegionWorld {
+  load(wasReloaded: boolean, stored: Map<string, string>): RegionEnvironment {
     const wallMs = () => this.scheduler.now()
     const page: ClientPage = {
       onHide: () => () => {},
@@ -287,5 +287,5 @@ it.each([
   onTestFinished(() => void vi.unstubAllGlobals())
   vi.stubGlobal('location', { hostname: 'game.example' })
   vi.stubGlobal('performance', { now: () => 0, getEntriesByType: () => [{ serverTiming }] })
-  expect(realWorld(CLIENT_PARTS).trial).toEqual(trial)
+  expect(realEnvironment(CLIENT_PARTS).trial).toEqual(trial)
 })

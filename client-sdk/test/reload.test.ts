@@ -1,7 +1,7 @@
 import { NetError } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { joinThrough } from '../src/index.ts'
-import { LiveRoom } from '../src/room/live-room.ts'
+import { JoinedRoom } from '../src/room/joined-room.ts'
 import { pond } from './pond-game.ts'
 import { PondLab } from './pond-lab.ts'
 import { A, B, PondShards, SECOND } from './pond-shards.ts'
@@ -164,7 +164,7 @@ describe('a page that is reloaded', () => {
     }
     const join = async () => {
       const room = await lab.settle(joinThrough(pond, A, tab.host, open, { resumeAfterReload: true }))
-      if (!(room instanceof LiveRoom)) throw new Error('join() did not return a LiveRoom')
+      if (!(room instanceof JoinedRoom)) throw new Error('join() did not return a JoinedRoom')
       await lab.run(500)
       return room
     }

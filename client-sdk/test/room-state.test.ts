@@ -1,7 +1,7 @@
 /** Pages keep `room.attributes` and the like, for example in React's state, and compare them with the next ones. */
 import { describe, expect, it } from 'vitest'
 import type { Room } from '../src/index.ts'
-import { LiveRoom } from '../src/room/live-room.ts'
+import { JoinedRoom } from '../src/room/joined-room.ts'
 import { RoomAttributes } from '../src/session/room-attributes.ts'
 import type { Pond } from './pond-game.ts'
 import { PondLab } from './pond-lab.ts'
@@ -301,7 +301,7 @@ describe('a room in the hands of a framework', () => {
 
   it('is no plain object, so Vue does not wrap it, which would break it', async () => {
     const { room } = await new PondLab().join()
-    expect(room).toBeInstanceOf(LiveRoom)
+    expect(room).toBeInstanceOf(JoinedRoom)
     expect(Object.prototype.toString.call(room)).toBe('[object Room]')
   })
 })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { withDefaultPath } from '../src/connection/default-path.ts'
 import { serverUrl } from '../src/connection/server-url.ts'
-import { usualUrl } from '../src/connection/usual-url.ts'
 import { join, lobby, spectate } from '../src/index.ts'
 import { pond } from './pond-game.ts'
 
@@ -39,7 +39,7 @@ it.each([
   ['ws://localhost:8080/play/', 'ws://localhost:8080/play'],
   ['ws://localhost:8080/play?a=b', 'ws://localhost:8080/play?a=b'],
 ])('the usual URL for %s is %s', (url, usual) => {
-  expect(usualUrl(url)).toBe(usual)
+  expect(withDefaultPath(url)).toBe(usual)
 })
 
 it('join, spectate and lobby need a host where there is no page', async () => {

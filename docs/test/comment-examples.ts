@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Project } from '../.vitepress/projects.ts'
 
 /** The 30 functions that starters and recipes call most often: their entry, the file that declares them, their names. */
-const MOST_USED = [
+const MAX_USED = [
   ['tickmesh', 'shared/src/definition/define-game.ts', 'defineGame'],
   ['tickmesh', 'shared/src/fields/field.ts', 'int fixed angle bool enumeration entityRef'],
   ['tickmesh', 'shared/src/definition/visibility.ts', 'ownerOnly'],
@@ -16,7 +16,7 @@ const MOST_USED = [
   ['tickmesh', 'shared/src/math/trig.ts', 'sin cos'],
   ['tickmesh', 'tickmesh/src/define-rules.ts', 'defineRules'],
   ['tickmesh', 'tickmesh/src/bots/define-bots.ts', 'defineBots'],
-  ['tickmesh', 'tickmesh/src/name-of.ts', 'nameOf'],
+  ['tickmesh', 'tickmesh/src/player-name.ts', 'nameOf'],
   ['tickmesh/client', 'client-sdk/src/join/join.ts', 'join'],
   ['tickmesh/client', 'client-sdk/src/room/entity-objects.ts', 'entityObjects'],
   ['tickmesh/client', 'client-sdk/src/keep-playing.ts', 'keepPlaying'],
@@ -29,7 +29,7 @@ const MOST_USED = [
 
 /** What an example may use without declaring it. */
 const SURROUNDINGS = `
-${MOST_USED.map(([entry, , names]) => `import { ${names.replaceAll(' ', ', ')} } from '${entry}'`).join('\n')}
+${MAX_USED.map(([entry, , names]) => `import { ${names.replaceAll(' ', ', ')} } from '${entry}'`).join('\n')}
 import { NO_ENTITY, type ShapeOf, type StepContext, type ViewOf } from 'tickmesh'
 import type { EntityOf, RoomOf } from 'tickmesh/client'
 import type { Scene } from 'phaser'
@@ -76,7 +76,7 @@ function examplesOf(source: string, name: string): string[] {
 }
 
 export function commentExamples(root: string): Project {
-  const examples = MOST_USED.flatMap(([, file, names]) => {
+  const examples = MAX_USED.flatMap(([, file, names]) => {
     const source = readFileSync(join(root, file), 'utf8')
     return names.split(' ').flatMap((name) => [`// ${name}, in ${file}`, ...examplesOf(source, name).map(whole)])
   })

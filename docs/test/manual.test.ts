@@ -28,7 +28,7 @@ function membersOf(path: string, type: string): string[] {
 }
 
 const DEFINITION = 'shared/src/definition/define-game.ts'
-const SHAPE = 'shared/src/game/shape.ts'
+const SHAPE = 'shared/src/game/inferred-types.ts'
 const RULES = 'server/src/room/api/rules-api.ts'
 
 test.each([

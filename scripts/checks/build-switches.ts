@@ -13,17 +13,17 @@ const CHECK = /^(check[A-Z]\w*|refuse\w*|entriesOf|nameHabits|printAsPlain|actAs
 const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   'body-state.ts': ['return Object.assign(field, {', '{ remedy:'],
   'compile.ts': ['{ advice:'],
-  'control-codec.ts': ['return mistake('],
-  'game-checks.ts': ['of game.advice'],
+  'control-codec.ts': ['return usageError('],
+  'rules-diagnostics.ts': ['of game.advice'],
   // Both watch the prediction, and report mistakes.
-  'join-over.ts': ['const { report'],
-  'press-queues.ts': ['this.overflowed ='],
-  'live-room.ts': ['checkedSample(', 'throw undeclared('],
+  'join-custom-transport.ts': ['const { report'],
+  'press-value-queues.ts': ['this.overflowed ='],
+  'joined-room.ts': ['checkedSample(', 'throw undeclared('],
   // Throws if a motion reads an unknown name.
-  'probe-motion.ts': ['const known ='],
-  'quantize.ts': ['return mistake('],
+  'detect-motion-inputs.ts': ['const known ='],
+  'quantize.ts': ['return usageError('],
   'row-view.ts': ['const REASONS'],
-  'step-watch.ts': ['new HiddenReads('],
+  'step-read-monitor.ts': ['new HiddenReadDetector('],
   'websocket-link.ts': ['remedy + cause', 'socket.onerror =', 'bytes.fill(POISON)'],
 }
 

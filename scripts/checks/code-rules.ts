@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { lockViolations } from '../package/lock-file.ts'
 import { packageFieldProblems } from '../package/package-fields.ts'
+import { outdatedWalks } from './architecture-walks.ts'
 import { switchedBehaviour } from './build-switches.ts'
 import { brokenLinks } from './doc-links.ts'
 import { optionProblems, TABLE } from './known-options.ts'
@@ -15,7 +16,6 @@ import { largeFiles, largeTypes } from './large-parts.ts'
 import { importsAgainstTheOrder } from './layers.ts'
 import { publicNameProblems } from './public-names.ts'
 import type { SourceFile } from './source-file.ts'
-import { wrongWays } from './ways-through-the-code.ts'
 
 interface Rule {
   readonly name: string
@@ -149,7 +149,7 @@ const rules: readonly Rule[] = [
     name: 'no class has more than 20 public members, but for those of authors and the deprecated ones',
     check: (files) => largeTypes(files.filter(({ path }) => sources.test(path))),
   },
-  { name: 'the ways through the code in ARCHITECTURE.md name functions that exist', check: wrongWays },
+  { name: 'the ways through the code in ARCHITECTURE.md name functions that exist', check: outdatedWalks },
   { name: 'links in the docs lead somewhere', check: (files) => brokenLinks(root, files) },
   {
     name: 'the root package has the entries and dependencies of the packages in it',

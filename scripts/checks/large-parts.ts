@@ -11,11 +11,11 @@ const MAX_PUBLIC_MEMBERS = 20
 const FOR_AUTHORS: ReadonlySet<string> = new Set([
   'World',
   'ListView',
-  'Context',
+  'SimulationContext',
   'RulesRoom',
-  'LiveRoom',
+  'JoinedRoom',
   'Lobby',
-  'LiveLobby',
+  'JoinedLobby',
   'RegionalLobby',
 ])
 

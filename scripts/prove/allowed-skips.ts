@@ -27,7 +27,7 @@ const SKIPS: readonly AllowedSkip[] = [
   [/\/bad-rooms\.sockets.* first process of a container/, 'There are no PID namespaces.'],
   [/\/links\.sockets.* network namespaces/, 'There are no network namespaces, nft or socat.'],
   [/\/deploying\..* a volume of root|\/deployed-.* (render|railway) /, 'This needs root.', process.getuid?.() !== 0],
-  [/\/(image\.browser|examine\.sockets|fronts\.sockets)\./, 'This needs Linux.', process.platform !== 'linux'],
+  [/\/(image\.browser|run-checks\.sockets|listeners\.sockets)\./, 'This needs Linux.', process.platform !== 'linux'],
   without('postgres', /postgres|bench\/test\/saves\.|\/two-shards\./i),
   without('pgbouncer', /PgBouncer/),
   without('etcd', /etcd|\/two-shards\.|\/real-https-stores\.|\/manifests\./),

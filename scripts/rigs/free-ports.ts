@@ -7,7 +7,7 @@ import { createServer } from 'node:net'
 const HOST = '127.0.0.1'
 /** The system gives out higher ports by itself, so it could give one away while its server starts or restarts. */
 const [FROM, UNTIL] = [20_000, 32_768]
-const MOST_TRIES = 100
+const MAX_TRIES = 100
 const given = new Set<number>()
 
 /** Returns a port that is free for TCP and UDP. One process never gets the same port twice. */
@@ -17,14 +17,14 @@ export function freePort(): Promise<number> {
 
 /** Returns the first of them. */
 export async function freePortsInARow(count: number): Promise<number> {
-  for (let tries = 0; tries < MOST_TRIES; tries++) {
+  for (let tries = 0; tries < MAX_TRIES; tries++) {
     const first = randomInt(FROM, UNTIL - count)
     const ports = Array.from({ length: count }, (_, at) => first + at)
     if (ports.some((port) => given.has(port))) continue
     for (const port of ports) given.add(port)
     if ((await Promise.all(ports.map(isFree))).every(Boolean)) return first
   }
-  throw new Error(`found no free port on ${HOST} in ${MOST_TRIES} tries. Check that this process may listen there.`)
+  throw new Error(`found no free port on ${HOST} in ${MAX_TRIES} tries. Check that this process may listen there.`)
 }
 
 export function freePorts(count: number): Promise<number[]> {

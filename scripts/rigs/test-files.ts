@@ -17,7 +17,7 @@ const SLOW_STARTERS = /^examples\/starters\/(crates|land|quest|racers|strike)\//
  */
 const WAITING =
   `bad-rooms doctor drain draining-match etcd lobby login-recipes one-address outdated-rooms outlive own-server page-files
-  postgres postgres-store printed-saves prometheus proxies ranked-cluster transports undo upgrade watched-drain
+  postgres postgres-store printed-saves prometheus proxies ranked-cluster transports undo upgrade spectated-drain
   without-files`.split(/\s+/)
 /** Long tests that mostly compute, install or build. They run beside those in virtual time. */
 const COMPUTING =

@@ -4,8 +4,8 @@ import { importsAgainstTheOrder } from '../checks/layers.ts'
 const problems = (path: string, line: string) => importsAgainstTheOrder([{ path: `server/src/${path}`, lines: [line] }])
 
 it.each([
-  ['room/room.ts', "import type { Run } from '../features/saves/run.ts'", 'from features, which builds on room'],
-  ['room/seats/seats.ts', "const run = await import('../../features/saves/run.ts')", 'from features'],
+  ['room/room.ts', "import type { Saves } from '../features/saves/saves.ts'", 'from features, which builds on room'],
+  ['room/seats/seats.ts', "const run = await import('../../features/saves/saves.ts')", 'from features'],
   ['room/inputs/input-buffer.ts', "} from '../seats/seats.ts'", 'from seats, which builds on inputs'],
   ['room/match/match.ts', "export * from '../room.ts'", 'from the top folder'],
   ['room/votes/votes.ts', '', 'no place in the order'],
@@ -14,9 +14,9 @@ it.each([
 })
 
 it.each([
-  ['features/saves/run.ts', "import { CoreRoom } from '../../room/room.ts'"],
+  ['features/saves/save-session.ts', "import { CoreRoom } from '../../room/room.ts'"],
   ['room/seats/seats.ts', "import { Match } from '../match/match.ts'"],
-  ['room/state/table.ts', "import { Job } from '../../tick/long-work.ts'"],
+  ['room/state/replicated-table.ts', "import { Job } from '../../tick/time-sliced-jobs.ts'"],
 ])('%s may have the line "%s"', (path, line) => {
   expect(problems(path, line)).toEqual([])
 })

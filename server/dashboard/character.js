@@ -17,7 +17,7 @@ import { defaultOf, fieldLike, itemOf, resetInputs, valueInput } from './value-i
  */
 
 const POLL_MS = 3_000
-const MOST_SHOWN = 20
+const MAX_SHOWN = 20
 const LEAVES = 'An online player is disconnected, and rejoins.'
 const DOUBLES = 'All progress since then is lost. Items traded or dropped since then can be duplicated.'
 
@@ -154,8 +154,8 @@ function list(changes) {
     return html`<span class="difference mono">${text(path.join('.'))}: ${what}</span>`
   }
   if (changes.length === 0) return html`<span class="dim">No difference.</span>`
-  const more = changes.length - MOST_SHOWN
-  return html`${changes.slice(0, MOST_SHOWN).map(line)}${more > 0 ? `and ${more} more` : nothing}`
+  const more = changes.length - MAX_SHOWN
+  return html`${changes.slice(0, MAX_SHOWN).map(line)}${more > 0 ? `and ${more} more` : nothing}`
 }
 
 /** @param {unknown} value */

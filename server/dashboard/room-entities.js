@@ -6,7 +6,7 @@ import { count, facts, panel, table, text } from './parts.js'
 import { fieldForm } from './room-controls.js'
 import { typeColour } from './room-map.js'
 
-/** @typedef {import('../src/features/console/moment.ts').Moment} Moment */
+/** @typedef {import('../src/features/console/tick-inspection.ts').TickInspection} Moment */
 /** @typedef {{ type?: string, from?: number, entity?: number, seat?: number, firstSeat?: number }} Query */
 /** @typedef {(change: Query) => void} Choose */
 

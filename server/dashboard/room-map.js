@@ -6,8 +6,8 @@ import { html, nothing } from './lit-html.js'
 import { count, cssColour, text } from './parts.js'
 import { afterDraw, redraw } from './redraw.js'
 
-/** @typedef {import('../src/features/console/moment.ts').Moment} Moment */
-/** @typedef {import('../src/features/console/outlines.ts').Outline} Outline */
+/** @typedef {import('../src/features/console/tick-inspection.ts').TickInspection} Moment */
+/** @typedef {import('../src/features/console/entity-outlines.ts').Outline} Outline */
 /**
  * @typedef {object} MapOptions
  * @property {string} room
@@ -18,9 +18,9 @@ import { afterDraw, redraw } from './redraw.js'
  * @property {(context: CanvasRenderingContext2D, pixel: number) => void} [overlay] Draws in the game's units.
  */
 
-const MOST_ZOOM = 64
+const MAX_ZOOM = 64
 /** In CSS pixels. */
-const LEAST_SIZE = 5
+const MIN_SIZE = 5
 const PICK_DISTANCE = 16
 
 /** The area only grows, so that the picture stands still. `at` is where the operator has clicked last. */
@@ -68,7 +68,7 @@ export function roomMap(moment, options) {
   const isCut = moment.types.some((type) => type.isCut)
   return html`<canvas id="room-map" role="img" aria-label="The room from above" @click=${pick}></canvas>
     <div class="row">
-      ${button('Zoom in', zoomBy(2), { disabled: camera.zoom >= MOST_ZOOM })}
+      ${button('Zoom in', zoomBy(2), { disabled: camera.zoom >= MAX_ZOOM })}
       ${button('Zoom out', zoomBy(0.5), { disabled: camera.zoom <= 1 })}
       <small>${Number.isNaN(x) ? 'Click an entity or a cell.' : `${moment.axes}: ${count(x)}, ${count(y)}`}</small>${cells}
       ${isCut ? html`<small class="warn">The map shows only ${count(figures.length)} shapes.</small>` : nothing}
@@ -121,12 +121,12 @@ function paint(moment, level, { seat, ghost, overlay }) {
   const pixel = 1 / matrix.a
   context.setTransform(new DOMMatrix().scale(devicePixelRatio).multiply(matrix))
   context.lineWidth = pixel
-  /** @type {(outlines: Outline[], colour: string, fill: number, stroke: number, least?: number) => void} */
-  const draw = (outlines, colour, fill, stroke, least = 0) => {
+  /** @type {(outlines: Outline[], colour: string, fill: number, stroke: number, min?: number) => void} */
+  const draw = (outlines, colour, fill, stroke, min = 0) => {
     const path = new Path2D()
     for (const [x, y, width, height, corner, angle] of outlines) {
-      const [one, isDot] = [new Path2D(), Math.max(width, height) < least * pixel]
-      if (isDot) one.arc(0, 0, (least * pixel) / 2, 0, 2 * Math.PI)
+      const [one, isDot] = [new Path2D(), Math.max(width, height) < min * pixel]
+      if (isDot) one.arc(0, 0, (min * pixel) / 2, 0, 2 * Math.PI)
       else one.roundRect(-width / 2, -height / 2, width, height, Math.max(0, corner))
       path.addPath(one, new DOMMatrix().translate(x, y).rotate((angle * 180) / Math.PI))
     }
@@ -160,14 +160,14 @@ function paint(moment, level, { seat, ghost, overlay }) {
       typeColour(index),
       0,
       0.35,
-      LEAST_SIZE,
+      MIN_SIZE,
     )
     draw(
       outlines([type], (_id, _owner, isGot) => isGot),
       typeColour(index),
       0.7,
       1,
-      LEAST_SIZE,
+      MIN_SIZE,
     )
   }
   context.lineWidth = 2 * pixel
@@ -176,14 +176,14 @@ function paint(moment, level, { seat, ghost, overlay }) {
     '--accent',
     0,
     1,
-    3 * LEAST_SIZE,
+    3 * MIN_SIZE,
   )
   draw(
     outlines(moment.types, (id) => id === moment.picked?.rows[0]?.id),
     '--ink',
     0,
     1,
-    2 * LEAST_SIZE,
+    2 * MIN_SIZE,
   )
   overlay?.(context, pixel)
   context.setLineDash([4 * pixel, 3 * pixel])
@@ -192,6 +192,6 @@ function paint(moment, level, { seat, ghost, overlay }) {
     '--warn',
     0,
     1,
-    2 * LEAST_SIZE,
+    2 * MIN_SIZE,
   )
 }

@@ -6,9 +6,9 @@ import { html, nothing } from './lit-html.js'
 import { count, cssColour, facts, milliseconds, panel, table, text } from './parts.js'
 import { redraw } from './redraw.js'
 
-/** @typedef {import('../src/features/console/room-past.ts').PastSpan} PastSpan */
-/** @typedef {import('../src/operations/dashboard/past-actions.ts').HeldPast} HeldPast */
-/** @typedef {import('../src/operations/dashboard/past-actions.ts').PastMoment} PastMoment */
+/** @typedef {import('../src/features/console/room-replay.ts').ReplaySpan} ReplaySpan */
+/** @typedef {import('../src/operations/dashboard/replay-actions.ts').HeldReplay} HeldReplay */
+/** @typedef {import('../src/operations/dashboard/replay-actions.ts').ReplayTick} ReplayTick */
 /** @typedef {import('./room-entities.js').Query & { room: string }} Query */
 
 /** Asking again tells the server that the held past is still in use. */
@@ -24,7 +24,7 @@ const SHORTER = {
 
 /**
  * `ago` is the place of the slider, in ticks before the end of the past. It is undefined while the match is live.
- * @type {{ room: string, ago?: number, held?: HeldPast, shot?: number | undefined, isSaving?: boolean }}
+ * @type {{ room: string, ago?: number, held?: HeldReplay, shot?: number | undefined, isSaving?: boolean }}
  */
 let state = { room: '' }
 
@@ -37,17 +37,17 @@ export function pastMoment(query) {
   const { held, ago = 0, shot } = state
   if (held === undefined) return undefined
   const args = { ...query, clip: held.lastTick, tick: Math.max(held.firstTick, held.lastTick - ago), shot }
-  /** @type {PastMoment | undefined} */
+  /** @type {ReplayTick | undefined} */
   const past = watch('past.moment', args, KEEP_MS, { keepsLast: true })
   return past && { ...past, onMap: { ghost: past.shot?.ghost, overlay: drawQueries.bind(undefined, past) } }
 }
 
 /**
- * @param {PastMoment | undefined} past
+ * @param {ReplayTick | undefined} past
  * @param {Query} query
  */
 export function pastPanel(past, { room, seat }) {
-  /** @type {PastSpan | undefined} */
+  /** @type {ReplaySpan | undefined} */
   const live = watch('past.span', { room })
   const { held, ago } = state
   const span = held ?? live
@@ -96,7 +96,7 @@ async function save() {
   const own = state
   const { room } = own
   own.isSaving = true
-  /** @type {HeldPast | undefined} */
+  /** @type {HeldReplay | undefined} */
   const held = own.held ?? (await act('past.hold', { room }))
   const parts = []
   for (let from = 0; held !== undefined; ) {
@@ -116,7 +116,7 @@ async function save() {
 
 /**
  * A shot is shown on the world at the beginning of its tick. With a chosen seat, only its shots are listed.
- * @param {HeldPast} held
+ * @param {HeldReplay} held
  * @param {number | undefined} seat
  */
 function shotButtons({ shots, lastTick, tickRate }, seat) {
@@ -138,7 +138,7 @@ function shotButtons({ shots, lastTick, tickRate }, seat) {
     ${button('Later shot', () => show(later), { disabled: !later })}`
 }
 
-/** @param {PastMoment | undefined} past */
+/** @param {ReplayTick | undefined} past */
 export function shotPanel(past) {
   if (past?.shot === undefined || state.held === undefined) return nothing
   const { tick, seenTick, seat, by, targets } = past.shot
@@ -165,14 +165,14 @@ export function shotPanel(past) {
   return panel('Shot', content)
 }
 
-/** @param {PastMoment} past */
+/** @param {ReplayTick} past */
 function attributeFacts({ attributes, players }) {
   return facts([['room', attributes], ...players.map(([seat, values]) => [`seat ${seat}`, values])])
 }
 
 /**
  * Draws the rays and circles of a shot.
- * @param {PastMoment} past
+ * @param {ReplayTick} past
  * @param {CanvasRenderingContext2D} context
  * @param {number} pixel
  */

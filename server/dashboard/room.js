@@ -16,7 +16,7 @@ import { pastMoment, pastPanel, shotPanel } from './room-past.js'
 const STATES = { resting: 'idle', away: 'disconnected' }
 const POLL_MS = 250
 /** Less would show as 0. */
-const LEAST_BYTES = 0.05
+const MIN_BYTES = 0.05
 
 /** What the operator has chosen in the room that is shown. @type {{ room: string } & import('./room-entities.js').Query} */
 let query = { room: '' }
@@ -101,7 +101,7 @@ function playerRow({ id: room, chosen }, player) {
 
 /** @param {RoomReport} live */
 function bytesPanel({ bytes: all, chosen }) {
-  const parts = all.filter((part) => part.bytes >= LEAST_BYTES)
+  const parts = all.filter((part) => part.bytes >= MIN_BYTES)
   const sumOf = (/** @type {typeof parts} */ some) => some.reduce((sum, part) => sum + part.bytes, 0)
   const total = sumOf(all)
   const types = [...new Set(parts.map(({ name }) => name.split('.')[0]))]

@@ -2,16 +2,16 @@
 
 import { randomUUID } from 'node:crypto'
 import { messageOf } from '@tickmesh/shared/internal'
-import { NOT_MIGRATED } from './database/requests.ts'
 import type { ServerDatabase } from './database/server-database.ts'
+import { NOT_MIGRATED } from './database/thread-messages.ts'
 import type { HostOptions } from './host/host-options.ts'
-import { RESTART_MS } from './host/room-keeper.ts'
-import { Handover } from './journal/handover.ts'
+import { RESTART_MS } from './host/restart-api.ts'
+import { DeployHandover } from './journal/deploy-handover.ts'
 import type { JournalStore } from './journal/journal-store.ts'
 import type { KeepingHost } from './journal/journaled-rooms.ts'
-import { MatchKeeper } from './journal/match-keeper.ts'
-import { unpackRooms } from './journal/packed-rooms.ts'
-import { within } from './journal/time-limits.ts'
+import { RestartCoordinator } from './journal/restart-coordinator.ts'
+import { unpackRooms } from './journal/room-archive-codec.ts'
+import { within } from './journal/timeouts.ts'
 import { openJournalFolder } from './lock-journals.ts'
 import type { Log } from './log/log-line.ts'
 import { Database, type Requests } from './store/database.ts'
@@ -55,8 +55,8 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
   // Clients keep their clock across the restart, so each process starts its own from the wall clock.
   const offsetMs = startedMs - timer.nowMs()
   const wallMs = () => timer.nowMs() + offsetMs
-  const handover = shared && new Handover(shared, timer, name, { volume, startedMs })
-  const keeper = new MatchKeeper({
+  const handover = shared && new DeployHandover(shared, timer, name, { volume, startedMs })
+  const keeper = new RestartCoordinator({
     host,
     journals,
     crashes,
@@ -91,7 +91,7 @@ export async function collectMatches(setting: DatabaseSetting, store: JournalSto
       failed(`the match in the room "${id}" resumes only from a disk, because ${problem}`)
     return rooms.every((room) => store.receive?.(room))
   }
-  await new Handover(shared, timer, name, { volume: '', startedMs: 0 })
+  await new DeployHandover(shared, timer, name, { volume: '', startedMs: 0 })
     .collect(() => timer.nowMs() < untilMs, keep)
     .catch((error: unknown) => failed(`cannot look for a single server's matches in the database: ${messageOf(error)}`))
 }

@@ -1,9 +1,9 @@
 /** Opens a single server's journal folder. Its file `server` is the lock. */
 import { CLUSTER_EVENTS, type NoteEvent } from './cluster/core/cluster-events.ts'
-import { ownFile } from './database/file-socket.ts'
-import type { CrashGuard } from './journal/crash-guard.ts'
+import { ownFile } from './database/sqlite-lock-socket.ts'
+import { CrashCountFile } from './journal/crash-count-file.ts'
+import type { CrashLoopGuard } from './journal/crash-loop-guard.ts'
 import { RestartJournals } from './journal/restart-journals.ts'
-import { ServerFile } from './journal/server-file.ts'
 import { gatherJournals } from './journal/shard-folders.ts'
 import type { Log } from './log/log-line.ts'
 import type { TickTimer } from './tick/tick-timer.ts'
@@ -11,13 +11,13 @@ import type { TickTimer } from './tick/tick-timer.ts'
 export interface JournalFolder {
   readonly volume: string
   readonly journals: RestartJournals
-  readonly crashes: CrashGuard
+  readonly crashes: CrashLoopGuard
   close(): Promise<void>
 }
 
 /** Throws if the folder cannot be used, or if another server uses it. */
 export async function openJournalFolder(dir: string, timer: TickTimer, log: Log): Promise<JournalFolder> {
-  const file = new ServerFile(dir)
+  const file = new CrashCountFile(dir)
   let unlock = () => {}
   const release = (): void => {
     unlock()

@@ -5,18 +5,18 @@ import type { Game, Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import type { LobbyApi } from './cluster/lobby/lobby-api.ts'
 import type { Accounts } from './database/accounts.ts'
-import type { BotDoor } from './host/bot-seats.ts'
-import type { Reserve } from './host/reservations.ts'
+import type { BotGateway } from './host/bot-seats.ts'
+import { roomsOf } from './host/list-rooms.ts'
 import type { RoomHost } from './host/room-host.ts'
-import { roomsOf } from './host/rooms-of.ts'
+import type { Reserve } from './host/seat-reservations.ts'
 import type { ServerStats } from './host/server-stats.ts'
-import type { OwnLobby } from './lobby/own-lobby.ts'
+import type { StandaloneLobby } from './lobby/standalone-lobby.ts'
 import type { DrainOptions, Operations } from './operations/operations.ts'
 import type { Room } from './room/api/rules-api.ts'
 import type { ServerBans } from './server-bans.ts'
 import type { ServerCluster } from './shard/options.ts'
 import type { BanOptions } from './store/stored-bans.ts'
-import type { Front, FrontName } from './transport/front.ts'
+import type { FrontName, Listener } from './transport/listener.ts'
 import type { RtcRoute } from './transport/rtc-route.ts'
 
 export interface Server<S extends Shape = Shape> {
@@ -30,7 +30,7 @@ export interface Server<S extends Shape = Shape> {
   roomsOf<Of extends Shape>(game: Game<Of>): ReadonlyMap<string, Room<Of>>
   readonly stats: ServerStats
   /** @internal Lets bots of this process play in the rooms. */
-  readonly botDoor: BotDoor
+  readonly botDoor: BotGateway
   /** Number of WebRTC peers, including those that are opening or closing. */
   readonly peerConnections: number
   /**
@@ -88,17 +88,17 @@ export interface Server<S extends Shape = Shape> {
   close(): Promise<void>
 }
 
-export interface Made<S extends Shape> extends Pick<Server<S>, 'accounts' | 'answerPage' | 'cluster'> {
+export interface ServerParts<S extends Shape> extends Pick<Server<S>, 'accounts' | 'answerPage' | 'cluster'> {
   readonly url: () => string
-  readonly front: Front
+  readonly front: Listener
   readonly rtc: RtcRoute
   readonly host: RoomHost<S>
   readonly bans: ServerBans
-  readonly ownLobby: OwnLobby | undefined
+  readonly ownLobby: StandaloneLobby | undefined
   readonly operations: Operations
 }
 
-export function serverOf<S extends Shape>(made: Made<S>): Server<S> {
+export function serverOf<S extends Shape>(made: ServerParts<S>): Server<S> {
   const { url, answerPage, front, rtc, host, cluster, ownLobby, operations } = made
   return {
     get port() {

@@ -8,26 +8,27 @@ import type { Server as HttpServer, ServerResponse } from 'node:http'
 import { Server as TlsServer } from 'node:tls'
 import type { Game, Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { asyncCaller } from './async-caller.ts'
-import { ConnectionGuard, type ConnectionGuardOptions, type Visit } from './connections/connection-guard.ts'
+import { asyncCallContext } from './async-call-context.ts'
+import { ConnectionGuard, type ConnectionGuardOptions, type RequestSource } from './connections/connection-guard.ts'
 import { directUrl } from './connections/direct-url.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
 import { originRoute } from './connections/origin-route.ts'
 import { uselessOrigins } from './connections/origins.ts'
 import type { ServerDatabase } from './database/server-database.ts'
-import { VisitRoute } from './doctor/visit-route.ts'
-import { processVariable } from './env/as-typed.ts'
-import { gapWorkOf } from './host/gap-work.ts'
+import { ProbeRoute } from './doctor/probe-route.ts'
+import { processVariable } from './env/normalize-setting.ts'
+import { betweenTickWorkOf } from './host/between-tick-work.ts'
 import { RoomHost } from './host/room-host.ts'
 import type { KeptMatches } from './keep-matches.ts'
 import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
-import type { OwnLobby, OwnLobbyOptions } from './lobby/own-lobby.ts'
 import type { QueueGames } from './lobby/ranked/queue-options.ts'
+import type { StandaloneLobby, StandaloneLobbyOptions } from './lobby/standalone-lobby.ts'
 import { failureLine } from './log/failure-line.ts'
 import { countedLog } from './log/line-counts.ts'
 import { logAdvice } from './log/log-advice.ts'
 import type { Log } from './log/log-line.ts'
+import { monitorStalls } from './monitor-stalls.ts'
 import { Agones } from './operations/agones/agones.ts'
 import { Dashboard } from './operations/dashboard/dashboard.ts'
 import { JournalFiles } from './operations/journal-files.ts'
@@ -38,23 +39,22 @@ import { checkRuntime } from './platform/runtime.ts'
 import { VERSION } from './platform/version.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Rules } from './room/api/rules-api.ts'
-import { type Made, type Server, serverOf } from './running-server.ts'
+import { type Server, type ServerParts, serverOf } from './running-server.ts'
 import { ServerBans } from './server-bans.ts'
 import { checkRegion } from './settings/check-region.ts'
-import { journalDirOf } from './settings/matches-dir.ts'
+import { journalDirOf } from './settings/journal-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
 import { type InnerOptions, NOT_THE_AUTHORS, type ServeOptions } from './settings/serve-options.ts'
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions } from './shard/options.ts'
-import { listenAsShard, type ShardFrontOptions } from './shard/shard-front.ts'
-import { ActionRecord } from './store/action-record.ts'
-import { attachFront, checkAttachTo } from './transport/attached-front.ts'
-import { listenOn } from './transport/choose-front.ts'
+import { listenAsShard, type ShardListenerOptions } from './shard/shard-listener.ts'
+import { ActionRecord } from './store/audit-log.ts'
+import { attachListener, checkAttachTo } from './transport/attached-listener.ts'
+import { attachedPageRoute } from './transport/attached-page-route.ts'
+import { listenOn } from './transport/choose-listener.ts'
 import { setUpRtc } from './transport/choose-rtc.ts'
-import { answerPlainly } from './transport/front.ts'
 import { guardedHandler } from './transport/guarded-handler.ts'
-import { pageInApp } from './transport/page-in-app.ts'
-import { watchStalls } from './watch-stalls.ts'
+import { answerPlainly } from './transport/listener.ts'
 
 /**
  * Starts a server for a game. Resolves when the server accepts connections. Throws PORT_IN_USE if the port is taken.
@@ -86,7 +86,7 @@ async function assemble<S extends Shape>(
   const { attachTo, sharedPort, onClosed }: InnerOptions = options
   const { path = '/tickmesh', tls, handleRequest = notFound, wrapLink = (link) => link } = options
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
-  const { log, lines, onRefused, flush, dashboard } = watchedLog(options)
+  const { log, lines, onRefused, flush, dashboard } = monitoredLog(options)
   opened.push(dashboard)
   checkOptions('serve', { ...options, ...NOT_THE_AUTHORS }, logAdvice(log))
   const agones = agonesOf(options, log)
@@ -113,7 +113,7 @@ async function assemble<S extends Shape>(
     agones,
     saves: database?.saves,
     sharedPort,
-    watch: () => watchStalls(host.runner, log, cluster !== undefined),
+    watch: () => monitorStalls(host.runner, log, cluster !== undefined),
     close: (effectsMs?: number) =>
       end(effectsMs)
         .finally(onClosed)
@@ -124,7 +124,7 @@ async function assemble<S extends Shape>(
   ownLobby?.start(host as unknown as RoomHost)
   const operations = new Operations(watched, options.ops ?? {}, log)
   const onDefect = (error: unknown): void => logLinkFailure(log, error)
-  const { chores, pages } = gapWorkOf(host.runner, new RealTickTimer({ precisionMs: 0 }))
+  const { chores, pages } = betweenTickWorkOf(host.runner, new RealTickTimer({ precisionMs: 0 }))
   const rtc = await setUpRtc(options, {
     path,
     limits,
@@ -135,14 +135,15 @@ async function assemble<S extends Shape>(
     accept: (link, entry) => host.accept(wrapLink(link), { transport: 'webrtc', ...entry }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
-  const routes = [...operations.routes, rtc.take, originRoute(path, guard), new VisitRoute(path, options).take]
+  const routes = [...operations.routes, rtc.take, originRoute(path, guard), new ProbeRoute(path, options).take]
   const lobby = () => cluster?.operator.lobby ?? ownLobby?.lobby
   const shown = { log, lines, database, bans, accounts, record, lobby, chores, keeper: kept?.hostOptions.keeper }
   routes.push(dashboard.open({ ...shown, host: host as unknown as RoomHost, shard: cluster, url: () => url() }))
   const { knock, ask } = admissionOf(guard, operations)
   let carrier = 'other'
+  const findFile = cluster?.pages.findFile
   const page = cluster?.pages.currentPage(handleRequest) ?? handleRequest
-  const front = await openFront(app, options, log, {
+  const front = await openListener(app, options, log, {
     ...limits,
     port: options.port ?? 0,
     host: options.host,
@@ -153,9 +154,7 @@ async function assemble<S extends Shape>(
     whenTime: (address, go) => pages.when(address, go),
     accept: (link, entry, more) => host.accept(wrapLink(link), { transport: carrier, ...entry, ...more }),
     handleRequest:
-      app === undefined
-        ? guardedHandler(routes, page, log, cluster?.pages.findFile)
-        : guardedHandler(routes, turnedOff, log),
+      app === undefined ? guardedHandler(routes, page, log, findFile) : guardedHandler(routes, turnedOff, log),
     onDefect,
   }).catch(async (error: unknown) => {
     await rtc.close()
@@ -166,7 +165,7 @@ async function assemble<S extends Shape>(
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
   const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations }
   await startWith(app, { ...parts, players, cluster, log, isClosed: () => isClosed })
-  return serverOf({ ...parts, answerPage: pageInApp(page, log, cluster?.pages.findFile), cluster: cluster?.operator })
+  return serverOf({ ...parts, answerPage: attachedPageRoute(page, log, findFile), cluster: cluster?.operator })
 }
 
 interface RoomsSetting extends Pick<Dashboard, 'keepPast'> {
@@ -214,7 +213,7 @@ async function openRooms<S extends Shape>(
     lacksWebRtc: options.webrtc === undefined,
     loginCheck,
     keepPast,
-    caller: asyncCaller,
+    caller: asyncCallContext,
     development,
     syncTest: options.syncTest ?? development,
     log,
@@ -238,7 +237,7 @@ async function closeRooms<S extends Shape>(
   await Promise.all([files?.close(), cluster?.close()])
 }
 
-interface Starting<S extends Shape> extends Pick<Made<S>, 'url' | 'front' | 'host' | 'operations'> {
+interface Starting<S extends Shape> extends Pick<ServerParts<S>, 'url' | 'front' | 'host' | 'operations'> {
   readonly players: Omit<PlayersPort, 'port'>
   readonly cluster: ClusterServer | undefined
   readonly log: Log
@@ -275,7 +274,7 @@ async function start<S extends Shape>(parts: Starting<S>): Promise<void> {
   })
 }
 
-async function openFront(app: HttpServer | undefined, given: InnerOptions, log: Log, options: ShardFrontOptions) {
+async function openListener(app: HttpServer | undefined, given: InnerOptions, log: Log, options: ShardListenerOptions) {
   const { transport = 'auto', tls, sharedPort } = given
   const warn = (message: string): void => log({ level: 'warn', event: 'option-unused', message })
   if (sharedPort !== undefined) return listenAsShard(transport, log, options, sharedPort)
@@ -283,13 +282,13 @@ async function openFront(app: HttpServer | undefined, given: InnerOptions, log: 
   if (transport === 'uWebSockets.js')
     warn('uWebSockets.js cannot use the server of attachTo, so players connect by ws.')
   if (tls !== undefined) warn("the option tls has no effect with attachTo. Give the certificate to the app's server.")
-  return attachFront(app, options)
+  return attachListener(app, options)
 }
 
 /** Each connection passes `knock`, and each HTTP request `ask`. */
 function admissionOf(guard: ConnectionGuard, { idle }: Operations) {
   return {
-    knock(visit: Visit) {
+    knock(visit: RequestSource) {
       idle?.visited()
       return guard.knock(visit, performance.now())
     },
@@ -333,7 +332,7 @@ function logLinkFailure(log: Log, error: unknown): void {
 }
 
 /** Creates the server's log. The console shows its newest lines. */
-function watchedLog(options: InnerOptions) {
+function monitoredLog(options: InnerOptions) {
   const { log: write, flush } = serverLog(options)
   const { log: counted, lines } = countedLog(write)
   const dashboard = new Dashboard(options, counted)
@@ -384,7 +383,7 @@ async function ranksOf({ lobby }: ServeOptions, games: QueueGames, { saves }: Se
   return { boards: saves.boards, openQueues: setUpQueues(queues, games, saves) }
 }
 
-type LobbyParts = Pick<OwnLobbyOptions, 'log' | 'ranks' | 'onBan' | 'region'>
+type LobbyParts = Pick<StandaloneLobbyOptions, 'log' | 'ranks' | 'onBan' | 'region'>
 
 /** Cluster code is loaded only here, because most servers run alone. */
 async function shardOf(
@@ -426,11 +425,11 @@ async function shardOf(
 }
 
 /** The code of the lobby is loaded only here, because many servers have none. */
-async function lobbyOf(games: readonly Game[], parts: LobbyParts, { lobby }: ServeOptions): Promise<OwnLobby> {
-  const { OwnLobby } = await import('./lobby/own-lobby.ts')
+async function lobbyOf(games: readonly Game[], parts: LobbyParts, { lobby }: ServeOptions): Promise<StandaloneLobby> {
+  const { StandaloneLobby } = await import('./lobby/standalone-lobby.ts')
   const { default: xxhash } = await import('xxhash-wasm')
   const { h32 } = await xxhash()
-  return new OwnLobby({
+  return new StandaloneLobby({
     chat: chatOf(lobby),
     ...parts,
     maxPlayers: Math.max(...games.map(({ maxPlayers }) => maxPlayers)),

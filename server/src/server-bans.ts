@@ -12,10 +12,10 @@ import type { Bans } from './host/bans.ts'
 import { failureLine } from './log/failure-line.ts'
 import type { Log } from './log/log-line.ts'
 import { RealTickTimer } from './real-timer.ts'
-import { type ActionRecord, SERVER_CODE } from './store/action-record.ts'
+import { type ActionRecord, SERVER_CODE } from './store/audit-log.ts'
 import type { BanOptions } from './store/stored-bans.ts'
 
-const WATCH_MS = 500
+const POLL_MS = 500
 
 export class ServerBans {
   readonly #path: string
@@ -40,7 +40,7 @@ export class ServerBans {
     if (bans.stored !== undefined || !made.#mayUseFile) return made
     if (existsSync(made.#path)) await made.#open()
     else if (options.shareDatabase !== undefined)
-      watchFile(made.#path, { interval: WATCH_MS, persistent: false }, made.#fileChanged)
+      watchFile(made.#path, { interval: POLL_MS, persistent: false }, made.#fileChanged)
     return made
   }
 

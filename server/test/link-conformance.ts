@@ -382,9 +382,9 @@ function describeEnds(start: () => Promise<LinkRig>): void {
     const at = new Recorder(link)
     // Wait until the handshake is sent, because `bufferedBytes` counts it, too.
     await rig.until(() => link.bufferedBytes === 0)
-    const { mostBuffered, message } = await flood(rig, link, at, 'reliable')
+    const { maxBuffered, message } = await flood(rig, link, at, 'reliable')
     await rig.until(() => at.closes.length > 0)
-    expect(mostBuffered).toBeGreaterThan(message.length)
+    expect(maxBuffered).toBeGreaterThan(message.length)
     expect(at.closes.map((close) => close.code)).toEqual(['TOO_SLOW'])
   })
 
@@ -393,9 +393,9 @@ function describeEnds(start: () => Promise<LinkRig>): void {
     const { maxBufferedBytes = 1_048_576 } = rig
     const link = await rig.connectToStuckPeer()
     const at = new Recorder(link)
-    const { mostBuffered, message } = await flood(rig, link, at, 'datagram')
+    const { maxBuffered, message } = await flood(rig, link, at, 'datagram')
     // The 64 bytes allow for headers of the transport.
-    expect(mostBuffered).toBeLessThanOrEqual(maxBufferedBytes + message.length + 64)
+    expect(maxBuffered).toBeLessThanOrEqual(maxBufferedBytes + message.length + 64)
     if (rig.ordered !== false) await rig.until(() => at.closes.length > 0)
     for (const { code } of at.closes) expect(code).toBe('TOO_SLOW')
   })
@@ -407,20 +407,20 @@ async function flood(
   link: Link,
   at: Recorder,
   lane: Lane,
-): Promise<{ mostBuffered: number; message: Uint8Array }> {
+): Promise<{ maxBuffered: number; message: Uint8Array }> {
   const { maxMessageBytes, maxDatagramBytes = maxMessageBytes } = rig
   const message = canary(8, 0, Math.min(60_000, lane === 'reliable' ? maxMessageBytes : maxDatagramBytes))
   // A link that drops datagrams never closes, so it gets all these bytes.
   const bytes = rig.ordered === false && lane === 'datagram' ? rounds(12_000_000, 120_000_000) : 120_000_000
   const count = Math.min(20_000, Math.ceil(bytes / message.length))
-  let mostBuffered = 0
+  let maxBuffered = 0
   for (let n = 0; n < count && at.closes.length === 0; n++) {
     link.send(lane, message)
     assert.equal(at.closes.length, 0, 'send() called onClose')
-    mostBuffered = Math.max(mostBuffered, link.bufferedBytes)
+    maxBuffered = Math.max(maxBuffered, link.bufferedBytes)
     if (n % 8 === 0) await rig.settle()
   }
-  return { mostBuffered, message }
+  return { maxBuffered, message }
 }
 
 /** Calls `step` until the condition holds, but at most `steps` times. */

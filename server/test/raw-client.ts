@@ -37,7 +37,7 @@ import {
   type WelcomeMessage,
 } from '@tickmesh/shared/internal'
 import { type HostOptions, RoomHost } from '../src/advanced.ts'
-import { asyncCaller } from '../src/async-caller.ts'
+import { asyncCallContext } from '../src/async-call-context.ts'
 import type { LogLine, PeerInfo, Rules } from '../src/index.ts'
 
 export class TestServer<S extends Shape> {
@@ -57,7 +57,7 @@ export class TestServer<S extends Shape> {
         wakeAt: (timeMs, run) => scheduler.at(timeMs - this.spentMs, run),
       },
       seed: 1,
-      caller: asyncCaller,
+      caller: asyncCallContext,
       log: (line) => this.lines.push(line),
       ...options,
     })

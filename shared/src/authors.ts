@@ -6,10 +6,10 @@ export { list, record, textField } from './collections/block-fields.ts'
 export { grid } from './collections/grid.ts'
 export { box, box3, capsule, capsule3, circle, type Hitbox, sphere } from './collision/hitbox.ts'
 export { parts } from './collision/hitbox-parts.ts'
-export { type BoxWall, keepOut, type LineWall, type RoundWall, type Wall } from './collision/keep-out.ts'
-export { keepOutOfWalls, rayWalls } from './collision/many-walls.ts'
 export { rayBox, rayCapsule, rayCircle, rayOrientedBox, raySegment } from './collision/rays2d.ts'
 export { rayBox3, rayCapsule3, raySphere, rayYawBox3 } from './collision/rays3d.ts'
+export { type BoxWall, keepOut, type LineWall, type RoundWall, type Wall } from './collision/wall-collision.ts'
+export { keepOutOfWalls, rayWalls } from './collision/wall-queries.ts'
 export {
   defineGame,
   type EntityDefinition,
@@ -35,10 +35,6 @@ export {
   type NumberOptions,
 } from './fields/field.ts'
 export { type PlainOf, toPlain } from './fields/to-plain.ts'
-export type { RequestOptions } from './game/asking.ts'
-export { axis, axis2, button, press, privateInput, stick } from './game/input.ts'
-export type { AnswerOf } from './game/message-types.ts'
-export { type LinearMotion, linear, type MotionFunction } from './game/motion.ts'
 export type {
   EntityBase,
   EntityName,
@@ -57,23 +53,27 @@ export type {
   ValueOf,
   ViewOf,
   WorldView,
-} from './game/shape.ts'
+} from './game/inferred-types.ts'
+export { axis, axis2, button, press, privateInput, stick } from './game/input.ts'
+export type { AnswerOf } from './game/message-types.ts'
+export { type LinearMotion, linear, type MotionFunction } from './game/motion.ts'
+export type { RequestOptions } from './game/rpc-types.ts'
 export { JournalError } from './journal/journal-error.ts'
-export type { ReplayPlayer } from './journal/journal-note.ts'
+export type { ReplayPlayer } from './journal/journal-metadata.ts'
 export { type Journal, type OpenOptions, openJournal } from './journal/open-journal.ts'
 export { Replay, type ReplayEvent } from './journal/replay.ts'
 export { level, perLevel } from './level/level.ts'
 export { Impairment, type ImpairmentOptions } from './link/impairment.ts'
 export type { CloseReason } from './link/link.ts'
-export { type Retry, retryOf } from './link/retry.ts'
+export { type Retry, retryOf } from './link/retry-policy.ts'
 export { exp, log } from './math/exponential.ts'
 export { acos, asin, atan, atan2 } from './math/inverse-trig.ts'
 export { pow } from './math/pow.ts'
 export { hash32, hashRandom, type RandomState, SeededRandom } from './math/random.ts'
 export { angleDelta, clamp, hypot, lerp, roundHalfEven, wrapAngle } from './math/scalar.ts'
 export { cos, sin, tan } from './math/trig.ts'
+export { type Solid, solidMesh } from './mesh/collision-mesh.ts'
 export { type LevelMesh, type Platform, platformAt } from './mesh/level-mesh.ts'
-export { type Solid, solidMesh } from './mesh/solid-mesh.ts'
 export { type Walker, type WalkOptions, walk } from './mesh/walk.ts'
 export { moveBox } from './movement/move-box.ts'
 export { request } from './requests/request.ts'
@@ -89,4 +89,4 @@ export type {
   LobbyRoom,
   QueueProgress,
 } from './wire/messages/lobby-messages.ts'
-export { placeIndex } from './world/place-index.ts'
+export { placeIndex } from './world/define-spatial-index.ts'

@@ -1,5 +1,5 @@
 /** Names that `@tickmesh/shared` exported in earlier releases. Old programs still import them from that package. */
-import type { Shape } from './game/shape.ts'
+import type { Shape } from './game/inferred-types.ts'
 import type * as internal from './internal.ts'
 
 export {

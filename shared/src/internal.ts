@@ -14,7 +14,7 @@ export {
 } from '#check-options'
 export { IN_DEVELOPMENT } from '#development'
 export { FULL_TEXTS } from '#texts'
-export { ComposedSlides } from './attachments/composed-slides.ts'
+export { KillCamSmoothing } from './attachments/kill-cam-smoothing.ts'
 export { POSE_LENGTH, PoseFields, rotate } from './attachments/pose.ts'
 export type { BlockType } from './blocks/block.ts'
 export type { WithArrays } from './blocks/block-api.ts'
@@ -23,33 +23,32 @@ export { copyBlocks } from './blocks/copy-blocks.ts'
 export { type ModelTable, modelProbability } from './bytes/bit-model.ts'
 export { ByteReader } from './bytes/byte-reader.ts'
 export { ByteWriter } from './bytes/byte-writer.ts'
+export { FragmentReassembler, FragmentSendWindow } from './bytes/fragmentation.ts'
 export { hashStep, hashText } from './bytes/hash.ts'
-export { ArrivingPieces, PieceWindow } from './bytes/pieces.ts'
-export { type CellWatch, watchCells } from './collections/watch-cells.ts'
+export { type CellWatch, watchCells } from './collections/cell-change-tracker.ts'
 export type { Measure, Part } from './collision/hitbox.ts'
-export { isAskable } from './definition/compile-input.ts'
+export { isRequestable } from './definition/compile-input.ts'
 export type { OpaqueState, ShapeOf } from './definition/define-game.ts'
 export { describeDifference, describeEffects, notDeterministic, SyncTest } from './diagnostics/sync-test.ts'
-export { whyAwake } from './diagnostics/why-awake.ts'
+export { whyNotIdle } from './diagnostics/why-not-idle.ts'
+export { nameWithSameWords, nearestName } from './errors/did-you-mean.ts'
 export { assert, messageOf } from './errors/error.ts'
-export { mistake } from './errors/mistake.ts'
-export { nameWithSameWords, nearestName } from './errors/nearest-name.ts'
+export { usageError } from './errors/usage-error.ts'
 export type { AnyField } from './fields/field.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw, wrapRawAngle } from './fields/quantize.ts'
 export {
   LOCKED_GONE,
-  LOCKED_RESTING,
+  LOCKED_IDLE,
   LOCKED_SHOWN,
   OBSERVED,
   refuse,
   UNLOCKED,
   type WorldObserver,
-  type WriteWatch,
+  type WriteObserver,
 } from './fields/row-view.ts'
 export { printAsPlain } from './fields/to-plain.ts'
-export { groundOf } from './fields/up.ts'
-export type { Requests } from './game/asking.ts'
-export type { Links } from './game/attachments.ts'
+export { groundAxisOf } from './fields/up-axis.ts'
+export type { Hierarchy } from './game/attachments.ts'
 export {
   CHARACTERS,
   type Character,
@@ -79,14 +78,9 @@ export {
   SEAT_PRESENT,
   TELEPORT_MASK,
   TELEPORT_UNIT,
-} from './game/compiled.ts'
+} from './game/compiled-game.ts'
 export { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from './game/editions.ts'
 export { codeFingerprint } from './game/fingerprint.ts'
-export type { MessageField, RequestField } from './game/message-field.ts'
-export { checkedSizeOf } from './game/message-size.ts'
-export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
-export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
-export { hasRevision, PHYSICS_REVISION, revisionNote } from './game/physics.ts'
 export type {
   AnyView,
   Attributes,
@@ -98,10 +92,22 @@ export type {
   PressKeys,
   ReadonlyAnyView,
   ReadonlyEntityView,
-} from './game/shape.ts'
+} from './game/inferred-types.ts'
+export type { MessageField, RequestField } from './game/message-field.ts'
+export { checkedSizeOf } from './game/message-size.ts'
+export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
+export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
+export { hasRevision, PHYSICS_REVISION, revisionNote } from './game/physics.ts'
+export type { Requests } from './game/rpc-types.ts'
 export { MAX_TEAM, type Teams } from './game/teams.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
-export { MAX_BUILD_NAME, ROOM_OF_OTHER_VERSION, SERVER_UPDATING, versionsFit, versionText } from './game/version.ts'
+export {
+  MAX_BUILD_NAME,
+  ROOM_OF_OTHER_VERSION,
+  SERVER_UPDATING,
+  versionsCompatible,
+  versionText,
+} from './game/version.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,
@@ -118,11 +124,10 @@ export {
   RECORD_TICK,
   writeRecord,
 } from './journal/format.ts'
-export { continueFrom, copySnapshots } from './journal/go-on.ts'
-export { JournalCheck } from './journal/journal-check.ts'
 export type { JournalProblem } from './journal/journal-error.ts'
-export type { JournalNote } from './journal/journal-note.ts'
+export type { JournalNote } from './journal/journal-metadata.ts'
 export { JournalStream, type StreamMode } from './journal/journal-stream.ts'
+export { JournalVerifier } from './journal/journal-verifier.ts'
 export {
   endRecord,
   type JournalSink,
@@ -130,23 +135,24 @@ export {
   type JournalWriterOptions,
   journalHead,
 } from './journal/journal-writer.ts'
+export { KeyframeEncoder, packBlocks } from './journal/keyframe-encoder.ts'
 export { gameAsRecorded, recordAt, recordsOf } from './journal/open-journal.ts'
 export { Replica, type ReplicaHead } from './journal/replica.ts'
-export { hashTick } from './journal/world-difference.ts'
-export { packBlocks, WorldPacker } from './journal/world-packer.ts'
-export { LazyPast } from './lazy-rewind/lazy-past.ts'
+export { continueFrom, copySnapshots } from './journal/resume-simulation.ts'
+export { hashTick } from './journal/world-delta.ts'
+export { LazyLagCompensation } from './lazy-rewind/lazy-lag-compensation.ts'
+export { beginLevel, finishLevel, unpackLevelIncrementally } from './level/incremental-level-codec.ts'
 export { hashLevel, type PackedLevel } from './level/level-codec.ts'
 export type { LevelDownload } from './level/level-download.ts'
-export { beginLevel, finishLevel, unpackLevelInSteps } from './level/level-in-steps.ts'
-export { LEVEL_ACK_BYTES, LEVEL_HEAD_BYTES, LEVEL_PIECE_BYTES, MAX_LEVEL_BYTES } from './level/level-limits.ts'
+export { LEVEL_ACK_BYTES, LEVEL_FRAGMENT_BYTES, LEVEL_HEAD_BYTES, MAX_LEVEL_BYTES } from './level/level-limits.ts'
 export { POISON } from './link/buffer-pool.ts'
+export { fromWebSocketClose, isErrorCode, toWebSocketClose, WEBSOCKET_CLOSE_CODES } from './link/close-codes.ts'
 export {
   ChannelLink,
   type ChannelLinkOptions,
   type ChannelPort,
   MAX_CHANNEL_MESSAGE_BYTES,
-} from './link/channel-link.ts'
-export { fromWebSocketClose, isErrorCode, toWebSocketClose, WEBSOCKET_CLOSE_CODES } from './link/close-codes.ts'
+} from './link/data-channel-link.ts'
 export { DelayLine, type DelayLineOptions } from './link/delay-line.ts'
 export {
   type IceServer,
@@ -164,8 +170,8 @@ export {
   type NativeChannelPeer,
   NativeChannels,
   SCTP_SETTINGS,
-} from './link/native-channels.ts'
-export { useNative } from './link/native-use.ts'
+} from './link/native-data-channels.ts'
+export { useNative } from './link/native-webrtc-refcount.ts'
 export { isNetworkProfile, NETWORK_PROFILES, type NetworkProfile, profileTrace } from './link/network-profiles.ts'
 export { type DelayTrace, loopDelays, type NetworkTrace, TRACE_STEP_MS } from './link/network-trace.ts'
 export { replaceMath } from './math/replace-math.ts'
@@ -186,9 +192,9 @@ export {
   safeLetters,
   safeLine,
   withoutInvisible,
-} from './names/typed-text.ts'
+} from './names/sanitize-text.ts'
 export type { Advice } from './options/advice.ts'
-export { adviceForTimer } from './options/global-timer.ts'
+export { adviceForTimer } from './options/timer-warning.ts'
 export { hasOwn } from './platform/has-own.ts'
 export type { PressLog, PressQueues } from './presses/compiled-press.ts'
 export {
@@ -200,35 +206,43 @@ export {
   REQUEST_NUMBER,
   requestOf,
   TOO_MANY,
-} from './requests/answer.ts'
-export { DeterminismGuard } from './sim/guard.ts'
-export { isOriginField, MAX_ORIGIN_INTS, type Origin, originKey } from './sim/lag-compensation/origin.ts'
+} from './requests/rpc-format.ts'
+export { DeterminismGuard } from './sim/determinism-guard.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,
+  RewoundWorld as PastView,
   type SeatViews,
-  SeenWorld as PastView,
   type SnapshotSource,
   worldAtStamp,
-} from './sim/lag-compensation/seen-world.ts'
-export { type Near, type NearDrawing, type NearFrame, type NearJudging, nearOf } from './sim/near.ts'
+} from './sim/lag-compensation/rewound-world.ts'
+export { isOriginField, MAX_ORIGIN_INTS, originKey, type ShotOrigin } from './sim/lag-compensation/shot-origin.ts'
+export {
+  type NearDrawing,
+  type NearFrame,
+  type NearLagCompensator,
+  type NearPrediction,
+  nearPredictionOf,
+} from './sim/near-prediction.ts'
 export { Simulation, type SimulationOptions } from './sim/simulation.ts'
-export { type Context, MAX_COMMANDS, type QueuedCommand } from './sim/step-context.ts'
+export { MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepObserver } from './sim/step-observer.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
-export type { HiddenField, Unpredictable } from './sim/unpredictable.ts'
+export type { HiddenField, UnpredictableEntities } from './sim/unpredictable-entities.ts'
 export { ClockDiscipline } from './time/clock-discipline.ts'
 export { type ClockEstimate, ClockFilter } from './time/clock-filter.ts'
+export { type IncrementalWork, runToCompletion } from './time/incremental-work.ts'
 export { PeerClock } from './time/peer-clock.ts'
 export { WindowedQuantile } from './time/quantile.ts'
 export type { Cancel, Scheduler } from './time/scheduler.ts'
 export { isSlowDevice, SLOW_DISPLAY_HZ, SLOW_FRAME_MS, slowScheduler } from './time/slow-device.ts'
 export { VirtualScheduler } from './time/virtual-scheduler.ts'
-export { atOnce, type Work } from './time/work.ts'
-export { type Aside, MAX_ASIDE_BYTES, packAside, unpackAside } from './upgrade/aside.ts'
-export { carriedShare, fieldText, isSameField } from './upgrade/carry-value.ts'
-export { Conversion, type Cut } from './upgrade/conversion.ts'
-export { describedGame } from './upgrade/described-game.ts'
+export { convertibleShare, fieldText, isSameField } from './upgrade/convert-value.ts'
+export { packDowngrade } from './upgrade/downgrade.ts'
+export { gameFromDescription } from './upgrade/game-from-description.ts'
+export { MAX_ASIDE_BYTES, type OrphanedData, packOrphanedData, unpackOrphanedData } from './upgrade/orphaned-data.ts'
+export { incompatibilityOf, plainOf, readRaw } from './upgrade/raw-value.ts'
+export { type ConversionOutcome, SchemaConversion } from './upgrade/schema-conversion.ts'
 export {
   attributeKindOf,
   describeField,
@@ -240,41 +254,39 @@ export {
   type GridDescription,
   type NamedField,
   type RecordDescription,
-} from './upgrade/description.ts'
-export { misfitOf, plainOf, readRaw } from './upgrade/raw-value.ts'
-export { namesOf, placeIn, type RenamedFrom, Renames, renamesProblem } from './upgrade/renames.ts'
+} from './upgrade/schema-description.ts'
+export { namesOf, placeIn, type RenamedFrom, renamesProblem, SchemaRenames } from './upgrade/schema-renames.ts'
 export { isOtherKind } from './upgrade/upgrade-attributes.ts'
 export { refuseSeat } from './upgrade/upgrade-entities.ts'
 export { upgradeMatch } from './upgrade/upgrade-match.ts'
 export {
   callConvert,
+  type UntypedDowngrade,
   type UntypedUpgrade,
-  type UntypedWayBack,
   type UpgradeFunctions,
   UpgradeRefusal,
 } from './upgrade/upgrade-rules.ts'
-export { packValuesBack } from './upgrade/way-back.ts'
 export {
   BASELINE_TICK,
   EARLIER_TICK,
-  FRAME_TICK,
-  PIECE_FIRST,
+  FRAGMENT_FIRST,
+  KillCamHeader,
+  SNAPSHOT_TICK,
   WATCH_ACTS,
   WATCH_BEGINS,
   WATCH_ENDS,
-  WatchHead,
-  writeWatchHead,
-} from './watch/watch-frame.ts'
-export { type WatchedScreen, watchedScreenOf } from './watch/watched-screen.ts'
-export type { ChunkType } from './wire/blocks/chunk-type.ts'
+  writeKillCamHeader,
+} from './watch/kill-cam-packet.ts'
+export { type KillCamPlayback, killCamPlaybackOf } from './watch/kill-cam-playback.ts'
 export { bytesBetween } from './wire/blocks/encode-blocks.ts'
+export type { GridChunkType } from './wire/blocks/grid-chunk-type.ts'
 export type { ListType } from './wire/blocks/list-type.ts'
-export { holdTicks, isSameInput } from './wire/inputs/held-input.ts'
 export { InputCodec } from './wire/inputs/input-codec.ts'
 export { InputEncoder } from './wire/inputs/input-encoder.ts'
-export { createInputHead, type InputMessageHead, readInputHead } from './wire/inputs/input-head.ts'
+export { createInputHead, type InputMessageHead, readInputHead } from './wire/inputs/input-header.ts'
+export { holdTicks, isSameInput } from './wire/inputs/input-hold-duration.ts'
 export { InputRing, STAMP_INTS, TICK_STAMP } from './wire/inputs/input-ring.ts'
-export { hasOwnLevels } from './wire/inputs/late-press.ts'
+export { usesOwnHeldInputs } from './wire/inputs/late-press.ts'
 export { assertPlain } from './wire/messages/assert-plain.ts'
 export { type AttributePatch, applyPatch, diffAttributes } from './wire/messages/attribute-patch.ts'
 export { decodeControl, encodeControl } from './wire/messages/control-codec.ts'
@@ -287,7 +299,6 @@ export type {
   Travel,
   WelcomeMessage,
 } from './wire/messages/control-messages.ts'
-export { parseLobbyServerMessage } from './wire/messages/lobby-answers.ts'
 export {
   isLobbyAttributes,
   isLobbyChannel,
@@ -309,68 +320,65 @@ export {
 export { isCount, isRecord, isText, isWhole, type Parsed, parseJson } from './wire/messages/message-checks.ts'
 export { decodeMessage, encodeMessage } from './wire/messages/message-codec.ts'
 export {
-  type Form,
+  BEAT,
+  CONTROL,
+  HELD_INPUTS,
+  INPUT,
+  KILL_CAM_FRAGMENT,
+  LEVEL_PIECE,
+  OLDEST_PROTOCOL_VERSION,
+  PROTOCOL_VERSION,
+  PROVISIONAL_SNAPSHOT,
+  SNAPSHOT,
+  SNAPSHOT_FRAGMENT,
+  TAGGED_SNAPSHOT,
+} from './wire/messages/message-kind.ts'
+export {
   flag,
   is,
   kindsOf,
   listOf,
   oneOf,
   optional,
-  type Read,
   readerOf,
   record,
   shape,
+  type Validated,
+  type Validator,
   where,
-} from './wire/messages/message-form.ts'
-export {
-  BEAT,
-  CONTROL,
-  FRAME_PIECE,
-  HELD_INPUTS,
-  INPUT,
-  LEVEL_PIECE,
-  OLDEST_PROTOCOL_VERSION,
-  PROTOCOL_VERSION,
-  PROVISIONAL_SNAPSHOT,
-  SNAPSHOT,
-  TAGGED_SNAPSHOT,
-  WATCH_PIECE,
-} from './wire/messages/message-kind.ts'
-export { SERVER_CONTROL_LIMITS } from './wire/messages/msgpack-scan.ts'
+} from './wire/messages/message-validators.ts'
+export { SERVER_CONTROL_LIMITS } from './wire/messages/msgpack-validator.ts'
 export { packControl } from './wire/messages/pack-control.ts'
 export {
   isRoomId,
   isTravel,
-  MAX_GROUP_TICKS,
+  MAX_BATCH_TICKS,
   MAX_SPECTATOR_DELAY_MS,
   parseClientMessage,
   parseServerMessage,
   THROTTLED_TICKS,
 } from './wire/messages/parse-control.ts'
+export { parseLobbyServerMessage } from './wire/messages/parse-lobby-server-message.ts'
 export { copyPlain, equalPlain, isPlainObject, type PlainObject, plainProblem } from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
-export { cutText, wellFormed } from './wire/messages/well-formed.ts'
-export type { BodyInput, BodyPart } from './wire/snapshots/body-input.ts'
+export { cutText, wellFormed } from './wire/messages/well-formed-unicode.ts'
+export { BandwidthProfiler } from './wire/snapshots/bandwidth-profiler.ts'
+export { blankPrior, parsePrior } from './wire/snapshots/compression-prior.ts'
+export type { BodyInput, BodyPart } from './wire/snapshots/encoder-input.ts'
+export { linearTick } from './wire/snapshots/field-residuals.ts'
+export { nextPriorNumber, PRIOR_ENTRY_BYTES } from './wire/snapshots/learned-prior.ts'
+export { hasPrivateChanges } from './wire/snapshots/private-state-codec.ts'
+export { type DecodeStatus, SnapshotDecoder } from './wire/snapshots/snapshot-decoder.ts'
+export { SnapshotEncoder } from './wire/snapshots/snapshot-encoder.ts'
+export type { EventSource } from './wire/snapshots/snapshot-events.ts'
+export { Extrapolator, goesOnByItself } from './wire/snapshots/snapshot-extrapolator.ts'
 export {
   createFrameHead,
   decodeFrameHead,
   encodeFrameHead,
   type FrameHead,
   MAX_FRAME_HEAD_BYTES,
-} from './wire/snapshots/frame-head.ts'
-export {
-  MAX_FRAME_BYTES,
-  PIECE_CONFIRM,
-  PIECE_HEAD_BYTES,
-  PIECE_LAST,
-  PieceJoiner,
-} from './wire/snapshots/frame-piece.ts'
-export { nextPriorNumber, PRIOR_ENTRY_BYTES } from './wire/snapshots/learned-prior.ts'
-export { blankPrior, parsePrior } from './wire/snapshots/prior.ts'
-export { type DecodeStatus, SnapshotDecoder } from './wire/snapshots/snapshot-decoder.ts'
-export { SnapshotEncoder } from './wire/snapshots/snapshot-encoder.ts'
-export type { EventSource } from './wire/snapshots/snapshot-events.ts'
-export { Extrapolator, goesOnByItself } from './wire/snapshots/snapshot-extrapolator.ts'
+} from './wire/snapshots/snapshot-header.ts'
 export {
   type FieldPlan,
   layoutOf,
@@ -378,16 +386,20 @@ export {
   type SnapshotLayout,
   type TypePlan,
 } from './wire/snapshots/snapshot-layout.ts'
-export { SnapshotMeter } from './wire/snapshots/snapshot-meter.ts'
-export { hasNews } from './wire/snapshots/snapshot-tail.ts'
-export { linearTick } from './wire/snapshots/snapshot-values.ts'
-export { advanceByMotion, moveEntity } from './world/advance.ts'
+export {
+  FRAGMENT_ACK,
+  FRAGMENT_HEADER_BYTES,
+  FRAGMENT_LAST,
+  MAX_SNAPSHOT_BYTES,
+  SnapshotReassembler,
+} from './wire/snapshots/snapshot-reassembler.ts'
+export { copyWorld, firstDifference, isSameWorld, saveWorld, tablesBase } from './world/copy-and-compare.ts'
+export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/entity-rows.ts'
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'
-export { maxSnapshots, SnapshotRing } from './world/history.ts'
-export { levelOffset, pressOffset } from './world/input-view.ts'
-export { FRACTION_ONE, interpolate, mergeTable, mixRaw, mixRow } from './world/interpolate.ts'
-export { copyWorld, firstDifference, isSameWorld, saveWorld, tablesBase } from './world/live-rows.ts'
-export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/rows.ts'
+export { advanceByMotion, moveEntity } from './world/extrapolation.ts'
+export { heldInputOffset, pressOffset } from './world/input-view.ts'
+export { FRACTION_ONE, interpolate, lerpRaw, lerpRow, mergeTable } from './world/interpolation.ts'
+export { packedLevelOf, useLevel } from './world/load-level.ts'
+export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'
 export { seatOfKey } from './world/spawn-key.ts'
-export { packedLevelOf, useLevel } from './world/use-level.ts'
-export { discardPlaces, FIRST_KEYED_ID, type Table, type View, World } from './world/world.ts'
+export { FIRST_KEYED_ID, invalidateSpatialIndex, type Table, type View, World } from './world/world.ts'

@@ -1,11 +1,18 @@
 /** Guests of pages and of clients in Node. */
 import { afterEach, expect, it, vi } from 'vitest'
-import { storedGuest } from '../../client-sdk/src/browser/stored-guest.ts'
+import { guestSecretStorage } from '../../client-sdk/src/browser/guest-secret-storage.ts'
 import { accountLab } from './account-lab.ts'
 
 const GUEST = { id: expect.stringMatching(/^[0-9a-f]{32}$/), isGuest: true }
 const never = () => () => {}
-const page = { onHide: never, onReturn: never, read: () => undefined, write() {}, wallMs: () => 0, guest: storedGuest }
+const page = {
+  onHide: never,
+  onReturn: never,
+  read: () => undefined,
+  write() {},
+  wallMs: () => 0,
+  guest: guestSecretStorage,
+}
 
 function stubStorage(): Map<string, string> {
   const items = new Map<string, string>()
@@ -45,7 +52,7 @@ it('a page has one secret for each server, also if its first connections open to
 it('a page finds its stored secret by any form of the URL, and by any list of shards that has it', () => {
   stubStorage().set('tickmesh guest ws://b/tickmesh', 'of yesterday')
   for (const urls of [['ws://b'], ['ws://b/tickmesh/?shard=2'], ['ws://a', 'ws://b']])
-    expect(storedGuest(urls).secret).toBe('of yesterday')
+    expect(guestSecretStorage(urls).secret).toBe('of yesterday')
 })
 
 it('a page without storage stays the same guest', async () => {

@@ -5,7 +5,7 @@ import { NetError } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_LIMITS } from '../../server/src/connections/limits.ts'
 import { loginCheckOf, setUpLogins } from '../../server/src/connections/logins.ts'
-import { databaseAway } from '../../server/src/store/store-api.ts'
+import { databaseUnavailable } from '../../server/src/store/store-api.ts'
 import { accountLab } from './account-lab.ts'
 
 const secret = 'thirty-two bytes that sign tokens'
@@ -187,7 +187,7 @@ describe('the issuers of the database', () => {
 
   it('are compared before the first login, if the database was away at the start', async () => {
     let stored: string[] | undefined
-    const { verify, lines } = await open([b], async () => stored ?? Promise.reject(databaseAway()))
+    const { verify, lines } = await open([b], async () => stored ?? Promise.reject(databaseUnavailable()))
     await expect(verify('ann')).rejects.toThrow('NOT_READY')
     stored = ['a']
     await expect(verify('ann')).rejects.toThrow('INTERNAL')

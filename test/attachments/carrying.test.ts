@@ -15,8 +15,8 @@ import {
 } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
-import { teleportsOf } from '../../shared/src/world/rows.ts'
-import { WAYS, Yard } from '../resume/ways.ts'
+import { teleportsOf } from '../../shared/src/world/entity-rows.ts'
+import { ResumeRig, WAYS } from '../resume/resume-rig.ts'
 import { kitchenGame } from './kitchen.ts'
 
 const place = fixed(-1000, 1000, 1 / 1024)
@@ -200,16 +200,16 @@ it('a parentRef that some clients would lack is refused', () => {
 
 it.each(Object.keys(WAYS))('children stay on their parents after: %s', { tags: ['long'] }, async (way) => {
   const first = trainGame()
-  const yard = new Yard(way === 'upgrade' ? trainGame('two') : first, {}, { game: first, rules: {} })
-  await yard.join('ann')
-  yard.room.spawn('car', { x: 2, on: yard.room.spawn('car', { vx: 5 }).id })
-  yard.rig.run(500)
-  await WAYS[way].go(yard)
-  if (way === 'waking') await yard.join('bob')
-  const before = yard.room.world.car.at(0).x
+  const resumeRig = new ResumeRig(way === 'upgrade' ? trainGame('two') : first, {}, { game: first, rules: {} })
+  await resumeRig.join('ann')
+  resumeRig.room.spawn('car', { x: 2, on: resumeRig.room.spawn('car', { vx: 5 }).id })
+  resumeRig.rig.run(500)
+  await WAYS[way].go(resumeRig)
+  if (way === 'waking') await resumeRig.join('bob')
+  const before = resumeRig.room.world.car.at(0).x
   // After an upgrade, the room waits longer for its player.
-  for (let n = 0; n < 30 && yard.room.world.car.at(0).x === before; n++) yard.rig.run(500)
-  const [parent, child] = yard.room.world.car
+  for (let n = 0; n < 30 && resumeRig.room.world.car.at(0).x === before; n++) resumeRig.rig.run(500)
+  const [parent, child] = resumeRig.room.world.car
   expect(parent.x).toBeGreaterThan(before)
   expect([child.on, child.x - parent.x]).toEqual([parent.id, 2])
 })

@@ -1,13 +1,13 @@
 /** The second shard has computed the match from the stream of inputs, so its sums also prove that standbys get the values. */
 import { expect, it } from 'vitest'
 import { clicks, placeOf, sumUpTo, watchClicks } from '../games/clicks-game.ts'
-import { MovingMatch } from './moving-match.ts'
+import { MigratingMatch } from './migrating-match.ts'
 
 const CLICKS = 60
 
 it.each(['move', 'fail'] as const)('no press loses its values if its shard has to %s', async (how) => {
   const played = { game: clicks, rules: watchClicks().rules, hands: () => () => ({}) }
-  const match = new MovingMatch(played, { seed: 1, rttMs: 40 })
+  const match = new MigratingMatch(played, { seed: 1, rttMs: 40 })
   await match.join()
   await match.run(2_000)
   let clicked = 0

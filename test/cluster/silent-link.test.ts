@@ -1,11 +1,11 @@
 /** Pages that hear nothing ask the standbys of their room. That must change nothing in the cluster. */
 import { expect, it } from 'vitest'
 import { LateServer } from '../netcode/late-server.ts'
-import { BATTERY } from './moving-match.ts'
-import { WatchedCluster } from './watched-cluster.ts'
+import { BATTERY } from './migrating-match.ts'
+import { SpectatedCluster } from './spectated-cluster.ts'
 
 it('a standby does not take over because pages ask it, and the pages stay on their links', async () => {
-  const cluster = new WatchedCluster(BATTERY.game, [BATTERY, BATTERY, BATTERY])
+  const cluster = new SpectatedCluster(BATTERY.game, [BATTERY, BATTERY, BATTERY])
   const late = new LateServer()
   let links = 0
   const join = () => cluster.join({ wrapLink: (link) => (++links > 2 ? link : late.tapLink(link)) })

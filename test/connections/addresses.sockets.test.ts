@@ -8,7 +8,7 @@ import { WebSocketServer } from 'ws'
 import { dial } from '../../client-sdk/src/connection/dial.ts'
 import { serverUrl } from '../../client-sdk/src/connection/server-url.ts'
 import { type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
-import { realScheduler as scheduler } from '../../server/test/transport/front-rig.ts'
+import { realScheduler as scheduler } from '../../server/test/transport/listener-rig.ts'
 import { skipWithout } from '../../server/test/transport/native-uws.ts'
 
 let server: Server<Walkers> | undefined

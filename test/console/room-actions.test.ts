@@ -8,8 +8,8 @@ import { describe, expect, it } from 'vitest'
 import type { Args } from '../../server/src/operations/dashboard/action.ts'
 import { DEV_ACTIONS } from '../../server/src/operations/dashboard/dev-actions.ts'
 import { OPERATOR_ACTIONS } from '../../server/src/operations/dashboard/operator-actions.ts'
-import { keepBots } from '../../tickmesh/src/bots/keep-bots.ts'
-import { Yard, purse as yardPurse } from '../resume/ways.ts'
+import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'
+import { ResumeRig, purse as yardPurse } from '../resume/resume-rig.ts'
 
 const game = defineGame({
   id: 'actions',
@@ -145,14 +145,14 @@ describe('a paused room', () => {
   })
 
   it('goes on when it moves to another shard', async () => {
-    const yard = new Yard()
-    await yard.join('ann')
-    const before = yard.core
-    runOn(yard.owner.server.host, 'room.pause')
-    yard.move()
-    yard.rig.run(1_000)
-    expect(yard.core).not.toBe(before)
-    expect(yard.room.tick).toBeGreaterThan(before.match.tick)
+    const resumeRig = new ResumeRig()
+    await resumeRig.join('ann')
+    const before = resumeRig.core
+    runOn(resumeRig.owner.server.host, 'room.pause')
+    resumeRig.move()
+    resumeRig.rig.run(1_000)
+    expect(resumeRig.core).not.toBe(before)
+    expect(resumeRig.room.tick).toBeGreaterThan(before.match.tick)
   })
 })
 
@@ -307,21 +307,21 @@ it.each(['runs', 'is paused'])(
   'a closed room that %s is saved, and no standby brings it back',
   { tags: ['long'] },
   async (how) => {
-    const yard = new Yard()
-    const { client, player } = await yard.join('ann')
-    const { owner, room } = yard
+    const resumeRig = new ResumeRig()
+    const { client, player } = await resumeRig.join('ann')
+    const { owner, room } = resumeRig
     if (how === 'is paused') runOn(owner.server.host, 'room.pause')
     room.spawn('box', { size: 7 })
     yardPurse.change(player, (data) => void Object.assign(data, { gold: 5 }))
     runOn(owner.server.host, 'room.close', { reason: 'Maintenance.' })
     expect(() => runOn(owner.server.host, 'room.close')).toThrow('closing already')
-    yard.rig.run(1_000)
+    resumeRig.rig.run(1_000)
     expect(client.closed).toEqual({ code: 'ROOM_CLOSED', message: 'Maintenance.' })
-    yard.rig.stop(owner)
-    yard.rig.run(8_000)
-    expect(yard.rig.shards.filter((shard) => shard.server.host.runner.rooms.size > 0)).toEqual([])
-    yard.open(1)
-    const again = await yard.join('ann')
-    expect([yardPurse.of(again.player), [...yard.room.world.box][0]?.size]).toEqual([{ gold: 5 }, 7])
+    resumeRig.rig.stop(owner)
+    resumeRig.rig.run(8_000)
+    expect(resumeRig.rig.shards.filter((shard) => shard.server.host.runner.rooms.size > 0)).toEqual([])
+    resumeRig.open(1)
+    const again = await resumeRig.join('ann')
+    expect([yardPurse.of(again.player), [...resumeRig.room.world.box][0]?.size]).toEqual([{ gold: 5 }, 7])
   },
 )

@@ -24,10 +24,10 @@ import { physics3d } from 'tickmesh/physics3d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { levelOutlines } from '../../server/src/features/console/level-outlines.ts'
-import { readMomentQuery } from '../../server/src/features/console/moment.ts'
 import { reportOf } from '../../server/src/features/console/room-report.ts'
-import { shortText } from '../../server/src/features/console/short-text.ts'
-import { atOnce } from '../../shared/src/time/work.ts'
+import { readInspectionQuery } from '../../server/src/features/console/tick-inspection.ts'
+import { truncatedJson } from '../../server/src/features/console/truncated-json.ts'
+import { runToCompletion } from '../../shared/src/time/incremental-work.ts'
 import { tableWith } from '../idle/table-game.ts'
 
 const metres = fixed(-500, 500, 1 / 16)
@@ -176,9 +176,9 @@ describe('the report of a room', () => {
     }
     const bytesOf = Object.fromEntries(look().bytes.map(({ name, bytes }) => [name, bytes]))
     // Ten entities with 2, 8 and 4 random bytes. Sending differences costs a little more.
-    for (const [name, least] of Object.entries({ 'dot.noise': 20, 'dot.loud': 80, 'dot.own': 40 })) {
-      expect(bytesOf[name]).toBeGreaterThan(least)
-      expect(bytesOf[name]).toBeLessThan(least * 1.6)
+    for (const [name, min] of Object.entries({ 'dot.noise': 20, 'dot.loud': 80, 'dot.own': 40 })) {
+      expect(bytesOf[name]).toBeGreaterThan(min)
+      expect(bytesOf[name]).toBeLessThan(min * 1.6)
     }
     expect(bytesOf['dot.still'] + bytesOf['dot.quiet']).toBeLessThan(2)
     expect(bytesOf['dot.secret']).toBeUndefined()
@@ -223,14 +223,14 @@ describe('the report of a room', () => {
     expect(grids[0].cells).toHaveLength(128 * 128)
     expect(look({ from: table.next }).moment.table.rows[0].id).toBe(table.rows.at(-1).id + 1)
     expect(look({ entity: 3_001 }).moment.picked.type).toBe('queen')
-    const rubbish = readMomentQuery({ type: {}, from: 'x', entity: -1, seat: 0.5 })
+    const rubbish = readInspectionQuery({ type: {}, from: 'x', entity: -1, seat: 0.5 })
     expect(look(rubbish).moment.table).toEqual(table)
   })
 
   it('has no map and no table for a game without entities', async () => {
     const { look, room } = await roomWith({ attributes: { room: { round: 1 } } }, {})
     expect(look()).toMatchObject({ attributes: { round: 1 }, moment: { types: [], grids: [], table: undefined } })
-    expect(atOnce(levelOutlines(room.match.sim.world))).toEqual([])
+    expect(runToCompletion(levelOutlines(room.match.sim.world))).toEqual([])
   })
 })
 
@@ -262,7 +262,7 @@ describe('the map', () => {
     const onCreate = (room) => void room.spawn('crate', { x: 1, y: 2, z: 3, qy: Math.sin(0.25), qw: Math.cos(0.25) })
     const { look, room } = await roomWith({ entities: { crate } }, { onCreate })
     expect(look().moment.types[0].figures).toEqual([[1, 0, 1, 1, 3, 4, 2, 0, expect.closeTo(-0.5)]])
-    expect(atOnce(levelOutlines(room.match.sim.world))).toEqual([[20, 30, 4, 2, 0, 0]])
+    expect(runToCompletion(levelOutlines(room.match.sim.world))).toEqual([[20, 30, 4, 2, 0, 0]])
   })
 
   it('finds walls, steep triangles and tiles in a level, and passes over other data', async () => {
@@ -285,7 +285,7 @@ describe('the map', () => {
       other: { points: [1], triangles: ['x', null] },
     }
     const { room } = await roomWith({ level: level() }, { onCreate: (room) => room.setLevel(data) })
-    expect(atOnce(levelOutlines(room.match.sim.world))).toEqual([
+    expect(runToCompletion(levelOutlines(room.match.sim.world))).toEqual([
       [1, 2, 3, 4, 0, 0],
       [1, 2, 6, 6, 3, 0],
       [2, 0, 4, 0, 0, 0],
@@ -300,5 +300,5 @@ it('a short text ends early for long, deep and cyclic values', () => {
   const cycle = { list: [] }
   cycle.list.push(cycle)
   for (const value of [cycle, 'x'.repeat(9_999), new Uint8Array(9_999)])
-    expect(shortText(value, 40).length).toBeLessThan(80)
+    expect(truncatedJson(value, 40).length).toBeLessThan(80)
 })

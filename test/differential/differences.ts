@@ -53,7 +53,7 @@ function isTolerated(field: string, before: number, now: number): boolean {
   const change = Math.abs(now - before)
   if (field.startsWith('bytes')) return change <= 600 + 0.15 * before
   if (field.endsWith('count')) return change <= 0.5 + 0.1 * before
-  // The unit is that of screen-watch.ts. The distance from a time at which neither side draws depends on the lag itself.
+  // The unit is that of render-recorder.ts. The distance from a time at which neither side draws depends on the lag itself.
   return change <= 0.25 || Math.min(before, now) > 0.5
 }
 

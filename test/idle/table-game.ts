@@ -76,9 +76,9 @@ export async function tableWith(more: object = {}, options: Partial<LabOptions<n
     return { ticks: lab.host.runner.loop.ticks - before.ticks, up: sent.up - before.up, down: sent.down - before.down }
   }
   /** Runs the lab until the condition is true, and returns how many ms that took. */
-  const timeUntil = async (isDone: () => boolean, mostMs = 3_000) => {
+  const timeUntil = async (isDone: () => boolean, maxMs = 3_000) => {
     const startMs = lab.scheduler.now()
-    await lab.runUntil(isDone, mostMs)
+    await lab.runUntil(isDone, maxMs)
     return isDone() ? lab.scheduler.now() - startMs : Number.POSITIVE_INFINITY
   }
   return { lab, ann, join, work, timeUntil, sent, logged, room: lab.host.rooms.get('main') }

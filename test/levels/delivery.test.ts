@@ -5,7 +5,7 @@ import { playLocally } from 'tickmesh/local'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { chosenRows } from '../../scripts/rigs/rounds.ts'
-import { strangersLevel } from '../../shared/test/wire/stranger-level.ts'
+import { strangersLevel } from '../../shared/test/wire/reference-level.ts'
 import { game, laneOf, RIGHT, rulesWith } from './lane-game.ts'
 import { PieceTap } from './piece-tap.ts'
 

@@ -7,11 +7,11 @@ import { NetError, SeededRandom } from '@tickmesh/shared'
 import { createLinkPair, type Link, type Scheduler } from '@tickmesh/shared/internal'
 import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { join } from '../../client-sdk/src/join/join.ts'
-import { Journey } from '../../client-sdk/src/journey.ts'
 import { lobby } from '../../client-sdk/src/lobby/lobby.ts'
+import { TravelFollower } from '../../client-sdk/src/travel-follower.ts'
 import { Saves } from '../../server/src/features/saves/saves.ts'
 import { RoomHost } from '../../server/src/host/room-host.ts'
-import { OwnLobby } from '../../server/src/lobby/own-lobby.ts'
+import { StandaloneLobby } from '../../server/src/lobby/standalone-lobby.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { testHash } from '../../server/test/cluster/lobby/lobby-net.ts'
 import { useLobby, useRoom } from '../../tickmesh/src/react/index.ts'
@@ -46,7 +46,7 @@ const rules: TownRules = { ...townRules, lasting: (id) => id in homes, homeRegio
 
 function start(region: keyof typeof regions, maxRooms = 10) {
   const parts = { timer, log() {}, entropy: () => ids.uint32(), wallMs: timer.nowMs, region }
-  const own = new OwnLobby({ ...parts, hash: testHash, maxPlayers: town.maxPlayers })
+  const own = new StandaloneLobby({ ...parts, hash: testHash, maxPlayers: town.maxPlayers })
   const saves = new Saves({ ...parts, store })
   const authenticate = ({ auth }: { auth?: string | undefined }) => auth
   const host = new RoomHost(town, rules, {
@@ -102,7 +102,7 @@ const fill = (region: string) => settled(join(town, regions, { ...ann, auth: reg
 beforeEach(async () => {
   // Virtual time would run on while these load.
   await import('../../client-sdk/src/regions/join-regions.ts')
-  await import('../../client-sdk/src/lobby/lobby-regions.ts')
+  await import('../../client-sdk/src/lobby/regional-lobby.ts')
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
   store = new MemoryStore(timer.nowMs)
   homes = {}
@@ -123,14 +123,14 @@ afterAll(async () => {
 it('a traveller follows persistent rooms to their homes with its character, and stays there for other rooms', async () => {
   homes = { main: 'eu', harbour: 'us' }
   const servers = { eu: start('eu'), us: start('us') }
-  const journey = new Journey({ game: town, options: {} })
-  let room = await settled(journey.start(regions, ann))
+  const travelFollower = new TravelFollower({ game: town, options: {} })
+  let room = await settled(travelFollower.start(regions, ann))
   const visited: unknown[] = []
   for (const to of ['harbour', 'cave', 'main']) {
     const here = () => servers[room.region === 'eu' ? 'eu' : 'us']
     here().send(room.id, to)
     await until(() => room.destination !== undefined)
-    room = await settled(journey.next(room))
+    room = await settled(travelFollower.next(room))
     visited.push([room.id, room.region, here().goldIn(to)])
   }
   expect(visited).toEqual([

@@ -8,7 +8,7 @@ import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 import { type Bumper, bumperRules, makeBumper, nearby, type PredictNearby, TOP_SPEED } from '../games/bumper-game.ts'
-import { clientOf } from './client-of.ts'
+import { clientOf } from './client-internals.ts'
 
 const LINKS: readonly [string, Path][] = [
   ['an ordered link', { rttMs: 100, jitterMs: 30, loss: 0.05, ordered: true }],

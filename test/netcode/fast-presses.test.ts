@@ -5,7 +5,7 @@ import { type CompiledGame, describeGame, type ShapeOf } from '@tickmesh/shared/
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { describedGame } from '../../shared/src/upgrade/described-game.ts'
+import { gameFromDescription } from '../../shared/src/upgrade/game-from-description.ts'
 import { placeOf, placesUpTo } from '../games/clicks-game.ts'
 import { FrozenLink } from './frozen-link.ts'
 
@@ -88,7 +88,7 @@ it('development says once which press comes too fast, and what to declare', asyn
 
 it('another version of the game finds the values of its presses', () => {
   const offsets = ({ presses }: CompiledGame) => presses.map(({ values = [] }) => values.map(({ offset }) => offset))
-  expect(offsets(describedGame(describeGame(game)))).toEqual(offsets(game))
+  expect(offsets(gameFromDescription(describeGame(game)))).toEqual(offsets(game))
 })
 
 it.each([1, 17, 2.5, Number.NaN])('a `perTick` of %s is refused', (perTick) => {

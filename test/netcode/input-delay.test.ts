@@ -7,7 +7,7 @@ import { pilot } from '../../bench/src/lab/pilot.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 import { type Battery, batteryRules, makeBattery } from '../games/battery-game.ts'
 import { ARENA, type Bumper, bumperRules, makeBumper } from '../games/bumper-game.ts'
-import { clientOf } from './client-of.ts'
+import { clientOf } from './client-internals.ts'
 
 const TICK_MS = 1000 / 60
 const PATH = { rttMs: 100, jitterMs: 20 }

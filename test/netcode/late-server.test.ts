@@ -181,20 +181,20 @@ it.each([
 ])(
   'a player loses no press while its server stalls for up to %i ms, again and again',
   { tags: ['long'] },
-  async (mostMs, gapMs) => {
+  async (maxMs, gapMs) => {
     const { lab, server, got, join } = lateLab()
     const room = await join({ path: { rttMs: 1 } })
     await lab.run(1_000)
-    let seed = mostMs
-    const upTo = (most: number) => {
+    let seed = maxMs
+    const upTo = (max: number) => {
       seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31
-      return Math.ceil((most * seed) / 2 ** 31)
+      return Math.ceil((max * seed) / 2 ** 31)
     }
     const endMs = lab.scheduler.now() + 30_000
     const places = Array.from({ length: 120 }, (_, n) => n)
     for (const n of places) lab.scheduler.at(lab.scheduler.now() + 250 * n, () => room.press('go', { n }))
     while (lab.scheduler.now() < endMs) {
-      await server.standsStill(() => lab.run(upTo(mostMs)))
+      await server.standsStill(() => lab.run(upTo(maxMs)))
       await lab.run(upTo(gapMs))
     }
     await lab.run(4_000)

@@ -2,7 +2,7 @@
 import { bool, defineGame, defineRules, int, press, request } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { LAST_TICK } from '../../server/src/room/lifecycle/room-end.ts'
+import { LAST_TICK } from '../../server/src/room/lifecycle/room-close-policy.ts'
 
 const game = defineGame({
   id: 'ages',

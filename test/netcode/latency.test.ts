@@ -9,7 +9,7 @@ import { makeTurrets, turretRules } from '../games/turret-game.ts'
 
 const RTT_MS = 20
 const SNAPSHOT_MS = 50
-const MOST_ADDED_MS = 4
+const MAX_ADDED_MS = 4
 const PRESSES = 20
 
 async function start(tickRate: number) {
@@ -44,8 +44,8 @@ async function start(tickRate: number) {
     }
     expect(shots()).toBe(PRESSES)
     const meanMs = agesMs.reduce((sum, ms) => sum + ms) / PRESSES
-    expect(meanMs).toBeLessThan(RTT_MS + SNAPSHOT_MS / 2 + MOST_ADDED_MS)
-    expect(Math.max(...agesMs)).toBeLessThan(RTT_MS + SNAPSHOT_MS + MOST_ADDED_MS)
+    expect(meanMs).toBeLessThan(RTT_MS + SNAPSHOT_MS / 2 + MAX_ADDED_MS)
+    expect(Math.max(...agesMs)).toBeLessThan(RTT_MS + SNAPSHOT_MS + MAX_ADDED_MS)
     expect(presser.stats.lateInputs).toBe(lateInputs)
   }
   return { lab, lateMs, presser, viewer, expectLeastLatency }
@@ -70,6 +70,6 @@ describe.each([60, 20])('at %i Hz, others see a press almost as early as possibl
     expect(viewer.stats.interpolationDelayMs).toBeGreaterThan(RTT_MS / 2 + SNAPSHOT_MS + 10)
     await lab.run(5_000)
     await expectLeastLatency()
-    expect(viewer.stats.interpolationDelayMs).toBeLessThan(RTT_MS / 2 + SNAPSHOT_MS + MOST_ADDED_MS)
+    expect(viewer.stats.interpolationDelayMs).toBeLessThan(RTT_MS / 2 + SNAPSHOT_MS + MAX_ADDED_MS)
   })
 })

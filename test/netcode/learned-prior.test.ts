@@ -13,11 +13,11 @@ import {
 import { Lab, type LabOptions, type LabPlayerOptions, type Path } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { makeArena } from '../../bench/src/codec/arena-game.ts'
-import { Learning } from '../../bench/src/codec/learning.ts'
 import { measure } from '../../bench/src/codec/measure.ts'
+import { PriorTraining } from '../../bench/src/codec/prior-training.ts'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
-import { blankPrior } from '../../shared/src/wire/snapshots/prior.ts'
+import { blankPrior } from '../../shared/src/wire/snapshots/compression-prior.ts'
 import { makeLayout } from '../../shared/src/wire/snapshots/snapshot-layout.ts'
 import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
 
@@ -211,7 +211,7 @@ describe('a prior that the server learns', () => {
   it('keeps 100 players below 2,000 bytes a second, its own bytes included', { tags: ['long'] }, () => {
     const game = makeArena('motion')
     const match = { seconds: 15, ageSnapshots: 1 }
-    const learned = measure(game, { ...match, learning: new Learning(game) })
+    const learned = measure(game, { ...match, learning: new PriorTraining(game) })
     expect(learned.mismatches).toBe(0)
     expect(learned.bytesPerClientPerSecond).toBeLessThan(2_000)
     expect(learned.bytesPerClientPerSecond).toBeLessThan(measure(game, match).bytesPerClientPerSecond)

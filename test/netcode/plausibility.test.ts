@@ -7,7 +7,7 @@ import { type Duel, duelRules, makeDuel } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { conditionOf, directionOf } from '../../tickmesh/src/traces/conditions.ts'
+import { conditionOf, directionOf } from '../../tickmesh/src/traces/network-conditions.ts'
 
 /** The largest shares of suspicious actions that docs/manual/cheating.md allows for honest players. */
 const DOCUMENTED: Readonly<Record<string, number>> = { 'stamp-clamped': 0.3 }

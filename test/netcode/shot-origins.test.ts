@@ -15,7 +15,7 @@ import {
 } from '@tickmesh/shared'
 import { CONTROL, decodeControl, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { changingOrigins } from '../../bench/src/fights/changed-page.ts'
+import { changingOrigins } from '../../bench/src/fights/modified-client.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
 

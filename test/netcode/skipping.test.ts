@@ -9,7 +9,7 @@ import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 import { type Bumper, bumperRules, makeBumper, nearby, type PredictNearby } from '../games/bumper-game.ts'
-import { clientOf } from './client-of.ts'
+import { clientOf } from './client-internals.ts'
 
 async function play(predict: 'own' | 'all' | PredictNearby, skips: boolean) {
   const lab = new Lab<Bumper>({ game: makeBumper(predict), rules: bumperRules, seed: 12, development: false })

@@ -2,7 +2,7 @@
 import type { Rules } from '@tickmesh/server/host'
 import { defineGame, int, press, SeededRandom } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
-import { type MoveConditions, MovingMatch } from '../cluster/moving-match.ts'
+import { MigratingMatch, type MoveConditions } from '../cluster/migrating-match.ts'
 import { LateServer } from './late-server.ts'
 
 const count = int(0, 9_999)
@@ -37,7 +37,7 @@ export interface StallPlan extends Partial<Omit<MoveConditions, 'players' | 'pro
   readonly takeoverMs?: number
   readonly pressEveryMs?: number
   /** The client sends its inputs in groups of this size, as it does for a busy server. */
-  readonly groupTicks?: number
+  readonly batchTicks?: number
   /** True: the room is idle until the presses begin, 3 s after the start. */
   readonly mayIdle?: boolean
 }
@@ -50,7 +50,7 @@ export async function lostPresses(plan: StallPlan) {
     onJoin: (room, { seat }) => void room.spawn('hand', { owner: seat, age: plan.mayIdle ? 0 : 1 }),
   }
   const conditions = { seed: 1, rttMs: 20, ...plan, players: 1, processes }
-  const match = new MovingMatch({ game, rules, hands: () => () => ({}) }, conditions)
+  const match = new MigratingMatch({ game, rules, hands: () => () => ({}) }, conditions)
   // Otherwise the room would close during a stalled join.
   match.first.seats.hasPlayed = true
   let made = 0
@@ -68,7 +68,7 @@ export async function lostPresses(plan: StallPlan) {
   const endMs = Math.max(EVENT_MS, ...stalls.map(([, fromMs, forMs]) => fromMs + forMs)) + 1_000
   for (let ms = plan.mayIdle ? EVENT_MS : 0; ms < endMs; ms += pressEveryMs) match.at(ms, pressBoth)
   await match.join()
-  if (plan.groupTicks) match.first.news.notify({ t: 'group', ticks: plan.groupTicks })
+  if (plan.batchTicks) match.first.news.notify({ t: 'group', ticks: plan.batchTicks })
   await match.run(EVENT_MS - match.nowMs)
   // A server keeps no seat for a player who has never sent an input.
   while (match.first.seats.players[0]?.input.hasPlayed === false) await match.run(10)
@@ -84,17 +84,17 @@ export async function lostPresses(plan: StallPlan) {
 
 export function randomPlan(seed: number): StallPlan {
   const random = new SeededRandom(seed)
-  const upTo = (most: number) => Math.ceil(most * random.next())
+  const upTo = (max: number) => Math.ceil(max * random.next())
   const oneOf = <T>(...choices: readonly [T, ...T[]]) => choices[upTo(choices.length) - 1] ?? choices[0]
   const series = () => {
-    const [mostMs, gapMs] = [oneOf(200, 700, 1_500, 3_000), oneOf(3, 30, 300, 1_000)]
+    const [maxMs, gapMs] = [oneOf(200, 700, 1_500, 3_000), oneOf(3, 30, 300, 1_000)]
     const times: [number, number][] = []
     for (
       let ms = oneOf(upTo(300), upTo(4_000), EVENT_MS - 100 + upTo(400)), left = oneOf(0, 1, 3, 30);
       left > 0 && ms < 6_000;
       left--
     ) {
-      const forMs = upTo(mostMs)
+      const forMs = upTo(maxMs)
       times.push([ms, forMs])
       ms += forMs + upTo(gapMs)
     }
@@ -113,7 +113,7 @@ export function randomPlan(seed: number): StallPlan {
     hasStandby: event === 'failover' || oneOf(event !== 'migration', false),
     takeoverMs: upTo(1_500),
     pressEveryMs: oneOf(230, 310, 1_300),
-    groupTicks: oneOf(1, 3),
+    batchTicks: oneOf(1, 3),
     // A server tells only connected players that it has stalled while their room was idle.
     mayIdle: oneOf(false, false, event !== 'reconnect'),
     stalls: PROCESSES.flatMap((name) =>

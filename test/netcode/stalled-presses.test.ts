@@ -9,7 +9,7 @@ const CASES: Record<string, StallPlan> = {
   'the client stalls before a press has its tick': { stalls: [['client', 1_000, 700]] },
   'many key events have queued up in a stalled client': { stalls: [['client', 1_000, 2_000, 'reads']] },
   'the client stalls while an input waits for its group': {
-    groupTicks: 3,
+    batchTicks: 3,
     pressEveryMs: 40,
     stalls: [
       ['client', 1_020, 700],

@@ -10,7 +10,7 @@ import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 import { type Battery, batteryRules, makeBattery, ROCKET_SPEED } from '../games/battery-game.ts'
-import { clientOf } from './client-of.ts'
+import { clientOf } from './client-internals.ts'
 import { FrozenLink } from './frozen-link.ts'
 
 interface Condition {

@@ -8,7 +8,7 @@ import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { clientOf } from './client-of.ts'
+import { clientOf } from './client-internals.ts'
 import { FrozenLink } from './frozen-link.ts'
 
 const RTT_MS = 80

@@ -125,7 +125,7 @@ describe('a player on an ordered link', () => {
   it.each([
     ['an ordered link', true, 4, 6],
     ['datagrams', false, 59, 121],
-  ])('sends each tick at first when it comes back over %s', { tags: ['long'] }, async (_name, ordered, least, most) => {
+  ])('sends each tick at first when it comes back over %s', { tags: ['long'] }, async (_name, ordered, min, max) => {
     const links: Link[] = []
     const tapServer = (link: Link) => links[links.push(link) - 1] ?? link
     const { lab, walker, player } = await start({ tapServer, redials: () => ({ ...path, ordered }) })
@@ -134,8 +134,8 @@ describe('a player on an ordered link', () => {
     expect((await perSecond({ lab }, walker, 0.4)).messages).toBeGreaterThan(45)
     await lab.run(2_000)
     const { messages } = await perSecond({ lab }, walker, 2)
-    expect(messages).toBeGreaterThanOrEqual(least)
-    expect(messages).toBeLessThanOrEqual(most)
+    expect(messages).toBeGreaterThanOrEqual(min)
+    expect(messages).toBeLessThanOrEqual(max)
     expect(player.connected).toBe(true)
   })
 })

@@ -1,7 +1,7 @@
 /** The tests that also run on the code of a production client. Their long tests do not. */
 
 const BY_FOLDER = {
-  'test/saves': 'characters copies-by-hand handovers lasting leaderboards saved-fields',
+  'test/saves': 'characters copies-by-hand item-transfers persistent-rooms leaderboards saved-fields',
   'test/rooms': 'requests teams',
   'test/world': 'blocks kept-entities',
   'test/netcode': 'late-taps press-values spread',

@@ -1,6 +1,6 @@
 /**
  * Runs tests in virtual time on the code that a built client has, and with it the server of an offline game.
- * production.test.ts starts it. For one file: `npx vitest run -c test/production/vitest.config.ts saves/handovers`.
+ * production.test.ts starts it. For one file: `npx vitest run -c test/production/vitest.config.ts saves/item-transfers`.
  */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

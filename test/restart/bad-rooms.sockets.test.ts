@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { chosenRows } from '../../scripts/rigs/rounds.ts'
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
-import { parseServerFile } from '../../server/src/journal/server-file.ts'
+import { parseServerFile } from '../../server/src/journal/crash-count-file.ts'
 
 const soon = (read) => expect.poll(read, { timeout: 30_000, interval: 20 })
 const SERVER = new URL('./bad-room-process.ts', import.meta.url)

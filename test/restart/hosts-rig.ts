@@ -11,13 +11,13 @@ import { SimDisk } from '../../bench/src/simulate/sim-disk.ts'
 import { CLUSTER_EVENTS } from '../../server/src/cluster/core/cluster-events.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { Saves } from '../../server/src/features/saves/saves.ts'
+import { RESTART_MS } from '../../server/src/host/restart-api.ts'
 import { RoomHost } from '../../server/src/host/room-host.ts'
-import { RESTART_MS } from '../../server/src/host/room-keeper.ts'
-import { CrashGuard } from '../../server/src/journal/crash-guard.ts'
-import { Handover } from '../../server/src/journal/handover.ts'
-import { MatchKeeper } from '../../server/src/journal/match-keeper.ts'
+import { CrashLoopGuard } from '../../server/src/journal/crash-loop-guard.ts'
+import { DeployHandover } from '../../server/src/journal/deploy-handover.ts'
+import { RestartCoordinator } from '../../server/src/journal/restart-coordinator.ts'
 import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
-import { within } from '../../server/src/journal/time-limits.ts'
+import { within } from '../../server/src/journal/timeouts.ts'
 
 const sqlite = await loadSqlite()
 /** How long a real server waits for its folder to close. */
@@ -66,12 +66,12 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     const user = { timer, entropy, isAlive: () => server.isAlive, beforeWrite: (what) => rig.beforeWrite(server, what) }
     const note = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
     const journals = new RestartJournals('.', note, true, { disk: new SimDisk(disk.files, user).calls })
-    const keeper = new MatchKeeper({
+    const keeper = new RestartCoordinator({
       ...{ timer, log, wallMs, host: () => host, database: saves.database },
       journals,
-      crashes: new CrashGuard(disk.note, (note) => alive(() => Object.assign(disk, { note })), timer),
+      crashes: new CrashLoopGuard(disk.note, (note) => alive(() => Object.assign(disk, { note })), timer),
       handover: sharesDatabase
-        ? new Handover(saves.database, timer, 'game', { volume: disk.id, startedMs })
+        ? new DeployHandover(saves.database, timer, 'game', { volume: disk.id, startedMs })
         : undefined,
     })
     const kept = keepsMatches && { keeper, restartMs: RESTART_MS, clusterMs: wallMs }
@@ -125,9 +125,9 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
       return ids.filter((id, at) => ids.indexOf(id) !== at)
     },
     /** Returns how long it took. */
-    async run(mostMs, isDone = () => false) {
+    async run(maxMs, isDone = () => false) {
       const fromMs = time.now()
-      while (time.now() < fromMs + mostMs && !isDone()) {
+      while (time.now() < fromMs + maxMs && !isDone()) {
         time.runUntil(time.now() + 10)
         for (let turn = 0; turn < 10; turn++) await Promise.resolve()
         if (keepsMatches && rig.doubled().length > 0) violations.push(`${rig.doubled()} runs twice`)

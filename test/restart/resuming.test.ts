@@ -3,7 +3,7 @@ import { defineCharacter, defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { purse } from '../../bench/src/saves/coins/coin-game.ts'
 import { keepAsClosed } from '../../server/src/journal/closed-room.ts'
-import { CrashGuard } from '../../server/src/journal/crash-guard.ts'
+import { CrashLoopGuard } from '../../server/src/journal/crash-loop-guard.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
 import { hostsRig } from './hosts-rig.ts'
@@ -91,7 +91,7 @@ describe('shards', () => {
     const guardOf = (shard) => {
       const timer = { nowMs: () => shard.nowMs, wakeAt: (ms, run) => shard.at(ms, run) }
       const write = (note) => Object.assign(notes, { [shard.index]: note })
-      return guards.get(shard) ?? guards.set(shard, new CrashGuard(found(shard.index), write, timer)).get(shard)
+      return guards.get(shard) ?? guards.set(shard, new CrashLoopGuard(found(shard.index), write, timer)).get(shard)
     }
     const version = {
       ...{ game, rules, store },
@@ -179,7 +179,10 @@ describe('shards', () => {
 
   it("a shard blames a room in advance if it is a dead shard's suspect", () => {
     const notes = []
-    const guard = new CrashGuard({ crashes: 0 }, (note) => notes.push(note), { nowMs: () => 0, wakeAt: () => () => {} })
+    const guard = new CrashLoopGuard({ crashes: 0 }, (note) => notes.push(note), {
+      nowMs: () => 0,
+      wakeAt: () => () => {},
+    })
     guard.inherit({ crashes: 2, suspect: 'lake' })
     guard.resumes('lake', true)
     guard.running('lake')

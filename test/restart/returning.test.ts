@@ -3,7 +3,7 @@ import { defineBots, defineCharacter, defineGame, defineRules, int, press, reque
 import { describe, expect, it } from 'vitest'
 import { openTab } from '../../bench/src/simulate/play/tab.ts'
 import { connectAndJoin } from '../../client-sdk/src/join/join.ts'
-import { keepBots } from '../../tickmesh/src/bots/keep-bots.ts'
+import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 const game = defineGame({

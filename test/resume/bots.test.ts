@@ -1,7 +1,7 @@
 import { defineBots, defineGame, defineRules, int, press } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { keepBots } from '../../tickmesh/src/bots/keep-bots.ts'
-import { WatchedCluster } from '../cluster/watched-cluster.ts'
+import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'
+import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
 
 const game = defineGame({
   id: 'miners',
@@ -24,7 +24,7 @@ const rules = defineRules(game, {
 const bots = defineBots(game, { fill: 3, direct: true, play: () => ({ dig: { depth: 2 } }) })
 
 it('after a migration and a failover, new bots play, and what the old ones did remains', async () => {
-  const cluster = new WatchedCluster(game, Array(3).fill({ game, rules, rebalance: false }))
+  const cluster = new SpectatedCluster(game, Array(3).fill({ game, rules, rebalance: false }))
   const errors: unknown[] = []
   const setting = { scheduler: cluster.rig.time, random: () => 0.5, report: (error: unknown) => errors.push(error) }
   for (const { server } of cluster.rig.shards) keepBots(game, server.host.botDoor, bots, setting)

@@ -6,10 +6,10 @@ import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
-import { tryWorld } from '../../server/src/features/saves/try-world.ts'
-import { packNotes } from '../../server/src/room/backup/pack-notes.ts'
-import { worldNotesOf } from '../../server/src/room/backup/upgrade-ledger.ts'
-import { Yard } from './ways.ts'
+import { dryRunWorld } from '../../server/src/features/saves/world-dry-run.ts'
+import { packNotes } from '../../server/src/room/backup/state-note-codec.ts'
+import { worldNotesOf } from '../../server/src/room/backup/upgrade-states.ts'
+import { ResumeRig } from './resume-rig.ts'
 
 const KIND = enumeration('coin', 'key', 'gem')
 const bagOf = (parts = {}, max = 4) =>
@@ -107,13 +107,13 @@ const WHOLE = contents(FIRST, SAVED)
 /** The world after these versions have each woken and saved it. */
 function through(saved, ...versions) {
   return versions.reduce((content, next) => {
-    const trial = tryWorld(next, content)
+    const trial = dryRunWorld(next, content)
     if (trial.verdict === 'refused') throw new Error(trial.cause)
     return trial.content
   }, saved)
 }
 const cutsOf = (next, saved = SAVED) =>
-  tryWorld(next, saved).cuts.map(({ count, place, fate }) => `${count} ${place} ${fate}`)
+  dryRunWorld(next, saved).cuts.map(({ count, place, fate }) => `${count} ${place} ${fate}`)
 
 /** Each also is the rollback of an addition. */
 const SMALLER = [
@@ -144,7 +144,7 @@ describe.each(SMALLER)('a version that cannot hold %s (%#)', (what, changes) => 
     const next = changed(changes)
     expect(cutsOf(next)).toEqual([`${what} aside`])
     const after = through(SAVED, next)
-    expect([after.version, tryWorld(next, after).verdict]).toEqual([2, 'same'])
+    expect([after.version, dryRunWorld(next, after).verdict]).toEqual([2, 'same'])
     const back = through(after, next, FIRST)
     expect([back.version, contents(FIRST, back)]).toEqual([1, WHOLE])
   })
@@ -183,7 +183,7 @@ const RENAMED = changed({
 })
 
 it('all things can be renamed, and a rollback undoes that with what players have done meanwhile', async () => {
-  expect(tryWorld(RENAMED, SAVED).verdict).toBe('converted')
+  expect(dryRunWorld(RENAMED, SAVED).verdict).toBe('converted')
   const { box, terrain, attributes, tree } = contents(RENAMED, SAVED)
   expect(box).toMatchObject([
     { next: tree[0].id },
@@ -256,7 +256,7 @@ it.each([
   ],
   ['Keep `tickRate: 20`', { tickRate: 40 }, {}, { tickRate: 20 }],
 ])('a change that needs the author is refused, and the way out works: %s (%#)', (way, changes, upgrade, more = {}) => {
-  expect(tryWorld(changed(changes), SAVED)).toEqual({ verdict: 'refused', cause: expect.stringContaining(way) })
+  expect(dryRunWorld(changed(changes), SAVED)).toEqual({ verdict: 'refused', cause: expect.stringContaining(way) })
   expect(cutsOf(changed({ ...changes, upgrade, ...more }))).toEqual([])
 })
 
@@ -265,7 +265,7 @@ it('too much to set aside is refused, until the rules drop or rename it', { tags
   const { saved } = await day(version({ grids: { noise: large } }), SAVED, ({ world }) => {
     for (let n = 0; n < 600_000; n++) world.noise.set(n % 1_000, n / 1_000, 128 + (n % 2))
   })
-  expect(tryWorld(FIRST, saved).cause).toMatch(/would be set aside.*renamedFrom or .dropped: noise/)
+  expect(dryRunWorld(FIRST, saved).cause).toMatch(/would be set aside.*renamedFrom or .dropped: noise/)
   expect(cutsOf(version({ upgrade: { dropped: ['noise'] } }), saved)).toEqual(['600000 noise dropped'])
   expect(cutsOf(version({ grids: { din: large }, upgrade: { renamedFrom: { din: 'noise' } } }), saved)).toEqual([])
 })
@@ -276,7 +276,7 @@ it('an old function that fails on a newer value does not lock the town', () => {
   const smaller = { fields: SMALLER[8][1].fields, grids: SMALLER[15][1].grids }
   expect(cutsOf(changed({ ...smaller, upgrade: { entities, grids } }))).toEqual(['1 chest aside', '1 ground aside'])
   const chest = () => JSON.parse('{')
-  expect(tryWorld(changed({ upgrade: { entities: { chest } } }), SAVED).cause).toContain('entities.chest threw')
+  expect(dryRunWorld(changed({ upgrade: { entities: { chest } } }), SAVED).cause).toContain('entities.chest threw')
 })
 
 it('a function that is added later converts what is aside, and nothing twice', () => {
@@ -325,7 +325,7 @@ it('a level that is added needs a function, and the state of `opaque` returns', 
   }
   const first = version({ opaque, level: undefined, rules: { onCreate: nothing } })
   const { saved } = await day(first, undefined, (_, { match }) => match.sim.context.opaque.fill(7))
-  expect(tryWorld(changed(), saved).cause).toContain('rules.upgrade.level')
+  expect(dryRunWorld(changed(), saved).cause).toContain('rules.upgrade.level')
   const next = changed({ upgrade: { level: () => ({}) } })
   expect(cutsOf(next, saved)).toEqual(['1 opaque aside'])
   expect(readWorld(first, through(saved, next)).match.sim.context.opaque).toEqual([7])
@@ -436,35 +436,35 @@ describe('a running room', { tags: ['long'] }, () => {
   const sizesIn = (yard) => [...yard.room.world.box].map(({ size }) => size)
 
   it('keeps an item of a newer release through a rollback, a failover and the next release', async () => {
-    const yard = new Yard(older())
-    await yard.join('ann')
-    for (const size of [9, 2]) yard.room.spawn('box', { size })
-    yard.rig.run(100)
-    yard.move()
-    yard.rig.run(6_000)
-    expect([sizesIn(yard), yard.log.includes('1 × box')]).toEqual([[2], true])
-    yard.kill()
-    expect(yard.core.backup.keyframe().session).toSatisfy((notes) => Buffer.from(notes).includes('yard@old'))
-    yard.room.spawn('box', { size: 3 })
-    yard.rig.run(6_000)
-    yard.move(yard.rig.shards[0])
-    expect([yard.owner === yard.rig.shards[0], sizesIn(yard)]).toEqual([true, [9, 2, 3]])
+    const resumeRig = new ResumeRig(older())
+    await resumeRig.join('ann')
+    for (const size of [9, 2]) resumeRig.room.spawn('box', { size })
+    resumeRig.rig.run(100)
+    resumeRig.move()
+    resumeRig.rig.run(6_000)
+    expect([sizesIn(resumeRig), resumeRig.log.includes('1 × box')]).toEqual([[2], true])
+    resumeRig.kill()
+    expect(resumeRig.core.backup.keyframe().session).toSatisfy((notes) => Buffer.from(notes).includes('yard@old'))
+    resumeRig.room.spawn('box', { size: 3 })
+    resumeRig.rig.run(6_000)
+    resumeRig.move(resumeRig.rig.shards[0])
+    expect([resumeRig.owner === resumeRig.rig.shards[0], sizesIn(resumeRig)]).toEqual([true, [9, 2, 3]])
   })
 
   it('gets a timer back from rules of the same version that have its function, and runs it once', async () => {
     const calls = []
-    const yard = new Yard(undefined, { timers: { chime: (_, data) => calls.push(data) } })
-    yard.sleep()
-    yard.open(1)
-    yard.room.schedule('chime', 8_000, 'noon')
-    yard.sleep()
-    yard.open(0)
-    await yard.join('ann')
-    expect(yard.log).toContain('1 × timers.chime')
-    yard.move()
-    yard.rig.run(1_000)
-    yard.kill()
-    yard.rig.run(12_000)
+    const resumeRig = new ResumeRig(undefined, { timers: { chime: (_, data) => calls.push(data) } })
+    resumeRig.sleep()
+    resumeRig.open(1)
+    resumeRig.room.schedule('chime', 8_000, 'noon')
+    resumeRig.sleep()
+    resumeRig.open(0)
+    await resumeRig.join('ann')
+    expect(resumeRig.log).toContain('1 × timers.chime')
+    resumeRig.move()
+    resumeRig.rig.run(1_000)
+    resumeRig.kill()
+    resumeRig.rig.run(12_000)
     expect(calls).toEqual(['noon'])
   })
 
@@ -472,32 +472,32 @@ describe('a running room', { tags: ['long'] }, () => {
     ['does not fit', older(), 'box.size is 9'],
     ['is of a removed type', older({ entities: {} }), 'a player owns a "box"'],
   ])('stays on its version while a kept entity of a player %s, and is converted on waking', async (_, game, why) => {
-    const yard = new Yard(game, { keepEntities: true })
-    const { player } = await yard.join('ann')
-    yard.room.spawn('box', { size: 9, owner: player.seat })
-    yard.rig.run(100)
-    yard.move()
-    expect([yard.owner === yard.rig.shards[0], yard.log.includes(why)]).toEqual([true, true])
-    yard.room.world.box.at(0).owner = 0
-    yard.sleep()
-    yard.open(1)
-    expect(yard.log).toContain('1 × box')
+    const resumeRig = new ResumeRig(game, { keepEntities: true })
+    const { player } = await resumeRig.join('ann')
+    resumeRig.room.spawn('box', { size: 9, owner: player.seat })
+    resumeRig.rig.run(100)
+    resumeRig.move()
+    expect([resumeRig.owner === resumeRig.rig.shards[0], resumeRig.log.includes(why)]).toEqual([true, true])
+    resumeRig.room.world.box.at(0).owner = 0
+    resumeRig.sleep()
+    resumeRig.open(1)
+    expect(resumeRig.log).toContain('1 × box')
   })
 
   it('does not move to rules under which it does not last, and those leave its world alone', async () => {
-    const yard = new Yard(older(), { lasting: false })
-    await yard.join('ann')
-    yard.room.spawn('box', { size: 1 })
-    yard.move()
-    expect(yard.log).toContain('its world lasts, but not by these rules')
-    yard.sleep()
-    yard.open(1)
-    expect(sizesIn(yard)).toEqual([])
-    yard.room.spawn('box', { size: 4 })
-    yard.move(yard.rig.shards[0])
-    expect(yard.log).toContain('began before its rules had `lasting`')
-    yard.sleep()
-    yard.open(0)
-    expect(sizesIn(yard)).toEqual([1])
+    const resumeRig = new ResumeRig(older(), { lasting: false })
+    await resumeRig.join('ann')
+    resumeRig.room.spawn('box', { size: 1 })
+    resumeRig.move()
+    expect(resumeRig.log).toContain('its world lasts, but not by these rules')
+    resumeRig.sleep()
+    resumeRig.open(1)
+    expect(sizesIn(resumeRig)).toEqual([])
+    resumeRig.room.spawn('box', { size: 4 })
+    resumeRig.move(resumeRig.rig.shards[0])
+    expect(resumeRig.log).toContain('began before its rules had `lasting`')
+    resumeRig.sleep()
+    resumeRig.open(0)
+    expect(sizesIn(resumeRig)).toEqual([1])
   })
 })

@@ -1,14 +1,14 @@
 /** Takes one room with every optional feature through idle, live migration, failover and close, with real clients. */
 import { readdirSync } from 'node:fs'
 import { openJournal } from '@tickmesh/shared'
-import { JournalCheck } from '@tickmesh/shared/internal'
+import { JournalVerifier } from '@tickmesh/shared/internal'
 import { defineCharacter, defineGame, int, watchable } from 'tickmesh'
 import { expect, it } from 'vitest'
-import type { PastClip } from '../../server/src/features/console/past-clip.ts'
-import { keepPast, pastOf } from '../../server/src/features/console/room-past.ts'
+import type { ReplayClip } from '../../server/src/features/console/replay-clip.ts'
+import { keepPast, pastOf } from '../../server/src/features/console/room-replay.ts'
 import { ROSTER } from '../../server/src/room/api/reserved-names.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
-import { WatchedCluster } from '../cluster/watched-cluster.ts'
+import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
 
 const entities = { hero: { fields: { gold: int(0, 99) } } }
 const game = defineGame({ id: 'all', tickRate: 20, maxPlayers: 2, input: {}, watch: watchable(), entities })
@@ -41,7 +41,7 @@ async function openMatch() {
     return { sink, startedAt: '' }
   }
   const version = { game, rules, store, isRanked: true, rebalance: false, options: () => ({ record, keepPast }) }
-  const cluster = new WatchedCluster(game, Array(3).fill(version), { [ROSTER]: roster })
+  const cluster = new SpectatedCluster(game, Array(3).fill(version), { [ROSTER]: roster })
   await cluster.join({ auth: 'ann' })
   const bob = await cluster.join({ auth: 'bob' })
   const core = () => cluster.owner.server.host.runner.roomNamed('main')
@@ -51,7 +51,7 @@ async function openMatch() {
 /** One case for each folder of features/. A case starts its feature, and returns checks that get player 1's gold. */
 const FEATURES = {
   console: ({ core }) => {
-    let clip: PastClip
+    let clip: ReplayClip
     const shown = () =>
       clip.at(
         clip.lastTick,
@@ -73,7 +73,7 @@ const FEATURES = {
   recording: ({ recordings }) => {
     const lastGold = ({ chunks, isEnded }) => {
       const bytes = new Uint8Array(Buffer.concat(chunks))
-      const check = new JournalCheck(openJournal(bytes, game, { allowTruncated: !isEnded }))
+      const check = new JournalVerifier(openJournal(bytes, game, { allowTruncated: !isEnded }))
       while (check.step());
       return goldIn(check.replay.world.byName)
     }

@@ -1,16 +1,16 @@
 /** Takes every state of a room through every way in which a match goes on. */
-import { packAside } from '@tickmesh/shared/internal'
+import { packOrphanedData } from '@tickmesh/shared/internal'
 import { SeededRandom } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { chosenRows } from '../../scripts/rigs/rounds.ts'
-import { Ledger } from '../../server/src/room/backup/ledger.ts'
+import { ReplicaStates } from '../../server/src/room/backup/replica-states.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/room-states.ts'
 import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
-import { purse, WAYS, Yard, yardGame } from './ways.ts'
+import { purse, ResumeRig, WAYS, yardGame } from './resume-rig.ts'
 
 /** Gives the room the state, and returns the check for afterwards. `isKept`: the state must have gone on. */
-type Case = (yard: Yard) => Promise<(isKept: boolean) => void | Promise<void>>
+type Case = (resumeRig: ResumeRig) => Promise<(isKept: boolean) => void | Promise<void>>
 
 const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 /** Longer than a room waits for pages that reload. */
@@ -49,8 +49,8 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
   async ASIDE(yard) {
     // A version with the timer `chime` has left this.
     const others = [{ list: 'timers', name: 'chime', value: { id: 1, dueTick: 9, everyTicks: 0, data: null } }]
-    const bytes = packAside({ tables: [], columns: [], grids: [], others })
-    const ledger = new Ledger()
+    const bytes = packOrphanedData({ tables: [], columns: [], grids: [], others })
+    const ledger = new ReplicaStates()
     ledger.apply([ROOM_STATES.ASIDE.noteOf({ at: 0, bytes, keys: [] })])
     const { kept, match } = yard.core.core
     kept.adopt({ ledger, match }, 'world')
@@ -143,7 +143,7 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
 }
 
 async function goOn(way: keyof typeof WAYS, give: Case, game = WAYS[way].game, changes = {}) {
-  const yard = new Yard(game, changes)
+  const yard = new ResumeRig(game, changes)
   await yard.join('ann')
   const check = await give(yard)
   yard.rig.run(100)
@@ -216,13 +216,13 @@ it('a ranked match from a shard that notes no teams keeps those of its roster wi
   const { world } = lab.host.runner.openRoom('main').match.sim
   const player = { seat: 1, who: {}, stay: { state: 'here' } }
   const teams = new PlayerTeams(world, [player], () => ({ teamOf: () => 2 }), { id: 'main', log: () => {} })
-  teams.adopt({ ledger: new Ledger() })
+  teams.adopt({ ledger: new ReplicaStates() })
   expect([teams.of(player), world.game.teams?.of(world.ints, 1)]).toEqual([2, 2])
 })
 
 describe('the Timer of a named timer', () => {
   async function ringing() {
-    const yard = new Yard()
+    const yard = new ResumeRig()
     await yard.join('ann')
     const timer = yard.room.schedule('ring', 5_000, 'old')
     yard.rig.run(100)
@@ -264,45 +264,49 @@ describe('the Timer of a named timer', () => {
 })
 
 it('a move does not reserve the seat of an earlier traveller again', async () => {
-  const yard = new Yard()
-  await yard.join('ann')
-  yard.room.travel((await yard.join('bob')).player, { room: 'main' })
-  const { reservations } = yard.core.seats.free
+  const resumeRig = new ResumeRig()
+  await resumeRig.join('ann')
+  resumeRig.room.travel((await resumeRig.join('bob')).player, { room: 'main' })
+  const { reservations } = resumeRig.core.seats.free
   expect(reservations.size).toBe(1)
   // This stands for a traveller who has come, and left again.
   reservations.clear()
-  yard.rig.run(2_000)
-  yard.move()
-  yard.rig.run(100)
-  expect(yard.core.seats.free.reservations.size).toBe(0)
+  resumeRig.rig.run(2_000)
+  resumeRig.move()
+  resumeRig.rig.run(100)
+  expect(resumeRig.core.seats.free.reservations.size).toBe(0)
 })
 
 it.each(['move', 'failover', 'restart'] as const)(
   'a player who is kicked in the last tick before a %s stays out',
   { tags: ['long'] },
   async (way) => {
-    const yard = new Yard()
-    await yard.join('ann')
-    const { player } = await yard.join('bob')
+    const resumeRig = new ResumeRig()
+    await resumeRig.join('ann')
+    const { player } = await resumeRig.join('bob')
     // The seat becomes free in the tick after the kick, which this shard never runs.
-    yard.core.seats.enterAndLeave = () => {}
-    yard.room.kick(player, 'Go home.')
-    yard.rig.run(100)
-    await WAYS[way].go(yard)
-    yard.rig.run(1_000)
-    expect([...yard.room.players.keys()]).toEqual([1])
+    resumeRig.core.seats.enterAndLeave = () => {}
+    resumeRig.room.kick(player, 'Go home.')
+    resumeRig.rig.run(100)
+    await WAYS[way].go(resumeRig)
+    resumeRig.rig.run(1_000)
+    expect([...resumeRig.room.players.keys()]).toEqual([1])
   },
 )
 
 it('a match that is upgraded twice between two ticks keeps its players', async () => {
-  const yard = new Yard(yardGame({ build: 'two' }))
-  const { client } = await yard.join('ann')
-  yard.move()
-  const { tick } = yard.core.match
-  yard.move(yard.rig.shards[0])
-  expect([yard.owner, yard.core.match.tick, yard.room.players.size]).toEqual([yard.rig.shards[0], tick, 1])
-  const again = yard.owner.server.connect()
+  const resumeRig = new ResumeRig(yardGame({ build: 'two' }))
+  const { client } = await resumeRig.join('ann')
+  resumeRig.move()
+  const { tick } = resumeRig.core.match
+  resumeRig.move(resumeRig.rig.shards[0])
+  expect([resumeRig.owner, resumeRig.core.match.tick, resumeRig.room.players.size]).toEqual([
+    resumeRig.rig.shards[0],
+    tick,
+    1,
+  ])
+  const again = resumeRig.owner.server.connect()
   again.hello({ room: 'main', resume: client.welcome.resume, epoch: client.welcome.epoch })
-  yard.rig.run(100)
+  resumeRig.rig.run(100)
   expect([again.closed, again.welcome?.playerId]).toEqual([undefined, client.welcome.playerId])
 })

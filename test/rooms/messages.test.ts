@@ -107,9 +107,9 @@ describe('a message that is too large', () => {
       rules: { messages: { write: (_room, _player, { e }) => void lengths.push(e.length) } },
     })
     const room = await lab.join({ path: ORDERED })
-    const most = 'x'.repeat(4_096)
+    const max = 'x'.repeat(4_096)
     const write = (length: number) =>
-      room.send('write', { a: most, b: most, c: most, d: 'x'.repeat(4_000), e: 'x'.repeat(length) })
+      room.send('write', { a: max, b: max, c: max, d: 'x'.repeat(4_000), e: 'x'.repeat(length) })
     let length = 0
     const fill = () => {
       for (; length < 1_000; length++) write(length)

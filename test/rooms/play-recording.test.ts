@@ -2,13 +2,13 @@
 import type { ClientHost } from '@tickmesh/client'
 import { playRecording } from '@tickmesh/client/replay'
 import { defineGame, fixed, grid, int, list, openJournal, stick, teamOnly } from '@tickmesh/shared'
-import { JournalCheck, type ShapeOf, VirtualScheduler } from '@tickmesh/shared/internal'
+import { JournalVerifier, type ShapeOf, VirtualScheduler } from '@tickmesh/shared/internal'
 import { defineRules } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { beforeAll, expect, it } from 'vitest'
-import { playingRoom } from '../../client-sdk/src/replay/playing-room.ts'
+import { createReplayRoom } from '../../client-sdk/src/replay/create-replay-room.ts'
+import { idlePeriodsOf } from '../../client-sdk/src/replay/idle-periods.ts'
 import type { PlaybackOptions } from '../../client-sdk/src/replay/recording-playback.ts'
-import { restsOf } from '../../client-sdk/src/replay/rests.ts'
 
 const gameWith = (pace: number) =>
   defineGame({
@@ -73,7 +73,7 @@ function play(options: PlaybackOptions = {}, played = game) {
     isAway: () => false,
     random: () => 0,
   }
-  const room = playingRoom<ShapeOf<typeof game>>(openJournal(bytes, played), host, options)
+  const room = createReplayRoom<ShapeOf<typeof game>>(openJournal(bytes, played), host, options)
   const run = (ms: number) => time.runUntil(time.now() + ms)
   let picture = { x: -1, trail: [0], ground: [0] }
   room.onFrame((view, { own }) => {
@@ -147,7 +147,7 @@ it('has the players and attributes of the moment, in new objects, and follows a 
 })
 
 it('checks a rest in one step', () => {
-  const check = new JournalCheck(openJournal(bytes, game))
+  const check = new JournalVerifier(openJournal(bytes, game))
   let steps = 0
   while (check.step()) steps++
   expect(check.replay.tick).toBe(check.replay.lastTick)
@@ -155,7 +155,7 @@ it('checks a rest in one step', () => {
 })
 
 it('shows a minute without a move as one rest', () => {
-  const seconds = restsOf(openJournal(bytes, game)).map(({ from, to }) => (to - from) / game.tickRate)
+  const seconds = idlePeriodsOf(openJournal(bytes, game)).map(({ from, to }) => (to - from) / game.tickRate)
   expect(seconds).toHaveLength(1)
   expect(seconds[0]).toBeGreaterThan(50)
 })

@@ -3,13 +3,13 @@
 import { type ClientHost, joinThrough } from '@tickmesh/client'
 import { type LogLine, RoomHost } from '@tickmesh/server/host'
 import { bytes, defineGame, int, NetError, request, SeededRandom } from '@tickmesh/shared'
-import { atOnce, createLinkPair, describeGame, type Link, type ShapeOf } from '@tickmesh/shared/internal'
+import { createLinkPair, describeGame, type Link, runToCompletion, type ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { TestHost } from '../../client-sdk/test/pond-lab.ts'
 import { upgradeReplica } from '../../server/src/room/backup/upgrade-room.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
-import { SESSIONS } from '../../server/src/room/players/sessions.ts'
+import { SESSIONS } from '../../server/src/room/players/session-state.ts'
 import { line, SECOND } from '../../server/test/host/two-shards.ts'
 import { TestServer } from '../../server/test/raw-client.ts'
 import { buy, type Handlers, type Shop, shop, shopRules } from './shop-game.ts'
@@ -379,7 +379,7 @@ it('an upgrade keeps answers that may not have arrived only if the new pages can
   const keptFor = (toServer: Parameters<typeof request>[0]) => {
     const messages = { toServer: { ring: toServer }, toClient: { news: { data: bytes(16_384) }, added: {} } }
     const game = defineGame({ id: 'shop', input: {}, entities: {}, messages })
-    return atOnce(upgradeReplica({ game, rules: { upgrade: true } }, { from: describeGame(shop) }, replica))
+    return runToCompletion(upgradeReplica({ game, rules: { upgrade: true } }, { from: describeGame(shop) }, replica))
       .ledger.of(SESSIONS)
       .get(1)?.said
   }

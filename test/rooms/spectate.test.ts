@@ -110,14 +110,14 @@ describe('a spectator', () => {
       await match.run(delayMs + 1_000)
       const spectator = await match.watch(delayMs)
       const seen = new Set<number>()
-      let most = 0
+      let max = 0
       await match.run(10_000, () => {
         if (seen.has(spectator.stats.serverTick)) return
         seen.add(spectator.stats.serverTick)
-        most = Math.max(most, checkAgainst(match, spectator, delayMs))
+        max = Math.max(max, checkAgainst(match, spectator, delayMs))
       })
       expect(seen.size).toBeGreaterThanOrEqual(199)
-      expect(most).toBeLessThanOrEqual(Math.round(delayMs / TICK_MS) + 3 + 3)
+      expect(max).toBeLessThanOrEqual(Math.round(delayMs / TICK_MS) + 3 + 3)
       expect(spectator.stats.checkFailures).toBe(0)
     },
   )

@@ -20,7 +20,7 @@ import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { line, SECOND } from '../../server/test/host/two-shards.ts'
 import { TestServer } from '../../server/test/raw-client.ts'
-import { clientOf } from '../netcode/client-of.ts'
+import { clientOf } from '../netcode/client-internals.ts'
 
 const place = fixed(0, 5000, 1 / 16)
 const game = defineGame({

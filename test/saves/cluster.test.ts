@@ -5,13 +5,13 @@ import { chosenRows } from '../../scripts/rigs/rounds.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
-import { coinsIn, drop, GoldWatch, purse, type TownRoom, type TownRules, town, townGame, townRules } from './town.ts'
+import { coinsIn, drop, GoldAuditor, purse, type TownRoom, type TownRules, town, townGame, townRules } from './town.ts'
 
 const newer = defineCharacter({ initial: { gold: 10 }, migrations: [(old: object) => ({ ...old, isNew: true })] })
 
 class Cluster {
   rig: RestartRig
-  readonly watch = new GoldWatch()
+  readonly watch = new GoldAuditor()
   readonly #memory = new MemoryStore(() => this.rig.time.now())
   readonly #dead = new Set<RestartedShard>()
   readonly #rules: TownRules

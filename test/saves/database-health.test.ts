@@ -1,6 +1,6 @@
 /** A database is judged by its writes. */
 import { expect, it } from 'vitest'
-import { isLasting } from '../../server/src/cluster/net/tie-breakers/postgres-url.ts'
+import { isPermanentError } from '../../server/src/cluster/net/tie-breakers/postgres-url.ts'
 import type { Operation, Store } from '../../server/src/store/store-api.ts'
 import { hero, savingLab } from './saving-lab.ts'
 
@@ -56,5 +56,5 @@ it.each([
   ['53300', 'sorry, too many clients already', false],
   ['08P01', 'query_wait_timeout', false],
 ])('%s (%s) stops the start: %s', (code, message, stops) => {
-  expect(isLasting(Object.assign(new Error(message), { code }))).toBe(stops)
+  expect(isPermanentError(Object.assign(new Error(message), { code }))).toBe(stops)
 })

@@ -2,7 +2,7 @@
 import { defineCharacter, defineGame, defineRules } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { type Queued, type QueueHost, RequestQueue } from '../../server/src/database/request-queue.ts'
-import type { Outcome } from '../../server/src/database/requests.ts'
+import type { Outcome } from '../../server/src/database/thread-messages.ts'
 import type { Operation, Save, Store } from '../../server/src/store/store-api.ts'
 import { regionsLab } from './regions-lab.ts'
 

@@ -3,9 +3,9 @@ import { defineGame, defineRules, int, list, SeededRandom } from 'tickmesh'
 import { Lab, type LabOptions } from 'tickmesh/testing/advanced'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
-import { GameBlocks } from '../../shared/src/blocks/game-blocks.ts'
-import { packer } from '../../shared/src/wire/blocks/encode-blocks.ts'
-import { GoldWatch, purse } from './town.ts'
+import { BlockFieldRegistry } from '../../shared/src/blocks/block-field-registry.ts'
+import { blockDeltaEncoder } from '../../shared/src/wire/blocks/encode-blocks.ts'
+import { GoldAuditor, purse } from './town.ts'
 
 const CHESTS = 40
 const ITEMS = 4_000
@@ -27,16 +27,19 @@ const rules = defineRules(game, {
 const STANDBY = { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls: [], append() {} } as const
 
 function start(database?: LabOptions<never>['database']) {
-  const watch = new GoldWatch()
+  const watch = new GoldAuditor()
   const lab = new Lab({ seed: 1, game, rules, tapDatabase: watch.tap, ...(database && { database }) })
   const moments = { packed: [] as number[], read: [] as number[] }
-  const [pack, decode] = [packer.pack.bind(packer), GameBlocks.prototype.decode]
+  const [pack, decode] = [blockDeltaEncoder.pack.bind(blockDeltaEncoder), BlockFieldRegistry.prototype.decode]
   const now = () => lab.host.runner.loop.nowMs()
-  const packing = vi.spyOn(packer, 'pack').mockImplementation((...given) => {
+  const packing = vi.spyOn(blockDeltaEncoder, 'pack').mockImplementation((...given) => {
     moments.packed.push(now())
     return pack(...given)
   })
-  const reading = vi.spyOn(GameBlocks.prototype, 'decode').mockImplementation(function (this: GameBlocks, ...given) {
+  const reading = vi.spyOn(BlockFieldRegistry.prototype, 'decode').mockImplementation(function (
+    this: BlockFieldRegistry,
+    ...given
+  ) {
     moments.read.push(now())
     return decode.apply(this, given)
   })
@@ -97,7 +100,7 @@ it('a save has the world of the tick in which it began, and a stop replaces it a
 }, async () => {
   const { lab, watch, open, chests, goldSaved } = start()
   const room = await open()
-  room.time.handle.rouse()
+  room.time.handle.markActive()
   const putGold = (gold: number) => {
     for (const chest of chests()) chest.gold = gold
   }

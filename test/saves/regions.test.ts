@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { RowLoads } from '../../server/src/features/saves/row-loads.ts'
-import { Run } from '../../server/src/features/saves/run.ts'
+import { RowLoader } from '../../server/src/features/saves/row-loader.ts'
+import { SaveSession } from '../../server/src/features/saves/save-session.ts'
 import { regionsLab } from './regions-lab.ts'
 import { coinsIn, drop, purse, type TownRoom, town, townRules } from './town.ts'
 
@@ -121,8 +121,8 @@ it('a world that a region inherits while it runs gets its home there', async () 
   await expect(us.join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
   const host = { database: away(10), nowMs: () => clock.now(), drawId: String, mayAct: () => true, wants() {} }
   const after = (ms: number, work: () => void) => void clock.at(clock.now() + ms, work)
-  const inherited = Object.assign(new Run({ ...host, after }, 1), { id: 'run-1', state: 'inherited' })
-  new RowLoads(inherited, { ...host, after, silence: () => ({}) }).settle('room:town:main', 'eu')
+  const inherited = Object.assign(new SaveSession({ ...host, after }, 1), { id: 'run-1', state: 'inherited' })
+  new RowLoader(inherited, { ...host, after, silence: () => ({}) }).settle('room:town:main', 'eu')
   await expect(us.join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
   Object.assign(inherited, { state: 'open' })
   await run(1_100)

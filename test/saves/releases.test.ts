@@ -11,7 +11,7 @@ const OF_PLAYERS = ['player: loaded', 'player: unfit', 'match: moved on', 'match
 const OUTCOMES = ['release', 'rollback', 'world: whole', 'world: a part waits', ...OF_PLAYERS]
 const ALL_OUTCOMES = [
   ...OUTCOMES,
-  // Only a deep search meets this outcome. lasting.test.ts refuses worlds on purpose.
+  // Only a deep search meets this outcome. persistent-rooms.test.ts refuses worlds on purpose.
   ...(searchRounds(0, 0, 1) > 0 ? ['world: refused'] : []),
   ...STYLES.flatMap((style) => OF_PLAYERS.map((what) => `${what}, ${style}`)),
   ...CHANGES.map(({ change, kind }) => `${change} ${kind}`),

@@ -1,7 +1,7 @@
 import { bool, defineCharacter, defineGame, defineRules, entityRef, fixed, int, list, record, toPlain } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it } from 'vitest'
-import { tryCharacter } from '../../server/src/features/saves/try-character.ts'
+import { dryRunCharacter } from '../../server/src/features/saves/character-dry-run.ts'
 import { knights, MENDABLE, NARROWED, NEW, RICH, stack, stored, storedRow } from './knights.ts'
 import { character, declared, type KnightRoom, knightsLab, withAnn } from './knights-lab.ts'
 
@@ -142,7 +142,7 @@ it('a saved field with a new name does not begin anew, but waits for its migrati
       upgrade: { renamedFrom: { 'knight.coins': 'gold' } },
     }
     const game = knights({ coins: int(0, 5_000) })
-    return tryCharacter({ game, rules }, { version: 0, data: JSON.stringify(data) })
+    return dryRunCharacter({ game, rules }, { version: 0, data: JSON.stringify(data) })
   }
   expect(renamed([]).cause).toContain('Add a migration that renames gold to coins')
   expect(renamed([], others).outcome).toBe('converted')
@@ -177,7 +177,7 @@ it('an onJoin that throws loses nothing, and an error that closes the room saves
 })
 
 const tried = (changed: object, data: object, migrations: ((old: never) => object)[] = []) =>
-  tryCharacter(
+  dryRunCharacter(
     {
       game: knights(changed),
       rules: { character: { definition: { initial: NEW, migrations } }, savedFields: declared.savedFields ?? {} },

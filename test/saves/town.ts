@@ -48,7 +48,7 @@ export function drop(room: TownRoom, worth: number, character = purse): void {
 
 export const coinsIn = (room: TownRoom) => [...room.world.coin].map(({ worth }) => worth)
 
-export class GoldWatch {
+export class GoldAuditor {
   readonly rows = new Map<string, Content>()
   worldWrites = 0
   /** Which requests get no answer: those that never arrive, and those that do. */

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { FEATURES, featuresOf } from '../../bench/src/simulate/game/feature-names.ts'
-import { pairsOf, WAYS } from '../../bench/src/simulate/pairs.ts'
+import { pairsOf, WAYS } from '../../bench/src/simulate/pairwise-coverage.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { FEATURE_MISTAKES } from '../../bench/src/simulate/seeded-feature-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'

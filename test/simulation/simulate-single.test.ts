@@ -4,7 +4,7 @@ import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
 import { replayCommand, settingsOf, settingsOfMany } from '../../bench/src/simulate/seeds.ts'
-import { Handover } from '../../server/src/journal/handover.ts'
+import { DeployHandover } from '../../server/src/journal/deploy-handover.ts'
 import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import { RoomStandbyStream } from '../../server/src/journal/standby-stream.ts'
 
@@ -33,7 +33,7 @@ describe('a simulated single server', () => {
       name: 'a server plays on when the next one asks for its rooms',
       breaks: 'room runs on two shards',
       firstSeed: 2,
-      plant: replacing(Handover.prototype, 'look', () => async () => 'held' as const),
+      plant: replacing(DeployHandover.prototype, 'look', () => async () => 'held' as const),
     },
     {
       name: 'answers and saves do not wait for the journal',

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { hashOf } from '../../server/src/database/account-sql.ts'
-import type { Outcome, Request } from '../../server/src/database/requests.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { openSqliteFile } from '../../server/src/database/sqlite-file.ts'
 import { SqliteStore } from '../../server/src/database/sqlite-store.ts'
+import type { Outcome, Request } from '../../server/src/database/thread-messages.ts'
 import { askerOf, written } from './store-suite.ts'
 
 const openSqlite = await loadSqlite()

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { accountsFor } from '../../server/src/database/accounts.ts'
 import { accountsOf } from '../../server/src/database/deprecated.ts'
-import { ActionRecord } from '../../server/src/store/action-record.ts'
+import { ActionRecord } from '../../server/src/store/audit-log.ts'
 import { SEASON_STEP } from '../../server/src/store/operator-api.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
 import { askerOf } from './store-suite.ts'

@@ -8,10 +8,10 @@ import { promisify } from 'node:util'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 import { FOR_SERVERS } from '../../scripts/rigs/source-flags.ts'
-import { ownFile, speakJson } from '../../server/src/database/file-socket.ts'
 import { dialStore, openStore } from '../../server/src/database/open-store.ts'
 import { operatorRequests } from '../../server/src/database/operator-requests.ts'
-import { failure, type Request } from '../../server/src/database/requests.ts'
+import { jsonChannel, ownFile } from '../../server/src/database/sqlite-lock-socket.ts'
+import { failure, type Request } from '../../server/src/database/thread-messages.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { timer } from '../../tickmesh/src/cli/with-database.ts'
 import { savingServer } from './saving-server.ts'
@@ -52,7 +52,7 @@ describe('an operation that the owner of the file does not know', () => {
     writeFileSync(file, '')
     const outcome = failure("Cannot read properties of undefined (reading 'isDurable')")
     const release = await ownFile(file, (socket) => {
-      const send = speakJson<Request>(socket, ({ id }) => send({ id, outcome }))
+      const send = jsonChannel<Request>(socket, ({ id }) => send({ id, outcome }))
     })
     onTestFinished(release)
     await expect((await dial(file)).request('issuers', null)).rejects.toThrow('runs an earlier Tickmesh. Restart it.')

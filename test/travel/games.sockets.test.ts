@@ -1,6 +1,6 @@
 /** Several games on real servers: tickets, reloads, the lobby, and a release in a cluster. */
 
-import { Journey } from '@tickmesh/client/journey'
+import { TravelFollower } from '@tickmesh/client/journey'
 import type { CloseReason } from 'tickmesh'
 import { join, lobby, otherGame } from 'tickmesh/client'
 import { type ServeOptions, type Server, serve } from 'tickmesh/server'
@@ -97,12 +97,12 @@ it('rooms of all games have standbys and move, and a release upgrades only the g
   timeout: 180_000,
 }, async () => {
   const a = await addShard('a')
-  const journey = new Journey(otherGame(town), [otherGame(cave)])
-  const first = await journey.start(a.url, {})
+  const travelFollower = new TravelFollower(otherGame(town), [otherGame(cave)])
+  const first = await travelFollower.start(a.url, {})
   const stays = await join(town, a.url)
   sendToCave(a)
   await closed(first)
-  const miner = await journey.next(first)
+  const miner = await travelFollower.next(first)
   const b = await addShard('b')
   await soon(() => copiesOn(b)).toEqual(['cave-1', 'main'])
   await a.drain({ timeoutMs: 30_000 })

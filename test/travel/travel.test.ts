@@ -8,7 +8,7 @@ import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { NO_LINK } from '../../server/src/room/connection/player-connection.ts'
 import { line, SECOND } from '../../server/test/host/two-shards.ts'
-import { MovingMatch } from '../cluster/moving-match.ts'
+import { MigratingMatch } from '../cluster/migrating-match.ts'
 import { savingLab } from '../saves/saving-lab.ts'
 import { cave, caveRules, games, playerOf, TO_CAVE, town, townRules } from './town-and-cave.ts'
 
@@ -63,7 +63,7 @@ describe('a player who travels', () => {
   })
 
   it('learns its destination from the standby if its shard dies before the page has heard it', async () => {
-    const match = new MovingMatch({ game: town, rules: townRules, hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
+    const match = new MigratingMatch({ game: town, rules: townRules, hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
     await match.join()
     await match.run(200)
     const [{ connection, forRules } = expect.unreachable()] = match.first.seats.players
@@ -134,7 +134,7 @@ describe('a player who travels', () => {
   })
 
   it('gets its seat reserved by the standby if its shard dies before it has asked for it', async () => {
-    const match = new MovingMatch({ game: town, rules: townRules, hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
+    const match = new MigratingMatch({ game: town, rules: townRules, hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
     await match.join()
     await match.run(200)
     match.first.forRules.travel(playerOf(match.first.forRules), { room: 'inn' })

@@ -6,5 +6,5 @@ export { type Character, defineCharacter, type ShapeOf } from '@tickmesh/shared/
 export { type BotPlayer, type Bots, defineBots } from './bots/define-bots.ts'
 export type { RequestState } from './client-state/request-state.ts'
 export { defineRules, type RulesPlayerOf, type RulesRoomOf } from './define-rules.ts'
-export { type NameOptions, nameOf } from './name-of.ts'
 export { physicsReady } from './physics/engine-loader.ts'
+export { type NameOptions, nameOf } from './player-name.ts'

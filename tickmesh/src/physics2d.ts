@@ -1,7 +1,7 @@
 /** `tickmesh/physics2d`: bodies in 2D. It needs the package `@dimforge/rapier2d-deterministic-compat`. */
 import type { EntityId, Field } from '@tickmesh/shared/authors'
 import type { Body, Contact } from '@tickmesh/shared/internal'
-import { type BodyRayOptions, contacts, isResting, push, raycast, torque } from './physics/body-calls.ts'
+import { type BodyRayOptions, contacts, isResting, push, raycast, torque } from './physics/body-api.ts'
 import type { BodyHit } from './physics/contact-record.ts'
 import type { BodyOptions, Joint2, Line2, PhysicsOptions, Scenery, Shape2, Vector2 } from './physics/declarations.ts'
 import { PhysicsSetup } from './physics/physics-setup.ts'

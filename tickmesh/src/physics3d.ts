@@ -1,7 +1,7 @@
 /** `tickmesh/physics3d`: bodies in 3D. It needs the package `@dimforge/rapier3d-deterministic-compat`. */
 import type { EntityId, Field } from '@tickmesh/shared/authors'
 import type { Body, Contact } from '@tickmesh/shared/internal'
-import { type BodyRayOptions, contacts, isResting, push, raycast, torque } from './physics/body-calls.ts'
+import { type BodyRayOptions, contacts, isResting, push, raycast, torque } from './physics/body-api.ts'
 import type { BodyHit } from './physics/contact-record.ts'
 import type { BodyOptions, Joint3, Mesh3, PhysicsOptions, Scenery, Shape3, Vector3 } from './physics/declarations.ts'
 import { PhysicsSetup } from './physics/physics-setup.ts'

@@ -7,15 +7,15 @@ import { serve } from '../src/server.ts'
 
 const PATIENT = { timeout: 30_000 }
 
-async function shardOf(build: string, most: number, upgrade: boolean, seeds: readonly string[]) {
+async function shardOf(build: string, max: number, upgrade: boolean, seeds: readonly string[]) {
   const game = defineGame({
     id: 'heaps',
     build,
     maxPlayers: 3,
     input: {},
-    entities: { heap: { fields: { size: int(0, most) } } },
+    entities: { heap: { fields: { size: int(0, max) } } },
   })
-  const rules = defineRules(game, { onCreate: (room) => void room.spawn('heap', { size: most }), upgrade })
+  const rules = defineRules(game, { onCreate: (room) => void room.spawn('heap', { size: max }), upgrade })
   const cluster = { cluster: 'heaps', name: build, port: 0, join: seeds }
   const server = await serve(game, rules, { host: '127.0.0.1', log: () => {}, cluster })
   onTestFinished(() => server.close())

@@ -2,14 +2,14 @@
  * The load game on socket.io, which has rooms but does not synchronize state. So it carries the messages of the
  * hand-written rooms.
  */
-import { HAND_INPUT_BYTES, HandRooms } from '../../src/load/hand-written-rooms.ts'
+import { HAND_INPUT_BYTES, HandWrittenRooms } from '../../src/load/hand-written-rooms.ts'
 import type { StartedServer } from '../../src/load/messages.ts'
 import type { TickMeter } from '../../src/load/tick-meter.ts'
 import { listenOnSocketIo } from './socket-io-listen.ts'
 
 export async function start(hz: number, meter: TickMeter, statesHz: number): Promise<StartedServer> {
   const { io, port } = await listenOnSocketIo()
-  const rooms = new HandRooms(hz, meter, statesHz, (state, _players, room) => io.to(room).emit('state', state))
+  const rooms = new HandWrittenRooms(hz, meter, statesHz, (state, _players, room) => io.to(room).emit('state', state))
   io.on('connection', (socket) => {
     const room = String(socket.handshake.auth.room)
     void socket.join(room)

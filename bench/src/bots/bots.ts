@@ -8,9 +8,9 @@
 import { joinOver } from '@tickmesh/client'
 import { SeededRandom, type Shape } from '@tickmesh/shared'
 import { createLinkPair, type Link, type Scheduler } from '@tickmesh/shared/internal'
-import { BotHands } from '../../../tickmesh/src/bots/bot-hands.ts'
+import { keepBots } from '../../../tickmesh/src/bots/bot-backfill.ts'
+import { BotController } from '../../../tickmesh/src/bots/bot-controller.ts'
 import type { Bots } from '../../../tickmesh/src/bots/define-bots.ts'
-import { keepBots } from '../../../tickmesh/src/bots/keep-bots.ts'
 import { CpuClock } from '../../../tickmesh/src/commands/bench/grid/cpu-clock.ts'
 import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
 import { type GameModule, gameModule } from '../../../tickmesh/src/project/game-module.ts'
@@ -39,13 +39,13 @@ async function open({ game, rules }: GameModule, bots: Bots<Shape>, kind: (typeo
   const settingOf = (scheduler: Scheduler) => ({ scheduler, random: () => numbers.next(), report })
   const timed: Bots<Shape> = { ...bots, direct: true, play: (bot) => cpu.as('client', () => bots.play(bot)) }
   for (let index = 0; index < (kind === 'people' ? bots.fill : 1); index++) {
-    const hands = new BotHands(game, bots, index, settingOf(lab.scheduler))
+    const hands = new BotController(game, bots, index, settingOf(lab.scheduler))
     const { sample, options } = hands
     hands.play(await lab.join({ path: { rttMs: 0 }, displayHz: 0, sample, options, tapServer }))
   }
   if (kind === 'bots') keepBots(game, lab.host.botDoor, timed, settingOf(host))
   for (let index = 1; kind === 'bots as clients' && index < bots.fill; index++) {
-    const hands = new BotHands(game, timed, index, settingOf(host))
+    const hands = new BotController(game, timed, index, settingOf(host))
     const [near, far] = createLinkPair(host)
     lab.host.botDoor.accept(far)
     void joinOver(game, near, host, { sample: hands.sample, options: hands.options }).then((room) => hands.play(room))

@@ -5,9 +5,9 @@
 import { option, readOptions } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { makeArena, PLAYERS, SNAPSHOT_RATE, TICK_RATE, type Variant } from './arena-game.ts'
-import { Learning } from './learning.ts'
 import { type Measured, measure, TRAINING_SEED } from './measure.ts'
 import { measurePeers } from './peers.ts'
+import { PriorTraining } from './prior-training.ts'
 import { measureUplink } from './uplink.ts'
 
 /** Targets: the most bytes of snapshots that one client may receive per second. */
@@ -23,10 +23,10 @@ type ByPrior = Readonly<Record<'firstMatch' | 'nextMatch' | 'untrained' | 'train
 function measurePriors(variant: Variant, seconds: number, ageSnapshots: number): ByPrior {
   const game = makeArena(variant)
   const match = { seconds, ageSnapshots }
-  const learning = new Learning(game)
+  const learning = new PriorTraining(game)
   measure(game, { ...match, learning, seed: TRAINING_SEED })
   return {
-    firstMatch: measure(game, { ...match, learning: new Learning(game) }),
+    firstMatch: measure(game, { ...match, learning: new PriorTraining(game) }),
     nextMatch: measure(game, { ...match, learning }),
     untrained: measure(game, match),
     trained: measure(makeArena(variant, true), match),

@@ -16,7 +16,7 @@ import {
 import { median, round } from '../figures.ts'
 import { PLAYERS, SNAPSHOT_RATE, TICK_RATE } from './arena-game.ts'
 import { ArenaRun } from './arena-run.ts'
-import type { Learning } from './learning.ts'
+import type { PriorTraining } from './prior-training.ts'
 
 /** This must not be the seed with which the compression was trained. Otherwise the results would look too good. */
 export const MEASURED_SEED = 42
@@ -32,7 +32,7 @@ export interface Match {
   /** Each snapshot is encoded as the difference from an earlier one, which is this many snapshots older. */
   readonly ageSnapshots: number
   /** Left out: the frames use only the game's own start values, as for a page that takes no learned priors. */
-  readonly learning?: Learning
+  readonly learning?: PriorTraining
   readonly seed?: number
 }
 
@@ -64,7 +64,7 @@ class Measurement {
   private readonly game: CompiledGame
   private readonly run: ArenaRun
   private readonly age: number
-  private readonly learning: Learning | undefined
+  private readonly priorTraining: PriorTraining | undefined
   private readonly encoder: SnapshotEncoder
   private readonly decoder: SnapshotDecoder
   /** The snapshots that a simulated client has decoded so far. */
@@ -77,7 +77,7 @@ class Measurement {
   constructor(game: CompiledGame, { ageSnapshots, learning, seed = MEASURED_SEED }: Match) {
     this.game = game
     this.age = ageSnapshots * TICKS_PER_SNAPSHOT
-    this.learning = learning
+    this.priorTraining = learning
     this.run = new ArenaRun(game, seed)
     this.encoder = new SnapshotEncoder(game)
     this.decoder = new SnapshotDecoder(game)
@@ -111,8 +111,8 @@ class Measurement {
       events: undefined,
       plainTypes: this.plainTypes,
     }
-    this.learning?.beforeBody(input)
-    const prior = this.learning?.prior.entries
+    this.priorTraining?.beforeBody(input)
+    const prior = this.priorTraining?.prior.entries
     const started = process.hrtime.bigint()
     const end = this.encoder.writeBody(input, bytes, 0, prior)
     const encoded = process.hrtime.bigint()
@@ -160,7 +160,7 @@ class Measurement {
     head.echo = head.newestInputTick & 255
     head.holdMs = wobble / 2
     head.sendOffsetMs = 2 + wobble / 16
-    head.prior = this.learning?.prior.announced ?? 0
+    head.prior = this.priorTraining?.prior.announced ?? 0
     head.bodyBytes = tailBytes > 0 ? end : -1
     encodeFrameHead(writer.start(bytes, end + tailBytes), head, TICKS_PER_SNAPSHOT)
     return 1 + writer.position - (end + tailBytes) + tailBytes

@@ -12,7 +12,7 @@ import { grown, round } from '../figures.ts'
 import { figure, tableOf } from '../peers/markdown-table.ts'
 import { problemText } from '../problem-text.ts'
 import { progress } from '../report.ts'
-import { CheapCrowd } from './cheap-crowd.ts'
+import { LightweightClients } from './lightweight-clients.ts'
 import { type Load, nearFullCore, overloadOf } from './loads.ts'
 import { StartedGame } from './started-game.ts'
 import type { StarterGame } from './starter-game.ts'
@@ -72,7 +72,7 @@ export async function measureCpu(game: StarterGame, setup: Setup, plan: CpuPlan)
   const play = async (server: StartedGame): Promise<CpuRow[]> => {
     const shards = [...(await server.metric('tickmesh_rooms')).keys()].map((shard) => shard.replace('-', '='))
     const urls = shards.length === 0 ? [server.url] : shards.map((query) => `${server.url}?${query}`)
-    const crowd = new CheapCrowd(module.game, urls, roomSize, hasWebRtc)
+    const crowd = new LightweightClients(module.game, urls, roomSize, hasWebRtc)
     const link = hasWebRtc ? 'WebRTC' : 'WebSocket'
     const about = { starter: game.name, setup, link, shards: urls.length, roomSize } as const
     const measure = async (players: number, settleMs = hasWebRtc ? WEBRTC_SETTLE_MS : SETTLE_MS): Promise<Load> => {
@@ -106,7 +106,7 @@ export async function measureCpu(game: StarterGame, setup: Setup, plan: CpuPlan)
 
 const UNKNOWN = { cpuShare: Number.NaN, memoryMb: Number.NaN, snapshotsPerSecond: Number.NaN }
 
-async function loadOf(url: string, crowd: CheapCrowd, game: CompiledGame, seconds: number): Promise<Load> {
+async function loadOf(url: string, crowd: LightweightClients, game: CompiledGame, seconds: number): Promise<Load> {
   const totals = async () => {
     const metrics = await readMetrics(url, undefined)
     if (metrics === undefined) throw new Error('The server did not answer at /metrics.')

@@ -43,7 +43,7 @@ const OPTIONS = {
 }
 const AUTHORITY_AWAY_MS = 10_000
 /** Shortest pause between two faults. A random time of up to MORE_CALM_MS is added to it. */
-const LEAST_CALM_MS = 1_000
+const MIN_CALM_MS = 1_000
 const MORE_CALM_MS = 2_000
 
 export async function run(args: readonly string[]): Promise<void> {
@@ -63,11 +63,11 @@ async function measure(plan: Options<typeof OPTIONS>) {
     name: fault,
     times: plan.kills,
     cluster: { standby: { holders: plan.standby as 1 | 2 }, ...(etcd && { authority: etcd.url }) },
-    warmUpMs: LEAST_CALM_MS + MORE_CALM_MS,
+    warmUpMs: MIN_CALM_MS + MORE_CALM_MS,
     async disturb({ shards, players, rooms, random }, at) {
       await shards.even(rooms)
       if (etcd !== undefined) authorityLoss ??= await loseAuthority(shards, players, etcd, AUTHORITY_AWAY_MS)
-      await wait(LEAST_CALM_MS + random.next() * MORE_CALM_MS)
+      await wait(MIN_CALM_MS + random.next() * MORE_CALM_MS)
       await shards.settled(rooms)
       if (etcd !== undefined) await shards.authorityReady()
       const owners = shards.living.filter(({ status }) => status.rooms.length > 0)

@@ -9,24 +9,24 @@ import type { EtcdProcess } from './etcd-process.ts'
 
 export type AuthorityLoss = Awaited<ReturnType<typeof loseAuthority>>
 
-/** The authority stays away for `leastMs`, and at least until all shards have noticed it. */
+/** The authority stays away for `minMs`, and at least until all shards have noticed it. */
 export async function loseAuthority(
   shards: ArenaShards,
   players: MatchPlayers,
   authority: Pick<EtcdProcess, 'kill' | 'start'>,
-  leastMs: number,
+  minMs: number,
 ) {
   await shards.authorityReady()
   const before = await players.account(shards)
   await players.longestSilenceMs()
-  await wait(leastMs)
+  await wait(minMs)
   const calmSilenceMs = await players.longestSilenceMs()
   await players.gaps()
   const killedMs = machineMs()
   const logged = (name: string) =>
     shards.living.map(({ events }) => events.filter(({ event, atMs }) => event.endsWith(name) && atMs >= killedMs))
   await authority.kill()
-  await wait(leastMs)
+  await wait(minMs)
   await eventually('the shards to miss the authority', () => logged('authority-away').every(({ length }) => length > 0))
   const startedMs = machineMs()
   await authority.start()

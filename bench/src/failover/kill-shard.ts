@@ -2,7 +2,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { median, round, sum } from '../figures.ts'
-import { rolledBackTicks } from '../players/snapshot-watch.ts'
+import { rolledBackTicks } from '../players/snapshot-monitor.ts'
 import { machineMs } from '../shards/machine-ms.ts'
 import type { BotGap, MatchPlayers } from '../shards/match-players.ts'
 import type { Shard } from '../shards/shard.ts'

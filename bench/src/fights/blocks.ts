@@ -10,7 +10,7 @@
  */
 import { SeededRandom } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
-import { type Condition, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
+import { type Condition, pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { round } from '../figures.ts'
 import { Lab } from '../lab/lab.ts'
 import { game, PARRY, rules } from './duel-game.ts'
@@ -76,8 +76,8 @@ export async function playDuel({ attacker, defender, displayHz, blows, seed }: D
       return after(REACTION_MS, press)
     }
     // The first frame at or below `goal` is less than a frame below it, and so still within the plan's ticks.
-    const least = ticksEarly[0] + (1.1 * frameMs) / TICK_MS
-    const goal = least + random.next() * (ticksEarly[1] - least)
+    const min = ticksEarly[0] + (1.1 * frameMs) / TICK_MS
+    const goal = min + random.next() * (ticksEarly[1] - min)
     onFrame = () => {
       if (drawnEarly > goal) return
       onFrame = () => {}

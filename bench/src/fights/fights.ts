@@ -16,7 +16,7 @@ import { type FightRow, type FightSettings, meetsGoal } from './fight-row.ts'
 export const PARTS: Readonly<Record<string, () => Promise<{ measure(settings: FightSettings): Promise<FightRow[]> }>>> =
   {
     shots: () => import('./shots.ts'),
-    'changed-page': () => import('./changed-page.ts'),
+    'changed-page': () => import('./modified-client.ts'),
     'kill-cam': () => import('./kill-cam.ts'),
     walks: () => import('./walks.ts'),
     mesh: () => import('./mesh.ts'),

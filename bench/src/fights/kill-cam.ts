@@ -12,8 +12,8 @@
  */
 import type { FrameView } from '@tickmesh/client'
 import { angle, axis, cos, defineGame, fixed, int, press, SeededRandom, sin, sphere, watchable } from '@tickmesh/shared'
-import { type Link, type ShapeOf, WATCH_PIECE } from '@tickmesh/shared/internal'
-import { type Condition, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
+import { KILL_CAM_FRAGMENT, type Link, type ShapeOf } from '@tickmesh/shared/internal'
+import { type Condition, pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { round } from '../figures.ts'
 import { Lab } from '../lab/lab.ts'
 import { DISPLAYS_HZ, type FightRow, type FightSettings, ROUND_TRIPS_MS } from './fight-row.ts'
@@ -135,15 +135,15 @@ async function play(condition: Condition, displayHz: number, seconds: number, se
   const clicks: Click[] = []
   const lab = labOf(seed, clicks)
   const random = new SeededRandom(seed)
-  const repeat = (leastMs: number, mostMs: number, run: () => void): void =>
-    void lab.scheduler.at(lab.scheduler.now() + leastMs + random.next() * (mostMs - leastMs), () => {
+  const repeat = (minMs: number, maxMs: number, run: () => void): void =>
+    void lab.scheduler.at(lab.scheduler.now() + minMs + random.next() * (maxMs - minMs), () => {
       run()
-      repeat(leastMs, mostMs, run)
+      repeat(minMs, maxMs, run)
     })
   const tapServer = (link: Link): Link => {
     const send = link.send.bind(link)
     link.send = (lane, bytes) => {
-      if (bytes[0] === WATCH_PIECE) result.bytes += bytes.length
+      if (bytes[0] === KILL_CAM_FRAGMENT) result.bytes += bytes.length
       send(lane, bytes)
     }
     return link

@@ -25,7 +25,7 @@ const RAYS = 20_000
 
 const [seed = 1, rounds = 1] = process.argv.slice(2).map(Number)
 const random = new SeededRandom(seed)
-const within = (most: number) => (2 * random.next() - 1) * most
+const within = (max: number) => (2 * random.next() - 1) * max
 const groundAt = (x: number, z: number) => 2 * Math.sin(x / 9) * Math.cos(z / 7)
 
 /** Hills of 180 × 180 m, with obstacles and eight lifts on them. */

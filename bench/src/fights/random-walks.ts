@@ -19,7 +19,7 @@ export function peerTreeOf({ points, triangles }: LevelMesh): MeshBVH {
 }
 
 function staysInside(mesh: LevelMesh, judge: MeshBVH, random: SeededRandom, step: number): boolean {
-  const within = (most: number) => (2 * random.next() - 1) * most
+  const within = (max: number) => (2 * random.next() - 1) * max
   const walker = { ...walkerAt(within(11), 5, within(11)), height: 1.8, tick: random.uint32() % 1000 }
   const [ray, to] = [new Ray(), new Vector3()]
   let [wishX, wishZ, options] = [0, 0, STANDING]

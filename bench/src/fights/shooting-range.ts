@@ -18,7 +18,7 @@ import {
   sphere,
 } from '@tickmesh/shared'
 import type { Link, ShapeOf } from '@tickmesh/shared/internal'
-import { type Condition, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
+import { type Condition, pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { Lab } from '../lab/lab.ts'
 
 export const PLACE_STEP = 1 / 1024
@@ -125,10 +125,10 @@ export async function playRange(settings: RangeSettings): Promise<RangeResult> {
     ...(maxRewindMs !== undefined && { maxRewindMs }),
   })
   const random = new SeededRandom(seed)
-  const repeat = (leastMs: number, mostMs: number, run: () => void): void =>
-    void lab.scheduler.at(lab.scheduler.now() + leastMs + random.next() * (mostMs - leastMs), () => {
+  const repeat = (minMs: number, maxMs: number, run: () => void): void =>
+    void lab.scheduler.at(lab.scheduler.now() + minMs + random.next() * (maxMs - minMs), () => {
       run()
-      repeat(leastMs, mostMs, run)
+      repeat(minMs, maxMs, run)
     })
   let isFiring = false
   for (let n = 0; n < 2; n++) {

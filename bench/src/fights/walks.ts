@@ -4,7 +4,7 @@
  */
 import { SeededRandom } from '@tickmesh/shared'
 import { playground } from '../../../shared/test/mesh/shapes.ts'
-import { pathOf } from '../../../tickmesh/src/traces/conditions.ts'
+import { pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { Lab } from '../lab/lab.ts'
 import { DISPLAYS_HZ, type FightRow, type FightSettings, ROUND_TRIPS_MS } from './fight-row.ts'
 import { countFailedWalks } from './random-walks.ts'

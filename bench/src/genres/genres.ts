@@ -9,7 +9,7 @@
  */
 import { fileURLToPath } from 'node:url'
 import { gameCopy } from '../../../tickmesh/src/commands/bench/game-copy.ts'
-import { playCell } from '../../../tickmesh/src/commands/bench/grid/play-cell.ts'
+import { playCell } from '../../../tickmesh/src/commands/bench/grid/measure-condition.ts'
 import { option, readOptions, SEED } from '../options.ts'
 import { finish, heading, table } from '../report.ts'
 

@@ -15,7 +15,7 @@ import { type LossyHours, measureFalseRemovals, measureSilentMachine, type Remov
 import { runSlowMembers, type SlowResult, type SlowSettings } from './slow-members.ts'
 
 const LIFEGUARD_GOAL = 1 / 50
-const LEAST_CONTROL_DEATHS = 200
+const MIN_CONTROL_DEATHS = 200
 const REMOVAL_GOAL_MS = 3_000
 
 /**
@@ -222,7 +222,7 @@ function printLifeguard(result: LifeguardResult): void {
   table([
     ['', ''],
     ['false deaths, with Lifeguard / without', judged(result.ratio, goal)],
-    ['false deaths without Lifeguard', `${result.controlDeaths} (the ratio needs at least ${LEAST_CONTROL_DEATHS})`],
+    ['false deaths without Lifeguard', `${result.controlDeaths} (the ratio needs at least ${MIN_CONTROL_DEATHS})`],
   ])
 }
 

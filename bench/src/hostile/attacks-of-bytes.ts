@@ -115,12 +115,12 @@ export const deep: Attack = {
   everyMs: 20,
   lifeMs: 6_000,
   begin({ socket, turn }) {
-    const most = AT_LIMIT - 16
+    const max = AT_LIMIT - 16
     const messages = [
-      () => nested(ARRAY_OF_1, most),
-      () => nested(MAP_OF_1, Math.floor(most / MAP_OF_1.length)),
-      () => nested(ARRAY_OF_65535, Math.floor(most / ARRAY_OF_65535.length)),
-      () => nested(MAP_OF_MILLIONS, Math.floor(most / MAP_OF_MILLIONS.length)),
+      () => nested(ARRAY_OF_1, max),
+      () => nested(MAP_OF_1, Math.floor(max / MAP_OF_1.length)),
+      () => nested(ARRAY_OF_65535, Math.floor(max / ARRAY_OF_65535.length)),
+      () => nested(MAP_OF_MILLIONS, Math.floor(max / MAP_OF_MILLIONS.length)),
       wideHello,
     ]
     const bytes = messages[turn % messages.length]?.() ?? new Uint8Array()

@@ -17,11 +17,11 @@ import { styleText } from 'node:util'
 import { sum } from '../figures.ts'
 import { option, readOptions } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
+import { type Ratio, stretchPlan } from './attack-phases.ts'
 import type { AttackOutcome } from './attack-tally.ts'
 import { HONEST_PLAYERS } from './attacked-game.ts'
 import { attackNamed, attacks } from './attacks.ts'
 import { type AttackRunPlan, type AttackRunResult, runAttack } from './run-attack.ts'
-import { type Ratio, stretchPlan } from './stretches.ts'
 
 /** `risePoints`: by how many percentage points the shares of late inputs and of starved frames may rise. */
 const TARGETS = { crashes: 0, risePoints: 0.5, honestDisconnects: 0, rssGrowthMb: 50 } as const

@@ -7,13 +7,13 @@ import { Child, startServerChild } from '../child.ts'
 import type { Spent } from '../cpu-time.ts'
 import { round } from '../figures.ts'
 import { builtServer } from '../load/build-servers.ts'
+import { cpuShare, latenessRatio, risesOf, type Stretch, type StretchPlan, sideOf } from './attack-phases.ts'
 import type { AttackOutcome } from './attack-tally.ts'
 import type { Attackers } from './attacker-process.ts'
 import type { HonestPlayers } from './honest-process.ts'
 import type { Intensity, ServerFigures, ServerSetup, Transport } from './messages.ts'
 import type { AttackedServer } from './server-process.ts'
 import { spareCoreFor } from './spare-core.ts'
-import { cpuShare, latenessRatio, risesOf, type Stretch, type StretchPlan, sideOf } from './stretches.ts'
 
 export interface AttackRunPlan {
   readonly transport: Transport

@@ -8,8 +8,8 @@ import { stopwatch } from '../cpu-time.ts'
 import { round } from '../figures.ts'
 import { answerParent, reportToParent, setupFromParent } from '../parent.ts'
 import { attackedGame, attackedRules, HONEST_ROOM } from './attacked-game.ts'
-import { CoreWait } from './core-wait.ts'
 import type { ServerFigures, ServerSetup } from './messages.ts'
+import { RunQueueDelay } from './run-queue-delay.ts'
 
 const MAX_ERRORS_KEPT = 5
 const FAULT_AFTER_MS = 100
@@ -44,11 +44,11 @@ function onUncaught(error: unknown): void {
 process.on('uncaughtException', onUncaught)
 process.on('unhandledRejection', onUncaught)
 
-const coreWait = new CoreWait()
+const runQueueDelay = new RunQueueDelay()
 
 function noteLateness(lateMs: number): void {
   latenessMs.push(round(lateMs, 3))
-  ownLatenessMs.push(round(Math.max(0, lateMs - coreWait.lastMs(lateMs)), 3))
+  ownLatenessMs.push(round(Math.max(0, lateMs - runQueueDelay.lastMs(lateMs)), 3))
 }
 
 const rules: typeof attackedRules = {

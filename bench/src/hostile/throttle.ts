@@ -22,8 +22,8 @@ export class Throttle {
     const seconds = (nowMs - this.lastMs) / 1000
     this.lastMs = nowMs
     for (const kind of ['bytes', 'messages', 'connects'] as const) {
-      const most = Math.max(1, (this.rate[kind] * KEPT_MS) / 1000)
-      this.left[kind] = Math.min(most, this.left[kind] + this.rate[kind] * seconds)
+      const max = Math.max(1, (this.rate[kind] * KEPT_MS) / 1000)
+      this.left[kind] = Math.min(max, this.left[kind] + this.rate[kind] * seconds)
     }
   }
 

@@ -31,10 +31,10 @@ import { Swarm } from '../load/swarm.ts'
 import { option, peekOption, readOptions } from '../options.ts'
 import { WirePlayer, wireOf } from '../players/wire-player.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
-import { FrameSample } from './frame-sample.ts'
 import { makeInterestGame, SNAPSHOT_RATE, TICK_RATE, VIEW_RADIUS } from './interest-game.ts'
 import type { ServerPlan, Truth } from './messages.ts'
 import type { InterestServer } from './server-process.ts'
+import { SnapshotSampler } from './snapshot-sampler.ts'
 import { indexTruth, type Staleness, StalenessMeter } from './staleness.ts'
 
 interface Plan extends ServerPlan {
@@ -53,7 +53,7 @@ const WARM_UP_MS = 3_000
  * If less than this share of the planned ticks, inputs or snapshots happened, the machine was too busy. The result then
  * says that it is unreliable.
  */
-const LEAST_SHARE = 0.97
+const MIN_SHARE = 0.97
 /**
  * The first second is not checked for outdated entities, because the recording has no earlier states to compare with.
  */
@@ -98,7 +98,7 @@ interface Measured {
   readonly inputsShare: number
   readonly loadCpu: number
   readonly othersCpu: number
-  readonly samples: readonly FrameSample[]
+  readonly samples: readonly SnapshotSampler[]
   readonly truth: Truth
 }
 
@@ -106,7 +106,7 @@ async function measure(server: ServerChild<InterestServer>, plan: Plan): Promise
   const game = makeInterestGame(plan)
   const wire = { ...wireOf(game), hello: { takesGroups: true }, leadTicks: 3, viewDelayMs: 75, hasViewStamps: false }
   const decoder = new SnapshotDecoder(game)
-  const samples = Array.from({ length: plan.sampled }, () => new FrameSample(game, decoder))
+  const samples = Array.from({ length: plan.sampled }, () => new SnapshotSampler(game, decoder))
   const swarm = new Swarm<WirePlayer>(TICK_RATE)
   try {
     await swarm.join(
@@ -169,10 +169,10 @@ function cores({ cpuMicros, wallMs }: Spent): number {
 function disturbance(measured: Measured): string | null {
   const { figures, inputsShare, framesPerSecond } = measured
   const ticksShare = (figures.ticks * 1000) / figures.wallMs / TICK_RATE
-  if (ticksShare < LEAST_SHARE) return `only ${round(ticksShare * 100)} % of the ticks ran`
-  if (inputsShare < LEAST_SHARE) return `only ${round(inputsShare * 100)} % of the inputs were sent`
+  if (ticksShare < MIN_SHARE) return `only ${round(ticksShare * 100)} % of the ticks ran`
+  if (inputsShare < MIN_SHARE) return `only ${round(inputsShare * 100)} % of the inputs were sent`
   const frames = mean(framesPerSecond)
-  return frames < LEAST_SHARE * SNAPSHOT_RATE ? `only ${round(frames, 1)} frames a second arrived` : null
+  return frames < MIN_SHARE * SNAPSHOT_RATE ? `only ${round(frames, 1)} frames a second arrived` : null
 }
 
 async function measureAlone(plan: Plan): Promise<Measured> {

@@ -9,8 +9,8 @@
  * Network delay is not included. With 20 snapshots a second, everything that moves is at least 50 ms old.
  */
 import type { CompiledEntity, CompiledGame } from '@tickmesh/shared/internal'
-import { ContinuedMotion } from './continued-motion.ts'
-import type { ShownFrame } from './frame-sample.ts'
+import { Extrapolator } from './extrapolator.ts'
+import type { ShownFrame } from './snapshot-sampler.ts'
 import { idAt, placeOf, rowCount, rowOf, rowOfOwner, sameFields } from './world-rows.ts'
 
 /** The recorded states of the server. `worlds[i]` is the state at tick `firstTick + i`. */
@@ -71,7 +71,7 @@ export class StalenessMeter {
   readonly sum = noStaleness()
   private readonly truth: TruthIndex
   private readonly view: View
-  private readonly carried: ContinuedMotion
+  private readonly carried: Extrapolator
   private readonly own: CompiledEntity
 
   constructor(truth: TruthIndex, view: View) {
@@ -83,7 +83,7 @@ export class StalenessMeter {
     this.truth = truth
     this.view = view
     this.own = own
-    this.carried = new ContinuedMotion(truth.game)
+    this.carried = new Extrapolator(truth.game)
   }
 
   add(client: { readonly seat: number; readonly shown: readonly ShownFrame[] }, fromTick: number): void {

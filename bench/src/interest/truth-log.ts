@@ -9,14 +9,14 @@ export class TruthLog {
   private readonly worlds: Int32Array
   private readonly ticks: number[] = []
   private readonly game: CompiledGame
-  private readonly most: number
+  private readonly max: number
   private keeping = false
 
   constructor(game: CompiledGame, seconds: number) {
     this.game = game
-    this.most = Math.ceil(seconds * game.tickRate)
+    this.max = Math.ceil(seconds * game.tickRate)
     // Writing to the memory in advance makes the operating system assign it now, and not during the measurement.
-    this.worlds = new Int32Array(this.most * game.worldInts).fill(-1)
+    this.worlds = new Int32Array(this.max * game.worldInts).fill(-1)
   }
 
   start(): void {
@@ -27,7 +27,7 @@ export class TruthLog {
   /** Call this when `tick` starts. It records `ints`, which is then still the state at the end of the previous tick. */
   beforeTick(tick: number, ints: Int32Array): void {
     const ended = tick - 1
-    if (!this.keeping || this.ticks.length === this.most) return
+    if (!this.keeping || this.ticks.length === this.max) return
     this.worlds.set(ints, this.ticks.length * this.game.worldInts)
     this.ticks.push(ended)
   }

@@ -3,7 +3,7 @@
  * microseconds.
  */
 import { build, type Histogram } from 'hdr-histogram-js'
-import type { Condition } from '../../../tickmesh/src/traces/conditions.ts'
+import type { Condition } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { mean, percentile, round } from '../figures.ts'
 import type { LatencyCell, LatencyDistribution, LatencyStage } from './latency-result.ts'
 import { type PressRecord, STAGES, stagesOf } from './press-log.ts'

@@ -3,7 +3,7 @@
  * with the key event and end when the player's own screen shows the press (`own`), the server applies it (`server`), or
  * the other player's screen shows it (`other`).
  */
-import type { Condition } from '../../../tickmesh/src/traces/conditions.ts'
+import type { Condition } from '../../../tickmesh/src/traces/network-conditions.ts'
 
 /**
  * The latencies of many presses, as percentiles and as a histogram. Each step of the histogram has its upper limit and

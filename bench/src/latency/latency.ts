@@ -30,12 +30,12 @@ import {
   gridOf,
   nameOf,
   networkModelText,
-} from '../../../tickmesh/src/traces/conditions.ts'
-import { DELIVERY, prepareDelivery } from '../deliver.ts'
+} from '../../../tickmesh/src/traces/network-conditions.ts'
 import { round } from '../figures.ts'
 import { JITTER_SHAPE, option, readOptions, SEED } from '../options.ts'
 import { playAll } from '../play-all.ts'
 import { finish, heading, progress } from '../report.ts'
+import { DELIVERY, prepareDelivery } from '../write-result.ts'
 import { cellOf } from './distribution.ts'
 import { SNAPSHOT_RATE, TICK_RATE } from './latency-game.ts'
 import type { LatencyCell, LatencyResult } from './latency-result.ts'

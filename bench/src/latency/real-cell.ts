@@ -10,12 +10,12 @@ import { RealTickTimer, RoomHost, WsTransport } from '@tickmesh/server/advanced'
 import { SeededRandom } from '@tickmesh/shared'
 import { pressTimes } from '../../../tickmesh/src/commands/bench/press-times.ts'
 import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
-import { type Condition, directionOf } from '../../../tickmesh/src/traces/conditions.ts'
+import { type Condition, directionOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { listen } from '../listen.ts'
 import { startTcpRelay } from '../relay/tcp-relay.ts'
 import { type LatencyShape, latencyRules } from './latency-game.ts'
-import { PLAYERS, PressFollower } from './press-follower.ts'
 import type { PressRecord } from './press-log.ts'
+import { PLAYERS, PressTracer } from './press-tracer.ts'
 import { type CellPlan, DRAIN_MS } from './virtual-cell.ts'
 
 const LOCAL = '127.0.0.1'
@@ -28,7 +28,7 @@ interface Listening {
 
 /** Resolves with the presses of both players when the measurement has ended. */
 export async function playReal(condition: Condition, plan: CellPlan): Promise<readonly PressRecord[]> {
-  const follower = new PressFollower(now)
+  const follower = new PressTracer(now)
   const server = await startServer(follower)
   const direction = directionOf(condition, plan.jitterShape)
   const relay = await startTcpRelay({
@@ -60,7 +60,7 @@ export async function playReal(condition: Condition, plan: CellPlan): Promise<re
   return follower.logs.flatMap(({ records }) => records)
 }
 
-async function startServer(follower: PressFollower): Promise<Listening> {
+async function startServer(follower: PressTracer): Promise<Listening> {
   const host = new RoomHost<LatencyShape>(follower.game, latencyRules, {
     timer: new RealTickTimer(),
     development: false,
@@ -84,7 +84,7 @@ async function startServer(follower: PressFollower): Promise<Listening> {
 }
 
 async function joinTapped(
-  follower: PressFollower,
+  follower: PressTracer,
   index: number,
   url: string,
   { displayHz }: CellPlan,

@@ -1,5 +1,5 @@
 /** A child process that measures one network condition over real sockets. */
-import type { Condition } from '../../../tickmesh/src/traces/conditions.ts'
+import type { Condition } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { answerParent } from '../parent.ts'
 import { cellOf } from './distribution.ts'
 import { playReal } from './real-cell.ts'

@@ -2,11 +2,11 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { pressTimes } from '../../../tickmesh/src/commands/bench/press-times.ts'
 import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
-import { type Condition, directionOf, type JitterShape } from '../../../tickmesh/src/traces/conditions.ts'
+import { type Condition, directionOf, type JitterShape } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { Lab } from '../lab/lab.ts'
 import { latencyRules } from './latency-game.ts'
-import { PLAYERS, PressFollower } from './press-follower.ts'
 import type { PressRecord } from './press-log.ts'
+import { PLAYERS, PressTracer } from './press-tracer.ts'
 
 export interface CellPlan {
   readonly seed: number
@@ -23,7 +23,7 @@ export const DRAIN_MS = 5_000
 export async function playVirtual(condition: Condition, plan: CellPlan): Promise<readonly PressRecord[]> {
   const { seed, displayHz } = plan
   let now = () => 0
-  const follower = new PressFollower(() => now())
+  const follower = new PressTracer(() => now())
   const lab = new Lab({ game: follower.game, rules: latencyRules, seed, development: false })
   now = () => lab.scheduler.now()
   const path = {

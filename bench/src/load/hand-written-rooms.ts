@@ -16,7 +16,7 @@ interface BinarySocket {
   send(bytes: Buffer): void
 }
 
-export class HandPlayer {
+export class HandWrittenRoomPlayer {
   readonly id: number
   readonly socket: BinarySocket
   sequence = 0
@@ -49,8 +49,8 @@ export class HandPlayer {
   }
 }
 
-class HandRoom {
-  readonly players: HandPlayer[] = []
+class HandWrittenRoom {
+  readonly players: HandWrittenRoomPlayer[] = []
   readonly phase = new RoomPhase()
   tick = 0
   dueMs: number
@@ -111,15 +111,15 @@ class HandRoom {
   }
 }
 
-type Broadcast = (state: Buffer, players: readonly HandPlayer[], room: string) => void
+type Broadcast = (state: Buffer, players: readonly HandWrittenRoomPlayer[], room: string) => void
 
-function sendToEach(state: Buffer, players: readonly HandPlayer[]): void {
+function sendToEach(state: Buffer, players: readonly HandWrittenRoomPlayer[]): void {
   for (const { socket } of players) socket.send(state)
 }
 
 /** Runs the ticks of all rooms. A room begins with its first player, and ends in the first tick without one. */
-export class HandRooms {
-  private readonly rooms = new Map<string, HandRoom>()
+export class HandWrittenRooms {
+  private readonly rooms = new Map<string, HandWrittenRoom>()
   private readonly hz: number
   private readonly ticksPerState: number
   private readonly meter: TickMeter
@@ -133,15 +133,15 @@ export class HandRooms {
     this.meter = meter
   }
 
-  join(name: string, socket: BinarySocket): HandPlayer {
+  join(name: string, socket: BinarySocket): HandWrittenRoomPlayer {
     const room = this.rooms.get(name) ?? this.create(name)
-    const player = new HandPlayer(room.nextId++, socket)
+    const player = new HandWrittenRoomPlayer(room.nextId++, socket)
     room.players.push(player)
     room.sent = new Float32Array(0)
     return player
   }
 
-  leave(name: string, player: HandPlayer): void {
+  leave(name: string, player: HandWrittenRoomPlayer): void {
     const room = this.rooms.get(name)
     if (room === undefined) return
     room.players.splice(room.players.indexOf(player), 1)
@@ -154,15 +154,15 @@ export class HandRooms {
     return { rooms: this.rooms.size, players }
   }
 
-  private create(name: string): HandRoom {
+  private create(name: string): HandWrittenRoom {
     // Spreads the rooms evenly over the tick interval (by the golden ratio), so that they do not all compute at once.
-    const room = new HandRoom(performance.now() + (1000 / this.hz) * ((this.rooms.size * 0.618_034) % 1))
+    const room = new HandWrittenRoom(performance.now() + (1000 / this.hz) * ((this.rooms.size * 0.618_034) % 1))
     this.rooms.set(name, room)
     setTimeout(() => this.run(name, room), room.dueMs - performance.now())
     return room
   }
 
-  private run(name: string, room: HandRoom): void {
+  private run(name: string, room: HandWrittenRoom): void {
     if (room.players.length === 0) {
       this.rooms.delete(name)
       return

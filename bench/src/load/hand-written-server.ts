@@ -2,13 +2,13 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { WebSocketServer } from 'ws'
-import { HAND_INPUT_BYTES, HandRooms } from './hand-written-rooms.ts'
+import { HAND_INPUT_BYTES, HandWrittenRooms } from './hand-written-rooms.ts'
 import type { StartedServer } from './messages.ts'
 import type { TickMeter } from './tick-meter.ts'
 
 /** Starts the server. It runs until the process ends. The URL path of a connection names its room. */
 export async function startHandWritten(hz: number, meter: TickMeter, statesHz = hz): Promise<StartedServer> {
-  const rooms = new HandRooms(hz, meter, statesHz)
+  const rooms = new HandWrittenRooms(hz, meter, statesHz)
   const http = createServer()
   const sockets = new WebSocketServer({
     server: http,

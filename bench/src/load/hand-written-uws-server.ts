@@ -1,18 +1,18 @@
 /** The server to compare Tickmesh on uWebSockets.js with: the hand-written rooms over the same library. */
-import { HAND_INPUT_BYTES, type HandPlayer, HandRooms } from './hand-written-rooms.ts'
+import { HAND_INPUT_BYTES, type HandWrittenRoomPlayer, HandWrittenRooms } from './hand-written-rooms.ts'
 import type { StartedServer } from './messages.ts'
 import { listenOnLoopback, loadNativeUws } from './native-uws.ts'
 import type { TickMeter } from './tick-meter.ts'
 
 interface Connection {
   readonly room: string
-  player: HandPlayer | undefined
+  player: HandWrittenRoomPlayer | undefined
 }
 
 /** Starts the server. It runs until the process ends. The URL path of a connection names its room. */
 export async function startHandWrittenUws(hz: number, meter: TickMeter, statesHz = hz): Promise<StartedServer> {
   const uws = await loadNativeUws()
-  const rooms = new HandRooms(hz, meter, statesHz)
+  const rooms = new HandWrittenRooms(hz, meter, statesHz)
   const app = uws.App().ws<Connection>('/*', {
     compression: uws.DISABLED,
     maxPayloadLength: 16_384,

@@ -9,7 +9,7 @@
  */
 
 import { setTimeout as wait } from 'node:timers/promises'
-import { mostHeld, nextRooms, rampEnd, refusal } from '../../../tickmesh/src/commands/bench/ramp.ts'
+import { maxHeld, nextRooms, rampEnd, refusal } from '../../../tickmesh/src/commands/bench/load-ramp.ts'
 import { type ServerChild, startServerChild } from '../child.ts'
 import { stopwatch } from '../cpu-time.ts'
 import { median, medianRatio, round } from '../figures.ts'
@@ -26,7 +26,7 @@ import { HandWrittenPlayer } from './player.ts'
 import { type Step, stepOf } from './step.ts'
 
 const COMPARED_SHARE = 0.75
-const MOST_TRIES = 2
+const MAX_TRIES = 2
 /** Memory is compared at this many states a second: 800 players at 20 Hz. */
 const MEMORY_STATES_PER_SECOND = 16_000
 /** How long to wait until a server has closed its empty rooms. */
@@ -113,7 +113,7 @@ async function bestTry(server: ServerUnderLoad, crowd: Crowd, plan: Plan): Promi
   for (let tries = 1; ; tries++) {
     const step = await measure(server, crowd, plan, plan.stepMs)
     progress(line(server.kind, step, plan.hz))
-    if (refusal(step, plan.hz) === undefined || tries === MOST_TRIES) return step
+    if (refusal(step, plan.hz) === undefined || tries === MAX_TRIES) return step
   }
 }
 
@@ -194,8 +194,8 @@ interface Both<Value> {
 }
 
 function report(plan: Plan, compared: Compared, ramps: Both<readonly Step[]>, memory: Both<Memory>) {
-  const mostOurs = mostHeld(ramps.ours, plan.hz)
-  const mostTheirs = mostHeld(ramps.theirs, plan.hz)
+  const maxOurs = maxHeld(ramps.ours, plan.hz)
+  const maxTheirs = maxHeld(ramps.theirs, plan.hz)
   const endOf = (steps: readonly Step[]) => (steps.length === 0 ? null : rampEnd(steps, plan.hz))
   const of = (steps: readonly Step[], what: keyof Step) => round(median(steps.map((step) => step[what])), 3)
   const { ours, theirs } = compared
@@ -203,8 +203,8 @@ function report(plan: Plan, compared: Compared, ramps: Both<readonly Step[]>, me
   const result = {
     hz: plan.hz,
     transport: plan.transport,
-    players: mostOurs?.players ?? of(ours, 'players'),
-    handWrittenPlayers: mostTheirs?.players ?? of(theirs, 'players'),
+    players: maxOurs?.players ?? of(ours, 'players'),
+    handWrittenPlayers: maxTheirs?.players ?? of(theirs, 'players'),
     rampEnd: endOf(ramps.ours),
     handWrittenRampEnd: endOf(ramps.theirs),
     comparedPlayers: of(ours, 'players'),
@@ -213,10 +213,10 @@ function report(plan: Plan, compared: Compared, ramps: Both<readonly Step[]>, me
     vsHandWritten: round(medianRatio(micros(ours), micros(theirs)), 3),
     tickLatenessP99Ms: of(ours, 'tickLatenessP99Ms'),
     handWrittenTickLatenessP99Ms: of(theirs, 'tickLatenessP99Ms'),
-    microsPerClientTickAtMost: mostOurs?.microsPerClientTick ?? null,
-    tickLatenessP99MsAtMost: mostOurs?.tickLatenessP99Ms ?? null,
-    rssMb: mostOurs?.rssMb ?? of(ours, 'rssMb'),
-    handWrittenRssMb: mostTheirs?.rssMb ?? of(theirs, 'rssMb'),
+    microsPerClientTickAtMost: maxOurs?.microsPerClientTick ?? null,
+    tickLatenessP99MsAtMost: maxOurs?.tickLatenessP99Ms ?? null,
+    rssMb: maxOurs?.rssMb ?? of(ours, 'rssMb'),
+    handWrittenRssMb: maxTheirs?.rssMb ?? of(theirs, 'rssMb'),
     memory: memory.ours,
     handWrittenMemory: memory.theirs,
     bytesPerClientPerSecond: of(ours, 'bytesPerClientPerSecond'),
@@ -260,7 +260,7 @@ export async function run(args: readonly string[]): Promise<void> {
       plan.rooms === undefined
         ? { ours: await findMost(ours, plan), theirs: await findMost(theirs, plan) }
         : { ours: [], theirs: [] }
-    const weaker = Math.min(mostHeld(ramps.ours, plan.hz)?.rooms ?? 1, mostHeld(ramps.theirs, plan.hz)?.rooms ?? 1)
+    const weaker = Math.min(maxHeld(ramps.ours, plan.hz)?.rooms ?? 1, maxHeld(ramps.theirs, plan.hz)?.rooms ?? 1)
     const rooms = plan.rooms ?? Math.max(1, Math.floor(weaker * COMPARED_SHARE))
     progress(`comparing alternately, with ${rooms} rooms each`)
     const compared = await compare(ours, theirs, plan, rooms)
@@ -273,6 +273,6 @@ export async function run(args: readonly string[]): Promise<void> {
 }
 
 async function runOne(server: ServerUnderLoad, plan: Plan, args: readonly string[]): Promise<void> {
-  if (plan.rooms === undefined) finish(args, mostHeld(await findMost(server, plan), plan.hz) ?? {})
+  if (plan.rooms === undefined) finish(args, maxHeld(await findMost(server, plan), plan.hz) ?? {})
   else finish(args, await turn(server, plan, plan.rooms))
 }

@@ -8,7 +8,7 @@ import { RawSocket } from './raw-socket.ts'
  * Produces the inputs of a player. It changes direction every 0.25 to 1.2 s, turns its aim constantly, and sometimes
  * fires or dashes.
  */
-export class Hand {
+export class InputGenerator {
   x = 0
   y = 0
   /** The direction of the aim, in 1/1024 of a turn. */
@@ -65,11 +65,17 @@ export abstract class RawPlayer implements LoadPlayer {
   bytesIn = 0
   failure: string | undefined
   protected readonly socket: InstanceType<SocketClass>
-  readonly hand: Hand
+  readonly hand: InputGenerator
 
   /** `hello` is sent once the socket is open. */
-  constructor(port: number, path: string, hand: Hand, hello?: Uint8Array, Socket: SocketClass = RawSocket) {
-    this.hand = hand
+  constructor(
+    port: number,
+    path: string,
+    inputGenerator: InputGenerator,
+    hello?: Uint8Array,
+    Socket: SocketClass = RawSocket,
+  ) {
+    this.hand = inputGenerator
     this.socket = new Socket(port, path, this, () => hello && this.socket.send(hello))
   }
 
@@ -98,7 +104,7 @@ export class HandWrittenPlayer extends RawPlayer {
   private dashes = 0
 
   constructor(port: number, room: string, seed: number, hz: number) {
-    super(port, `/${room}`, new Hand(seed, hz))
+    super(port, `/${room}`, new InputGenerator(seed, hz))
   }
 
   onMessage(_bytes: Uint8Array, from: number, to: number): void {

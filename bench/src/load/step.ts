@@ -1,5 +1,5 @@
 /** The figures of one measurement of the load bench. */
-import type { RampStep } from '../../../tickmesh/src/commands/bench/ramp.ts'
+import type { RampStep } from '../../../tickmesh/src/commands/bench/load-ramp.ts'
 import { round } from '../figures.ts'
 import type { ServerFigures } from './measured-process.ts'
 

@@ -20,7 +20,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { grown, median, percentile, round, sum, sumEach } from '../figures.ts'
 import { type Options, option, readOptions } from '../options.ts'
-import { type Gap, rolledBackTicks } from '../players/snapshot-watch.ts'
+import { type Gap, rolledBackTicks } from '../players/snapshot-monitor.ts'
 import { finish, heading, judged } from '../report.ts'
 import type { MatchPlayers } from '../shards/match-players.ts'
 import { playScenario, STAGE_OPTIONS, type Stage, showScenario } from '../shards/scenario.ts'

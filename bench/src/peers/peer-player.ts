@@ -1,11 +1,11 @@
 /** A simulated player who plays through the client of any framework, with the same inputs as those of the load bench. */
-import { Hand, type LoadPlayer } from '../load/player.ts'
+import { InputGenerator, type LoadPlayer } from '../load/player.ts'
 import type { Client, ClientUser, Connect, Input, Place } from './client.ts'
-import { AIM_STEPS, type MoveWatch } from './move-watch.ts'
+import { AIM_STEPS, type MovementMonitor } from './movement-monitor.ts'
 
 /** A player's place in a room whose moves are checked. */
 export interface Watched {
-  readonly watch: MoveWatch
+  readonly watch: MovementMonitor
   readonly index: number
 }
 
@@ -16,7 +16,7 @@ export class PeerPlayer implements LoadPlayer, ClientUser {
   bytesIn = 0
   failure: string | undefined
   input: Input
-  private readonly hand: Hand
+  private readonly inputGenerator: InputGenerator
   private readonly watched: Watched | undefined
   private client: Client | undefined
   private isMoving = false
@@ -24,8 +24,8 @@ export class PeerPlayer implements LoadPlayer, ClientUser {
 
   constructor(connect: Connect, place: Place, seed: number, watched?: Watched) {
     this.watched = watched
-    this.hand = new Hand(seed, place.hz)
-    if (watched !== undefined) this.hand.aim = watched.watch.firstAim(watched.index)
+    this.inputGenerator = new InputGenerator(seed, place.hz)
+    if (watched !== undefined) this.inputGenerator.aim = watched.watch.firstAim(watched.index)
     this.input = this.inputOfHand(false)
     connect(place, this).then(
       (client) => {
@@ -49,13 +49,13 @@ export class PeerPlayer implements LoadPlayer, ClientUser {
   }
 
   onInputSent(): void {
-    const { hand, watched } = this
-    if (this.isMoving) watched?.watch.sent(watched.index, hand.aim, performance.now())
+    const { inputGenerator, watched } = this
+    if (this.isMoving) watched?.watch.sent(watched.index, inputGenerator.aim, performance.now())
     else if (watched?.watch.allKnown === false) return
     this.isMoving = true
-    const { dashes } = hand
-    hand.move()
-    this.input = this.inputOfHand(hand.dashes > dashes)
+    const { dashes } = inputGenerator
+    inputGenerator.move()
+    this.input = this.inputOfHand(inputGenerator.dashes > dashes)
   }
 
   onBytes(bytes: number): void {
@@ -82,7 +82,7 @@ export class PeerPlayer implements LoadPlayer, ClientUser {
   }
 
   private inputOfHand(dash: boolean): Input {
-    const { x, y, aim, fire } = this.hand
+    const { x, y, aim, fire } = this.inputGenerator
     return { x, y, aim: (aim - AIM_STEPS / 2) * RADIANS_PER_STEP, fire, dash }
   }
 }

@@ -38,10 +38,10 @@ import { CONTENDER_IDS, type ContenderId, Contenders, titleOf } from './contende
 import { WAITING } from './dice/waiting-workload.ts'
 import { DEFAULTS, KEYBOARD } from './driving/driving-workloads.ts'
 import { machineText } from './markdown-table.ts'
+import { IN_TIME_MS, problemOf, type Turn } from './measurement.ts'
 import { playersPerCore } from './per-core.ts'
 import { type Load, RunningServer, WATCHED_ROOMS } from './running-server.ts'
 import { markdownTable, type Outcome, standingOf } from './standings.ts'
-import { IN_TIME_MS, problemOf, type Turn } from './turn.ts'
 import { runWorkload } from './workloads/run-workload.ts'
 
 const WORKLOADS = [WAITING, DEFAULTS, KEYBOARD]

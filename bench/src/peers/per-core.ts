@@ -1,6 +1,6 @@
 /** Searches for the most players with which a server passes the check on one core. */
 import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
-import { problemOf, type Turn } from './turn.ts'
+import { problemOf, type Turn } from './measurement.ts'
 
 export interface PerCore {
   /** 0 if the server held no load that was tried. */
@@ -23,14 +23,14 @@ function refusalOf(turn: Turn | string): string | undefined {
 /** `measure` returns the measurement with this many rooms, or why there is none. */
 export async function playersPerCore(
   firstRooms: number,
-  leastRooms: number,
+  minRooms: number,
   measure: (rooms: number) => Promise<Turn | string>,
 ): Promise<PerCore> {
   let held = 0
   let refused = Number.POSITIVE_INFINITY
   let limit = 'none found'
   let rooms = firstRooms
-  for (let step = 0; step < MAX_STEPS && rooms >= leastRooms && rooms > held && refused > held * PRECISION; step++) {
+  for (let step = 0; step < MAX_STEPS && rooms >= minRooms && rooms > held && refused > held * PRECISION; step++) {
     let problem = refusalOf(await measure(rooms))
     // One stall of the machine fails a measurement, and would otherwise decide the result.
     if (problem !== undefined) problem = refusalOf(await measure(rooms))

@@ -7,9 +7,9 @@ import { Crowd } from '../load/crowd.ts'
 import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
 import type { MeasuredServer } from '../load/measured-process.ts'
 import type { Contender } from './contenders.ts'
-import { MoveWatch } from './move-watch.ts'
+import { type Turn, turnOf } from './measurement.ts'
+import { MovementMonitor } from './movement-monitor.ts'
 import { PeerPlayer } from './peer-player.ts'
-import { type Turn, turnOf } from './turn.ts'
 
 export interface Load {
   readonly rooms: number
@@ -28,7 +28,7 @@ const ROOMS_END_MS = 700
 const SERVER_BEGINS_MS = 150
 
 interface WatchedRoom {
-  readonly watch: MoveWatch
+  readonly watch: MovementMonitor
   readonly crowd: Crowd
 }
 
@@ -81,7 +81,7 @@ export class RunningServer {
     const { contender } = this
     const { port } = this.child
     const { hz } = contender.setup
-    const watch = new MoveWatch(PLAYERS_PER_ROOM)
+    const watch = new MovementMonitor(PLAYERS_PER_ROOM)
     let players = 0
     const crowd = new Crowd(this.nextName(), hz, (room) => {
       const index = players++

@@ -1,8 +1,8 @@
 /** Turns the measurements of all servers into the bench's result, and into a table in Markdown. */
 import { sum } from '../figures.ts'
 import { type Column, checkText, figure, middle, tableOf } from './markdown-table.ts'
+import { problemOf, type Turn } from './measurement.ts'
 import type { PerCore } from './per-core.ts'
-import { problemOf, type Turn } from './turn.ts'
 
 /** What happened to one server. Each round has a measurement, or the reason why there is none. */
 export interface Outcome {

@@ -57,7 +57,7 @@ export function measureServer(layout: Layout, seconds: number): number {
   return cpuMs(() => server.run(seconds * TICKS_PER_SECOND)) / (seconds * 1000)
 }
 
-const MOST_SECONDS = 60
+const MAX_SECONDS = 60
 const CALM_SECONDS = 4
 
 /** Bytes of snapshots per second and player, for a pile at rest, and after a rocket has hit it. */
@@ -77,7 +77,7 @@ export function measureBytes(layout: Layout) {
   room.forRules.spawn('rocket', rocketAt(0))
   const seconds: number[] = []
   do seconds.push(secondOf(server))
-  while (seconds.length < MOST_SECONDS && ![...(room.forRules.world.crate ?? [])].every(isResting))
+  while (seconds.length < MAX_SECONDS && ![...(room.forRules.world.crate ?? [])].every(isResting))
   return {
     withoutCrates,
     atRest,

@@ -6,7 +6,7 @@ import type { Room } from '@tickmesh/client'
 import type { CloseReason, Shape } from '@tickmesh/shared'
 import { sum } from '../figures.ts'
 import type { MadeInputs } from './lost-inputs.ts'
-import { SnapshotWatch } from './snapshot-watch.ts'
+import { SnapshotMonitor } from './snapshot-monitor.ts'
 
 export interface Failure {
   readonly kind: 'refused' | 'match-lost' | 'seat-lost'
@@ -14,7 +14,7 @@ export interface Failure {
 }
 
 export class Player<S extends Shape = Shape> {
-  readonly snapshots = new SnapshotWatch()
+  readonly snapshots = new SnapshotMonitor()
   /** The reason for each lost connection. */
   readonly losses: string[] = []
   /** One for each load of the page. */

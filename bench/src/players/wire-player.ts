@@ -16,11 +16,11 @@ import {
   LEVEL_ACK_BYTES,
   LEVEL_HEAD_BYTES,
   LEVEL_PIECE,
-  MAX_GROUP_TICKS,
+  MAX_BATCH_TICKS,
   packControl,
 } from '@tickmesh/shared/internal'
-import type { FrameSample } from '../interest/frame-sample.ts'
-import { Hand, helloOf, RawPlayer, type SocketClass } from '../load/player.ts'
+import type { SnapshotSampler } from '../interest/snapshot-sampler.ts'
+import { helloOf, InputGenerator, RawPlayer, type SocketClass } from '../load/player.ts'
 import { isSnapshot, readHead } from './snapshot-head.ts'
 
 /** A player that is this far beyond its lead waits for the server. */
@@ -44,7 +44,8 @@ export function wireOf(game: CompiledGame) {
     hasViewStamps: true,
     /** Replaces the WebSocket. Each message then repeats the inputs that the server has not confirmed. */
     datagramSocket: undefined as SocketClass | undefined,
-    steer: (hand: Hand, ring: InputRing, tick: number, _ackTick: number) => hand.writeInto(ring, ring.slotFor(tick)),
+    steer: (inputGenerator: InputGenerator, ring: InputRing, tick: number, _ackTick: number) =>
+      inputGenerator.writeInto(ring, ring.slotFor(tick)),
   }
 }
 
@@ -57,7 +58,7 @@ interface Place {
   readonly room?: string
   readonly options?: object
   /** Decodes the whole snapshots of this player, to check them. */
-  readonly sample?: FrameSample | undefined
+  readonly sample?: SnapshotSampler | undefined
 }
 
 export class WirePlayer extends RawPlayer {
@@ -69,7 +70,7 @@ export class WirePlayer extends RawPlayer {
   isRedirected = false
   readonly #wire: Wire
   readonly #ring: InputRing
-  readonly #sample: FrameSample | undefined
+  readonly #sample: SnapshotSampler | undefined
   readonly #snapshot = createFrameHead()
   #snapshotMs = 0
   #seat = 0
@@ -79,7 +80,7 @@ export class WirePlayer extends RawPlayer {
   constructor(wire: Wire, { port, seed, path = '/tickmesh', sample, ...own }: Place) {
     const { game } = wire
     const hello = helloOf(game, { holdsInputs: true, ...wire.hello, ...own })
-    super(port, path, new Hand(seed, game.tickRate), hello, wire.datagramSocket)
+    super(port, path, new InputGenerator(seed, game.tickRate), hello, wire.datagramSocket)
     this.#wire = wire
     this.#sample = sample
     this.#ring = new InputRing(game, 16)
@@ -130,7 +131,7 @@ export class WirePlayer extends RawPlayer {
     const due = ackTick + leadTicks + Math.floor(((nowMs - this.#snapshotMs) * game.tickRate) / 1000)
     const newest = Math.max(due, ring.newestTick + 1)
     if (newest > due + SLACK_TICKS) return
-    const maxCount = isOrdered ? MAX_GROUP_TICKS : MAX_INPUTS_A_DATAGRAM
+    const maxCount = isOrdered ? MAX_BATCH_TICKS : MAX_INPUTS_A_DATAGRAM
     const count = this.#sentTick < 0 ? 1 : Math.min(maxCount, newest - this.#sentTick)
     for (let tick = Math.max(ring.newestTick, newest - count) + 1; tick <= newest; tick++) {
       this.hand.move()

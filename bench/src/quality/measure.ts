@@ -1,8 +1,8 @@
 /** Computes the figures of one network condition from what was recorded while the bots played under it. */
 
 import type { QualitySeries } from '../../../tickmesh/src/commands/bench/plot-data.ts'
-import { histograms, tidy } from '../../../tickmesh/src/commands/bench/plot-data.ts'
-import type { Condition } from '../../../tickmesh/src/traces/conditions.ts'
+import { histograms, roundForJson } from '../../../tickmesh/src/commands/bench/plot-data.ts'
+import type { Condition } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { mean, percentile, round, sum } from '../figures.ts'
 import type { CellTraces } from './play-cell.ts'
 import type { CorrectionNote, PlayerTrace } from './player-trace.ts'
@@ -223,16 +223,16 @@ export function seriesOf(condition: Condition, traces: CellTraces): QualitySerie
       ...player.corrections.filter(({ atMs }) => atMs >= at && atMs < at + SERIES_STEP_MS).map(({ size }) => size),
     ),
   )
-  const pick = (values: readonly number[]) => frameAt.map((n) => tidy(values[n] ?? Number.NaN))
+  const pick = (values: readonly number[]) => frameAt.map((n) => roundForJson(values[n] ?? Number.NaN))
   return {
     cell: condition,
     timeS: times.map((at) => round((at - traces.fromMs) / 1000, 2)),
     leadMs: pick(player.leadsMs),
-    marginMs: margins.map(tidy),
+    marginMs: margins.map(roundForJson),
     interpolationDelayMs: pick(player.delaysMs),
-    snapshotLatenessMs: times.map((at) => tidy(lateness[firstAtOrAfter(snapshotTimes, at)] ?? Number.NaN)),
+    snapshotLatenessMs: times.map((at) => roundForJson(lateness[firstAtOrAfter(snapshotTimes, at)] ?? Number.NaN)),
     clockErrorMs: pick(player.clockErrorsMs),
-    correction: corrections.map(tidy),
+    correction: corrections.map(roundForJson),
   }
 }
 

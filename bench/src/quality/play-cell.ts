@@ -5,7 +5,7 @@
 import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
 import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
-import { type Condition, type JitterShape, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
+import { type Condition, type JitterShape, pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { Lab } from '../lab/lab.ts'
 import { type Brawl, brawlRules, makeBrawl } from './brawl.ts'
 import { type DrawnFighter, drawnHit } from './drawn-shot.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { Histograms, QualitySeries } from '../../../tickmesh/src/commands/bench/plot-data.ts'
-import type { Condition } from '../../../tickmesh/src/traces/conditions.ts'
+import type { Condition } from '../../../tickmesh/src/traces/network-conditions.ts'
 
 export interface QualityCell extends Condition {
   /** Clients estimate the server's clock. This is the median error of their estimates. */

@@ -26,11 +26,11 @@ import {
   gridOf,
   nameOf,
   networkModelText,
-} from '../../../tickmesh/src/traces/conditions.ts'
-import { DELIVERY, prepareDelivery } from '../deliver.ts'
+} from '../../../tickmesh/src/traces/network-conditions.ts'
 import { JITTER_SHAPE, option, peekOption, readOptions, SEED } from '../options.ts'
 import { playAll } from '../play-all.ts'
 import { finish, heading, progress } from '../report.ts'
+import { DELIVERY, prepareDelivery } from '../write-result.ts'
 import { PIXELS_PER_UNIT } from './measure.ts'
 import type { QualityResult } from './quality-result.ts'
 import { showQuality } from './quality-tables.ts'

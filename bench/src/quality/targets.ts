@@ -1,7 +1,7 @@
 /** Checks whether the results meet the targets of the quality bench. */
 
-import { keepsLimit } from '../../../tickmesh/src/commands/bench/report-page/figure.ts'
-import { nameOf } from '../../../tickmesh/src/traces/conditions.ts'
+import { keepsLimit } from '../../../tickmesh/src/commands/bench/report-page/metric.ts'
+import { nameOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { QUALITY_FIGURES, type QualityFigure } from '../report-page/quality-figures.ts'
 import type { QualityCell, QualityTarget } from './quality-result.ts'
 
@@ -19,7 +19,7 @@ function targetOf(figure: QualityFigure, cells: readonly QualityCell[]): Quality
   const read = (cell: QualityCell): number => figure.read(cell) ?? Number.NaN
   const scope = cells.filter((cell) => target.covers(cell))
   const worst = scope.reduce<QualityCell | undefined>(
-    (most, cell) => (most === undefined || isWorse(figure, read(cell), read(most)) ? cell : most),
+    (max, cell) => (max === undefined || isWorse(figure, read(cell), read(max)) ? cell : max),
     undefined,
   )
   if (worst === undefined) return []
@@ -30,6 +30,6 @@ function targetOf(figure: QualityFigure, cells: readonly QualityCell[]): Quality
   ]
 }
 
-function isWorse({ better }: QualityFigure, value: number, most: number): boolean {
-  return Number.isNaN(value) || (better === 'lower' ? value > most : value < most)
+function isWorse({ better }: QualityFigure, value: number, max: number): boolean {
+  return Number.isNaN(value) || (better === 'lower' ? value > max : value < max)
 }

@@ -3,8 +3,8 @@
 import { percentile, round, sum } from '../figures.ts'
 import { countInputs } from '../players/lost-inputs.ts'
 import type { ShardEvent } from '../shards/shard-messages.ts'
-import type { TurnRecord } from './turn.ts'
-import type { PartyRecord } from './visits.ts'
+import type { TurnRecord } from './play-session.ts'
+import type { PartyRecord } from './player-churn.ts'
 
 const MAX_PROBLEMS = 12
 

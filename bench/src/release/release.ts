@@ -27,12 +27,12 @@ import { round } from '../figures.ts'
 import { buildBench } from '../load/build-servers.ts'
 import { option, readOptions } from '../options.ts'
 import { finish, heading, judged, table } from '../report.ts'
+import { PlayerChurn } from './player-churn.ts'
 import { type Figures, figuresOf, Observations, problemsOf } from './release-figures.ts'
 import { ReleasedCluster, SHARDS } from './released-cluster.ts'
 import { REAL_TIME, type Slowness, slowDown } from './slow-clock.ts'
 import { LOAD_MS } from './tab.ts'
 import { RELEASES, type Release } from './versions.ts'
-import { Visits } from './visits.ts'
 
 /** The shards report the last players' presses within this time. */
 const LAST_REPORTS_MS = 500
@@ -77,11 +77,11 @@ export async function measureReleases({ players, matchMs, releases, slowness = R
   const meter = new ProgressMeter(releases.length, 0, () => performance.now() * slowness.factor)
   const seen = new Observations()
   cluster.onEvent = (event) => seen.add(event, performance.now())
-  let visits: Visits | undefined
+  let playerChurn: PlayerChurn | undefined
   try {
     meter.begin('starting the cluster and its players')
     await cluster.start()
-    visits = new Visits(cluster, players, matchMs)
+    playerChurn = new PlayerChurn(cluster, players, matchMs)
     await wait(matchMs * 1.5)
     const startsMs: number[] = []
     const seconds: number[] = []
@@ -95,9 +95,9 @@ export async function measureReleases({ players, matchMs, releases, slowness = R
       meter.advance()
     }
     const loadAverage = round(loadavg()[0] ?? 0, 1)
-    await visits.end()
+    await playerChurn.end()
     await wait(LAST_REPORTS_MS)
-    const all = { turns: visits.turns, parties: visits.parties, seen }
+    const all = { turns: playerChurn.turns, parties: playerChurn.parties, seen }
     const [firstMs = 0] = startsMs
     const each = releases.map((release, at) => ({
       ...release,
@@ -121,7 +121,7 @@ export async function measureReleases({ players, matchMs, releases, slowness = R
     }
   } finally {
     meter.end()
-    void visits?.end()
+    void playerChurn?.end()
     await cluster.end()
   }
 }

@@ -8,12 +8,12 @@ import { NetError } from '@tickmesh/shared'
 import type { Comparison } from '../../../tickmesh/src/commands/bench/compare.ts'
 import { formatComparison } from '../../../tickmesh/src/commands/bench/comparison-text.ts'
 import { readJson } from '../../../tickmesh/src/commands/bench/read-result.ts'
-import { writeReport } from '../deliver.ts'
 import type { LatencyResult } from '../latency/latency-result.ts'
 import { option, readCommandLine } from '../options.ts'
 import type { QualityResult } from '../quality/quality-result.ts'
 import { finish, heading, progress } from '../report.ts'
 import { compareResults, readResult } from '../saved-results.ts'
+import { writeReport } from '../write-result.ts'
 import { takePicture } from './picture.ts'
 
 const USAGE =

@@ -3,7 +3,7 @@
  * lists.
  */
 
-import type { Figure } from '../../../tickmesh/src/commands/bench/report-page/figure.ts'
+import type { Figure } from '../../../tickmesh/src/commands/bench/report-page/metric.ts'
 import type { LatencyCell, LatencyDistribution, LatencyStageName } from '../latency/latency-result.ts'
 
 export const STAGES: readonly { readonly id: LatencyStageName; readonly name: string; readonly about: string }[] = [
@@ -46,8 +46,8 @@ function figureOf(destination: (typeof DESTINATIONS)[number], id: Percentile): F
     unit: 'ms',
     better: 'lower',
     digits: 1,
-    leastChange: tail ? 4 : 2,
-    leastRatio: tail ? 0.08 : 0.04,
+    minChange: tail ? 4 : 2,
+    minRatio: tail ? 0.08 : 0.04,
     read: (cell) => (cell[destination.id] as LatencyDistribution | undefined)?.[id],
   }
 }
@@ -60,8 +60,8 @@ export const LATENCY_FIGURES: readonly Figure<LatencyCell>[] = [
     unit: 'frames',
     better: 'lower',
     digits: 1,
-    leastChange: 0.5,
-    leastRatio: 0.05,
+    minChange: 0.5,
+    minRatio: 0.05,
     read: (cell) => cell.ownFramesP99,
   },
   {
@@ -70,8 +70,8 @@ export const LATENCY_FIGURES: readonly Figure<LatencyCell>[] = [
     unit: '',
     better: 'lower',
     digits: 0,
-    leastChange: 2,
-    leastRatio: 0.25,
+    minChange: 2,
+    minRatio: 0.25,
     read: (cell) => cell.pressesLost,
   },
 ]

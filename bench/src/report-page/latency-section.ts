@@ -11,7 +11,7 @@ import {
 } from '../../../tickmesh/src/commands/bench/report-page/condition.ts'
 import { formatValue } from '../../../tickmesh/src/commands/bench/report-page/format.ts'
 import { type Html, html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
-import { LINKS } from '../../../tickmesh/src/traces/conditions.ts'
+import { LINKS } from '../../../tickmesh/src/traces/network-conditions.ts'
 import type { LatencyCell, LatencyResult } from '../latency/latency-result.ts'
 import { DESTINATIONS, PERCENTILES, STAGES } from './latency-figures.ts'
 
@@ -30,27 +30,27 @@ ${pairs(latency)}${grid(latency)}</section>${closely(latency)}${percentileTable(
 }
 
 interface Scale {
-  readonly most: number
+  readonly max: number
   readonly step: number
 }
 
 function scaleFor(cells: readonly LatencyCell[]): Scale {
   const longest = Math.max(...cells.map(totalOf))
   const step = [10, 20, 50, 100, 200, 500, 1000].find((size) => longest / size <= 6) ?? 2000
-  return { most: Math.max(step, Math.ceil(longest / step) * step), step }
+  return { max: Math.max(step, Math.ceil(longest / step) * step), step }
 }
 
 function totalOf(cell: LatencyCell): number {
   return cell.stages.reduce((sum, { meanMs }) => sum + (Number.isFinite(meanMs) ? meanMs : 0), 0)
 }
 
-function bar(cell: LatencyCell, { most }: Scale, labelled: boolean): Html {
+function bar(cell: LatencyCell, { max }: Scale, labelled: boolean): Html {
   const segments = STAGES.flatMap(({ id, name }) => {
     const stage = cell.stages.find((candidate) => candidate.name === id)
     const mean = Math.max(0, stage?.meanMs ?? 0)
     if (mean === 0) return []
-    const label = labelled && mean / most >= LABELLED_SHARE ? formatValue(mean, 0) : ''
-    const width = ((mean / most) * 100).toFixed(3)
+    const label = labelled && mean / max >= LABELLED_SHARE ? formatValue(mean, 0) : ''
+    const width = ((mean / max) * 100).toFixed(3)
     return [
       html`<i class="stage ${id}" style="width:${width}%" title="${name} ${formatValue(mean, 1)} ms">${label}</i>`,
     ]
@@ -62,15 +62,15 @@ function bar(cell: LatencyCell, { most }: Scale, labelled: boolean): Html {
   return html`<button type="button" class="bar" data-latency="${conditionKey(cell)}" aria-label="${conditionLabel(cell)}: ${formatValue(totalOf(cell), 0)} ms: ${said.join(', ')}">${segments}<b>${formatValue(totalOf(cell), 0)}</b></button>`
 }
 
-function axis({ most, step }: Scale): Html {
+function axis({ max, step }: Scale): Html {
   const ticks: Html[] = []
-  for (let at = 0; at <= most; at += step)
-    ticks.push(html`<span style="left:${((at / most) * 100).toFixed(3)}%">${at}${at === most ? ' ms' : ''}</span>`)
+  for (let at = 0; at <= max; at += step)
+    ticks.push(html`<span style="left:${((at / max) * 100).toFixed(3)}%">${at}${at === max ? ' ms' : ''}</span>`)
   return html`<div class="axis" aria-hidden="true">${ticks}</div>`
 }
 
 function bars(rows: readonly { readonly label: Html; readonly bar: Html }[], scale: Scale, size: string): Html {
-  const grid = ((scale.step / scale.most) * 100).toFixed(3)
+  const grid = ((scale.step / scale.max) * 100).toFixed(3)
   return html`<div class="bars ${size}" style="--step:${grid}%">${rows.map(
     ({ label, bar }) => html`<div class="row"><span class="label">${label}</span>${bar}</div>`,
   )}<div class="row"><span class="label"></span>${axis(scale)}</div></div>`

@@ -1,8 +1,8 @@
 /** The section with a heat map for each figure of the quality bench, and details of one network condition. */
 
-import { isMeasured } from '../../../tickmesh/src/commands/bench/report-page/figure.ts'
 import { heatMap } from '../../../tickmesh/src/commands/bench/report-page/heat-map.ts'
 import { type Html, html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
+import { isMeasured } from '../../../tickmesh/src/commands/bench/report-page/metric.ts'
 import { runSection } from '../../../tickmesh/src/commands/bench/report-page/run-section.ts'
 import type { QualityResult } from '../quality/quality-result.ts'
 import { QUALITY_FIGURES, type QualityGroup } from './quality-figures.ts'

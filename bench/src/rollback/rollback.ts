@@ -7,7 +7,7 @@ import { round } from '../figures.ts'
 import { readOptions } from '../options.ts'
 import { finish, heading, judged, progress, table } from '../report.ts'
 import { BYTES_GOAL, measureAllocation } from './measure-allocation.ts'
-import { pastCost } from './past-cost.ts'
+import { pastCost } from './replay-buffer-cost.ts'
 import { type Resimulated, ROLLBACK_TICKS, resimulate } from './resimulate.ts'
 
 const COPY_GOAL = 2

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { type Room, serve } from '@tickmesh/server'
 import { cpuMicros } from '../cpu-time.ts'
 import { grown, percentile, round, sum } from '../figures.ts'
-import { CoreWait } from '../hostile/core-wait.ts'
+import { RunQueueDelay } from '../hostile/run-queue-delay.ts'
 import { answerParent, setupFromParent } from '../parent.ts'
 import { emptyRoomId, playedRoomId, type ServerSetup } from './messages.ts'
 import { type RoomsGame, roomsGame, roomsRules } from './rooms-game.ts'
@@ -13,14 +13,14 @@ import { type RoomsGame, roomsGame, roomsRules } from './rooms-game.ts'
 const RESERVED_MS = 300_000
 
 const setup = setupFromParent<ServerSetup>()
-const coreWait = new CoreWait()
+const runQueueDelay = new RunQueueDelay()
 const watchedId = playedRoomId(0)
 let ownLatenessMs: number[] = []
 
 function noteLateness(room: Room<RoomsGame>): void {
   if (room.id !== watchedId) return
   const lateMs = room.stats.tickLatenessMs
-  ownLatenessMs.push(Math.max(0, lateMs - coreWait.lastMs(lateMs)))
+  ownLatenessMs.push(Math.max(0, lateMs - runQueueDelay.lastMs(lateMs)))
 }
 
 // With `onTick`, still rooms would not rest.

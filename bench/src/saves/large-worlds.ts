@@ -5,7 +5,7 @@ export const WORLDS = ['grid', 'lists', 'entities'] as const
 export type WorldKind = (typeof WORLDS)[number] | 'level'
 
 const SIDE = 2_048
-const MOST = 16_384
+const MAX = 16_384
 const NAMES = [...'abcdefghijklmn']
 
 /** Four layers: ground of eight kinds at random, plants on a tenth of it, things on a fiftieth, and straight walls. */
@@ -22,7 +22,7 @@ export function mapOf(side: number): object {
 /** In version 2, each value has a wider range, so all must be converted. `filled` is called before Tickmesh's part of `onCreate`. */
 export function largeWorld(kind: WorldKind, version: 1 | 2, filled: () => void) {
   const random = new SeededRandom(1)
-  const crate = { max: MOST, fields: Object.fromEntries(NAMES.map((name) => [name, int(0, version * 500_000)])) }
+  const crate = { max: MAX, fields: Object.fromEntries(NAMES.map((name) => [name, int(0, version * 500_000)])) }
   const few = { max: 1, fields: crate.fields }
   const crates = kind === 'entities' ? crate : few
   const side = kind === 'grid' ? SIDE : 1
@@ -33,7 +33,7 @@ export function largeWorld(kind: WorldKind, version: 1 | 2, filled: () => void) 
     level: level<object>(),
     grids: { ground: grid(side, side, int(0, version * 63)) },
     entities: {
-      chest: { max: kind === 'lists' ? MOST : 1, fields: { items: list(int(0, version * 30_000), 110) } },
+      chest: { max: kind === 'lists' ? MAX : 1, fields: { items: list(int(0, version * 30_000), 110) } },
       ...{ oak: crates, elm: crates, ash: crates, fir: crates },
     },
   })
@@ -42,10 +42,10 @@ export function largeWorld(kind: WorldKind, version: 1 | 2, filled: () => void) 
     onCreate(room) {
       for (let cell = 0; cell < side * side; cell++)
         room.world.ground.set(cell % side, Math.floor(cell / side), random.int(0, 63))
-      for (let n = 0; kind === 'lists' && n < MOST; n++)
+      for (let n = 0; kind === 'lists' && n < MAX; n++)
         room.spawn('chest', { items: Array.from({ length: 110 }, () => random.int(0, 30_000)) })
       for (const type of kind === 'entities' ? (['oak', 'elm', 'ash', 'fir'] as const) : [])
-        for (let n = 0; n < MOST; n++)
+        for (let n = 0; n < MAX; n++)
           room.spawn(type, Object.fromEntries(NAMES.map((name) => [name, random.int(0, 500_000)])))
       const map = mapOf(kind === 'level' ? 1_000 : 1)
       filled()

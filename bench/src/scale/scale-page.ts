@@ -15,7 +15,7 @@ function plot(host: HTMLElement, key: FigureName, runs: readonly ScaleRun[]): vo
   mount(framed(host, name, goal && `goal at 100 shards: ${goal}`), [sizes, ...lines], () => ({
     height: HEIGHT,
     cursor: { y: false, drag: { x: false, y: false } },
-    scales: { x: { time: false }, y: { range: (_, __, most) => [0, most > 0 ? most * 1.1 : 1] } },
+    scales: { x: { time: false }, y: { range: (_, __, max) => [0, max > 0 ? max * 1.1 : 1] } },
     axes: [axis({ size: 26, splits: () => sizes }), axis({ size: 60 })],
     series: [
       { label: 'shards' },

@@ -68,7 +68,7 @@ export async function run(args: readonly string[]): Promise<void> {
 function benchOn(commit: string): string {
   if (!hasLastRelease) throw new Error(`--builds needs the commit ${commit}. Run git fetch --unshallow to get it.`)
   const release = unpackRelease(commit)
-  for (const path of ['scale/measured', 'parent.ts'])
+  for (const path of ['scale/measured', 'parent.ts', '../../tickmesh/src/processes/process-rpc.ts'])
     cpSync(new URL(`../${path}`, import.meta.url), join(release, 'bench/src', path), { recursive: true })
   return release
 }

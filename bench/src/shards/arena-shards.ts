@@ -30,12 +30,12 @@ export class ArenaShards extends Shards {
   async even(rooms: readonly string[]): Promise<void> {
     for (let tries = 0; tries < rooms.length; tries++) {
       await this.settled(rooms)
-      const [least, ...others] = this.living.sort((a, b) => a.status.rooms.length - b.status.rooms.length)
-      const most = others.at(-1)
-      const room = most?.status.rooms[0]
-      if (least === undefined || most === undefined || room === undefined) return
-      if (most.status.rooms.length - least.status.rooms.length < 2) return
-      await most.move(room.id, least)
+      const [min, ...others] = this.living.sort((a, b) => a.status.rooms.length - b.status.rooms.length)
+      const max = others.at(-1)
+      const room = max?.status.rooms[0]
+      if (min === undefined || max === undefined || room === undefined) return
+      if (max.status.rooms.length - min.status.rooms.length < 2) return
+      await max.move(room.id, min)
     }
   }
 

@@ -12,7 +12,7 @@ import type { ClientTally } from './match-bot.ts'
 
 /** The bots pause for this long before their inputs are counted, so that those on the way can still arrive. */
 const QUIET_MS = 700
-const MOST_LOOKS = 8
+const MAX_LOOKS = 8
 const JOIN_MS = 90_000
 
 export interface MatchPlayersOptions {
@@ -64,7 +64,7 @@ export class MatchPlayers {
     for (let looks = 1; ; looks++) {
       await wait(QUIET_MS)
       const account = accountOf(...(await Promise.all([this.tallies(), shards.tallies()])))
-      if (account.inputsUnexplained + account.unseated > 0 && looks < MOST_LOOKS) continue
+      if (account.inputsUnexplained + account.unseated > 0 && looks < MAX_LOOKS) continue
       await this.#setPressing(true)
       return account
     }

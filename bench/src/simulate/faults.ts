@@ -11,7 +11,7 @@ import { hasRestores } from './disk-faults.ts'
 import { FAULTS, type FaultName } from './fault-names.ts'
 import type { FeatureName } from './game/feature-names.ts'
 import type { Machine } from './machine.ts'
-import type { PlayGround } from './play/play-ground.ts'
+import type { GameplayApi } from './play/gameplay-api.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
 import type { Trace } from './trace.ts'
 import type { Zone } from './zones.ts'
@@ -29,7 +29,7 @@ export interface FaultField {
   readonly features: readonly FeatureName[]
   /** Returns the newest two lists of the cluster's members. Some shards may still use the older one. */
   newestViews(): readonly Membership[]
-  play(): PlayGround
+  play(): GameplayApi
   /**
    * The index in `STEPS` of the first fault to cause. `STEPS` lists the faults that happen right before or after a
    * message.
@@ -365,10 +365,10 @@ export class Faults {
     })
   }
 
-  #forAWhile(leastMs: number, mostMs: number, what: 'loss' | 'duplicate' | 'reorder', value: number): void {
+  #forAWhile(minMs: number, maxMs: number, what: 'loss' | 'duplicate' | 'reorder', value: number): void {
     const { weather } = this.#field.network
     weather[what] = value
-    this.#after(this.#drawMs(leastMs, mostMs), () => {
+    this.#after(this.#drawMs(minMs, maxMs), () => {
       weather[what] = 0
     })
   }
@@ -435,7 +435,7 @@ export class Faults {
   }
 
   /** Draws a random duration. Short ones are more likely than long ones. */
-  #drawMs(leastMs: number, mostMs: number): number {
-    return leastMs * (mostMs / leastMs) ** this.#random.next()
+  #drawMs(minMs: number, maxMs: number): number {
+    return minMs * (maxMs / minMs) ** this.#random.next()
   }
 }

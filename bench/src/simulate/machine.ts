@@ -10,8 +10,8 @@ import { SeededRandom } from '@tickmesh/shared'
 import { DiskFaults } from './disk-faults.ts'
 import type { MachineClock } from './machine-clock.ts'
 import { Process } from './process.ts'
-import type { ProcessHome } from './process-home.ts'
-import type { Surroundings } from './surroundings.ts'
+import type { ProcessHost } from './process-host.ts'
+import type { SimEnvironment } from './sim-environment.ts'
 
 /** This many messages can wait for a frozen process, as in the buffers of its sockets. Further messages are lost. */
 const MAX_INBOX = 2_000
@@ -22,9 +22,9 @@ const DATAGRAMS_A_TURN = 32
 const SHORTEST_TURN = 0.3
 const WAS_SLOW_MS = 3_000
 
-export class Machine implements ProcessHome {
+export class Machine implements ProcessHost {
   readonly index: number
-  self: ProcessHome['self']
+  self: ProcessHost['self']
   readonly clock: MachineClock
   /**
    * What the shard has stored on disk about the cluster's members. It survives a crash. The shard writes it before it
@@ -32,10 +32,10 @@ export class Machine implements ProcessHome {
    */
   disk: SavedMembership | undefined
   readonly journals: DiskFaults
-  build: ProcessHome['build']
+  build: ProcessHost['build']
   process: Process | undefined
   boot = 0
-  readonly #around: Surroundings
+  readonly #around: SimEnvironment
   readonly #random: SeededRandom
   readonly #inbox: ((process: Process, nowMs: number) => void)[] = []
   /** Datagrams that a slow process has not read yet. */
@@ -51,7 +51,7 @@ export class Machine implements ProcessHome {
   #ticking = false
   #lastShardId: string | undefined
 
-  constructor(index: number, clock: MachineClock, seed: number, around: Surroundings, zone: string) {
+  constructor(index: number, clock: MachineClock, seed: number, around: SimEnvironment, zone: string) {
     this.index = index
     this.self = {
       name: `shard-${index}`,
@@ -75,7 +75,7 @@ export class Machine implements ProcessHome {
     return this.#hungUntilMs > this.#around.time.now()
   }
 
-  get pace(): ProcessHome['pace'] {
+  get pace(): ProcessHost['pace'] {
     if (this.#isSlow) return 'slow'
     return this.#slow.untilMs + WAS_SLOW_MS > this.#around.time.now() ? 'was slow' : 'usual'
   }

@@ -14,7 +14,7 @@ import { figuresTable, finish, heading, progress, table } from '../report.ts'
 import { parseFaults, parseNames } from './fault-names.ts'
 import { ALL_FEATURES } from './game/feature-names.ts'
 import { foldHashes, type Played, playSeeds } from './many-runs.ts'
-import { pairsOf, showPairs } from './pairs.ts'
+import { pairsOf, showPairs } from './pairwise-coverage.ts'
 import { PLAY_COUNTS, type PlayCounts } from './play/play-counts.ts'
 import { type RunResult, type RunSettings, runSimulation, type VersionCounts } from './run.ts'
 import { type Choice, replayCommand, settingsOf, settingsOfMany } from './seeds.ts'
@@ -26,17 +26,11 @@ const MAX_MACHINES = 20
 const MAX_MINUTES = 600
 const MAX_RUNS = 1_000_000
 
-function numberOf(
-  name: string,
-  text: string | undefined,
-  least: number,
-  most: number,
-  whole = true,
-): number | undefined {
+function numberOf(name: string, text: string | undefined, min: number, max: number, whole = true): number | undefined {
   if (text === undefined) return undefined
   const value = Number(text)
-  if (value >= least && value <= most && (!whole || Number.isInteger(value))) return value
-  throw new Error(`--${name} is "${text}", but must be a ${whole ? 'whole ' : ''}number from ${least} to ${most}.`)
+  if (value >= min && value <= max && (!whole || Number.isInteger(value))) return value
+  throw new Error(`--${name} is "${text}", but must be a ${whole ? 'whole ' : ''}number from ${min} to ${max}.`)
 }
 
 function showViolations(settings: RunSettings, result: RunResult): void {

@@ -6,36 +6,36 @@ import { ClusterNode, type ClusterNodeHost, type RoomEpoch, type ShardId } from 
 import { SeededRandom } from '@tickmesh/shared'
 import { type CompiledGame, versionText } from '@tickmesh/shared/internal'
 import type { Accused } from './invariants.ts'
-import { LightRooms } from './light-rooms.ts'
 import { PlayedRooms } from './play/played-rooms.ts'
-import type { ProcessHome } from './process-home.ts'
+import type { ProcessHost } from './process-host.ts'
+import type { SimEnvironment } from './sim-environment.ts'
 import { hashText } from './sim-rules.ts'
 import { openSockets } from './sockets.ts'
-import type { Surroundings } from './surroundings.ts'
+import { StubRooms } from './stub-rooms.ts'
 
 /** As on a real shard with `keepMatches`. */
 const RETURN_MS = 20_000
 
 export class Process implements Accused {
   readonly shardId: ShardId
-  readonly machine: ProcessHome
+  readonly machine: ProcessHost
   readonly node: ClusterNode
-  readonly light: LightRooms
+  readonly light: StubRooms
   readonly played: PlayedRooms
   /** True while the shard is leaving the cluster. When it has left, its machine does not restart it. */
   isLeaving = false
   /** Why the shard has ended, or undefined while it runs. */
   ended: string | undefined
-  readonly #around: Surroundings
+  readonly #around: SimEnvironment
   #leaseSeenUntilMs = Number.NEGATIVE_INFINITY
   #gone = false
 
-  constructor(machine: ProcessHome, around: Surroundings, shardId: ShardId, random: SeededRandom) {
+  constructor(machine: ProcessHost, around: SimEnvironment, shardId: ShardId, random: SeededRandom) {
     this.machine = machine
     this.shardId = shardId
     this.#around = around
     const { bootstrapNames, invariants, rules } = around
-    this.light = new LightRooms(this, around, random)
+    this.light = new StubRooms(this, around, random)
     this.played = new PlayedRooms(machine, around, this, () => playedRandom.uint32())
     this.node = new ClusterNode(
       {

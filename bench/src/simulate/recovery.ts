@@ -1,9 +1,9 @@
 /** Waits until a run has recovered from its faults, and stays healthy. */
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { passUntil } from './pass-time.ts'
-import type { Play } from './play/play.ts'
+import type { GameplayDriver } from './play/gameplay-driver.ts'
 import { GRACE_MS } from './play/played-rooms.ts'
-import { waitingForSeats, wrongInPlay } from './play/recovered.ts'
+import { waitingForSeats, wrongInPlay } from './play/recovery-check.ts'
 
 /**
  * The cluster must recover within this time after the faults. All shards must find each other again, and those that
@@ -19,7 +19,7 @@ const STAYS_MS = 2_000
 /** `healedMs` is how long the recovery took, and `wrong` lists what has not recovered. */
 export async function awaitRecovery(
   time: VirtualScheduler,
-  play: Play,
+  play: GameplayDriver,
   wrongInCluster: () => readonly string[] = () => [],
 ): Promise<{ readonly healedMs: number | undefined; readonly wrong: readonly string[] }> {
   const fromMs = time.now()

@@ -27,7 +27,7 @@ export interface ReleaseField {
 const LOOK_MS = 100
 const MAX_GAP_MS = 3_000
 /** The time limit of a drain is drawn from this range. Players who reload need some of it, and an empty room waits 5 s. */
-const DRAIN_MS = { least: 1_000, most: 9_000 }
+const DRAIN_MS = { min: 1_000, max: 9_000 }
 /** A shard that has not left the cluster this long after its time limit is killed. */
 const KILL_MS = 5_000
 /** The operator waits this long at most until a new shard is ready. */
@@ -91,7 +91,7 @@ export class Releases {
     machine.build = this.history.build
     if (process === undefined) return done()
     const startMs = time.now()
-    const drainMs = DRAIN_MS.least + (DRAIN_MS.most - DRAIN_MS.least) * this.#random.next()
+    const drainMs = DRAIN_MS.min + (DRAIN_MS.max - DRAIN_MS.min) * this.#random.next()
     const look = (): void => {
       if (machine.process !== process) return this.#awaitReady(machine, time.now() + READY_MS, done)
       const leftMs = startMs + drainMs - time.now()

@@ -13,28 +13,28 @@ import { SimStore } from './authority/sim-store.ts'
 import { runTrials, type Trial } from './authority/trials.ts'
 import { SimClient } from './client.ts'
 import { ClientGate } from './client-gate.ts'
+import { whatIsWrong } from './convergence-check.ts'
 import { Faults } from './faults.ts'
 import { FIRST_BUILD } from './game/builds.ts'
 import { merge } from './game/feature.ts'
 import { type FeatureName, featuresOf } from './game/feature-names.ts'
-import { whatIsWrong } from './healed.ts'
 import { Invariants, type Violation } from './invariants.ts'
 import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
-import type { Met } from './pairs.ts'
+import type { Met } from './pairwise-coverage.ts'
 import { passUntil } from './pass-time.ts'
-import { Play } from './play/play.ts'
+import { GameplayDriver } from './play/gameplay-driver.ts'
 import { countsOf, type PlayCounts, waysOf } from './play/play-counts.ts'
 import { awaitRecovery, CHECK_EVERY_MS } from './recovery.ts'
 import type { ReleaseHistory } from './release-history.ts'
 import { Releases } from './releases.ts'
+import { SecretLeakCheck, type Secrets } from './secret-leak-check.ts'
 import type { OpenSqlite } from './sim-database.ts'
+import type { SimEnvironment } from './sim-environment.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
 import { SingleRun, type SingleSettings } from './single/single-run.ts'
 import { AUTHORITY_FAULTS, DATABASE_FAULTS, StoreFaults } from './store-faults.ts'
-import type { Surroundings } from './surroundings.ts'
 import { Trace } from './trace.ts'
-import { type Secrets, Twin } from './twin.ts'
 import { runZoneTrial, type Zone, zoneOf } from './zones.ts'
 
 export interface RunSettings extends SingleSettings {
@@ -149,7 +149,7 @@ class Run {
   readonly zones: Zone[] = []
   readonly clients: SimClient[] = []
   readonly faults: Faults
-  readonly play: Play
+  readonly play: GameplayDriver
   readonly authority: { readonly store: SimStore; readonly faults: StoreFaults } | undefined
   readonly databaseFaults: StoreFaults | undefined
   readonly features: readonly FeatureName[]
@@ -220,9 +220,19 @@ class Run {
     }
     const { isPlayed = true, isQuiet = false, rules = TRUE_RULES } = settings
     const { wildClocks, isGentle } = this.faults
-    const around = { time, trace, network, invariants, machines, shards, rules, openSqlite, twin: new Twin(secrets) }
+    const around = {
+      time,
+      trace,
+      network,
+      invariants,
+      machines,
+      shards,
+      rules,
+      openSqlite,
+      twin: new SecretLeakCheck(secrets),
+    }
     const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks }
-    this.play = new Play({ ...around, ...how }, new SeededRandom(this.#random.uint32()))
+    this.play = new GameplayDriver({ ...around, ...how }, new SeededRandom(this.#random.uint32()))
     const { database } = this.play.stage
     if (database !== undefined) {
       const names = seed % RESTORES_EVERY === 0 ? ([...DATABASE_FAULTS, 'backup', 'backup'] as const) : DATABASE_FAULTS
@@ -299,7 +309,7 @@ class Run {
         ? SPARE_MACHINES
         : Number(this.#random.next() < ONE_SPARE_SHARE)
     const sharedDisk = this.features.includes('shared-disk') ? new Map() : undefined
-    const around: Surroundings = {
+    const around: SimEnvironment = {
       time: this.time,
       network: this.network,
       invariants: this.invariants,
@@ -371,7 +381,7 @@ async function play<Played extends Run | SingleRun>(run: Played): Promise<Played
 /** Plays the twins of a run, and accuses it if an outsider can tell two apart. Returns how many pairs it has compared. */
 async function playTwins({ settings, features, invariants, play: { stage } }: Run): Promise<number> {
   if (invariants.violations.length > 0) return 0
-  const pairs: [Twin, Twin][] = []
+  const pairs: [SecretLeakCheck, SecretLeakCheck][] = []
   const twinOf = async (of: RunSettings, secrets: Secrets) =>
     (await play(new Run(of, await loadSqlite(), secrets))).play.stage.twin
   if (settings.seed % TWIN_EVERY === 0 && features.some((name) => name === 'secrets' || name === 'interest'))
@@ -451,7 +461,7 @@ function resultOf(run: Run | SingleRun) {
   }
 }
 
-function versionCountsOf(play: Play, { counts }: ReleaseHistory, upgradeFaults: number): VersionCounts {
+function versionCountsOf(play: GameplayDriver, { counts }: ReleaseHistory, upgradeFaults: number): VersionCounts {
   const { players, matches } = play.stage
   return {
     ...counts,

@@ -3,11 +3,11 @@ import { defineGame, int, list, NetError } from '@tickmesh/shared'
 import { testMatch } from 'tickmesh/testing'
 import { RankedMatch } from '../../../server/src/features/ranked/ranked-match.ts'
 import { SpectatorFeed } from '../../../server/src/features/spectators/spectator-feed.ts'
-import { Reservations } from '../../../server/src/host/reservations.ts'
-import { Stillness } from '../../../server/src/room/idle/stillness.ts'
+import { SeatReservations } from '../../../server/src/host/seat-reservations.ts'
+import { IdleDetector } from '../../../server/src/room/idle/idle-detector.ts'
 import { Lifecycle } from '../../../server/src/room/lifecycle/lifecycle.ts'
 import { PlayerTeams } from '../../../server/src/room/players/player-team.ts'
-import { GameChecks } from '../../../server/src/room/rules/game-checks.ts'
+import { RulesDiagnostics } from '../../../server/src/room/rules/rules-diagnostics.ts'
 import { TickTimers } from '../../../server/src/room/rules/tick-timers.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 
@@ -86,10 +86,10 @@ export const FEATURE_MISTAKES: readonly SeededBug[] = [
     name: "a change of one player's secret wakes all players",
     what: 'their snapshots tell them when it was written',
     plant: replacing(
-      Stillness.prototype,
+      IdleDetector.prototype,
       'sinceFor',
       (real) =>
-        function (this: Stillness, seat) {
+        function (this: IdleDetector, seat) {
           return Math.max(...[1, 2, 3, 4, seat].map((any) => real.call(this, any)))
         },
     ),
@@ -102,10 +102,10 @@ export const FEATURE_MISTAKES: readonly SeededBug[] = [
     name: 'a full character is an error of the game',
     what: 'it ends the room for all players',
     plant: replacing(
-      GameChecks.prototype,
+      RulesDiagnostics.prototype,
       'caught',
       (real) =>
-        function (this: GameChecks, name, error, player) {
+        function (this: RulesDiagnostics, name, error, player) {
           if (error instanceof NetError && error.code === 'TOO_LARGE') throw error
           real.call(this, name, error, player)
         },
@@ -118,7 +118,7 @@ export const FEATURE_MISTAKES: readonly SeededBug[] = [
   {
     name: 'a travel reserves no seat',
     what: 'a stranger takes it',
-    plant: replacing(Reservations.prototype, 'hold', () => () => true),
+    plant: replacing(SeatReservations.prototype, 'hold', () => () => true),
     features: ['saves'],
     faults: [],
     breaks: 'traveller lost its seat',

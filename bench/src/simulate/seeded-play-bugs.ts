@@ -2,7 +2,7 @@
  * Seeded bugs (mistakes that the test puts in on purpose) in the code that keeps a match running when its shard fails
  * or the match moves to another shard.
  */
-import { SESSIONS } from '../../../server/src/room/players/sessions.ts'
+import { SESSIONS } from '../../../server/src/room/players/session-state.ts'
 import { TIMERS } from '../../../server/src/room/rules/tick-timers.ts'
 import type { SeededBug } from './seeded-bug.ts'
 import { mistaken, TRUE_RULES } from './sim-rules.ts'

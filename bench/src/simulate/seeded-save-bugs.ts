@@ -1,8 +1,8 @@
 /** Seeded bugs in saving. Each wraps a part of the real code, which knows nothing of them. */
-import { Conversion } from '@tickmesh/shared/internal'
+import { SchemaConversion } from '@tickmesh/shared/internal'
 import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import { ArrivingCharacters } from '../../../server/src/features/saves/arriving-characters.ts'
-import { CharacterKind } from '../../../server/src/features/saves/character-kind.ts'
+import { CharacterValidator } from '../../../server/src/features/saves/character-validator.ts'
 import type { Content, Operations, Save } from '../../../server/src/store/store-api.ts'
 import { buildOf } from './game/builds.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
@@ -51,10 +51,10 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
     name: "an operator's change does not compare with what the operator has seen",
     what: 'it brings back coins that the player has traded away since',
     plant: replacing(
-      CharacterKind.prototype,
+      CharacterValidator.prototype,
       'change',
       (real) =>
-        function (this: CharacterKind, stored, changes) {
+        function (this: CharacterValidator, stored, changes) {
           const now = (path: unknown) => Object(this.read(stored).data)[String(path)]
           return real.call(
             this,
@@ -192,7 +192,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
   {
     name: 'a lasting world drops what a build cannot hold',
     what: 'it is gone when the build before returns',
-    plant: replacing(Conversion.prototype, 'isDropped', () => () => true),
+    plant: replacing(SchemaConversion.prototype, 'isDropped', () => () => true),
     ...RELEASES,
     breaks: 'world lost what was built',
     firstSeed: 5,

@@ -2,15 +2,15 @@
 import type { SeededRandom } from '@tickmesh/shared'
 import type { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
-import { SILENT_MS } from '../../../server/src/features/saves/contact.ts'
+import { SILENT_MS } from '../../../server/src/features/saves/eviction-timeout.ts'
 import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
 import { type CoinCensus, READ_ROWS, type SavedRow } from '../saves/coins/coin-census.ts'
-import type { ServerHome } from './play/play-ground.ts'
-import { StoreLine } from './store-line.ts'
-import type { Surroundings } from './surroundings.ts'
+import type { ServerHome } from './play/gameplay-api.ts'
+import type { SimEnvironment } from './sim-environment.ts'
+import { StoreConnection } from './store-connection.ts'
 
 export type OpenSqlite = Awaited<ReturnType<typeof loadSqlite>>
-type Around = Pick<Surroundings, 'time' | 'trace' | 'invariants' | 'rules'>
+type Around = Pick<SimEnvironment, 'time' | 'trace' | 'invariants' | 'rules'>
 
 interface Backup {
   readonly atMs: number
@@ -20,7 +20,7 @@ interface Backup {
 const BROKEN = { ok: false, problem: 'the connection broke' } as const
 
 export class SimDatabase {
-  readonly line: StoreLine
+  readonly line: StoreConnection
   readonly census: CoinCensus
   /** The results of ranked matches that have changed ratings. */
   readonly results: Given<'rate'>[] = []
@@ -42,7 +42,7 @@ export class SimDatabase {
     this.census = census
     this.#around = around
     this.#random = random
-    this.line = new StoreLine(around.time, random)
+    this.line = new StoreConnection(around.time, random)
     let ids = 0
     const nowMs = () => Math.floor(around.time.now() + this.#clockAheadMs)
     this.#sqlite = new SqliteStore(open(':memory:'), { nowMs, drawId: () => `run-${++ids}` })

@@ -1,8 +1,8 @@
 /** The simulated sockets of a shard's process, by which its cluster node reaches other shards. */
 import type { ClusterNodeHost, PeerEnvelope, PeerLane } from '@tickmesh/server/cluster'
 import { Packr } from 'msgpackr'
-import type { ProcessHome } from './process-home.ts'
-import type { Surroundings } from './surroundings.ts'
+import type { ProcessHost } from './process-host.ts'
+import type { SimEnvironment } from './sim-environment.ts'
 
 /**
  * Real connections send messages as bytes. Here, only one message in 16 is converted to bytes and back, to test that
@@ -16,7 +16,7 @@ const packer = new Packr({ useRecords: false, moreTypes: false })
 type Sockets = Pick<ClusterNodeHost, 'sendGossip' | 'exchangeGossip' | 'sendPeer'>
 
 /** Opens the sockets of the process that starts on this machine now. They close when it ends. */
-export function openSockets(machine: ProcessHome, around: Surroundings): Sockets {
+export function openSockets(machine: ProcessHost, around: SimEnvironment): Sockets {
   const { boot, index } = machine
   const { address: from } = machine.self
   const { byAddress, invariants, network, steps, time, trace } = around

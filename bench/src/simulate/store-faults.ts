@@ -7,7 +7,7 @@
  */
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import type { StoreLine, StoreWeather } from './store-line.ts'
+import type { StoreConnection, StoreWeather } from './store-connection.ts'
 import type { Trace } from './trace.ts'
 
 export const AUTHORITY_FAULTS = [
@@ -41,7 +41,11 @@ export interface StoreField {
   readonly time: VirtualScheduler
   readonly trace: Trace
   readonly machines: readonly object[]
-  readonly store: { readonly line: StoreLine; readonly versions: readonly object[]; restore(version: object): void }
+  readonly store: {
+    readonly line: StoreConnection
+    readonly versions: readonly object[]
+    restore(version: object): void
+  }
   /** A fault that is named twice happens twice as often. */
   readonly names: readonly StoreFault[]
 }
@@ -139,7 +143,7 @@ export class StoreFaults {
   }
 
   /** Draws a random duration. Short ones are more likely than long ones. */
-  #drawMs(leastMs: number, mostMs: number): number {
-    return leastMs * (mostMs / leastMs) ** this.#random.next()
+  #drawMs(minMs: number, maxMs: number): number {
+    return minMs * (maxMs / minMs) ** this.#random.next()
   }
 }

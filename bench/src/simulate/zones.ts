@@ -8,7 +8,7 @@ import type { SimulatedNetwork } from '../../../shared/test/network/simulated-ne
 import type { Invariants } from './invariants.ts'
 import type { Machine } from './machine.ts'
 import { comesTrue } from './pass-time.ts'
-import type { Play } from './play/play.ts'
+import type { GameplayDriver } from './play/gameplay-driver.ts'
 
 /** The shards of one physical machine. */
 export type Zone = readonly Machine[]
@@ -18,7 +18,7 @@ export interface ZoneGround {
   readonly network: SimulatedNetwork
   readonly invariants: Invariants
   readonly zones: readonly Zone[]
-  readonly play: Play
+  readonly play: GameplayDriver
 }
 
 const LOOK_MS = 50

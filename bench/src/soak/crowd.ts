@@ -8,7 +8,7 @@ import { NetError, SeededRandom } from '@tickmesh/shared'
 import type { AttackTarget } from '../hostile/attack-socket.ts'
 import { attackedGame } from '../hostile/attacked-game.ts'
 import { pilot } from '../lab/pilot.ts'
-import type { Cable } from './cable.ts'
+import type { BreakableProxy } from './breakable-proxy.ts'
 import { type CrowdCounts, GRACE_MS } from './messages.ts'
 import { RawBot } from './raw-bot.ts'
 
@@ -37,14 +37,14 @@ export class Crowd {
     failures: 0,
   }
   private readonly target: AttackTarget
-  private readonly cable: Cable
+  private readonly breakableProxy: BreakableProxy
   private readonly random: SeededRandom
   private readonly webrtc: boolean
   private cycleNumber = 0
 
-  constructor(target: AttackTarget, cable: Cable, seed: number, webrtc: boolean) {
+  constructor(target: AttackTarget, breakableProxy: BreakableProxy, seed: number, webrtc: boolean) {
     this.target = target
-    this.cable = cable
+    this.breakableProxy = breakableProxy
     this.random = new SeededRandom(seed)
     this.webrtc = webrtc
   }
@@ -76,7 +76,7 @@ export class Crowd {
   private async cut(untilMs: number): Promise<void> {
     while (performance.now() < untilMs) {
       await wait(CUT_EVERY_MS * (0.5 + this.random.next()))
-      this.cable.cutOldest()
+      this.breakableProxy.cutOldest()
       this.counts.kills++
     }
   }
@@ -86,7 +86,7 @@ export class Crowd {
   }
 
   private get cabled(): string {
-    return `ws://127.0.0.1:${this.cable.port}${this.target.path}`
+    return `ws://127.0.0.1:${this.breakableProxy.port}${this.target.path}`
   }
 
   private async playOnce(): Promise<void> {

@@ -32,13 +32,13 @@ export interface SoakPlan {
   readonly onStage?: (done: number, what: string) => void
 }
 
-const LEAST_CYCLES = 4
+const MIN_CYCLES = 4
 const USUAL_SNAPSHOTS = 24
 
 type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] extends readonly (infer Item)[] ? Item[] : never }
 
 export async function runSoak(plan: SoakPlan): Promise<SoakResult> {
-  const { leaks = [], snapshots: most = USUAL_SNAPSHOTS, transport: wanted, webrtc } = plan
+  const { leaks = [], snapshots: max = USUAL_SNAPSHOTS, transport: wanted, webrtc } = plan
   const setup: SoakServerSetup = { transport: wanted, webrtc, leaks }
   const server = await startServerChild<SoakServer>(new URL('./soak-server-process.ts', import.meta.url), setup)
   const { port, path, transport } = server
@@ -51,9 +51,9 @@ export async function runSoak(plan: SoakPlan): Promise<SoakResult> {
     let left: Awaited<ReturnType<SoakCrowd['play']>> | undefined
     const startMs = performance.now()
     let snapshots = 0
-    for (let cycle = 0; performance.now() - startMs < plan.ms || cycle < LEAST_CYCLES; cycle++) {
+    for (let cycle = 0; performance.now() - startMs < plan.ms || cycle < MIN_CYCLES; cycle++) {
       left = await crowd.ask('play', { cycle, ms: plan.cycleMs }, plan.cycleMs + 60_000)
-      const due = snapshots < most && performance.now() - startMs >= (snapshots * plan.ms) / most
+      const due = snapshots < max && performance.now() - startMs >= (snapshots * plan.ms) / max
       const file = due ? join(folder, `${snapshots++}`) : undefined
       const [client, held] = await Promise.all([
         idle<IdleFigures>(crowd, points.clientHeaps, file && `${file}-client`),

@@ -4,7 +4,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { answerParent, setupFromParent } from '../parent.ts'
-import { Cable } from './cable.ts'
+import { BreakableProxy } from './breakable-proxy.ts'
 import { Crowd } from './crowd.ts'
 import { idleFigures, keepCompiled } from './idle-figures.ts'
 import type { SoakCrowdSetup } from './messages.ts'
@@ -15,7 +15,7 @@ const LOOK_EVERY_MS = 50
 keepCompiled()
 const setup = setupFromParent<SoakCrowdSetup>()
 const { port, path } = setup
-const cable = await Cable.to(port)
+const cable = await BreakableProxy.to(port)
 // Node keeps timing records of the first 250 `fetch` calls. They would look like a leak.
 performance.setResourceTimingBufferSize(0)
 const crowd = new Crowd({ port, path }, cable, setup.seed, setup.webrtc)

@@ -35,10 +35,10 @@ export interface Circumstances {
 
 /**
  * This share of the cycles is a warm-up and does not count, because code is still being compiled. It is at most
- * `MOST_WARM_UP_CYCLES` cycles.
+ * `MAX_WARM_UP_CYCLES` cycles.
  */
 const WARM_UP_SHARE = 1 / 3
-const MOST_WARM_UP_CYCLES = 100
+const MAX_WARM_UP_CYCLES = 100
 const GROWN_KINDS = 5
 const MS_PER_HOUR = 3_600_000
 
@@ -48,7 +48,7 @@ export type SoakResult = ReturnType<typeof soakResult>
 /** Throws if there are too few cycles to compare. */
 export function soakResult(points: Points, counts: CrowdCounts, about: Circumstances) {
   const cycles = points.server.length
-  const warmUpCycles = Math.min(MOST_WARM_UP_CYCLES, Math.max(1, Math.floor(cycles * WARM_UP_SHARE)))
+  const warmUpCycles = Math.min(MAX_WARM_UP_CYCLES, Math.max(1, Math.floor(cycles * WARM_UP_SHARE)))
   const server = points.server.slice(warmUpCycles)
   const client = points.client.slice(warmUpCycles)
   const [before, after] = [server[0], server.at(-1)]

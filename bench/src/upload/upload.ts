@@ -9,7 +9,7 @@
  *     --seed 1
  */
 
-import { conditionOf, nameOf, pathOf } from '../../../tickmesh/src/traces/conditions.ts'
+import { conditionOf, nameOf, pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { mean, round, sum } from '../figures.ts'
 import { JITTER_SHAPE, option, readOptions, SEED } from '../options.ts'
 import { finish, heading, judged, table } from '../report.ts'

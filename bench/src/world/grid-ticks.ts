@@ -11,7 +11,7 @@ import { drawTerritories, type Ground, PAINTERS, paintersGame, paintersMatch } f
 const HISTORY_TICKS = 72
 const ROUND_TICKS = 120
 
-class Copied {
+class JournaledSimulation {
   readonly sim: Simulation
   readonly stream: JournalStream
   readonly #history: SnapshotRing
@@ -62,7 +62,7 @@ const cpuMicros = (work: () => unknown) => 1000 * cpuMs(work)
 
 /** A room with interest management sends its standbys `states`, and others `inputs`. The two rooms take turns. */
 export function measureGridTicks(side: number, mode: StreamMode, rounds = 30) {
-  const [painted, bare] = [new Copied(side, true, mode), new Copied(side, false, mode)]
+  const [painted, bare] = [new JournaledSimulation(side, true, mode), new JournaledSimulation(side, false, mode)]
   const pairs = Array.from({ length: rounds }, () => [painted.round(), bare.round()] as const)
   const added = (at: 0 | 1) => round(median(pairs.map(([withGrid, without]) => withGrid[at] - without[at])))
   const keyframes = Array.from(

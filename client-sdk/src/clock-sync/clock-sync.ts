@@ -5,9 +5,9 @@
 import { ClockDiscipline, ClockFilter } from '@tickmesh/shared/internal'
 
 /** If a message seems to come from later than this, the local clock probably stood still in a sleeping machine. */
-const IMPOSSIBLE_MS = 250
+const MAX_FUTURE_MS = 250
 /** The clock is corrected after this many messages in a row that seem to come from the future. */
-const BELIEVED = 3
+const FUTURE_MESSAGES_TO_STEP = 3
 /** Inputs that are sent within this time after a correction of the clock are not used to measure the network. */
 const SETTLING_MS = 100
 
@@ -25,21 +25,21 @@ export class ClockSync {
   #coarse = false
   #lastMs = Number.NaN
   /** When the page last woke up after it was suspended, by its own clock and by the server's. */
-  #gapEndMs = Number.NEGATIVE_INFINITY
-  #gapEndServerMs = Number.NEGATIVE_INFINITY
-  #unsettledMs = Number.NEGATIVE_INFINITY
+  #wokeAtMs = Number.NEGATIVE_INFINITY
+  #wokeAtServerMs = Number.NEGATIVE_INFINITY
+  #unsettledUntilMs = Number.NEGATIVE_INFINITY
   /** How many messages in a row seemed to come from the future, and by how much at least. */
-  #impossible = 0
+  #futureMessages = 0
   #aheadMs = 0
   #driftPpm = 0
   /** Both clocks at the last `takeSlewMs`. The server's is NaN if a clock has jumped since. */
-  readonly #taken = { localMs: 0, serverMs: Number.NaN }
+  readonly #lastSlewReading = { localMs: 0, serverMs: Number.NaN }
 
   /** Takes the four timestamps of a request and its answer, in the order in which they were made. */
   onSample(sentMs: number, serverReceivedMs: number, serverSentMs: number, receivedMs: number): void {
     this.observe(receivedMs)
     // If the page was suspended after the request was sent, ignore the answer: it is unknown when it really arrived.
-    if (sentMs < this.#gapEndMs) return
+    if (sentMs < this.#wokeAtMs) return
     if (!this.#filter.addSample(sentMs, serverReceivedMs, serverSentMs, receivedMs)) return
     const estimate = this.#filter.estimate(receivedMs)
     if (estimate === undefined) return
@@ -51,27 +51,28 @@ export class ClockSync {
     const stepped = this.#discipline.update(receivedMs, estimate.offsetMs, estimate.driftPpm) === 'stepped'
     if (stepped) {
       this.steps++
-      this.#taken.serverMs = Number.NaN
+      this.#lastSlewReading.serverMs = Number.NaN
     }
-    if (stepped || this.#unsettledMs === Number.POSITIVE_INFINITY) this.#unsettledMs = receivedMs + SETTLING_MS
+    if (stepped || this.#unsettledUntilMs === Number.POSITIVE_INFINITY)
+      this.#unsettledUntilMs = receivedMs + SETTLING_MS
   }
 
   /** Call this for each message that says when it was sent: a time in the future shows a wrong clock. */
   onServerTime(serverMs: number, nowMs: number): void {
     this.observe(nowMs)
-    if (!(serverMs - this.serverNow(nowMs) > IMPOSSIBLE_MS)) {
-      this.#impossible = 0
+    if (!(serverMs - this.serverNow(nowMs) > MAX_FUTURE_MS)) {
+      this.#futureMessages = 0
       return
     }
     // Use the smallest difference, so that a single wrong message cannot set the clock far ahead.
-    this.#aheadMs = Math.min(serverMs - nowMs, this.#impossible > 0 ? this.#aheadMs : Number.POSITIVE_INFINITY)
-    if (++this.#impossible < BELIEVED) return
-    this.#impossible = 0
+    this.#aheadMs = Math.min(serverMs - nowMs, this.#futureMessages > 0 ? this.#aheadMs : Number.POSITIVE_INFINITY)
+    if (++this.#futureMessages < FUTURE_MESSAGES_TO_STEP) return
+    this.#futureMessages = 0
     this.#filter.reset()
     this.#discipline.update(nowMs, this.#aheadMs)
     this.steps++
     this.#coarse = true
-    this.#endGap(nowMs)
+    this.#onWake(nowMs)
   }
 
   /** Call this whenever local time is read. Returns true, and forgets all measurements, if the page was suspended. */
@@ -79,31 +80,31 @@ export class ClockSync {
     const gap = this.#filter.observeLocalTime(nowMs, this.gapMs)
     if (nowMs < this.#lastMs) this.#discipline.onLocalStep(this.#lastMs, nowMs)
     this.#lastMs = nowMs
-    if (gap) this.#endGap(nowMs)
+    if (gap) this.#onWake(nowMs)
     return gap
   }
 
   /** The page runs again. The clock is uncertain until the server's next answer has corrected it. */
-  #endGap(nowMs: number): void {
-    this.#gapEndMs = nowMs
-    this.#taken.serverMs = Number.NaN
-    this.#gapEndServerMs = this.serverNow(nowMs)
-    this.#unsettledMs = Number.POSITIVE_INFINITY
+  #onWake(nowMs: number): void {
+    this.#wokeAtMs = nowMs
+    this.#lastSlewReading.serverMs = Number.NaN
+    this.#wokeAtServerMs = this.serverNow(nowMs)
+    this.#unsettledUntilMs = Number.POSITIVE_INFINITY
   }
 
   /** False if the clock may have been wrong at local time `localMs`. */
   isSettled(localMs: number): boolean {
-    return localMs > this.#unsettledMs
+    return localMs > this.#unsettledUntilMs
   }
 
   /** True if a message may have waited while the page was suspended, so that it says nothing about the network. */
-  fellIntoGap(serverMs: number): boolean {
-    return this.#impossible > 0 || serverMs <= this.#gapEndServerMs
+  wasSuspended(serverMs: number): boolean {
+    return this.#futureMessages > 0 || serverMs <= this.#wokeAtServerMs
   }
 
   /** Returns how far the clock was slewed forward since the last call. */
   takeSlewMs(nowMs: number): number {
-    const taken = this.#taken
+    const taken = this.#lastSlewReading
     const serverMs = this.serverNow(nowMs)
     const slewMs = serverMs - taken.serverMs - (nowMs - taken.localMs) * (1 + this.#driftPpm * 1e-6)
     taken.localMs = nowMs

@@ -4,7 +4,7 @@
  */
 import type { Lane, Link } from '@tickmesh/shared/internal'
 
-export type Outlet = Pick<Link, 'ordered' | 'send'> & {
+export type LinkSender = Pick<Link, 'ordered' | 'send'> & {
   readonly movingMs?: number | undefined
   readonly also?: Link | undefined
 }
@@ -16,7 +16,7 @@ export function kindOf(link: (Link & { readonly kind?: CarrierKind }) | undefine
   return link?.kind ?? 'other'
 }
 
-export class CurrentLink implements Outlet {
+export class CurrentLink implements LinkSender {
   ordered: boolean
   kind: CarrierKind
   #link: Link | undefined

@@ -1,7 +1,7 @@
 /** Opens a link: a WebSocket or WebRTC. WebRTC's code is loaded only when it is needed. */
 
 import { NetError } from '@tickmesh/shared'
-import { atOrAbort } from '../platform/at-or-abort.ts'
+import { atOrAbort } from '../platform/abortable-timer.ts'
 import type { DialledLink, DialOptions } from './dial-options.ts'
 import { connectWebSocket } from './websocket-link.ts'
 

@@ -2,8 +2,8 @@
 import { NetError } from '@tickmesh/shared'
 import { ChannelLink, type IceServers, type IceServersOption, messageOf } from '@tickmesh/shared/internal'
 import { openPeer } from '#webrtc'
-import { remedyFor } from './connect-problems.ts'
-import { usualUrl } from './usual-url.ts'
+import { remedyFor } from './connect-error-hints.ts'
+import { withDefaultPath } from './default-path.ts'
 import type { PeerEvents, PeerLike } from './webrtc-like.ts'
 import type { ConnectOptions } from './websocket-link.ts'
 
@@ -96,7 +96,7 @@ function limitsOf({ scheduler, maxMessageBytes = MEBIBYTE, maxBufferedBytes = ME
  */
 function signallingUrl(url: string): string {
   try {
-    const parsed = new URL(usualUrl(url))
+    const parsed = new URL(withDefaultPath(url))
     if (/^(ws|http)s?:$/.test(parsed.protocol)) {
       return `${parsed.protocol.replace('ws', 'http')}//${parsed.host}${parsed.pathname}/rtc`
     }

@@ -15,9 +15,9 @@ import {
   toWebSocketClose,
 } from '@tickmesh/shared/internal'
 import { openWebSocket } from '#websocket'
-import { atOrAbort } from '../platform/at-or-abort.ts'
-import { remedyFor } from './connect-problems.ts'
-import { usualUrl } from './usual-url.ts'
+import { atOrAbort } from '../platform/abortable-timer.ts'
+import { remedyFor } from './connect-error-hints.ts'
+import { withDefaultPath } from './default-path.ts'
 import type { WebSocketLike } from './websocket-like.ts'
 
 /** @internal */
@@ -71,11 +71,11 @@ export function connectWebSocket(url: string, options: ConnectOptions): Promise<
         resolve(new WebSocketLink(socket, options))
       }
       socket.onclose = () => {
-        if (tried === usualUrl(url)) {
+        if (tried === withDefaultPath(url)) {
           stopWaiting()
           return fail('could not be reached')
         }
-        tried = usualUrl(url)
+        tried = withDefaultPath(url)
         connect()
       }
     }

@@ -8,7 +8,7 @@
  * final only when all standby servers have its tick.
  */
 import { type CompiledGame, type EventLog, type NearDrawing, seatOfKey } from '@tickmesh/shared/internal'
-import { type KnownEvent, KnownEvents, keyOf } from './known-events.ts'
+import { EventDeduplicator, type KnownEvent, keyOf } from './event-deduplicator.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -52,7 +52,7 @@ export class EventTracker {
   untoldTicks = 0
   readonly #game: CompiledGame
   readonly #listener: EventListener
-  readonly #known: KnownEvents
+  readonly #known: EventDeduplicator
   readonly #waiting: Waiting[] = []
   #seenTick = -1
   seat = 0
@@ -66,7 +66,7 @@ export class EventTracker {
   constructor(game: CompiledGame, listener: EventListener) {
     this.#game = game
     this.#listener = listener
-    this.#known = new KnownEvents(game)
+    this.#known = new EventDeduplicator(game)
   }
 
   beginPass(): void {

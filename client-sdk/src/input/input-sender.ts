@@ -13,17 +13,17 @@ import {
   type SnapshotRing,
   THROTTLED_TICKS,
 } from '@tickmesh/shared/internal'
-import type { Outlet } from '../connection/current-link.ts'
-import type { PlayCounts } from '../connection/play-counts.ts'
-import { ChangedInputs } from './changed-inputs.ts'
+import type { LinkSender } from '../connection/current-link.ts'
+import type { NetcodeCounters } from '../connection/netcode-counters.ts'
+import { InputDeduplicator } from './input-deduplicator.ts'
 import { SentInputs } from './sent-inputs.ts'
-import { SentOrigins } from './sent-origins.ts'
+import { ShotOriginFilter } from './shot-origin-filter.ts'
 
-const MAX_INPUTS_A_MESSAGE = 12
+const MAX_INPUTS_PER_PACKET = 12
 /** If more than this share of the snapshots is lost, each input message is sent twice. */
 const LOSSY_SHARE = 0.005
 /** If ticks are shorter than this, no message is sent twice, because a server accepts at most 400 messages a second. */
-const LEAST_REPEATED_TICK_MS = 8
+const MIN_REPEATED_TICK_MS = 8
 /** A datagram repeats origins only up to this size, so that a steady beam stays within the server's limit for bytes. */
 const DATAGRAM_ORIGIN_BYTES = 64
 const ORDERED_ORIGIN_BYTES = 512
@@ -47,28 +47,28 @@ export class InputSender {
   /** True if the client needs a full snapshot. Its messages then ask for one. */
   needsFull = false
   /** The server runs this many ticks at once. So their inputs wait for the last one, and travel in one message. */
-  groupTicks = 1
+  batchTicks = 1
   readonly sent = new SentInputs()
-  readonly changes: ChangedInputs
-  readonly origins: SentOrigins
+  readonly changes: InputDeduplicator
+  readonly origins: ShotOriginFilter
   /** True if the server on the current link has said that inputs may have origins. */
   takesOrigins = false
   /** Local time at which the last message is sent again. */
   repeatMs = Number.POSITIVE_INFINITY
-  readonly #link: Outlet
+  readonly #link: LinkSender
   readonly #sources: InputSources
-  readonly #counts: PlayCounts
+  readonly #counts: NetcodeCounters
   readonly #tickRate: number
-  readonly #watches: boolean
+  readonly #isSpectator: boolean
   readonly #head: InputMessageHead
   readonly #encoder: InputEncoder
   readonly #writer = new ByteWriter()
   /** Links read the bytes only during `send`, so all messages can use the same buffer, and one view for each length. */
   readonly #bytes = new Uint8Array(2048)
-  readonly #views: Uint8Array[] = []
-  /** The oldest input that waits for the end of its group; -1: none. */
-  #waitingTick = -1
-  #knownTick = -1
+  readonly #subarrays: Uint8Array[] = []
+  /** The oldest input that waits for the end of its batch; -1: none. */
+  #batchStartTick = -1
+  #ackedInputTick = -1
   /** The uplink's shortest queue since it last grew. */
   #queueMs = QUEUE_STEP_MS
   #throttledUntil = -1
@@ -79,21 +79,21 @@ export class InputSender {
   /** The newest input at the last change of links. Press counters have 16 bits until the server has it. */
   #replacedTick = -1
 
-  constructor(game: CompiledGame, link: Outlet, seat: number, sources: InputSources, counts: PlayCounts) {
+  constructor(game: CompiledGame, link: LinkSender, seat: number, sources: InputSources, counts: NetcodeCounters) {
     this.#link = link
     this.#sources = sources
     this.#counts = counts
     this.#tickRate = game.tickRate
-    this.#watches = seat === 0
-    this.changes = new ChangedInputs(game, sources.prediction.inputs, sources.snapshots)
-    this.origins = new SentOrigins(game, sources.prediction.inputs, sources.prediction.inputDelayTicks)
+    this.#isSpectator = seat === 0
+    this.changes = new InputDeduplicator(game, sources.prediction.inputs, sources.snapshots)
+    this.origins = new ShotOriginFilter(game, sources.prediction.inputs, sources.prediction.inputDelayTicks)
     this.#head = createInputHead(game)
     this.#encoder = new InputEncoder(game)
   }
 
   /** The server has the inputs up to `tick`, so they need not be sent again. */
-  serverHas(tick: number): void {
-    if (tick > this.#knownTick) this.#knownTick = tick
+  onInputAck(tick: number): void {
+    if (tick > this.#ackedInputTick) this.#ackedInputTick = tick
     // Only an input that was made for this link proves that the server there has the values of earlier presses.
     if (tick > this.#replacedTick) this.#head.confirmedTick = tick
   }
@@ -111,7 +111,7 @@ export class InputSender {
   onQueue(queueMs: number): void {
     // A WebSocket also waits for retransmissions. At a low tick rate, datagrams are few, and three ticks are long.
     // A spectator has no inputs that could wait.
-    if (this.#link.ordered || this.#watches || this.#tickRate < 30) return
+    if (this.#link.ordered || this.#isSpectator || this.#tickRate < 30) return
     if (queueMs > this.#queueMs + QUEUE_STEP_MS) {
       const isAgain = this.#receivedTick < this.#throttledUntil + RELAPSE_TICKS
       this.#throttledTicks = isAgain ? Math.min(MAX_THROTTLED_TICKS, 2 * (this.#throttledTicks + THROTTLED_TICKS)) : 0
@@ -140,27 +140,27 @@ export class InputSender {
    */
   linkReplaced(nowMs: number, oldest: number, committedTick?: number, keptTick = -1): void {
     const { newestTick } = this.#sources.prediction.inputs
-    const known = committedTick ?? Math.min(this.#knownTick, this.#receivedTick)
-    this.#knownTick = committedTick ?? this.#knownTick
+    const known = committedTick ?? Math.min(this.#ackedInputTick, this.#receivedTick)
+    this.#ackedInputTick = committedTick ?? this.#ackedInputTick
     this.gotFull()
     // A new link begins with a full snapshot, unless the new owner has the acknowledged snapshot, too.
-    this.#receivedTick = this.#watches ? -1 : keptTick
+    this.#receivedTick = this.#isSpectator ? -1 : keptTick
     this.#head.ackTick = -1
     this.sent.forget()
     this.repeatMs = Number.POSITIVE_INFINITY
-    this.groupTicks = 1
-    this.#waitingTick = -1
+    this.batchTicks = 1
+    this.#batchStartTick = -1
     this.#replacedTick = newestTick
     this.changes.restart(newestTick)
     // The server's next report is about inputs that are sent again, so it must not count for the lead.
     this.sent.add(newestTick, Number.NaN, Number.NaN)
     this.#head.confirmedTick = -1
-    if (newestTick < 0 || this.#watches) return
+    if (newestTick < 0 || this.#isSpectator) return
     let from = Math.max(known + 1, oldest, this.#sources.prediction.firstInputTick)
     if (from <= this.sent.withheldTick && this.sent.expiredTick > known) this.#send(this.sent.expiredTick, nowMs, 1)
-    for (; from <= newestTick; from += MAX_INPUTS_A_MESSAGE) {
-      const tick = Math.min(newestTick, from + MAX_INPUTS_A_MESSAGE - 1)
-      // A client that has slept through a rest has no inputs for some ticks.
+    for (; from <= newestTick; from += MAX_INPUTS_PER_PACKET) {
+      const tick = Math.min(newestTick, from + MAX_INPUTS_PER_PACKET - 1)
+      // A client that has slept through an idle period has no inputs for some ticks.
       if (this.#sources.prediction.inputs.find(tick) >= 0) this.#send(tick, nowMs, tick - from + 1)
     }
   }
@@ -175,15 +175,15 @@ export class InputSender {
   made(tick: number, hasPress = false): void {
     // The server to which the room will move gets the same messages, and may know neither origins nor inputs that hold.
     const mayShoot = this.origins.offer(tick, this.takesOrigins && !this.#link.also, hasPress)
-    this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, mayShoot || this.#waitingTick >= 0)
+    this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, mayShoot || this.#batchStartTick >= 0)
   }
 
   /** Sends the input of `tick`, unless it is left out or waits. It was due `leadMs` ahead of the server's clock. */
   sendTick(tick: number, nowMs: number, leadMs: number): void {
     if (this.origins.keep(tick)) this.changes.sentTick = tick
     if (this.changes.holds && this.changes.sentTick < tick) return
-    if (tick % (this.#isThrottled && this.groupTicks === 1 ? THROTTLED_TICKS : this.groupTicks) !== 0) {
-      if (this.#waitingTick < 0) this.#waitingTick = tick
+    if (tick % (this.#isThrottled && this.batchTicks === 1 ? THROTTLED_TICKS : this.batchTicks) !== 0) {
+      if (this.#batchStartTick < 0) this.#batchStartTick = tick
       return
     }
     this.#send(tick, nowMs)
@@ -193,12 +193,12 @@ export class InputSender {
       this.#isThrottled = !this.#link.ordered && this.#receivedTick < this.#throttledUntil
     if (this.#link.ordered || this.#isThrottled) return
     const tickMs = 1000 / this.#tickRate
-    if (tickMs >= LEAST_REPEATED_TICK_MS && this.#counts.lostShare > LOSSY_SHARE) this.repeatMs = nowMs + tickMs / 2
+    if (tickMs >= MIN_REPEATED_TICK_MS && this.#counts.lostShare > LOSSY_SHARE) this.repeatMs = nowMs + tickMs / 2
   }
 
-  /** Sends the inputs that wait for the end of their group. Call this if the next tick may not come in time. */
+  /** Sends the inputs that wait for the end of their batch. Call this if the next tick may not come in time. */
   flush(nowMs: number): void {
-    if (this.#waitingTick < 0) return
+    if (this.#batchStartTick < 0) return
     const { sentTick } = this.changes
     this.#send(sentTick, nowMs)
     // This message has waited, so it says nothing about the lead.
@@ -209,23 +209,23 @@ export class InputSender {
   repeatIfDue(nowMs: number): void {
     if (nowMs < this.repeatMs) return
     this.repeatMs = Number.POSITIVE_INFINITY
-    this.#sendAgain(nowMs)
+    this.#resend(nowMs)
   }
 
   /** Sends the newest input again to acknowledge the newest snapshot, unless a message already did. */
   acknowledge(nowMs: number): void {
     this.flush(nowMs)
-    if (this.#head.ackTick !== this.#receivedTick) this.#sendAgain(nowMs)
+    if (this.#head.ackTick !== this.#receivedTick) this.#resend(nowMs)
   }
 
-  /** Sends the newest inputs for a second link, and stops grouping them, as the server will on that link. */
+  /** Sends the newest inputs for a second link, and stops batching them, as the server will on that link. */
   repeat(nowMs: number): void {
-    this.groupTicks = 1
-    if (this.#waitingTick < 0) this.#sendAgain(nowMs)
+    this.batchTicks = 1
+    if (this.#batchStartTick < 0) this.#resend(nowMs)
     else this.flush(nowMs)
   }
 
-  #sendAgain(nowMs: number): void {
+  #resend(nowMs: number): void {
     // The newest ticks may have no input, if the client skipped them. So send the newest input that was sent.
     const { holds, sentTick } = this.changes
     const tick = holds ? sentTick : this.#sources.prediction.inputs.newestTick
@@ -237,16 +237,17 @@ export class InputSender {
     const head = this.#head
     const writer = this.#writer
     const link = this.#link
-    const watches = this.#watches
+    const isSpectator = this.#isSpectator
     const isOrdered = link.ordered
     const { prediction, playback } = this.#sources
-    if (watches && head.ackTick === this.#receivedTick && !this.needsFull) return
+    if (isSpectator && head.ackTick === this.#receivedTick && !this.needsFull) return
     head.newestTick = tick
-    const waitingTick = this.#waitingTick < 0 ? tick : this.#waitingTick
-    const fromTick = isOrdered || watches ? waitingTick : Math.max(this.#knownTick + 1, prediction.firstInputTick)
-    head.count = count > 0 ? count : Math.max(1, Math.min(MAX_INPUTS_A_MESSAGE, tick - fromTick + 1))
-    this.#waitingTick = -1
-    if (!watches && tick !== this.sent.expiredTick) head.count = Math.min(head.count, tick - this.sent.withheldTick)
+    const waitingTick = this.#batchStartTick < 0 ? tick : this.#batchStartTick
+    const fromTick =
+      isOrdered || isSpectator ? waitingTick : Math.max(this.#ackedInputTick + 1, prediction.firstInputTick)
+    head.count = count > 0 ? count : Math.max(1, Math.min(MAX_INPUTS_PER_PACKET, tick - fromTick + 1))
+    this.#batchStartTick = -1
+    if (!isSpectator && tick !== this.sent.expiredTick) head.count = Math.min(head.count, tick - this.sent.withheldTick)
     if (head.count < 1) return this.changes.mustSend(prediction.inputs.newestTick)
     head.ackTick = this.#receivedTick
     head.ackHoldMs = nowMs - this.#receivedMs
@@ -255,15 +256,15 @@ export class InputSender {
     head.holds = this.changes.holds && link.also === undefined
     head.originBytes = !this.takesOrigins || link.also ? 0 : isOrdered ? ORDERED_ORIGIN_BYTES : DATAGRAM_ORIGIN_BYTES
     // Press counters are sent with 8 bits, or with 16 if the server may have missed many presses.
-    const isNew = this.#knownTick < this.#replacedTick
-    head.wideCounters = isNew || (!isOrdered && tick - this.#knownTick > this.#tickRate)
+    const isNew = this.#ackedInputTick < this.#replacedTick
+    head.wideCounters = isNew || (!isOrdered && tick - this.#ackedInputTick > this.#tickRate)
     if (!isOrdered) head.wideCounters ||= prediction.inputs.pressLog?.hasLists === true
     writer.start(this.#bytes)
     writer.u8(INPUT)
     this.#encoder.encode(writer, prediction.inputs, head)
     this.#counts.bytesOut += writer.position
-    const message = this.#views[writer.position] ?? this.#bytes.subarray(0, writer.position)
-    this.#views[writer.position] = message
+    const message = this.#subarrays[writer.position] ?? this.#bytes.subarray(0, writer.position)
+    this.#subarrays[writer.position] = message
     link.send('datagram', message)
   }
 }

@@ -43,16 +43,16 @@ export class SentInputs {
    * to the input of `newestTick`. NaN if the client's clock may have been wrong.
    */
   leadUpTo(newestTick: number, clock: ClockSync): number {
-    let least = Number.POSITIVE_INFINITY
+    let min = Number.POSITIVE_INFINITY
     this.sentInputs = 0
     for (let tick = Math.max(this.#sentTick + 1, newestTick - MAX_TOLD); tick <= newestTick; tick++) {
       const slot = tick & (KEPT - 1)
       if (this.#ticks[slot] !== tick) continue
       const leadMs = clock.isSettled(this.#timesMs[slot] ?? 0) ? (this.#leadsMs[slot] ?? 0) : Number.NaN
-      least = Math.min(least, leadMs)
+      min = Math.min(min, leadMs)
       this.sentInputs++
     }
     if (newestTick > this.#sentTick) this.#sentTick = newestTick
-    return Number.isFinite(least) ? least : Number.NaN
+    return Number.isFinite(min) ? min : Number.NaN
   }
 }

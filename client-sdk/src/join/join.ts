@@ -1,38 +1,41 @@
 /** `join`: connects to a server and resolves to a room to play in, with the real clock, timers, sockets and display. */
 import { type Game, type LobbyPlace, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared'
 import { checkOptions, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
-import type { JoinOptions, PlaceOptions } from '../api/join-options.ts'
-import { isPlace, type Regions } from '../api/regions-api.ts'
-import type { Room } from '../api/room.ts'
-import { realHost } from '../browser/real-host.ts'
-import type { DialOptions } from '../connection/dial.ts'
-import { withReason } from '../connection/refused-page.ts'
-import { serverUrl } from '../connection/server-url.ts'
-import { reportToConsole, watchedPrediction } from '../diagnostics/watched-prediction.ts'
-import { waitUntil } from '../platform/at-or-abort.ts'
-import type { ClientHost } from '../platform/client-host.ts'
-import { CLIENT_PARTS } from '../regions/client-parts.ts'
 import {
-  changed,
+  type ConnectionRoute,
   DEFAULT_TIMEOUT_MS,
   enterRoom,
   type HandshakeOptions,
   helloOf,
-  takenBack,
-  type Way,
-} from '../room/joining.ts'
-import type { LiveRoom } from '../room/live-room.ts'
-import { standIn } from '../room/stand-in.ts'
-import { watchPage } from '../room/watch-page.ts'
-import type { Redial } from '../session/attempt.ts'
-import { keeperOf } from '../session/guest-keeper.ts'
-import { joinPatiently } from '../session/join-again.ts'
-import { MAX_FULL_ROOMS, roomAfter } from '../session/next-room.ts'
-import { isOtherVersion } from '../session/other-version.ts'
-import { retryResumeOf } from '../session/retry-resume.ts'
+  joinCancelled,
+  rejoinOptions,
+} from '../room/join-handshake.ts'
+
+// These come after the room, so that similar code stays together in a bundle, which then compresses better.
+
+import type { JoinOptions, PlaceOptions } from '../api/join-options.ts'
+import { isPlace, type Regions } from '../api/regions-api.ts'
+import type { Room } from '../api/room.ts'
+import { realHost } from '../browser/system-host.ts'
+import type { DialOptions } from '../connection/dial.ts'
+import { withRefusalReason } from '../connection/refusal-reason.ts'
+import { serverUrl } from '../connection/server-url.ts'
+import { predictionWithDiagnostics, reportToConsole } from '../diagnostics/prediction-diagnostics.ts'
+import { waitUntil } from '../platform/abortable-timer.ts'
+import type { ClientHost } from '../platform/client-host.ts'
+import { CLIENT_PARTS } from '../regions/client-dependencies.ts'
+import { diagnoseInput } from '../room/input-diagnostics.ts'
+import { joinOverride } from '../room/join-override.ts'
+import type { JoinedRoom } from '../room/joined-room.ts'
+import { guestSecretStoreOf } from '../session/guest-identity.ts'
+import { joinReservation, VISITORS } from '../session/join-reservation.ts'
+import { MAX_FULL_ROOMS, nextOverflowRoom } from '../session/overflow-room.ts'
+import type { Redial } from '../session/reconnect-attempt.ts'
+import { joinWithRetry } from '../session/rejoin.ts'
+import { retryResumeOf } from '../session/resume-retry-policy.ts'
 import { RoomAddresses } from '../session/room-addresses.ts'
 import { SavedSession, type Taken } from '../session/saved-session.ts'
-import { takeSeat, VISITORS } from '../session/take-seat.ts'
+import { isVersionMismatch } from '../session/version-mismatch.ts'
 
 /** Wait before another attempt, for example when a cluster cannot say yet which shard runs the room. */
 const AGAIN_MS = 500
@@ -59,7 +62,7 @@ export async function join<S extends Shape>(
 ): Promise<Room<S>> {
   checkOptions('join', options)
   const full = await withSyncTest(options)
-  return joinPatiently(realHost(), options, () => joinAnywhere(game, where, full))
+  return joinWithRetry(realHost(), options, () => joinAnywhere(game, where, full))
 }
 
 /** The code for regions is loaded only by pages that have them. */
@@ -90,9 +93,13 @@ function joinAt<S extends Shape>(
   if (typeof place === 'string') return joinFromPage(game, place, options)
   const { url, lobby } = place
   const urls = lobby === undefined ? [] : [serverUrl(url), lobby]
-  const who = VISITORS.get(place) ?? { keeper: keeperOf(realHost(), [lobby ?? serverUrl(url)], options.guest) }
+  const who = VISITORS.get(place) ?? {
+    keeper: guestSecretStoreOf(realHost(), [lobby ?? serverUrl(url)], options.guest),
+  }
   // Players of a lobby want this very room, also when its ticket is used up.
-  return takeSeat(place, (seat) => joinFromPage(game, url, { ...who, ...options, ...seat, urls, overflow: false }))
+  return joinReservation(place, (seat) =>
+    joinFromPage(game, url, { ...who, ...options, ...seat, urls, overflow: false }),
+  )
 }
 
 /** Joins at a URL that may lack its host. If the server refuses the page, the error says why. */
@@ -101,25 +108,25 @@ async function joinFromPage<S extends Shape>(
   where: string,
   options: HandshakeOptions<S>,
 ): Promise<Room<S>> {
-  if (IN_DEVELOPMENT && standIn.join) return standIn.join(game, options)
+  if (IN_DEVELOPMENT && joinOverride.join) return joinOverride.join(game, options)
   const url = serverUrl(where)
   const again: HandshakeOptions<S>['again'] = (next, changes) => {
-    const asked = changed(options, changes)
+    const asked = rejoinOptions(options, changes)
     const joining = joinFromPage(next, url, asked)
     return options.orAtHome?.(joining, next, asked) ?? joining
   }
   const { link = game.defaults.link, resumeAfterReload = game.defaults.resumeAfterReload } = options
   // A spectator has no seat to keep, and can miss events in a switch of transport.
   const chosen = options.spectate ? options : { ...options, link, resumeAfterReload }
-  const room = await withReason((open) =>
+  const room = await withRefusalReason((open) =>
     connectAndJoin(game, url, { ...chosen, again, script: scriptOfPage() }, realHost(), open),
   )
   if (IN_DEVELOPMENT && options.development === true && options.spectate === undefined)
-    watchPage(game, room as unknown as LiveRoom, options.sample !== undefined, realHost(), globalThis.document)
+    diagnoseInput(game, room as unknown as JoinedRoom, options.sample !== undefined, realHost(), globalThis.document)
   // Not awaited, so that the page has the room at once and misses no event.
   if (options.development === true) {
     const warn = (problem: string) => realHost().warn?.(problem)
-    void import('../room/console-rooms.ts').then(({ showInConsole }) => showInConsole(room, warn))
+    void import('../room/devtools-rooms.ts').then(({ exposeToDevtools }) => exposeToDevtools(room, warn))
   }
   return room
 }
@@ -140,12 +147,13 @@ function scriptOfPage(): string | undefined {
 export async function withSyncTest<S extends Shape>(options: JoinOptions<S>): Promise<HandshakeOptions<S>> {
   const { development = IN_DEVELOPMENT, syncTestTicks = development ? 1 : 0 } = options
   if (!development && syncTestTicks <= 0) return options
-  const { RepeatTest: repeatTest } = await import('../prediction/repeat-test.ts')
+  const { ClientSyncTest: repeatTest } = await import('../prediction/client-sync-test.ts')
   // Pages often sample values slightly out of range, such as a mouse beside the window. By default they are clamped, as
   // in a build.
   const checked = { ...options, development, strictInputs: options.development === true, repeatTest }
   // A build drops this code. If it were imported on demand, the build would still write its chunk.
-  if (IN_DEVELOPMENT && development) return { ...checked, prediction: watchedPrediction(reportToConsole(realHost())) }
+  if (IN_DEVELOPMENT && development)
+    return { ...checked, prediction: predictionWithDiagnostics(reportToConsole(realHost())) }
   return checked
 }
 
@@ -160,11 +168,11 @@ export async function connectAndJoin<S extends Shape>(
   host: ClientHost,
   open: Dial,
 ): Promise<Room<S>> {
-  const { link, iceServers, signal, keeper = keeperOf(host, [url], options.guest) } = options
+  const { link, iceServers, signal, keeper = guestSecretStoreOf(host, [url], options.guest) } = options
   // The download of Rapier does not count against the time limit, and the server does not wait for it.
   const loading = game.physics?.loading()
   if (loading) await loading
-  if (signal?.aborted) throw takenBack()
+  if (signal?.aborted) throw joinCancelled()
   const { timeoutMs: patienceMs = DEFAULT_TIMEOUT_MS } = options
   const untilMs = host.now() + patienceMs
   // A page that stood still may find that the time is over. The server then still gets a moment to answer.
@@ -178,8 +186,8 @@ export async function connectAndJoin<S extends Shape>(
   const role = options.spectate ? 'spectator ' : ''
   const key = `${game.id} ${options.room ?? 'main'}`
   const saved = options.saved ?? (host.page && new SavedSession(host.page, `${role}${url} ${key}`, role + key))
-  const again: Way<S>['again'] =
-    options.again ?? ((next, changes) => connectAndJoin(next, url, changed(options, changes), host, open))
+  const again: ConnectionRoute<S>['again'] =
+    options.again ?? ((next, changes) => connectAndJoin(next, url, rejoinOptions(options, changes), host, open))
   let { room } = options
   let fullRooms = 0
   const attempt = async (before?: Taken): Promise<Room<S>> => {
@@ -197,7 +205,7 @@ export async function connectAndJoin<S extends Shape>(
     attempt(before).catch((error: unknown) => {
       const code = codeOf(error)
       if (code === 'ROOM_FULL' && options.overflow === true && ++fullRooms < MAX_FULL_ROOMS) {
-        room = roomAfter(room)
+        room = nextOverflowRoom(room)
         // The other room has epochs of its own, and may be on yet another server.
         where.epoch = undefined
         where.rest()
@@ -232,7 +240,7 @@ export async function connectAndJoin<S extends Shape>(
     await room.leave()
   } catch (error) {
     const code = codeOf(error)
-    keepsSeat = isOtherVersion(code)
+    keepsSeat = isVersionMismatch(code)
     // A match that moves on may fit this page a moment later. A new join would then get a second seat.
     if (keepsSeat ? saved.wasRefused : code === 'LEFT' || retryResumeOf(code) !== 'never') {
       saved.giveBack()

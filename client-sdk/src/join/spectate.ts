@@ -4,15 +4,15 @@ import { checkOptions, type Link } from '@tickmesh/shared/internal'
 import type { JoinOptions } from '../api/join-options.ts'
 import type { Regions } from '../api/regions-api.ts'
 import type { Room } from '../api/room.ts'
-import { realHost } from '../browser/real-host.ts'
+import { realHost } from '../browser/system-host.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import { Watching } from '../prediction/watching.ts'
-import { DEFAULT_TIMEOUT_MS } from '../room/joining.ts'
-import type { LiveRoom } from '../room/live-room.ts'
-import { joinPatiently } from '../session/join-again.ts'
+import { SpectatorPrediction } from '../prediction/spectator-prediction.ts'
+import { DEFAULT_TIMEOUT_MS } from '../room/join-handshake.ts'
+import type { JoinedRoom } from '../room/joined-room.ts'
+import { joinWithRetry } from '../session/rejoin.ts'
 import { joinAnywhere } from './join.ts'
-import type { JoinOverOptions } from './join-over.ts'
-import { joinWith } from './own-link.ts'
+import type { JoinOverOptions } from './join-custom-transport.ts'
+import { joinOpenLink } from './join-open-link.ts'
 
 export interface SpectateOptions<S extends Shape>
   extends Pick<
@@ -60,7 +60,7 @@ export async function spectate<S extends Shape>(
   options: SpectateOptions<S> = {},
 ): Promise<Room<S>> {
   checkOptions('spectate', options)
-  return joinPatiently(realHost(), options, () => joinAnywhere(game, url, watching(options)))
+  return joinWithRetry(realHost(), options, () => joinAnywhere(game, url, watching(options)))
 }
 
 /**
@@ -74,7 +74,7 @@ export function spectateOver<S extends Shape>(
   options: SpectateOptions<S> & Pick<JoinOverOptions<S>, 'redial'> = {},
 ): Promise<Room<S>> {
   checkOptions('spectateOver', options)
-  return joinWith(game, link, host, watching(options))
+  return joinOpenLink(game, link, host, watching(options))
 }
 
 export function watching<S extends Shape>(options: SpectateOptions<S>) {
@@ -82,12 +82,15 @@ export function watching<S extends Shape>(options: SpectateOptions<S>) {
   return {
     ...options,
     timeoutMs: options.timeoutMs ?? DEFAULT_TIMEOUT_MS + delayMs,
-    spectate: { prediction: Watching, hello: (from?: LiveRoom) => ({ spectate: delayMs, ...(from && back(from)) }) },
+    spectate: {
+      prediction: SpectatorPrediction,
+      hello: (from?: JoinedRoom) => ({ spectate: delayMs, ...(from && back(from)) }),
+    },
   }
 }
 
 /** With this, the server goes on where the spectator was, also if the room has moved. Older servers give no `watched`. */
-function back({ protocol: { messages, client } }: LiveRoom): object {
+function back({ protocol: { messages, client } }: JoinedRoom): object {
   const { watched, heard } = messages
   return { watched: watched && [...watched, client.snapshots.newestTick], heard }
 }

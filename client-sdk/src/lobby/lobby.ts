@@ -2,19 +2,19 @@
 import { type CloseReason, type Game, type LobbyFilter, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions, LOBBY_LISTS, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import type { Regions } from '../api/regions-api.ts'
-import { realHost } from '../browser/real-host.ts'
+import { realHost } from '../browser/system-host.ts'
 import { wasReloaded } from '../browser/was-reloaded.ts'
-import { withReason } from '../connection/refused-page.ts'
+import { withRefusalReason } from '../connection/refusal-reason.ts'
 import { serverUrl } from '../connection/server-url.ts'
 import type { Dial } from '../join/join.ts'
-import type { ClientHost, ClientPage, GuestKeeper } from '../platform/client-host.ts'
-import { CLIENT_PARTS } from '../regions/client-parts.ts'
-import { keeperOf } from '../session/guest-keeper.ts'
-import { isOtherVersion } from '../session/other-version.ts'
+import type { ClientHost, ClientPage, GuestSecretStore } from '../platform/client-host.ts'
+import { CLIENT_PARTS } from '../regions/client-dependencies.ts'
+import { guestSecretStoreOf } from '../session/guest-identity.ts'
 import { SavedSession } from '../session/saved-session.ts'
-import { LastMatch } from './last-match.ts'
-import { LiveLobby } from './live-lobby.ts'
+import { isVersionMismatch } from '../session/version-mismatch.ts'
+import { JoinedLobby } from './joined-lobby.ts'
 import type { Lobby, LobbyOptions } from './lobby-api.ts'
+import { QuickMatchResume } from './quick-match-resume.ts'
 
 const DEFAULT_TIMEOUT_MS = 15_000
 /** For this long, a party keeps a member whose page is being reloaded. */
@@ -39,14 +39,14 @@ export async function lobby<S extends Shape>(
   urls: string | readonly string[] | Regions,
   options: LobbyOptions = {},
 ): Promise<Lobby> {
-  const enter = (given: readonly string[], asked: LobbyOptions, keeper?: GuestKeeper): Promise<Lobby> => {
+  const enter = (given: readonly string[], asked: LobbyOptions, keeper?: GuestSecretStore): Promise<Lobby> => {
     const full = given.map((url) => serverUrl(url))
     const host = { ...realHost(), wasReloaded: wasReloaded(), keeper }
-    return withReason((open) => lobbyOver(game, full, asked, host, open))
+    return withRefusalReason((open) => lobbyOver(game, full, asked, host, open))
   }
   if (typeof urls === 'string') return enter([urls], options)
   if (isList(urls)) return enter(urls, options)
-  return (await import('./lobby-regions.ts')).lobbyInRegions(urls, options, enter, CLIENT_PARTS)
+  return (await import('./regional-lobby.ts')).lobbyInRegions(urls, options, enter, CLIENT_PARTS)
 }
 
 const isList: (urls: unknown) => urls is readonly string[] = Array.isArray
@@ -56,7 +56,7 @@ export async function lobbyOver<S extends Shape>(
   game: Game<S>,
   urls: readonly string[],
   options: LobbyOptions,
-  host: ClientHost & { readonly wasReloaded?: boolean; readonly keeper?: GuestKeeper | undefined },
+  host: ClientHost & { readonly wasReloaded?: boolean; readonly keeper?: GuestSecretStore | undefined },
   open: Dial,
 ): Promise<Lobby> {
   checkOptions('lobby', options)
@@ -71,7 +71,7 @@ export async function lobbyOver<S extends Shape>(
     )
   if (signal?.aborted === true) throw new NetError(CANCELLED.code, CANCELLED.message, '')
   const about = { t: 'lobby', protocol: PROTOCOL_VERSION, game: game.id, schema: game.schemaHash >>> 0 }
-  const keeper = host.keeper ?? keeperOf(host, urls, options.guest)
+  const keeper = host.keeper ?? guestSecretStoreOf(host, urls, options.guest)
   const hello = async (shown: LobbyFilter, resume: string): Promise<object> => {
     const credential = typeof auth === 'function' ? await auth() : auth
     return {
@@ -90,7 +90,7 @@ export async function lobbyOver<S extends Shape>(
   const { page } = host
   const saved = page && new SavedSession(page, `lobby ${game.id}`)
   const before = saved?.take()
-  const live = new LiveLobby({
+  const live = new JoinedLobby({
     host,
     filter,
     hello,
@@ -99,7 +99,7 @@ export async function lobbyOver<S extends Shape>(
     url: () => url,
     resume: before?.secret ?? '',
     lastTicket: before?.room ?? '',
-    lastMatch: page && new LastMatch(page, game, host.wasReloaded === true),
+    lastMatch: page && new QuickMatchResume(page, game, host.wasReloaded === true),
     onRetry,
     dial: () => {
       url = urls[dialled++ % urls.length] ?? ''
@@ -134,7 +134,7 @@ export async function lobbyOver<S extends Shape>(
  * When the page is left, or refused for its version, saves who this visitor is, so that a reloaded page comes back as the
  * same one.
  */
-function followReload(page: ClientPage, live: LiveLobby, saved: SavedSession): void {
+function followReload(page: ClientPage, live: JoinedLobby, saved: SavedSession): void {
   const save = (): void => {
     const { resume: secret, lastTicket: room } = live
     if (secret !== '') saved.keep({ secret, graceMs: AWAY_MS, room, epoch: undefined, heard: 0, urls: [] })
@@ -142,7 +142,7 @@ function followReload(page: ClientPage, live: LiveLobby, saved: SavedSession): v
   const stopHide = page.onHide(save)
   const stopReturn = page.onReturn(() => saved.remove())
   live.onClose(({ code }) => {
-    if (isOtherVersion(code)) save()
+    if (isVersionMismatch(code)) save()
     stopHide()
     stopReturn()
   })

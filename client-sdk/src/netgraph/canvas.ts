@@ -2,15 +2,15 @@
  * Draws the net graph on one canvas: a title line, then all charts with their figures. The charts are drawn again for
  * each sample. The figures change only a few times a second, so that they can be read.
  */
-import { type Chart, charts, type Figure, troubles } from './charts.ts'
-import type { History } from './history.ts'
+import { type Chart, charts, type Figure, recentProblems } from './charts.ts'
 import { colours, fonts, Plot } from './plot.ts'
+import type { StatsHistory } from './stats-history.ts'
 
 const HEAD_PX = 19
 const FIGURES_PX = 17
 const GAP_PX = 6
-const LEAST_PLOT_PX = 16
-const MOST_PLOT_PX = 40
+const MIN_PLOT_PX = 16
+const MAX_PLOT_PX = 40
 /** The numbers above the charts are updated once in this many samples. */
 const WRITE_EVERY = 4
 const MIDDLE = 0.41
@@ -31,7 +31,7 @@ export class Canvas {
   readonly element = document.createElement('canvas')
   /** Whether the room was open when the graph was last drawn. */
   live = true
-  private readonly history: History
+  private readonly history: StatsHistory
   private readonly context: CanvasRenderingContext2D | null
   private readonly plot: Plot | undefined
   private readonly rows: { readonly chart: Chart; readonly written: readonly Written[] }[]
@@ -42,7 +42,7 @@ export class Canvas {
   private draws = 0
   private troubles = ''
 
-  constructor(history: History, key: string) {
+  constructor(history: StatsHistory, key: string) {
     this.history = history
     this.hint = key === '' ? 'last 20 s' : `last 20 s · ${key} hides`
     this.context = this.element.getContext('2d')
@@ -56,10 +56,10 @@ export class Canvas {
   }
 
   /** Sets the width and the greatest height, in CSS pixels. */
-  resize(width: number, most: number, ratio: number): void {
-    const perChart = Math.floor((most - HEAD_PX) / this.rows.length) - FIGURES_PX - GAP_PX
+  resize(width: number, max: number, ratio: number): void {
+    const perChart = Math.floor((max - HEAD_PX) / this.rows.length) - FIGURES_PX - GAP_PX
     this.width = Math.floor(width)
-    this.plotHeight = Math.min(MOST_PLOT_PX, Math.max(LEAST_PLOT_PX, perChart))
+    this.plotHeight = Math.min(MAX_PLOT_PX, Math.max(MIN_PLOT_PX, perChart))
     this.ratio = Math.min(MAX_PIXEL_RATIO, ratio)
     const height = HEAD_PX + this.rows.length * (FIGURES_PX + this.plotHeight + GAP_PX) - GAP_PX
     this.element.style.height = `${height}px`
@@ -93,7 +93,7 @@ export class Canvas {
    * figures between start at the same place in all charts, if the first figure leaves enough room.
    */
   private write(context: CanvasRenderingContext2D): void {
-    this.troubles = this.live ? troubles(this.history) : 'the room is closed'
+    this.troubles = this.live ? recentProblems(this.history) : 'the room is closed'
     for (const { written } of this.rows) {
       let end = 0
       for (const [n, entry] of written.entries()) {

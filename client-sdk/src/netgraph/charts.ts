@@ -1,15 +1,16 @@
 /** The charts of the net graph: for each one its figures, and how it is drawn. */
-import type { History } from './history.ts'
-import { RATE_SLOTS, SLOTS } from './history.ts'
+
 import { colours, type Plot } from './plot.ts'
 import { byteRate, figure, milliseconds, percentage } from './scale.ts'
+import type { StatsHistory } from './stats-history.ts'
+import { RATE_SLOTS, SLOTS } from './stats-history.ts'
 
 /** A figure above a chart. `bad` returns true to show it in red. */
 export interface Figure {
   readonly label: string
   readonly colour: string
-  text(history: History): string
-  bad?(history: History): boolean
+  text(history: StatsHistory): string
+  bad?(history: StatsHistory): boolean
 }
 
 export interface Chart {
@@ -23,10 +24,10 @@ const WINDOW_SLOTS = 156
 /** Losses, late inputs and missing snapshots are shown in red from this percentage on, because players notice them. */
 export const BAD_PERCENT = 1
 /** The top of the traffic scale is at least this, in kB/s. */
-const LEAST_RATE = 1
+const MIN_RATE = 1
 
-const lateInputs = (history: History) => history.percent('lateInputs', 'predictedTick', WINDOW_SLOTS)
-const starved = (history: History) => history.percent('starvedFrames', 'drawnFrames', WINDOW_SLOTS)
+const lateInputs = (history: StatsHistory) => history.percent('lateInputs', 'predictedTick', WINDOW_SLOTS)
+const starved = (history: StatsHistory) => history.percent('starvedFrames', 'drawnFrames', WINDOW_SLOTS)
 
 const roundTrip: Chart = {
   figures: [
@@ -41,7 +42,7 @@ const roundTrip: Chart = {
   ],
   unit: 'ms',
   draw(plot) {
-    plot.ground(plot.most('rttMs', plot.most('lastRttMs', 50)))
+    plot.ground(plot.max('rttMs', plot.max('lastRttMs', 50)))
     plot.marks('framesLost', colours.bad)
     // The grey line is the shortest round trip of the last ten seconds. What is above it is delay in queues.
     plot.line('rttMs', colours.grey, 1)
@@ -67,8 +68,8 @@ const lead: Chart = {
   ],
   unit: 'ms',
   draw(plot) {
-    const most = plot.most('leadMs', plot.most('marginMs', 50))
-    plot.ground(most, Math.max(-most, plot.least('marginMs', 0)))
+    const max = plot.max('leadMs', plot.max('marginMs', 50))
+    plot.ground(max, Math.max(-max, plot.min('marginMs', 0)))
     plot.marks('lateInputs', colours.bad)
     plot.body('leadMs', colours.violet)
     plot.line('marginMs', colours.teal)
@@ -92,7 +93,7 @@ const interpolation: Chart = {
   ],
   unit: 'ms',
   draw(plot) {
-    plot.ground(plot.most('interpolationDelayMs', plot.most('snapshotLatenessMs', 100)))
+    plot.ground(plot.max('interpolationDelayMs', plot.max('snapshotLatenessMs', 100)))
     plot.marks('starvedFrames', colours.bad)
     plot.line('snapshotLatenessMs', colours.grey, 1)
     plot.body('interpolationDelayMs', colours.teal)
@@ -144,8 +145,8 @@ const traffic: Chart = {
   ],
   unit: 'kB/s',
   draw(plot) {
-    const most = plot.mostRate('snapshotsIn', 'controlIn', LEAST_RATE)
-    plot.ground(most, -plot.mostRate('inputsOut', 'controlOut', LEAST_RATE))
+    const max = plot.maxRate('snapshotsIn', 'controlIn', MIN_RATE)
+    plot.ground(max, -plot.maxRate('inputsOut', 'controlOut', MIN_RATE))
     plot.stack('snapshotsIn', 'controlIn', colours.blue, colours.amber, 1)
     plot.stack('inputsOut', 'controlOut', colours.violet, colours.amber, -1)
   },
@@ -172,7 +173,7 @@ const server: Chart = {
   ],
   unit: 'ms',
   draw(plot) {
-    plot.ground(plot.most('serverTickLateMs', 10))
+    plot.ground(plot.max('serverTickLateMs', 10))
     plot.marks('serverOverload', colours.bad)
     plot.body('serverTickLateMs', colours.blue)
   },
@@ -188,7 +189,7 @@ const troubleWords = [
 export const charts: readonly Chart[] = [roundTrip, lead, interpolation, corrections, traffic, server]
 
 /** Serious problems of the last twenty seconds in words, such as "2 stalls"; usually empty. */
-export function troubles(history: History): string {
+export function recentProblems(history: StatsHistory): string {
   const told: string[] = []
   for (const [name, one, more] of troubleWords) {
     const count = history.sum(name, SLOTS)

@@ -2,11 +2,11 @@
 import { checkKeyCode, checkOptions, IN_DEVELOPMENT } from '@tickmesh/shared/internal'
 import type { RoomStats } from '../api/stats.ts'
 import { addStyle } from '../browser/add-style.ts'
-import type { BadNetwork } from './bad-network.ts'
 import { Canvas } from './canvas.ts'
-import { FrameRate } from './frame-rate.ts'
-import { History } from './history.ts'
+import { FrameRateMonitor } from './frame-rate-monitor.ts'
+import type { BadNetwork } from './network-conditioner.ts'
 import { Sliders } from './sliders.ts'
+import { StatsHistory } from './stats-history.ts'
 import { styleSheet } from './style.ts'
 
 /** The part of a room that the graph reads. */
@@ -41,7 +41,7 @@ export interface NetGraph {
 }
 
 /** The graph takes at most this share of the window's height. */
-const MOST_OF_HEIGHT = 0.86
+const MAX_OF_HEIGHT = 0.86
 /** Height of the paddings and margins around the canvas. */
 const AROUND_PX = 28
 
@@ -55,14 +55,14 @@ const AROUND_PX = 28
  */
 export function netGraph(room: GraphedRoom, options: NetGraphOptions = {}): NetGraph {
   checkOptions('netGraph', options)
-  return new Overlay(room, options)
+  return new NetGraphOverlay(room, options)
 }
 
-class Overlay implements NetGraph {
+class NetGraphOverlay implements NetGraph {
   readonly element = document.createElement('div')
   private readonly room: GraphedRoom
-  private readonly history = new History()
-  private readonly frameRate = new FrameRate()
+  private readonly history = new StatsHistory()
+  private readonly frameRate = new FrameRateMonitor()
   private readonly warning = document.createElement('div')
   private readonly canvas: Canvas
   private readonly sliders: Sliders | undefined
@@ -130,7 +130,7 @@ class Overlay implements NetGraph {
     const others = this.sliders?.root.offsetHeight ?? 0
     this.canvas.resize(
       this.canvas.element.clientWidth,
-      innerHeight * MOST_OF_HEIGHT - others - AROUND_PX,
+      innerHeight * MAX_OF_HEIGHT - others - AROUND_PX,
       devicePixelRatio,
     )
     this.canvas.draw(this.room.open)

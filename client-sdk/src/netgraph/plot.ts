@@ -2,8 +2,9 @@
  * Draws one scrolling graph: lines, areas, bars and marks, one sample per CSS pixel, the newest at the right. charts.ts
  * chooses what to draw. Drawing allocates almost nothing.
  */
-import { type ColumnName, type CountName, type History, SLOTS } from './history.ts'
+
 import { roundUp } from './scale.ts'
+import { type ColumnName, type CountName, SLOTS, type StatsHistory } from './stats-history.ts'
 
 export const colours = {
   text: '#e9eef8',
@@ -31,7 +32,7 @@ export const fonts = {
 const GRID_SLOTS = 78
 
 export class Plot {
-  readonly history: History
+  readonly history: StatsHistory
   private readonly context: CanvasRenderingContext2D
   /** The samples to draw, oldest first. If two curves are stacked, `base` is the lower one. */
   private values = new Float32Array(0)
@@ -43,7 +44,7 @@ export class Plot {
   private low = 0
   private high = 1
 
-  constructor(context: CanvasRenderingContext2D, history: History) {
+  constructor(context: CanvasRenderingContext2D, history: StatsHistory) {
     this.context = context
     this.history = history
   }
@@ -59,11 +60,11 @@ export class Plot {
     this.base = new Float32Array(this.width)
   }
 
-  /** Draws the background of a graph for values from `least` to `most`. */
-  ground(most: number, least = 0): void {
+  /** Draws the background of a graph for values from `min` to `max`. */
+  ground(max: number, min = 0): void {
     const { context, x, y, width, height } = this
-    this.high = roundUp(most)
-    this.low = least < 0 ? -roundUp(-least) : 0
+    this.high = roundUp(max)
+    this.low = min < 0 ? -roundUp(-min) : 0
     context.fillStyle = colours.well
     context.fillRect(x, y, width, height)
     context.fillStyle = colours.grid
@@ -83,28 +84,28 @@ export class Plot {
     context.fillText(text, x + 4, y + 10)
   }
 
-  most(name: ColumnName, least: number): number {
+  max(name: ColumnName, min: number): number {
     this.history.read(name, this.values)
-    return this.largest(least)
+    return this.largest(min)
   }
 
-  least(name: ColumnName, most: number): number {
+  min(name: ColumnName, max: number): number {
     const { values } = this
     this.history.read(name, values)
-    let found = most
+    let found = max
     for (let i = 0; i < values.length; i++) if ((values[i] ?? Number.NaN) < found) found = values[i] ?? found
     return found
   }
 
   /** Returns the largest visible sum of two rates, in kB/s. */
-  mostRate(first: CountName, second: CountName, least: number): number {
+  maxRate(first: CountName, second: CountName, min: number): number {
     this.loadRates(first, second)
-    return this.largest(least)
+    return this.largest(min)
   }
 
-  private largest(least: number): number {
+  private largest(min: number): number {
     const { values } = this
-    let found = least
+    let found = min
     for (let i = 0; i < values.length; i++) if ((values[i] ?? Number.NaN) > found) found = values[i] ?? found
     return found
   }

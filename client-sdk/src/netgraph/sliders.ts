@@ -1,6 +1,6 @@
 /** The net graph's sliders, which make the network worse while you play. Shown only if the graph got a `badNetwork`. */
 import { NETWORK_PROFILES, SLOW_FRAME_MS } from '@tickmesh/shared/internal'
-import type { BadNetwork } from './bad-network.ts'
+import type { BadNetwork } from './network-conditioner.ts'
 import { byteRate, milliseconds, percentage } from './scale.ts'
 
 /** One slider. At step 0 it leaves the network unchanged. */

@@ -4,11 +4,11 @@ import { type CloseReason, type LobbyPlace, NetError, type Shape } from '@tickme
 import { checkOptions } from '@tickmesh/shared/internal'
 import { Listeners } from '../api/listeners.ts'
 import type { Room, Unsubscribe } from '../api/room.ts'
-import { realHost } from '../browser/real-host.ts'
+import { realHost } from '../browser/system-host.ts'
 import type { Lobby } from '../lobby/lobby-api.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import { isOtherVersion } from '../session/other-version.ts'
-import { canCountReloads, countReload, forgetReloads, keepPlace, vainReloads } from './reload-memory.ts'
+import { isVersionMismatch } from '../session/version-mismatch.ts'
+import { canCountReloads, countReload, failedReloads, forgetReloads, saveReservation } from './reload-storage.ts'
 
 /** What `autoReload` uses of a room of any game. */
 export type ReloadedRoom = Pick<Room<Shape>, 'id' | 'url' | 'outdated' | 'onAttributes' | 'onClose' | 'leave'>
@@ -68,7 +68,7 @@ export interface AutoReload<Joined extends ReloadedRoom = ReloadedRoom> {
 const WAITS_MS = [0, 500, 2_000, 5_000]
 /** A page that a server has accepted for this long, without word of a new version, has the right version. */
 const SETTLED_MS = 5_000
-const LOOK_MS = 250
+const POLL_MS = 250
 
 /**
  * Reloads the page when there is a new version of the game. The player stays in the party, and keeps the seat if the
@@ -101,7 +101,7 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
   #isOutdated = false
   #isStopped = false
   #isLoading = false
-  #cancelLook = () => {}
+  #cancelPoll = () => {}
   #cancelSettling = () => {}
   #cancelReload = () => {}
 
@@ -150,7 +150,7 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
   }
 
   refused({ code }: Pick<CloseReason, 'code'>): void {
-    this.#isOutdated ||= isOtherVersion(code)
+    this.#isOutdated ||= isVersionMismatch(code)
     this.#look()
   }
 
@@ -168,7 +168,7 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
 
   stop(): void {
     this.#isStopped = true
-    this.#cancelLook()
+    this.#cancelPoll()
     this.#cancelSettling()
     this.#cancelReload()
   }
@@ -183,7 +183,7 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
   #watch(room: Joined, place: LobbyPlace | undefined): void {
     if (this.#rooms.has(room)) return
     this.#rooms.add(room)
-    keepPlace(this.#host.page, undefined)
+    saveReservation(this.#host.page, undefined)
     room.onAttributes(this.#look)
     room.onClose((reason) => {
       this.#rooms.delete(room)
@@ -197,15 +197,15 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
   }
 
   #ended({ code }: Pick<CloseReason, 'code'>, place: LobbyPlace | undefined): void {
-    const isRefused = isOtherVersion(code)
+    const isRefused = isVersionMismatch(code)
     this.#isOutdated ||= isRefused
-    if (place !== undefined) keepPlace(this.#host.page, isRefused ? place : undefined)
+    if (place !== undefined) saveReservation(this.#host.page, isRefused ? place : undefined)
   }
 
   #accepted(): void {
     const host = this.#host
     this.#cancelSettling()
-    if (this.#isStopped || vainReloads(host.page) === 0) return
+    if (this.#isStopped || failedReloads(host.page) === 0) return
     this.#cancelSettling = host.at(host.now() + SETTLED_MS, () => {
       if (this.state === 'current') forgetReloads(host.page)
     })
@@ -213,14 +213,14 @@ class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
 
   readonly #look = (): void => {
     const host = this.#host
-    this.#cancelLook()
+    this.#cancelPoll()
     if (this.#isStopped || this.state === 'reloading') return
     // A listener for notices would take the notices that wait for the page's own listener. And `reloadWhen` may read
     // anything.
-    if (this.#rooms.size > 0) this.#cancelLook = host.at(host.now() + LOOK_MS, this.#look)
+    if (this.#rooms.size > 0) this.#cancelPoll = host.at(host.now() + POLL_MS, this.#look)
     const isOutdated = this.#isOutdated || [...this.#rooms, ...this.#lobbies].some(({ outdated }) => outdated)
     if (!isOutdated) return this.#enter('current')
-    const waitMs = WAITS_MS[vainReloads(host.page)]
+    const waitMs = WAITS_MS[failedReloads(host.page)]
     if (this.#when === 'asked' || waitMs === undefined) return this.#enter('asking')
     if (!this.#isGoodMoment()) return this.#enter('waiting')
     if (!canCountReloads(host.page)) return this.#enter('asking')

@@ -4,7 +4,7 @@ import type { CloseReason, NetErrorCode, Shape } from '@tickmesh/shared'
 import { checkOptions, SERVER_UPDATING } from '@tickmesh/shared/internal'
 import type { Notice, Room, Unsubscribe } from '../api/room.ts'
 import { addStyle } from '../browser/add-style.ts'
-import { isOtherVersion } from '../session/other-version.ts'
+import { isVersionMismatch } from '../session/version-mismatch.ts'
 import { type AutoReload, autoReload, type ReloadedRoom, type ReloadWhen } from './auto-reload.ts'
 import { STATUS_STYLE } from './status-style.ts'
 import { ENGLISH, problemText, type StatusTexts, WAKING } from './status-texts.ts'
@@ -60,14 +60,14 @@ export function statusLine<Joined extends FollowedRoom = FollowedRoom>(
 ): StatusLine<Joined> {
   checkOptions('statusLine', options)
   const { reloadWhen = 'asked', ...texts } = options
-  return new Line({ ...ENGLISH, waking: texts.joining ?? WAKING, ...texts }, autoReload({ reloadWhen }))
+  return new StatusLineOverlay({ ...ENGLISH, waking: texts.joining ?? WAKING, ...texts }, autoReload({ reloadWhen }))
 }
 
 /** After this time, the line's style has hidden a brief text. */
 const BRIEF_MS = 8_500
 const WAKING_MS = 1_500
 
-class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
+class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joined> {
   readonly reloads: AutoReload<Joined>
   readonly element = document.createElement('tickmesh-status')
   readonly #text = document.createElement('span')
@@ -135,7 +135,7 @@ class Line<Joined extends FollowedRoom> implements StatusLine<Joined> {
     if (code === 'LEFT') return this.hide()
     this.reloads.refused({ code })
     const texts = this.#texts
-    if (isOtherVersion(code) || code === 'GAME_MISMATCH' || this.reloads.state === 'reloading') this.#offerReload()
+    if (isVersionMismatch(code) || code === 'GAME_MISMATCH' || this.reloads.state === 'reloading') this.#offerReload()
     else this.#offer(problemText(texts, code, message) ?? message, texts.joinAgain, joinAgain)
   }
 

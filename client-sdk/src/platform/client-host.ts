@@ -1,11 +1,11 @@
 /**
  * What a client needs from its environment: clock, timers, display frames and the page. Browsers and Node use
- * real-host.ts; tests and benches run clients on virtual time.
+ * system-host.ts; tests and benches run clients on virtual time.
  */
 import type { Cancel, Scheduler } from '@tickmesh/shared/internal'
 
 /** Keeps the secret by which one server knows a guest. It is empty if the server should draw a secret. */
-export interface GuestKeeper {
+export interface GuestSecretStore {
   secret: string
 }
 
@@ -22,7 +22,7 @@ export interface ClientPage {
   /** Writes to the tab's storage; undefined removes the key. Never throws. */
   write(key: string, value: string | undefined): void
   /** The browser's guest for the server that has these URLs. */
-  guest?(urls: readonly string[]): GuestKeeper
+  guest?(urls: readonly string[]): GuestSecretStore
   /** Wall-clock time in ms. Unlike `now`, it continues after a reload. */
   wallMs(): number
 }

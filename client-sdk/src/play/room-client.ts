@@ -1,26 +1,26 @@
 /**
- * The part of a room that runs in the client: runs its ticks, and takes in the server's snapshots. Clock, timers and
+ * The part of a room that runs in the client: runs its ticks, and receives the server's snapshots. Clock, timers and
  * display are passed in, so the same code runs in browsers, in bots and on virtual time.
  */
-import { type CompiledGame, type FrameHead, packControl, type View, watchedScreenOf } from '@tickmesh/shared/internal'
+import { type CompiledGame, type FrameHead, killCamPlaybackOf, packControl, type View } from '@tickmesh/shared/internal'
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
-import { LeadController } from '../clock-sync/lead.ts'
-import { Timeline } from '../clock-sync/timeline.ts'
-import type { Outlet } from '../connection/current-link.ts'
-import { countHead, createCounts, type PlayCounts } from '../connection/play-counts.ts'
-import type { OwnerChange } from '../connection/reconnects.ts'
+import { InputLeadController } from '../clock-sync/input-lead-controller.ts'
+import { ServerTickEstimator } from '../clock-sync/server-tick-estimator.ts'
+import type { LinkSender } from '../connection/current-link.ts'
+import { countSnapshotHeader, createCounters, type NetcodeCounters } from '../connection/netcode-counters.ts'
+import type { OwnerChange } from '../connection/reconnect-counters.ts'
 import { EventTracker } from '../events/event-tracker.ts'
-import { InputLatch, MAX_PRESSES_A_TICK } from '../input/input-latch.ts'
+import { InputAccumulator, MAX_PRESSES_PER_TICK } from '../input/input-accumulator.ts'
 import { InputSender } from '../input/input-sender.ts'
-import { PressClock } from '../input/press-clock.ts'
-import { Smoothing } from '../interpolation/smoothing.ts'
+import { PressExpiryClock } from '../input/press-expiry-clock.ts'
+import { ReconciliationSmoothing } from '../interpolation/reconciliation-smoothing.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import { Prediction } from '../prediction/prediction.ts'
-import { Display } from './display.ts'
-import type { PlayOptions } from './play-options.ts'
-import { ReceivedSnapshots } from './received-snapshots.ts'
-import { Rest } from './rest.ts'
-import { StallWatch } from './stall.ts'
+import { RollbackPrediction } from '../prediction/rollback-prediction.ts'
+import { Display } from './draw-frame.ts'
+import { IdleMode } from './idle-mode.ts'
+import type { RoomClientOptions } from './room-client-options.ts'
+import { SnapshotBuffer } from './snapshot-buffer.ts'
+import { StallDetector } from './stall-detector.ts'
 
 /** If the client is further behind than this, it skips ticks. Otherwise it would send many inputs that are too late. */
 const CATCH_UP_MS = 200
@@ -30,34 +30,34 @@ const MAX_WAIT_MS = 100
 const FULL_REQUEST_MS = 250
 /** A snapshot may say how many ticks the standby servers are behind. This value means "this many or more". */
 const UNKNOWN_BEHIND = 255
-/** When a player shoots, the picture may already be this old, so the server must rewind this much further. */
-const LOOK_MS = 35
-/** A resting client seldom measures the clock. So it adds half of the clock's jitter to its lead, but at most this. */
-const MAX_REST_RESERVE_MS = 5
+/** When a player shoots, the frame may already be this old, so the server must rewind this much further. */
+const DISPLAY_LATENCY_MS = 35
+/** An idle client seldom measures the clock. So it adds half of the clock's jitter to its lead, but at most this. */
+const MAX_IDLE_RESERVE_MS = 5
 /** Long enough for one retransmission of a lost notice. */
 const NOTICE_MS = 300
 
 export class RoomClient {
-  declare readonly snapshots: ReceivedSnapshots
-  declare readonly prediction: Prediction
+  declare readonly snapshots: SnapshotBuffer
+  declare readonly prediction: RollbackPrediction
   declare readonly display: Display
   /** Undefined if the game has no events. */
   declare readonly events: EventTracker | undefined
-  declare readonly latch: InputLatch
-  declare readonly pressClock: PressClock
-  declare readonly lead: LeadController
-  declare readonly timeline: Timeline
-  declare readonly rest: Rest
-  readonly counts: PlayCounts = createCounts()
+  declare readonly latch: InputAccumulator
+  declare readonly pressClock: PressExpiryClock
+  declare readonly lead: InputLeadController
+  declare readonly timeline: ServerTickEstimator
+  declare readonly idle: IdleMode
+  readonly counts: NetcodeCounters = createCounters()
   readonly #game: CompiledGame
   readonly #tickMs: number
-  readonly #link: Outlet
+  readonly #link: LinkSender
   readonly #host: ClientHost
   readonly #clock: ClockSync
-  readonly #options: PlayOptions
+  readonly #options: RoomClientOptions
   readonly #sender: InputSender
-  readonly #stall: StallWatch
-  #fullAskedMs = Number.NEGATIVE_INFINITY
+  readonly #stall: StallDetector
+  #fullRequestedMs = Number.NEGATIVE_INFINITY
   /** The last input that was late on purpose. It says nothing about the lead, so the first report of it is ignored. */
   #lateTick = -1
   #noticeDueMs = Number.POSITIVE_INFINITY
@@ -65,22 +65,22 @@ export class RoomClient {
   /** Without a display, frames go on from this time although no new tick has run. */
   #stalledMs = 0
 
-  constructor(game: CompiledGame, link: Outlet, host: ClientHost, clock: ClockSync, options: PlayOptions) {
+  constructor(game: CompiledGame, link: LinkSender, host: ClientHost, clock: ClockSync, options: RoomClientOptions) {
     this.#game = game
     this.#tickMs = 1000 / game.tickRate
     this.#link = link
     this.#host = host
     this.#clock = clock
     this.#options = options
-    this.timeline = new Timeline(clock, options.epochMs, this.#tickMs)
-    this.snapshots = new ReceivedSnapshots(game, options.seat)
-    const smoothing = new Smoothing(game)
-    const watched = watchedScreenOf(game, options.events, options.development)
+    this.timeline = new ServerTickEstimator(clock, options.epochMs, this.#tickMs)
+    this.snapshots = new SnapshotBuffer(game, options.seat)
+    const smoothing = new ReconciliationSmoothing(game)
+    const watched = killCamPlaybackOf(game, options.events, options.development)
     if (game.events.length > 0) {
       this.events = new EventTracker(game, watched ?? options.events)
       this.events.seat = options.seat
     }
-    this.prediction = new (options.prediction ?? Prediction)(game, options.seat, this.snapshots, {
+    this.prediction = new (options.prediction ?? RollbackPrediction)(game, options.seat, this.snapshots, {
       ...options,
       events: this.events,
       smoothing,
@@ -90,17 +90,17 @@ export class RoomClient {
     this.display = new Display(game, this.snapshots, this.prediction, smoothing, options.development)
     this.display.watched = watched
     if (this.events !== undefined) this.events.near = this.display.near
-    this.#stall = new StallWatch(options.onStall)
-    this.pressClock = new PressClock(this.prediction.inputs, host, this.#tickMs)
-    this.latch = new InputLatch(game, options.strictInputs ?? options.development)
+    this.#stall = new StallDetector(options.onStall)
+    this.pressClock = new PressExpiryClock(this.prediction.inputs, host, this.#tickMs)
+    this.latch = new InputAccumulator(game, options.strictInputs ?? options.development)
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
-    this.lead = new LeadController(firstLeadMs)
-    this.rest = new Rest(game, link, this.snapshots, this.display.playback, this.prediction.inputs)
+    this.lead = new InputLeadController(firstLeadMs)
+    this.idle = new IdleMode(game, link, this.snapshots, this.display.playback, this.prediction.inputs)
     this.#sender = new InputSender(game, link, options.seat, this.display, this.counts)
   }
 
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
-  get sender(): Pick<InputSender, 'changes' | 'takesOrigins' | 'groupTicks' | 'flush' | 'repeat' | 'needsFull'> {
+  get sender(): Pick<InputSender, 'changes' | 'takesOrigins' | 'batchTicks' | 'flush' | 'repeat' | 'needsFull'> {
     return this.#sender
   }
 
@@ -108,13 +108,13 @@ export class RoomClient {
    * Call this when a new link is in use, and the server there has the room at `tick`. Sends inputs again that it may not
    * have. If it is another server, what the old one sent about later ticks no longer counts.
    */
-  continueWith(tick: number, tickZeroMs: number, owner: OwnerChange, nowMs: number): void {
+  resume(tick: number, tickZeroMs: number, owner: OwnerChange, nowMs: number): void {
     const { timeline, snapshots, counts } = this
-    if (this.rest.isOn) this.runTicks(nowMs)
+    if (this.idle.isOn) this.runTicks(nowMs)
     // An idle room skips the time of a failover, instead of postponing its ticks.
-    if (this.rest.tick >= 0 && owner !== 'same') this.pressClock.addStall((tick - snapshots.newestTick) * this.#tickMs)
-    this.rest.forget()
-    timeline.look(nowMs)
+    if (this.idle.tick >= 0 && owner !== 'same') this.pressClock.addStall((tick - snapshots.newestTick) * this.#tickMs)
+    this.idle.forget()
+    timeline.poll(nowMs)
     timeline.shift(tickZeroMs, nowMs, this.prediction.inputTick)
     timeline.linkReplaced(nowMs)
     snapshots.forgetPriors()
@@ -125,16 +125,16 @@ export class RoomClient {
       this.events?.forgetAfter(owner === 'moved' ? tick : Math.min(tick, this.events.committedTick))
       counts.newestHead = Math.min(counts.newestHead, tick)
     }
-    this.#fullAskedMs = Number.NEGATIVE_INFINITY
-    const handOver = owner === 'same' ? [] : [tick, snapshots.newestTick]
-    this.#noteStall(nowMs)
-    const oldest = this.#oldestUseful(nowMs)
+    this.#fullRequestedMs = Number.NEGATIVE_INFINITY
+    const takeoverTicks = owner === 'same' ? [] : [tick, snapshots.newestTick]
+    this.#detectClientStall(nowMs)
+    const oldest = this.#oldestUsefulTick(nowMs)
     this.#sender.sent.expiredTick = this.pressClock.expiredTick(oldest)
-    this.#sender.linkReplaced(nowMs, oldest, ...handOver)
+    this.#sender.linkReplaced(nowMs, oldest, ...takeoverTicks)
   }
 
   /** The server refuses presses that are more than `maxRewindMs` late, so inputs before this tick are of no use to it. */
-  #oldestUseful(nowMs: number): number {
+  #oldestUsefulTick(nowMs: number): number {
     return Math.ceil(this.timeline.tickAt(nowMs) - this.#options.maxRewindMs / this.#tickMs)
   }
 
@@ -145,8 +145,8 @@ export class RoomClient {
   finish(nowMs: number): number {
     if (!this.snapshots.ready) return 0
     this.#isOver = true
-    this.rest.forget()
-    this.timeline.goOn()
+    this.idle.forget()
+    this.timeline.resume()
     this.#dropOldEvents(nowMs)
     const { newestTick } = this.snapshots
     const { playback } = this.display
@@ -156,15 +156,15 @@ export class RoomClient {
   }
 
   /** Handles a snapshot message. Returns false if it is malformed. */
-  onFrame(bytes: Uint8Array, nowMs: number): boolean {
-    const { snapshots, counts, rest } = this
+  onSnapshot(bytes: Uint8Array, nowMs: number): boolean {
+    const { snapshots, counts, idle } = this
     const { head } = snapshots
     counts.bytesIn += bytes.length
-    if (rest.isOn) this.runTicks(nowMs)
+    if (idle.isOn) this.runTicks(nowMs)
     if (!snapshots.readHead(bytes)) return false
-    if (rest.tick >= 0) {
-      if (head.tick <= rest.tick) return true
-      rest.endWith(head)
+    if (idle.tick >= 0) {
+      if (head.tick <= idle.tick) return true
+      idle.endWith(head)
       counts.newestHead = Math.max(counts.newestHead, head.baselineTick)
     }
     this.timeline.received(nowMs)
@@ -172,28 +172,28 @@ export class RoomClient {
     if (snapshots.behind < UNKNOWN_BEHIND) this.events?.committed(head.tick - snapshots.behind)
     const serverSentMs = this.timeline.tickZeroMs + head.tick * this.#tickMs + head.sendOffsetMs
     this.#clock.onServerTime(serverSentMs, nowMs)
-    // The head tells something even if the snapshot itself arrives too late.
-    if (snapshots.noteHead()) {
-      this.#takeHead(head, serverSentMs, nowMs)
+    // The header tells something even if the snapshot itself arrives too late.
+    if (snapshots.markSeen()) {
+      this.#applyHeader(head, serverSentMs, nowMs)
       if (snapshots.behind > 0) counts.provisionalFrames++
     }
     const result = snapshots.decode(bytes)
     if (result === 'malformed') return false
     if (result === 'ok' || result === 'old') {
       if (head.baselineTick < 0) this.#sender.gotFull()
-      if (result === 'ok') this.#accept(head, nowMs)
+      if (result === 'ok') this.#applySnapshot(head, nowMs)
       return true
     }
     if (result === 'wrong-body') this.#sender.suspect(snapshots.decoder.motionTypes)
     if (result !== 'no-baseline') counts.checkFailures++
-    this.#askForFull(nowMs)
+    this.#requestFullSnapshot(nowMs)
     return true
   }
 
-  #followRest(nowMs: number): void {
-    const { rest, snapshots, timeline } = this
-    const isNew = rest.follow(timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs)
-    if (!rest.isOn) return
+  #advanceIdle(nowMs: number): void {
+    const { idle, snapshots, timeline } = this
+    const isNew = idle.follow(timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs)
+    if (!idle.isOn) return
     // If the player wakes now, the first snapshot needs a round trip. The server is not silent until then.
     timeline.linkReplaced(nowMs + this.#clock.delayMs)
     if (isNew)
@@ -207,17 +207,17 @@ export class RoomClient {
   }
 
   /** Asks for a full snapshot: in the next input message or, if none is sent for now, in a message of its own. */
-  #askForFull(nowMs: number): void {
+  #requestFullSnapshot(nowMs: number): void {
     this.#sender.needsFull = true
-    if (this.inStep(nowMs) && !this.prediction.blocked) return
-    if (nowMs - this.#fullAskedMs < FULL_REQUEST_MS) return
-    this.#fullAskedMs = nowMs
+    if (this.inSync(nowMs) && !this.prediction.blocked) return
+    if (nowMs - this.#fullRequestedMs < FULL_REQUEST_MS) return
+    this.#fullRequestedMs = nowMs
     const request = packControl({ t: 'full' })
     this.counts.controlOut += request.length
     this.#link.send('reliable', request)
   }
 
-  #takeHead(head: FrameHead, serverSentMs: number, nowMs: number): void {
+  #applyHeader(head: FrameHead, serverSentMs: number, nowMs: number): void {
     const { counts } = this
     const sender = this.#sender
     const sentMs = head.echo < 0 ? Number.NaN : sender.sent.sentAt(head.echo)
@@ -227,8 +227,8 @@ export class RoomClient {
       const upMs = counts.echoMs - (this.#clock.serverNow(nowMs) - serverSentMs)
       sender.onQueue((upMs - this.#clock.delayMs / 2) | 0)
     }
-    countHead(counts, head, this.#game.snapshotRate)
-    sender.serverHas(head.newestInputTick)
+    countSnapshotHeader(counts, head, this.#game.snapshotRate)
+    sender.onInputAck(head.newestInputTick)
     if (!Number.isNaN(head.marginMs)) {
       counts.marginMs = head.marginMs
       const leadMs = sender.sent.leadUpTo(head.newestInputTick, this.#clock)
@@ -238,7 +238,7 @@ export class RoomClient {
     }
   }
 
-  #accept({ tick, baselineTick }: FrameHead, nowMs: number): void {
+  #applySnapshot({ tick, baselineTick }: FrameHead, nowMs: number): void {
     const { snapshots, prediction, events, lead } = this
     const { playback } = this.display
     const clock = this.#clock
@@ -246,9 +246,9 @@ export class RoomClient {
     this.#sender.received(tick, nowMs)
     this.counts.frames++
     const sentMs = this.timeline.tickZeroMs + tick * this.#tickMs
-    const latenessMs = clock.fellIntoGap(sentMs) ? Number.NaN : clock.serverNow(nowMs) - sentMs
+    const latenessMs = clock.wasSuspended(sentMs) ? Number.NaN : clock.serverNow(nowMs) - sentMs
     this.counts.latenessMs = latenessMs
-    const oldestMs = this.#options.maxRewindMs - LOOK_MS
+    const oldestMs = this.#options.maxRewindMs - DISPLAY_LATENCY_MS
     playback.limitTo(oldestMs - lead.leadMs)
     lead.limitTo(oldestMs - playback.delayMs)
     // Do not simulate further ahead than the client can predict from the newest snapshot.
@@ -256,7 +256,7 @@ export class RoomClient {
     lead.boundTo(Math.max(aheadMs / 2, aheadMs - clock.delayMs / 2 - 2000 / this.#game.snapshotRate))
     playback.onSnapshot(tick, latenessMs, nowMs)
     events?.onServer(snapshots.events, tick, events.committedTick)
-    if (this.inStep(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
+    if (this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
     events?.withdraw(tick, prediction.isLate)
     this.runTicks(nowMs)
     this.#acknowledge(nowMs)
@@ -265,8 +265,8 @@ export class RoomClient {
   /** While there are no new inputs, the last one is sent again to acknowledge each snapshot. */
   #acknowledge(nowMs: number): void {
     // True if the ticks that are due next already have inputs. Then no new one is sent for now.
-    const isBehind = this.#playerTickAt(nowMs) < this.prediction.inputTick - 1 || this.timeline.isAhead(nowMs)
-    if (this.prediction.blocked || isBehind || !this.inStep(nowMs)) this.#sender.acknowledge(nowMs)
+    const isBehind = this.#inputTickAt(nowMs) < this.prediction.inputTick - 1 || this.timeline.isAhead(nowMs)
+    if (this.prediction.blocked || isBehind || !this.inSync(nowMs)) this.#sender.acknowledge(nowMs)
   }
 
   /** Runs all ticks that are due, and returns the local time at which to call it again. */
@@ -275,38 +275,38 @@ export class RoomClient {
     this.#clock.observe(nowMs)
     // Lead and delay count from the estimated clock. A correction of that clock changes nothing about the path.
     const slewMs = this.#clock.takeSlewMs(nowMs)
-    // During a rest or a pause nothing measures the path, and corrections mostly make up for drift.
-    if (!this.rest.isOn && !this.timeline.stands) {
+    // While idle or paused, nothing measures the path, and corrections mostly make up for drift.
+    if (!this.idle.isOn && !this.timeline.paused) {
       this.lead.shift(-slewMs)
       this.display.playback.shift(slewMs)
     }
-    this.timeline.look(nowMs)
-    this.#noteStall(nowMs)
-    if (this.rest.tick >= 0) this.#followRest(nowMs)
-    const reserveMs = this.rest.isOn ? Math.min(MAX_REST_RESERVE_MS, this.#clock.jitterMs / 2) : 0
+    this.timeline.poll(nowMs)
+    this.#detectClientStall(nowMs)
+    if (this.idle.tick >= 0) this.#advanceIdle(nowMs)
+    const reserveMs = this.idle.isOn ? Math.min(MAX_IDLE_RESERVE_MS, this.#clock.jitterMs / 2) : 0
     this.lead.advance(nowMs, this.#link.movingMs, reserveMs)
     if (!this.snapshots.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
     const sender = this.#sender
     const first = prediction.inputs.newestTick < 0
-    if (this.#awaitsNotice(nowMs) || !this.inStep(nowMs)) {
+    if (this.#awaitsStallNotice(nowMs) || !this.inSync(nowMs)) {
       sender.flush(nowMs)
-      if (!first) this.#waits(nowMs)
+      if (!first) this.#markStalled(nowMs)
       return nowMs + this.#tickMs
     }
     const due = this.#dueTick(nowMs)
-    // A resting client may leave out any number of ticks. That is no stall.
-    if (this.rest.isOn && due - prediction.inputTick > CATCH_UP_MS / this.#tickMs) prediction.skipTo(due - 1)
+    // An idle client may leave out any number of ticks. That is no stall.
+    if (this.idle.isOn && due - prediction.inputTick > CATCH_UP_MS / this.#tickMs) prediction.skipTo(due - 1)
     const behind = due - prediction.inputTick
     const jumps = (first || behind > CATCH_UP_MS / this.#tickMs) && !prediction.blocked
     if (jumps) this.#jumpTo(due, first, nowMs)
     while (prediction.inputTick < due && !prediction.blocked) this.#runTick(nowMs)
-    if (this.timeline.isAhead(nowMs)) this.latch.isHeldUp = true
+    if (this.timeline.isAhead(nowMs)) this.latch.stalled = true
     if (prediction.blocked) sender.flush(nowMs)
-    if (prediction.blocked && prediction.inputTick < due) this.#waits(nowMs)
-    else if (!first && !this.timeline.isAhead(nowMs) && this.#stall.goesOn(nowMs, jumps ? behind - 1 : 0))
+    if (prediction.blocked && prediction.inputTick < due) this.#markStalled(nowMs)
+    else if (!first && !this.timeline.isAhead(nowMs) && this.#stall.resume(nowMs, jumps ? behind - 1 : 0))
       this.counts.resyncs++
-    const ahead = prediction.inputTick + 1 - this.#playerTickAt(nowMs)
+    const ahead = prediction.inputTick + 1 - this.#inputTickAt(nowMs)
     sender.repeatIfDue(nowMs)
     const waitMs = Math.min(MAX_WAIT_MS, prediction.blocked ? this.#tickMs : ahead * this.#tickMs)
     return Math.max(nowMs + 1, Math.min(nowMs + waitMs, sender.repeatMs))
@@ -316,9 +316,14 @@ export class RoomClient {
    * A datagram can overtake the notice that the server has stalled, and then looks like the end of an outage. So before
    * presses expire on a late snapshot, play waits a moment for that notice, or for a snapshot that is on time.
    */
-  #awaitsNotice(nowMs: number): boolean {
-    const { latch } = this
-    if (this.#link.ordered || !latch.isHeldUp || !this.inStep(nowMs) || !latch.hasOld(this.#pressMs(nowMs, 0))) {
+  #awaitsStallNotice(nowMs: number): boolean {
+    const { latch: accumulator } = this
+    if (
+      this.#link.ordered ||
+      !accumulator.stalled ||
+      !this.inSync(nowMs) ||
+      !accumulator.hasOld(this.#pressMs(nowMs, 0))
+    ) {
       this.#noticeDueMs = Number.POSITIVE_INFINITY
       return false
     }
@@ -327,15 +332,15 @@ export class RoomClient {
     return nowMs < this.#noticeDueMs && lateMs > this.#clock.delayMs + this.#tickMs
   }
 
-  #waits(nowMs: number): void {
-    this.latch.isHeldUp = true
+  #markStalled(nowMs: number): void {
+    this.latch.stalled = true
     this.#stall.waits(nowMs)
   }
 
   /** After a stall of the client, its key events come all at once, and its unsent inputs may be too late. */
-  #noteStall(nowMs: number): void {
-    if (this.pressClock.observe(this.#clock.serverNow(nowMs))) this.latch.isHeldUp = true
-    const lateTick = Math.ceil(this.#playerTickAt(nowMs) - this.#options.maxRewindMs / 2 / this.#tickMs)
+  #detectClientStall(nowMs: number): void {
+    if (this.pressClock.observe(this.#clock.serverNow(nowMs))) this.latch.stalled = true
+    const lateTick = Math.ceil(this.#inputTickAt(nowMs) - this.#options.maxRewindMs / 2 / this.#tickMs)
     this.#sender.sent.withheldTick = Math.min(this.pressClock.stallTick, lateTick)
   }
 
@@ -345,7 +350,7 @@ export class RoomClient {
   }
 
   press(name: string, given: unknown, nowMs: number): void {
-    this.#noteStall(nowMs)
+    this.#detectClientStall(nowMs)
     this.latch.press(name, given, this.display.playback.stamp, this.#pressMs(nowMs))
   }
 
@@ -353,23 +358,23 @@ export class RoomClient {
   pause(nowMs: number): void {
     this.runTicks(nowMs)
     // Each press with values needs a tick of its own.
-    for (let left = MAX_PRESSES_A_TICK; left > 0; left--)
-      if (this.latch.pressStamp() && this.inStep(nowMs) && !this.prediction.blocked) this.#runTick(nowMs)
+    for (let left = MAX_PRESSES_PER_TICK; left > 0; left--)
+      if (this.latch.pressStamp() && this.inSync(nowMs) && !this.prediction.blocked) this.#runTick(nowMs)
     this.#sender.flush(nowMs)
-    this.rest.end(this.prediction.inputTick)
+    this.idle.end(this.prediction.inputTick)
     this.timeline.pause(nowMs)
   }
 
   /** False while play stands still, because the server is paused or silent. No inputs are made then. */
-  inStep(nowMs: number): boolean {
-    if (this.timeline.stands) return false
+  inSync(nowMs: number): boolean {
+    if (this.timeline.paused) return false
     return (
       this.snapshots.ready && this.timeline.tickAt(nowMs) - this.snapshots.newestTick < this.prediction.maxAheadTicks
     )
   }
 
   /** The tick whose input is due: ahead of the server's current tick, so that the input arrives in time. */
-  #playerTickAt(nowMs: number): number {
+  #inputTickAt(nowMs: number): number {
     return this.timeline.tickAt(nowMs) + this.lead.leadMs / this.#tickMs
   }
 
@@ -379,9 +384,9 @@ export class RoomClient {
    * behind, and on a short path in a hidden tab, which runs ticks only when a snapshot arrives.
    */
   #dueTick(nowMs: number): number {
-    const due = Math.floor(this.#playerTickAt(nowMs))
+    const due = Math.floor(this.#inputTickAt(nowMs))
     const { newestTick } = this.snapshots
-    if (due > newestTick || this.rest.tick >= 0) return due
+    if (due > newestTick || this.idle.tick >= 0) return due
     const isClockBehind = due < newestTick && this.#options.seat !== 0
     const inputTick = this.prediction.inputs.newestTick
     return isClockBehind || (inputTick >= 0 && inputTick < newestTick - 1) ? newestTick + 1 : due
@@ -400,20 +405,20 @@ export class RoomClient {
   }
 
   #runTick(nowMs: number): void {
-    const { prediction, rest } = this
-    this.#sample(nowMs)
-    if (rest.isOn && !rest.isEndedBy(this.latch)) {
+    const { prediction, idle } = this
+    this.#sampleInput(nowMs)
+    if (idle.isOn && !idle.isEndedBy(this.latch)) {
       prediction.advance(this.latch, this.display.playback.stamp)
-      rest.inputTick = prediction.inputTick
+      idle.inputTick = prediction.inputTick
       // An idle player's input is never sent.
-      this.#sender.changes.mustSend(rest.inputTick)
-      return this.#sender.serverHas(rest.inputTick)
+      this.#sender.changes.mustSend(idle.inputTick)
+      return this.#sender.onInputAck(idle.inputTick)
     }
-    rest.end(prediction.inputTick)
+    idle.end(prediction.inputTick)
     // A snapshot that has left late may come before the notice that the match has stood still for that long.
-    if (this.latch.isHeldUp || this.latch.pressStamp())
-      this.latch.dropOld(this.#pressMs(nowMs, 0) - this.snapshots.head.sendOffsetMs)
-    this.#giveUpOldPresses(nowMs)
+    if (this.latch.stalled || this.latch.pressStamp())
+      this.latch.expire(this.#pressMs(nowMs, 0) - this.snapshots.head.sendOffsetMs)
+    this.#expireOldPresses(nowMs)
     prediction.advance(this.latch, this.display.playback.stamp, this.#sender)
     this.pressClock.inputMade(prediction.inputTick)
     // An input that is made before it is due has a longer lead.
@@ -422,30 +427,30 @@ export class RoomClient {
   }
 
   /** After an outage, lets the server refuse the presses that it may have missed. Otherwise it would apply them now. */
-  #giveUpOldPresses(nowMs: number): void {
+  #expireOldPresses(nowMs: number): void {
     const { prediction } = this
     const { newestTick } = prediction.inputs
     // Fill in only a skipped tick. The server drops a client that sends new presses for a tick before its newest one.
-    const tooLate = Math.min(this.#oldestUseful(nowMs) - 1, prediction.inputTick)
-    if (newestTick <= this.rest.inputTick || newestTick >= tooLate) return
+    const tooLate = Math.min(this.#oldestUsefulTick(nowMs) - 1, prediction.inputTick)
+    if (newestTick <= this.idle.inputTick || newestTick >= tooLate) return
     if (newestTick > this.pressClock.expiredTick(tooLate)) return
-    prediction.fillIn(tooLate, this.latch.levels)
+    prediction.fillIn(tooLate, this.latch.held)
     this.#sender.sendOne(tooLate, nowMs)
     this.#lateTick = tooLate
   }
 
   /** Reads the player's input. It is neutral while the page is hidden or not focused. */
-  #sample(nowMs: number): void {
+  #sampleInput(nowMs: number): void {
     if (this.#isOver) return
     if (this.#host.isAway()) this.latch.release()
     else this.latch.take(this.#options.sample(), this.display.playback.stamp, this.#pressMs(nowMs))
   }
 
   /** Moves the display forward to local time `nowMs` without drawing. Returns false until there is something to draw. */
-  look(nowMs: number): boolean {
+  update(nowMs: number): boolean {
     this.runTicks(nowMs)
     if (!this.snapshots.ready) return false
-    this.#sample(nowMs)
+    this.#sampleInput(nowMs)
     if (!this.display.advance(this.timeline.tickAt(nowMs), nowMs)) return false
     const { playback } = this.display
     this.counts.drawnFrames++
@@ -463,15 +468,15 @@ export class RoomClient {
     if (this.#host.requestFrame === undefined && !this.#isOver && this.#tickMs <= MAX_WAIT_MS) {
       if (this.prediction.tick !== display.drawnTick) this.#stalledMs = nowMs + 2 * this.#tickMs
       else if (nowMs < this.#stalledMs) {
-        this.#sample(nowMs)
+        this.#sampleInput(nowMs)
         return false
       }
     }
-    if (!this.look(nowMs)) return false
+    if (!this.update(nowMs)) return false
     const isDrawn =
       this.#host.requestFrame === undefined
         ? display.drawNewestTick()
-        : display.draw(this.#playerTickAt(nowMs) - this.prediction.inputDelayTicks, this.latch)
+        : display.draw(this.#inputTickAt(nowMs) - this.prediction.inputDelayTicks, this.latch)
     // Drawing has moved the moments of the bodies on, so more events may be due.
     if (display.near !== undefined) this.events?.playUntil(display.playback.viewTick)
     return isDrawn

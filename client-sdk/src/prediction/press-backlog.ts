@@ -5,7 +5,7 @@
  * pen, the prediction stays behind by the length of the stall, and the newest points would vanish for that long.
  */
 import { FRACTION_ONE, type InputRing, interpolate, type Simulation, saveWorld } from '@tickmesh/shared/internal'
-import type { PressOrder } from './press-order.ts'
+import type { PressScheduler } from './press-scheduler.ts'
 
 /** A display frame simulates at most this many more ticks. The presses after them show later. */
 const MAX_TICKS = 64
@@ -13,13 +13,13 @@ const MAX_TICKS = 64
 export class PressBacklog {
   readonly #sim: Simulation
   readonly #inputs: InputRing
-  readonly #order: PressOrder
+  readonly #order: PressScheduler
   /** The world before and after the waiting presses. Made when they are first needed. */
   #before: Int32Array | undefined
   #after: Int32Array | undefined
 
   /** `sim` is a simulation whose results are only drawn. */
-  constructor(sim: Simulation, inputs: InputRing, order: PressOrder) {
+  constructor(sim: Simulation, inputs: InputRing, order: PressScheduler) {
     this.#sim = sim
     this.#inputs = inputs
     this.#order = order

@@ -2,11 +2,11 @@
 import { type Game, type LobbyPlace, NetError, type Shape } from '@tickmesh/shared'
 import type { Regions } from '../api/regions-api.ts'
 import type { Room } from '../api/room.ts'
-import type { HandshakeOptions } from '../room/joining.ts'
-import type { ClientParts } from './client-parts.ts'
+import type { HandshakeOptions } from '../room/join-handshake.ts'
+import type { ClientDependencies } from './client-dependencies.ts'
+import { type RegionEnvironment, realEnvironment } from './region-environment.ts'
 import { spreadUrls } from './region-list.ts'
 import { isUnavailable, RegionPicker, type Target } from './region-picker.ts'
-import { type RegionWorld, realWorld } from './region-world.ts'
 
 /** Joins at one server or cluster. */
 type JoinAt<S extends Shape> = (
@@ -22,8 +22,8 @@ export async function joinInRegions<S extends Shape>(
   place: LobbyPlace | undefined,
   given: HandshakeOptions<S>,
   joinAt: JoinAt<S>,
-  parts: ClientParts,
-  world: RegionWorld = realWorld(parts),
+  parts: ClientDependencies,
+  world: RegionEnvironment = realEnvironment(parts),
 ): Promise<Room<S>> {
   const { VISITORS, keeperOf, isSeatKept } = parts
   const picker = new RegionPicker(regions, world)
@@ -92,8 +92,8 @@ export async function joinInRegions<S extends Shape>(
 }
 
 /** The region for a new invite link: that of a code, or else the nearest one that answers. */
-export async function regionOfNewLink(regions: Regions, room: string, parts: ClientParts): Promise<string> {
-  const picker = new RegionPicker(regions, realWorld(parts))
+export async function regionOfNewLink(regions: Regions, room: string, parts: ClientDependencies): Promise<string> {
+  const picker = new RegionPicker(regions, realEnvironment(parts))
   const ofCode = picker.list.ofRoom(room)
   if (ofCode !== undefined) return ofCode.name
   return picker.search({ attempt: async ({ region }) => region.name, movesOn: () => false })

@@ -1,9 +1,9 @@
 /** `pingRegions`: the round trip to each region, for a menu in which players choose. */
 
 import type { Regions } from '../api/regions-api.ts'
-import { CLIENT_PARTS } from './client-parts.ts'
+import { CLIENT_PARTS } from './client-dependencies.ts'
+import { realEnvironment } from './region-environment.ts'
 import { nearestFirst, RegionPicker } from './region-picker.ts'
-import { realWorld } from './region-world.ts'
 
 /**
  * Measures the round trip to each region, in at most four seconds. The nearest comes first. A region that is down or is
@@ -14,7 +14,7 @@ import { realWorld } from './region-world.ts'
 export async function pingRegions(
   regions: Regions,
 ): Promise<{ readonly region: string; readonly pingMs: number | undefined }[]> {
-  const picker = new RegionPicker(regions, realWorld(CLIENT_PARTS))
+  const picker = new RegionPicker(regions, realEnvironment(CLIENT_PARTS))
   const all = await Promise.all(picker.measure(undefined))
   const silent = picker.list.all.filter((_, at) => all[at] === undefined)
   return [

@@ -8,7 +8,7 @@ import {
   ROOM_CODE_LENGTH,
 } from '@tickmesh/shared/internal'
 import type { Regions } from '../api/regions-api.ts'
-import type { ClientParts } from './client-parts.ts'
+import type { ClientDependencies } from './client-dependencies.ts'
 
 export interface Region {
   readonly name: string
@@ -21,7 +21,7 @@ export class RegionList {
   readonly urls: readonly string[]
 
   /** Throws BAD_ARGUMENT. */
-  constructor(regions: Regions, parts: ClientParts) {
+  constructor(regions: Regions, parts: ClientDependencies) {
     const [first, ...others] = Object.entries(regions).map(([name, urls]) => regionOf(name, urls, parts))
     if (first === undefined)
       throw new NetError('BAD_ARGUMENT', 'the list of regions is empty.', "Pass one like { eu: 'wss://eu.example' }.")
@@ -58,7 +58,7 @@ export function spreadUrls({ urls }: Region, random: () => number, first?: strin
   return [...urls.slice(start), ...urls.slice(0, start)]
 }
 
-function regionOf(name: string, given: unknown, { serverUrl }: ClientParts): Region {
+function regionOf(name: string, given: unknown, { serverUrl }: ClientDependencies): Region {
   if (!REGION_NAME.test(name))
     throw new NetError('BAD_ARGUMENT', `"${name}" is not the name of a region.`, `Use ${REGION_NAMES}.`)
   const [first, ...others] = [given].flat()

@@ -1,9 +1,9 @@
 /** Decides in which order a client tries its regions, and remembers the nearest one and that of the tab. */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { Regions } from '../api/regions-api.ts'
-import { type Probed, probe } from './probe.ts'
+import { type ProbeResult, probe } from './latency-probe.ts'
+import type { RegionEnvironment } from './region-environment.ts'
 import { type Region, RegionList } from './region-list.ts'
-import type { RegionWorld } from './region-world.ts'
 
 /** After this time all regions are measured again, because routes change. */
 const REMEMBERED_MS = 86_400_000
@@ -31,7 +31,7 @@ export function isUnavailable(error: unknown, ...also: readonly NetErrorCode[]):
 }
 
 /** A region to try, with the URL to try first. */
-export type Target = Pick<Probed, 'region'> & Partial<Pick<Probed, 'url'>>
+export type Target = Pick<ProbeResult, 'region'> & Partial<Pick<ProbeResult, 'url'>>
 
 export interface Search<Result> {
   readonly signal?: AbortSignal | undefined
@@ -46,10 +46,10 @@ export interface Search<Result> {
 
 export class RegionPicker {
   readonly list: RegionList
-  readonly #world: RegionWorld
+  readonly #world: RegionEnvironment
   readonly #key: string
 
-  constructor(regions: Regions, world: RegionWorld) {
+  constructor(regions: Regions, world: RegionEnvironment) {
     // The author's list is checked in a trial, too.
     const own = new RegionList(regions, world.parts)
     this.list = world.trial === undefined ? own : new RegionList(world.trial, world.parts)
@@ -78,7 +78,7 @@ export class RegionPicker {
   }
 
   /** Measures all regions. Remembers the nearest, unless one is missing: that one may be nearer when it is back. */
-  measure(signal: AbortSignal | undefined): Promise<Probed | undefined>[] {
+  measure(signal: AbortSignal | undefined): Promise<ProbeResult | undefined>[] {
     const { storage, wallMs, host } = this.#world
     const probes = this.list.all.map((region) => probe(this.#world, region, PROBE_MS, signal))
     void Promise.all(probes).then((all) => {
@@ -110,13 +110,13 @@ export class RegionPicker {
   }
 
   /** Yields only regions that have just answered, so a dead one costs no connect timeout. May yield a region twice. */
-  async *#targets(first: Region | undefined, signal: AbortSignal | undefined): AsyncGenerator<Probed> {
+  async *#targets(first: Region | undefined, signal: AbortSignal | undefined): AsyncGenerator<ProbeResult> {
     const { host, parts } = this.#world
     const likely = first ? { region: first, pingMs: Number.POSITIVE_INFINITY } : this.#remembered()
     const checked = likely && (await probe(this.#world, likely.region, CHECK_MS, signal))
     if (checked && checked.pingMs <= likely.pingMs + TRAVELLED_MS) yield checked
     const probes = this.measure(signal)
-    const early: Probed[] = []
+    const early: ProbeResult[] = []
     const all = Promise.all(probes)
     const enough = new AbortController()
     await new Promise<void>((resolve) => {
@@ -132,13 +132,13 @@ export class RegionPicker {
     yield* nearestFirst(await all)
   }
 
-  #remembered(): Pick<Probed, 'region' | 'pingMs'> | undefined {
+  #remembered(): Pick<ProbeResult, 'region' | 'pingMs'> | undefined {
     const [name, pingMs, untilMs] = this.#world.storage.getItem(this.#key)?.split(' ') ?? []
     const region = this.list.find(name)
     return region && Number(untilMs) > this.#world.wallMs() ? { region, pingMs: Number(pingMs) } : undefined
   }
 }
 
-export function nearestFirst(all: readonly (Probed | undefined)[]): Probed[] {
+export function nearestFirst(all: readonly (ProbeResult | undefined)[]): ProbeResult[] {
   return all.filter((one) => one !== undefined).sort((a, b) => a.pingMs - b.pingMs)
 }

@@ -1,8 +1,8 @@
 /** `playRecording`: opens a recorded match, and resolves to a room that plays it. */
 import { type Game, NetError, type OpenOptions, openJournal, type Shape } from '@tickmesh/shared'
 import { checkOptions, messageOf } from '@tickmesh/shared/internal'
-import { realHost } from '../browser/real-host.ts'
-import { playingRoom } from './playing-room.ts'
+import { realHost } from '../browser/system-host.ts'
+import { createReplayRoom } from './create-replay-room.ts'
 import type { PlaybackOptions } from './recording-playback.ts'
 import type { ReplayRoom } from './replay-room.ts'
 
@@ -37,7 +37,7 @@ export async function openRecording<S extends Shape>(
 ): Promise<ReplayRoom<S>> {
   checkOptions('playRecording', options)
   const [bytes] = await Promise.all([bytesOf(source), game.physics?.loading()])
-  return playingRoom(openJournal(bytes, game, options), realHost(), options, again)
+  return createReplayRoom(openJournal(bytes, game, options), realHost(), options, again)
 }
 
 async function bytesOf(source: RecordingSource): Promise<Uint8Array> {

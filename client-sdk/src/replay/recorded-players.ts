@@ -5,7 +5,7 @@
 import { NetError, type Replay, type Seat } from '@tickmesh/shared'
 import { Listeners } from '../api/listeners.ts'
 import type { RoomPlayer } from '../api/room.ts'
-import { keepUnchanged } from '../platform/keep-unchanged.ts'
+import { shareUnchanged } from '../platform/structural-sharing.ts'
 
 export class RecordedPlayers {
   readonly listeners = new Listeners<[]>()
@@ -43,12 +43,12 @@ export class RecordedPlayers {
     this.#seenChanges = replay.attributeChanges
     const { attributes, players } = this
     const now = [...replay.players.values()].map(({ seat, id, attributes }) =>
-      keepUnchanged(players.get(seat), { seat, id, connected: true, attributes: structuredClone(attributes) }),
+      shareUnchanged(players.get(seat), { seat, id, connected: true, attributes: structuredClone(attributes) }),
     )
     const cameOrLeft = now.length !== players.size || now.some(({ seat, id }) => players.get(seat)?.id !== id)
     if (cameOrLeft || now.some((player) => players.get(player.seat) !== player))
       this.players = new Map(now.map((player) => [player.seat, player]))
-    this.attributes = keepUnchanged(attributes, structuredClone(replay.attributes))
+    this.attributes = shareUnchanged(attributes, structuredClone(replay.attributes))
     this.#chooseSeat()
     if (this.players !== players || this.attributes !== attributes) this.listeners.call()
     if (cameOrLeft) this.playerListeners.call()

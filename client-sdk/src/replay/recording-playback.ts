@@ -1,11 +1,11 @@
-/** Plays a tape in real time: runs the display frames, and reports events, players and attributes on the way. */
+/** Plays a recording in real time: runs the display frames, and reports events, players and attributes on the way. */
 import { type Journal, NetError, type Seat } from '@tickmesh/shared'
 import { Listeners } from '../api/listeners.ts'
 import type { RoomFrame } from '../api/room.ts'
 import type { EventInfo } from '../events/event-tracker.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import { RecordedPlayers } from './recorded-players.ts'
-import { Tape } from './tape.ts'
+import { RecordingCursor } from './recording-cursor.ts'
 
 export interface PlaybackOptions {
   /** The player whose view to show: see `room.follow`. Defaults to the first player; 0 is a spectator. */
@@ -16,14 +16,14 @@ export interface PlaybackOptions {
   readonly speed?: number
 }
 
-const MOST_SPEED = 64
+const MAX_SPEED = 64
 /** After a longer time without frames, as in a hidden tab, the recording continues where it was. */
 const LONGEST_FRAME_MS = 250
 /** If the machine cannot compute the ticks in time, the recording plays slower, and the page stays usable. */
-const MOST_TICKS_A_FRAME = 120
+const MAX_TICKS_A_FRAME = 120
 
 export class RecordingPlayback {
-  readonly tape: Tape
+  readonly tape: RecordingCursor
   readonly known: RecordedPlayers
   readonly frameListeners = new Listeners<[view: object, frame: RoomFrame]>()
   readonly eventListeners = new Map<string, Listeners<[values: object, info: EventInfo]>>()
@@ -38,7 +38,7 @@ export class RecordingPlayback {
 
   constructor(journal: Journal, host: ClientHost, { seat = 1, paused = false, speed = 1 }: PlaybackOptions) {
     this.setSpeed(speed)
-    this.tape = new Tape(journal)
+    this.tape = new RecordingCursor(journal)
     this.known = new RecordedPlayers(this.tape.replay, seat)
     this.state = paused ? 'paused' : 'playing'
     const { shown } = this.tape
@@ -49,8 +49,8 @@ export class RecordingPlayback {
   }
 
   setSpeed(speed: number): void {
-    if (!(typeof speed === 'number' && speed > 0 && speed <= MOST_SPEED)) {
-      const problem = `the speed is ${speed}, but must be above 0 and at most ${MOST_SPEED}.`
+    if (!(typeof speed === 'number' && speed > 0 && speed <= MAX_SPEED)) {
+      const problem = `the speed is ${speed}, but must be above 0 and at most ${MAX_SPEED}.`
       throw new NetError('BAD_ARGUMENT', problem, 'To stop, call pause(). To go back, call seek().')
     }
     this.speed = speed
@@ -97,7 +97,7 @@ export class RecordingPlayback {
     const seconds = Math.min(LONGEST_FRAME_MS, nowMs - (this.#lastMs ?? nowMs)) / 1000
     this.#lastMs = nowMs
     if (this.state === 'playing')
-      tape.advance(Math.min(MOST_TICKS_A_FRAME, seconds * this.#tickRate * this.speed), this.#reportTick)
+      tape.advance(Math.min(MAX_TICKS_A_FRAME, seconds * this.#tickRate * this.speed), this.#reportTick)
     if (tape.error !== undefined || this.#isAtEnd) this.pause()
     if (this.state === 'closed') return
     tape.compose()

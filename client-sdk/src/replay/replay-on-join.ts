@@ -2,13 +2,13 @@
 import { type Game, JournalError, NetError, type Shape } from '@tickmesh/shared'
 import { IN_DEVELOPMENT } from '@tickmesh/shared/internal'
 import { safeStorage } from '../browser/safe-storage.ts'
-import { showInConsole } from '../room/console-rooms.ts'
-import { type HandshakeOptions, takenBack } from '../room/joining.ts'
-import { standIn } from '../room/stand-in.ts'
-import { addBar, element } from './elements.ts'
+import { exposeToDevtools } from '../room/devtools-rooms.ts'
+import { type HandshakeOptions, joinCancelled } from '../room/join-handshake.ts'
+import { joinOverride } from '../room/join-override.ts'
 import { openRecording, type PlayRecordingOptions, playRecording, type RecordingSource } from './play-recording.ts'
 import type { ReplayRoom } from './replay-room.ts'
 import { problemText, scrubber } from './scrubber.ts'
+import { addBar, element } from './scrubber-elements.ts'
 
 /**
  * Makes `join`, `spectate`, `keepPlaying` and `useRoom` open the recording, with a scrubber, instead of a live room.
@@ -31,16 +31,16 @@ export function replayOnJoin(source: RecordingSource, options: PlayRecordingOpti
     })
     if (asked.signal?.aborted === true) {
       await room.leave()
-      throw takenBack()
+      throw joinCancelled()
     }
     note.remove()
     keepMoment(room, asked.spectate === undefined)
     scrubber(room)
-    showInConsole(room, () => {})
+    exposeToDevtools(room, () => {})
     return room
   }
-  standIn.join = join
-  standIn.choose = async (games) => {
+  joinOverride.join = join
+  joinOverride.choose = async (games) => {
     for (const one of games) {
       const error = await playRecording(one.game, source, options).then(
         (room) => room.leave(),

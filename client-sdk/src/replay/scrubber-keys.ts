@@ -1,17 +1,17 @@
 /** The keys of the scrubber. The game does not get them, and a text field of the page keeps its keys. */
-import type { Controlled } from './time-track.ts'
+import type { SeekableRoom } from './seek-bar.ts'
 
 export const SPEEDS: readonly number[] = [0.25, 0.5, 1, 2, 4, 8]
 export const KEYS_TEXT = 'Space: play or pause\n← →: 5 seconds\n, .: one tick\n[ ]: speed\nHome, End: the ends'
 
 const SKIP_SECONDS = 5
 
-export function togglePlaying(room: Controlled): void {
+export function togglePlaying(room: SeekableRoom): void {
   if (room.playing) room.pause()
   else room.play()
 }
 
-export function listenToKeys(room: Controlled, signal: AbortSignal): void {
+export function listenToKeys(room: SeekableRoom, signal: AbortSignal): void {
   const skipTicks = SKIP_SECONDS * room.journal.game.tickRate
   const nudge = (ticks: number) => {
     room.pause()

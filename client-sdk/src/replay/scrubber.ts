@@ -1,12 +1,12 @@
 /** `scrubber`: the controls of a replay, in a bar at the bottom of the page. */
 import { JournalError, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions, messageOf } from '@tickmesh/shared/internal'
-import { addBar, button, element, setText } from './elements.ts'
+import { PlayerPicker } from './player-picker.ts'
+import { type Marks, RecordingScanner } from './recording-scanner.ts'
 import type { ReplayRoom } from './replay-room.ts'
+import { addBar, button, element, setText } from './scrubber-elements.ts'
 import { KEYS_TEXT, listenToKeys, SPEEDS, togglePlaying } from './scrubber-keys.ts'
-import { SeatChoice } from './seat-choice.ts'
-import { type Marks, Survey } from './survey.ts'
-import { TimeTrack } from './time-track.ts'
+import { SeekBar } from './seek-bar.ts'
 
 export interface ScrubberOptions<S extends Shape> {
   /**
@@ -41,9 +41,9 @@ const SURVEY_MS = 5
 export function scrubber<S extends Shape>(room: ReplayRoom<S>, options: ScrubberOptions<S> = {}): Scrubber {
   checkOptions('scrubber', options)
   const { marks, seats = true } = options
-  const survey = marks && new Survey(room.journal, marks)
-  const track = new TimeTrack(room)
-  const choice = new SeatChoice(room)
+  const survey = marks && new RecordingScanner(room.journal, marks)
+  const track = new SeekBar(room)
+  const choice = new PlayerPicker(room)
   const time = element('span', 'time')
   const status = element('div', 'status')
   const play = button('play', '', () => togglePlaying(room))
@@ -100,10 +100,13 @@ export function problemText(error: unknown): string {
   return error instanceof NetError ? error.text : messageOf(error)
 }
 
-function progressText<S extends Shape>({ journal }: ReplayRoom<S>, survey: Survey<S> | undefined): string {
+function progressText<S extends Shape>(
+  { journal }: ReplayRoom<S>,
+  recordingScanner: RecordingScanner<S> | undefined,
+): string {
   const cut = journal.endReason === undefined ? 'The end of the file is missing.' : ''
-  if (survey === undefined) return cut
-  const checked = survey.checkedTick - journal.firstTick
+  if (recordingScanner === undefined) return cut
+  const checked = recordingScanner.checkedTick - journal.firstTick
   const percent = Math.floor((100 * checked) / Math.max(1, journal.lastTick - journal.firstTick))
-  return `${survey.isDone ? `${checked} ticks checked, all equal.` : `Checking: ${percent} % equal so far.`} ${cut}`.trim()
+  return `${recordingScanner.isDone ? `${checked} ticks checked, all equal.` : `Checking: ${percent} % equal so far.`} ${cut}`.trim()
 }

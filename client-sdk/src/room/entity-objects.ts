@@ -82,7 +82,7 @@ export function entityObjects<Entity, Drawn>(
   options: EntityObjectsOptions<Entity, Drawn>,
 ): EntityObjects<Entity, Drawn> {
   checkOptions('entityObjects', options)
-  return new ShownObjects(options)
+  return new EntityObjectMap(options)
 }
 
 interface Shown<Drawn> {
@@ -98,7 +98,7 @@ interface Table<Entity> {
   at(index: number): Entity
 }
 
-class ShownObjects<Entity, Drawn> implements EntityObjects<Entity, Drawn> {
+class EntityObjectMap<Entity, Drawn> implements EntityObjects<Entity, Drawn> {
   readonly #options: EntityObjectsOptions<Entity, Drawn>
   readonly #shown = new Map<number | string, Shown<Drawn>>()
   #table: Table<Entity & Identified> | undefined

@@ -1,4 +1,4 @@
-/** Encodes the game's messages to the server. Messages from the server wait here until the page listens for them. */
+/** Encodes the game's messages to the server. Messages from the server wait here until the client listens for them. */
 import type { NetError } from '@tickmesh/shared'
 import {
   ANSWER_INDEX,
@@ -6,9 +6,9 @@ import {
   decodeMessage,
   encodeMessage,
   FULL_TEXTS,
-  mistake,
   packControl,
   type Requests,
+  usageError,
 } from '@tickmesh/shared/internal'
 import { type Listeners, listenersOf } from '../api/listeners.ts'
 import type { Unsubscribe } from '../api/room.ts'
@@ -16,7 +16,7 @@ import type { Unsubscribe } from '../api/room.ts'
 type Values = Readonly<Record<string, unknown>>
 type Declared = readonly { readonly name: string }[]
 
-/** At most this many messages, of this many bytes in total, wait until the page listens. Later ones are dropped. */
+/** At most this many messages, of this many bytes in total, wait until the client listens. Later ones are dropped. */
 const MAX_UNHEARD = 8_192
 const MAX_UNHEARD_BYTES = 4_194_304
 
@@ -35,7 +35,7 @@ export class GameMessages {
   watched: readonly number[] | undefined
   /** How many of the next messages to skip, because the server repeats them on a new link. */
   #again = 0
-  /** Set when the page makes its first request. */
+  /** Set when the client makes its first request. */
   requests: Requests | undefined
 
   /** `heard` is how many messages this client has received. */
@@ -121,7 +121,7 @@ export function checkDeclared(what: string, name: string, declared: Declared): v
   if (!declared.some((known) => known.name === name)) throw undeclared(what, name, declared)
 }
 
-/** Throws BAD_ARGUMENT if the page listens to an event as a message, or the reverse. */
+/** Throws BAD_ARGUMENT if the client listens to an event as a message, or the reverse. */
 export function checkKind(
   { events, toClient }: CompiledGame,
   what: 'event' | 'message to the client',
@@ -129,7 +129,7 @@ export function checkKind(
 ): void {
   const [isEvent, isMessage] = [events, toClient].map((declared: Declared) => declared.some((one) => one.name === name))
   if (isEvent === isMessage || isEvent === (what === 'event')) return
-  throw mistake('BAD_ARGUMENT', `the ${what} "${name}"`, [
+  throw usageError('BAD_ARGUMENT', `the ${what} "${name}"`, [
     `the game declares no ${what} "${name}".`,
     isEvent
       ? `It is an event: call room.onEvent('${name}', …).`
@@ -138,7 +138,7 @@ export function checkKind(
 }
 
 export function undeclared(what: string, name: string, declared: Declared): NetError {
-  return mistake(
+  return usageError(
     'BAD_ARGUMENT',
     `the ${what} "${name}"`,
     FULL_TEXTS && [

@@ -5,23 +5,23 @@
 import type { CloseReason } from '@tickmesh/shared'
 import {
   epochTag,
-  FRAME_PIECE,
+  FRAGMENT_ACK,
   FULL_TEXTS,
   type Lane,
   type Link,
   type LinkReceiver,
   NO_TAG,
-  PIECE_CONFIRM,
-  PieceJoiner,
   PROVISIONAL_SNAPSHOT,
   packControl,
   type Scheduler,
   type ServerMessage,
   SNAPSHOT,
+  SNAPSHOT_FRAGMENT,
+  SnapshotReassembler,
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
 import { type CarrierKind, kindOf } from '../connection/current-link.ts'
-import { readServerMessage } from '../connection/read-control.ts'
+import { readServerMessage } from '../connection/read-server-message.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import type { RoomAddresses } from './room-addresses.ts'
 
@@ -63,7 +63,7 @@ export class Handshake implements LinkReceiver {
   readonly #host: ClientHost
   readonly #cancel: () => void
   readonly #where: RoomAddresses
-  readonly #pieces = new PieceJoiner()
+  readonly #pieces = new SnapshotReassembler()
   #welcomed = false
   /** Snapshots carry the tag of their room's server. Snapshots with another tag than this are dropped. */
   #tag = NO_TAG
@@ -109,8 +109,8 @@ export class Handshake implements LinkReceiver {
     if (this.#welcomed) {
       // The owner gets each piece, too, because it shows that the link works.
       this.owner.onBytes?.(bytes)
-      if (kind !== FRAME_PIECE) return
-      if ((bytes[1] ?? 0) & PIECE_CONFIRM) this.link.send('reliable', packControl({ t: 'took' }))
+      if (kind !== SNAPSHOT_FRAGMENT) return
+      if ((bytes[1] ?? 0) & FRAGMENT_ACK) this.link.send('reliable', packControl({ t: 'took' }))
       const frame = this.#pieces.add(bytes)
       return frame && this.onMessage(lane, frame)
     }

@@ -1,20 +1,20 @@
 /** Sends a room's reliable messages to the server: control messages at once, and the game's when the server is ready. */
 import { packControl } from '@tickmesh/shared/internal'
-import type { PlayCounts } from '../connection/play-counts.ts'
+import type { NetcodeCounters } from '../connection/netcode-counters.ts'
 import type { Welcome } from './handshake.ts'
-import { MessagesToServer } from './messages-to-server.ts'
+import { ReliableSendQueue } from './reliable-send-queue.ts'
 import type { Session } from './session.ts'
 
 export class Outbox {
   /** The game's messages. */
-  readonly kept: MessagesToServer
+  readonly kept: ReliableSendQueue
   readonly #session: Session
-  readonly #counts: PlayCounts
+  readonly #counts: NetcodeCounters
 
-  constructor(session: Session, counts: PlayCounts, welcome: Welcome) {
+  constructor(session: Session, counts: NetcodeCounters, welcome: Welcome) {
     this.#session = session
     this.#counts = counts
-    this.kept = new MessagesToServer(welcome.tickRate, welcome.heard ?? 0, welcome.ahead)
+    this.kept = new ReliableSendQueue(welcome.tickRate, welcome.heard ?? 0, welcome.ahead)
   }
 
   control(message: object): void {

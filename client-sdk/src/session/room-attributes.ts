@@ -1,12 +1,12 @@
 /**
- * The attributes of a room and its players. A welcome replaces all of them, later messages patch them. Pages keep what
+ * The attributes of a room and its players. A welcome replaces all of them, later messages patch them. Clients keep what
  * they read here and compare, so each change makes a new object, and what has not changed stays the same one.
  */
 import type { Seat } from '@tickmesh/shared'
 import type { ServerMessage } from '@tickmesh/shared/internal'
 import { Listeners } from '../api/listeners.ts'
 import type { RoomPlayer } from '../api/room.ts'
-import { keepUnchanged, patched } from '../platform/keep-unchanged.ts'
+import { patched, shareUnchanged } from '../platform/structural-sharing.ts'
 import type { Welcome } from './handshake.ts'
 
 export class RoomAttributes {
@@ -14,7 +14,7 @@ export class RoomAttributes {
   readonly playerListeners = new Listeners<[]>()
   ofRoom: Readonly<Record<string, unknown>> = {}
   #players = new Map<Seat, RoomPlayer>()
-  /** True if the page may have the map `#players`. Then it is copied before it changes. */
+  /** True if the client may have the map `#players`. Then it is copied before it changes. */
   #isShown = false
   /** Players that the server has not listed since the last welcome; undefined once its list is complete. */
   #unlisted: Set<Seat> | undefined
@@ -36,7 +36,7 @@ export class RoomAttributes {
   replace({ attributes, players, seat: own, playerId, ids = [[own, playerId]], connected }: Welcome): void {
     const idOf = new Map(ids)
     const isConnected = new Map(connected)
-    this.#setRoom(keepUnchanged(this.ofRoom, attributes))
+    this.#setRoom(shareUnchanged(this.ofRoom, attributes))
     this.#unlisted = new Set(this.#players.keys())
     for (const [seat, known] of players) this.#list(seat, known, idOf.get(seat), isConnected.get(seat))
     this.#report()
@@ -72,7 +72,7 @@ export class RoomAttributes {
 
   #list(seat: Seat, attributes: Readonly<Record<string, unknown>>, id?: string, connected = true): void {
     const known = this.#players.get(seat)
-    const now = keepUnchanged(known?.attributes, attributes)
+    const now = shareUnchanged(known?.attributes, attributes)
     // Without an id, somebody else may have got the seat meanwhile if they differ.
     if (id === undefined ? now !== known?.attributes : id !== known?.id) this.#cameOrLeft = true
     this.#set(seat, now, id, connected)

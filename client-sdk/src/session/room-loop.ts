@@ -1,4 +1,4 @@
-/** Runs a room's ticks and display frames on the host's timers. It sleeps while the room rests and nothing needs ticks. */
+/** Runs a room's ticks and display frames on the host's timers. It sleeps while the room is idle and nothing needs ticks. */
 import { Listeners } from '../api/listeners.ts'
 import type { RoomFrame } from '../api/room.ts'
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
@@ -30,7 +30,7 @@ export class RoomLoop {
   readonly #view: object
   readonly #own: Welcome['seat']
   readonly #seed: number
-  /** True while the client rests and runs no ticks, because it has no input to read and nothing to draw. */
+  /** True while the client is idle and runs no ticks, because it has no input to read and nothing to draw. */
   #sleeps = false
   #cancelTick = () => {}
   #cancelFrame = () => {}
@@ -56,7 +56,7 @@ export class RoomLoop {
 
   start(): void {
     this.#tickSoon()
-    this.#frameSoon()
+    this.#scheduleFrame()
   }
 
   stop(): void {
@@ -80,7 +80,7 @@ export class RoomLoop {
     const nowMs = this.#host.now()
     this.#cancelTick()
     this.#cancelTick = this.#host.at(nowMs, this.#onTickTimer)
-    this.#client.look(nowMs)
+    this.#client.update(nowMs)
   }
 
   #tickSoon(): void {
@@ -89,13 +89,13 @@ export class RoomLoop {
     const { session } = this.#link
     let nextMs = nowMs + RETRY_MS
     try {
-      const { rest, display, prediction } = this.#client
+      const { idle, display, prediction } = this.#client
       this.#clock.observe(nowMs)
-      if (!session.isLinked) rest.end(prediction.inputTick)
+      if (!session.isLinked) idle.end(prediction.inputTick)
       const hasPress = this.#client.latch.pressStamp() !== undefined
       const isUsed = this.#hasSample || this.frameListeners.size > 0 || hasPress
       // Events wait until the screen has reached their tick.
-      this.#sleeps = rest.isOn && !isUsed && display.playback.viewTick >= rest.tick && !display.watched?.isOn
+      this.#sleeps = idle.isOn && !isUsed && display.playback.viewTick >= idle.tick && !display.watched?.isOn
       this.#clock.gapMs = this.#sleeps ? SLEEPING_GAP_MS : undefined
       if (!this.#sleeps) nextMs = this.#client.runTicks(nowMs)
       const watchMs = this.#link.watch(nowMs, this.#sleeps)
@@ -110,10 +110,10 @@ export class RoomLoop {
     if (this.#host.requestFrame === undefined) this.draw()
   }
 
-  #frameSoon(): void {
+  #scheduleFrame(): void {
     if (!this.open || this.#host.requestFrame === undefined) return
     this.#cancelFrame = this.#host.requestFrame(() => {
-      this.#frameSoon()
+      this.#scheduleFrame()
       this.draw()
     })
   }
@@ -123,7 +123,7 @@ export class RoomLoop {
     if (!this.open || this.#sleeps) return
     const nowMs = this.#host.now()
     const client = this.#client
-    if (this.frameListeners.size === 0) return void client.look(nowMs)
+    if (this.frameListeners.size === 0) return void client.update(nowMs)
     if (!client.draw(nowMs)) return
     if (drawWatched(client, this.frameListeners, this.#host, this.#seed)) return
     this.frameListeners.call(this.#view, {

@@ -3,39 +3,39 @@ import type { CloseReason, Seat } from '@tickmesh/shared'
 import {
   BEAT,
   type CompiledGame,
-  FRAME_PIECE,
   FULL_TEXTS,
   HELD_INPUTS,
+  KILL_CAM_FRAGMENT,
   LEVEL_PIECE,
   type LevelDownload,
   type ServerMessage,
-  WATCH_PIECE,
+  SNAPSHOT_FRAGMENT,
 } from '@tickmesh/shared/internal'
 import { Listeners } from '../api/listeners.ts'
 import type { ConnectionState } from '../api/room.ts'
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
-import { readServerMessage } from '../connection/read-control.ts'
-import type { OwnerChange } from '../connection/reconnects.ts'
+import { readServerMessage } from '../connection/read-server-message.ts'
+import type { OwnerChange } from '../connection/reconnect-counters.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import type { PlayOptions } from '../play/play-options.ts'
 import { RoomClient } from '../play/room-client.ts'
-import { OthersInputs } from '../prediction/others-inputs.ts'
-import { ClockExchange } from './clock-exchange.ts'
+import type { RoomClientOptions } from '../play/room-client-options.ts'
+import { RemoteInputs } from '../prediction/remote-inputs.ts'
+import { ClockSyncPinger } from './clock-sync-pinger.ts'
 import { GameMessages } from './game-messages.ts'
 import { type Handshake, isSnapshot, type Welcome } from './handshake.ts'
-import { Notices } from './notices.ts'
 import { Outbox } from './outbox.ts'
 import { RoomAttributes } from './room-attributes.ts'
-import { RoomEnding } from './room-ending.ts'
 import { RoomLoop } from './room-loop.ts'
+import { RoomShutdown } from './room-shutdown.ts'
+import { ServerNotices } from './server-notices.ts'
 import { CONNECTED, Session, type SessionOptions, type SessionRoom } from './session.ts'
 
 /** While the client sends no inputs, it sends a ping this often, to acknowledge snapshots and to measure the clock. */
 const LOST_PING_MS = 500
 const UNREADABLE = 'the server sent a message that cannot be decoded'
 
-export interface ProtocolOptions extends PlayOptions, SessionOptions {
-  /** False if `sample` only gives neutral inputs, so that a resting client need not call it. */
+export interface ProtocolOptions extends RoomClientOptions, SessionOptions {
+  /** False if `sample` only gives neutral inputs, so that an idle client need not call it. */
   readonly hasSample: boolean
   onLevel(level: object): void
 }
@@ -45,20 +45,20 @@ export class RoomProtocol implements SessionRoom {
   readonly client: RoomClient
   readonly outbox: Outbox
   readonly loop: RoomLoop
-  readonly ending: RoomEnding
+  readonly ending: RoomShutdown
   readonly attributes: RoomAttributes
   readonly messages: GameMessages
-  readonly notices: Notices
+  readonly notices: ServerNotices
   /** Undefined if the game has no level. */
   readonly download: LevelDownload | undefined
-  /** How many pieces of large frames have arrived. */
+  /** How many pieces of large snapshots have arrived. */
   pieces = 0
-  /** As the listeners got it last. The session's own state also changes in planned moves, which no page notices. */
+  /** As the listeners got it last. The session's own state also changes in planned moves, which no client notices. */
   connection: ConnectionState = CONNECTED
   readonly connectionListeners = new Listeners<[state: ConnectionState]>()
   readonly #host: ClientHost
   readonly #clock: ClockSync
-  readonly #exchange: ClockExchange
+  readonly #exchange: ClockSyncPinger
   readonly #seat: Seat
   /** Tells a spectator who comes back whether this is still the same room. */
   readonly #seed: number
@@ -81,16 +81,16 @@ export class RoomProtocol implements SessionRoom {
     const warn = (problem: string) => host.warn?.(problem)
     const send = (message: object) => this.#sendControl(message)
     this.attributes = new RoomAttributes(welcome)
-    this.notices = new Notices(warn)
+    this.notices = new ServerNotices(warn)
     this.messages = new GameMessages(game, welcome.said ?? 0, warn)
-    this.#exchange = new ClockExchange(host, clock, send)
+    this.#exchange = new ClockSyncPinger(host, clock, send)
     this.session = new Session(this, host, handshake, welcome, options)
     this.client = new RoomClient(game, this.session.link, host, clock, options)
     this.outbox = new Outbox(this.session, this.client.counts, welcome)
     this.loop = new RoomLoop(this.client, host, clock, this, welcome, options.hasSample)
-    this.ending = new RoomEnding(this.client, host, this.session, this.outbox, this.loop)
+    this.ending = new RoomShutdown(this.client, host, this.session, this.outbox, this.loop)
     if (game.predict !== 'own' && welcome.seat !== 0)
-      this.client.snapshots.othersInputs = new OthersInputs(game, welcome.seat, this.client.prediction.worlds)
+      this.client.snapshots.remoteInputs = new RemoteInputs(game, welcome.seat, this.client.prediction.worlds)
     this.#adaptTo(welcome)
     this.download = game.level?.download({
       send,
@@ -115,11 +115,11 @@ export class RoomProtocol implements SessionRoom {
 
   watch(nowMs: number, sleeps: boolean): number {
     const { client } = this
-    if (!sleeps && !client.inStep(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
+    if (!sleeps && !client.inSync(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
       this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
-    const request = client.snapshots.othersInputs?.request()
+    const request = client.snapshots.remoteInputs?.request()
     if (request) this.#sendControl(request)
-    const nextMs = this.session.watch(nowMs, client.rest.isOn, client.timeline.isSilent)
+    const nextMs = this.session.watch(nowMs, client.idle.isOn, client.timeline.isSilent)
     this.outbox.flush()
     return nextMs
   }
@@ -152,23 +152,24 @@ export class RoomProtocol implements SessionRoom {
     if (isSnapshot(bytes[0])) {
       this.loop.wake()
       if (this.download && !this.#hasLevel) return this.#endMalformed('the server sent no level')
-      // If a step throws, the error reaches the page, which still gets the room.
+      // If a step throws, the error reaches the client, which still gets the room.
       try {
-        if (!this.client.onFrame(bytes, nowMs)) this.#endMalformed('the server sent a snapshot that cannot be decoded')
+        if (!this.client.onSnapshot(bytes, nowMs))
+          this.#endMalformed('the server sent a snapshot that cannot be decoded')
       } finally {
         this.#reportReady()
         this.messages.requests?.settleShown()
       }
       return
     }
-    if (bytes[0] === FRAME_PIECE) return void this.pieces++
+    if (bytes[0] === SNAPSHOT_FRAGMENT) return void this.pieces++
     this.client.counts.controlIn += bytes.length
     if (this.download && bytes[0] === LEVEL_PIECE) return this.download.receive(bytes)
-    if (bytes[0] === WATCH_PIECE) {
+    if (bytes[0] === KILL_CAM_FRAGMENT) {
       this.loop.wake()
       if (this.client.display.watched?.receive(bytes)) return
     }
-    if (bytes[0] === HELD_INPUTS && this.client.snapshots.othersInputs?.receive(bytes)) return
+    if (bytes[0] === HELD_INPUTS && this.client.snapshots.remoteInputs?.receive(bytes)) return
     const message = readServerMessage(bytes)
     if (message === undefined) return this.#endMalformed(UNREADABLE)
     this.#onControl(message, nowMs, bytes.length)
@@ -207,9 +208,9 @@ export class RoomProtocol implements SessionRoom {
       case 'notice':
         return this.#onNotice(message, nowMs)
       case 'rest':
-        return this.#onRest(message.tick)
+        return this.#onIdle(message.tick)
       case 'group':
-        this.client.sender.groupTicks = message.ticks
+        this.client.sender.batchTicks = message.ticks
         return
       case 'prior':
         return this.client.snapshots.addPrior(message.entries)
@@ -232,20 +233,20 @@ export class RoomProtocol implements SessionRoom {
     if (notice.confirm) this.#sendControl({ t: 'stopped' })
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs, this.client.prediction.inputTick)
     if (kind === 'timeline' && notice.ms) this.client.pressClock.addStall(notice.ms)
-    if (kind === 'resumed') timeline.goOn()
+    if (kind === 'resumed') timeline.resume()
     if (notice.counted !== true || this.messages.count()) this.notices.receive(notice)
   }
 
   /** The server sends no snapshot after that of `tick`, because the world is still. */
-  #onRest(tick: number): void {
-    const { rest, sender } = this.client
-    if (!rest.begin(tick) || sender.needsFull) rest.end(tick)
+  #onIdle(tick: number): void {
+    const { idle, sender } = this.client
+    if (!idle.begin(tick) || sender.needsFull) idle.end(tick)
     this.client.events?.committed(tick)
   }
 
   /** Takes the settings of the server that has sent `welcome`. They can change when another server takes the room over. */
   #adaptTo(welcome: Welcome): void {
-    this.client.snapshots.othersInputs?.linkReplaced(welcome.sendsHeld === true)
+    this.client.snapshots.remoteInputs?.linkReplaced(welcome.sendsHeld === true)
     this.messages.watched = welcome.watched
     this.#protect()
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
@@ -277,7 +278,7 @@ export class RoomProtocol implements SessionRoom {
     if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
     // This comes first, because the client then sends inputs again, and this server must be able to read them.
     this.#adaptTo(welcome)
-    client.continueWith(welcome.tick, welcome.epochMs, owner, nowMs)
+    client.resume(welcome.tick, welcome.epochMs, owner, nowMs)
     this.#exchange.burst()
     this.messages.resume(welcome.said)
     this.outbox.kept.resume(welcome.heard ?? 0, welcome.ahead)

@@ -5,24 +5,24 @@
  */
 
 import type { CloseReason } from '@tickmesh/shared'
-import { FRAME_PIECE, FULL_TEXTS, LEVEL_PIECE, type ServerMessage } from '@tickmesh/shared/internal'
+import { FULL_TEXTS, LEVEL_PIECE, type ServerMessage, SNAPSHOT_FRAGMENT } from '@tickmesh/shared/internal'
 import type { ConnectionState } from '../api/room.ts'
 import { CurrentLink } from '../connection/current-link.ts'
 import type { LinkChoice } from '../connection/dial-options.ts'
-import { type OwnerChange, Reconnects } from '../connection/reconnects.ts'
+import { type OwnerChange, ReconnectCounters } from '../connection/reconnect-counters.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import { Attempt, type AttemptOwner, type Dialling, type Plan } from './attempt.ts'
+import { ConnectionWatchdog, DEFAULT_SILENCE_MS, POLL_MS } from './connection-watchdog.ts'
 import { type Handshake, type HandshakeOwner, isSnapshot, type Welcome } from './handshake.ts'
-import { Redials } from './redials.ts'
-import { retryResumeOf } from './retry-resume.ts'
+import { type AttemptOwner, type AttemptPlan, type Dialer, ReconnectAttempt } from './reconnect-attempt.ts'
+import { Reconnector } from './reconnector.ts'
+import { retryResumeOf } from './resume-retry-policy.ts'
 import type { RoomAddresses } from './room-addresses.ts'
-import { DEFAULT_SILENCE_MS, LOOK_MS, SilenceWatch } from './silence-watch.ts'
 import { WebRtcRetries } from './webrtc-retries.ts'
 
 /** What the first message on a new link needs, so that the client continues as the same player. */
 export interface Resume {
   readonly secret: string
-  /** Game messages received from the server, in total. An `Attempt` fills this in itself. */
+  /** Game messages received from the server, in total. An `ReconnectAttempt` fills this in itself. */
   readonly heard?: number
   /** True if the room is about to move to the server that gets this message. */
   readonly prepare?: boolean
@@ -34,7 +34,7 @@ export interface Resume {
   readonly switches?: boolean
 }
 
-export interface SessionOptions extends Dialling {
+export interface SessionOptions extends Dialer {
   /** The resume token with which the client joined, as after a page reload. Undefined for a new player. */
   readonly shown?: string | undefined
   /** Builds the first message on a new link. The `secret` of spectators is empty, because they join again instead. */
@@ -78,7 +78,7 @@ const LATE_TIMER_MS = 50
 /** After a stall, the client does not suspect a crash for this long. So a poor network causes few dials. */
 const AFTER_STALL_MS = 10_000
 /** If the old link ends during a planned move, the new server has this long to accept the client before it dials. */
-const HANDOVER_MS = 300
+const SWITCH_MS = 300
 /** The same if the old server has said that the room moved. The new one may be busy, as all clients come at once. */
 const MOVED_MS = 1_000
 /** Why the client closes links that it no longer needs. The code is not LEFT, because the player stays in the room. */
@@ -93,20 +93,20 @@ export const CONNECTED: ConnectionState = { state: 'connected', attempt: 0, wait
 
 export class Session {
   readonly link: CurrentLink
-  readonly reconnects: Reconnects
+  readonly reconnects: ReconnectCounters
   readonly where: RoomAddresses
   readonly #host: ClientHost
   readonly #room: SessionRoom
   readonly #options: SessionOptions
-  readonly #silence: SilenceWatch
+  readonly #silence: ConnectionWatchdog
   readonly #silenceMs: number
   #state: ConnectionState = CONNECTED
   #handshake: Handshake | undefined
-  readonly #redials: Redials
+  readonly #reconnector: Reconnector
   /** Only with `link: 'auto'`. */
   readonly #webRtc: WebRtcRetries | undefined
   /** A second link while the old link still works: a better link, or a link to the server that will get the room. */
-  #aside: Attempt | undefined
+  #aside: ReconnectAttempt | undefined
   #secret: string
   #graceMs: number
   /** True if the server knows `switches` and `probes`. It then takes inputs on a second link before its welcome there. */
@@ -133,12 +133,12 @@ export class Session {
   #isTrying = false
   /** True if the page knows that the link is lost. It must learn when the link is back, even after a planned move. */
   #pageWaits = false
-  #cancelHandover = () => {}
+  #cancelSwitch = () => {}
   readonly #linkOwner: HandshakeOwner = {
     onBytes: (bytes) => {
       this.#silence.receivedMs = this.#host.now()
       if (isSnapshot(bytes[0])) this.#isDownloading = false
-      else if (bytes[0] === FRAME_PIECE || bytes[0] === LEVEL_PIECE) this.#isDownloading = true
+      else if (bytes[0] === SNAPSHOT_FRAGMENT || bytes[0] === LEVEL_PIECE) this.#isDownloading = true
       if (this.#reconnecting && Number.isNaN(this.#heardAgainMs)) {
         this.#heardAgainMs = this.#host.now()
         this.#room.ping()
@@ -186,8 +186,8 @@ export class Session {
     this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.#connectedMs = host.now()
     this.#silenceMs = options.silenceMs ?? DEFAULT_SILENCE_MS
-    this.#silence = new SilenceWatch(host.now(), this.#silenceMs)
-    this.#redials = new Redials(host, this.where, {
+    this.#silence = new ConnectionWatchdog(host.now(), this.#silenceMs)
+    this.#reconnector = new Reconnector(host, this.where, {
       dial: (plan) => this.#dial(plan),
       onWait: (attempt, waitMs) => this.#waits(attempt, waitMs),
       onGivenUp: (refusal) => this.#giveUp(refusal),
@@ -197,7 +197,7 @@ export class Session {
         this.where.rest()
         this.#dialWebRtc(this.where.url)
       })
-    this.reconnects = new Reconnects(welcome.epoch, handshake.url)
+    this.reconnects = new ReconnectCounters(welcome.epoch, handshake.url)
   }
 
   /** What a reloaded page needs to continue as this player. Undefined if this seat cannot be resumed. */
@@ -257,8 +257,8 @@ export class Session {
     this.#aside ??= this.#dial({ attempt: 0, url, purpose: 'better' })
   }
 
-  #dial(plan: Plan): Attempt {
-    return new Attempt(this.#host, plan, this.#options, this.#attemptOwner)
+  #dial(plan: AttemptPlan): ReconnectAttempt {
+    return new ReconnectAttempt(this.#host, plan, this.#options, this.#attemptOwner)
   }
 
   /** The server has answered a ping that was sent at `sentMs`. If the old link works again, stops reconnecting. */
@@ -304,25 +304,25 @@ export class Session {
     // STALE_EPOCH here means that the planned move has failed. The room continues on the old server, but all clients
     // must reconnect. The page is not told about that.
     if (cause.code === 'STALE_EPOCH' && this.#aside?.plan.purpose === 'prepare') this.#isQuiet = true
-    if (isExpected) this.#awaitHandover(cause)
+    if (isExpected) this.#awaitNewLink(cause)
     else if (!this.#reconnecting) this.#begin(cause)
-    else if (wasTrying || !Number.isNaN(this.#heardAgainMs)) this.#redials.hurry(NOT_NEEDED)
+    else if (wasTrying || !Number.isNaN(this.#heardAgainMs)) this.#reconnector.hurry(NOT_NEEDED)
   }
 
   /** The old link has ended or is silent during a switch. If no welcome follows, the new link is dead, too. */
   #awaitSwitch(): void {
-    this.#cancelHandover()
+    this.#cancelSwitch()
     const dueMs = this.#host.now() + SUSPECT_MS
-    this.#cancelHandover = this.#host.at(dueMs, () => {
+    this.#cancelSwitch = this.#host.at(dueMs, () => {
       // A busy client may not have read the welcome yet.
       if (this.#host.now() > dueMs + LATE_TIMER_MS) this.#awaitSwitch()
       else this.#aside?.onEnd(NO_WELCOME)
     })
   }
 
-  #awaitHandover(cause: CloseReason): void {
-    const waitMs = cause.code === 'MOVED' ? MOVED_MS : HANDOVER_MS
-    this.#cancelHandover = this.#host.at(this.#host.now() + waitMs, () => this.#begin(cause))
+  #awaitNewLink(cause: CloseReason): void {
+    const waitMs = cause.code === 'MOVED' ? MOVED_MS : SWITCH_MS
+    this.#cancelSwitch = this.#host.at(this.#host.now() + waitMs, () => this.#begin(cause))
   }
 
   /** The room will move to `url`. An empty `url` means that the move was cancelled. */
@@ -353,7 +353,7 @@ export class Session {
   #begin(reason: CloseReason, isTrying = false): void {
     if (!this.#canRetry) return this.#room.end(reason)
     this.#isTrying = isTrying
-    this.#cancelHandover()
+    this.#cancelSwitch()
     const nowMs = this.#host.now()
     if (nowMs - this.#connectedMs > STABLE_MS) this.#attempts = 0
     this.#webRtc?.stop()
@@ -372,7 +372,7 @@ export class Session {
   #redial(waitMs?: number): void {
     const graceMs = this.#watches ? SPECTATOR_MS : this.#graceMs + SLACK_MS
     const patienceMs = this.#isTrying && !this.#mayDialAside ? this.#patienceMs : 0
-    this.#redials.start(this.#attempts, this.#host.now() + (waitMs ?? 0) + graceMs, waitMs, patienceMs)
+    this.#reconnector.start(this.#attempts, this.#host.now() + (waitMs ?? 0) + graceMs, waitMs, patienceMs)
   }
 
   #waits(attempt: number, waitMs: number): void {
@@ -383,15 +383,15 @@ export class Session {
 
   #giveUp(refusal: CloseReason | undefined): void {
     // The old link may still recover. During a deploy, its URL can lead to a new server that does not know the player.
-    if (this.#isTrying) return this.#redial(Math.max(0, this.#patienceMs) + LOOK_MS)
+    if (this.#isTrying) return this.#redial(Math.max(0, this.#patienceMs) + POLL_MS)
     const cause = this.#state.reason ?? refusal ?? { code: 'CONNECTION_LOST', message: '' }
     // If the link was lost with REPLACED or INTERNAL, report that instead of a later refusal.
     this.#room.end(cause.code === 'REPLACED' || cause.code === 'INTERNAL' ? cause : (refusal ?? cause))
   }
 
-  #attemptFailed(attempt: Attempt, reason: CloseReason): void {
+  #attemptFailed(attempt: ReconnectAttempt, reason: CloseReason): void {
     if (reason.code === 'TRAVEL') return this.#room.end(reason)
-    if (attempt !== this.#aside) return this.#redials.failed(attempt, reason)
+    if (attempt !== this.#aside) return this.#reconnector.failed(attempt, reason)
     this.#stopAside(reason)
     // Only a change to WebRTC goes on after the old link is lost.
     if (this.#reconnecting) {
@@ -403,7 +403,7 @@ export class Session {
     else this.tryWebRtc()
   }
 
-  #changeLink(attempt: Attempt, handshake: Handshake, welcome: Welcome): void {
+  #changeLink(attempt: ReconnectAttempt, handshake: Handshake, welcome: Welcome): void {
     const isMoved = attempt.plan.purpose === 'prepare' || this.#state.reason?.code === 'MOVED'
     const owner = this.reconnects.add(welcome.epoch, handshake.url, isMoved, attempt.plan.purpose === 'better')
     // The failures of an earlier server are no reason to wait when this server fails.
@@ -458,7 +458,7 @@ export class Session {
    * call this again at the latest.
    */
   watch(nowMs: number, rests = false, isOverdue = false): number {
-    if (this.#handshake === undefined || !this.#canRetry) return nowMs + LOOK_MS
+    if (this.#handshake === undefined || !this.#canRetry) return nowMs + POLL_MS
     // An idle room without standbys sends a heartbeat only every two seconds. Only a server with `takesSwitch` can
     // tell a client that its old link works, and only if the client has a seat.
     const isSteady = this.where.isProtected || (this.#takesSwitch && !(rests || this.#watches || this.#isDownloading))
@@ -472,7 +472,7 @@ export class Session {
         this.#begin({ code: 'TIMED_OUT', message: `the server sent nothing for ${this.#silenceMs} ms.` }, isPatient)
       else if (this.#isTrying && !isPatient) {
         // The early attempts may hang in a network that is gone.
-        this.#redials.hurry(NOT_NEEDED)
+        this.#reconnector.hurry(NOT_NEEDED)
         this.#isTrying = false
         this.#report({ ...this.#state, waitMs: 0 })
       }
@@ -484,7 +484,7 @@ export class Session {
   networkChanged(): void {
     this.#webRtc?.reset()
     this.tryWebRtc()
-    if (this.#reconnecting) return this.#redials.hurry(NOT_NEEDED)
+    if (this.#reconnecting) return this.#reconnector.hurry(NOT_NEEDED)
     if (this.#handshake === undefined || !this.#canRetry) return
     if (this.#silence.doubt(this.#host.now()) === 'ask') return this.#room.ping()
     this.#begin({
@@ -514,14 +514,14 @@ export class Session {
   }
 
   #stopAside(reason: CloseReason): void {
-    this.#cancelHandover()
+    this.#cancelSwitch()
     this.link.dropSecond()
     this.#aside?.cancel(reason)
     this.#aside = undefined
   }
 
   #stopTrying(reason: CloseReason): void {
-    this.#redials.stop(reason)
+    this.#reconnector.stop(reason)
     this.#webRtc?.stop()
     this.#stopAside(reason)
   }

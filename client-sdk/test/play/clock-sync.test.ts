@@ -164,7 +164,7 @@ describe('a sleep of an hour', () => {
     expect(clock.serverNow(7_000)).toBeCloseTo(7_500, 0)
     clock.onSample(7_000, 7_530, 7_530, 7_060)
     expect(clock.serverNow(7_060)).toBeCloseTo(7_560, 0)
-    expect([clock.fellIntoGap(7_400), clock.fellIntoGap(7_600)]).toEqual([true, false])
+    expect([clock.wasSuspended(7_400), clock.wasSuspended(7_600)]).toEqual([true, false])
   })
 })
 
@@ -186,7 +186,7 @@ describe('a server time that differs from the clock', () => {
     clock.onServerTime(serverMs + 50_000, localMs)
     clock.onServerTime(serverMs + 3_600_000, localMs)
     expect(Math.abs(clock.serverNow(localMs) - serverMs)).toBeLessThan(2)
-    expect(clock.fellIntoGap(serverMs + 3_600_000)).toBe(true)
+    expect(clock.wasSuspended(serverMs + 3_600_000)).toBe(true)
     clock.onServerTime(serverMs + 50_010, localMs)
     expect(clock.serverNow(localMs)).toBeCloseTo(serverMs + 50_000, 3)
     clock.onSample(localMs - 60, serverMs, serverMs, localMs + 1)
@@ -255,7 +255,7 @@ describe('the server time on a client', () => {
     clock.observe(200)
     // The page did not run for three seconds.
     clock.onServerTime(1500, 3200)
-    expect(clock.fellIntoGap(1500)).toBe(true)
-    expect(clock.fellIntoGap(4300)).toBe(false)
+    expect(clock.wasSuspended(1500)).toBe(true)
+    expect(clock.wasSuspended(4300)).toBe(false)
   })
 })

@@ -7,7 +7,7 @@ import {
   type Link,
 } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { createCounts } from '../../src/connection/play-counts.ts'
+import { createCounters } from '../../src/connection/netcode-counters.ts'
 import { InputSender } from '../../src/input/input-sender.ts'
 import { pond } from '../pond-game.ts'
 
@@ -16,7 +16,7 @@ const TICK_MS = 1000 / 60
 class Bench {
   readonly inputs: InputRing
   firstInputTick = 0
-  readonly counts = createCounts()
+  readonly counts = createCounters()
   readonly sender: InputSender
   readonly messages: { newestTick: number; count: number; ackTick: number; ackHoldMs: number; needsFull: boolean }[] =
     []
@@ -69,8 +69,8 @@ describe('the input sender', () => {
     expect(bench.messages.map(({ count }) => count).slice(0, 14)).toEqual([
       1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 12, 12,
     ])
-    bench.sender.serverHas(28)
-    bench.sender.serverHas(20)
+    bench.sender.onInputAck(28)
+    bench.sender.onInputAck(20)
     bench.tick(30)
     expect(bench.messages.at(-1)?.count).toBe(2)
     bench.firstInputTick = 50
@@ -82,14 +82,14 @@ describe('the input sender', () => {
     for (const ordered of [true, false]) {
       const bench = new Bench({ ordered })
       for (let tick = 10; tick < 30; tick++) bench.tick(tick)
-      bench.sender.serverHas(29)
+      bench.sender.onInputAck(29)
       bench.wide.length = 0
       bench.sender.linkReplaced(30 * TICK_MS, 0, 20)
       bench.tick(30)
-      bench.sender.serverHas(28)
+      bench.sender.onInputAck(28)
       bench.tick(31)
       expect(bench.wide).toEqual([true, true, true])
-      bench.sender.serverHas(30)
+      bench.sender.onInputAck(30)
       bench.tick(32)
       expect(bench.wide.at(-1)).toBe(false)
     }

@@ -16,10 +16,10 @@ function arrivals({ player }: PondClient, fromMs: number): { tick: number; atMs:
 
 /** Returns the largest number of inputs that reached the server within 20 ms. */
 function densest(inputs: readonly { atMs: number }[]): number {
-  let most = 0
+  let max = 0
   for (const { atMs } of inputs)
-    most = Math.max(most, inputs.filter((other) => other.atMs >= atMs && other.atMs < atMs + 20).length)
-  return most
+    max = Math.max(max, inputs.filter((other) => other.atMs >= atMs && other.atMs < atMs + 20).length)
+  return max
 }
 
 describe('a client on a bad network', () => {
@@ -418,7 +418,7 @@ describe('a client', () => {
         const at = 1 + Math.floor(random.next() * (bytes.length - 1))
         bytes[at] = random.uint32() & 255
       }
-      if (!client.onFrame(bytes, host.now())) malformed++
+      if (!client.onSnapshot(bytes, host.now())) malformed++
     }
     expect(malformed).toBeGreaterThan(20_000)
     expect(client.snapshots.newestTick - newestTick).toBeLessThan(10)

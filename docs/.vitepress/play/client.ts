@@ -6,7 +6,7 @@
 import type { Link } from '@tickmesh/shared/internal'
 import type { Game, Shape } from 'tickmesh'
 import * as client from '../../../tickmesh/src/client.ts'
-import { pageHost } from '../../../tickmesh/src/local/page-host.ts'
+import { pageHost } from '../../../tickmesh/src/local/browser-host.ts'
 import type { Stage } from './stage.ts'
 
 export * from '../../../tickmesh/src/client.ts'

@@ -1,7 +1,7 @@
 /** Plays a project of the guide in the page: one server, several players side by side, and a network to worsen. */
 import type { Bots, Game, Rules, Shape } from 'tickmesh'
 import { type BadNetwork, badNetwork } from 'tickmesh/netgraph'
-import { pageServer } from '../../../tickmesh/src/local/page-server.ts'
+import { pageServer } from '../../../tickmesh/src/local/in-browser-server.ts'
 
 /** What `src/server.ts` or `src/game.ts` of the project exports. */
 export interface GameCode {

@@ -175,7 +175,7 @@ it('a match continues with the same names, scores and positions after its shard 
   await page.context().close()
 }, 120_000)
 
-// test/cluster/live-moves.test.ts checks the same in virtual time, where no frame is excused.
+// test/cluster/live-migration.test.ts checks the same in virtual time, where no frame is excused.
 it('a player does not notice that the shard of the match is drained', async () => {
   const page = await play('Bo', 'drained')
   const coreWaits = watchCoreWaits(await prioritizeShards())

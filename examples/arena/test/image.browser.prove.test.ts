@@ -25,8 +25,8 @@ interface ComposeFile {
 const repository = fileURLToPath(new URL('../../../', import.meta.url))
 const SLOW = 900_000
 const IDLE_MS = 60_000
-const MOST_IDLE_MB = 120
-const MOST_IMAGE_MB = 40
+const MAX_IDLE_MB = 120
+const MAX_IMAGE_MB = 40
 
 let folder: string
 let image: CarriedOutImage
@@ -91,7 +91,7 @@ async function sizeMb(of: string): Promise<number> {
 }
 
 it('the image is small, and has no keys, build tools or sources', async () => {
-  expect(await sizeMb(image.root)).toBeLessThan(MOST_IMAGE_MB)
+  expect(await sizeMb(image.root)).toBeLessThan(MAX_IMAGE_MB)
   const files = await readdir(image.root, { recursive: true })
   const unwanted = /\.(key|pem|tgz)$|\.env|node_modules\/(vite|tsx|esbuild|typescript|phaser)$|(^|\/)server\/src(\/|$)/
   expect(files.filter((name) => unwanted.test(name))).toEqual([])
@@ -101,13 +101,13 @@ describe('with the services of compose.yaml,', () => {
   shareUntilFailure(startServices, killServices)
 
   it.runIf(process.platform === 'linux')(
-    `three idle shards take less than ${MOST_IDLE_MB} MB each, a minute after their first start`,
+    `three idle shards take less than ${MAX_IDLE_MB} MB each, a minute after their first start`,
     async () => {
       const idleMs = () => performance.now() - startedMs
       await expect.poll(idleMs, { timeout: 2 * IDLE_MS, interval: 1_000 }).toBeGreaterThan(IDLE_MS)
       const memory = await Promise.all(shards.map(residentMb))
       console.log(`Idle shards on Node ${process.versions.node}: ${memory.map((mb) => mb.toFixed(0)).join(', ')} MB`)
-      for (const mb of memory) expect(mb).toBeLessThan(MOST_IDLE_MB)
+      for (const mb of memory) expect(mb).toBeLessThan(MAX_IDLE_MB)
     },
     SLOW,
   )

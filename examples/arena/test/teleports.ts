@@ -1,7 +1,7 @@
 /** Finds jumps of the player's own fighter in the frames that a page has drawn. */
 
 /** The greatest distance per tick, in world units: about twice a fighter's top speed. */
-const MOST_PER_TICK = 10
+const MAX_PER_TICK = 10
 /** After a correction, the client lets the fighter slide to its new place. After this time, 1/e of the way is left. */
 const SLIDE_MS = 80
 /** A shard that takes a match over may compute its last ticks again, with other inputs. */
@@ -33,22 +33,22 @@ export function teleportsIn(moments: readonly Moment[]): string[] {
   for (const [at, now] of moments.entries()) {
     const before = moments[at - 1]
     if (before === undefined) continue
-    const check = (where: string, distance: number, most: number): void => {
-      if (distance > most)
-        found.push(`${Math.round(distance)} > ${Math.round(most)} ${where}: ${JSON.stringify([before, now])}`)
+    const check = (where: string, distance: number, max: number): void => {
+      if (distance > max)
+        found.push(`${Math.round(distance)} > ${Math.round(max)} ${where}: ${JSON.stringify([before, now])}`)
     }
     const serverTicks = Math.abs(now.serverTick - before.serverTick) + REPEATED_TICKS
-    check('on the server', distanceOf(before.onServer, now.onServer), MOST_PER_TICK * serverTicks)
+    check('on the server', distanceOf(before.onServer, now.onServer), MAX_PER_TICK * serverTicks)
 
     // The prediction can be wrong by this much, if the fighter really went the other way since the last snapshot.
-    const mostError = MOST_PER_TICK * (now.tick - before.serverTick)
+    const maxError = MAX_PER_TICK * (now.tick - before.serverTick)
     const corrections = now.corrections - before.corrections
     // The stats have only the last correction, and of that only the greatest change of one field.
-    if (corrections > 0) slideLeft += corrections === 1 ? Math.SQRT2 * now.lastCorrection : mostError
+    if (corrections > 0) slideLeft += corrections === 1 ? Math.SQRT2 * now.lastCorrection : maxError
     const slid = slideLeft * (1 - Math.exp((before.nowMs - now.nowMs) / SLIDE_MS))
     slideLeft -= slid
     // If the server has overtaken the prediction, play continues from the server's state, without a slide.
-    const walked = now.serverTick > before.tick ? mostError : MOST_PER_TICK * Math.max(1, now.tick - before.tick)
+    const walked = now.serverTick > before.tick ? maxError : MAX_PER_TICK * Math.max(1, now.tick - before.tick)
     check('on the screen', distanceOf(before.own, now.own), walked + slid)
   }
   return found

@@ -4,10 +4,10 @@ import type { ClusterAddress, ShardId } from './core/shard-id.ts'
 import type { HostingNode, ShardCallbacks } from './hosting/api.ts'
 import { HostedRooms as Rooms } from './hosting/hosted-rooms.ts'
 import type { Bootstrap, SavedMembership } from './membership/api.ts'
+import type { MembershipRules } from './membership/lease-rules.ts'
 import type { Membership, RoomEpoch } from './membership/membership.ts'
 import type { MembershipMessage } from './membership/messages.ts'
-import type { MembershipRules } from './membership/rules.ts'
-import type { MigrationCallbacks, StoppedAt } from './migration/migrate-api.ts'
+import type { MigrationCallbacks, StoppedAt } from './migration/migration-api.ts'
 import { ClusterNode as Node } from './node/cluster-node.ts'
 import type { PeerEnvelope } from './node/cluster-node-api.ts'
 import type { CopyClaim, CreateRequest, LocateAnswer, OwnershipCallbacks } from './ownership/api.ts'
@@ -24,13 +24,13 @@ export {
   isShardId as isLife,
 } from './core/shard-id.ts'
 export {
+  /** @deprecated Use `MEMBERSHIP_RULES`. */
+  MEMBERSHIP_RULES as VIEW_RULES,
+} from './membership/lease-rules.ts'
+export {
   /** @deprecated Use `compareMemberships`. */
   compareMemberships as compareViews,
 } from './membership/membership.ts'
-export {
-  /** @deprecated Use `MEMBERSHIP_RULES`. */
-  MEMBERSHIP_RULES as VIEW_RULES,
-} from './membership/rules.ts'
 export {
   /** @deprecated Use `Ownership`. */
   Ownership as ClusterRooms,

@@ -27,7 +27,7 @@ export function parseAddress(text: string): Ip | undefined {
 }
 
 /** Returns an address in the form that limits use: `203.0.113.7`, or `2001:db8:1:2::/64`. */
-export function countedAs(ip: Ip): string {
+export function rateLimitKey(ip: Ip): string {
   const bytes = unmapped(Uint8Array.from(ip))
   if (bytes.length === 4) return bytes.join('.')
   const prefix = [0, 2, 4, 6].map((at) => (((ip[at] ?? 0) << 8) | (ip[at + 1] ?? 0)).toString(16))
@@ -63,9 +63,9 @@ function parseRange(text: string): Range {
   const [address = '', length, ...rest] = text.split('/')
   const ip = parseAddress(address)
   const isShort = !address.includes(':')
-  const most = isShort ? 32 : 128
-  const bits = length === undefined ? most : /^\d{1,3}$/.test(length) ? Number(length) : Number.NaN
-  if (ip === undefined || rest.length > 0 || !(bits >= 0 && bits <= most)) {
+  const max = isShort ? 32 : 128
+  const bits = length === undefined ? max : /^\d{1,3}$/.test(length) ? Number(length) : Number.NaN
+  if (ip === undefined || rest.length > 0 || !(bits >= 0 && bits <= max)) {
     const remedy = 'Give addresses, ranges such as "10.0.0.0/8", or "loopback", "linklocal", "private".'
     throw new NetError('BAD_ARGUMENT', `"${text}" is not an IP address or a range of addresses.`, remedy)
   }
@@ -94,11 +94,11 @@ export function originalAddress(peer: string, forwardedFor: string | undefined, 
   while (forwardedFor !== undefined && end > 0 && trusted.has(current)) {
     const comma = forwardedFor.lastIndexOf(',', end - 1)
     const hop = parseAddress(withoutPort(forwardedFor.slice(comma + 1, end).trim()))
-    if (hop === undefined) return countedAs(own)
+    if (hop === undefined) return rateLimitKey(own)
     current = hop
     end = comma
   }
-  return countedAs(current)
+  return rateLimitKey(current)
 }
 
 interface ProxyHeaders {
@@ -130,5 +130,5 @@ export const LOOPBACK = new AddressSet(['loopback'])
 export function subjectOf(who: unknown): string {
   const subject = accountOf(who) ?? ''
   const ip = parseAddress(subject.replace(/\/64$/, ''))
-  return ip === undefined ? subject : countedAs(ip)
+  return ip === undefined ? subject : rateLimitKey(ip)
 }

@@ -4,15 +4,15 @@
  */
 import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
 import { AddressSet, originalAddress, parseAddress, withTrustedHeader } from './address.ts'
-import { AddressBudget, requestBucket } from './address-budget.ts'
+import { AddressLimits, requestBucket } from './address-limits.ts'
 import { type Limits, pendingPerAddress } from './limits.ts'
+import { isThisMachine, LocalClientDetector } from './local-client-detector.ts'
+import { MessageBacklogLimit } from './message-backlog-limit.ts'
 import { type AllowedOrigins, type IsOurs, isOriginAllowed, readOrigins } from './origins.ts'
-import { isThisMachine, OwnMachine } from './own-machine.ts'
-import { type RefusedVisit, refusalOf } from './refusals.ts'
+import { type RefusedRequest, refusalOf } from './refusals.ts'
 import type { TokenBucket } from './token-bucket.ts'
-import { WaitingMessages } from './waiting-messages.ts'
 
-export interface Visit {
+export interface RequestSource {
   /** The address at the other end of the socket: the client's, or that of a proxy. */
   readonly peer: string
   /** All `X-Forwarded-For` headers in order. Used only if a trusted proxy sent them. */
@@ -29,7 +29,7 @@ export interface Entry {
   /** The client's address, for limits and logs: `203.0.113.7` or `2001:db8:1:2::/64`. */
   readonly address: string
   /** Limits what all connections of this address may do together. Undefined for programs on this machine. */
-  readonly budget?: AddressBudget
+  readonly budget?: AddressLimits
   /** True if another shard proxies this connection and has signed the client's address. */
   readonly carried?: boolean
   /** Call this when the client's hello is accepted: the connection stops counting as pending. */
@@ -67,17 +67,17 @@ interface LastRefusal {
 }
 
 interface Guest extends LastRefusal {
-  readonly budget: AddressBudget
+  readonly budget: AddressLimits
 }
 
-type Arrival = Pick<Visit, 'peer' | 'forwardedFor' | 'realIp'>
+type Arrival = Pick<RequestSource, 'peer' | 'forwardedFor' | 'realIp'>
 
 /** For this long after a refusal, a page can ask for the reason. */
 const EXPLAINED_MS = 5_000
 /** Inactive addresses are removed from the table at most this often, in ms, however many clients connect. */
 const SWEEP_EVERY_MS = 100
 /** A table with fewer addresses than this is not searched for inactive ones, unless it is full. */
-const LEAST_SWEPT = 256
+const MIN_SWEPT = 256
 /** An origin in a message has at most this many characters, because a program can send any text as its origin. */
 const MAX_SHOWN_ORIGIN = 100
 
@@ -86,7 +86,7 @@ export interface ConnectionGuardOptions {
   readonly trustedProxies: readonly string[]
   readonly trustRealIp?: boolean | undefined
   /** Returns the address that another shard has signed, or undefined if the signature is not valid. */
-  readonly vouched?: ((signedAddress: string, visit: Visit) => string | undefined) | undefined
+  readonly vouched?: ((signedAddress: string, visit: RequestSource) => string | undefined) | undefined
   /** Whether a host (with port) is, or was, another shard of the cluster. Pages from these hosts may connect, too. */
   readonly isOurs?: IsOurs | undefined
   /** Accepts pages from all ports of the server's host, because dev servers have a port of their own. */
@@ -94,7 +94,7 @@ export interface ConnectionGuardOptions {
   /** Called with the reason each time that a page is refused because of its origin. */
   readonly onForeignPage?: ((message: string) => void) | undefined
   /** Called for the server's log each time that a limit refuses a connection or a request. */
-  readonly onRefused?: ((message: string, code: NetErrorCode, about: RefusedVisit) => void) | undefined
+  readonly onRefused?: ((message: string, code: NetErrorCode, about: RefusedRequest) => void) | undefined
   /**
    * Whether a client may turn out to be a player who returns to its seat. If so, it may connect although its address has
    * too many connections, and its hello decides. By default, it may not.
@@ -111,11 +111,11 @@ export class ConnectionGuard {
   private readonly options: ConnectionGuardOptions
   private readonly trusted: AddressSet
   /** Recognizes programs on this machine. Undefined: they are limited like all others. */
-  private readonly ownMachine: OwnMachine | undefined
+  private readonly localClientDetector: LocalClientDetector | undefined
   private readonly guests = new Map<string, Guest>()
   /** For all visitors that are not in `guests`. */
   private readonly others: LastRefusal = {}
-  private readonly waiting = new WaitingMessages()
+  private readonly waiting = new MessageBacklogLimit()
   /** Refused connections and requests since the start, by reason. */
   private readonly refused = { origin: 0, perAddress: 0, rate: 0, pending: 0, full: 0, requests: 0 }
   /** Limits health and metrics requests from this machine, so that requests from clients cannot block them. */
@@ -124,7 +124,7 @@ export class ConnectionGuard {
   /** Connections on which the client's first message (the hello) is not accepted yet. */
   private pending = 0
   private sweptMs = Number.NEGATIVE_INFINITY
-  private sweepAt = LEAST_SWEPT
+  private sweepAt = MIN_SWEPT
 
   /** Throws BAD_ARGUMENT for malformed origins or proxy addresses. */
   constructor(limits: Limits, options: ConnectionGuardOptions) {
@@ -133,7 +133,7 @@ export class ConnectionGuard {
     this.trusted = new AddressSet(options.trustedProxies)
     if (options.freesThisMachine === true) {
       const trustsProxy = this.trusted.has(parseAddress('127.0.0.1') ?? [])
-      this.ownMachine = new OwnMachine(trustsProxy, options.onHiddenPlayers ?? (() => {}))
+      this.localClientDetector = new LocalClientDetector(trustsProxy, options.onHiddenPlayers ?? (() => {}))
     }
     this.watchers = requestBucket(limits, 0)
   }
@@ -143,7 +143,7 @@ export class ConnectionGuard {
     return { connections, pending, addresses: guests.size, refused: { ...refused } }
   }
 
-  knock(given: Visit, nowMs: number): ConnectionAttempt {
+  knock(given: RequestSource, nowMs: number): ConnectionAttempt {
     const visit = withTrustedHeader(given, this.options.trustRealIp)
     const foreign = this.refuseForeign(visit)
     if (foreign !== undefined) {
@@ -155,8 +155,8 @@ export class ConnectionGuard {
     const address = carriedFor ?? originalAddress(visit.peer, visit.forwardedFor, this.trusted)
     // Another shard has already judged whether a client that it proxies is a program on its own machine.
     const isOwn =
-      this.ownMachine !== undefined &&
-      (carriedFor === undefined ? this.ownMachine.isOwn(visit) : isThisMachine(carriedFor))
+      this.localClientDetector !== undefined &&
+      (carriedFor === undefined ? this.localClientDetector.isOwn(visit) : isThisMachine(carriedFor))
     const guest = isOwn ? undefined : this.guestOf(address, nowMs)
     const isAbove = guest !== undefined && guest.budget.connections >= this.limits.connectionsPerAddress
     const limit = isOwn || guest !== undefined ? this.limitReached(guest?.budget, isAbove, nowMs) : 'maxAddresses'
@@ -172,7 +172,10 @@ export class ConnectionGuard {
   /**
    * Returns why a page could not connect a moment ago. Browsers hide the answer to a refused handshake, so pages ask.
    */
-  whyRefused(given: Visit, nowMs: number): { readonly code: NetErrorCode; readonly message: string } | undefined {
+  whyRefused(
+    given: RequestSource,
+    nowMs: number,
+  ): { readonly code: NetErrorCode; readonly message: string } | undefined {
     const visit = withTrustedHeader(given, this.options.trustRealIp)
     const foreign = this.refuseForeign(visit)
     if (foreign !== undefined) return foreign
@@ -182,7 +185,7 @@ export class ConnectionGuard {
   }
 
   /** Returns why pages of this origin are refused, or undefined if they may connect. */
-  originProblem(page: Partial<Pick<Visit, 'origin' | 'host'>>): string | undefined {
+  originProblem(page: Partial<Pick<RequestSource, 'origin' | 'host'>>): string | undefined {
     return this.refuseForeign({ origin: page.origin, host: page.host })?.message
   }
 
@@ -194,7 +197,7 @@ export class ConnectionGuard {
       if (this.watchers.take(1, nowMs)) return { ok: true, address: undefined }
       return this.refuse('httpRequestsPerSecond', visit, undefined)
     }
-    if (this.ownMachine?.isOwn({ peer, forwardedFor }) === true) return { ok: true, address: peer }
+    if (this.localClientDetector?.isOwn({ peer, forwardedFor }) === true) return { ok: true, address: peer }
     const address = originalAddress(peer, forwardedFor, this.trusted)
     const guest = this.guestOf(address, nowMs)
     if (guest === undefined) return this.refuse('maxAddresses', visit, address)
@@ -207,10 +210,10 @@ export class ConnectionGuard {
    * its address has as many connections as it may have.
    */
   private limitReached(
-    budget: AddressBudget | undefined,
+    budget: AddressLimits | undefined,
     isAbove: boolean,
     nowMs: number,
-  ): RefusedVisit['limit'] | undefined {
+  ): RefusedRequest['limit'] | undefined {
     if (isAbove && this.options.expectsReturns?.() !== true) return 'connectionsPerAddress'
     if (budget !== undefined && budget.pending >= pendingPerAddress(this.limits)) return 'pendingShare'
     // After the others of its address, so that refused attempts do not count towards the rate.
@@ -219,7 +222,7 @@ export class ConnectionGuard {
     return this.connections >= this.limits.maxConnections ? 'maxConnections' : undefined
   }
 
-  private refuseForeign({ origin, host }: Pick<Visit, 'origin' | 'host'>): Refused | undefined {
+  private refuseForeign({ origin, host }: Pick<RequestSource, 'origin' | 'host'>): Refused | undefined {
     const { origins, isOurs, development } = this.options
     const isAllowed = isOriginAllowed(origin, host, origins, isOurs, development)
     if (isAllowed === true) return undefined
@@ -236,7 +239,11 @@ export class ConnectionGuard {
     return { ok: false, status: 403, code: 'ORIGIN_REFUSED', message }
   }
 
-  private refuse(limit: RefusedVisit['limit'], { peer, forwardedFor }: Arrival, address: string | undefined): Refused {
+  private refuse(
+    limit: RefusedRequest['limit'],
+    { peer, forwardedFor }: Arrival,
+    address: string | undefined,
+  ): Refused {
     const isUntrustedProxy = Boolean(forwardedFor) && !this.trusted.has(parseAddress(peer) ?? [])
     const visit = { limit, address, isUntrustedProxy }
     const { reason, status, code, message, report } = refusalOf(
@@ -251,7 +258,7 @@ export class ConnectionGuard {
 
   /** `refuseNew` is set for a connection above the limit. It counts for its address only once its player has returned. */
   private enter(
-    budget: AddressBudget | undefined,
+    budget: AddressLimits | undefined,
     address: string,
     carried: boolean,
     refuseNew?: () => CloseReason,
@@ -278,7 +285,7 @@ export class ConnectionGuard {
     }
   }
 
-  private count(budget: AddressBudget | undefined, ofAddress: number, connections: number, pending: number): void {
+  private count(budget: AddressLimits | undefined, ofAddress: number, connections: number, pending: number): void {
     if (budget !== undefined) {
       budget.connections += ofAddress
       budget.pending += pending
@@ -294,7 +301,7 @@ export class ConnectionGuard {
     const { maxAddresses } = this.limits
     if (this.guests.size >= Math.min(this.sweepAt, maxAddresses)) this.sweep(nowMs)
     if (this.guests.size >= maxAddresses) return undefined
-    const guest: Guest = { budget: new AddressBudget(this.limits, nowMs, this.waiting) }
+    const guest: Guest = { budget: new AddressLimits(this.limits, nowMs, this.waiting) }
     this.guests.set(address, guest)
     return guest
   }
@@ -303,6 +310,6 @@ export class ConnectionGuard {
     if (nowMs - this.sweptMs < SWEEP_EVERY_MS) return
     this.sweptMs = nowMs
     for (const [address, { budget }] of this.guests) if (budget.isUnused(nowMs)) this.guests.delete(address)
-    this.sweepAt = Math.max(LEAST_SWEPT, this.guests.size * 2)
+    this.sweepAt = Math.max(MIN_SWEPT, this.guests.size * 2)
   }
 }

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { webSocketPaths } from './player-paths.ts'
+import { webSocketPaths } from './websocket-paths.ts'
 
 /** Where a server listens. */
 export interface Listening {

@@ -5,7 +5,7 @@ import { isRecord } from '@tickmesh/shared/internal'
 import { createRemoteJWKSet, customFetch, errors, type JWTVerifyGetKey } from 'jose'
 import type { Log } from '../log/log-line.ts'
 import type { JwtProvider } from './login-options.ts'
-import { providerAway } from './login-user.ts'
+import { providerUnavailable } from './login-user.ts'
 
 const WITH_SECRET = ['HS256', 'HS384', 'HS512']
 const WITH_PAIR = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519']
@@ -65,7 +65,7 @@ function issuerKeys({ issuer, jwksUrl }: JwtProvider, log: Log): JWTVerifyGetKey
         const message = `logins are refused, because ${first.origin}${first.pathname} gives no keys: ${cause}`
         log({ level: 'error', event: 'login-keys-failed', message })
       }
-      throw providerAway()
+      throw providerUnavailable()
     })
 }
 

@@ -27,6 +27,6 @@ export function badLogin(problem: string): NetError {
   return new NetError('UNAUTHENTICATED', `your login ${problem}.`, 'Log in again.')
 }
 
-export function providerAway(): NetError {
+export function providerUnavailable(): NetError {
   return new NetError('NOT_READY', 'the service that checks logins does not answer.', 'Try again in a moment.')
 }

@@ -4,8 +4,8 @@ import type { Log } from '../log/log-line.ts'
 import { isStorableName } from '../store/account.ts'
 import type { LoginCheck } from '../store/identities.ts'
 import { NOTED } from '../store/store-api.ts'
+import { customLoginCheck } from './custom-login.ts'
 import { DEFAULT_LIMITS, type Limits } from './limits.ts'
-import { functionCheckOf } from './login-function.ts'
 import { type ReadIssuers, withKnownIssuers } from './login-issuers.ts'
 import { jwtCheckOf, spellingsOf } from './login-jwt.ts'
 import { badOption } from './login-keys.ts'
@@ -29,7 +29,7 @@ export function loginCheckOf(logins: Logins, log: Log, handshakeMs = DEFAULT_LIM
   const routes = providers.map((provider) => ({
     storedAs: provider.storedAs ?? provider.issuer,
     ...('verify' in provider
-      ? { prefix: `${provider.issuer}:`, spellings: [], check: functionCheckOf(provider, log, handshakeMs) }
+      ? { prefix: `${provider.issuer}:`, spellings: [], check: customLoginCheck(provider, log, handshakeMs) }
       : { prefix: '', spellings: spellingsOf(provider.issuer), check: jwtCheckOf(provider, log) }),
   }))
   const expected = routes.map(({ prefix, spellings }) =>

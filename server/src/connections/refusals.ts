@@ -5,7 +5,7 @@ import { type Limits, pendingPerAddress } from './limits.ts'
 /** Why the server refuses visitors. Refusals are counted by these reasons. */
 export type RefusalReason = 'origin' | 'perAddress' | 'rate' | 'pending' | 'full' | 'requests'
 
-export interface RefusedVisit {
+export interface RefusedRequest {
   readonly limit: keyof typeof ANSWERS
   /** As the limits count it. Undefined for programs on the server's own machine. */
   readonly address: string | undefined
@@ -36,7 +36,7 @@ const ANSWERS = {
 } as const
 
 /** What has reached each limit. `who` stands for the address. */
-const PROBLEMS: Record<RefusedVisit['limit'], (count: number, who: string) => string> = {
+const PROBLEMS: Record<RefusedRequest['limit'], (count: number, who: string) => string> = {
   handshakesPerSecond: (count, who) => `${who} opens more than ${count} connections per second`,
   httpRequestsPerSecond: (count, who) => `${who} sends more than ${count} HTTP requests per second`,
   connectionsPerAddress: (count, who) => `${who} already has ${count} connections`,
@@ -48,13 +48,13 @@ const PROBLEMS: Record<RefusedVisit['limit'], (count: number, who: string) => st
 
 /** `connections` is how many the address has. It can have more than the limit if its players came back. */
 export function refusalOf(
-  { limit, address, isUntrustedProxy }: RefusedVisit,
+  { limit, address, isUntrustedProxy }: RefusedRequest,
   limits: Limits,
   connections = limits.connectionsPerAddress,
 ): Refusal {
   const [reason, status, code, wait] = ANSWERS[limit]
-  const most = limit === 'pendingShare' ? pendingPerAddress(limits) : limits[limit]
-  const counted = limit === 'connectionsPerAddress' ? connections : most
+  const max = limit === 'pendingShare' ? pendingPerAddress(limits) : limits[limit]
+  const counted = limit === 'connectionsPerAddress' ? connections : max
   const isOfServer = limit === 'maxPending' || reason === 'full'
   const message =
     reason === 'pending'
@@ -65,6 +65,6 @@ export function refusalOf(
     : isUntrustedProxy
       ? 'It says that it is a proxy. If it is yours, add it to the option trustedProxies, because all of its players count as one address.'
       : 'If it is a proxy, let it send X-Forwarded-For, and add it to the option trustedProxies. If many players share this address, raise the limit.'
-  const problem = `refused ${address ?? 'a program on this machine'}: ${PROBLEMS[limit](most, 'it')}`
+  const problem = `refused ${address ?? 'a program on this machine'}: ${PROBLEMS[limit](max, 'it')}`
   return { reason, status, code, message, report: `${problem}, the most that limits.${limit} allows. ${advice}` }
 }

@@ -3,7 +3,7 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage, Link } from '@tickmesh/shared/internal'
 
 /** A room that another shard runs. */
-export interface Elsewhere {
+export interface RemoteRoom {
   readonly room: string
   /** The WebSocket URL of the shard, for clients. */
   readonly url: string
@@ -12,9 +12,9 @@ export interface Elsewhere {
   readonly epoch: EpochTriple
 }
 
-export type Found =
+export type RoomLookupResult =
   | { readonly kind: 'here'; readonly epoch: EpochTriple }
-  | { readonly kind: 'there'; readonly place: Elsewhere }
+  | { readonly kind: 'there'; readonly place: RemoteRoom }
   | { readonly kind: 'none' }
   /** The shard that ran the room died, and the match could not be recovered. The room may be created again. */
   | { readonly kind: 'lost' }
@@ -50,7 +50,7 @@ export interface RoomDirectory {
    * `left` is set for a returning player: it is the epoch that the room had when the player lost its connection. If
    * this shard is a standby of the room, the player waits here for the new owner, and is not sent back to the old one.
    */
-  find(room: string, signal: () => Cancellation, left?: EpochTriple): Found | Promise<Found>
+  find(room: string, signal: () => Cancellation, left?: EpochTriple): RoomLookupResult | Promise<RoomLookupResult>
   /**
    * Creates a room on one of the shards that run the client's version of the game, or finds the room if it exists. `schema`
    * and `build` are those of the client's hello, and `attributes` are for `room.options` of a new room. Rejects with
@@ -62,7 +62,7 @@ export interface RoomDirectory {
     attributes?: Readonly<Record<string, unknown>>,
     schema?: number,
     build?: string,
-  ): Found | Promise<Found>
+  ): RoomLookupResult | Promise<RoomLookupResult>
   /** Whether another shard runs the version of the game with this schema and build name, or may do so. */
   hasBuild?(schema: number, build?: string): boolean
   /** Whether a shard that takes new rooms runs that version. A page of it would then get the same version by a reload. */
@@ -77,7 +77,7 @@ export interface RoomDirectory {
    * Proxies a client to the shard that runs its room. Returns undefined if the client should connect to that shard
    * itself.
    */
-  carry(hello: HelloMessage, link: Link, place: Elsewhere, from: ProxiedFrom): ProxyConnection | undefined
+  carry(hello: HelloMessage, link: Link, place: RemoteRoom, from: ProxiedFrom): ProxyConnection | undefined
 }
 
 export interface ProxiedFrom {

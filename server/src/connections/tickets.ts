@@ -87,7 +87,7 @@ export const MAX_TICKET_MS = 300_000
 const USUAL_TICKET_MS = 60_000
 /** How far the clocks of two machines may differ, in seconds. */
 export const TOLERANCE_S = 5
-const LEAST_SECRET_BYTES = 32
+const MIN_SECRET_BYTES = 32
 /** A ticket can have at most this many characters, because it is sent in the client's first message (the hello). */
 const MAX_TOKEN_LENGTH = 2048
 
@@ -120,8 +120,8 @@ function checkedKeys({ audience, keys }: TicketKeys): ReadonlyMap<string, Uint8A
     const bytes = typeof secret === 'string' ? new TextEncoder().encode(secret) : secret
     if (id === '' || secrets.has(id))
       refuse(`the ticket key id "${id}" is empty or used twice.`, 'Give each key its own id.')
-    if (bytes.length < LEAST_SECRET_BYTES) {
-      const problem = `the secret of the ticket key "${id}" has ${bytes.length} bytes, but needs at least ${LEAST_SECRET_BYTES}.`
+    if (bytes.length < MIN_SECRET_BYTES) {
+      const problem = `the secret of the ticket key "${id}" has ${bytes.length} bytes, but needs at least ${MIN_SECRET_BYTES}.`
       refuse(problem, 'Make one with: openssl rand -base64 32')
     }
     secrets.set(id, bytes)

@@ -5,17 +5,17 @@
 import { NetError } from '@tickmesh/shared'
 
 /** While fewer tickets than this are remembered, expired ones are not removed. */
-const LEAST_SWEPT = 256
+const MIN_SWEPT = 256
 
 export class UsedTickets {
   private readonly expiry = new Map<string, number>()
-  private readonly most: number
+  private readonly max: number
   /** No remembered ticket expires before this time. */
   private nextExpiryMs = Number.POSITIVE_INFINITY
-  private sweepAt = LEAST_SWEPT
+  private sweepAt = MIN_SWEPT
 
-  constructor(most: number) {
-    this.most = most
+  constructor(max: number) {
+    this.max = max
   }
 
   get size(): number {
@@ -35,9 +35,9 @@ export class UsedTickets {
         'Get a new one: each ticket is valid for one join.',
       )
     }
-    if (this.expiry.size >= Math.min(this.sweepAt, this.most)) this.forgetExpired(nowMs)
-    if (this.expiry.size >= this.most) {
-      const problem = `the server remembers ${this.most} used tickets, its maximum.`
+    if (this.expiry.size >= Math.min(this.sweepAt, this.max)) this.forgetExpired(nowMs)
+    if (this.expiry.size >= this.max) {
+      const problem = `the server remembers ${this.max} used tickets, its maximum.`
       throw new NetError('TOO_MANY_CONNECTIONS', problem, 'Try again in a minute.')
     }
     this.expiry.set(id, expiresMs)
@@ -46,7 +46,7 @@ export class UsedTickets {
 
   /** Adds a ticket that was used on another shard, because the ticket's room has moved here. */
   remember(id: string, expiresMs: number, nowMs: number): void {
-    if (!this.expiry.has(id) && this.expiry.size < this.most) this.use(id, expiresMs, nowMs)
+    if (!this.expiry.has(id) && this.expiry.size < this.max) this.use(id, expiresMs, nowMs)
   }
 
   /** Call this if the join has failed. The ticket may then be used again. */
@@ -62,6 +62,6 @@ export class UsedTickets {
       if (expiresMs < nowMs) this.expiry.delete(id)
       else this.nextExpiryMs = Math.min(this.nextExpiryMs, expiresMs)
     }
-    this.sweepAt = Math.max(LEAST_SWEPT, this.expiry.size * 2)
+    this.sweepAt = Math.max(MIN_SWEPT, this.expiry.size * 2)
   }
 }

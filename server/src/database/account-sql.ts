@@ -1,8 +1,8 @@
 /** The SQL of logins and bans, and of an account's export and deletion. */
 import { createHash } from 'node:crypto'
-import { SILENT_MS } from '../features/saves/contact.ts'
+import { SILENT_MS } from '../features/saves/eviction-timeout.ts'
 import { type AccountData, type AccountOperations, type Ban, type EarlierData, NOTED } from '../store/store-api.ts'
-import { evictSilent, SILENCE } from './run-sql.ts'
+import { evictSilent, SILENCE } from './save-session-sql.ts'
 import { type Transactions, typed } from './transaction.ts'
 
 const ACTIVE_BANS = `SELECT subject, until_ms - :now AS ms, reason FROM tickmesh_bans

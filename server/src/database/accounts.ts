@@ -5,15 +5,15 @@ import { checkOptions } from '@tickmesh/shared/internal'
 import { subjectOf } from '../connections/address.ts'
 import { readStored } from '../features/saves/stored-character.ts'
 import type { Requests } from '../store/database.ts'
-import { type FoundAccount, folded, type RecordEntry } from '../store/operator-api.ts'
+import { type AuditLogEntry, type FoundAccount, folded } from '../store/operator-api.ts'
 import { inRegion, splitKey } from '../store/row-key.ts'
 import type { AccountData, Ban, Silence } from '../store/store-api.ts'
 import { type BanOptions, checkedBan } from '../store/stored-bans.ts'
-import { type AccountParts, checked, readBans, readRecord } from './account-parts.ts'
+import { type AccountContext, checked, readAuditLog, readBans } from './account-context.ts'
 import { hashOf } from './account-sql.ts'
 import { type CharacterEdits, characterEdits } from './character-edits.ts'
 import { type Leaderboards, leaderboardsOf } from './leaderboards.ts'
-import { retryWhileHeld } from './retry-while-held.ts'
+import { retryWhileLocked } from './retry-while-locked.ts'
 
 export interface AccountExport extends Omit<AccountData, 'characters' | 'earlier' | 'rooms'> {
   readonly account: string
@@ -58,13 +58,13 @@ export interface Accounts extends Leaderboards, CharacterEdits {
   record(options?: {
     readonly account?: string | undefined
     readonly skip?: number | undefined
-  }): Promise<readonly RecordEntry[]>
+  }): Promise<readonly AuditLogEntry[]>
 }
 
 const MAX_FOUND = 50
 const RETRY_MS = 100
 
-export function accountsFor(parts: AccountParts, by: string): Accounts {
+export function accountsFor(parts: AccountContext, by: string): Accounts {
   const { database, timer, record } = parts
   async function read(account: string, isBrief = false) {
     const { characters, ...rest } = await database.request('exportAccount', { account: checked(account), isBrief })
@@ -98,14 +98,14 @@ export function accountsFor(parts: AccountParts, by: string): Accounts {
     bans: () => readBans(database),
     async record(options = {}) {
       checkOptions('accounts.record', options)
-      return readRecord(database, options)
+      return readAuditLog(database, options)
     },
     async delete(account) {
       checked(account)
       await parts.resumeStored?.()
       const attempt = async (silence: Silence) =>
         (await database.request('deleteAccount', { account, ...silence })) === 'deleted'
-      if (await retryWhileHeld(database, timer, RETRY_MS, attempt)) {
+      if (await retryWhileLocked(database, timer, RETRY_MS, attempt)) {
         parts.onScores?.()
         // An id may be a mail address, so the database forgets it.
         const detail = `an account whose id has the SHA-256 ${hashOf(account)}`

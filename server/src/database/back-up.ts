@@ -1,15 +1,15 @@
 /** Copies a database of either kind into a new SQLite file, while servers may run. The database stays as it is. */
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { dialOwner } from './file-socket.ts'
-import { dialStore, existingPlace } from './open-store.ts'
+import { dialStore, existingLocation } from './open-store.ts'
 import { PostgresTables } from './postgres-tables.ts'
-import { failure, isUrl } from './requests.ts'
 import { copyFile, inFolder, putInPlace, SqliteCopy } from './sqlite-copy.ts'
+import { dialOwner } from './sqlite-lock-socket.ts'
+import { failure, isUrl } from './thread-messages.ts'
 
 /** `file` is absolute. Throws an Error whose message has the remedy. */
 export async function backUp(given: string, file: string): Promise<void> {
-  const where = existingPlace(given)
+  const where = existingLocation(given)
   if (existsSync(file)) throw new Error(`${file} exists already. Choose another name.`)
   if (await isOwned(where)) return askOwner(where, file)
   await inFolder(`${file}.${process.pid}.unfinished`, async (folder) => {

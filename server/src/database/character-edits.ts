@@ -7,10 +7,10 @@ import { NetError } from '@tickmesh/shared'
 import { checkOptions, describeField, type NamedField } from '@tickmesh/shared/internal'
 import { type CharacterChange, changeText, differences } from '../features/saves/character-changes.ts'
 import { characterKey, nameOf } from '../features/saves/character-data.ts'
-import { CharacterKind, type Edited } from '../features/saves/character-kind.ts'
-import type { ActionRecord } from '../store/action-record.ts'
+import { CharacterValidator, type Edited } from '../features/saves/character-validator.ts'
+import type { ActionRecord } from '../store/audit-log.ts'
 import type { History } from '../store/store-api.ts'
-import { type AccountParts, checked } from './account-parts.ts'
+import { type AccountContext, checked } from './account-context.ts'
 import { rewriteRows } from './rewrite-rows.ts'
 
 export interface CharacterHistory {
@@ -66,7 +66,7 @@ export interface CharacterEdits {
   goBack(account: string, serial: number, options?: EditOptions): Promise<EditResult>
 }
 
-type Parts = Pick<AccountParts, 'database' | 'timer' | 'games' | 'onScores' | 'resumeStored'> & {
+type Parts = Pick<AccountContext, 'database' | 'timer' | 'games' | 'onScores' | 'resumeStored'> & {
   readonly record: Pick<ActionRecord, 'add'>
 }
 
@@ -77,7 +77,7 @@ const EXAMPLE_SAVES = 5
 
 export function characterEdits({ database, timer, games, record, ...parts }: Parts, by: string): CharacterEdits {
   async function find(account: string, name: string | undefined) {
-    const kind = new CharacterKind(await games(), name)
+    const kind = new CharacterValidator(await games(), name)
     const key = characterKey(kind.definition, checked(account)) ?? ''
     const read = async (): Promise<History> => {
       const history = await database.request('history', { key })
@@ -95,7 +95,7 @@ export function characterEdits({ database, timer, games, record, ...parts }: Par
     action: string,
     account: string,
     { character, id = randomUUID(), force, dryRun }: EditOptions,
-    make: (kind: CharacterKind, history: History) => Edited,
+    make: (kind: CharacterValidator, history: History) => Edited,
   ): Promise<EditResult> {
     checked(id, 'id')
     const { kind, key, read } = await find(account, character)

@@ -1,6 +1,6 @@
 /** The program of the thread in which all queries run, so that they never delay a tick. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { type Backend, failure, isUrl, OPENED, type Opening, type Outcome, type Request } from './requests.ts'
+import { type Backend, failure, isUrl, OPENED, type Opening, type Outcome, type Request } from './thread-messages.ts'
 
 const SWEEP_MS = 600_000
 

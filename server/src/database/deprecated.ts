@@ -1,6 +1,6 @@
 /** What `@tickmesh/server/database` exported in b2cfbdd0, and the commands no longer use. */
 import { subjectOf as subjectOfBan } from '../connections/address.ts'
-import { ActionRecord } from '../store/action-record.ts'
+import { ActionRecord } from '../store/audit-log.ts'
 import type { Database } from '../store/database.ts'
 import { checkedBan as checkBan } from '../store/stored-bans.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'

@@ -3,7 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import { checkOptions, MAX_BOARD_ENTRIES } from '@tickmesh/shared/internal'
 import type { Season } from '../store/operator-api.ts'
 import type { BoardEntry } from '../store/store-api.ts'
-import { type AccountParts, checked } from './account-parts.ts'
+import { type AccountContext, checked } from './account-context.ts'
 
 export interface Leaderboard extends Season {
   /** True for the entries of a season that is over. */
@@ -34,7 +34,7 @@ export interface Leaderboards {
 
 const MAX_BOARDS = 1_000
 
-export function leaderboardsOf({ database, record, onScores }: AccountParts, by: string): Leaderboards {
+export function leaderboardsOf({ database, record, onScores }: AccountContext, by: string): Leaderboards {
   async function boards(): Promise<Leaderboard[]> {
     const all = await database.request('boards', { limit: MAX_BOARDS })
     const seasons = new Map(all.map(({ board, season }) => [board, season]))

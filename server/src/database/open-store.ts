@@ -4,10 +4,10 @@ import { dirname, extname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { NetError } from '@tickmesh/shared'
-import { placeOf } from './database-place.ts'
-import { dialOwner, speakJson } from './file-socket.ts'
+import { placeOf } from './database-location.ts'
 import { RemoteStore } from './remote-store.ts'
-import { failure, isUrl, OPENED, type Opening, type Reply, UNKNOWN_OPERATION, type Warn } from './requests.ts'
+import { dialOwner, jsonChannel } from './sqlite-lock-socket.ts'
+import { failure, isUrl, OPENED, type Opening, type Reply, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
 
 export { placeOf }
 
@@ -54,7 +54,7 @@ export function dialStore(file: string): Promise<RemoteStore> {
     const socket = await dialOwner(file)
     if (socket === undefined) throw new Error('No process owns the file.')
     socket.on('close', () => broken('the process that owns the file has closed it'))
-    const send = speakJson<Reply>(socket, (reply) => receive(upgradeReply(reply)))
+    const send = jsonChannel<Reply>(socket, (reply) => receive(upgradeReply(reply)))
     return { send, close: async () => void socket.destroy() }
   })
   return store.open().catch((error: unknown) => Promise.reject(unusable(file, error)))
@@ -67,7 +67,7 @@ function upgradeReply(reply: Reply): Reply {
 }
 
 /** The place of a database that a command can reach. Throws BAD_STATE. */
-export function existingPlace(given: string): string {
+export function existingLocation(given: string): string {
   if (given === 'memory') throw unusable('in memory', 'Only its own server can reach it')
   const where = placeOf(given)
   if (isUrl(where) || existsSync(where)) return where
@@ -76,7 +76,7 @@ export function existingPlace(given: string): string {
 
 /** For a command, which must work whether a server runs or not. Creates no file. Throws BAD_STATE. */
 export async function visitStore(given: string): Promise<RemoteStore> {
-  const where = existingPlace(given)
+  const where = existingLocation(given)
   const open = () => openStore(where, { endsRuns: false })
   return isUrl(where) ? open() : dialStore(where).catch(open)
 }

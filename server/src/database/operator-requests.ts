@@ -3,7 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import { Database, type Requests } from '../store/database.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { NOT_MIGRATED, UNKNOWN_OPERATION } from './requests.ts'
+import { NOT_MIGRATED, UNKNOWN_OPERATION } from './thread-messages.ts'
 
 export function operatorRequests(store: Store, timer: TickTimer): Requests {
   return {

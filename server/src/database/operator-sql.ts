@@ -1,4 +1,4 @@
-/** The SQL with which operators find accounts, look after leaderboards, and keep their record. */
+/** The SQL with which operators find accounts, look after leaderboards, and keep their audit log. */
 import {
   type FoundAccount,
   folded,
@@ -8,8 +8,8 @@ import {
 } from '../store/operator-api.ts'
 import { NOTED } from '../store/store-api.ts'
 import { ISSUERS } from './account-sql.ts'
-import { IN_BOARD } from './board-sql.ts'
-import { IS_PLACEHOLDER, LAST_SEASON_OF, PLACEHOLDER } from './run-sql.ts'
+import { IN_BOARD } from './leaderboard-sql.ts'
+import { IS_PLACEHOLDER, LAST_SEASON_OF, PLACEHOLDER } from './save-session-sql.ts'
 import { type Transactions, typed } from './transaction.ts'
 
 const LIMIT = 'LIMIT CAST(:limit AS integer)'

@@ -1,9 +1,8 @@
 /** Runs the operations on PostgreSQL, over a few connections. A server has this in a thread of its own. */
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import { isLasting, postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/tie-breakers/postgres-url.ts'
+import { isPermanentError, postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/tie-breakers/postgres-url.ts'
 import type { Given, Operation } from '../store/store-api.ts'
-import { TRANSACTIONS } from './all-sql.ts'
 import {
   BATCH_PROCEDURE,
   chooseProcedure,
@@ -13,10 +12,19 @@ import {
   SET_UP_MS,
   STORED_PROCEDURES,
 } from './postgres-set-up.ts'
-import { batchCallOf, type Call, callOf, type StoredProcedure } from './procedures.ts'
 import { ANSWER_MS, DEFAULT_CONNECTIONS, type Queued, type QueueHost, RequestQueue } from './request-queue.ts'
-import { type Backend, failure, NOT_MIGRATED, type Opening, type Outcome, type Request, type Warn } from './requests.ts'
+import { TRANSACTIONS } from './sql-statements.ts'
+import { batchCallOf, type Call, callOf, type StoredProcedure } from './stored-procedures.ts'
 import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './tables.ts'
+import {
+  type Backend,
+  failure,
+  NOT_MIGRATED,
+  type Opening,
+  type Outcome,
+  type Request,
+  type Warn,
+} from './thread-messages.ts'
 import { type Found, type Transaction, type Value, valuesOf } from './transaction.ts'
 
 const DEADLOCK = '40P01'
@@ -196,7 +204,7 @@ class RequestError extends Error {
     // The URL and the connections come from the code for authorities, so their messages speak of an authority.
     super(text.replace('An authority', 'A database').replaceAll("authority's", "database's"))
     this.state = sqlStateOf(cause) ?? ''
-    this.isLasting = isLasting(cause)
+    this.isLasting = isPermanentError(cause)
   }
 }
 
@@ -215,11 +223,11 @@ export function explained(at: Postgres['at'], error: unknown, signal?: AbortSign
 export async function run(
   { connections, at }: Postgres,
   statements: readonly string[],
-  mostMs: number,
+  maxMs: number,
   values?: Value[],
 ) {
   const patience = new AbortController()
-  const timer = setTimeout(() => patience.abort(), mostMs)
+  const timer = setTimeout(() => patience.abort(), maxMs)
   try {
     return (await connections.run(statements, patience.signal, values))?.rows[0]
   } catch (error) {

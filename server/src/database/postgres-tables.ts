@@ -1,5 +1,5 @@
 /** All tables of a PostgreSQL within one long transaction, for a backup or a restore. */
-import { SILENT_MS } from '../features/saves/contact.ts'
+import { SILENT_MS } from '../features/saves/eviction-timeout.ts'
 import { columnsOf, copyTables, type Table, type Tables } from './copy-tables.ts'
 import { SET_UP } from './postgres-set-up.ts'
 import { connectionsTo, explained, run } from './postgres-store.ts'

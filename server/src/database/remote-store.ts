@@ -1,6 +1,6 @@
 /** A store in another thread or process. If the channel to it breaks, a later request opens a new one. */
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
-import { failure, type Outcome, type Reply, type Request } from './requests.ts'
+import { failure, type Outcome, type Reply, type Request } from './thread-messages.ts'
 
 export interface Channel {
   send(request: Request): void

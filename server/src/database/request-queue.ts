@@ -3,7 +3,7 @@
  * distant database gets few messages a second. Requests that have had to wait therefore travel together, in a batch.
  */
 import type { Operation, Save, Take } from '../store/store-api.ts'
-import { failure, type Outcome } from './requests.ts'
+import { failure, type Outcome } from './thread-messages.ts'
 
 export interface Queued {
   readonly name: Operation | 'sweep'
@@ -29,14 +29,14 @@ interface Waiting extends Queued {
   /** What the request counts for in a batch. Infinite if it must travel alone. */
   readonly length: number
   /** The most requests in a batch that has this one. Each refusal halves it. */
-  readonly mostRequests: number
+  readonly maxRequests: number
   done(outcome: Outcome): void
 }
 
 interface Lane {
   /** The sender bounds how many requests can wait here. */
   readonly waiting: Waiting[]
-  readonly mostConnections: number
+  readonly maxConnections: number
   sending: number
 }
 
@@ -76,14 +76,14 @@ export class RequestQueue {
   constructor(host: QueueHost, connections: number) {
     this.#host = host
     this.#connections = connections
-    const lane = (mostConnections: number): Lane => ({ waiting: [], mostConnections, sending: 0 })
+    const lane = (maxConnections: number): Lane => ({ waiting: [], maxConnections, sending: 0 })
     this.#lanes = { locks: lane(connections), joins: lane(connections - 1), saves: lane(connections - 1) }
   }
 
   add({ name, given }: Queued, done: (outcome: Outcome) => void): void {
     const untilMs = this.#host.nowMs() + ANSWER_MS
     const length = this.#lengthOf({ name, given })
-    this.#laneOf(name).waiting.push({ name, given, done, untilMs, length, mostRequests: BATCH_REQUESTS })
+    this.#laneOf(name).waiting.push({ name, given, done, untilMs, length, maxRequests: BATCH_REQUESTS })
     this.#dispatch()
   }
 
@@ -111,7 +111,7 @@ export class RequestQueue {
     for (const lane of lanes) this.#dropLate(lane)
     for (;;) {
       const sending = lanes.reduce((sum, lane) => sum + lane.sending, 0)
-      const ready = lanes.filter((lane) => lane.waiting.length > 0 && lane.sending < lane.mostConnections)
+      const ready = lanes.filter((lane) => lane.waiting.length > 0 && lane.sending < lane.maxConnections)
       const [first] = ready
       if (first === undefined || sending >= this.#connections) return
       if (sending < this.#host.connected()) this.#send(first)
@@ -160,16 +160,16 @@ export class RequestQueue {
 
 /** Halving finds the refused request in a few round trips. One at a time, the requests behind it would be late. */
 function inHalves(batch: readonly Waiting[]): Waiting[] {
-  return batch.map((request) => ({ ...request, mostRequests: Math.ceil(batch.length / 2) }))
+  return batch.map((request) => ({ ...request, maxRequests: Math.ceil(batch.length / 2) }))
 }
 
 /** How many of the first requests fit into one batch. */
 function batchSize(waiting: readonly Waiting[]): number {
-  let [count, length, most] = [0, 0, BATCH_REQUESTS]
+  let [count, length, max] = [0, 0, BATCH_REQUESTS]
   for (const request of waiting) {
     length += request.length
-    most = Math.min(most, request.mostRequests)
-    if (length > BATCH_LENGTH || count >= most) break
+    max = Math.min(max, request.maxRequests)
+    if (length > BATCH_LENGTH || count >= max) break
     count++
   }
   return Math.max(1, count)

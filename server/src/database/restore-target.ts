@@ -3,12 +3,12 @@ import { createHash } from 'node:crypto'
 import { chownSync, existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { compareTables } from './copy-tables.ts'
-import { databaseName } from './database-place.ts'
+import { databaseName } from './database-location.ts'
 import { DEFAULT_DATABASE } from './default-database.ts'
-import { ownFile } from './file-socket.ts'
 import { PostgresTables } from './postgres-tables.ts'
-import { isUrl } from './requests.ts'
 import { copyFile, putInPlace, runAlone, SqliteCopy } from './sqlite-copy.ts'
+import { ownFile } from './sqlite-lock-socket.ts'
+import { isUrl } from './thread-messages.ts'
 
 export interface Target {
   /** The paths of files that belong to this database begin with this. */

@@ -8,10 +8,10 @@ import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isOwned } from './back-up.ts'
 import { FORGET_HANDOVERS } from './handover-sql.ts'
-import { type Carried, carryDecisions } from './later-decisions.ts'
-import { failure } from './requests.ts'
+import { type Reapplied, reapplyBansAndErasures } from './reapply-bans-and-erasures.ts'
 import { type Target, whileOwned, withTarget } from './restore-target.ts'
 import { copyFile, inFolder, putInPlace, SqliteCopy } from './sqlite-copy.ts'
+import { failure } from './thread-messages.ts'
 
 /** Which data a restore may replace: none, that of the backup's own game, or any. */
 export type Replaces = 'nothing' | 'own' | 'anything'
@@ -20,7 +20,7 @@ export interface Restored {
   readonly characters: number
   readonly worlds: number
   /** The file with what the database had before, and what was taken over from it. Undefined if it was empty. */
-  readonly before: (Carried & { readonly kept: string }) | undefined
+  readonly before: (Reapplied & { readonly kept: string }) | undefined
 }
 
 const TO_REPLACE = 'To restore anyway, add --replace. The present data is then kept in a file.'
@@ -92,7 +92,7 @@ async function replace(target: Target, copy: SqliteCopy, present: string, replac
 }
 
 /** Returns undefined if the present database is empty. */
-async function carryFrom(path: string, backup: SqliteCopy): Promise<Carried | undefined> {
+async function carryFrom(path: string, backup: SqliteCopy): Promise<Reapplied | undefined> {
   if (statSync(path).size === 0) return undefined
   let present: SqliteCopy | undefined
   try {
@@ -108,5 +108,5 @@ async function carryFrom(path: string, backup: SqliteCopy): Promise<Carried | un
   } finally {
     present?.close()
   }
-  return carryDecisions(backup, path)
+  return reapplyBansAndErasures(backup, path)
 }

@@ -3,7 +3,7 @@ import type { Requests } from '../store/database.ts'
 import { isPlayerKey, splitKey } from '../store/row-key.ts'
 import type { RowChange, Silence, Written } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { retryWhileHeld } from './retry-while-held.ts'
+import { retryWhileLocked } from './retry-while-locked.ts'
 
 export interface Rewrite {
   /** As in `take`. */
@@ -24,7 +24,7 @@ export async function rewriteRows(
   rewrite: Rewrite,
 ): Promise<readonly string[]> {
   let left = keys
-  await retryWhileHeld(database, timer, RETRY_MS, async (silence) => {
+  await retryWhileLocked(database, timer, RETRY_MS, async (silence) => {
     const held: string[] = []
     for (let at = 0, size = 1; at < left.length; at += size) {
       // Worlds are large, so each gets a save of its own.

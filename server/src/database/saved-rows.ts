@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import { backUp, isOwned } from './back-up.ts'
-import { existingPlace, unusable } from './open-store.ts'
+import { existingLocation, unusable } from './open-store.ts'
 import { SqliteCopy } from './sqlite-copy.ts'
 
 export interface StoredRow {
@@ -16,7 +16,7 @@ export interface StoredRow {
 
 /** Throws BAD_STATE. */
 export async function* savedRows(given: string): AsyncGenerator<StoredRow> {
-  const where = existingPlace(given)
+  const where = existingLocation(given)
   let path: string | undefined
   let copy: SqliteCopy | undefined
   try {

@@ -2,19 +2,19 @@
 import { NetError } from '@tickmesh/shared'
 import type { ReadIssuers } from '../connections/login-issuers.ts'
 import { Saves, type SavesOptions } from '../features/saves/saves.ts'
+import { roomsOfAccount } from '../host/list-rooms.ts'
+import type { RoomKeeper } from '../host/restart-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import type { RoomKeeper } from '../host/room-keeper.ts'
-import { roomsOfAccount } from '../host/rooms-of.ts'
-import { type ActionRecord, SERVER_CODE } from '../store/action-record.ts'
+import { type ActionRecord, SERVER_CODE } from '../store/audit-log.ts'
 import { Database } from '../store/database.ts'
-import { operatorsInMemory } from '../store/memory-operators.ts'
+import { operatorsInMemory } from '../store/memory-admin-operations.ts'
 import { MemoryStore } from '../store/memory-store.ts'
 import type { Store } from '../store/store-api.ts'
 import { type Accounts, accountsFor } from './accounts.ts'
-import { databaseName, type PlaceOptions, serverPlace } from './database-place.ts'
+import { databaseName, type PlaceOptions, serverDatabaseLocation } from './database-location.ts'
 import { dialStore, openStore } from './open-store.ts'
 import { operatorRequests } from './operator-requests.ts'
-import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './requests.ts'
+import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
 
 export interface DatabaseOptions extends PlaceOptions {
   readonly cluster?: object
@@ -40,7 +40,7 @@ export async function openDatabase(
   options: DatabaseOptions,
   parts: Omit<SavesOptions, 'store'>,
 ): Promise<ServerDatabase> {
-  const { where, doubt } = serverPlace(options)
+  const { where, doubt } = serverDatabaseLocation(options)
   const store = await storeOf(where, options, (message) =>
     parts.log({ level: 'warn', event: 'database-not-migrated', message }),
   )

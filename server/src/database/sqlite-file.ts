@@ -4,11 +4,18 @@ import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node
 import { type FileHandle, open, rename, rm, writeFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { dirname } from 'node:path'
-import { TRANSACTIONS } from './all-sql.ts'
-import { ownFile, speakJson } from './file-socket.ts'
-import { type Backend, failure, type Opening, type Outcome, type Request, UNKNOWN_OPERATION } from './requests.ts'
+import { TRANSACTIONS } from './sql-statements.ts'
 import { loadSqlite } from './sqlite-driver.ts'
-import { type Asked, SqliteStore } from './sqlite-store.ts'
+import { jsonChannel, ownFile } from './sqlite-lock-socket.ts'
+import { type SqliteRequest, SqliteStore } from './sqlite-store.ts'
+import {
+  type Backend,
+  failure,
+  type Opening,
+  type Outcome,
+  type Request,
+  UNKNOWN_OPERATION,
+} from './thread-messages.ts'
 
 /** No request of a batch is answered before its commit, so batches stay short. */
 const MAX_BATCH = 32
@@ -40,7 +47,7 @@ class SqliteFile implements Backend {
   readonly #store: SqliteStore
   readonly #release: () => void
   readonly #sockets = new Set<Socket>()
-  readonly #batch: Asked[] = []
+  readonly #batch: SqliteRequest[] = []
   /** For backups. It stays open, because closing any handle of a file ends all locks that the process has on it. */
   #reader: FileHandle | undefined
   #backups: Promise<void> = Promise.resolve()
@@ -53,7 +60,7 @@ class SqliteFile implements Backend {
 
   accept(socket: Socket): void {
     this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)))
-    const send = speakJson<Request>(socket, (request) =>
+    const send = jsonChannel<Request>(socket, (request) =>
       this.handle(request, (outcome) => send({ id: request.id, outcome })),
     )
   }
@@ -65,7 +72,7 @@ class SqliteFile implements Backend {
     }
     if (!Object.hasOwn(TRANSACTIONS, name)) return done(failure(UNKNOWN_OPERATION))
     const answer = name === 'deleteAccount' ? (outcome: Outcome) => this.#wipeFirst(outcome, done) : done
-    const waiting = this.#batch.push({ name, given, done: answer } as Asked)
+    const waiting = this.#batch.push({ name, given, done: answer } as SqliteRequest)
     if (waiting === MAX_BATCH) this.#commit()
     else if (waiting === 1) setImmediate(() => this.#commit())
   }

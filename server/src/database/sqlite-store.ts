@@ -1,9 +1,9 @@
 /** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
-import { SWEEP, TRANSACTIONS } from './all-sql.ts'
-import { failure } from './requests.ts'
+import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import type { Sqlite, SqliteStatement } from './sqlite-driver.ts'
 import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './tables.ts'
+import { failure } from './thread-messages.ts'
 import { type Found, PARAMETER, type Row, type Statements, type Value, valuesOf } from './transaction.ts'
 
 export interface SqliteHost {
@@ -11,7 +11,7 @@ export interface SqliteHost {
   drawId(): string
 }
 
-export interface Asked<Name extends Operation = Operation> {
+export interface SqliteRequest<Name extends Operation = Operation> {
   readonly name: Name
   readonly given: Given<Name>
   done(answer: Answer<Name>): void
@@ -60,7 +60,7 @@ export class SqliteStore implements Store {
   }
 
   /** Commits the requests together, so they wait for the disk only once. A request that fails does not fail the others. */
-  askAll<Name extends Operation>(requests: readonly Asked<Name>[]): void {
+  askAll<Name extends Operation>(requests: readonly SqliteRequest<Name>[]): void {
     let answers: (() => void)[]
     try {
       const isDurable = requests.some(({ name }) => TRANSACTIONS[name].isDurable)
@@ -84,14 +84,14 @@ export class SqliteStore implements Store {
 
   /**
    * Removes all bytes of erased accounts from the file and its log. `secure_delete` is not enough: it misses copies of rows
-   * that have moved to another page, and what earlier releases have deleted. So this rewrites a file of up to `mostBytes`.
+   * that have moved to another page, and what earlier releases have deleted. So this rewrites a file of up to `maxBytes`.
    * Until then, the file's `user_version` is 1.
    */
-  wipe(mostBytes = Number.POSITIVE_INFINITY): void {
+  wipe(maxBytes = Number.POSITIVE_INFINITY): void {
     const [due] =
       this.query(`SELECT page_count * page_size AS bytes FROM pragma_page_count, pragma_page_size, pragma_user_version
                               WHERE user_version = 1`)
-    if (due !== undefined && Number(due.bytes) <= mostBytes) this.#sqlite.exec('VACUUM; PRAGMA user_version = 0')
+    if (due !== undefined && Number(due.bytes) <= maxBytes) this.#sqlite.exec('VACUUM; PRAGMA user_version = 0')
     this.query('PRAGMA wal_checkpoint(TRUNCATE)')
   }
 

@@ -4,10 +4,10 @@
  */
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { nameOf } from '../features/saves/character-data.ts'
+import { dryRunCharacter } from '../features/saves/character-dry-run.ts'
 import { readStored } from '../features/saves/stored-character.ts'
-import { tryCharacter } from '../features/saves/try-character.ts'
-import { tryWorld } from '../features/saves/try-world.ts'
-import { isLasting, type UntypedRules } from '../room/api/rules.ts'
+import { dryRunWorld } from '../features/saves/world-dry-run.ts'
+import { isPersistent, type UntypedRules } from '../room/api/rules.ts'
 import { isPlayerKey, playerKey, worldKey } from '../store/row-key.ts'
 import type { Content } from '../store/store-api.ts'
 import type { StoredRow } from './saved-rows.ts'
@@ -79,7 +79,7 @@ function load(games: readonly TriedGame[], key: string, row: Content, replaced: 
   const all = games.flatMap((one) => {
     const { game, rules } = one
     const worlds = worldKey(game.id, '')
-    if (key.startsWith(worlds) && isLasting(rules, key.slice(worlds.length))) return loadWorld(one, row)
+    if (key.startsWith(worlds) && isPersistent(rules, key.slice(worlds.length))) return loadWorld(one, row)
     const previous = replaced.find((old) => old.game.id === game.id || (replaced.length === 1 && games.length === 1))
     return rules.character && key.startsWith(playerKey(nameOf(rules.character.definition), ''))
       ? loadCharacter(one, row, previous)
@@ -89,7 +89,7 @@ function load(games: readonly TriedGame[], key: string, row: Content, replaced: 
 }
 
 function loadCharacter(game: TriedGame, row: Content, previous?: TriedGame): Loaded {
-  const { outcome, cause = '', cuts, content } = tryCharacter(game, row, previous)
+  const { outcome, cause = '', cuts, content } = dryRunCharacter(game, row, previous)
   if (content === undefined) return { verdict: 'refused', causes: [{ cause }], harms: true }
   if (outcome === 'same') return { verdict: 'unchanged', causes: [], harms: false, content }
   if (outcome === 'cut') return { verdict: 'cut', causes: cuts.map((cause) => ({ cause })), harms: true, content }
@@ -102,7 +102,7 @@ function loadCharacter(game: TriedGame, row: Content, previous?: TriedGame): Loa
 }
 
 function loadWorld(game: TriedGame, row: Content): Loaded {
-  const tried = tryWorld(game, row)
+  const tried = dryRunWorld(game, row)
   if (tried.verdict === 'refused') return { verdict: 'refused', causes: [{ cause: tried.cause }], harms: true }
   const { verdict, cuts, content } = tried
   const causes = cuts.map(({ place, fate, count, cause }) => ({

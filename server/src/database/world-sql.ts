@@ -1,6 +1,6 @@
-/** The SQL for worlds of lasting rooms that sleep. Rooms load and save them like any other row. */
+/** The SQL for worlds of persistent rooms that sleep. Rooms load and save them like any other row. */
 import type { WorldOperations } from '../store/store-api.ts'
-import { evictSilent, HOME, SILENCE } from './run-sql.ts'
+import { evictSilent, HOME, SILENCE } from './save-session-sql.ts'
 import type { Transactions } from './transaction.ts'
 
 const OWN_ROW = 'FROM tickmesh_saved WHERE key = :key'

@@ -3,7 +3,7 @@ import { isIP } from 'node:net'
 import { connect, type DetailedPeerCertificate } from 'node:tls'
 import { type Finding, ok, problem, warning } from './finding.ts'
 
-export interface SeenCertificate {
+export interface CertificateInfo {
   /** Whom the certificate is for, such as `DNS:game.example, DNS:*.game.example`. */
   readonly names: string
   readonly validFromMs: number
@@ -31,7 +31,7 @@ const UNKNOWN_AUTHORITY = [
 ]
 
 /** Rejects if there is no TLS connection. */
-export function seeCertificate(host: string, port: number): Promise<SeenCertificate> {
+export function inspectCertificate(host: string, port: number): Promise<CertificateInfo> {
   return new Promise((resolve, reject) => {
     const bare = host.replace(/^\[|\]$/g, '')
     const name = isIP(bare) === 0 ? { servername: bare } : {}
@@ -71,7 +71,7 @@ function authorityOf(certificate: DetailedPeerCertificate): string | undefined {
 
 export function checkCertificate(
   host: string,
-  { names, validFromMs, validUntilMs, authority = 'an unnamed one', fault }: SeenCertificate,
+  { names, validFromMs, validUntilMs, authority = 'an unnamed one', fault }: CertificateInfo,
   nowMs: number,
 ): Finding {
   const leftMs = validUntilMs - nowMs

@@ -1,6 +1,6 @@
 /** Checks whether the shards that may found the cluster, and those that run, survive what they should. */
 import { type Finding, ok, problem, warning } from './finding.ts'
-import type { SeenShard } from './seed.ts'
+import type { ProbedShard } from './seed-nodes.ts'
 
 export interface ClusterPlan {
   /** The shard's name, or else its address. */
@@ -14,7 +14,7 @@ export interface ClusterPlan {
 }
 
 /** `running` are the other shards that gossip knows. */
-export function* checkClusterPlan(plan: ClusterPlan, running: readonly SeenShard[]): Iterable<Finding> {
+export function* checkClusterPlan(plan: ClusterPlan, running: readonly ProbedShard[]): Iterable<Finding> {
   const { name, found } = plan
   const twin = running.find((shard) => shard.name === name)
   if (twin !== undefined)

@@ -13,14 +13,14 @@ import { ClusterPort } from '../cluster/net/cluster-port.ts'
 import { Keyring } from '../cluster/net/keyring.ts'
 import { AddressSet, parseAddress } from '../connections/address.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
-import { checkAuthority } from './authority.ts'
-import { type ClockReading, clockIn } from './clock.ts'
+import { type ClockReading, clockIn } from './clock-skew.ts'
 import { checkClusterPlan } from './cluster-plan.ts'
 import { type Finding, type Findings, problem, problemOf, warning } from './finding.ts'
 import { localHost, NETWORK, type Network } from './network.ts'
-import { checkDistance, checkZones } from './placement.ts'
-import { askSeed, checkSeed, type SeedAnswer, SeedPings, type SeenSeed, type SeenShard } from './seed.ts'
-import { atPath } from './url-answers.ts'
+import { checkSeed, type ProbedSeed, type ProbedShard, probeSeed, type SeedAnswer, SeedPings } from './seed-nodes.ts'
+import { checkDistance, checkZones } from './shard-placement.ts'
+import { checkTieBreaker } from './tie-breaker.ts'
+import { atPath } from './url-diagnosis.ts'
 
 const CANNOT_START = 'The shard does not start, so players cannot join it.'
 const MAX_SEEDS = 16
@@ -58,7 +58,8 @@ export async function* checkCluster(
       yield problem('NO_SEED', message, 'It waits for them, and accepts no players until then.', remedy)
     }
     const answers = seeds.map(({ tcp }) => tcp)
-    if (isRunning && checked.port > 0) answers.push(await askSeed(joinAddress(localHost(host), checked.port), keyring))
+    if (isRunning && checked.port > 0)
+      answers.push(await probeSeed(joinAddress(localHost(host), checked.port), keyring))
     yield* checkPlan(own, checked, isRunning, answers)
     const distant = seeds.filter(({ address }) => !network.isHere(splitHostPort(address).host))
     for (const { address, udp } of distant)
@@ -89,13 +90,13 @@ async function* checkPlan(
   answers: readonly SeedAnswer[],
 ): Findings {
   const { cluster, name = own, bootstrap, join, authority } = checked
-  const others = new Map<string, SeenShard>()
+  const others = new Map<string, ProbedShard>()
   for (const shard of answers.flatMap((answer) => (answer.kind === 'shards' ? answer.shards : []))) {
     const isThis = shard.address === own || (isRunning && shard.name === name)
     if (shard.cluster === cluster && !isThis) others.set(shard.name, shard)
   }
   const found = bootstrap.kind === 'list' ? bootstrap.names : bootstrap.kind
-  const store = authority === undefined ? undefined : await checkAuthority(authority)
+  const store = authority === undefined ? undefined : await checkTieBreaker(authority)
   if (store !== undefined) yield store
   yield* checkClusterPlan(
     {
@@ -144,8 +145,8 @@ async function seeSeed(
   port: ClusterPort,
   pings: SeedPings,
   keyring: Keyring,
-): Promise<SeenSeed> {
-  const [tcp, udp] = await Promise.all([askSeed(address, keyring), pings.ping(port, address)])
+): Promise<ProbedSeed> {
+  const [tcp, udp] = await Promise.all([probeSeed(address, keyring), pings.ping(port, address)])
   return { address, tcp, udp }
 }
 
@@ -153,7 +154,7 @@ async function seeSeed(
  * Reads the clock of a seed, from an answer at its players' port. Asks only at the address that the operator named: other
  * shards, and other hosts that a seed's URL may name, get no request.
  */
-async function readClock({ address, tcp }: SeenSeed, { ask }: Network): Promise<readonly ClockReading[]> {
+async function readClock({ address, tcp }: ProbedSeed, { ask }: Network): Promise<readonly ClockReading[]> {
   const { url = '' } = (tcp.kind === 'shards' && tcp.shards.find((shard) => shard.address === address)) || {}
   if (!URL.canParse(url) || new URL(url).hostname.replace(/^\[|\]$/g, '') !== splitHostPort(address).host) return []
   return clockIn(await ask(atPath(new URL(url), '/healthz')), address)

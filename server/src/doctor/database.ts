@@ -1,19 +1,19 @@
 /** Checks whether the server can use its database. It creates and changes nothing. */
 import { accessSync, closeSync, constants, existsSync, openSync, readSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { databaseName, serverPlace } from '../database/database-place.ts'
-import { dialOwner } from '../database/file-socket.ts'
+import { databaseName, serverDatabaseLocation } from '../database/database-location.ts'
 import { placeOf, unusable } from '../database/open-store.ts'
 import { examinePostgres } from '../database/postgres-store.ts'
-import { isUrl } from '../database/requests.ts'
 import { clusterNeedsPostgres, type DatabaseOptions } from '../database/server-database.ts'
+import { dialOwner } from '../database/sqlite-lock-socket.ts'
+import { isUrl } from '../database/thread-messages.ts'
 import { type Finding, type Findings, ok, problemOf, warning } from './finding.ts'
 
 const SQLITE_HEADER = 'SQLite format 3\0'
 
 export async function* checkDatabase(options: DatabaseOptions, isRunning: boolean): Findings {
   try {
-    const { where, doubt } = serverPlace(options)
+    const { where, doubt } = serverDatabaseLocation(options)
     if (doubt !== undefined)
       yield warning('DATABASE_URL_UNUSED', doubt.problem, 'Players may lose all progress.', doubt.remedy)
     yield await checkPlace(where, options.cluster !== undefined, isRunning)

@@ -1,11 +1,11 @@
 /** The doctor's interface. Its checks are loaded only when it is asked, because most servers never need them. */
 
-import type { Variables } from '../env/as-typed.ts'
-import { takeFlags } from '../settings/own-flags.ts'
+import type { Variables } from '../env/normalize-setting.ts'
+import { takeFlags } from '../settings/custom-flags.ts'
 import { examineSettings } from '../settings/read-settings.ts'
 import type { InnerOptions, ServeOptions } from '../settings/serve-options.ts'
-import type { Examined } from './examine.ts'
 import { type Finding, problemOf, reportOf, warning } from './finding.ts'
+import type { Examined } from './run-checks.ts'
 
 /**
  * Says what will not work for players of a server with these options: addresses, ports, proxies, certificates, disks,
@@ -14,7 +14,7 @@ import { type Finding, problemOf, reportOf, warning } from './finding.ts'
  *     const findings = await examineServer({ options, publicUrl: 'wss://game.example' })
  */
 export async function examineServer(examined: Examined): Promise<readonly Finding[]> {
-  const { examine } = await import('./examine.ts')
+  const { examine } = await import('./run-checks.ts')
   return examine(examined)
 }
 

@@ -16,7 +16,7 @@ export async function* checkFiles({ cluster, record, tls }: ServeOptions, secret
     '--record': record?.dir,
   }
   for (const [flag, path] of Object.entries(folders))
-    if (path !== undefined) yield checkFolder(await seeFolder(flag, path))
+    if (path !== undefined) yield checkFolder(await inspectFolder(flag, path))
   const keyFile = tls === undefined ? [] : [{ flag: '--tls-key-file', path: tls.keyFile }]
   for (const file of process.platform === 'win32' ? [] : [...secrets, ...keyFile]) {
     // A file that is missing is reported when the server reads it.
@@ -34,7 +34,7 @@ async function readCertificate(path: string): Promise<Finding> {
   return checkCertificate(path, { names, ...times, fault: undefined }, Date.now())
 }
 
-export interface SeenFolder {
+export interface FolderInfo {
   /** The flag that names the folder. */
   readonly flag: string
   readonly path: string
@@ -51,7 +51,7 @@ const TOO_LITTLE_BYTES = 64 * MB
 const TOO_FEW_FILES = 100
 
 /** Looks at a folder, or at the parent folder in which the server would create it. Never rejects. */
-export async function seeFolder(flag: string, path: string): Promise<SeenFolder> {
+export async function inspectFolder(flag: string, path: string): Promise<FolderInfo> {
   let folder = resolve(path)
   try {
     while (dirname(folder) !== folder && !(await exists(folder))) folder = dirname(folder)
@@ -78,7 +78,7 @@ export function checkFolder({
   fault,
   freeBytes,
   freeFiles = Number.POSITIVE_INFINITY,
-}: SeenFolder): Finding {
+}: FolderInfo): Finding {
   const effects: Readonly<Record<string, string>> = {
     '--data-dir': 'After a restart, the shard does not know to which cluster it belonged, and may start a second one.',
     '--journal-dir': 'Matches are over after a restart of all shards.',

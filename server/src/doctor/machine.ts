@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { freemem, totalmem } from 'node:os'
 import { DEFAULT_LIMITS } from '../connections/limits.ts'
-import { processVariable } from '../env/as-typed.ts'
+import { processVariable } from '../env/normalize-setting.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { findUws } from '../transport/uws-module.ts'
 import { type Finding, type Findings, ok, problem, warning } from './finding.ts'
@@ -73,19 +73,19 @@ export function checkDevelopment(isDevelopment: boolean, nodeEnv: string | undef
 /** `limits` is the text of /proc/self/limits. Node itself raises its limit to the highest allowed value. */
 export function checkOpenFiles(limits: string | undefined, maxConnections: number): Finding | undefined {
   const [, , hard = ''] = /^Max open files\s+(\S+)\s+(\S+)/m.exec(limits ?? '') ?? []
-  const most = hard === 'unlimited' ? Number.POSITIVE_INFINITY : Number(hard || Number.NaN)
-  if (Number.isNaN(most)) return undefined
+  const max = hard === 'unlimited' ? Number.POSITIVE_INFINITY : Number(hard || Number.NaN)
+  if (Number.isNaN(max)) return undefined
   const needed = maxConnections + 200
-  if (most >= needed) return ok('OPEN_FILES', `A process may open ${most} files and connections.`)
+  if (max >= needed) return ok('OPEN_FILES', `A process may open ${max} files and connections.`)
   return warning(
     'OPEN_FILES',
-    `A process may open only ${most} files and connections, but the server allows ${maxConnections} players.`,
-    `Some ${Math.max(0, most - 200)} players get in, and further ones do not.`,
-    `Allow more (systemd: LimitNOFILE=65536; Docker: --ulimit nofile=65536), or set --max-connections ${Math.max(1, most - 200)}.`,
+    `A process may open only ${max} files and connections, but the server allows ${maxConnections} players.`,
+    `Some ${Math.max(0, max - 200)} players get in, and further ones do not.`,
+    `Allow more (systemd: LimitNOFILE=65536; Docker: --ulimit nofile=65536), or set --max-connections ${Math.max(1, max - 200)}.`,
   )
 }
 
-export interface SeenMemory {
+export interface MemoryInfo {
   /** What the machine has, or its container may use. */
   readonly totalBytes: number
   readonly freeBytes: number
@@ -94,7 +94,7 @@ export interface SeenMemory {
 const LITTLE_MEMORY = 512 * MB
 const NEEDED_MEMORY = 192 * MB
 
-function seeMemory(): SeenMemory {
+function seeMemory(): MemoryInfo {
   const limit = process.constrainedMemory?.() ?? 0
   const total = totalmem()
   // Without a limit, Node reports 0 or a number that is larger than any memory.
@@ -103,7 +103,7 @@ function seeMemory(): SeenMemory {
   return { totalBytes, freeBytes: Math.min(totalBytes, available) }
 }
 
-export function checkMemory({ totalBytes, freeBytes }: SeenMemory, isRunning: boolean): Finding {
+export function checkMemory({ totalBytes, freeBytes }: MemoryInfo, isRunning: boolean): Finding {
   const total = Math.round(totalBytes / MB)
   const free = Math.round(freeBytes / MB)
   const remedy = 'Give the machine or container at least 512 MB, or end other programs.'
@@ -131,13 +131,13 @@ export async function checkCpu(read: ReadText): Promise<Finding | undefined> {
 /** The number of cores that may be used; undefined if there are no control groups. */
 async function cpuLimit(read: ReadText): Promise<number | undefined> {
   const [, own = '/'] = /^0::(\/.*)$/m.exec((await read('/proc/self/cgroup')) ?? '') ?? []
-  let least: number | undefined
+  let min: number | undefined
   for (let group = own.replace(/\/+$/, ''); ; group = group.slice(0, group.lastIndexOf('/'))) {
     const [quota = '', period = ''] = ((await read(`/sys/fs/cgroup${group}/cpu.max`)) ?? '').trim().split(' ')
-    if (period !== '') least = Math.min(least ?? Number.POSITIVE_INFINITY, coresOf(quota, period))
+    if (period !== '') min = Math.min(min ?? Number.POSITIVE_INFINITY, coresOf(quota, period))
     if (group === '') break
   }
-  if (least !== undefined) return least
+  if (min !== undefined) return min
   const quota = await read('/sys/fs/cgroup/cpu/cpu.cfs_quota_us')
   const period = await read('/sys/fs/cgroup/cpu/cpu.cfs_period_us')
   return quota === undefined || period === undefined ? undefined : coresOf(quota, period)

@@ -5,15 +5,15 @@ import { type RequestOptions, request as requestHttp } from 'node:http'
 import { request as requestHttps } from 'node:https'
 import { setTimeout as pause } from 'node:timers/promises'
 import { messageOf } from '@tickmesh/shared/internal'
-import { ownAddresses } from '../transport/rtc-reach.ts'
-import { seeCertificate } from './certificate.ts'
+import { ownAddresses } from '../transport/rtc-reachability.ts'
+import { inspectCertificate } from './certificate.ts'
 
-export interface Question {
+export interface HttpQuery {
   readonly method?: 'GET' | 'POST'
   readonly headers?: Readonly<Record<string, string>>
 }
 
-export interface Answer {
+export interface HttpAnswer {
   /** 101 if the other side accepted an upgrade to WebSocket. 0 if there was no answer. */
   readonly status: number
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
@@ -26,7 +26,7 @@ export interface Answer {
   readonly answeredMs: number
 }
 
-export type Ask = (url: URL, question?: Question) => Promise<Answer>
+export type HttpClient = (url: URL, question?: HttpQuery) => Promise<HttpAnswer>
 
 /** Tests pass their own. */
 export type Network = typeof NETWORK
@@ -36,7 +36,7 @@ export const NETWORK = {
   /** Returns all addresses of a host. Rejects if there are none. An address stays as it is. */
   lookUp: async (host: string): Promise<readonly string[]> =>
     (await lookup(host, { all: true })).map(({ address }) => address),
-  seeCertificate,
+  seeCertificate: inspectCertificate,
   /** Whether an IP address is one of this machine. */
   isHere: (address: string) => address.startsWith('127.') || ownAddresses(true).includes(address),
   pause: (ms: number): Promise<unknown> => pause(ms),
@@ -51,7 +51,7 @@ export function localHost(host: string): string {
 }
 
 /** Sends one HTTP request. Never rejects, follows no redirects, and accepts any certificate: checks judge it. */
-export function askByHttp(url: URL, { method = 'GET', headers = {} }: Question = {}): Promise<Answer> {
+export function askByHttp(url: URL, { method = 'GET', headers = {} }: HttpQuery = {}): Promise<HttpAnswer> {
   return new Promise((resolve) => {
     const isEncrypted = url.protocol === 'https:' || url.protocol === 'wss:'
     const options: RequestOptions & { readonly rejectUnauthorized: boolean } = {
@@ -65,7 +65,7 @@ export function askByHttp(url: URL, { method = 'GET', headers = {} }: Question =
     }
     const askedMs = Date.now()
     const request = (isEncrypted ? requestHttps : requestHttp)(options)
-    const end = (answer: Partial<Answer>): void => {
+    const end = (answer: Partial<HttpAnswer>): void => {
       clearTimeout(deadline)
       resolve({ status: 0, headers: {}, body: '', askedMs, answeredMs: Date.now(), ...answer })
       request.destroy()

@@ -1,7 +1,7 @@
 /** Checks that the server trusts its proxies, and only them, and that they do not show its metrics to everybody. */
 import {
   AddressSet,
-  countedAs as countedOf,
+  rateLimitKey as countedOf,
   LOOPBACK,
   PRIVATE_ADDRESSES,
   parseAddress,
@@ -9,8 +9,8 @@ import {
 } from '../connections/address.ts'
 import type { OpsOptions } from '../operations/operations.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
-import type { Answer } from './network.ts'
-import type { ArrivedVisit } from './visit-route.ts'
+import type { HttpAnswer } from './network.ts'
+import type { ReceivedProbe } from './probe-route.ts'
 
 /** Addresses that only have in common that they are on the Internet. */
 const ANYWHERE = [
@@ -26,7 +26,7 @@ const TOGETHER =
  * `ownAddresses` are those of this machine: some load balancers keep the address from which a request came.
  */
 export function checkProxyTrust(
-  visit: ArrivedVisit,
+  visit: ReceivedProbe,
   isPassedOn: boolean,
   ownAddresses: readonly string[] = [],
 ): Finding {
@@ -87,7 +87,7 @@ function counted(player: string): string | undefined {
 /** `publicAnswer` is the answer to a request for them without a token, which came by the public URL through a proxy. */
 export function checkMetrics(
   metrics: OpsOptions['metrics'] = true,
-  publicAnswer: Pick<Answer, 'status' | 'body'> | undefined,
+  publicAnswer: Pick<HttpAnswer, 'status' | 'body'> | undefined,
 ): Finding | undefined {
   if (metrics === false) return undefined
   if (publicAnswer?.status === 200 && publicAnswer.body.includes('tickmesh_'))

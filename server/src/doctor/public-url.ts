@@ -4,12 +4,12 @@ import { messageOf } from '@tickmesh/shared/internal'
 import { PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
 import { publicUrl } from '../shard/public-url.ts'
 import { checkCertificate } from './certificate.ts'
-import type { ClockReading } from './clock.ts'
+import type { ClockReading } from './clock-skew.ts'
 import { type Finding, type Findings, problem, problemOf, warning } from './finding.ts'
-import { sendVisit, visitBy } from './marked-visits.ts'
 import { NETWORK, type Network } from './network.ts'
-import { atPath, checkUpgrade, NOBODY, type PublicServer, REACHABLE } from './url-answers.ts'
-import type { ArrivedVisit } from './visit-route.ts'
+import type { ReceivedProbe } from './probe-route.ts'
+import { atPath, checkUpgrade, NOBODY, type PublicServer, REACHABLE } from './url-diagnosis.ts'
+import { probeBy, sendProbe } from './url-probes.ts'
 
 /** Returns how a request by the public URL arrived; undefined if none did. Adds the clocks of other machines to `clocks`. */
 export async function* checkPublicUrl(
@@ -17,7 +17,7 @@ export async function* checkPublicUrl(
   server: PublicServer,
   clocks: ClockReading[],
   network: Network = NETWORK,
-): Findings<ArrivedVisit | undefined> {
+): Findings<ReceivedProbe | undefined> {
   let url: URL
   try {
     url = new URL(publicUrl(given, server.path))
@@ -51,7 +51,7 @@ export async function* checkPublicUrl(
       'Put a proxy with a certificate in front, or set --tls-cert-file and --tls-key-file. Then begin --public-url with wss://.',
     )
   // This machine's own clock says nothing about itself.
-  const { finding, visit } = await visitBy(url, server, network.isHere(address) ? [] : clocks, network)
+  const { finding, visit } = await probeBy(url, server, network.isHere(address) ? [] : clocks, network)
   if (finding === undefined) yield await checkUpgrade(url, visit, network.ask)
   else yield (await findMistake(given, url, finding, server, network)) ?? finding
   return visit
@@ -76,7 +76,7 @@ async function findMistake(
   if (code !== 'PUBLIC_URL_OTHER') return undefined
   for (const prefix of new Set(['', url.pathname.replace(/\/+$/, '')])) {
     const right = atPath(url, `${prefix}${path.replace(/^\/*/, '/')}`)
-    if ((await sendVisit(right, ask)).visited === undefined) continue
+    if ((await sendProbe(right, ask)).visited === undefined) continue
     const message = `Players connect at ${right}, not at ${url}: the server's --path is ${path}.`
     return problem('PUBLIC_URL_PATH', message, NOBODY, `Set --public-url ${right}.`)
   }

@@ -1,9 +1,9 @@
 /** Talks to the server on its own machine, if it runs already. */
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
-import { readVisit, sendVisit, visitUrl } from './marked-visits.ts'
-import { type Ask, localHost } from './network.ts'
-import { atPath, type PublicServer } from './url-answers.ts'
+import { type HttpClient, localHost } from './network.ts'
+import { atPath, type PublicServer } from './url-diagnosis.ts'
+import { probeUrl, readProbe, sendProbe } from './url-probes.ts'
 
 const DATABASE_AWAY = /the database has been away[^;\n]*/
 const TICKS_LOST = /(?<=^ready, but )(?:overloaded|empty rooms)[^;\n]*/
@@ -12,11 +12,11 @@ const SHARD_DOWN = /(?<=^ready, but |^|; )shard-\d+ [^;\n]*/
 const ASKS_PER_PROCESS = 4
 
 /** Returns undefined if another program has the port, or a server without this check. */
-export async function findRunningServer(options: ServeOptions, ask: Ask): Promise<PublicServer | undefined> {
+export async function findRunningServer(options: ServeOptions, ask: HttpClient): Promise<PublicServer | undefined> {
   const { port = 0, host = '0.0.0.0', path = '/tickmesh', tls, ops, cluster } = options
   const name = localHost(host).replace(/^.*:.*$/, '[$&]')
   const base = atPath(new URL(`${tls === undefined ? 'http' : 'https'}://${name}:${port}`), path)
-  if ((await sendVisit(base, ask)).visited === undefined) return undefined
+  if ((await sendProbe(base, ask)).visited === undefined) return undefined
   const ready = await ask(atPath(base, '/readyz'))
   const notReady = ready.status === 200 ? '' : ready.status === 503 ? ready.body.trim() : undefined
   const token = typeof ops?.metrics === 'object' ? ops.metrics.token : undefined
@@ -31,9 +31,9 @@ export async function findRunningServer(options: ServeOptions, ask: Ask): Promis
     async arrived(mark) {
       const processes = new Set<string>()
       for (let asked = 0; asked < ASKS_PER_PROCESS * Math.max(1, processes.size); asked++) {
-        const answer = await ask(visitUrl(base, mark), { headers })
+        const answer = await ask(probeUrl(base, mark), { headers })
         if (answer.failure !== undefined) throw new Error(answer.failure)
-        const read = readVisit(answer)
+        const read = readProbe(answer)
         if (read === undefined)
           throw new Error(`the server at ${base.origin} does not say what arrived (status ${answer.status})`)
         if (read.visit !== undefined) return read.visit

@@ -1,16 +1,16 @@
 /** Checks whether players can connect by WebRTC, if that is on. */
 import { messageOf } from '@tickmesh/shared/internal'
 import { PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
-import { addCommand } from '../platform/installer.ts'
+import { addCommand } from '../platform/package-manager.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { unusedTurn } from '../transport/rtc-ice-servers.ts'
 import { loadRtcNative } from '../transport/rtc-native.ts'
 import { boundTo, type WebRtcOptions, withResolvedBind } from '../transport/rtc-options.ts'
-import { namedAddresses, ownAddresses } from '../transport/rtc-reach.ts'
-import { tryToBind } from '../transport/udp-problem.ts'
+import { namedAddresses, ownAddresses } from '../transport/rtc-reachability.ts'
+import { tryToBind } from '../transport/udp-diagnosis.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
 
-export interface SeenWebRtc {
+export interface WebRtcInfo {
   /** Why `node-datachannel` cannot be loaded. */
   readonly libraryFault?: string | undefined
   /** Why no UDP port can be opened. */
@@ -22,7 +22,7 @@ export interface SeenWebRtc {
 const MAX_TRIES = 64
 const BY_WEBSOCKET = 'Players connect by WebSocket instead, where each lost packet delays all later ones.'
 
-export async function lookAtWebRtc({ webrtc, host = '0.0.0.0' }: ServeOptions, isRunning: boolean): Promise<Finding> {
+export async function inspectWebRtc({ webrtc, host = '0.0.0.0' }: ServeOptions, isRunning: boolean): Promise<Finding> {
   const given = boundTo(host, webrtc ?? true)
   // A name without an address shows as a fault of the port.
   const options = await withResolvedBind(given).catch(() => given)
@@ -44,7 +44,7 @@ export async function findPortFault({ portRange, bindAddress }: WebRtcOptions): 
   return fault
 }
 
-export function checkWebRtc(options: WebRtcOptions, seen: SeenWebRtc, isOptional = false): Finding {
+export function checkWebRtc(options: WebRtcOptions, seen: WebRtcInfo, isOptional = false): Finding {
   const fault = isOptional ? warning : problem
   const { libraryFault, portFault, ownAddresses } = seen
   const { iceServers = [], portRange } = options

@@ -1,8 +1,8 @@
 /** Puts the variables of `.env` files into `process.env`, and remembers which came from these files. */
 import { readFileSync, statSync } from 'node:fs'
 import { messageOf } from '@tickmesh/shared/internal'
-import { decodedText, type Variables, withMeantNames } from './as-typed.ts'
-import { type EnvEntry, expanded, parseEnvText } from './env-text.ts'
+import { type EnvEntry, expanded, parseEnvText } from './env-parser.ts'
+import { decodedText, type Variables, withMeantNames } from './normalize-setting.ts'
 
 /** What the last call of `loadEnvFiles` has set. */
 const loaded = new Map<string, string>()

@@ -2,7 +2,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../room/api/rules.ts'
-import type { WireTools } from '../room/connection/wire-tools.ts'
+import type { GameCodecs } from '../room/connection/game-codecs.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import { CoreRoom } from '../room/room.ts'
 import type { AssemblyOptions } from '../room/room-assembly.ts'
@@ -14,7 +14,7 @@ import type { Saves } from './saves/saves.ts'
 import { Spectating } from './spectators/spectating.ts'
 import { SpectatorFeed } from './spectators/spectator-feed.ts'
 import type { SpectatorLimits } from './spectators/spectator-limits.ts'
-import { Watches } from './watch/watches.ts'
+import { KillCams } from './watch/kill-cams.ts'
 
 interface FeatureOptions {
   /** Brings the code of saves and ranking, so that a server without a database does not load it. */
@@ -33,9 +33,9 @@ export class ServerRoom extends CoreRoom {
   constructor(
     game: CompiledGame,
     rules: UntypedRules,
-    tools: WireTools,
+    tools: GameCodecs,
     options: AssemblyOptions & FeatureOptions,
-    schedule: (room: TickedRoom, groupTicks: number) => TickHandle,
+    schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ) {
     super(game, rules, tools, options, schedule)
     const { features, kept, match, time } = this.core
@@ -51,7 +51,7 @@ export class ServerRoom extends CoreRoom {
     const feed = spectators && new SpectatorFeed(match.sim, tools, news, options, spectators, onPlainType)
     const parts = { ...this.core, rules, seats: this.seats, output, feed, handle, options, dismiss }
     features.add(feed && new Spectating(feed, this.core))
-    const watches = features.add(kept.add(game.watch && new Watches(this.core, tools, interest)))
+    const watches = features.add(kept.add(game.watch && new KillCams(this.core, tools, interest)))
     const saves = features.add(kept.add(options.saves?.forRoom(parts)))
     features.add(saves?.characters)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))

@@ -7,8 +7,8 @@ import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
 import { versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
-import { type AddressBudget, SeatClaim } from '../connections/address-budget.ts'
-import type { Grant } from '../connections/grant.ts'
+import { type AddressLimits, SeatClaim } from '../connections/address-limits.ts'
+import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { Ticket, Tickets, TicketsOptions } from '../connections/tickets.ts'
 import { UsedTickets } from '../connections/used-tickets.ts'
@@ -16,30 +16,30 @@ import type { ServerRoom } from '../features/server-room.ts'
 import type { SpectatorFeed } from '../features/spectators/spectator-feed.ts'
 import { checkDelay, type SpectatorLimits } from '../features/spectators/spectator-limits.ts'
 import type { Log } from '../log/log-line.ts'
-import { madeWith } from '../room/api/made-with.ts'
+import { creationOptions } from '../room/api/creation-options.ts'
 import { LevelUpload } from '../room/connection/level-upload.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
-import { noSeat } from '../room/seats/free-seats.ts'
-import type { TokenMaker } from '../room/seats/kept-players.ts'
 import type { Participant } from '../room/seats/participant.ts'
 import { PlayerParticipant } from '../room/seats/player-participant.ts'
-import { switchLink } from '../room/seats/switch-link.ts'
+import type { TokenMaker } from '../room/seats/player-sessions-state.ts'
+import { noSeat } from '../room/seats/seat-allocator.ts'
+import { switchTransport } from '../room/seats/switch-transport.ts'
 import type { Bans } from './bans.ts'
 import { awaitedBots, takeSeatOfBot } from './bot-seats.ts'
-import { BurstInFlight, isInBurst } from './burst-in-flight.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
-import type { EarlyConnection, EarlyConnections } from './early-connections.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
 import { refuseOtherGame } from './hosted-games.ts'
 import { IdentityCheck } from './identity-check.ts'
-import type { Newcomers } from './newcomers.ts'
-import { OpenChecks } from './open-checks.ts'
-import { Reservations } from './reservations.ts'
-import { ResumeTokens, refuseSecondDial } from './resume-tokens.ts'
+import type { JoinQueue } from './join-queue.ts'
+import { PendingAuthChecks } from './pending-auth-checks.ts'
+import type { PreMigrationConnection, PreMigrationConnections } from './pre-migration-connections.ts'
+import { ResumeTokens, refuseDuplicateReconnect } from './resume-tokens.ts'
 import { isHere, mayCreate, RoomRouting } from './room-routing.ts'
 import type { RoomRunner } from './room-runner.ts'
+import { SeatReservations } from './seat-reservations.ts'
 import type { SleepingRooms } from './sleeping-rooms.ts'
-import { withPass } from './travel-seats.ts'
+import { isInBurst, TransportSwitchDelay } from './transport-switch-delay.ts'
+import { withPass } from './travel-reservations.ts'
 
 /** What admission uses of the rooms of this process. */
 type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'unfinished' | 'formerFeeds'>
@@ -48,34 +48,34 @@ type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'l
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
   readonly wallMs: () => number
   readonly sleeping: SleepingRooms
-  readonly early: EarlyConnections
-  readonly newcomers: Newcomers
+  readonly early: PreMigrationConnections
+  readonly joinQueue: JoinQueue
   readonly bans: Bans
   readonly entropy: () => number
   readonly log: Log
   readonly spectators: SpectatorLimits | undefined
 }
 
-const NOTHING_TO_CHECK: Grant = {}
+const NOTHING_TO_CHECK: AdmissionGrant = {}
 /** Tickets expire after 300 s at most, so this is enough for 300 joins per second. */
 const MAX_USED_TICKETS = 100_000
 
 export class Admission {
   readonly resumeTokens: ResumeTokens
-  readonly reservations: Reservations
+  readonly reservations: SeatReservations
   readonly bans: Bans
-  readonly newcomers: Newcomers
+  readonly joinQueue: JoinQueue
   /** All checks of clients, also those that wait in line. */
-  private readonly checks = new OpenChecks()
+  private readonly checks = new PendingAuthChecks()
   /** Only the checks that ask who a client is. */
-  private readonly identityChecks = new OpenChecks()
+  private readonly identityChecks = new PendingAuthChecks()
   private readonly runner: Rooms
   private readonly limits: Limits
   private readonly options: AdmissionOptions
   private readonly tickets: Tickets | undefined
-  private readonly used = new UsedTickets(MAX_USED_TICKETS)
+  private readonly usedTickets = new UsedTickets(MAX_USED_TICKETS)
   /** Finds the shard that runs a room. Undefined on a server that is not part of a cluster. */
-  private readonly finder: RoomRouting | undefined
+  private readonly routing: RoomRouting | undefined
   private readonly who: IdentityCheck
 
   constructor(runner: Rooms, limits: Limits, options: AdmissionOptions) {
@@ -84,14 +84,14 @@ export class Admission {
     this.options = options
     this.resumeTokens = new ResumeTokens(options.entropy)
     this.bans = options.bans
-    this.newcomers = options.newcomers
+    this.joinQueue = options.joinQueue
     this.who = new IdentityCheck(this.bans, limits, options)
     const { tickets, wallMs, directory, lobby } = options
     if (directory !== undefined)
-      this.finder = new RoomRouting(directory, (...asked) => this.identify(...asked), lobby !== undefined)
+      this.routing = new RoomRouting(directory, (...asked) => this.identify(...asked), lobby !== undefined)
     if (tickets !== undefined) this.tickets = makeTickets(ticketsOf(tickets, wallMs))
     const open = (id: string, version?: string) => this.roomToReserveIn(id, version)
-    this.reservations = new Reservations({ open, rooms: runner, tickets: this.tickets }, options)
+    this.reservations = new SeatReservations({ open, rooms: runner, tickets: this.tickets }, options)
   }
 
   /**
@@ -102,16 +102,16 @@ export class Admission {
     hello: HelloMessage,
     address: string,
     signal: () => AbortSignal,
-    budget?: AddressBudget,
-  ): Grant | Promise<Grant> {
-    const { finder } = this
+    budget?: AddressLimits,
+  ): AdmissionGrant | Promise<AdmissionGrant> {
+    const { routing } = this
     this.bans.refuse(address)
     const isHereStill = this.runner.formerFeeds.find(hello) !== undefined
-    const look = isHereStill ? undefined : finder?.look(hello, signal)
-    if (finder !== undefined && look !== undefined && !isHere(look)) {
-      const turn = (grant: Grant | undefined) => this.turnOf(hello, signal, grant)
-      const asker = { address, signal, turn, opensElsewhere: () => this.newcomers.opensElsewhere }
-      const found = (): Promise<Grant> => finder.find(hello, look, asker, () => this.countRoom(budget))
+    const lookup = isHereStill ? undefined : routing?.look(hello, signal)
+    if (routing !== undefined && lookup !== undefined && !isHere(lookup)) {
+      const turn = (grant: AdmissionGrant | undefined) => this.waitInJoinQueue(hello, signal, grant)
+      const asker = { address, signal, turn, opensElsewhere: () => this.joinQueue.opensElsewhere }
+      const found = (): Promise<AdmissionGrant> => routing.find(hello, lookup, asker, () => this.countRoom(budget))
       const askedMs = this.options.timer.nowMs()
       // Returning players do not count as pending: when a shard dies, all of them return at once.
       if (hello.resume !== undefined) return found().then((grant) => ({ askedMs, ...grant }))
@@ -121,46 +121,66 @@ export class Admission {
     if (hello.resume === undefined) this.runner.refuseIfStopping(!isHereStill)
     const isSlow = hello.resume === undefined && (hello.ticket !== undefined || this.who.isNeeded)
     if (isSlow) this.refuseIfBusy()
-    const identified = isHereStill ? this.checkWho(hello, address, signal) : this.identifyInTurn(hello, address, signal)
+    const identified = isHereStill
+      ? this.checkIdentity(hello, address, signal)
+      : this.queueAndIdentify(hello, address, signal)
     return identified instanceof Promise ? this.checks.follow(signal(), identified) : identified
   }
 
-  checkVisitor(hello: LobbyHello, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
+  checkVisitor(
+    hello: LobbyHello,
+    address: string,
+    signal: () => AbortSignal,
+  ): AdmissionGrant | Promise<AdmissionGrant> {
     this.runner.refuseIfStopping(true)
     this.bans.refuse(address)
     if (!this.who.isNeeded) return NOTHING_TO_CHECK
     this.refuseIfBusy()
     const request = { auth: hello.auth, room: '', options: undefined, address, spectate: false }
-    return this.checks.follow(signal(), this.askWho(hello, request, signal()))
+    return this.checks.follow(signal(), this.runIdentityCheck(hello, request, signal()))
   }
 
   /** The turn comes first, so that a refusal costs no authentication. But a ticket may say that no turn is needed. */
-  private identifyInTurn(hello: HelloMessage, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
+  private queueAndIdentify(
+    hello: HelloMessage,
+    address: string,
+    signal: () => AbortSignal,
+  ): AdmissionGrant | Promise<AdmissionGrant> {
     const identify = () => this.identify(hello, address, signal)
     if (hello.ticket === undefined || hello.resume !== undefined)
-      return this.turnOf(hello, signal)?.then(identify) ?? identify()
-    return Promise.resolve(identify()).then((grant) => this.turnOf(hello, signal, grant)?.then(() => grant) ?? grant)
+      return this.waitInJoinQueue(hello, signal)?.then(identify) ?? identify()
+    return Promise.resolve(identify()).then(
+      (grant) => this.waitInJoinQueue(hello, signal, grant)?.then(() => grant) ?? grant,
+    )
   }
 
   /** Players whose seat is kept or reserved are no newcomers, and need no turn. */
-  private turnOf(hello: HelloMessage, signal: () => AbortSignal, { ticket }: Grant = {}): Promise<void> | undefined {
+  private waitInJoinQueue(
+    hello: HelloMessage,
+    signal: () => AbortSignal,
+    { ticket }: AdmissionGrant = {},
+  ): Promise<void> | undefined {
     if (hello.resume !== undefined) return undefined
     const room = () => this.runner.roomNamed(hello.room ?? ticket?.room ?? DEFAULT_ROOM)
     const isReserved = (id: string) => room()?.seats.free.has(id) === true
     if (ticket !== undefined && isReserved(ticket.id)) return undefined
     if (room()?.ranked !== undefined && hello.spectate === undefined) return undefined
     const { travelId } = withPass(hello.options)
-    // A page that looks for a free room tries many full ones, which must not use up the turns.
+    // A client that looks for a free room tries many full ones, which must not use up the turns.
     if (travelId === undefined && hello.spectate === undefined && room()?.seats.free.freeForPeople === 0)
-      return void this.newcomers.refuseIfAllFull()
+      return void this.joinQueue.refuseIfAllFull()
     const isExpected = travelId === undefined ? undefined : () => isReserved(travelId)
-    return this.newcomers.turn({ signal: signal(), isExpected })
+    return this.joinQueue.turn({ signal: signal(), isExpected })
   }
 
-  /** Finds out who a client is, and whether it wakes a lasting room. The caller counts the check as pending. */
-  private identify(hello: HelloMessage, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
+  /** Finds out who a client is, and whether it wakes a persistent room. The caller counts the check as pending. */
+  private identify(
+    hello: HelloMessage,
+    address: string,
+    signal: () => AbortSignal,
+  ): AdmissionGrant | Promise<AdmissionGrant> {
     const { saves, sleeping } = this.options
-    const checked = this.checkWho(hello, address, signal)
+    const checked = this.checkIdentity(hello, address, signal)
     if (saves === undefined || hello.resume !== undefined || mayCreate(hello)) return checked
     return Promise.resolve(checked).then(async (grant) => {
       const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
@@ -169,13 +189,18 @@ export class Admission {
     })
   }
 
-  private checkWho(hello: HelloMessage, address: string, signal: () => AbortSignal): Grant | Promise<Grant> {
+  private checkIdentity(
+    hello: HelloMessage,
+    address: string,
+    signal: () => AbortSignal,
+  ): AdmissionGrant | Promise<AdmissionGrant> {
     const { tickets } = this.options
     // A returning player needs no check here: its resume token, which `admit` checks, says who it is.
     if (hello.resume !== undefined) return NOTHING_TO_CHECK
     const { auth, room = DEFAULT_ROOM, options, spectate } = hello
     const request = { auth, room, options: withPass(options).options, address, spectate: spectate !== undefined }
-    const withTicket = (ticket: Ticket) => this.askWho(hello, { ...request, room: ticket.room }, signal(), ticket)
+    const withTicket = (ticket: Ticket) =>
+      this.runIdentityCheck(hello, { ...request, room: ticket.room }, signal(), ticket)
     if (hello.ticket !== undefined) return this.checkTicket(hello.ticket, hello.room).then(withTicket)
     if (tickets?.required === true) {
       throw new NetError(
@@ -184,11 +209,13 @@ export class Admission {
         'Get a ticket, and pass it to join().',
       )
     }
-    return this.who.isNeeded ? this.askWho(hello, request, signal()) : NOTHING_TO_CHECK
+    return this.who.isNeeded ? this.runIdentityCheck(hello, request, signal()) : NOTHING_TO_CHECK
   }
 
   /** Many clients can get their turn at once, so the limit applies here again. */
-  private askWho(...[shown, request, signal, ticket]: Parameters<IdentityCheck['run']>): Promise<Grant> {
+  private runIdentityCheck(
+    ...[shown, request, signal, ticket]: Parameters<IdentityCheck['run']>
+  ): Promise<AdmissionGrant> {
     this.refuseIfBusy(this.identityChecks.count)
     return this.identityChecks.follow(signal, this.who.run(shown, request, signal, ticket))
   }
@@ -197,7 +224,7 @@ export class Admission {
     return this.checks.count
   }
 
-  private refuseIfBusy(checking = this.pending - this.newcomers.waiting): void {
+  private refuseIfBusy(checking = this.pending - this.joinQueue.waiting): void {
     if (checking < this.limits.pendingAuthentications) return
     const problem = `the server is already checking ${checking} other players.`
     throw new NetError(
@@ -227,24 +254,30 @@ export class Admission {
   }
 
   /** Lets a client into its room, as a new player, a returning player or a spectator, or throws a NetError. */
-  admit(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
+  admit(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: AddressLimits): Participant {
     const former = this.runner.formerFeeds.find(hello)
-    if (former !== undefined) return this.watch(former, link, hello, grant)
+    if (former !== undefined) return this.addSpectator(former, link, hello, grant)
     this.runner.refuseIfStopping(hello.resume === undefined)
     this.runner.lease.refuseIfFrozen()
     if (hello.resume !== undefined) return this.resume(hello, hello.resume, link, grant, budget)
     const { ticket } = grant
     if (ticket === undefined) return this.place(hello, link, grant, budget)
-    this.used.use(ticket.id, ticket.expiresMs, this.options.wallMs())
+    this.usedTickets.use(ticket.id, ticket.expiresMs, this.options.wallMs())
     try {
       return this.place(hello, link, grant)
     } catch (error) {
-      this.used.giveBack(ticket.id)
+      this.usedTickets.giveBack(ticket.id)
       throw error
     }
   }
 
-  private resume(hello: HelloMessage, secret: string, link: Link, grant: Grant, budget?: AddressBudget): Participant {
+  private resume(
+    hello: HelloMessage,
+    secret: string,
+    link: Link,
+    grant: AdmissionGrant,
+    budget?: AddressLimits,
+  ): Participant {
     this.resumeTokens.refuseIfBarred(secret, this.options.timer.nowMs())
     if (!this.resumeTokens.knowsPlayerOf(secret)) {
       this.options.keeper?.refuseIfEnded(hello)
@@ -260,13 +293,13 @@ export class Admission {
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
       throw new NetError('NOT_READY', 'this player has come back over a newer connection.', 'Use that one.')
     const isInAdvance = hello.prepare === true || hello.switches === true
-    if (this.finder !== undefined && !isInAdvance) refuseSecondDial(place, secret, this.options.timer.nowMs())
+    if (this.routing !== undefined && !isInAdvance) refuseDuplicateReconnect(place, secret, this.options.timer.nowMs())
     const isSwitch = hello.switches === true && !player.connection.isEnding
-    if (isSwitch && isInBurst(player, hello.heard)) throw new BurstInFlight(player, this.options.timer)
+    if (isSwitch && isInBurst(player, hello.heard)) throw new TransportSwitchDelay(player, this.options.timer)
     place.resumedMs = askedMs
-    player.connection.client = this.clientOf(hello, room.match.game)
+    player.connection.client = this.capabilitiesOf(hello, room.match.game)
     try {
-      if (isSwitch) switchLink(room, player, link, hello.heard)
+      if (isSwitch) switchTransport(room, player, link, hello.heard)
       else room.seats.resume(player, link, hello.heard, hello.prepare === true)
       claim.returned(budget, this.options.timer.nowMs())
     } catch (error) {
@@ -281,11 +314,11 @@ export class Admission {
   }
 
   /** Gives a new player a seat, or lets a spectator in. With a ticket, no limits of its address (`budget`) apply. */
-  private place(hello: HelloMessage, link: Link, grant: Grant, budget?: AddressBudget): Participant {
+  private place(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: AddressLimits): Participant {
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
     refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
     this.runner.roomNamed(id)?.lifecycle.pause?.refuseNewcomer()
-    if (grant.wakes === true && this.finder === undefined && this.runner.roomNamed(id) === undefined)
+    if (grant.wakes === true && this.routing === undefined && this.runner.roomNamed(id) === undefined)
       this.open(id, hello, budget)
     if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, grant)
     const known = this.runner.roomNamed(id)
@@ -293,11 +326,11 @@ export class Admission {
     if (known === undefined && (hello.create === false || isBot)) throw noRoom(id)
     refuseIfTooMany(budget)
     // In a cluster, clients get here only if the room runs on this shard. So it has just ended or moved.
-    if (known === undefined && this.finder !== undefined) throw this.roomGone(id)
+    if (known === undefined && this.routing !== undefined) throw this.roomGone(id)
     const room = known ?? this.open(id, hello, budget)
     const awaited = isBot ? awaitedBots(room.seats).find(({ who }) => who.botIndex === grant.botIndex) : undefined
     if (awaited !== undefined) {
-      awaited.connection.client = this.clientOf(hello, room.match.game)
+      awaited.connection.client = this.capabilitiesOf(hello, room.match.game)
       room.seats.resume(awaited, link)
       return new PlayerParticipant(room.parts, awaited, room.id, false)
     }
@@ -319,12 +352,12 @@ export class Admission {
         )
       throw noSeat(id, room.match.seats)
     }
-    player.connection.client = this.clientOf(hello, room.match.game)
+    player.connection.client = this.capabilitiesOf(hello, room.match.game)
     this.resumeTokens.placed(player.id, { room, player, claim })
     return new PlayerParticipant(room.parts, player, room.id, false)
   }
 
-  private clientOf(hello: HelloMessage, game: CompiledGame) {
+  private capabilitiesOf(hello: HelloMessage, game: CompiledGame) {
     const { holdsInputs, script, countsWarnings, takesPriors, takesPieces, takesRests, takesGroups } = hello
     const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
     return {
@@ -340,7 +373,7 @@ export class Admission {
       drawsCarried: hello.drawsCarried === true,
       maySwitch: hello.maySwitch === true,
       lacksWebRtc: this.options.lacksWebRtc === true,
-      groupTicks: 1,
+      batchTicks: 1,
       level: game.level && new LevelUpload(hello.level),
     }
   }
@@ -348,7 +381,7 @@ export class Admission {
   /** Creates the room if needed, but not on a shard of a cluster. */
   private roomToReserveIn(id: string, version: string | undefined): ServerRoom {
     const known = this.runner.roomNamed(id)
-    if (known === undefined && this.finder !== undefined) throw this.roomGone(id)
+    if (known === undefined && this.routing !== undefined) throw this.roomGone(id)
     return known ?? this.runner.openRoom(id, { version })
   }
 
@@ -358,29 +391,33 @@ export class Admission {
     return new NetError('NOT_READY', problem, 'It may have ended or moved. Try again in a second.')
   }
 
-  private open(id: string, hello: HelloMessage, budget: AddressBudget | undefined): ServerRoom {
-    const takeBack = this.countRoom(budget)
-    const created = this.options.lobby === undefined ? undefined : madeWith(hello.created)
+  private open(id: string, hello: HelloMessage, budget: AddressLimits | undefined): ServerRoom {
+    const refund = this.countRoom(budget)
+    const created = this.options.lobby === undefined ? undefined : creationOptions(hello.created)
     try {
       return this.runner.openRoom(id, { version: versionText(hello.schema), ...(created && { created }) })
     } catch (error) {
       // A room whose game fails has cost the same time, so it counts.
-      if (error instanceof NetError && error.code !== 'INTERNAL') takeBack()
+      if (error instanceof NetError && error.code !== 'INTERNAL') refund()
       throw error
     }
   }
 
   /** Counts a new room of an address, or throws if it has too many. Returns a function that takes this back. */
-  private countRoom(budget: AddressBudget | undefined): () => void {
+  private countRoom(budget: AddressLimits | undefined): () => void {
     refuseIfTooMany(budget)
     budget?.takeRoom(this.options.timer.nowMs())
     return () => budget?.returnRoom()
   }
 
-  private newcomer(options: unknown, { identity, ticket, isBot = false, botIndex }: Grant, claim: SeatClaim): Newcomer {
+  private newcomer(
+    options: unknown,
+    { identity, ticket, isBot = false, botIndex }: AdmissionGrant,
+    claim: SeatClaim,
+  ): Newcomer {
     const id = this.playerId()
     const onGone = (hadSat: boolean): void => {
-      if (!hadSat && ticket !== undefined) this.used.giveBack(ticket.id)
+      if (!hadSat && ticket !== undefined) this.usedTickets.giveBack(ticket.id)
     }
     const of = ticket === undefined ? {} : { ticketId: ticket.id, wantedSeat: ticket.seat ?? 0 }
     const pass = this.resumeTokens.passFor(id, claim, onGone)
@@ -398,7 +435,7 @@ export class Admission {
         )
       }
       const nowMs = this.options.wallMs()
-      if (ticketId !== undefined) this.used.remember(ticketId, nowMs + MAX_TICKET_MS, nowMs)
+      if (ticketId !== undefined) this.usedTickets.remember(ticketId, nowMs + MAX_TICKET_MS, nowMs)
       const claim = new SeatClaim(undefined)
       const pass = this.resumeTokens.passFor(id, claim, () => {}, secrets)
       this.resumeTokens.placed(id, {
@@ -413,7 +450,7 @@ export class Admission {
   }
 
   /** Lets a player connect before its room moves here, or throws a NetError. The returned function removes it again. */
-  prepare(hello: HelloMessage, address: string, arrival: EarlyConnection): () => void {
+  prepare(hello: HelloMessage, address: string, arrival: PreMigrationConnection): () => void {
     this.runner.refuseIfStopping(false)
     this.bans.refuse(address)
     return this.options.early.arrive(hello, arrival)
@@ -426,26 +463,31 @@ export class Admission {
     }
   }
 
-  /** A spectator never creates a room, and keeps only a lasting one open. */
-  private placeSpectator(id: string, link: Link, hello: HelloMessage, grant: Grant): Participant {
+  /** A spectator never creates a room, and keeps only a persistent one open. */
+  private placeSpectator(id: string, link: Link, hello: HelloMessage, grant: AdmissionGrant): Participant {
     checkDelay(this.options.spectators, hello.spectate ?? 0)
     const room = this.runner.roomNamed(id)
     if (room?.feed === undefined) throw noRoom(id)
-    room.time.handle.rouse()
-    const spectator = this.watch(room.feed, link, hello, grant)
+    room.time.handle.markActive()
+    const spectator = this.addSpectator(room.feed, link, hello, grant)
     // A spectator needs no seat, so the one reserved by its ticket becomes free.
     if (grant.ticket !== undefined) room.seats.free.release(grant.ticket.id)
     return spectator
   }
 
-  private watch(feed: SpectatorFeed, link: Link, hello: HelloMessage, { identity }: Grant): Participant {
+  private addSpectator(
+    feed: SpectatorFeed,
+    link: Link,
+    hello: HelloMessage,
+    { identity }: AdmissionGrant,
+  ): Participant {
     const spectator = feed.admit(link, { id: this.playerId(), identity }, hello)
-    spectator.player.connection.client = this.clientOf(hello, feed.game)
+    spectator.player.connection.client = this.capabilitiesOf(hello, feed.game)
     return spectator
   }
 }
 
-function refuseIfTooMany(budget: AddressBudget | undefined): void {
+function refuseIfTooMany(budget: AddressLimits | undefined): void {
   if (budget?.maySit !== false) return
   throw new NetError(
     'TOO_MANY_CONNECTIONS',

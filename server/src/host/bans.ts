@@ -88,7 +88,7 @@ export class Bans {
       for (const { who, connection } of seats.players) {
         const reason = this.#against(who.identity) ?? this.#against(connection.client.address)
         if (reason === undefined) continue
-        time.handle.rouse()
+        time.handle.markActive()
         connection.end(reason)
       }
     for (const client of this.#clients) {

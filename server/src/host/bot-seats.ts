@@ -2,7 +2,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import type { Room } from '../room/api/rules-api.ts'
-import type { DirectInput } from '../room/inputs/direct-input.ts'
+import type { DirectBotInput } from '../room/inputs/direct-bot-input.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { Seats } from '../room/seats/seats.ts'
 import { BotView } from '../room/snapshots/bot-view.ts'
@@ -19,7 +19,7 @@ export interface Headcount {
 }
 
 /** How bots get into the rooms of a server. */
-export interface BotDoor {
+export interface BotGateway {
   /** False once the server is stopping. */
   readonly isOpen: boolean
   /** The ids of all rooms. */
@@ -46,7 +46,7 @@ export interface BotDoor {
    * Replaces a bot's snapshots and input messages by direct calls. Call this when its welcome arrives.
    * @internal
    */
-  control(room: string, seat: number, inputFor: (view: BotView) => DirectInput): void
+  control(room: string, seat: number, inputFor: (view: BotView) => DirectBotInput): void
   /** The console's functions that add a bot to a room, by the id of the game. Each returns false if the bot has to wait. */
   readonly adders?: Map<string, (room: string) => boolean>
 }
@@ -56,13 +56,13 @@ const STOPPING: CloseReason = { code: 'LEFT', message: 'The bot left, because th
 const NOBODY: Headcount = { people: 0, bots: 0, reserved: 0 }
 
 /** Lets bots into the rooms, counts them, and removes them when the server stops. */
-export class Bots implements BotDoor {
-  readonly accept: BotDoor['accept']
+export class Bots implements BotGateway {
+  readonly accept: BotGateway['accept']
   readonly adders = new Map<string, (room: string) => boolean>()
   private readonly runner: Rooms
   private areSentAway = false
 
-  constructor(runner: Rooms, accept: BotDoor['accept']) {
+  constructor(runner: Rooms, accept: BotGateway['accept']) {
     this.runner = runner
     this.accept = accept
   }
@@ -80,7 +80,7 @@ export class Bots implements BotDoor {
     return this.runner.rooms.get(room)?.forRules
   }
 
-  control(id: string, seat: number, inputFor: (view: BotView) => DirectInput): void {
+  control(id: string, seat: number, inputFor: (view: BotView) => DirectBotInput): void {
     const room = this.runner.rooms.get(id)
     const bot = room?.seats.players.find((one) => one.seat === seat && one.seated && one.who.isBot === true)
     if (room === undefined || bot === undefined) return
@@ -130,8 +130,8 @@ export class Bots implements BotDoor {
   }
 }
 
-export function awaitedBots({ returning }: Seats): ServerPlayer[] {
-  return [...returning.missing].filter(({ who, leaveReason }) => who.isBot === true && leaveReason === undefined)
+export function awaitedBots({ reconnecting }: Seats): ServerPlayer[] {
+  return [...reconnecting.missing].filter(({ who, leaveReason }) => who.isBot === true && leaveReason === undefined)
 }
 
 /** Removes bots, if needed, until a seat is free. Returns false, and removes none, if people have all seats. */

@@ -5,13 +5,13 @@
 
 import type { CloseReason, NetErrorCode, Shape } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
+import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { BackgroundWork } from '../connections/background-work.ts'
-import type { Grant } from '../connections/grant.ts'
-import type { Elsewhere, ProxiedFrom, ProxyConnection } from '../connections/room-directory.ts'
+import type { ProxiedFrom, ProxyConnection, RemoteRoom } from '../connections/room-directory.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
-import { gapWorkOf } from './gap-work.ts'
-import { type LobbyConnection, noLobby } from './lobby-door.ts'
+import { betweenTickWorkOf } from './between-tick-work.ts'
+import { type LobbyConnection, noLobby } from './lobby-gateway.ts'
 import { RoomHost as CurrentRoomHost } from './room-host.ts'
 import type { RoomRunner } from './room-runner.ts'
 import type { Session } from './session.ts'
@@ -42,7 +42,7 @@ const OLD_NAMES = {
   epochMs: (room: ServerRoom) => room.time.tickZeroMs,
   serverMs: (room: ServerRoom) => () => room.time.shared(room.time.nowMs()),
   dueMs: (room: ServerRoom) => (tick: number) => room.time.dueMs(tick),
-  rouse: (room: ServerRoom) => () => room.time.handle.rouse(),
+  rouse: (room: ServerRoom) => () => room.time.handle.markActive(),
   keyframe: (room: ServerRoom) => () => room.backup.keyframe(),
   stateAt: (room: ServerRoom) => (tick: number) => room.backup.stateAt(tick),
   standbyChanged: (room: ServerRoom) => () => room.news.standbyChanged(),
@@ -71,7 +71,7 @@ export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
 
   constructor(...[game, rules, options]: ConstructorParameters<typeof CurrentRoomHost<S>>) {
     super(game, rules, options)
-    const { chores, pages } = gapWorkOf(this.runner, options.choreTimer ?? options.timer)
+    const { chores, pages } = betweenTickWorkOf(this.runner, options.choreTimer ?? options.timer)
     this.chores = chores
     this.pages = pages
   }
@@ -143,12 +143,17 @@ export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
   readonly serverMs = (): number => this.door.serverMs()
 
   /** @deprecated */
-  carry(hello: HelloMessage, link: Link, place: Elsewhere, from: ProxiedFrom): ProxyConnection | undefined {
+  carry(hello: HelloMessage, link: Link, place: RemoteRoom, from: ProxiedFrom): ProxyConnection | undefined {
     return this.door.directory?.carry(hello, link, place, from)
   }
 
   /** @deprecated */
-  visitLobby(hello: LobbyHello, link: Link, { identity }: Grant, connection: LobbyConnection): ProxyConnection {
+  visitLobby(
+    hello: LobbyHello,
+    link: Link,
+    { identity }: AdmissionGrant,
+    connection: LobbyConnection,
+  ): ProxyConnection {
     if (this.door.lobby === undefined) throw noLobby()
     return this.door.lobby.enter(hello, link, identity, connection)
   }

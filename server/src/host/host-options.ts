@@ -9,17 +9,17 @@ import type { TicketKeys } from '../connections/tickets.ts'
 import type { Recording } from '../features/recording/journal-recorder.ts'
 import type { Saves } from '../features/saves/saves.ts'
 import { type SpectatorLimits, spectatorLimits } from '../features/spectators/spectator-limits.ts'
+import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
-import type { PlayCounts } from '../log/play-counts.ts'
-import type { Caller } from '../room/api/late-call.ts'
-import type { Backup } from '../room/backup/backup.ts'
+import type { Caller } from '../room/api/late-call-guard.ts'
+import type { StandbyBackup } from '../room/backup/standby-backup.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
 import type { LoginCheck } from '../store/identities.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { GameWithRules } from './hosted-games.ts'
-import type { LobbyDoor } from './lobby-door.ts'
-import type { RoomKeeper } from './room-keeper.ts'
+import type { LobbyGateway } from './lobby-gateway.ts'
+import type { RoomKeeper } from './restart-api.ts'
 
 export const DEFAULT_MAX_ROOMS = 1000
 
@@ -115,7 +115,7 @@ export interface HostOptions {
   /** Called for each new room. Returns where to record the room's journal, or undefined to record nothing. */
   readonly record?: (room: string) => Recording | undefined
   /** Called for each room before its first tick on this server. `serve` makes it of the option `console.past`. */
-  readonly keepPast?: ((backup: Backup) => void) | undefined
+  readonly keepPast?: ((backup: StandbyBackup) => void) | undefined
   readonly log?: Log
   /** The server's database. Rules that save need it. */
   readonly saves?: Saves | undefined
@@ -139,7 +139,7 @@ export interface HostOptions {
   /**
    * On a shard of a cluster: serves clients that open the lobby, the list of all rooms. Without it there is no lobby.
    */
-  readonly lobby?: LobbyDoor
+  readonly lobby?: LobbyGateway
   /**
    * On a shard of a cluster: returns whether the shard has a lease, the cluster's permission to run its rooms. Called
    * before each tick and before snapshots are sent, so it must be fast and allocate nothing.
@@ -184,7 +184,7 @@ export interface ClusterRoom {
 
 /** Figures that only the metrics need. All other figures of the server are in `stats`. */
 export interface HostCounts {
-  readonly play: PlayCounts
+  readonly play: GameplayCounters
   /** Ticks that empty rooms lost. `play.skippedTicks` does not include them. */
   readonly emptyTicksSkipped: number
   /** Number of rooms at each overload level, 0 to 3. */
@@ -208,9 +208,9 @@ export interface HostCounts {
 const MAX_REWIND_MS = 1000
 const MAX_GRACE_MS = 600_000
 
-function checkedMs(name: string, ms: number, most: number): number {
-  if (ms >= 0 && ms <= most) return ms
-  throw new NetError('BAD_ARGUMENT', `${name} is ${ms}, which is out of range.`, `Use 0 to ${most} ms.`)
+function checkedMs(name: string, ms: number, max: number): number {
+  if (ms >= 0 && ms <= max) return ms
+  throw new NetError('BAD_ARGUMENT', `${name} is ${ms}, which is out of range.`, `Use 0 to ${max} ms.`)
 }
 
 /**

@@ -22,7 +22,7 @@ export function statsOf(
     if (lifecycle.rest.isOn) sums.resting++
     sums.players += seats.players.length
     sums.seats += match.seats
-    sums.away += seats.absences.count
+    sums.away += seats.disconnected.count
     sums.spectators += feed?.count ?? 0
   }
   return {
@@ -44,10 +44,10 @@ export function statsOf(
 export function countsOfHost(
   { rooms, loop, totals, stalls }: RoomRunner,
   sessions: Sessions,
-  { newcomers }: Admission,
+  { joinQueue }: Admission,
   dropped: Dropped,
 ): HostCounts {
-  newcomers.lookIfStale()
+  joinQueue.lookIfStale()
   const play = { ...totals.play }
   const overload = [0, 0, 0, 0]
   for (const { seats, stats } of rooms.values()) {
@@ -71,6 +71,6 @@ export function countsOfHost(
     durations,
     stalls: stalls.count,
     busyShare: loop.headroom.busyShare,
-    turnedAway: newcomers.refused,
+    turnedAway: joinQueue.refused,
   }
 }

@@ -3,13 +3,13 @@
  * part of its schema, so a version also says which game is meant.
  */
 import { type Game, NetError } from '@tickmesh/shared'
-import { type CompiledGame, versionsFit, versionText } from '@tickmesh/shared/internal'
-import { makeInterestGame } from '../interest/interest-game.ts'
+import { type CompiledGame, versionsCompatible, versionText } from '@tickmesh/shared/internal'
+import { compileInterest } from '../interest/compiled-interest.ts'
 import { checkedRules, type UntypedRules } from '../room/api/rules.ts'
 import type { Rules } from '../room/api/rules-api.ts'
-import { unpackHead } from '../room/backup/keyframe-head.ts'
+import { unpackHead } from '../room/backup/keyframe-header.ts'
 import { type NextVersion, type Upgrader, upgraderOf } from '../room/backup/upgrade-room.ts'
-import { makeWireTools, type WireTools } from '../room/connection/wire-tools.ts'
+import { type GameCodecs, makeGameCodecs } from '../room/connection/game-codecs.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
 
 export interface GameWithRules {
@@ -21,7 +21,7 @@ export interface GameWithRules {
 export interface HostedGame {
   readonly game: CompiledGame
   readonly rules: UntypedRules
-  readonly tools: WireTools
+  readonly tools: GameCodecs
   readonly upgrader: Upgrader
   readonly version: string
 }
@@ -71,7 +71,7 @@ export class HostedGames {
   }
 
   ofVersion(version: string | undefined): HostedGame | undefined {
-    return version === undefined ? undefined : this.all.find((one) => versionsFit(one.version, version))
+    return version === undefined ? undefined : this.all.find((one) => versionsCompatible(one.version, version))
   }
 
   /** A copy of an unknown game goes to the first one, which refuses it. */
@@ -109,9 +109,9 @@ function hosted(
   ArrivingCharacters: NextVersion['ArrivingCharacters'],
 ): HostedGame {
   const rules = checkedRules(game, given as Rules, wrong)
-  const tools = makeWireTools(game)
+  const tools = makeGameCodecs(game)
   // Throws BAD_ARGUMENT if the rule does not fit the game.
-  if (rules.interest !== undefined) makeInterestGame(tools.encoder.layout, rules.interest)
+  if (rules.interest !== undefined) compileInterest(tools.encoder.layout, rules.interest)
   return {
     game,
     rules,

@@ -1,7 +1,7 @@
 /** Finds out who a new client is, and refuses a banned client. The order: ticket, login or guest, `authenticate`. */
 import { hashOf } from '#secret-hash'
+import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import { type AuthRequest, identify } from '../connections/authentication.ts'
-import type { Grant } from '../connections/grant.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { Ticket } from '../connections/tickets.ts'
 import type { Credentials, Identities } from '../store/identities.ts'
@@ -35,7 +35,7 @@ export class IdentityCheck {
   }
 
   /** Rejects with a NetError for the client. The hook gets `request`, so it never sees the guest secret. */
-  async run(shown: Credentials, request: AuthRequest, signal: AbortSignal, ticket?: Ticket): Promise<Grant> {
+  async run(shown: Credentials, request: AuthRequest, signal: AbortSignal, ticket?: Ticket): Promise<AdmissionGrant> {
     const { authenticate, log, timer } = this.#options
     const identities = this.#identities
     const patience = { timer, signal, untilMs: timer.nowMs() + this.#waitMs }

@@ -7,11 +7,11 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { HelloMessage } from '@tickmesh/shared/internal'
 import { hashOf, isSameHash } from '#secret-hash'
-import type { SeatClaim } from '../connections/address-budget.ts'
+import type { SeatClaim } from '../connections/address-limits.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { ResumeToken, SecretHashes } from '../room/players/resume-token.ts'
-import { drawId } from '../store/draw-id.ts'
+import { randomId } from '../store/random-id.ts'
 
 export interface Place {
   readonly claim: SeatClaim
@@ -35,7 +35,7 @@ const MAX_UNSEATED = 1_000
  * After a shard has died, a client dials several addresses at once, and two of them may lead here. It keeps the link with
  * the first welcome. So its other hello, which has the same token, must not replace that link.
  */
-export function refuseSecondDial(place: Place, resume: string, nowMs: number): void {
+export function refuseDuplicateReconnect(place: Place, resume: string, nowMs: number): void {
   const { lastDial, player } = place
   const hash = hashOf(resume)
   if (player.connection.isOpen && lastDial && nowMs - lastDial.atMs < SECOND_DIAL_MS && isSameHash(hash, lastDial.hash))
@@ -46,7 +46,7 @@ export function refuseSecondDial(place: Place, resume: string, nowMs: number): v
 const NOBODY = new Uint8Array(32)
 const NO_HASHES: SecretHashes = { known: null, newest: null }
 
-class Secrets {
+class ResumeSecrets {
   place: Place | undefined
   /** Incremented when `known` or `newest` changes. */
   changes = 0
@@ -95,7 +95,7 @@ class Secrets {
 export class ResumeTokens {
   resumes = 0
   refused = 0
-  private readonly players = new Map<string, Secrets>()
+  private readonly players = new Map<string, ResumeSecrets>()
   private readonly bars = new Map<string, { hashes: SecretHashes; reason: CloseReason; untilMs: number }>()
   /** Players whose match has continued without them. */
   private readonly unseated = new Set<string>()
@@ -125,11 +125,11 @@ export class ResumeTokens {
    * hashes of the player's old token as `hashes`: that token then stays valid.
    */
   passFor(id: string, claim: SeatClaim, onGone: (hadSat: boolean) => void, hashes?: SecretHashes): ResumeToken {
-    const secrets = new Secrets(hashes)
+    const secrets = new ResumeSecrets(hashes)
     this.players.set(id, secrets)
     return {
       nextSecret: () => {
-        const secret = drawId(this.entropy)
+        const secret = randomId(this.entropy)
         secrets.renew(secret)
         return `${id}.${secret}`
       },
@@ -209,7 +209,7 @@ export class ResumeTokens {
   /** Whether this is a valid resume token of the player `id`. Compares in constant time. */
   static fits(resume: string, id: string, hashes: SecretHashes): boolean {
     const dot = resume.indexOf('.')
-    const fits = new Secrets(hashes).fits(hashOf(resume.slice(dot + 1)))
+    const fits = new ResumeSecrets(hashes).fits(hashOf(resume.slice(dot + 1)))
     return fits && playerOf(resume) === id
   }
 }

@@ -11,26 +11,26 @@ import { spectatorLimits } from '../features/spectators/spectator-limits.ts'
 import { logAdvice } from '../log/log-advice.ts'
 import { needsDatabase } from '../room/api/rules.ts'
 import type { Room, Rules } from '../room/api/rules-api.ts'
-import { LongWork } from '../tick/long-work.ts'
+import { TimeSlicedJobs } from '../tick/time-sliced-jobs.ts'
 import { Admission } from './admission.ts'
 import { Bans } from './bans.ts'
 import { Bots } from './bot-seats.ts'
-import { EarlyConnections } from './early-connections.ts'
+import { MIN_WAIT_MS } from './closing-rooms.ts'
 import type { HostCounts, HostOptions } from './host-options.ts'
 import { countsOfHost, statsOf } from './host-stats.ts'
 import { HostedGames } from './hosted-games.ts'
-import { Newcomers } from './newcomers.ts'
+import { JoinQueue } from './join-queue.ts'
 import type { PeerInfo } from './peer-info.ts'
-import type { Reserve, ReservedSeats } from './reservations.ts'
+import { PreMigrationConnections } from './pre-migration-connections.ts'
 import { RoomRunner } from './room-runner.ts'
+import { RoomTravel } from './room-travel.ts'
+import type { Reserve, ReservedSeats } from './seat-reservations.ts'
 import type { ServerStats } from './server-stats.ts'
 import { Session } from './session.ts'
 import type { SessionHost } from './session-state.ts'
 import { Sessions } from './sessions.ts'
 import { SleepingRooms } from './sleeping-rooms.ts'
-import { TravelSeats } from './travel-seats.ts'
-import { Travels } from './travels.ts'
-import { MIN_WAIT_MS } from './unfinished-rooms.ts'
+import { TravelReservations } from './travel-reservations.ts'
 
 const STOPPING: CloseReason = {
   code: 'SERVER_STOPPING',
@@ -52,7 +52,7 @@ export class RoomHost<S extends Shape = Shape> {
   protected readonly door: SessionHost
   private readonly admission: Admission
   private readonly sessions: Sessions
-  private readonly longWork: LongWork
+  private readonly timeSlicedJobs: TimeSlicedJobs
   private readonly options: HostOptions
   private readonly forRules = new Map<string, Room>()
   private readonly dropped = new Map<NetErrorCode, number>()
@@ -84,7 +84,7 @@ export class RoomHost<S extends Shape = Shape> {
       this.bans.check()
       // The lobby's bans also free seats that are kept without a session.
       return (
-        newcomers.look() || measuresAlways || (options.banned !== undefined && !this.admission.resumeTokens.isEmpty)
+        joinQueue.look() || measuresAlways || (options.banned !== undefined && !this.admission.resumeTokens.isEmpty)
       )
     })
     const tokensOf: Admission['tokensOf'] = (room) => {
@@ -94,12 +94,12 @@ export class RoomHost<S extends Shape = Shape> {
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
     const { forRules } = this
     this.games = games
-    const seats = new TravelSeats(games, options, () => this.admission.reservations)
-    const travels = new Travels(games, seats, options, entropy)
-    const early = new EarlyConnections()
-    this.longWork = new LongWork(timer)
+    const seats = new TravelReservations(games, options, () => this.admission.reservations)
+    const travels = new RoomTravel(games, seats, options, entropy)
+    const early = new PreMigrationConnections()
+    this.timeSlicedJobs = new TimeSlicedJobs(timer)
     const parts = { games, early, travels, forRules, log, entropy, tokensOf, connectionLoad }
-    this.runner = new RoomRunner({ ...parts, longWork: this.longWork, announcement: this.announcement }, options)
+    this.runner = new RoomRunner({ ...parts, longWork: this.timeSlicedJobs, announcement: this.announcement }, options)
     this.bots = new Bots(this.runner, (link, botIndex) =>
       this.accept(link, { isBot: true, botIndex, transport: 'memory' }),
     )
@@ -107,7 +107,7 @@ export class RoomHost<S extends Shape = Shape> {
     const wallMs = options.wallMs ?? (() => timer.nowMs())
     this.sleeping = new SleepingRooms(games, this.runner, options)
     this.bans = new Bans(options, this.sessions, this.runner.rooms)
-    const newcomers: Newcomers = new Newcomers({
+    const joinQueue: JoinQueue = new JoinQueue({
       loop: this.runner.loop,
       sessions: this.sessions,
       timer,
@@ -125,7 +125,7 @@ export class RoomHost<S extends Shape = Shape> {
       sleeping: this.sleeping,
       bans: this.bans,
       early,
-      newcomers,
+      joinQueue,
     })
     if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
     options.keeper?.attach((reason) => this.vacate(reason))
@@ -241,10 +241,10 @@ export class RoomHost<S extends Shape = Shape> {
     runner.lease.stop()
     this.bans.stored?.close()
     for (const id of [...runner.rooms.keys()]) runner.closeRoom(id, reason)
-    this.longWork.hurry()
+    this.timeSlicedJobs.hurry()
     runner.formerFeeds.close(reason)
     this.sessions.close(reason)
-    this.admission.newcomers.close()
+    this.admission.joinQueue.close()
   }
 
   /**

@@ -5,23 +5,27 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { type EpochTriple, type HelloMessage, isStaleEpoch } from '@tickmesh/shared/internal'
-import type { Grant } from '../connections/grant.ts'
-import type { Found, RoomDirectory } from '../connections/room-directory.ts'
-import { madeWith } from '../room/api/made-with.ts'
+import type { AdmissionGrant } from '../connections/admission-grant.ts'
+import type { RoomDirectory, RoomLookupResult } from '../connections/room-directory.ts'
+import { creationOptions } from '../room/api/creation-options.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
 
-export type CheckWho = (hello: HelloMessage, address: string, signal: () => AbortSignal) => Grant | Promise<Grant>
+export type IdentifyClient = (
+  hello: HelloMessage,
+  address: string,
+  signal: () => AbortSignal,
+) => AdmissionGrant | Promise<AdmissionGrant>
 
-export interface Asker {
+export interface RoutingClient {
   readonly address: string
   signal(): AbortSignal
   /** Waits until this shard has time for the client, or throws. `grant` is known only if the client has a ticket. */
-  turn(grant: Grant | undefined): Promise<void> | undefined
+  turn(grant: AdmissionGrant | undefined): Promise<void> | undefined
   /** True if this shard is full, and another shard would run a new room. */
   opensElsewhere(): boolean
 }
 
-type Look = Found | Promise<Found> | 'ticket'
+type Look = RoomLookupResult | Promise<RoomLookupResult> | 'ticket'
 
 interface Opening {
   askers: number
@@ -31,12 +35,12 @@ interface Opening {
 
 export class RoomRouting {
   private readonly directory: RoomDirectory
-  private readonly checkWho: CheckWho
+  private readonly checkWho: IdentifyClient
   private readonly hasLobby: boolean
   /** Many players may ask for the same new room at once. It counts once, for the address of the first one. */
   private readonly opening = new Map<string, Opening>()
 
-  constructor(directory: RoomDirectory, checkWho: CheckWho, hasLobby: boolean) {
+  constructor(directory: RoomDirectory, checkWho: IdentifyClient, hasLobby: boolean) {
     this.directory = directory
     this.checkWho = checkWho
     this.hasLobby = hasLobby
@@ -60,9 +64,14 @@ export class RoomRouting {
    * Completes a lookup that `look` started. `countRoom` counts a new room of the client's address, or throws. It
    * returns a function that takes this back.
    */
-  async find(hello: HelloMessage, look: Look, who: Asker, countRoom: () => () => void): Promise<Grant> {
+  async find(
+    hello: HelloMessage,
+    look: Look,
+    who: RoutingClient,
+    countRoom: () => () => void,
+  ): Promise<AdmissionGrant> {
     const { address, signal } = who
-    let grant: Grant | undefined
+    let grant: AdmissionGrant | undefined
     let room = roomOf(hello) ?? DEFAULT_ROOM
     if (look === 'ticket') {
       grant = await this.checkWho(hello, address, signal)
@@ -99,12 +108,12 @@ export class RoomRouting {
     room: string,
     signal: () => AbortSignal,
     countRoom: () => () => void,
-  ): Promise<Found> {
+  ): Promise<RoomLookupResult> {
     const opening = this.opening.get(room) ?? { askers: 0, isMade: false, takeBack: countRoom() }
     this.opening.set(room, opening)
     opening.askers++
     try {
-      const attributes = this.hasLobby ? madeWith(hello.created) : undefined
+      const attributes = this.hasLobby ? creationOptions(hello.created) : undefined
       const found = await this.directory.create(room, signal, attributes, hello.schema, hello.build)
       opening.isMade ||= found.kind === 'here' || found.kind === 'there'
       return found

@@ -9,47 +9,47 @@ import { isRegionalCode } from '@tickmesh/shared/internal'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
 import { failureLine } from '../log/failure-line.ts'
+import { zeroGameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
-import { noPlayCounts } from '../log/play-counts.ts'
 import type { Room } from '../room/api/rules-api.ts'
-import { refuseUnfit } from '../room/backup/continue-room.ts'
-import { roomOffsetMs } from '../room/backup/restored-time.ts'
+import { roomOffsetMs } from '../room/backup/clock-after-resume.ts'
+import { refuseIncompatible } from '../room/backup/resume-room.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
-import { EffectKeys } from '../room/effects/effect-keys.ts'
+import { KeyedEffectQueues } from '../room/effects/keyed-effect-queues.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
-import type { TravelDesk } from '../room/seats/departures.ts'
-import type { TokenMaker } from '../room/seats/kept-players.ts'
-import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/returning-players.ts'
+import type { TokenMaker } from '../room/seats/player-sessions-state.ts'
+import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/reconnecting-players.ts'
 import { addRoom } from '../room/seats/room-counts.ts'
-import type { LongWork } from '../tick/long-work.ts'
-import { lossText } from '../tick/lost-ticks.ts'
-import { StallWatch } from '../tick/stall-watch.ts'
-import { STRAINED_LOAD, withBusyTime } from '../tick/strained-load.ts'
+import type { TravelService } from '../room/seats/travelling-players.ts'
+import { lossText } from '../tick/dropped-tick-monitor.ts'
+import { STRAINED_LOAD, withBusyTime } from '../tick/reported-load.ts'
+import { StallDetector } from '../tick/stall-detector.ts'
 import { type TickedRoom, type TickHandle, TickLoop } from '../tick/tick-loop.ts'
-import type { EarlyConnections } from './early-connections.ts'
-import { FormerFeeds } from './former-feeds.ts'
+import type { TimeSlicedJobs } from '../tick/time-sliced-jobs.ts'
+import { ClosingRooms } from './closing-rooms.ts'
+import { DrainingSpectatorFeeds } from './draining-spectator-feeds.ts'
 import { type ClusterRoom, DEFAULT_MAX_ROOMS, type HostOptions, roomSettings } from './host-options.ts'
 import type { HostedGame, HostedGames } from './hosted-games.ts'
-import { LeaseWatch } from './lease-watch.ts'
-import { UPDATING } from './settle-rooms.ts'
+import { LeaseMonitor } from './lease-monitor.ts'
+import type { PreMigrationConnections } from './pre-migration-connections.ts'
+import { UPDATING } from './quiesce-rooms.ts'
 import { isOverloaded, tickHealthOf } from './tick-health.ts'
-import { UnfinishedRooms } from './unfinished-rooms.ts'
 
 /** A standby reads a keyframe of up to this size at once, in a few ms, and so can refuse it before it acknowledges it. */
 const SMALL_KEYFRAME_BYTES = 65_536
 
 /** A resumed room has proved itself when it has run for this long. */
-const PROOF_SECONDS = 2
+const PROBATION_SECONDS = 2
 
 export interface RunnerParts {
   readonly games: HostedGames
   /** Players who connect before their room moves here. */
-  readonly early: EarlyConnections
-  readonly travels: TravelDesk
-  readonly longWork: LongWork
+  readonly early: PreMigrationConnections
+  readonly travels: TravelService
+  readonly longWork: TimeSlicedJobs
   /** The runner keeps this list of the `room` objects that the first game's server code gets. */
   readonly forRules: Map<string, Room>
   readonly announcement: { readonly message: string; readonly untilMs: number }
@@ -64,14 +64,14 @@ export interface RunnerParts {
 
 export class RoomRunner {
   readonly rooms = new Map<string, ServerRoom>()
-  readonly unfinished: UnfinishedRooms
-  readonly formerFeeds: FormerFeeds
+  readonly unfinished: ClosingRooms
+  readonly formerFeeds: DrainingSpectatorFeeds
   readonly loop: TickLoop
-  readonly lease: LeaseWatch
+  readonly lease: LeaseMonitor
   /** Knows how often the process stood still. */
-  readonly stalls = new StallWatch()
+  readonly stalls = new StallDetector()
   /** How many rooms were opened or restored, and the counters of those that have ended or moved away. */
-  readonly totals = { rooms: 0, play: noPlayCounts() }
+  readonly totals = { rooms: 0, play: zeroGameplayCounters() }
   /**
    * While it is `draining`, there are no new rooms and players, but those who lost their connection may come back. While it
    * is `outdated`, there are no new rooms either, but new players may join the others.
@@ -80,10 +80,10 @@ export class RoomRunner {
   /** When an outdated server stops. */
   private stopsAtMs = 0
   private readonly parts: RunnerParts
-  private readonly unproved = new WeakMap<ServerRoom, { readonly untilTick: number; suspend(): boolean }>()
+  private readonly probation = new WeakMap<ServerRoom, { readonly untilTick: number; suspend(): boolean }>()
   private readonly options: HostOptions
   private readonly maxRooms: number
-  private readonly effectKeys = new EffectKeys()
+  private readonly keyedEffectQueues = new KeyedEffectQueues()
   private readonly adoptedTimers = new Map<string, TickTimers>()
   private readonly settings: ReturnType<typeof roomSettings>
 
@@ -93,8 +93,8 @@ export class RoomRunner {
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
     this.settings = roomSettings(options)
-    this.unfinished = new UnfinishedRooms(timer, parts.log)
-    this.formerFeeds = new FormerFeeds(timer, this.rooms)
+    this.unfinished = new ClosingRooms(timer, parts.log)
+    this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
     this.loop = new TickLoop(timer, {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
@@ -111,7 +111,7 @@ export class RoomRunner {
       mayRun: mayAct,
       onPaused: () => this.lease.freeze(),
     })
-    this.lease = new LeaseWatch(this.loop, timer, mayAct, parts.log)
+    this.lease = new LeaseMonitor(this.loop, timer, mayAct, parts.log)
   }
 
   roomNamed(id: string): ServerRoom | undefined {
@@ -157,7 +157,7 @@ export class RoomRunner {
     const hosted = games.ofVersion(cluster?.version) ?? games.ownerOf(id) ?? games.first
     const { game } = hosted
     games.refuseName(game.id, id)
-    if (this.rooms.size >= maxRooms && !this.endAwaitedRoom()) {
+    if (this.rooms.size >= maxRooms && !this.evictUnjoinedRoom()) {
       const problem = `the server already runs ${maxRooms} rooms, its maximum.`
       throw new NetError('ROOM_FULL', problem, 'Join an existing room, or raise maxRooms of the server.')
     }
@@ -167,14 +167,14 @@ export class RoomRunner {
     const byCode = this.options.region !== undefined &&
       isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
     const make = (kept?: Partial<ClusterRoom>) =>
-      this.keep(
-        this.makeRoom(id, hosted, begins, { ...cluster, ...byCode, ...kept }, (made, groupTicks) =>
-          loop.add(made, game.tickRate, 1, groupTicks),
+      this.register(
+        this.makeRoom(id, hosted, begins, { ...cluster, ...byCode, ...kept }, (made, batchTicks) =>
+          loop.add(made, game.tickRate, 1, batchTicks),
         ),
       )
     const room = this.options.keeper?.open(id, make) ?? make()
     // A room counts as played once somebody joins. So a burst of new rooms does not delay the matches.
-    room.time.handle.doze(1)
+    room.time.handle.markEmpty(1)
     try {
       room.lifecycle.create()
     } catch (error) {
@@ -186,7 +186,7 @@ export class RoomRunner {
   }
 
   /** Makes place for another room: ends the oldest one that only waits for its first player. */
-  private endAwaitedRoom(): boolean {
+  private evictUnjoinedRoom(): boolean {
     for (const room of this.rooms.values()) {
       if (!room.end.isOnlyAwaited(room.seats)) continue
       this.end(room, { code: 'ROOM_CLOSED', message: 'No player has joined this room, and the server is full.' })
@@ -200,7 +200,7 @@ export class RoomRunner {
     { game, rules, tools }: HostedGame,
     begins: Pick<RoomOptions, 'secretSeed' | 'publicSeed' | 'clusterOffsetMs'>,
     cluster: Partial<ClusterRoom> | undefined,
-    schedule: (room: TickedRoom, groupTicks: number) => TickHandle,
+    schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ): ServerRoom {
     const { travels, log } = this.parts
     const { timer, clusterMs, roomOptions } = this.options
@@ -224,7 +224,7 @@ export class RoomRunner {
       boards: this.options.saves?.boards,
       travels,
       longWork: this.parts.longWork,
-      effectKeys: this.effectKeys,
+      effectKeys: this.keyedEffectQueues,
       adoptedTimers: this.adoptedTimers,
       makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),
@@ -233,7 +233,7 @@ export class RoomRunner {
     return room
   }
 
-  private keep(room: ServerRoom): ServerRoom {
+  private register(room: ServerRoom): ServerRoom {
     room.start(this.options.record?.(room.id))
     this.options.keepPast?.(room.backup)
     this.rooms.set(room.id, room)
@@ -251,7 +251,7 @@ export class RoomRunner {
     const { game, rules } = this.parts.games.ofCopy(keyframe)
     const readsLater = keyframe.journal.length + (keyframe.level?.length ?? 0) > SMALL_KEYFRAME_BYTES
     const replica = new RoomReplica(game, keyframe, this.options.timer, { readsLater })
-    refuseUnfit(replica, { game, rules })
+    refuseIncompatible(replica, { game, rules })
     const { buildName } = replica.head
     if (buildName && game.build && buildName !== game.build) {
       const problem = `the room runs the build "${buildName}", but this shard runs "${game.build}".`
@@ -266,7 +266,7 @@ export class RoomRunner {
 
   /**
    * Continues a room that another shard ran, from this shard's copy of it (`replica`).
-   * - After a planned move, pass as `late` the inputs that the old shard had not used yet. The room continues at once if
+   * - After a planned migration, pass as `late` the inputs that the old shard had not used yet. The room continues at once if
    *   players have connected here in advance.
    * - If the old shard has died, leave `late` out.
    *
@@ -275,14 +275,14 @@ export class RoomRunner {
    *
    * The room may exceed `maxRooms`, so that no match is lost. Throws a NetError if the room cannot be restored.
    */
-  restoreRoom(id: string, cluster: ClusterRoom, replica: RoomReplica, late?: Uint8Array): ServerRoom {
+  restoreRoom(id: string, cluster: ClusterRoom, replica: RoomReplica, pendingInputs?: Uint8Array): ServerRoom {
     this.refuseIfStopping(false)
     if (this.rooms.has(id))
       throw new NetError('BAD_STATE', `the room "${id}" already runs on this shard.`, 'Close it first.')
     replica.replay(Number.POSITIVE_INFINITY)
     const { timer, clusterMs } = this.options
     const nowMs = timer.nowMs()
-    const time = { clusterMs: clusterMs?.() ?? nowMs, nowMs, isPlanned: late !== undefined }
+    const time = { clusterMs: clusterMs?.() ?? nowMs, nowMs, isPlanned: pendingInputs !== undefined }
     if (!time.isPlanned) replica.skipRest(time.clusterMs)
     const clusterOffsetMs = roomOffsetMs(replica, time)
     const { secretSeed, publicSeed } = replica.head
@@ -292,21 +292,22 @@ export class RoomRunner {
     const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made) =>
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
-    room.restore(replica, late)
+    room.restore(replica, pendingInputs)
     const { suspend } = cluster
     if (suspend !== undefined)
-      this.unproved.set(room, { untilTick: tick + PROOF_SECONDS * hosted.game.tickRate, suspend })
+      this.probation.set(room, { untilTick: tick + PROBATION_SECONDS * hosted.game.tickRate, suspend })
     room.end.isAwaited ||= replica.head.isVacated === true
-    this.keep(room)
-    const goesOn = late !== undefined && (room.seats.returning.missing.size === 0 || this.parts.early.count(id) > 0)
+    this.register(room)
+    const resumesNow =
+      pendingInputs !== undefined && (room.seats.reconnecting.missing.size === 0 || this.parts.early.count(id) > 0)
     const waitMs = cluster.isRestarted === true ? RESTART_WAIT_MS : undefined
-    if (!goesOn) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : waitMs)
+    if (!resumesNow) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : waitMs)
     this.parts.early.enter(id)
-    if (goesOn) room.lifecycle.goOn()
+    if (resumesNow) room.lifecycle.goOn()
     return room
   }
 
-  /** Lets players connect before their room moves here. Without a `replica`, the move is cancelled. */
+  /** Lets players connect before their room moves here. Without a `replica`, the migration is cancelled. */
   expectRoom(id: string, replica: RoomReplica | undefined): void {
     this.parts.early.expect(id, replica)
   }
@@ -329,7 +330,7 @@ export class RoomRunner {
   dropRoom(id: string, reason: CloseReason): void {
     const room = this.rooms.get(id)
     if (room === undefined) return
-    this.takeOut(room)
+    this.unregister(room)
     room.abandon(reason)
     this.formerFeeds.add(room.feed)
   }
@@ -339,7 +340,7 @@ export class RoomRunner {
     if (room !== undefined) this.end(room, reason)
   }
 
-  private takeOut(room: ServerRoom): void {
+  private unregister(room: ServerRoom): void {
     addRoom(this.totals.play, room.seats, room.stats)
     this.rooms.delete(room.id)
     this.parts.forRules.delete(room.id)
@@ -347,9 +348,9 @@ export class RoomRunner {
 
   private fail(room: ServerRoom, error: unknown): void {
     const { id, match, seats } = room
-    const unproved = this.rooms.get(id) === room ? this.unproved.get(room) : undefined
+    const probation = this.rooms.get(id) === room ? this.probation.get(room) : undefined
     const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
-    const isSuspended = unproved !== undefined && hasPeople && match.tick <= unproved.untilTick && unproved.suspend()
+    const isSuspended = probation !== undefined && hasPeople && match.tick <= probation.untilTick && probation.suspend()
     const problem = isSuspended
       ? `the room "${id}" was suspended, because its code threw an error at tick ${match.tick}, just after it resumed. Its match continues if you roll back within three minutes. The cause`
       : `the room "${id}" was closed, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
@@ -366,7 +367,7 @@ export class RoomRunner {
 
   private end(room: ServerRoom, reason: CloseReason): void {
     if (this.rooms.get(room.id) === room) {
-      this.takeOut(room)
+      this.unregister(room)
       this.options.onRoomEnded?.(room.id)
       this.options.keeper?.ended(room.id)
     }

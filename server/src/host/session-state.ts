@@ -6,17 +6,17 @@ import type { ProxyConnection, RoomDirectory } from '../connections/room-directo
 import type { Log } from '../log/log-line.ts'
 import type { Participant } from '../room/seats/participant.ts'
 import type { Admission } from './admission.ts'
-import type { EarlyInputs } from './early-inputs.ts'
 import type { HostedGames } from './hosted-games.ts'
-import type { LobbyDoor } from './lobby-door.ts'
-import type { RoomKeeper } from './room-keeper.ts'
-import type { Travels } from './travels.ts'
+import type { LobbyGateway } from './lobby-gateway.ts'
+import type { PreMigrationInputs } from './pre-migration-inputs.ts'
+import type { RoomKeeper } from './restart-api.ts'
+import type { RoomTravel } from './room-travel.ts'
 
 export interface SessionHost {
   readonly keeper?: RoomKeeper | undefined
   readonly region?: string | undefined
   readonly games: HostedGames
-  readonly travels: Travels
+  readonly travels: RoomTravel
   readonly limits: Limits
   readonly log: Log
   readonly clock: { nowMs(): number }
@@ -24,7 +24,7 @@ export interface SessionHost {
   /** On a shard of a cluster: the other shards and their rooms. */
   readonly directory: RoomDirectory | undefined
   /** Undefined if this server has no lobby. */
-  readonly lobby: LobbyDoor | undefined
+  readonly lobby: LobbyGateway | undefined
   /** The time that clients synchronize to, in ms. */
   serverMs(): number
   sessionEnded(session: object): void
@@ -38,7 +38,7 @@ export type Phase =
   /** The client's hello is being checked. `abort` ends the check if the client disconnects. */
   | { readonly name: 'checked'; readonly abort: AbortController }
   /** The player waits for its room to move to this shard. Its inputs are kept. */
-  | { readonly name: 'early'; readonly inputs: EarlyInputs }
+  | { readonly name: 'early'; readonly inputs: PreMigrationInputs }
   | { readonly name: 'playing'; readonly participant: Participant }
   /** Another shard runs the client's room, or the client is in the lobby. All further messages go to `proxy`. */
   | { readonly name: 'proxied'; readonly proxy: ProxyConnection }

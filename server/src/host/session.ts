@@ -1,5 +1,5 @@
 /**
- * Reads the messages of one client connection, and ends it. The first message, the hello, goes to the `Entrance`. Later
+ * Reads the messages of one client connection, and ends it. The first message, the hello, goes to the `Handshake`. Later
  * ones go to a room, to the lobby or to another shard. Nothing that the client sends can throw out of this class. A
  * client that breaks a limit gets an error code and is dropped, and no other client notices.
  */
@@ -18,20 +18,20 @@ import {
   type LinkReceiver,
   parseClientMessage,
 } from '@tickmesh/shared/internal'
-import { ConnectionAllowance } from '../connections/message-allowance.ts'
+import { ConnectionMessageQuota } from '../connections/message-quota.ts'
 import type { OtherShard } from '../connections/room-directory.ts'
 import { failureLine } from '../log/failure-line.ts'
-import { confirmPiece } from '../room/connection/client-snapshots.ts'
+import { acknowledgeFragment } from '../room/connection/client-snapshots.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
-import type { ArrivedInputs, InputReader } from '../room/inputs/arrived-inputs.ts'
+import type { InputPacketQueue, InputReader } from '../room/inputs/input-packet-queue.ts'
 import type { Participant } from '../room/seats/participant.ts'
+import { ConnectionTimeouts } from './connection-timeouts.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
-import { BAD_INPUT, Entrance } from './entrance.ts'
+import { BAD_INPUT, Handshake } from './handshake.ts'
 import type { HostedGame } from './hosted-games.ts'
-import { MessageRate } from './message-rate.ts'
+import { MessageRateLimiter } from './message-rate-limiter.ts'
 import type { PeerInfo } from './peer-info.ts'
 import type { Phase, SessionHost } from './session-state.ts'
-import { Silence } from './silence.ts'
 
 /** Close codes that mean a fault of the client or of its network. They are counted in the metrics. */
 const FAULTS: ReadonlySet<NetErrorCode> = new Set([
@@ -43,8 +43,13 @@ const FAULTS: ReadonlySet<NetErrorCode> = new Set([
   'TIMED_OUT',
 ])
 
-/** Refusals that are no warning in the log, because pages try again or join as a new player by themselves. */
-const USUAL: ReadonlySet<NetErrorCode> = new Set(['RESUME_REFUSED', 'SERVER_STOPPING', 'ROOM_FULL', 'NOT_READY'])
+/** Refusals that are no warning in the log, because clients try again or join as a new player by themselves. */
+const ROUTINE_REFUSALS: ReadonlySet<NetErrorCode> = new Set([
+  'RESUME_REFUSED',
+  'SERVER_STOPPING',
+  'ROOM_FULL',
+  'NOT_READY',
+])
 
 const SECOND_HELLO = 'a second hello arrived. Send one per connection.'
 
@@ -52,7 +57,7 @@ type GameMessage = Extract<ClientMessage, { t: 'msg' }>
 
 export class Session implements LinkReceiver, InputReader {
   /** Keeps the player's inputs until the next tick. Set by its first input, which is read at once. */
-  private arrived: ArrivedInputs | undefined
+  private arrived: InputPacketQueue | undefined
   readonly info: PeerInfo
   /** The identity of a new client, once its hello is checked. */
   identity: unknown
@@ -62,41 +67,41 @@ export class Session implements LinkReceiver, InputReader {
   closing = false
   private readonly host: SessionHost
   private readonly link: Link
-  private readonly rate: MessageRate
+  private readonly rateLimiter: MessageRateLimiter
   /** Limits the game's own messages. They are not counted by `rate`. */
-  private readonly allowance: ConnectionAllowance
-  private readonly silence: Silence
-  private counted = false
+  private readonly quota: ConnectionMessageQuota
+  private readonly timeouts: ConnectionTimeouts
+  private isDropCounted = false
 
   constructor(host: SessionHost, link: Link, info: PeerInfo) {
     const nowMs = host.clock.nowMs()
     this.host = host
     this.link = link
     this.info = info
-    this.rate = new MessageRate(host.limits, info.budget, nowMs)
-    this.allowance = new ConnectionAllowance(host.limits, info.budget, nowMs)
-    this.silence = new Silence(nowMs)
+    this.rateLimiter = new MessageRateLimiter(host.limits, info.budget, nowMs)
+    this.quota = new ConnectionMessageQuota(host.limits, info.budget, nowMs)
+    this.timeouts = new ConnectionTimeouts(nowMs)
     link.attach(this)
   }
 
   onMessage(_lane: Lane, bytes: Uint8Array): void {
     const { arrived } = this
     // Inputs wait for the room's next tick. Any other message must not overtake them.
-    if (bytes[0] !== INPUT) arrived?.read()
-    else if (arrived?.keep(this, bytes) === true) return
-    this.silence.heardMs = this.host.clock.nowMs()
+    if (bytes[0] !== INPUT) arrived?.drain()
+    else if (arrived?.enqueue(this, bytes) === true) return
+    this.timeouts.lastReceivedMs = this.host.clock.nowMs()
     this.read(bytes)
   }
 
   readInput(bytes: Uint8Array, { atMs }: { readonly atMs: number }): void {
-    this.silence.heardMs = atMs
+    this.timeouts.lastReceivedMs = atMs
     this.read(bytes)
   }
 
   prefetch(): number {
     const { phase } = this
     const isThere = phase.name === 'playing' && !phase.participant.ended
-    return isThere && this.rate.prefetch() && this.silence.heardMs > 0 ? 1 : 0
+    return isThere && this.rateLimiter.prefetch() && this.timeouts.lastReceivedMs > 0 ? 1 : 0
   }
 
   private read(bytes: Uint8Array): void {
@@ -110,11 +115,11 @@ export class Session implements LinkReceiver, InputReader {
   }
 
   onClose(reason: CloseReason, isCut = false): void {
-    this.arrived?.read()
+    this.arrived?.drain()
     const { phase } = this
     this.closing = true
     // Faults in the client's messages were already counted by `refuse`. Count other faults, such as timeouts.
-    if (!this.counted && FAULTS.has(reason.code)) this.host.peerDropped(reason.code)
+    if (!this.isDropCounted && FAULTS.has(reason.code)) this.host.peerDropped(reason.code)
     if (phase.name === 'checked') phase.abort.abort()
     else if (phase.name === 'early') phase.inputs.takeBack()
     // The shard that proxied this client would have said if the client had gone. So it is that shard that has gone.
@@ -125,7 +130,7 @@ export class Session implements LinkReceiver, InputReader {
 
   /** Drops the client if it has been silent for too long. Called every 250 ms. */
   check(nowMs: number): void {
-    const reason = this.closing ? undefined : this.silence.check(this.phase, this.link, this.host.limits, nowMs)
+    const reason = this.closing ? undefined : this.timeouts.check(this.phase, this.link, this.host.limits, nowMs)
     if (reason !== undefined) this.drop(reason.code, reason.message)
   }
 
@@ -135,7 +140,7 @@ export class Session implements LinkReceiver, InputReader {
   }
 
   onPong(): void {
-    this.silence.heardMs = this.host.clock.nowMs()
+    this.timeouts.lastReceivedMs = this.host.clock.nowMs()
   }
 
   drop(code: NetErrorCode, message: string): void {
@@ -149,7 +154,7 @@ export class Session implements LinkReceiver, InputReader {
     if (code === 'SERVER_STOPPING') {
       const isEntering = proxy === undefined || proxy.isEntering === true
       const other = isEntering ? this.host.directory?.otherShard?.() : undefined
-      if (other !== undefined) return this.sendOn(other)
+      if (other !== undefined) return this.redirect(other)
       if (proxy?.outlivesUs === true) {
         proxy.close(reason, true)
         return this.link.close({
@@ -170,7 +175,7 @@ export class Session implements LinkReceiver, InputReader {
    * Lets another shard take a client who has no seat yet, because this shard is stopping. The client connects to the
    * other shard by itself.
    */
-  private sendOn({ url }: OtherShard): void {
+  private redirect({ url }: OtherShard): void {
     const message = 'this shard is stopping. Connect again, and another one lets you in.'
     // A shard that proxies a client would take the URL for that of the room.
     if (url === undefined || this.info.carried === true) {
@@ -181,7 +186,7 @@ export class Session implements LinkReceiver, InputReader {
     this.link.close({ code: 'MOVED', message })
   }
 
-  private where(): { room?: string; player?: string } {
+  private logContext(): { room?: string; player?: string } {
     if (this.phase.name !== 'playing') return {}
     const { roomId, player } = this.phase.participant
     return { room: roomId, player: player.id }
@@ -189,10 +194,10 @@ export class Session implements LinkReceiver, InputReader {
 
   refuse(code: NetErrorCode, message: string): void {
     if (this.closing) return
-    const level = USUAL.has(code) ? 'info' : 'warn'
-    this.host.log({ level, event: 'peer-dropped', code, message: `${code}: ${message}`, ...this.where() })
+    const level = ROUTINE_REFUSALS.has(code) ? 'info' : 'warn'
+    this.host.log({ level, event: 'peer-dropped', code, message: `${code}: ${message}`, ...this.logContext() })
     this.host.peerDropped(code)
-    this.counted = true
+    this.isDropCounted = true
     this.drop(code, message)
   }
 
@@ -203,7 +208,7 @@ export class Session implements LinkReceiver, InputReader {
   /** Drops the client after an error of the server itself. `what` is the message that caused it. */
   failed(error: unknown, what: 'message' | 'hello'): void {
     const problem = `a client was dropped, because its ${what} caused an internal error. Please report it with this stack. The cause`
-    this.host.log(failureLine('session-failed', problem, error, this.where()))
+    this.host.log(failureLine('session-failed', problem, error, this.logContext()))
     const advice =
       what === 'hello' ? 'could not let you in. Try again in a minute.' : 'had to disconnect you. Join again.'
     this.drop('INTERNAL', `The server has an error, so it ${advice}`)
@@ -215,18 +220,18 @@ export class Session implements LinkReceiver, InputReader {
       this.refuse('TOO_LARGE', `a message has ${bytes.length} bytes. Send at most ${maxMessageBytes}.`)
     } else if (phase.name === 'proxied') {
       // The shard that runs the room counts the game's messages.
-      if (isGameMessage(bytes) || this.count(bytes)) phase.proxy.send(bytes)
+      if (isGameMessage(bytes) || this.checkRateLimit(bytes)) phase.proxy.send(bytes)
     } else if (bytes[0] === CONTROL) {
       this.receiveControl(phase, bytes)
-    } else if (this.count(bytes)) {
+    } else if (this.checkRateLimit(bytes)) {
       if (bytes[0] === INPUT) this.receiveInput(phase, bytes)
       else this.refuse('MALFORMED', `a message has the unknown type ${bytes[0] ?? 'none'}. See PROTOCOL.md.`)
     }
   }
 
   /** Returns false if a message that is none of the game's own must be ignored. Drops clients that send too much. */
-  private count(bytes: Uint8Array): boolean {
-    const verdict = this.rate.count(bytes, Math.floor(this.silence.heardMs))
+  private checkRateLimit(bytes: Uint8Array): boolean {
+    const verdict = this.rateLimiter.count(bytes, Math.floor(this.timeouts.lastReceivedMs))
     if (typeof verdict === 'string') this.refuse('TOO_FAST', verdict)
     return verdict === true
   }
@@ -235,7 +240,7 @@ export class Session implements LinkReceiver, InputReader {
   private receiveInput(phase: Phase, bytes: Uint8Array): void {
     if (phase.name === 'playing') {
       const { participant } = phase
-      participant.player.input.receivedAtMs = this.silence.heardMs
+      participant.player.input.receivedAtMs = this.timeouts.lastReceivedMs
       this.arrived ??= participant.arrived
       participant.welcomeReceived()
       if (!participant.receiveInput(bytes)) this.refuse('MALFORMED', BAD_INPUT)
@@ -245,21 +250,21 @@ export class Session implements LinkReceiver, InputReader {
   }
 
   private receiveControl(phase: Exclude<Phase, { name: 'proxied' }>, bytes: Uint8Array): void {
-    if (phase.name !== 'playing' && !this.count(bytes)) return
+    if (phase.name !== 'playing' && !this.checkRateLimit(bytes)) return
     const decoded = decodeControl(bytes.subarray(1))
     if (!decoded.ok) return this.refuse(decoded.code, `malformed message: ${decoded.problem}. See PROTOCOL.md.`)
     if (phase.name === 'new' && isLobbyHello(decoded.value))
-      return new Entrance(this, this.host, this.link).receiveLobbyHello(decoded.value)
+      return new Handshake(this, this.host, this.link).receiveLobbyHello(decoded.value)
     // A client that looks for the nearest region. It may do so until the time for its hello is over.
     if (phase.name === 'new' && isRecord(decoded.value) && decoded.value.t === 'probe')
       return this.send({ t: 'probed', region: this.host.region })
     const parsed = parseClientMessage(decoded.value)
     if (!parsed.ok) return this.malformed(parsed.problem)
     const { message } = parsed
-    if (phase.name === 'new') new Entrance(this, this.host, this.link).receiveHello(message)
+    if (phase.name === 'new') new Handshake(this, this.host, this.link).receiveHello(message)
     else if (phase.name !== 'playing') this.receiveWhileWaiting(message, phase)
     else if (message.t === 'msg') this.receiveGameMessage(message, bytes, phase.participant)
-    else if (this.count(bytes)) this.receiveFromPlayer(message, phase.participant)
+    else if (this.checkRateLimit(bytes)) this.receiveFromPlayer(message, phase.participant)
   }
 
   /** Ignores the game's own messages, because the client sends them again after it has got its welcome. */
@@ -272,7 +277,7 @@ export class Session implements LinkReceiver, InputReader {
 
   private receiveGameMessage({ i, v }: GameMessage, bytes: Uint8Array, participant: Participant): void {
     // Spectators have no messages to send. What they send counts like any other message.
-    if (participant.player.seat === 0 && !this.count(bytes)) return
+    if (participant.player.seat === 0 && !this.checkRateLimit(bytes)) return
     participant.welcomeReceived()
     const declared = this.hosted?.game.toServer[i]
     const values = declared === undefined ? undefined : decodeMessage(declared, v)
@@ -281,7 +286,7 @@ export class Session implements LinkReceiver, InputReader {
         'MALFORMED',
         `game message ${i} does not fit the game's definition. Build client and server from the same game.`,
       )
-    if (participant.receiveMessage(i, values, bytes.length, this.allowance)) return
+    if (participant.receiveMessage(i, values, bytes.length, this.quota)) return
     const { maxWaitingMessages, maxWaitingBytes } = this.host.limits
     this.refuse(
       'TOO_FAST',
@@ -298,14 +303,18 @@ export class Session implements LinkReceiver, InputReader {
         // Leave the room now, not only when the connection has closed, so that another player can take the seat.
         return participant.leave({ code: 'LEFT', message: 'The player left.' })
       case 'ping':
-        participant.player.connection.client.pingedMs = this.silence.heardMs
+        participant.player.connection.client.pingedMs = this.timeouts.lastReceivedMs
         if (message.ack !== undefined) participant.acknowledge(message.ack)
         return participant.player.connection.sendNow(
           packToClient({ t: 'pong', id: message.id, serverMs: participant.serverMs() }),
         )
       case 'took':
         participant.welcomeReceived()
-        return confirmPiece(participant.player.snapshots, participant.player.connection.link, this.host.clock.nowMs())
+        return acknowledgeFragment(
+          participant.player.snapshots,
+          participant.player.connection.link,
+          this.host.clock.nowMs(),
+        )
       case 'level':
         participant.welcomeReceived()
         return participant.player.connection.client.level?.acknowledge(message.have)

@@ -1,9 +1,9 @@
-/** The lasting rooms that sleep in the database. They count as existing for clients who would never create a room. */
+/** The persistent rooms that sleep in the database. They count as existing for clients who would never create a room. */
 
 import { NetError } from '@tickmesh/shared'
 import { isRoomId } from '@tickmesh/shared/internal'
 import { checkRoomId } from '../connections/check-room-id.ts'
-import { isLasting } from '../room/api/rules.ts'
+import { isPersistent } from '../room/api/rules.ts'
 import { worldKey } from '../store/row-key.ts'
 import type { HostOptions } from './host-options.ts'
 import type { HostedGames } from './hosted-games.ts'
@@ -30,7 +30,7 @@ export class SleepingRooms {
   async has(id: string, version: string | undefined): Promise<boolean> {
     const games = this.#games
     const { game, rules } = games.ofVersion(version) ?? games.ownerOf(id) ?? games.first
-    if (!isRoomId(id) || !isLasting(rules, id)) return false
+    if (!isRoomId(id) || !isPersistent(rules, id)) return false
     return (await this.#options.saves?.database.request('hasWorld', { key: worldKey(game.id, id) })) === true
   }
 

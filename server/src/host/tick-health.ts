@@ -1,7 +1,7 @@
-/** Says whether a process keeps up with its ticks. Empty and resting rooms are not looked at, so asking often is cheap. */
+/** Says whether a process keeps up with its ticks. Empty and idle rooms are not looked at, so asking often is cheap. */
 
 import { ServerRoom } from '../features/server-room.ts'
-import type { StallWatch } from '../tick/stall-watch.ts'
+import type { StallDetector } from '../tick/stall-detector.ts'
 import type { TickLoop } from '../tick/tick-loop.ts'
 
 export interface TickHealth {
@@ -19,7 +19,13 @@ export interface TickHealth {
   readonly isFull?: boolean
 }
 
-export function tickHealthOf({ loop, stalls }: { readonly loop: TickLoop; readonly stalls: StallWatch }): TickHealth {
+export function tickHealthOf({
+  loop,
+  stalls,
+}: {
+  readonly loop: TickLoop
+  readonly stalls: StallDetector
+}): TickHealth {
   const nowMs = loop.nowMs()
   let overloadedRooms = 0
   for (const { room } of loop.played)

@@ -2,12 +2,12 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { HelloMessage, LobbyHello } from '@tickmesh/shared/internal'
-import { mismatchOf, otherVersion } from '../connections/mismatch.ts'
+import { mismatchOf, otherVersion } from '../connections/version-mismatch.ts'
 import type { SessionHost } from './session-state.ts'
 
 /**
  * Returns why the client cannot play here. `orElsewhere`: another shard may run the client's version of the game, so
- * that pages can use any shard during a release.
+ * that clients can use any shard during a release.
  */
 export function versionMismatch(
   { games, directory, admission }: SessionHost,

@@ -4,25 +4,25 @@
  */
 
 import { addBit, hasBit } from './bit-set.ts'
-import type { Centres } from './centres.ts'
-import type { InterestGame, InterestTable } from './interest-game.ts'
-import type { Viewer } from './viewer.ts'
+import type { ClientInterest } from './client-interest.ts'
+import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
+import type { Viewpoints } from './viewpoints.ts'
 
 export class ChunkFinder {
-  private readonly setup: InterestGame
+  private readonly setup: CompiledInterest
   private readonly tables: readonly InterestTable[]
 
-  constructor(setup: InterestGame) {
+  constructor(setup: CompiledInterest) {
     this.setup = setup
     this.tables = setup.tables.filter(({ plan, always }) => plan.type.grid !== undefined && !always)
   }
 
   /** Adds the chunks around the centre with the index `n` to `seen`. */
-  mark(centres: Centres, n: number, viewer: Viewer, seen: Int32Array): void {
-    const radius = centres.radius[n] ?? 0
+  mark(viewpoints: Viewpoints, n: number, viewer: ClientInterest, seen: Int32Array): void {
+    const radius = viewpoints.radius[n] ?? 0
     const leaveRadius = (radius * this.setup.leaveRadius) / this.setup.radius
-    const x = centres.x[n] ?? 0
-    const y = centres.y[n] ?? 0
+    const x = viewpoints.x[n] ?? 0
+    const y = viewpoints.y[n] ?? 0
     for (let t = 0; t < this.tables.length; t++) {
       const { plan, first, max } = this.tables[t] as InterestTable
       const { grid } = plan.type

@@ -1,6 +1,6 @@
 /** Lists entities by a number of each, such as its owner. Made once per snapshot, then read for each client. */
 import { HEADER_COUNTS } from '@tickmesh/shared/internal'
-import type { InterestGame } from './interest-game.ts'
+import type { CompiledInterest } from './compiled-interest.ts'
 
 export class EntityGroups {
   /** The number of each entity's group, by the entity's index. -1: it is in no group. Set it before `build`. */
@@ -8,9 +8,9 @@ export class EntityGroups {
   /** The entities of group g are in `items`, from index `starts[g]` to index `starts[g + 1] - 1`, in ascending order. */
   readonly starts: Int32Array
   readonly items: Int32Array
-  private readonly setup: InterestGame
+  private readonly setup: CompiledInterest
 
-  constructor(setup: InterestGame, groups: number) {
+  constructor(setup: CompiledInterest, groups: number) {
     this.setup = setup
     this.groupOf = new Int32Array(setup.total).fill(-1)
     this.starts = new Int32Array(groups + 1)

@@ -20,9 +20,9 @@ import {
   seatOfKey,
 } from '@tickmesh/shared/internal'
 import { addBit, hasBit } from './bit-set.ts'
-import type { InterestGame } from './interest-game.ts'
-import type { ViewFinder } from './view-finder.ts'
-import type { Viewer } from './viewer.ts'
+import type { ClientInterest } from './client-interest.ts'
+import type { CompiledInterest } from './compiled-interest.ts'
+import type { VisibleSetFinder } from './visible-set-finder.ts'
 
 /**
  * For how many ticks at least the server remembers which client gets which event. Snapshot messages can repeat the events of the
@@ -42,7 +42,7 @@ interface EventPlace {
   readonly stepY: number
 }
 
-function placesOf(game: CompiledGame, setup: InterestGame): EventPlace[] {
+function placesOf(game: CompiledGame, setup: CompiledInterest): EventPlace[] {
   const { ground } = setup
   return game.events.map(({ fields }) => {
     const numberNamed = (name: string | undefined) =>
@@ -65,14 +65,14 @@ function placesOf(game: CompiledGame, setup: InterestGame): EventPlace[] {
 
 export class EventFilter implements EventSource {
   readonly ints: Int32Array
-  /** The length of the array `Viewer.events`. */
+  /** The length of the array `ClientInterest.events`. */
   readonly viewerInts: number
   /** The same memory as `ints`, to read `float32` fields. */
   private readonly floats: Float32Array
-  private readonly setup: InterestGame
+  private readonly setup: CompiledInterest
   private readonly log: EventLog
   private readonly history: SnapshotSource
-  private readonly finder: ViewFinder
+  private readonly finder: VisibleSetFinder
   private readonly places: readonly EventPlace[]
   private readonly words: number
   private readonly keptTicks: number
@@ -82,7 +82,13 @@ export class EventFilter implements EventSource {
   private firstTick = 0
   private lastTick = -1
 
-  constructor(setup: InterestGame, log: EventLog, history: SnapshotSource, finder: ViewFinder, watchedTicks: number) {
+  constructor(
+    setup: CompiledInterest,
+    log: EventLog,
+    history: SnapshotSource,
+    finder: VisibleSetFinder,
+    watchedTicks: number,
+  ) {
     this.keptTicks = Math.max(KEPT_TICKS, watchedTicks)
     this.setup = setup
     this.log = log
@@ -118,7 +124,7 @@ export class EventFilter implements EventSource {
    * Call this instead of `show` before a full snapshot, which contains no events. Later messages contain only events
    * after `tick`.
    */
-  startAt(viewer: Viewer, tick: number): void {
+  startAt(viewer: ClientInterest, tick: number): void {
     this.skipTo(viewer, tick)
     this.firstTick = 0
     this.lastTick = -1
@@ -128,7 +134,7 @@ export class EventFilter implements EventSource {
    * Selects the events for the client's next message, from tick `from + 1` to tick `to`. `told` has one bit for each
    * entity: 1 if the client sees the entity after this message.
    */
-  show(viewer: Viewer, from: number, to: number, current: Int32Array, told: Int32Array): void {
+  show(viewer: ClientInterest, from: number, to: number, current: Int32Array, told: Int32Array): void {
     const { log, words, before } = this
     if (viewer.heardTo < to - MAX_WINDOW_TICKS) this.skipTo(viewer, to - MAX_WINDOW_TICKS)
     for (let tick = viewer.heardTo + 1; tick <= to; tick++) this.decide(viewer, tick, to, current, told)
@@ -148,20 +154,20 @@ export class EventFilter implements EventSource {
   }
 
   /** Returns whether the client has got the `n`th event of a tick. */
-  wasHeard({ heardTo, events }: Viewer, tick: number, n: number): boolean {
+  wasHeard({ heardTo, events }: ClientInterest, tick: number, n: number): boolean {
     const { keptTicks, words } = this
     return tick <= heardTo && tick > heardTo - keptTicks && hasBit(events, (tick % keptTicks) * words * 32 + n)
   }
 
   /** The client gets none of the events up to `to` that it has not got yet. */
-  private skipTo(viewer: Viewer, to: number): void {
+  private skipTo(viewer: ClientInterest, to: number): void {
     const { keptTicks, words } = this
     for (let tick = Math.max(viewer.heardTo, to - keptTicks) + 1; tick <= to; tick++)
       viewer.events.fill(0, (tick % keptTicks) * words, ((tick % keptTicks) + 1) * words)
     viewer.heardTo = to
   }
 
-  private decide(viewer: Viewer, tick: number, now: number, current: Int32Array, told: Int32Array): void {
+  private decide(viewer: ClientInterest, tick: number, now: number, current: Int32Array, told: Int32Array): void {
     const { log, words } = this
     const slot = (tick % this.keptTicks) * words
     const count = log.count(tick)
@@ -171,7 +177,14 @@ export class EventFilter implements EventSource {
     }
   }
 
-  private isFor(viewer: Viewer, at: number, tick: number, now: number, current: Int32Array, told: Int32Array): boolean {
+  private isFor(
+    viewer: ClientInterest,
+    at: number,
+    tick: number,
+    now: number,
+    current: Int32Array,
+    told: Int32Array,
+  ): boolean {
     const { ints, setup } = this
     const place = this.places[ints[at + EVENT_INDEX] ?? 0]
     const seat = seatOfKey(ints[at + EVENT_KEY] ?? 0)
@@ -200,7 +213,7 @@ export class EventFilter implements EventSource {
    * now.
    */
   private isKnown(
-    viewer: Viewer,
+    viewer: ClientInterest,
     id: number,
     tick: number,
     now: number,
@@ -212,7 +225,7 @@ export class EventFilter implements EventSource {
     return (at >= 0 && tick === now) || this.wasTold(viewer, id)
   }
 
-  private wasTold({ sent }: Viewer, id: number): boolean {
+  private wasTold({ sent }: ClientInterest, id: number): boolean {
     const memory = this.history.find(sent.newest)
     const at = memory === undefined ? -1 : this.placeOf(id, memory)
     const n = sent.findNewest(at)
@@ -231,7 +244,7 @@ export class EventFilter implements EventSource {
   }
 
   /** Asks the game's own `hears` rule. This allocates an object for each event. */
-  private ask(viewer: Viewer, at: number): boolean {
+  private ask(viewer: ClientInterest, at: number): boolean {
     const { rule, game } = this.setup
     const event = game.events[this.ints[at + EVENT_INDEX] ?? 0]
     const values: Record<string, unknown> = {}

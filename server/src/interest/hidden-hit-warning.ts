@@ -1,6 +1,6 @@
 /** `visible` may hide a player in a bush, or one on another floor. Only the game knows whether shots should hit that player. */
 import { type Simulation, STAMP_WIDTH, type StepObserver } from '@tickmesh/shared/internal'
-import type { HiddenTargets } from './hidden-targets.ts'
+import type { HiddenHitTargets } from './hidden-hit-targets.ts'
 
 const WARNING =
   'a shot hit an entity that is hidden from the shooter. If `visible` separates floors or instances, set rules.interest.hitsHidden to false. To keep such hits without this warning, set it to true.'
@@ -8,7 +8,7 @@ const WARNING =
 /** Warns once, when a query finds a hidden entity, or a step names one in a command after `ctx.seenBy`. */
 export function hiddenHitWarning(
   { game, world: live, inputs }: Simulation,
-  targets: HiddenTargets,
+  targets: HiddenHitTargets,
   warn: (message: string) => void,
 ): StepObserver {
   let isRewound = false

@@ -14,21 +14,21 @@ import {
   type SnapshotSource,
   type World,
 } from '@tickmesh/shared/internal'
+import { ClientInterest } from './client-interest.ts'
+import { ClientSnapshotRewind } from './client-snapshot-rewind.ts'
+import { type CompiledInterest, compileInterest } from './compiled-interest.ts'
+import { DeadReckoningCache } from './dead-reckoning-cache.ts'
+import { EntityViewers } from './entity-viewers.ts'
 import { EventFilter } from './event-filter.ts'
-import { Expectations } from './expectations.ts'
+import { FilteredWorld } from './filtered-world.ts'
+import { ImplicitViewpointWarning } from './implicit-viewpoint-warning.ts'
 import type { UntypedInterest } from './interest-api.ts'
-import { type InterestGame, makeInterestGame } from './interest-game.ts'
-import { Onlookers } from './onlookers.ts'
-import { PastViews } from './past-views.ts'
-import { Projection } from './projection.ts'
-import { RoomState } from './reads/room-state.ts'
-import { SeatPast } from './seat-past.ts'
-import { WAITING } from './sent-views.ts'
-import { SharedBodies } from './shared-bodies.ts'
-import { UnnamedEyes } from './unnamed-eyes.ts'
-import { type EntityRows, ViewFinder } from './view-finder.ts'
-import { ViewList } from './view-list.ts'
-import { Viewer } from './viewer.ts'
+import { GlobalEntityRelevancy } from './reads/global-entity-relevancy.ts'
+import { RewindCache } from './rewind-cache.ts'
+import { SnapshotBodyCache } from './snapshot-body-cache.ts'
+import { UpdatePrioritizer } from './update-prioritizer.ts'
+import { type EntityRows, VisibleSetFinder } from './visible-set-finder.ts'
+import { WAITING } from './visible-set-history.ts'
 
 interface InterestSources {
   readonly history: SnapshotSource & { readonly capacity: number }
@@ -45,7 +45,7 @@ interface InterestSources {
 }
 
 export class Interest implements SeatViews {
-  readonly setup: InterestGame
+  readonly setup: CompiledInterest
   readonly events: EventFilter
   /** For each entity type: 1 if clients must not predict the movement of its entities between updates. */
   readonly plainTypes: Uint8Array
@@ -56,22 +56,22 @@ export class Interest implements SeatViews {
   /**
    * The main parts of the snapshot messages that were encoded in this tick. Clients that see the same can share such a part.
    */
-  readonly bodies: SharedBodies
-  readonly onlookers: Onlookers
+  readonly bodies: SnapshotBodyCache
+  readonly onlookers: EntityViewers
   /** Undefined if no entity type of the game can hold the state of the room. */
-  readonly roomState: RoomState | undefined
-  private readonly projection: Projection
+  readonly roomState: GlobalEntityRelevancy | undefined
+  private readonly filteredWorld: FilteredWorld
   private readonly history: SnapshotSource
-  private readonly expectations: Expectations
-  private readonly finder: ViewFinder
-  private readonly list: ViewList
+  private readonly deadReckoning: DeadReckoningCache
+  private readonly finder: VisibleSetFinder
+  private readonly prioritizer: UpdatePrioritizer
   private readonly extrapolator: Extrapolator
   private readonly watchedTicks: number
-  private readonly viewers: (Viewer | undefined)[]
-  private readonly seatPast: SeatPast
+  private readonly viewers: (ClientInterest | undefined)[]
+  private readonly rewindCache: RewindCache
   /** `prefetch` stores what it has read here, so that the compiler does not remove the reads. */
   private readonly sink = new Int32Array(1)
-  private readonly eyes: UnnamedEyes | undefined
+  private readonly eyes: ImplicitViewpointWarning | undefined
   private now = -1
   private current: Int32Array = new Int32Array(0)
   private baselineTick = -1
@@ -79,53 +79,53 @@ export class Interest implements SeatViews {
   constructor(layout: SnapshotLayout, rule: UntypedInterest, sources: InterestSources) {
     const { history, events, world, warn = () => {}, watchedTicks = 0 } = sources
     const { capacity } = history
-    const setup = makeInterestGame(layout, rule, world.blocks)
+    const setup = compileInterest(layout, rule, world.blocks)
     const extrapolator = new Extrapolator(layout, world)
     this.setup = setup
     this.extrapolator = extrapolator
     this.watchedTicks = watchedTicks
     this.plainTypes = Uint8Array.from(setup.tables, ({ plan, goesOn }) => (plan.moves && !goesOn ? 1 : 0))
     this.history = history
-    this.expectations = new Expectations(setup, history, capacity, extrapolator)
-    const roomState = new RoomState(setup)
+    this.deadReckoning = new DeadReckoningCache(setup, history, capacity, extrapolator)
+    const roomState = new GlobalEntityRelevancy(setup)
     if (roomState.types.length > 0) this.roomState = roomState
-    this.finder = new ViewFinder(setup, world, () => sources.room(), warn, this.roomState)
-    this.list = new ViewList(setup, this.finder, this.expectations, history)
+    this.finder = new VisibleSetFinder(setup, world, () => sources.room(), warn, this.roomState)
+    this.prioritizer = new UpdatePrioritizer(setup, this.finder, this.deadReckoning, history)
     this.events = new EventFilter(setup, events, history, this.finder, watchedTicks)
     const past = this.viewsIn(history)
-    this.projection = new Projection(setup, this.list, history, this.expectations, past)
-    this.part = this.projection
-    this.baseline = this.projection.baseline
-    this.visible = this.projection.current
-    this.seatPast = new SeatPast(past, setup.game)
-    this.bodies = new SharedBodies(setup.game.seatRows, this.finder, this.events)
+    this.filteredWorld = new FilteredWorld(setup, this.prioritizer, history, this.deadReckoning, past)
+    this.part = this.filteredWorld
+    this.baseline = this.filteredWorld.baseline
+    this.visible = this.filteredWorld.current
+    this.rewindCache = new RewindCache(past, setup.game)
+    this.bodies = new SnapshotBodyCache(setup.game.seatRows, this.finder, this.events)
     this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
-    if (sources.warnOfEyes !== undefined) this.eyes = new UnnamedEyes(setup, sources.warnOfEyes)
-    this.onlookers = new Onlookers(setup, { ...sources, warn, roomState }, this.viewers)
+    if (sources.warnOfEyes !== undefined) this.eyes = new ImplicitViewpointWarning(setup, sources.warnOfEyes)
+    this.onlookers = new EntityViewers(setup, { ...sources, warn, roomState }, this.viewers)
   }
 
   /**
    * Returns what the server remembers about the client in a seat. Set `fresh` if this client was not sent anything yet:
    * the server then forgets what it knows about the seat's previous client.
    */
-  viewer(seat: number, forRules: object, fresh: boolean): Viewer {
+  viewer(seat: number, forRules: object, fresh: boolean): ClientInterest {
     const known = this.viewers[seat]
     if (known !== undefined && !fresh) return known
-    const viewer = new Viewer(this.setup, seat, forRules, this.events.viewerInts, this.watchedTicks)
+    const viewer = new ClientInterest(this.setup, seat, forRules, this.events.viewerInts, this.watchedTicks)
     this.viewers[seat] = viewer
-    this.seatPast.forget(seat)
+    this.rewindCache.forget(seat)
     return viewer
   }
 
   /** Returns what the server remembers about this very player. Undefined before its first snapshot. */
-  viewerOf({ seat, forRules }: Pick<Viewer, 'seat' | 'forRules'>): Viewer | undefined {
+  viewerOf({ seat, forRules }: Pick<ClientInterest, 'seat' | 'forRules'>): ClientInterest | undefined {
     const viewer = this.viewers[seat]
     return viewer?.forRules === forRules ? viewer : undefined
   }
 
   /** Returns what rebuilds the snapshots of clients from the room's snapshots in `history`. */
-  viewsIn(history: SnapshotSource): PastViews {
-    return new PastViews(this.setup, history, this.expectations, this.extrapolator)
+  viewsIn(history: SnapshotSource): ClientSnapshotRewind {
+    return new ClientSnapshotRewind(this.setup, history, this.deadReckoning, this.extrapolator)
   }
 
   /** Call this once per snapshot, before the next tick runs and before messages to clients are made. */
@@ -145,14 +145,14 @@ export class Interest implements SeatViews {
     const viewer = this.viewers[seat]
     if (viewer === undefined) return false
     const at = (this.setup.tables[type]?.first ?? 0) + row
-    return this.finder.sees(viewer, this.expectations.mapFrom(viewer.sent.newest), at)
+    return this.finder.sees(viewer, this.deadReckoning.mapFrom(viewer.sent.newest), at)
   }
 
   private start(tick: number, current: Int32Array): void {
     this.now = tick
     this.current = current
-    this.expectations.begin(tick, current)
-    this.projection.begin(tick, current)
+    this.deadReckoning.begin(tick, current)
+    this.filteredWorld.begin(tick, current)
     this.bodies.begin()
     this.eyes?.look(current)
   }
@@ -161,8 +161,8 @@ export class Interest implements SeatViews {
    * Call this when several clients compute the movement of this entity type differently than the server. From the next
    * tick on, clients no longer move these entities by themselves between updates.
    */
-  goPlain(type: number): void {
-    this.expectations.goPlain(type)
+  disableDeadReckoning(type: number): void {
+    this.deadReckoning.goPlain(type)
   }
 
   /**
@@ -172,39 +172,45 @@ export class Interest implements SeatViews {
    * `earlierTick` is the baseline's own baseline, or -1. For a horde, this returns that snapshot as the client has it. The
    * codec then sends only how each velocity has changed, which takes far fewer bits than each step.
    */
-  fill(viewer: Viewer, baselineTick: number, nowMs: number, exact: boolean, earlierTick = -1): Int32Array | undefined {
-    const { finder, list, projection, events: filter, now, current } = this
+  fill(
+    viewer: ClientInterest,
+    baselineTick: number,
+    nowMs: number,
+    exact: boolean,
+    earlierTick = -1,
+  ): Int32Array | undefined {
+    const { finder, prioritizer, filteredWorld, events: filter, now, current } = this
     const { newest } = viewer.sent
     const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
     this.baselineTick = memory === undefined ? -1 : baselineTick
     viewer.allow(nowMs)
-    finder.find(viewer, newest < 0 ? undefined : this.expectations.mapFrom(newest))
-    list.fill(viewer, this.baselineTick, now, current, exact)
-    const earlier = list.hasHorde && !exact ? projection.fillEarlier(viewer, earlierTick) : undefined
-    if (earlier !== undefined) list.exact = true
-    projection.fill(viewer, this.baselineTick, memory, now)
+    finder.find(viewer, newest < 0 ? undefined : this.deadReckoning.mapFrom(newest))
+    prioritizer.fill(viewer, this.baselineTick, now, current, exact)
+    const earlier = prioritizer.hasHorde && !exact ? filteredWorld.fillEarlier(viewer, earlierTick) : undefined
+    if (earlier !== undefined) prioritizer.exact = true
+    filteredWorld.fill(viewer, this.baselineTick, memory, now)
     if (memory === undefined) filter.startAt(viewer, now)
-    else filter.show(viewer, baselineTick, now, current, list.has)
-    if (list.exact) this.bodies.skip()
-    else this.bodies.describe(viewer, list.told, projection.players, this.baselineTick, now)
+    else filter.show(viewer, baselineTick, now, current, prioritizer.has)
+    if (prioritizer.exact) this.bodies.skip()
+    else this.bodies.describe(viewer, prioritizer.told, filteredWorld.players, this.baselineTick, now)
     return earlier
   }
 
   /** Call this after a client's snapshot message was sent. `bytes` is its size. */
-  sent(viewer: Viewer, bytes: number): void {
-    const { list, now, baselineTick } = this
+  sent(viewer: ClientInterest, bytes: number): void {
+    const { prioritizer, now, baselineTick } = this
     const { count, place } = this.finder
     const { sent } = viewer
     const start = sent.push(now, count)
     const { rows } = sent
     for (let i = 0; i < count; i++) rows[start + i] = place[i] ?? 0
-    for (let i = 0; i < count && list.isPartial; i++) {
-      if (list.told[i] === 1) continue
-      const k = list.base[i] ?? -1
-      if (k < 0) sent.leaveOut(start + i, WAITING, list.ages[i] ?? 0)
-      else sent.leaveOut(start + i, (list.baseLag[k] ?? 0) + now - baselineTick, list.baseOrigin[k] ?? 0)
+    for (let i = 0; i < count && prioritizer.isPartial; i++) {
+      if (prioritizer.told[i] === 1) continue
+      const k = prioritizer.base[i] ?? -1
+      if (k < 0) sent.leaveOut(start + i, WAITING, prioritizer.ages[i] ?? 0)
+      else sent.leaveOut(start + i, (prioritizer.baseLag[k] ?? 0) + now - baselineTick, prioritizer.baseOrigin[k] ?? 0)
     }
-    viewer.spent(bytes, list)
+    viewer.spent(bytes, prioritizer)
   }
 
   /**
@@ -216,6 +222,6 @@ export class Interest implements SeatViews {
   }
 
   of(seat: number): SnapshotSource {
-    return this.seatPast.of(seat, this.viewers[seat]?.sent)
+    return this.rewindCache.of(seat, this.viewers[seat]?.sent)
   }
 }

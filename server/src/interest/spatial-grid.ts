@@ -8,10 +8,10 @@
  */
 import { HEADER_COUNTS, type World } from '@tickmesh/shared/internal'
 import { addBit, hasBit } from './bit-set.ts'
-import type { Centres } from './centres.ts'
+import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
+import { BOX_WIDTH, BoundsReader } from './entity-bounds.ts'
 import { EntityGroups } from './entity-groups.ts'
-import { BOX_WIDTH, BoxReader } from './extents.ts'
-import type { InterestGame, InterestTable } from './interest-game.ts'
+import type { Viewpoints } from './viewpoints.ts'
 
 /** Two to four buckets for each entity, and at least 64. */
 function maskFor(entities: number): number {
@@ -24,10 +24,10 @@ export class SpatialGrid {
   readonly y: Float64Array
   /** BOX_WIDTH numbers for each entity, valid if it has an extent. Empty if the game has no extents. */
   private readonly boxes: Float64Array
-  private readonly reader = new BoxReader()
+  private readonly reader = new BoundsReader()
   /** How far a box may reach from its middle, unless it is in the last bucket. */
   private readonly reach: number
-  private readonly setup: InterestGame
+  private readonly setup: CompiledInterest
   /** The number of buckets for points, minus 1. It follows the number of entities. */
   private mask: number
   private readonly buckets: EntityGroups
@@ -36,11 +36,11 @@ export class SpatialGrid {
   /** The x, y and radius of the current search. As arguments, these numbers would allocate memory. */
   private readonly circle = new Float64Array(3)
   /** During `markClusters`: its arguments, and the node of the current cluster. */
-  private many: Centres | undefined = undefined
+  private many: Viewpoints | undefined = undefined
   private had: Int32Array = new Int32Array(0)
   private cluster = 0
 
-  constructor(setup: InterestGame) {
+  constructor(setup: CompiledInterest) {
     const { total } = setup
     this.setup = setup
     this.mask = maskFor(total)
@@ -113,11 +113,11 @@ export class SpatialGrid {
   }
 
   /** Adds the entities within the radius of centre number `n` to the set `near`. */
-  mark(centres: Centres, n: number, near: Int32Array): void {
+  mark(viewpoints: Viewpoints, n: number, near: Int32Array): void {
     const { circle } = this
-    circle[0] = centres.x[n] ?? 0
-    circle[1] = centres.y[n] ?? 0
-    circle[2] = centres.radius[n] ?? 0
+    circle[0] = viewpoints.x[n] ?? 0
+    circle[1] = viewpoints.y[n] ?? 0
+    circle[2] = viewpoints.radius[n] ?? 0
     this.searchAll(near)
   }
 
@@ -125,9 +125,9 @@ export class SpatialGrid {
    * Adds the entities within the radius of any centre to `near`, and those of the set `had` that are within `leaveRadius`.
    * It searches once for each cluster of `centres.tree`, however many centres crowd there.
    */
-  markClusters(centres: Centres, had: Int32Array, near: Int32Array): void {
-    const { tree } = centres
-    this.many = centres
+  markClusters(viewpoints: Viewpoints, had: Int32Array, near: Int32Array): void {
+    const { tree } = viewpoints
+    this.many = viewpoints
     this.had = had
     for (let n = 0; tree !== undefined && n < tree.clusterCount; n++) {
       this.cluster = tree.clusters[n] ?? 0
@@ -185,7 +185,7 @@ export class SpatialGrid {
   }
 
   private markForCluster(
-    { tree, target }: Centres,
+    { tree, target }: Viewpoints,
     offset: number,
     first: number,
     end: number,

@@ -4,13 +4,13 @@
  * confirmed, the journal becomes the room as it closed, without players. An item that `onLeave` has moved is in one place.
  * The run stays in the database, so that this journal has to pass the fence, too.
  */
-import { atOnce, messageOf, packedLevelOf, WorldPacker } from '@tickmesh/shared/internal'
-import { removeBelongings } from '../features/saves/belongings.ts'
+import { KeyframeEncoder, messageOf, packedLevelOf, runToCompletion } from '@tickmesh/shared/internal'
+import { removeInventory } from '../features/saves/inventory.ts'
 import { savedFieldsOf } from '../features/saves/saved-fields.ts'
 import type { ServerRoom } from '../features/server-room.ts'
-import { headOf, packHead } from '../room/backup/keyframe-head.ts'
-import { packNotes } from '../room/backup/pack-notes.ts'
+import { headOf, packHead } from '../room/backup/keyframe-header.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
+import { packNotes } from '../room/backup/state-note-codec.ts'
 import type { Upgrader } from '../room/backup/upgrade-room.ts'
 import { isPresent, releaseEntities, setPresent } from '../room/match/seat-columns.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
@@ -64,7 +64,9 @@ function withoutPlayers({ backup, parts: { hooks } }: ServerRoom): Keyframe {
   const rest = { tick: sim.world.tick, about, session: packNotes([]), ...(level && { level }) }
   const fields = savedFieldsOf({ game, rules })
   sim.settle()
-  const journal = atOnce(new WorldPacker(sim).capture(attributes.now, (ints) => removeBelongings(sim, fields, ints)))
+  const journal = runToCompletion(
+    new KeyframeEncoder(sim).capture(attributes.now, (ints) => removeInventory(sim, fields, ints)),
+  )
   // The seats are emptied in a copy, because an `async` `onDispose` may still read the world.
   const copy = new RoomReplica(game, { ...rest, journal }, options.clock).match.sim
   for (let seat = 1; seat <= game.maxPlayers; seat++) {
@@ -73,9 +75,9 @@ function withoutPlayers({ backup, parts: { hooks } }: ServerRoom): Keyframe {
     setPresent(copy, seat, false)
   }
   copy.settle()
-  const packing = new WorldPacker(copy).keyframe([
+  const packing = new KeyframeEncoder(copy).keyframe([
     ['epoch', time.tickZeroMs],
     ['attr', 0, { set: attributes.now }],
   ])
-  return { ...rest, journal: atOnce(packing) }
+  return { ...rest, journal: runToCompletion(packing) }
 }

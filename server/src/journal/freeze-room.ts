@@ -1,4 +1,4 @@
-/** Every stop freezes its rooms, writes their journals, and releases them. This is the first step, after `settleRooms`. */
+/** Every stop freezes its rooms, writes their journals, and releases them. This is the first step, after `quiesceRooms`. */
 import { messageOf } from '@tickmesh/shared/internal'
 import type { RoomHost } from '../host/room-host.ts'
 import type { Log } from '../log/log-line.ts'

@@ -41,7 +41,7 @@ export interface JournalStore {
    */
   began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe, inherits?: boolean): void
   record(room: string, record: TickRecord): void
-  /** Like `record` for a tick without a rest or a new level. Copies the first `length` bytes of `journal`. */
+  /** Like `record` for a tick without an idle period or a new level. Copies the first `length` bytes of `journal`. */
   copy?(room: string, journal: Uint8Array, length: number, session: Uint8Array): void
   /**
    * Set if output waits for the journal. Returns undefined if the room's records so far would already survive a crash of

@@ -1,24 +1,24 @@
 /** Gives each room of a single server a journal, stops all rooms, and resumes stopped ones. */
 
-import { messageOf, type Work } from '@tickmesh/shared/internal'
+import { type IncrementalWork, messageOf } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
+import { UPDATING } from '../host/quiesce-rooms.ts'
+import type { RoomKeeper, Vacate } from '../host/restart-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import type { RoomKeeper, Vacate } from '../host/room-keeper.ts'
-import { UPDATING } from '../host/settle-rooms.ts'
 import type { Log } from '../log/log-line.ts'
-import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/returning-players.ts'
-import { RUN } from '../room/state/run-state.ts'
+import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/reconnecting-players.ts'
+import { RUN } from '../room/state/save-session-state.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import type { CrashGuard } from './crash-guard.ts'
+import type { CrashLoopGuard } from './crash-loop-guard.ts'
 import type { RoomEpoch } from './epoch.ts'
 import { freezeRoom } from './freeze-room.ts'
 import type { JournalStore, StoppedRoom } from './journal-store.ts'
-import { blaming, ledgerOf } from './resume-journal.ts'
+import { blaming, replicaStatesOf } from './resume-journal.ts'
 import { type Resumed, ResumeQueue } from './resume-queue.ts'
 import { RoomStandbyStream, type StreamedRoom } from './standby-stream.ts'
 import { isOfOtherVersion, StoredRooms, SUSPENDED_MS } from './stored-rooms.ts'
-import { whenFinished } from './when-finished.ts'
+import { whenRoomFinished } from './when-room-finished.ts'
 
 export type KeepingHost = Pick<RoomHost, 'runner' | 'games' | 'stats'>
 
@@ -26,7 +26,7 @@ export interface JournalParts {
   readonly host: () => KeepingHost
   /** Both are undefined if the server cannot use its folder. */
   readonly journals?: JournalStore | undefined
-  readonly crashes?: CrashGuard | undefined
+  readonly crashes?: CrashLoopGuard | undefined
   readonly database?: Store | undefined
   readonly timer: TickTimer
   readonly wallMs: () => number
@@ -85,7 +85,7 @@ export class JournaledRooms {
 
   #finish(room: StreamedRoom): Promise<void> {
     this.unfinished++
-    return whenFinished(room).finally(() => this.unfinished--)
+    return whenRoomFinished(room).finally(() => this.unfinished--)
   }
 
   /** All rooms that wait to resume. */
@@ -107,7 +107,7 @@ export class JournaledRooms {
   letCrashedRoomsSave(): void {
     for (const room of this.#parts.host().runner.rooms.values()) {
       if (!this.#crashed.has(room) || room.saves === undefined || room.time.state !== 'waiting') continue
-      room.seats.returning.cancel()
+      room.seats.reconnecting.cancel()
       room.lifecycle.goOn(true)
     }
   }
@@ -143,13 +143,13 @@ export class JournaledRooms {
     }
     const runsOf = (id: string): string[] => {
       const journal = this.stored.load(id)
-      return journal === undefined ? [] : [...ledgerOf(journal).rowsOf(RUN)].map((run) => run.id)
+      return journal === undefined ? [] : [...replicaStatesOf(journal).rowsOf(RUN)].map((run) => run.id)
     }
     const resume = (id: string) => this.#resume(id, rooms.get(id))
     return new ResumeQueue({ timer, database, runsOf, resume, done: report }, [...rooms.keys()])
   }
 
-  *#resume(id: string, epoch: RoomEpoch | undefined): Work<Resumed | undefined> {
+  *#resume(id: string, epoch: RoomEpoch | undefined): IncrementalWork<Resumed | undefined> {
     const { host, crashes } = this.#parts
     const replica = yield* this.stored.replay(id)
     if (replica === undefined) return undefined

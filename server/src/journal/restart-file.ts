@@ -20,7 +20,7 @@ import {
   RECORD_TICK,
   recordsOf,
 } from '@tickmesh/shared/internal'
-import { unpackHead } from '../room/backup/keyframe-head.ts'
+import { unpackHead } from '../room/backup/keyframe-header.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
 import type { RoomEpoch } from './epoch.ts'

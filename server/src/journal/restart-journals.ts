@@ -4,9 +4,9 @@
  * has the players' sessions. From time to time, it is replaced by a new one. A room's level is written only once,
  * to `<room>.level`.
  *
- * When a room begins to rest or wakes up, its file is replaced, too. So it never has records that earlier releases cannot
- * read, and they can continue the room after a rollback. The file of a resting room is not touched. If output waits
- * for the journal, rests are appended instead, because a new file for each message would cost too much.
+ * When a room begins to go idle or wakes up, its file is replaced, too. So it never has records that earlier releases cannot
+ * read, and they can continue the room after a rollback. The file of an idle room is not touched. If output waits
+ * for the journal, idle periods are appended instead, because a new file for each message would cost too much.
  *
  * If a file cannot be written, the match continues, and the room is saved as soon as the disk works again. If output
  * waits for the journal, the outdated file is emptied meanwhile: players have seen what it lacks, so the match must not
@@ -21,18 +21,18 @@ import { type Disk, REAL_DISK } from './disk.ts'
 import type { CopyClaim, RoomEpoch } from './epoch.ts'
 import { claimOf, type JournalStore, type NoteJournal, type StoppedRoom, type StoredJournal } from './journal-store.ts'
 import { packRestartFile } from './restart-file.ts'
-import { ENDING, LEVEL, type Pace, RestartWriter } from './restart-writer.ts'
-import { StoredFiles } from './stored-files.ts'
+import { ENDING, LEVEL, type Pace, RestartJournalWriter } from './restart-journal-writer.ts'
+import { StoredJournalFiles } from './stored-journal-files.ts'
 
 const FLUSH_MS = 250
 /**
- * After `ANEW_MS`, or `ANEW_BYTES` of data, a file is replaced by a new one that starts with a new snapshot. So after a
+ * After `REWRITE_MS`, or `REWRITE_BYTES` of data, a file is replaced by a new one that starts with a new snapshot. So after a
  * restart, no more than these seconds must be computed again, however long the match is.
  */
-const ANEW_MS = 5_000
+const REWRITE_MS = 5_000
 /** If the journal replaces a standby, players wait for that replay in a failover. So small files are replaced sooner. */
-const FAILOVER_ANEW = { ms: 1_000, maxBytes: 256 * 1024 }
-const ANEW_BYTES = 8 * 1024 * 1024
+const FAILOVER_REWRITE = { ms: 1_000, maxBytes: 256 * 1024 }
+const REWRITE_BYTES = 8 * 1024 * 1024
 /** After an error, a room is saved again from its present state after this time. */
 const RETRY_MS = 10_000
 /** While rooms cannot be saved, the error is logged this often. */
@@ -42,7 +42,7 @@ const SYNC_MS = 1_000
 /** A write needs several turns of the event loop. However long those are under overload, each counts only this much. */
 const SYNC_STEP_MS = 25
 /** With synced journals, an idle room gets a new file after this time. Only a file's head says how long the room idles. */
-const REST_MS = 750
+const IDLE_MS = 750
 /** A new room's journal waits this long for an ended room with the same id to finish. Less than `SYNC_MS`. */
 const MAKE_WAY_MS = 700
 /** A server that stops waits this long for ended rooms to finish. After that, it leaves them to the next one. */
@@ -59,10 +59,10 @@ interface Writing {
   readonly room: string
   readonly epoch: RoomEpoch
   readonly keyframe: () => Keyframe
-  readonly file: RestartWriter
+  readonly file: RestartJournalWriter
   /** The hash of the room's level, once the room has a level. */
   levelHash?: number
-  /** True if the file's keyframe lacks the room's level, or if a rest has begun or ended. No tick can follow it. */
+  /** True if the file's keyframe lacks the room's level, or if an idle period has begun or ended. No tick can follow it. */
   isOutdated?: boolean
   isResting?: boolean
   /** True while the file is still the one from which the room has resumed. */
@@ -91,7 +91,7 @@ interface Ending {
 export class RestartJournals implements JournalStore {
   readonly sync: JournalStore['sync']
   readonly syncsAll: boolean
-  readonly files: StoredFiles
+  readonly files: StoredJournalFiles
   readonly #isShared: boolean
 
   readonly #dir: string
@@ -112,7 +112,7 @@ export class RestartJournals implements JournalStore {
     const { disk = REAL_DISK, isShared = false, syncsAll = false } = options
     this.sync = isSynced ? (room) => this.#sync(room) : undefined
     this.syncsAll = syncsAll
-    this.files = new StoredFiles(dir, note, disk, isSynced)
+    this.files = new StoredJournalFiles(dir, note, disk, isSynced)
     this.#isShared = isShared
 
     this.#pace = { isSynced, wasSlow: false, slowUntilMs: 0 }
@@ -156,7 +156,7 @@ export class RestartJournals implements JournalStore {
     const ending = this.#endings.get(room)
     const isInherited = inherits && ending === undefined && this.files.rooms.has(room)
     this.files.forget(room)
-    const file = new RestartWriter(
+    const file = new RestartJournalWriter(
       this.#path(room, ''),
       this.#pace,
       (error) => this.#failed(writing, error),
@@ -170,7 +170,7 @@ export class RestartJournals implements JournalStore {
       file,
       bytes: 0,
       beganMs,
-      anewMs: ANEW_MS,
+      anewMs: REWRITE_MS,
       isInherited,
       state: 'saved',
     }
@@ -200,13 +200,13 @@ export class RestartJournals implements JournalStore {
   ): void {
     const writing = this.#rooms.get(room)
     if (writing === undefined) return
-    const touchesRest = rests || writing.isResting === true
+    const touchesIdlePeriod = rests || writing.isResting === true
     writing.isResting = rests
     // When the server stops, all players are disconnected. That must not get into the journal, or the players would be
     // missing after the restart.
     if (writing.state === 'unsaved' || this.#isKept) return
     writing.hasTicks = true
-    writing.isOutdated ||= writing.isInherited || hasNewLevel || (touchesRest && this.sync === undefined)
+    writing.isOutdated ||= writing.isInherited || hasNewLevel || (touchesIdlePeriod && this.sync === undefined)
     if (writing.isOutdated) return
     writing.file.add(journal, length, session)
     writing.bytes += length + session.length
@@ -357,8 +357,8 @@ export class RestartJournals implements JournalStore {
     for (const writing of this.#rooms.values()) {
       if (writing.isInherited && writing.hasTicks !== true) continue
       const ageMs = nowMs - writing.beganMs
-      const isAged = writing.isResting === true ? writing.hasTicks === true && ageMs > REST_MS : ageMs > writing.anewMs
-      const isOld = isAged || writing.bytes > ANEW_BYTES || writing.isOutdated === true
+      const isAged = writing.isResting === true ? writing.hasTicks === true && ageMs > IDLE_MS : ageMs > writing.anewMs
+      const isOld = isAged || writing.bytes > REWRITE_BYTES || writing.isOutdated === true
       const isDue = writing.state === 'unsaved' ? ageMs > RETRY_MS && writing.file.jobs === 0 : isOld
       if (isDue && !this.#isKept) this.#beginAnew(writing, nowMs)
       else writing.file.flush()
@@ -378,7 +378,7 @@ export class RestartJournals implements JournalStore {
     } catch (error) {
       return this.#failed(writing, error)
     }
-    writing.anewMs = this.syncsAll && file.length <= FAILOVER_ANEW.maxBytes ? FAILOVER_ANEW.ms : ANEW_MS
+    writing.anewMs = this.syncsAll && file.length <= FAILOVER_REWRITE.maxBytes ? FAILOVER_REWRITE.ms : REWRITE_MS
     // Rooms that begin together begin their next files at different times, because each snapshot delays the ticks.
     if (writing.bytes === 0) writing.beganMs -= (++this.#begun * FLUSH_MS) % writing.anewMs
     writing.bytes = file.length

@@ -1,18 +1,18 @@
 /** Turns a stored journal into the copy from which its room resumes. A single server and a shard do this alike. */
-import type { Work } from '@tickmesh/shared/internal'
+import type { IncrementalWork } from '@tickmesh/shared/internal'
 import type { Log } from '../log/log-line.ts'
-import { Ledger } from '../room/backup/ledger.ts'
-import { unpackNotes } from '../room/backup/pack-notes.ts'
+import { ReplicaStates } from '../room/backup/replica-states.ts'
+import { unpackNotes } from '../room/backup/state-note-codec.ts'
 import type { Upgraded, Upgrader } from '../room/backup/upgrade-room.ts'
-import { givenUpLine } from '../room/effects/effect-problems.ts'
+import { givenUpLine } from '../room/effects/effect-errors.ts'
 import { EFFECTS } from '../room/effects/effects-state.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
-import { RUN } from '../room/state/run-state.ts'
+import { RUN } from '../room/state/save-session-state.ts'
 import type { Store } from '../store/store-api.ts'
 import type { StoredJournal } from './journal-store.ts'
 
 /** Finds the room that crashes a process again and again. */
-export interface CrashWatch {
+export interface CrashMonitor {
   /** Call this before a room opens. */
   start(): void
   /** Call this before a room resumes. `hasCrashed`: its last shard has died. Returns why it must not, or undefined. */
@@ -28,17 +28,17 @@ export interface ResumeOptions {
   /** Gets the effects of matches that do not resume. */
   readonly log?: Log
   /** `crashes` is set only with `keepMatches`. */
-  readonly keeping?: { readonly crashes?: CrashWatch | undefined; readonly database?: Store | undefined } | undefined
+  readonly keeping?: { readonly crashes?: CrashMonitor | undefined; readonly database?: Store | undefined } | undefined
 }
 
 /** The copy is readable, but resuming it could crash the server or duplicate an item. */
-export class UnsafeMatch extends Error {}
+export class UnsafeResumeError extends Error {}
 
-/** Each step computes one tick. Throws UnsafeMatch, UpgradeRefusal, or another error if the journal is unreadable. */
-export function* replayJournal(options: ResumeOptions, id: string, journal: StoredJournal): Work<Upgraded> {
+/** Each step computes one tick. Throws UnsafeResumeError, UpgradeRefusal, or another error if the journal is unreadable. */
+export function* replayJournal(options: ResumeOptions, id: string, journal: StoredJournal): IncrementalWork<Upgraded> {
   const crashes = options.keeping?.crashes
   const refusal = crashes?.resumes(id)
-  if (refusal !== undefined) throw new UnsafeMatch(refusal)
+  if (refusal !== undefined) throw new UnsafeResumeError(refusal)
   const steps = replay(options, journal)
   for (;;) {
     // Other rooms tick between two steps.
@@ -48,7 +48,7 @@ export function* replayJournal(options: ResumeOptions, id: string, journal: Stor
   }
 }
 
-function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): Work<Upgraded> {
+function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): IncrementalWork<Upgraded> {
   const { host, upgrader } = options
   const isUpgrade = upgrader?.isNeeded(keyframe) === true
   const replica = isUpgrade ? upgrader.upgrade(keyframe, records) : host.openReplica(keyframe)
@@ -59,12 +59,12 @@ function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): 
     replica.replay(Number.POSITIVE_INFINITY)
   }
   const refusal = replayRefusal(replica)
-  if (refusal !== undefined) throw new UnsafeMatch(refusal)
+  if (refusal !== undefined) throw new UnsafeResumeError(refusal)
   return replica
 }
 
 /** If `run` crashes the process, the next process knows the room. */
-export function blaming<Result>(crashes: CrashWatch | undefined, id: string, run: () => Result): Result {
+export function blaming<Result>(crashes: CrashMonitor | undefined, id: string, run: () => Result): Result {
   crashes?.running(id)
   try {
     return run()
@@ -81,16 +81,16 @@ export function replayRefusal(replica: Upgraded): string | undefined {
 }
 
 /** Reads a room's players, effects and so on. This runs no code of the game. */
-export function ledgerOf({ keyframe, records }: StoredJournal): Ledger {
-  const ledger = new Ledger()
-  for (const { session } of [keyframe, ...records]) ledger.apply(unpackNotes(session) ?? [])
-  return ledger
+export function replicaStatesOf({ keyframe, records }: StoredJournal): ReplicaStates {
+  const replicaStates = new ReplicaStates()
+  for (const { session } of [keyframe, ...records]) replicaStates.apply(unpackNotes(session) ?? [])
+  return replicaStates
 }
 
 /** Call this for a match that does not resume. Its effects do not run: their code may be gone, or may be what crashes. */
-export function abandonMatch({ log, keeping }: ResumeOptions, id: string, ledger: Ledger): void {
-  for (const effect of ledger.rowsOf(EFFECTS)) log?.(givenUpLine(id, effect, 'its match does not resume here'))
+export function abandonMatch({ log, keeping }: ResumeOptions, id: string, replicaStates: ReplicaStates): void {
+  for (const effect of replicaStates.rowsOf(EFFECTS)) log?.(givenUpLine(id, effect, 'its match does not resume here'))
   // Otherwise its characters and its world would stay locked for 15 s.
-  for (const { id: run, known } of ledger.rowsOf(RUN))
+  for (const { id: run, known } of replicaStates.rowsOf(RUN))
     for (const save of known) keeping?.database?.ask('endRun', { run, save }, () => {})
 }

@@ -2,11 +2,11 @@
  * Resumes the stored rooms of a single server in slices. A room that a client asks for comes first. The others follow in
  * the background, and stay paused until a client comes or all are back, so that they take no time from the rest.
  */
-import type { Work } from '@tickmesh/shared/internal'
+import type { IncrementalWork } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { Store } from '../store/store-api.ts'
-import { type Job, LongWork } from '../tick/long-work.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { type Job, TimeSlicedJobs } from '../tick/time-sliced-jobs.ts'
 
 export interface Resumed {
   readonly room: ServerRoom
@@ -20,7 +20,7 @@ interface QueueParts {
   /** The database runs that hold a stored room's rows. */
   runsOf(id: string): string[]
   /** Must not throw. */
-  resume(id: string): Work<Resumed | undefined>
+  resume(id: string): IncrementalWork<Resumed | undefined>
   done(resumed: number): void
 }
 
@@ -30,18 +30,18 @@ const RENEW_MS = 1_000
 
 export class ResumeQueue {
   readonly #parts: QueueParts
-  readonly #longWork: LongWork
-  readonly #waiting = new Map<string, Work>()
+  readonly #timeSlicedJobs: TimeSlicedJobs
+  readonly #waiting = new Map<string, IncrementalWork>()
   readonly #paused = new Map<string, Resumed>()
   readonly #resumed: ServerRoom[] = []
   readonly #roomOfRun = new Map<string, string>()
-  readonly #jobs = new Map<Work, Promise<void>>()
+  readonly #jobs = new Map<IncrementalWork, Promise<void>>()
   readonly #all = this.#resumeAll()
   #cancelRenewal = () => {}
 
   constructor(parts: QueueParts, ids: readonly string[]) {
     this.#parts = parts
-    this.#longWork = new LongWork(parts.timer)
+    this.#timeSlicedJobs = new TimeSlicedJobs(parts.timer)
     for (const id of ids) {
       this.#waiting.set(id, this.#resume(id))
       if (parts.database !== undefined) for (const run of parts.runsOf(id)) this.#roomOfRun.set(run, id)
@@ -73,14 +73,14 @@ export class ResumeQueue {
     this.#resumed.length = 0
   }
 
-  #run(work: Work): Promise<void> {
-    const start = () => new Promise<Job<void>>((resolve) => this.#longWork.start(work, resolve))
+  #run(work: IncrementalWork): Promise<void> {
+    const start = () => new Promise<Job<void>>((resolve) => this.#timeSlicedJobs.start(work, resolve))
     const job = this.#jobs.get(work) ?? start().then(({ result }) => result())
     this.#jobs.set(work, job)
     return job
   }
 
-  *#resumeAll(): Work {
+  *#resumeAll(): IncrementalWork {
     for (const work of this.#waiting.values()) {
       yield* work
       if (this.#waiting.size > 0) yield ROOM_VALUES
@@ -90,11 +90,11 @@ export class ResumeQueue {
     this.#clear()
   }
 
-  *#resume(id: string): Work {
+  *#resume(id: string): IncrementalWork {
     const resumed = yield* this.#parts.resume(id)
     this.#waiting.delete(id)
     if (resumed === undefined) return
-    resumed.room.seats.returning.cancel()
+    resumed.room.seats.reconnecting.cancel()
     this.#paused.set(id, resumed)
     this.#resumed.push(resumed.room)
   }
@@ -116,7 +116,7 @@ export class ResumeQueue {
       })
     this.#cancelRenewal = timer.wakeAt(fromMs + RENEW_MS, () => {
       for (const { seats, time } of this.#resumed)
-        if (time.state === 'running') seats.absences.prolong(timer.nowMs() - fromMs)
+        if (time.state === 'running') seats.disconnected.extendGrace(timer.nowMs() - fromMs)
       this.#renew()
     })
   }

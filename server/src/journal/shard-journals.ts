@@ -1,18 +1,18 @@
 /** A shard's journal folder, its siblings' folders on the same disk, and how the shard stops. */
 import { basename, dirname, join } from 'node:path'
+import { quiesceRooms, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import { settleRooms, UPDATING } from '../host/settle-rooms.ts'
 import type { Log } from '../log/log-line.ts'
 import type { StandbyMode } from '../room/match/standby-stream.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { keepAsClosed } from './closed-room.ts'
-import { type CrashGuard, SIBLING_MS } from './crash-guard.ts'
+import { CrashCountFile, crashNoteIn } from './crash-count-file.ts'
+import { type CrashLoopGuard, SIBLING_MS } from './crash-loop-guard.ts'
 import { type Disk, REAL_DISK } from './disk.ts'
 import type { RoomEpoch } from './epoch.ts'
 import { freezeRoom } from './freeze-room.ts'
 import type { NoteJournal } from './journal-store.ts'
 import { RestartJournals } from './restart-journals.ts'
-import { crashNoteIn, ServerFile } from './server-file.ts'
 import { siblingsOf } from './shard-folders.ts'
 
 export interface ShardJournalOptions {
@@ -31,12 +31,12 @@ type Members = readonly { readonly name: string }[]
 export class ShardJournals {
   /** Undefined if the shard writes no journals. */
   readonly store: RestartJournals | undefined
-  readonly crashes: CrashGuard | undefined
+  readonly crashes: CrashLoopGuard | undefined
   /** Whether other shards resume this shard's rooms from its folder. */
   readonly isShared: boolean
   readonly #options: ShardJournalOptions
   readonly #host: RoomHost
-  readonly #serverFile: ServerFile | undefined
+  readonly #crashCountFile: CrashCountFile | undefined
   readonly #lastWrites: unknown[] = []
   #siblings: Members = []
   /** The room that each absent sibling has blamed. The blame expires, because a retired sibling never returns. */
@@ -51,8 +51,8 @@ export class ShardJournals {
     if (journalDir === undefined) return
     const syncsAll = isShared && !hasStandbys
     this.store = new RestartJournals(journalDir, note, keepMatches, { disk, isShared, syncsAll })
-    if (keepMatches && disk === REAL_DISK) this.#serverFile = new ServerFile(journalDir)
-    this.crashes = this.#serverFile?.read(timer).crashes
+    if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
+    this.crashes = this.#crashCountFile?.read(timer).crashes
     // After a crash of all shards, the first members also offer the rooms of a late sibling. Otherwise new rooms take
     // their names. After a clean stop, the supervisor admits no player until all shards are back.
     if (isShared && this.crashes?.followsCrash !== false)
@@ -99,7 +99,7 @@ export class ShardJournals {
     const { timer, log } = this.#options
     const { runner } = this.#host
     const rooms = [...runner.rooms.values()].filter(({ id }) => isChosen(id))
-    await settleRooms(rooms, timer)
+    await quiesceRooms(rooms, timer)
     for (const { id } of rooms) {
       const last = freezeRoom(this.#host, id, log)
       if (last === undefined) continue
@@ -132,6 +132,6 @@ export class ShardJournals {
     await Promise.all(this.#lastWrites)
     await this.store?.close()
     this.crashes?.stop()
-    this.#serverFile?.close()
+    this.#crashCountFile?.close()
   }
 }

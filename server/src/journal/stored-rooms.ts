@@ -9,12 +9,18 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import { atOnce, messageOf, UpgradeRefusal, type Work } from '@tickmesh/shared/internal'
+import { type IncrementalWork, messageOf, runToCompletion, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
+import { compactToKeyframe, type RestoringHost } from './compact-to-keyframe.ts'
 import { type CopyClaim, isNewer, type RoomEpoch } from './epoch.ts'
-import { freezeCopy, type RestoringHost } from './freeze-copy.ts'
 import { claimOf, type JournalStore, type StoppedRoom, type StoredJournal } from './journal-store.ts'
-import { abandonMatch, ledgerOf, type ResumeOptions, replayJournal, UnsafeMatch } from './resume-journal.ts'
+import {
+  abandonMatch,
+  type ResumeOptions,
+  replayJournal,
+  replicaStatesOf,
+  UnsafeResumeError,
+} from './resume-journal.ts'
 
 /** How long a suspended room waits for a rollback. Its clients give up soon after. */
 export const SUSPENDED_MS = 180_000
@@ -71,7 +77,7 @@ export class StoredRooms {
   }
 
   /** Each step computes one tick. Returns undefined if the room has no copy, or is given up. */
-  *replay(id: string): Work<Upgraded | undefined> {
+  *replay(id: string): IncrementalWork<Upgraded | undefined> {
     const { store } = this.#options
     store?.adopt?.(id)
     const journal = this.load(id)
@@ -104,7 +110,7 @@ export class StoredRooms {
     if (journal === undefined || !this.suspended.has(id)) return
     try {
       if (upgrader?.isNeeded(journal.keyframe) === false) {
-        const last = freezeCopy(host, id, atOnce(replayJournal(this.#options, id, journal)))
+        const last = compactToKeyframe(host, id, runToCompletion(replayJournal(this.#options, id, journal)))
         journal = { keyframe: upgrader.withWayBack(last), records: [] }
       }
     } catch (error) {
@@ -119,7 +125,7 @@ export class StoredRooms {
     const nowMs = this.#options.nowMs()
     const ids = [...this.suspended].flatMap(([id, untilMs]) => (nowMs < untilMs ? [] : id))
     for (const id of ids)
-      this.giveUp(id, new UnsafeMatch('its code failed when it resumed, and no rollback has followed'))
+      this.giveUp(id, new UnsafeResumeError('its code failed when it resumed, and no rollback has followed'))
     return ids
   }
 
@@ -129,7 +135,7 @@ export class StoredRooms {
     if (!this.suspended.delete(id) && journal === undefined) return
     this.#inMemory.delete(id)
     refused(id, error, store?.load(id) && store.setAside(id))
-    if (journal !== undefined) abandonMatch(this.#options, id, ledgerOf(journal))
+    if (journal !== undefined) abandonMatch(this.#options, id, replicaStatesOf(journal))
   }
 
   /** Deletes the copies of a room that has continued elsewhere. */

@@ -15,7 +15,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { ProxyConnection } from '../connections/room-directory.ts'
 import { TokenBucket } from '../connections/token-bucket.ts'
-import type { LobbyConnection } from '../host/lobby-door.ts'
+import type { LobbyConnection } from '../host/lobby-gateway.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 
 export interface LobbyClientInfo extends LobbyConnection {
@@ -156,7 +156,7 @@ export class LobbyClient implements ProxyConnection {
 
   /** Call this when the client is sent the place in its party's match, as a call or as an answer. */
   hears(place: LobbyPlace): void {
-    // By the ticket, pages recognise a call that they get twice.
+    // By the ticket, clients recognise a call that they get twice.
     this.called = place.ticket === undefined ? undefined : { place, atMs: this.server.nowMs() }
   }
 

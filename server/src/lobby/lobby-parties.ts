@@ -5,10 +5,10 @@
 import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import { codeWithoutRegion, codeWithRegion, PARTY_CODE_LENGTH, pastedCode } from '@tickmesh/shared/internal'
 import type { LobbyApi, Party, Presence } from '../cluster/lobby/lobby-api.ts'
-import { AWAY } from '../cluster/lobby/people.ts'
+import { AWAY } from '../cluster/lobby/presence-table.ts'
 import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { LateFriends } from './late-friends.ts'
+import { LatePartyMembers } from './late-party-members.ts'
 import type { LobbyClient, LobbyClientInfo } from './lobby-client.ts'
 import type { LobbyBackend } from './lobby-service.ts'
 import { LobbyVersions } from './lobby-versions.ts'
@@ -51,9 +51,9 @@ const LOST_AFTER_MS = 30_000
 const HEARD_WITHIN_MS = 2_000
 /** How long a match waits for members who are just now connecting to another shard, because theirs has died. */
 const WAIT_FOR_MEMBERS_MS = 3_000
-/** How long a match waits for members whose pages reload, because they had another version. */
+/** How long a match waits for members whose clients reload, because they had another version. */
 const WAIT_FOR_RELOADS_MS = 4_000
-const LOOK_AGAIN_MS = 100
+const POLL_AGAIN_MS = 100
 /** When this shard has joined the cluster, it takes a moment until it knows the parties. */
 const HEARD_ALL_MS = 2_000
 
@@ -62,7 +62,7 @@ export class LobbyParties {
   private readonly away = new Map<string, AwayMember>()
   /** Since when members have had no connection to any shard, by id. */
   private missing = new Map<string, number>()
-  private readonly late: LateFriends
+  private readonly late: LatePartyMembers
   /** The parties that had a member here at the last update, by id. They keep the names of members whose shard has died. */
   private readonly views = new Map<string, PartyView>()
   /** Until then, a party that is unknown here may exist. */
@@ -74,7 +74,7 @@ export class LobbyParties {
   constructor(options: LobbyPartiesOptions) {
     this.options = options
     const { backend, onFailure } = options
-    this.late = new LateFriends({
+    this.late = new LatePartyMembers({
       backend,
       identities: (asked) => this.identities(asked),
       call: (party, places) => this.callAll(party, places),
@@ -254,7 +254,7 @@ export class LobbyParties {
 
   /**
    * Returns all members who need a seat: also those who joined through another shard a moment ago. A sampling cluster asks
-   * only the shards of the known members, and `LateFriends` calls the others.
+   * only the shards of the known members, and `LatePartyMembers` calls the others.
    */
   private async seatsOf(lobby: LobbyApi, { id, members: first }: Party, untilMs: number): Promise<SeekingPlayer[]> {
     const { backend, timer } = this.options
@@ -303,7 +303,7 @@ export class LobbyParties {
     }
   }
 
-  /** A new page cannot follow its party into an old room. An outdated page is called, and follows after its reload. */
+  /** A new client cannot follow its party into an old room. An outdated client is called, and follows after its reload. */
   private callIfFits(client: LobbyClient, place: LobbyPlace): void {
     const { lobby, versions } = this.options.backend
     const { version } = client.about
@@ -329,7 +329,7 @@ export class LobbyParties {
 
   private wait(): Promise<void> {
     const { timer } = this.options
-    return new Promise((resolve) => void timer.wakeAt(timer.nowMs() + LOOK_AGAIN_MS, resolve))
+    return new Promise((resolve) => void timer.wakeAt(timer.nowMs() + POLL_AGAIN_MS, resolve))
   }
 }
 

@@ -4,28 +4,28 @@ import { NetError } from '@tickmesh/shared'
 import type { Link, LobbyHello } from '@tickmesh/shared/internal'
 import { LOBBY_LISTS, safeLine, versionText } from '@tickmesh/shared/internal'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import type { LobbyConnection } from '../host/lobby-door.ts'
+import type { LobbyConnection } from '../host/lobby-gateway.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
-import type { Boards } from '../store/boards.ts'
-import { drawId } from '../store/draw-id.ts'
-import { noBoards } from '../store/no-boards.ts'
+import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
+import { noLeaderboards } from '../store/no-leaderboards.ts'
+import { randomId } from '../store/random-id.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { ChannelFeeds } from './channel-feeds.ts'
-import { ChatCheck } from './chat-check.ts'
+import { ChatFeeds } from './chat-feeds.ts'
+import { ChatModeration } from './chat-moderation.ts'
 import { LobbyClient, type LobbyClientHost, type LobbyRequest } from './lobby-client.ts'
+import { lobbyClientIdOf } from './lobby-client-id.ts'
 import type { LobbyOptions } from './lobby-options.ts'
 import { LobbyParties } from './lobby-parties.ts'
 import { LobbyRequests } from './lobby-requests.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
-import { PeopleList } from './people-list.ts'
+import { PresenceList } from './presence-list.ts'
 import type { OpenQueues, QueuedClients } from './ranked/queued-clients.ts'
 import { RoomLists } from './room-lists.ts'
-import { visitorIdOf } from './visitor-id.ts'
 
 /** What a lobby has only on a server with a database. */
 export interface LobbyRanks {
-  readonly boards: Boards
+  readonly boards: LeaderboardCache
   readonly openQueues?: OpenQueues
 }
 
@@ -51,11 +51,11 @@ const UPDATE_MS = 200
 export class LobbyServer implements LobbyClientHost {
   private readonly options: LobbyServerOptions
   private readonly lists = new RoomLists()
-  private readonly feeds = new ChannelFeeds()
-  private readonly people = new PeopleList()
+  private readonly feeds = new ChatFeeds()
+  private readonly people = new PresenceList()
   private readonly clients = new Map<string, LobbyClient>()
   readonly parties: LobbyParties
-  private readonly chat: ChatCheck
+  private readonly chat: ChatModeration
   private readonly requests: LobbyRequests
   private readonly queued: QueuedClients | undefined
   /** The lobby that knows of the clients here. A shard that joins the cluster again gets a new one. */
@@ -71,7 +71,7 @@ export class LobbyServer implements LobbyClientHost {
       backend.lobby?.say(channel, name, text)
       this.feeds.update(backend.lobby)
     }
-    this.chat = new ChatCheck({ hook: options.chat, timer, log: options.log, publish, onFailure })
+    this.chat = new ChatModeration({ hook: options.chat, timer, log: options.log, publish, onFailure })
     this.parties = new LobbyParties({ backend, timer, clients: this.clients, onFailure, region: options.region })
     this.queued = options.ranks?.openQueues?.(options)
     this.requests = new LobbyRequests(backend, this.parties, entropy, options.region)
@@ -92,8 +92,8 @@ export class LobbyServer implements LobbyClientHost {
   enter(hello: LobbyHello, link: Link, identity: unknown, connection: LobbyConnection): LobbyClient {
     const lobby = lobbyOf(this.options.backend)
     const isBack = hello.resume !== undefined && hello.resume !== ''
-    const resume = isBack ? (hello.resume ?? '') : drawId(this.options.entropy)
-    const id = visitorIdOf(resume)
+    const resume = isBack ? (hello.resume ?? '') : randomId(this.options.entropy)
+    const id = lobbyClientIdOf(resume)
     const name = safeLine(hello.name ?? '') || `guest-${id.slice(-4)}`
     const version = versionText(hello.schema, hello.build)
     const returns = hello.resume !== undefined
@@ -144,7 +144,7 @@ export class LobbyServer implements LobbyClientHost {
         return this.chat.say(client, request.channel, request.text)
       case 'board':
         return client.answer(request.q, async () => {
-          if (this.options.ranks === undefined) throw noBoards()
+          if (this.options.ranks === undefined) throw noLeaderboards()
           return { board: await this.options.ranks.boards.read(request.name, client.about.identity, request.limit) }
         })
       case 'queue':

@@ -14,18 +14,18 @@ import {
   readerOf,
   record,
 } from '@tickmesh/shared/internal'
-import { isRoomCode } from '../cluster/core/code.ts'
+import { isRoomCode } from '../cluster/core/invite-code.ts'
 import { ROOM_ID, text, UNCHECKED } from '../cluster/core/message-fields.ts'
 import type { ShardId } from '../cluster/core/shard-id.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import type { Seeker, SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
+import type { MatchCriteria, SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import { SEATS } from '../cluster/matchmaking/matchmaker.ts'
-import type { Answer } from '../cluster/matchmaking/peer-calls.ts'
+import type { Answer } from '../cluster/matchmaking/peer-rpc.ts'
 import type { Membership } from '../cluster/membership/membership.ts'
 import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
-import { isRoomOf, type VersionOf, versionFields, versionIn } from '../cluster/ownership/versions.ts'
-import type { ReservedSeats } from '../host/reservations.ts'
+import { isRoomOf, type VersionOf, versionFields, versionIn } from '../cluster/ownership/game-versions.ts'
+import type { ReservedSeats } from '../host/seat-reservations.ts'
 import { LobbyVersions } from './lobby-versions.ts'
 
 /** The parts of a shard's cluster node that the lobby uses. */
@@ -44,7 +44,7 @@ export interface LobbyRuntime {
   wake(): void
   locate(id: string): Promise<LocateAnswer>
   create(request: CreateRequest): Promise<LocateAnswer>
-  /** Whether a lasting room with this id has a saved world. */
+  /** Whether a persistent room with this id has a saved world. */
   sleeps?(id: string, version: string | undefined): Promise<boolean> | undefined
 }
 
@@ -183,7 +183,7 @@ export class LobbyService {
     }, hurries)
   }
 
-  /** `version` is that of the player's page, if it is known. `region` is that of this server. */
+  /** `version` is that of the player's client, if it is known. `region` is that of this server. */
   find(room: string, seat: SeekingPlayer, version?: string, region?: string): Promise<LobbyPlace> {
     return this.#patiently(async () => {
       let found: LocateAnswer | undefined
@@ -209,7 +209,12 @@ export class LobbyService {
   }
 
   /** Finds or creates a room for several players. Returns a place for each, in the same order. */
-  match(seeker: Seeker, onMade: () => void, isWanted?: () => boolean, hurries = false): Promise<readonly LobbyPlace[]> {
+  match(
+    seeker: MatchCriteria,
+    onMade: () => void,
+    isWanted?: () => boolean,
+    hurries = false,
+  ): Promise<readonly LobbyPlace[]> {
     return this.#patiently(async () => {
       const { node, nowMs } = this.#needRuntime()
       const found = await this.#asked((done) => {

@@ -1,9 +1,9 @@
-/** Says which pages can play where, and with whom, while the shards of a cluster run several versions of the game. */
+/** Says which clients can play where, and with whom, while the shards of a cluster run several versions of the game. */
 import { NetError } from '@tickmesh/shared'
-import { ROOM_OF_OTHER_VERSION, versionsFit } from '@tickmesh/shared/internal'
+import { ROOM_OF_OTHER_VERSION, versionsCompatible } from '@tickmesh/shared/internal'
 import type { ShardId } from '../cluster/core/shard-id.ts'
 import type { Member } from '../cluster/membership/membership.ts'
-import { isOutdated, runsVersion, type VersionOf, versionFields } from '../cluster/ownership/versions.ts'
+import { isOutdated, runsVersion, type VersionOf, versionFields } from '../cluster/ownership/game-versions.ts'
 
 /** It remembers some answers, because an update asks them for each client. So do not keep it while you wait. */
 export class LobbyVersions {
@@ -12,7 +12,7 @@ export class LobbyVersions {
   readonly #outdated = new Map<string | undefined, boolean>()
   readonly #without = new Map<string | undefined, string>()
 
-  /** Without arguments, every page can play everywhere, as on a server that runs alone. */
+  /** Without arguments, every client can play everywhere, as on a server that runs alone. */
   constructor(members: readonly Member[] = [], versionOf: VersionOf = () => undefined) {
     this.#members = members
     this.#versionOf = versionOf
@@ -44,7 +44,7 @@ export class LobbyVersions {
   areOtherGames(one: string, other: string): boolean {
     const runsBoth = (member: Member) =>
       this.#versionOf(member.life)?.includes(',') && this.runs(member.life, one) && this.runs(member.life, other)
-    return !versionsFit(versionFields(one).schema ?? '', other) && this.#members.some(runsBoth)
+    return !versionsCompatible(versionFields(one).schema ?? '', other) && this.#members.some(runsBoth)
   }
 
   isOutdated(version: string | undefined): boolean {
@@ -53,7 +53,7 @@ export class LobbyVersions {
     return outdated
   }
 
-  /** Throws if a page cannot play in a room of this shard. A reload helps only a page that is outdated. */
+  /** Throws if a client cannot play in a room of this shard. A reload helps only a client that is outdated. */
   refuseOther(room: string, owner: ShardId, version: string | undefined): void {
     if (this.runs(owner, version)) return
     const problem = `the room "${room}" ${ROOM_OF_OTHER_VERSION} than this client.`
@@ -62,16 +62,16 @@ export class LobbyVersions {
   }
 
   /**
-   * Whether a page should reload: it is outdated, or a friend in its party has a version that was released later. Versions
+   * Whether a client should reload: it is outdated, or a friend in its party has a version that was released later. Versions
    * have no order, so the later one is that whose shard joined last. In a rollback, that is the former version.
    */
   isBehind(version: string | undefined, friends: readonly string[]): boolean {
     if (version === undefined) return false
     if (this.isOutdated(version)) return true
-    if (friends.every((other) => versionsFit(other, version))) return false
+    if (friends.every((other) => versionsCompatible(other, version))) return false
     // The sort is stable, so the leader's version wins a tie.
     const [latest = version] = [...friends].sort((a, b) => this.#since(b) - this.#since(a))
-    return !versionsFit(latest, version)
+    return !versionsCompatible(latest, version)
   }
 
   /** When the newest shard of this version joined, of those that take new rooms. */

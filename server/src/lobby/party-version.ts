@@ -1,8 +1,8 @@
 /** Decides on which version of the game a party plays its next match, while a cluster runs several. */
 import { NetError } from '@tickmesh/shared'
-import { versionsFit } from '@tickmesh/shared/internal'
+import { versionsCompatible } from '@tickmesh/shared/internal'
 import type { Presence } from '../cluster/lobby/lobby-api.ts'
-import { AWAY } from '../cluster/lobby/people.ts'
+import { AWAY } from '../cluster/lobby/presence-table.ts'
 import type { LobbyVersions } from './lobby-versions.ts'
 
 export function isHere(person: Presence | undefined): person is Presence {
@@ -28,11 +28,11 @@ export function partyVersion(
   // A leader without a build name can play on the build of a member.
   const version = present.find((other) => other.startsWith(leaderVersion) && other !== leaderVersion) ?? leaderVersion
   refuseOutdatedParty(version, members.length, versions)
-  const others = members.filter((person) => !versionsFit(person?.version ?? version, version))
+  const others = members.filter((person) => !versionsCompatible(person?.version ?? version, version))
   const other = others.find(isHere)
   if (other === undefined) {
     const isUnsure = others.length > 0 || (versions.areSeveral && !members.every(isHere))
-    // A member who is away may have closed the page, so the others do not wait long.
+    // A member who is away may have closed the client, so the others do not wait long.
     return isUnsure && !isLate ? undefined : version
   }
   if (versions.isBehind(leaderVersion, present))
@@ -42,7 +42,7 @@ export function partyVersion(
   throw new NetError('NOT_READY', problem, 'Try again after that.')
 }
 
-/** Outdated pages may reload at any moment. A member who does could not follow the others into an old room. */
+/** Outdated clients may reload at any moment. A member who does could not follow the others into an old room. */
 export function refuseOutdatedParty(version: string, members: number, versions: LobbyVersions): void {
   if (members > 1 && versions.isOutdated(version))
     throw new NetError('SCHEMA_MISMATCH', 'your party needs the new version of the game.', 'Reload the page.')

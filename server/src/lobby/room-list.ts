@@ -1,13 +1,13 @@
 /** The list of rooms that all lobby clients with the same version and filter share. They get it whole, then only changes. */
 import type { LobbyFilter, LobbyRoom } from '@tickmesh/shared'
-import { isPrivate } from '../cluster/lobby/filters.ts'
 import type { ListedRoom, LobbyApi, RoomCount } from '../cluster/lobby/lobby-api.ts'
-import { isRoomOf } from '../cluster/ownership/versions.ts'
-import { BestRooms, type IsVisible } from './best-rooms.ts'
-import { pauseAfter } from './list-pace.ts'
+import { isPrivate } from '../cluster/lobby/room-filters.ts'
+import { isRoomOf } from '../cluster/ownership/game-versions.ts'
+import { DeltaList, type ItemChanges, isEmpty } from './delta-list.ts'
+import { pauseAfter } from './list-throttle.ts'
 import { LobbyClient } from './lobby-client.ts'
 import type { LobbyVersions } from './lobby-versions.ts'
-import { type ItemChanges, isEmpty, SentItems } from './sent-items.ts'
+import { type IsVisible, TopRooms } from './top-rooms.ts'
 
 /**
  * The most rooms in one message. A room takes about 1 KB, so a message stays below half the size that clients accept.
@@ -30,8 +30,8 @@ export class RoomList {
   /** The version of the game that the viewers have. Undefined for a list of all rooms. */
   private readonly version: string | undefined
   /** Undefined if the viewers get only the counts. */
-  private readonly best: BestRooms | undefined
-  private readonly sent = new SentItems<ListedRoom>(looksSame)
+  private readonly best: TopRooms | undefined
+  private readonly sent = new DeltaList<ListedRoom>(looksSame)
   /** What `best` was last computed from. A shard that joins the cluster again gets a new lobby. */
   private seen: { readonly lobby: LobbyApi; readonly version: number; readonly otherShards: string } | undefined
   /** The counts that all viewers have. Undefined if they have different ones. */
@@ -40,7 +40,7 @@ export class RoomList {
 
   constructor(version: string | undefined, filter: LobbyFilter | undefined) {
     this.version = version
-    this.best = filter && new BestRooms(filter)
+    this.best = filter && new TopRooms(filter)
   }
 
   show(viewer: LobbyClient, source: RoomSource | undefined): void {

@@ -2,11 +2,11 @@
 import type { LobbyFilter } from '@tickmesh/shared'
 import { dropOldest } from '../cluster/core/bounded-map.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import { DEFAULT_LIMIT } from './best-rooms.ts'
 import type { LobbyClient } from './lobby-client.ts'
 import type { LobbyBackend } from './lobby-service.ts'
 import type { LobbyVersions } from './lobby-versions.ts'
 import { RoomList, type RoomSource } from './room-list.ts'
+import { DEFAULT_LIMIT } from './top-rooms.ts'
 
 type Backend = Pick<LobbyBackend, 'lobby' | 'versions'>
 

@@ -4,9 +4,9 @@ import type { AuthorityStatus } from '../cluster/membership/authority.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
 import { isOverloaded, type TickHealth } from '../host/tick-health.ts'
 import type { Database } from '../store/database.ts'
-import { lossText } from '../tick/lost-ticks.ts'
-import { isDirectRequest } from './direct-request.ts'
-import { answerPlainly } from './private-route.ts'
+import { lossText } from '../tick/dropped-tick-monitor.ts'
+import { isDirectRequest } from './detect-proxy.ts'
+import { answerPlainly } from './protected-route.ts'
 
 export interface ReadinessSource extends TickHealth {
   readonly phase: 'starting' | 'serving' | 'draining' | 'closed'

@@ -3,7 +3,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { HttpRoute } from '../connections/http-route.ts'
 import { METRICS_CONTENT_TYPE } from './metric.ts'
-import { answerPlainly, PrivateRoute } from './private-route.ts'
+import { answerPlainly, ProtectedRoute } from './protected-route.ts'
 
 const REFUSALS = {
   token: 'The metrics token is missing or wrong. Send it as "Authorization: Bearer <token>".',
@@ -13,7 +13,7 @@ const REFUSALS = {
 
 /** Throws BAD_ARGUMENT if the token is too short. */
 export function metricsRoute(render: () => Promise<string>, token: string | undefined): HttpRoute {
-  const access = new PrivateRoute('ops.metrics.token', token)
+  const access = new ProtectedRoute('ops.metrics.token', token)
   return (request, response, path) => {
     if (path !== '/metrics') return false
     if (access.refuses(request, response, REFUSALS)) return true

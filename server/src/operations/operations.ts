@@ -10,7 +10,7 @@ import type { SharedPort } from '../transport/shared-port.ts'
 import type { Agones } from './agones/agones.ts'
 import type { Occupancy } from './agones/allocation.ts'
 import { healthRoute, notReady, type ReadinessSource } from './health-route.ts'
-import { type IdleServer, IdleWatch } from './idle-watch.ts'
+import { IdleMonitor, type IdleServer } from './idle-monitor.ts'
 import { metricsRoute } from './metrics-route.ts'
 import { type MetricsSource, ServerMetrics } from './server-metrics.ts'
 
@@ -74,13 +74,13 @@ const MOVING_SHARE = 0.6
 /** How long a single server waits if no player is connected: enough for a reload, and for the tick that runs `onDrain`. */
 const RETURN_MS = 1_000
 /** How often a draining server checks whether all players have left. */
-const LOOK_EVERY_MS = 50
+const POLL_EVERY_MS = 50
 
 export class Operations {
   readonly routes: readonly HttpRoute[]
   readonly drainMs: number
   /** Undefined if the server never sleeps. */
-  readonly idle: IdleWatch | undefined
+  readonly idle: IdleMonitor | undefined
   private phase: ReadinessSource['phase'] = 'starting'
   private readonly server: OperatedServer
   private readonly log: Log
@@ -94,7 +94,7 @@ export class Operations {
     this.drainMs = options.drainMs ?? DRAIN_MS
     this.server = server
     this.log = log
-    this.idle = idleWatchOf(server, options, log)
+    this.idle = idleMonitorOf(server, options, log)
     const routes: HttpRoute[] = []
     if (health) routes.push(healthRoute(() => this.readiness()))
     if (metrics !== false) {
@@ -195,7 +195,7 @@ export class Operations {
   private async waitWhile(isInUse: () => boolean, timeoutMs: number): Promise<void> {
     const untilMs = performance.now() + timeoutMs
     while (this.closing === undefined && isInUse() && performance.now() < untilMs) {
-      await new Promise((resolve) => setTimeout(resolve, Math.min(LOOK_EVERY_MS, timeoutMs)))
+      await new Promise((resolve) => setTimeout(resolve, Math.min(POLL_EVERY_MS, timeoutMs)))
     }
   }
 
@@ -250,10 +250,10 @@ export class Operations {
   }
 }
 
-function idleWatchOf(server: OperatedServer, { sleepAfterMs = 0 }: OpsOptions, log: Log): IdleWatch | undefined {
+function idleMonitorOf(server: OperatedServer, { sleepAfterMs = 0 }: OpsOptions, log: Log): IdleMonitor | undefined {
   if (sleepAfterMs <= 0) return undefined
   const isOneMachine = server.cluster === undefined || server.sharedPort?.hasOtherMachines === false
-  if (isOneMachine && server.agones === undefined) return new IdleWatch(server, sleepAfterMs)
+  if (isOneMachine && server.agones === undefined) return new IdleMonitor(server, sleepAfterMs)
   const message = '--sleep-after-ms has no effect, because this server belongs to a cluster or fleet.'
   log({ level: 'warn', event: 'option-unused', message })
   return undefined

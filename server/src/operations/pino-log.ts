@@ -6,7 +6,7 @@
 import { styleText } from 'node:util'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { type DestinationStream, destination, pino, stdTimeFunctions } from 'pino'
-import { processVariable } from '../env/as-typed.ts'
+import { processVariable } from '../env/normalize-setting.ts'
 import type { Log, LogLine } from '../log/log-line.ts'
 import { printable, REDACTED, SECRET_NAMES } from './log-scrub.ts'
 
@@ -67,9 +67,9 @@ function jsonLog(level: LogLevel, stream: DestinationStream): Log {
 }
 
 function prettyLog(level: LogLevel, stream: DestinationStream): Log {
-  const most = LEVELS.indexOf(level)
+  const max = LEVELS.indexOf(level)
   return (line) => {
-    if (LEVELS.indexOf(line.level) <= most) stream.write(`${prettyLine(line, new Date())}\n`)
+    if (LEVELS.indexOf(line.level) <= max) stream.write(`${prettyLine(line, new Date())}\n`)
   }
 }
 

@@ -4,9 +4,9 @@
  * within a minute, then after 2, 4, 8 minutes, and so on up to an hour.
  */
 import type { NetErrorCode } from '@tickmesh/shared'
-import type { RefusedVisit } from '../connections/refusals.ts'
+import type { RefusedRequest } from '../connections/refusals.ts'
 import type { Log } from '../log/log-line.ts'
-import type { LogLimitClock } from './log-limit.ts'
+import type { LogLimitClock } from './log-rate-limiter.ts'
 
 const MINUTE_MS = 60_000
 const MAX_PERIOD = 60
@@ -34,7 +34,7 @@ export class RefusalLog {
     this.after = after
   }
 
-  readonly take = (message: string, code: NetErrorCode, { address, limit }: RefusedVisit): void => {
+  readonly take = (message: string, code: NetErrorCode, { address, limit }: RefusedRequest): void => {
     const { refused } = this
     const own = `${limit} ${address}`
     const key = refused.has(own) || refused.size < MAX_COUNTED ? own : limit

@@ -3,7 +3,7 @@
 import { callGuarded } from '../log/call-guarded.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
-import { LogLimit, type LogLimitClock } from './log-limit.ts'
+import { type LogLimitClock, LogRateLimiter } from './log-rate-limiter.ts'
 import { scrubbed } from './log-scrub.ts'
 import { type LogLevel, pinoLog } from './pino-log.ts'
 
@@ -17,7 +17,7 @@ export const LOG_CLOCK: LogLimitClock = { nowMs: () => performance.now(), after 
 export function serverLog({ log, logLevel }: ServerLogOptions): { readonly log: Log; flush(): void } {
   const own = () => pinoLog(logLevel === undefined ? {} : { level: logLevel })
   const to = log === undefined ? own() : guardedLog(log, own)
-  const limit = new LogLimit(scrubbed(to), LOG_CLOCK)
+  const limit = new LogRateLimiter(scrubbed(to), LOG_CLOCK)
   return { log: limit.take, flush: () => limit.flush() }
 }
 

@@ -8,8 +8,8 @@ import type { VersionStatus } from '../cluster/node/cluster-node-api.ts'
 import type { Saves } from '../features/saves/saves.ts'
 import type { HostCounts } from '../host/host-options.ts'
 import type { ServerStats } from '../host/server-stats.ts'
+import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { LineCounts } from '../log/line-counts.ts'
-import type { PlayCounts } from '../log/play-counts.ts'
 import { VERSION } from '../platform/version.ts'
 import type { ClusterFigures } from '../shard/options.ts'
 import { type Metric, metricText } from './metric.ts'
@@ -59,7 +59,7 @@ const CLIENT_CODES: readonly NetErrorCode[] = [
 
 type Described = readonly [name: string, help: string]
 
-const PLAY_METRICS: Readonly<Record<keyof PlayCounts, Described>> = {
+const PLAY_METRICS: Readonly<Record<keyof GameplayCounters, Described>> = {
   skippedTicks: [
     'tickmesh_ticks_skipped_total',
     'Ticks by which played rooms were delayed because the process could not keep up.',
@@ -207,7 +207,7 @@ function hostMetrics({
   ]
 }
 
-function playMetrics(play: PlayCounts): Metric[] {
+function playMetrics(play: GameplayCounters): Metric[] {
   return keysOf(PLAY_METRICS).map((key) => [...PLAY_METRICS[key], play[key]])
 }
 

@@ -38,7 +38,7 @@ const TIMEOUT_MS = 30_000
  * to 2 s for sockets. The rest is for `onStopped`.
  */
 const CLOSE_MS = 8_000
-const IDLE_LOOK_MS = 250
+const IDLE_POLL_MS = 250
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const
 /** Two equal signals within this time count as one. Under npm, Ctrl-C arrives twice: from the terminal and from npm. */
 const SAME_SIGNAL_MS = 300
@@ -63,10 +63,10 @@ export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () 
     process.stdout.write('The server is unused, so it exits (--sleep-after-ms).\n')
     void stop()
   }
-  const idleLooks = server.maySleep && setInterval(sleepIfIdle, IDLE_LOOK_MS).unref()
+  const idlePolls = server.maySleep && setInterval(sleepIfIdle, IDLE_POLL_MS).unref()
   const stop = async (): Promise<void> => {
     isStopping = true
-    clearInterval(idleLooks)
+    clearInterval(idlePolls)
     watchFor(timeoutMs + CLOSE_MS)
     let exitCode = 0
     const failed = (error: unknown): void => {
@@ -84,7 +84,7 @@ export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () 
   }
   for (const signal of SIGNALS) process.on(signal, onSignal)
   return () => {
-    clearInterval(idleLooks)
+    clearInterval(idlePolls)
     for (const signal of SIGNALS) process.removeListener(signal, onSignal)
   }
 }

@@ -7,7 +7,7 @@ import { Worker } from 'node:worker_threads'
 import { otherRuntime } from './runtime.ts'
 
 /** The thread counts its looks, and not the time, so that a paused machine does not seem to hang. */
-const LOOK_MS = 250
+const POLL_MS = 250
 /** `end` is a second later than a supervisor kills a shard, so that the supervisor logs the cause. */
 const LOOKS = { interrupt: 3, print: 40, end: 68 }
 const CALLS = 'tickmesh.watchdog'
@@ -32,7 +32,7 @@ const THREAD = `
     } catch {}
     process.kill(process.pid, 'SIGKILL')
     // The first process of a container survives its own SIGKILL.
-    setInterval(interrupt, ${LOOK_MS}, 'exit()')
+    setInterval(interrupt, ${POLL_MS}, 'exit()')
   }
   function look() {
     const looks = Atomics.add(missed, 0, 1)
@@ -61,7 +61,7 @@ export function endProcessAfter(afterMs: number, message: string): void {
   startThread({ afterMs, message }).unref()
 }
 
-export interface HangWatch {
+export interface HangWatchdog {
   /** Runs four times a second while the event loop is blocked, in the middle of the code that blocks it. */
   blocked(): void
   /** Runs four times a second otherwise. */
@@ -69,7 +69,7 @@ export interface HangWatch {
 }
 
 /** Ends the process if it hangs while no debugger can attach. Start only one at a time. Returns a function that stops it. */
-export function endProcessIfHung(watch: HangWatch, lookMs = LOOK_MS): () => void {
+export function endProcessIfHung(watch: HangWatchdog, lookMs = POLL_MS): () => void {
   const missed = new Int32Array(new SharedArrayBuffer(4))
   let isPrinted = false
   // Other runtimes can be debugged only from their start.

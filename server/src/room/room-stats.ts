@@ -14,10 +14,10 @@ export function statsOf(
 ): RoomStats {
   const { world, events, context } = sim
   return {
-    tick: Math.max(tick, handle.restedTick),
-    isResting: handle.restedTick >= 0,
+    tick: Math.max(tick, handle.lastIdleTick),
+    isResting: handle.lastIdleTick >= 0,
     players: seats.players.length,
-    away: seats.absences.count,
+    away: seats.disconnected.count,
     spectators: spectators?.count ?? 0,
     spectatorMessagesIgnored: spectators?.ignoredMessages ?? 0,
     entities: world.tables.reduce((sum, table) => sum + (table.type.grid ? 0 : table.count), 0),

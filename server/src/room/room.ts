@@ -8,35 +8,35 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame } from '@tickmesh/shared/internal'
-import type { Job } from '../tick/long-work.ts'
 import type { TickedRoom, TickHandle } from '../tick/tick-loop.ts'
+import type { Job } from '../tick/time-sliced-jobs.ts'
 import type { UntypedRules } from './api/rules.ts'
 import type { Room, RoomStats } from './api/rules-api.ts'
-import { Backup } from './backup/backup.ts'
-import { continueRoom } from './backup/continue-room.ts'
+import { resumeRoom } from './backup/resume-room.ts'
 import type { RoomReplica } from './backup/room-replica.ts'
-import type { WireTools } from './connection/wire-tools.ts'
-import type { Effects } from './effects/effects.ts'
+import { StandbyBackup } from './backup/standby-backup.ts'
+import type { GameCodecs } from './connection/game-codecs.ts'
+import type { SideEffectQueue } from './effects/side-effect-queue.ts'
 import type { SavesService } from './extension/room-feature.ts'
-import { RoomRest } from './idle/room-rest.ts'
+import { IdleController } from './idle/idle-controller.ts'
 import { Lifecycle } from './lifecycle/lifecycle.ts'
-import type { RoomEnd } from './lifecycle/room-end.ts'
+import type { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import type { Match } from './match/match.ts'
-import { packAhead } from './match/pack-ahead.ts'
+import { preEncodeWorld } from './match/pre-encode-world.ts'
 import { levelOf } from './match/room-level.ts'
 import type { RoomOptions } from './match/room-options.ts'
 import type { RoomTime } from './match/room-time.ts'
-import type { RoomNews } from './output/room-news.ts'
-import { prefetch } from './players/prefetch.ts'
+import type { RoomNotifier } from './output/room-notifier.ts'
+import { prefetch } from './players/cpu-cache-prefetch.ts'
 import {
   type AssemblyOptions,
   assembleCore,
   assemblePlayers,
   assembleTraffic,
-  type Core,
-  type People,
+  type CoreParts,
   rulesRoomOf,
-  type Traffic,
+  type SeatingParts,
+  type TrafficParts,
 } from './room-assembly.ts'
 import { statsOf } from './room-stats.ts'
 import type { Hooks } from './rules/hooks.ts'
@@ -47,10 +47,10 @@ import type { Seats } from './seats/seats.ts'
 const PAUSED = 'This server lost contact with the others. The match is paused until it is connected again.'
 
 /** What may still run after a room's end. It does not keep the room itself in memory. */
-export interface Remains {
+export interface PendingRoomWork {
   readonly id: string
   readonly hooks: Hooks['calls']
-  readonly effects: Effects
+  readonly effects: SideEffectQueue
 }
 
 export class CoreRoom implements TickedRoom {
@@ -58,18 +58,18 @@ export class CoreRoom implements TickedRoom {
   readonly match: Match
   readonly time: RoomTime
   readonly seats: Seats
-  readonly news: RoomNews
-  readonly backup: Backup
+  readonly news: RoomNotifier
+  readonly backup: StandbyBackup
   readonly lifecycle: Lifecycle
-  readonly end: RoomEnd
+  readonly end: RoomClosePolicy
   /** The `room` object that the game's server code gets. */
   readonly forRules: Room
   /** What the connections of players and the console reach. */
-  readonly parts: SeatParts & Pick<Core, 'hooks' | 'timers' | 'effects'> & Pick<Traffic, 'interest'>
-  protected readonly core: Core
-  protected readonly traffic: Traffic
-  private readonly people: People
-  private readonly rest: RoomRest
+  readonly parts: SeatParts & Pick<CoreParts, 'hooks' | 'timers' | 'effects'> & Pick<TrafficParts, 'interest'>
+  protected readonly core: CoreParts
+  protected readonly traffic: TrafficParts
+  private readonly people: SeatingParts
+  private readonly rest: IdleController
   private readonly options: RoomOptions
   private packing: Job<void> | undefined
 
@@ -77,24 +77,24 @@ export class CoreRoom implements TickedRoom {
   constructor(
     game: CompiledGame,
     rules: UntypedRules,
-    tools: WireTools,
+    tools: GameCodecs,
     options: AssemblyOptions,
-    schedule: (room: TickedRoom, groupTicks: number) => TickHandle,
+    schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ) {
     this.id = options.id
     this.options = options
 
     // The match, what goes in and out, and who plays. Each group uses those before it.
-    this.core = assembleCore(game, rules, options, (groupTicks) => schedule(this, groupTicks))
+    this.core = assembleCore(game, rules, options, (batchTicks) => schedule(this, batchTicks))
     this.traffic = assembleTraffic(this.core, tools, options)
     this.people = assemblePlayers(this.core, this.traffic, options)
     const { kept, features, match, time, end, hooks, timers, effects } = this.core
     const { arrived, inbox, replication, interest, news, output } = this.traffic
     const { seats } = this.people
 
-    // What copies the room, lets it rest, and decides whether its ticks run.
-    const backup = new Backup({ match, time, seats, kept, features, hooks, options })
-    const rest = new RoomRest({ match, time, rules, seats, kept, news, output, backup, features, end })
+    // What copies the room, lets it go idle, and decides whether its ticks run.
+    const backup = new StandbyBackup({ match, time, seats, kept, features, hooks, options })
+    const rest = new IdleController({ match, time, rules, seats, kept, news, output, backup, features, end })
     this.lifecycle = new Lifecycle({ match, time, hooks, seats, arrived, output, news, features, rest }, options)
     this.backup = backup
     this.rest = rest
@@ -127,12 +127,12 @@ export class CoreRoom implements TickedRoom {
   /** The first tick waits until what `onCreate` has made is packed. Throws if that has set no level. */
   private isPacked(): boolean {
     levelOf(this.match)
-    this.packing ??= this.options.longWork.start(packAhead(this.match))
+    this.packing ??= this.options.longWork.start(preEncodeWorld(this.match))
     if (this.packing.isDone) this.packing.result()
     return this.packing.isDone
   }
 
-  /** Runs instead of a tick until a lasting room has its world. */
+  /** Runs instead of a tick until a persistent room has its world. */
   private wake(saves: SavesService, lateMs: number): void {
     const isAwake = saves.wake()
     const tick = isAwake ? this.match.tick + 1 : 0
@@ -249,7 +249,7 @@ export class CoreRoom implements TickedRoom {
   /** Continues another shard's match. Then call `waitForPlayers` or `goOn` of the lifecycle. Throws a NetError. */
   restore(replica: RoomReplica, late?: Uint8Array): void {
     try {
-      continueRoom({ ...this.core, output: this.traffic.output }, replica, 'session', late)
+      resumeRoom({ ...this.core, output: this.traffic.output }, replica, 'session', late)
     } catch (error) {
       this.abandon({ code: 'INTERNAL', message: 'The room could not be restored. Join again.' })
       throw error
@@ -258,7 +258,7 @@ export class CoreRoom implements TickedRoom {
   }
 
   /** Ends the room, with `onLeave` and `onDispose`. If it has ended already, only its features hear of this. */
-  close(reason: CloseReason): Remains {
+  close(reason: CloseReason): PendingRoomWork {
     const { id, options } = this
     const { match, time, hooks, timers, effects, features } = this.core
     const { inbox, output } = this.traffic

@@ -10,19 +10,19 @@ import {
   type PlainObject,
   type View,
 } from '@tickmesh/shared/internal'
-import type { Onlookers } from '../interest/onlookers.ts'
-import type { Boards } from '../store/boards.ts'
-import { noBoards } from '../store/no-boards.ts'
+import type { EntityViewers } from '../interest/entity-viewers.ts'
+import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
+import { noLeaderboards } from '../store/no-leaderboards.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
+import { optionsForRules } from './api/creation-options.ts'
 import { withinLimits } from './api/limit-error.ts'
-import { optionsForRules } from './api/made-with.ts'
-import { checkedData, checkedKey } from './api/named-data.ts'
 import { checkedListing, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
+import { checkedData, checkedKey } from './api/timer-and-effect-data.ts'
 import { packToClient } from './connection/player-connection.ts'
-import type { Effects } from './effects/effects.ts'
+import type { SideEffectQueue } from './effects/side-effect-queue.ts'
 import type { Features } from './extension/features.ts'
-import type { RoomEnd } from './lifecycle/room-end.ts'
+import type { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import type { Match } from './match/match.ts'
 import { levelOf, setLevel } from './match/room-level.ts'
 import type { RoomOptions } from './match/room-options.ts'
@@ -30,12 +30,12 @@ import type { RoomOutput } from './output/room-output.ts'
 import type { AttributeBroadcast } from './players/attribute-broadcast.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { RulesPlayer } from './players/rules-player.ts'
-import { checkOwnEntity, typeOfLive } from './rules/given-entity.ts'
+import { checkOwnEntity, typeOfLive } from './rules/check-entity-argument.ts'
+import type { CommandDispatcher } from './rules/command-dispatcher.ts'
 import type { Hooks } from './rules/hooks.ts'
-import type { RuleEvents } from './rules/rule-events.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
-import type { Departures } from './seats/departures.ts'
 import type { Seats } from './seats/seats.ts'
+import type { TravellingPlayers } from './seats/travelling-players.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -50,18 +50,18 @@ export interface RulesParts {
   readonly match: Match
   readonly hooks: Hooks
   readonly seats: Seats
-  readonly departures: Departures
-  readonly events: RuleEvents
+  readonly departures: TravellingPlayers
+  readonly events: CommandDispatcher
   readonly timers: TickTimers
-  readonly effects: Effects
-  readonly boards?: Boards | undefined
+  readonly effects: SideEffectQueue
+  readonly boards?: LeaderboardCache | undefined
   readonly output: RoomOutput
   readonly changes: AttributeBroadcast
   readonly features: Features
-  readonly end: RoomEnd
+  readonly end: RoomClosePolicy
   readonly handle: TickHandle
   /** Undefined without interest management. */
-  readonly onlookers?: Onlookers | undefined
+  readonly onlookers?: EntityViewers | undefined
   stats(): RoomStats
 }
 
@@ -84,11 +84,11 @@ export class RulesRoom {
   }
 
   get joining(): readonly Player[] {
-    const { players } = this.#parts.seats.awaitedJoins
+    const { players } = this.#parts.seats.pendingJoins
     return players.flatMap(({ stay, forRules }) => (stay.state === 'here' ? [forRules] : []))
   }
 
-  /** The parts, for a call that changes the room. It may come at any time, so the room may be resting. */
+  /** The parts, for a call that changes the room. It may come at any time, so the room may be idle. */
   get #awake(): RulesParts {
     this.#parts.handle.wake()
     return this.#parts
@@ -96,7 +96,7 @@ export class RulesRoom {
 
   get tick(): number {
     const { match, handle } = this.#parts
-    return Math.max(match.tick, handle.restedTick)
+    return Math.max(match.tick, handle.lastIdleTick)
   }
 
   get attributes(): Readonly<PlainObject> {
@@ -257,7 +257,7 @@ export class RulesRoom {
     if (this.#options.development) checkOptions('room.board', options)
     const { limit, player } = options
     const { boards } = this.#parts
-    if (boards === undefined) throw noBoards()
+    if (boards === undefined) throw noLeaderboards()
     return boards.read(name, player?.identity, limit)
   }
 
@@ -283,7 +283,7 @@ export class RulesRoom {
     // Between two ticks, what the player has sent arrived before the kick, so it still counts.
     if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
     if (kicked !== undefined) output.dismiss(kicked, { code: 'KICKED', message })
-    handle.rouse()
+    handle.markActive()
   }
 
   travel(player: Player, destination: Destination): boolean {
@@ -292,13 +292,13 @@ export class RulesRoom {
     const { match, departures, handle } = this.#awake
     if (leaving === undefined || match.isOver || !departures.begin(leaving, destination)) return false
     if (match.inTick) leaving.messages.areIgnored = true
-    handle.rouse()
+    handle.markActive()
     return true
   }
 
   close(message = 'The game closed the room.'): void {
     this.#awake.end.reason = { code: 'ROOM_CLOSED', message }
-    this.#awake.handle.rouse()
+    this.#awake.handle.markActive()
   }
 
   #schedule(name: string, ms: number, data: unknown, again: boolean): Timer {

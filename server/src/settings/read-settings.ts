@@ -5,15 +5,15 @@ import { isIP } from 'node:net'
 import { parseArgs } from 'node:util'
 import { NetError } from '@tickmesh/shared'
 import { messageOf, nearestName } from '@tickmesh/shared/internal'
-import { bare, decodedText, type Variables, withHome } from '../env/as-typed.ts'
 import { bySource } from '../env/env-files.ts'
-import { checkedPath } from '../env/typed-path.ts'
+import { bare, decodedText, type Variables, withHome } from '../env/normalize-setting.ts'
+import { checkedPath } from '../env/validate-path.ts'
 import { serverLog } from '../operations/server-log.ts'
+import { type Ignored, ignoredVariables, isOfKubernetes, variableFor } from './env-variables.ts'
 import { mergedOptions, type Options } from './merged-options.ts'
 import type { ServeOptions } from './serve-options.ts'
 import { SETTINGS, type Setting } from './settings-table.ts'
-import { isList, onOrOff, type ValueKind } from './value-kinds.ts'
-import { type Ignored, ignoredVariables, isOfKubernetes, variableFor } from './variables.ts'
+import { isList, onOrOff, type ValueParser } from './value-parsers.ts'
 
 export type { Variables }
 
@@ -187,7 +187,7 @@ function flagText({ flag, file, kind }: Setting, flags: ReadonlyMap<string, read
 }
 
 /** Lists add up. A word that stands for a whole list, such as `*` or `alone`, cannot be added to: the later flag wins. */
-function joined(kind: ValueKind, texts: readonly string[]): string {
+function joined(kind: ValueParser, texts: readonly string[]): string {
   const isWord = (text: string) => typeof kind.read(text) === 'string'
   return texts.reduce((before, text) => (isWord(before) || isWord(text) ? text : `${before},${text}`))
 }

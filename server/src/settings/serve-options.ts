@@ -15,7 +15,7 @@ import type { ConsoleOptions } from '../operations/dashboard/console-tokens.ts'
 import type { OpsOptions } from '../operations/operations.ts'
 import type { LogLevel } from '../operations/pino-log.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
-import type { FrontName, PageHandler, TlsFiles } from '../transport/front.ts'
+import type { FrontName, PageHandler, TlsFiles } from '../transport/listener.ts'
 import type { WebRtcOptions } from '../transport/rtc-options.ts'
 import type { SharedPort } from '../transport/shared-port.ts'
 

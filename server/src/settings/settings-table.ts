@@ -24,9 +24,9 @@ import {
   seeds,
   text,
   textLike,
-  type ValueKind,
+  type ValueParser,
   wholeNumber,
-} from './value-kinds.ts'
+} from './value-parsers.ts'
 
 /** Options with these values are set by one flag, although some are objects. */
 type Whole =
@@ -53,7 +53,7 @@ type OptionPath = Exclude<PathsOf<Omit<ServeOptions, 'attachTo'>>, `lobby.queues
 export interface Setting {
   /** Without the dashes. The variable has the same name: `--public-url` is `TICKMESH_PUBLIC_URL`. */
   readonly flag: string
-  readonly kind: ValueKind
+  readonly kind: ValueParser
   /** What the option does, in one line. */
   readonly about: string
   /** The value if nothing is given; undefined if `about` says it, or if the option is off then. */
@@ -72,12 +72,12 @@ type Settings = { readonly [Path in SettingPath]?: Setting }
 
 type More = Omit<Setting, 'flag' | 'kind' | 'about'>
 
-function setting(flag: string, kind: ValueKind, about: string, more: More = {}): Setting {
+function setting(flag: string, kind: ValueParser, about: string, more: More = {}): Setting {
   return { flag, kind, about, ...more }
 }
 
 const port = wholeNumber(0, 65_535, 'PORT')
-const ms = (most: number, least = 0): ValueKind => wholeNumber(least, most, 'MS')
+const ms = (max: number, min = 0): ValueParser => wholeNumber(min, max, 'MS')
 const file = path('FILE')
 const folder = path('DIR')
 const token = textLike('TOKEN', /^[^\0\r\n]+$/, 'one line of text')
@@ -208,7 +208,7 @@ const webrtc = {
 } satisfies Settings
 
 /** A setting for servers that accept logins. */
-function login(flag: string, kind: ValueKind, about: string, more: More = {}): Setting {
+function login(flag: string, kind: ValueParser, about: string, more: More = {}): Setting {
   return setting(`logins-${flag}`, kind, about, { needs: 'logins.issuer', ...more })
 }
 
@@ -297,7 +297,7 @@ const operations = {
 } satisfies Settings
 
 /** A setting for shards of a cluster. */
-function shard(flag: string, kind: ValueKind, about: string, more: More = {}): Setting {
+function shard(flag: string, kind: ValueParser, about: string, more: More = {}): Setting {
   return setting(flag, kind, about, { ...more, needs: 'cluster.cluster' })
 }
 
@@ -411,7 +411,7 @@ const count = wholeNumber(0, 1_000_000_000)
 const rate = decimal(0, 1_000_000_000)
 const share = decimal(0, 1)
 
-function limit(name: keyof Limits, kind: ValueKind, about: string): Setting {
+function limit(name: keyof Limits, kind: ValueParser, about: string): Setting {
   const flag = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
   return setting(flag, kind, about, { usual: DEFAULT_LIMITS[name] })
 }

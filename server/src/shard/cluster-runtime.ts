@@ -12,9 +12,9 @@ import { type ClusterAddress, drawShardId } from '../cluster/core/shard-id.ts'
 import { joinAddress } from '../cluster/gossip/addresses.ts'
 import type { ShardCallbacks } from '../cluster/hosting/api.ts'
 import type { SavedMembership } from '../cluster/membership/api.ts'
-import type { EarlierShards } from '../cluster/membership/earlier-shards.ts'
-import { MEMBERSHIP_RULES } from '../cluster/membership/rules.ts'
-import { LEASE_TIMES } from '../cluster/membership/times.ts'
+import { LEASE_TIMES } from '../cluster/membership/default-timeouts.ts'
+import { MEMBERSHIP_RULES } from '../cluster/membership/lease-rules.ts'
+import type { PreRestartShards } from '../cluster/membership/pre-restart-shards.ts'
 import { linkTo } from '../cluster/net/authority-link.ts'
 import { advertisedHost, type CheckedClusterOptions } from '../cluster/net/cluster-options.ts'
 import { ClusterPort } from '../cluster/net/cluster-port.ts'
@@ -22,7 +22,7 @@ import type { Keyring } from '../cluster/net/keyring.ts'
 import { MembershipFile } from '../cluster/net/membership-file.ts'
 import { MembershipSaver } from '../cluster/net/membership-saver.ts'
 import { NO_PEER_COUNTS, type PeerCounts, PeerTransport } from '../cluster/net/peer-transport.ts'
-import { Seeds } from '../cluster/net/seeds.ts'
+import { SeedResolver } from '../cluster/net/seed-resolver.ts'
 import { openAuthority } from '../cluster/net/tie-breakers/open-authority.ts'
 import type { Authority } from '../cluster/net/tie-breakers/store-api.ts'
 import { WakeTimer } from '../cluster/net/wake-timer.ts'
@@ -46,7 +46,7 @@ export interface RuntimeParts {
   readonly callbacks: ShardCallbacks
   readonly events: RuntimeEvents
   /** Gets each membership that is saved. */
-  readonly earlier: EarlierShards
+  readonly earlier: PreRestartShards
   /** Receives connections of players that another shard passes on to this shard, and the calls of its console. */
   readonly player?: (socket: TLSSocket) => void
   readonly node: Pick<
@@ -82,7 +82,7 @@ const LEAVE_MS = 6_000
 const FIRST_RESTART_MS = 250
 const MAX_RESTART_MS = 5_000
 /** A shard that is removed sooner than this after its start waits longer after each attempt to join again. */
-const GOOD_LIFE_MS = 30_000
+const STABLE_UPTIME_MS = 30_000
 
 export class ClusterRuntime {
   readonly #options: CheckedClusterOptions
@@ -90,7 +90,7 @@ export class ClusterRuntime {
   readonly #hash: (text: string) => number
   readonly #file: MembershipFile | undefined
   readonly #saver: MembershipSaver | undefined
-  readonly #seeds: Seeds
+  readonly #seeds: SeedResolver
   #authority: Authority | undefined
   #port: ClusterPort | undefined
   #transport: PeerTransport | undefined
@@ -130,7 +130,7 @@ export class ClusterRuntime {
       () => performance.now(),
       () => this.call((node, nowMs) => node.tick(nowMs)),
     )
-    this.#seeds = new Seeds({
+    this.#seeds = new SeedResolver({
       names: options.join,
       changed: (addresses) => this.call((node, nowMs) => node.network.seeds(addresses, nowMs)),
       note: parts.events.note,
@@ -189,7 +189,7 @@ export class ClusterRuntime {
       player: this.#parts.player,
     })
     try {
-      this.#begin()
+      this.#startNode()
     } catch (error) {
       await this.close()
       throw error
@@ -247,7 +247,7 @@ export class ClusterRuntime {
       )
       if (this.#node !== node) return undefined
       events.leaseChanged(false)
-      this.#ended(node.life, 'the cluster node failed. The shard joins again with a new id')
+      this.#onNodeEnded(node.life, 'the cluster node failed. The shard joins again with a new id')
       return undefined
     }
   }
@@ -281,7 +281,7 @@ export class ClusterRuntime {
     if (typeof this.#options.authority === 'string') await this.#authority?.close?.()
   }
 
-  #begin(): void {
+  #startNode(): void {
     const { cluster, bootstrap, zone, weight, capacity } = this.#options
     const { url, node: nodeOptions, events } = this.#parts
     const shardId = drawShardId(random32)
@@ -343,7 +343,7 @@ export class ClusterRuntime {
         this.#transport?.keepOpen(membership.members.map(({ address }) => address).filter((to) => to !== this.#address))
         events.viewInstalled(membership, before)
       },
-      lifeEnded: (reason, isReplaced) => this.#ended(shardId, reason, isReplaced),
+      lifeEnded: (reason, isReplaced) => this.#onNodeEnded(shardId, reason, isReplaced),
       // If the others have another key, this shard waits in vain. The log must say that. Otherwise the operator might
       // let this shard start a second cluster.
       note: (event, message) => {
@@ -354,7 +354,7 @@ export class ClusterRuntime {
     }
   }
 
-  #ended(shardId: string, reason: string, isReplaced = false): void {
+  #onNodeEnded(shardId: string, reason: string, isReplaced = false): void {
     if (this.#node !== undefined && this.#node.life !== shardId) return
     this.#node = undefined
     this.#transport?.keepOpen([])
@@ -364,9 +364,9 @@ export class ClusterRuntime {
       return
     }
     const lived = performance.now() - this.#bornMs
-    this.#restartMs = lived > GOOD_LIFE_MS ? FIRST_RESTART_MS : Math.min(this.#restartMs * 2, MAX_RESTART_MS)
+    this.#restartMs = lived > STABLE_UPTIME_MS ? FIRST_RESTART_MS : Math.min(this.#restartMs * 2, MAX_RESTART_MS)
     clearTimeout(this.#restart)
-    this.#restart = setTimeout(() => this.#begin(), this.#restartMs)
+    this.#restart = setTimeout(() => this.#startNode(), this.#restartMs)
   }
 }
 

@@ -7,26 +7,26 @@
 import { NetError } from '@tickmesh/shared'
 import { versionText } from '@tickmesh/shared/internal'
 import { CLUSTER_EVENTS, type NoteEvent } from '../cluster/core/cluster-events.ts'
-import { limitRepeats } from '../cluster/core/note-limit.ts'
+import { limitRepeats } from '../cluster/core/log-rate-limit.ts'
 import { NO_HOSTING } from '../cluster/hosting/api.ts'
 import { HostedRooms } from '../cluster/hosting/hosted-rooms.ts'
 import { RoomGate } from '../cluster/hosting/room-directory.ts'
-import { EarlierShards } from '../cluster/membership/earlier-shards.ts'
 import { memberOf } from '../cluster/membership/membership.ts'
+import { PreRestartShards } from '../cluster/membership/pre-restart-shards.ts'
 import { advertisedHost, type CheckedClusterOptions, checkClusterOptions } from '../cluster/net/cluster-options.ts'
 import { Keyring } from '../cluster/net/keyring.ts'
-import { PassedPlayers } from '../cluster/net/passed-players.ts'
-import { CONSOLE_STREAM, PlayerStreams } from '../cluster/net/player-streams.ts'
+import { CONSOLE_STREAM, ProxyDialer } from '../cluster/net/proxy-dialer.ts'
+import { ProxyListener } from '../cluster/net/proxy-listener.ts'
 import { SignedAddresses } from '../cluster/net/signed-address.ts'
 import { LEFT } from '../cluster/node/cluster-node-api.ts'
-import { shardVersion } from '../cluster/ownership/versions.ts'
-import type { ConnectionAttempt, ConnectionGuardOptions, Visit } from '../connections/connection-guard.ts'
+import { shardVersion } from '../cluster/ownership/game-versions.ts'
+import type { ConnectionAttempt, ConnectionGuardOptions, RequestSource } from '../connections/connection-guard.ts'
 import { directUrl, type Listening } from '../connections/direct-url.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { HostOptions } from '../host/host-options.ts'
-import type { ReservedSeats } from '../host/reservations.ts'
+import { RESTART_MS } from '../host/restart-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import { RESTART_MS } from '../host/room-keeper.ts'
+import type { ReservedSeats } from '../host/seat-reservations.ts'
 import type { JournalStore } from '../journal/journal-store.ts'
 import { type ShardJournalOptions, ShardJournals } from '../journal/shard-journals.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
@@ -37,18 +37,18 @@ import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import type { PageHandler } from '../transport/front.ts'
 import { guardedHandler } from '../transport/guarded-handler.ts'
-import { figuresOf, hasCalmOthers } from './cluster-figures.ts'
+import type { PageHandler } from '../transport/listener.ts'
+import { ClusterAdmin } from './cluster-admin.ts'
+import { clusterMetricsOf, hasCalmOthers } from './cluster-metrics.ts'
 import { ClusterRuntime } from './cluster-runtime.ts'
+import { ConsoleRpc } from './console-rpc.ts'
 import { Ingress } from './ingress.ts'
-import { ClusterOperator } from './operator.ts'
 import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './options.ts'
 import { publicUrl } from './public-url.ts'
 import { RoomFinder } from './room-finder.ts'
-import { ShardCalls } from './shard-calls.ts'
 import { ShardPages } from './shard-pages.ts'
-import { standbyBuildOfAll } from './standby-build.ts'
+import { standbyBuildOfAll } from './standby-build-id.ts'
 
 export interface ClusterServerParts extends ShardJournalOptions {
   readonly chat?: LobbyOptions['chat']
@@ -77,7 +77,7 @@ export interface ClusterServerParts extends ShardJournalOptions {
 /** Where this server listens, and how it lets players in. */
 export interface PlayersPort extends Listening {
   readonly limits: Pick<Limits, 'maxMessageBytes' | 'maxBufferedBytes'>
-  knock(visit: Visit): ConnectionAttempt
+  knock(visit: RequestSource): ConnectionAttempt
   /** Receives errors that ended a player's connection. */
   onDefect(error: unknown): void
   /** Answers requests for the game's page. Other shards may ask for its files, too. */
@@ -87,7 +87,7 @@ export interface PlayersPort extends Listening {
 /** With `keepMatches`, a room waits this long for a shard that has stalled or restarts. */
 const RETURN_MS = 20_000
 const LIST_EVERY_MS = 250
-const LOOK_EVERY_MS = 20
+const POLL_EVERY_MS = 20
 /** How long a seat is reserved for a player who has found the room in the lobby. */
 const SEAT_MS = 30_000
 /** The search for a client's room may take this share of the handshake's time limit. The rest is for the answer. */
@@ -98,14 +98,14 @@ export class ClusterServer {
   readonly operator: ServerCluster
   readonly pages: ShardPages
   /** Carries the console's actions between shards. */
-  readonly calls: ShardCalls
+  readonly calls: ConsoleRpc
   readonly #options: ServeClusterOptions
   readonly #checked: CheckedClusterOptions
   readonly #parts: ClusterServerParts
   readonly #keyring: Keyring
   readonly #signedAddresses: SignedAddresses
   readonly #ingress: Ingress
-  readonly #earlier = new EarlierShards()
+  readonly #earlier = new PreRestartShards()
   readonly #finder: RoomFinder
   readonly #gate: RoomGate
   readonly #lobby: LobbyServer
@@ -125,7 +125,7 @@ export class ClusterServer {
     // Checked now, so that a mistake ends the start before the server listens. The path is added in `start`.
     if (options.url !== undefined) publicUrl(options.url, '/')
     const keyring = new Keyring(cluster, keys)
-    const streams = new PlayerStreams(keyring)
+    const streams = new ProxyDialer(keyring)
     const isProxy = options.ingress === 'proxy'
     this.#options = options
     this.#checked = checked
@@ -143,7 +143,7 @@ export class ClusterServer {
       },
     })
     this.#ingress = ingress
-    this.calls = new ShardCalls(streams, () => ingress.others)
+    this.calls = new ConsoleRpc(streams, () => ingress.others)
     this.pages = new ShardPages({
       cluster,
       dataDir,
@@ -154,7 +154,7 @@ export class ClusterServer {
     })
     const finder = new RoomFinder(runtime, this.#earlier, parts.areAllHere)
     this.#finder = finder
-    this.operator = new ClusterOperator({ runtime, finder, keyring, hosting: () => this.#rooms?.counts ?? NO_HOSTING })
+    this.operator = new ClusterAdmin({ runtime, finder, keyring, hosting: () => this.#rooms?.counts ?? NO_HOSTING })
     this.#lobbyService = new LobbyService(
       () =>
         this.#runtime && {
@@ -231,7 +231,7 @@ export class ClusterServer {
   }
 
   /** Tells the game that a room is lost. */
-  #report(room: string, onRoomLost: (room: string) => unknown): void {
+  #reportLostRoom(room: string, onRoomLost: (room: string) => unknown): void {
     callGuarded(
       () => onRoomLost(room),
       (error) =>
@@ -248,7 +248,7 @@ export class ClusterServer {
     // A supervisor cannot read the query of an encrypted connection. Shards with the same URL proxy to each other.
     const added = players.tls || this.#options.ingress === 'proxy' ? '' : queryAfterUrl
     ingress.url = query ?? own + (own.includes('?') ? added.replace('?', '&') : added)
-    const passed = new PassedPlayers({
+    const passed = new ProxyListener({
       limits: players.limits,
       addresses: this.#signedAddresses,
       knock: (visit) => players.knock(visit),
@@ -351,7 +351,7 @@ export class ClusterServer {
       keeping: { crashes, database: this.#parts.database },
       ...(store && { store }),
       onGivenUp: (room) => this.#runtime?.call((node, nowMs) => node.roomEnded(room, nowMs)),
-      ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#report(room, onRoomLost) }),
+      ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#reportLostRoom(room, onRoomLost) }),
     })
   }
 
@@ -386,7 +386,7 @@ export class ClusterServer {
   get figures(): ClusterFigures {
     const { unsavedMs = 0, undecryptable = 0 } = this.#runtime?.counts ?? {}
     const { frozen = false, pauses = 0 } = this.#host?.runner.lease ?? {}
-    const figures = figuresOf(this.#runtime?.node, performance.now())
+    const figures = clusterMetricsOf(this.#runtime?.node, performance.now())
     const { unsaved = 0, syncsAll } = this.#journals?.store ?? {}
     return {
       ...figures,
@@ -424,7 +424,7 @@ export class ClusterServer {
     this.drain(false, withinMs)
     while (performance.now() < untilMs && (this.#host?.runner.rooms.size ?? 0) > 0 && this.#hasOthers) {
       if (this.#rooms?.areAllDeclined === true) return
-      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+      await new Promise((resolve) => setTimeout(resolve, POLL_EVERY_MS))
     }
   }
 
@@ -438,18 +438,18 @@ export class ClusterServer {
 
   /** Whether other shards would resume all rooms that are still here. */
   get areAllInherited(): boolean {
-    return [...(this.#host?.runner.rooms.keys() ?? [])].every(this.#hasHeir)
+    return [...(this.#host?.runner.rooms.keys() ?? [])].every(this.#hasSuccessor)
   }
 
-  readonly #hasHeir = (id: string): boolean => this.#rooms?.hasHeir(id, this.#journals?.isShared === true) === true
+  readonly #hasSuccessor = (id: string): boolean => this.#rooms?.hasHeir(id, this.#journals?.isShared === true) === true
 
   /** Call this at the end of a drain. The rooms that other shards can resume then do not end with this one. */
   async release(): Promise<void> {
     this.#rooms?.closing()
-    await this.#journals?.release(this.#hasHeir)
+    await this.#journals?.release(this.#hasSuccessor)
   }
 
-  /** Call this before the server ends its rooms. Rooms with a journal on disk then continue after a restart. */
+  /** Call this before the server ends its rooms. Rooms with a journal on disk then resume after a restart. */
   stopping(): Promise<void> | undefined {
     this.#finder.isStopping = this.#parts.keepMatches === true
     return this.#rooms && this.#journals?.store && this.#journals.stopping(this.#rooms.closing())

@@ -7,16 +7,16 @@ import type { HelloMessage, Link } from '@tickmesh/shared/internal'
 import type { ClusterAddress, ShardId } from '../cluster/core/shard-id.ts'
 import type { Member } from '../cluster/membership/membership.ts'
 import { ClientProxy } from '../cluster/net/client-proxy.ts'
-import type { PlayerStreams } from '../cluster/net/player-streams.ts'
+import type { ProxyDialer } from '../cluster/net/proxy-dialer.ts'
 import { ShardProbe } from '../cluster/net/shard-probe.ts'
 import type { SignedAddresses } from '../cluster/net/signed-address.ts'
-import type { Elsewhere, OtherShard } from '../connections/room-directory.ts'
+import type { OtherShard, RemoteRoom } from '../connections/room-directory.ts'
 
 export interface IngressOptions {
   /** Whether players reach all shards at one address, that of a load balancer. */
   readonly isProxy: boolean
   readonly signedAddresses: Pick<SignedAddresses, 'issue'>
-  readonly streams: Pick<PlayerStreams, 'open'>
+  readonly streams: Pick<ProxyDialer, 'open'>
   /** Returns a member of the cluster. Undefined if it has left, or if this shard has. */
   readonly member: (shard: ShardId) => Member | undefined
 }
@@ -63,13 +63,13 @@ export class Ingress {
   }
 
   /** Whether the room's shard answers. Undefined if it has an address of its own, at which clients find that out. */
-  answers(place: Elsewhere): Promise<boolean> | undefined {
+  answers(place: RemoteRoom): Promise<boolean> | undefined {
     const isShared = this.#mustProxy(place) || isQuery(place.url)
     return isShared && place.shard ? this.#probe.answers(place.shard) : undefined
   }
 
   /** Returns undefined if the client should connect to the other shard itself. */
-  proxy(hello: HelloMessage, link: Link, place: Elsewhere, address: string): ClientProxy | undefined {
+  proxy(hello: HelloMessage, link: Link, place: RemoteRoom, address: string): ClientProxy | undefined {
     const canFollow = hello.followsQueries === true || !isQuery(place.url)
     if (canFollow && !this.#mustProxy(place)) return undefined
     const proxy = new ClientProxy(hello, link, place, {
@@ -82,7 +82,7 @@ export class Ingress {
   }
 
   /** If the other shard has the same URL as this shard, a load balancer could send the client anywhere. */
-  #mustProxy({ url }: Elsewhere): boolean {
+  #mustProxy({ url }: RemoteRoom): boolean {
     return this.#options.isProxy || url === this.url
   }
 

@@ -4,7 +4,7 @@ import type { ClusterAddress, ShardId } from '../cluster/core/shard-id.ts'
 import type { HostingCounts } from '../cluster/hosting/api.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { AuthorityStatus } from '../cluster/membership/authority.ts'
-import type { MoveOutcome } from '../cluster/migration/migrate-api.ts'
+import type { MoveOutcome } from '../cluster/migration/migration-api.ts'
 import type { ClusterOptions } from '../cluster/net/cluster-options.ts'
 import type { Keyring } from '../cluster/net/keyring.ts'
 import type { ClusterStatus, VersionStatus } from '../cluster/node/cluster-node-api.ts'
@@ -75,7 +75,7 @@ export interface StandbyOptions {
    */
   readonly build?: string
   /**
-   * A folder in which this shard saves its rooms, so that they continue after a restart of the whole cluster. Each
+   * A folder in which this shard saves its rooms, so that they resume after a restart of the whole cluster. Each
    * shard needs a folder of its own.
    */
   readonly journalDir?: string
@@ -133,7 +133,7 @@ export interface ClusterFigures {
   readonly heldRooms: number
   /** How far the copies of this shard's rooms are behind, in ms. The slowest copy counts. */
   readonly standbyLagMs: number
-  /** Number of rooms that this shard continued after their owners had died. */
+  /** Number of rooms that this shard resumed after their owners had died. */
   readonly takenOver: number
   /** Number of rooms that this shard has moved to others as planned. */
   readonly moved: number

@@ -1,6 +1,6 @@
 /** Checks the address at which players reach a shard, as an operator wrote it. */
 import { NetError } from '@tickmesh/shared'
-import { webSocketPaths } from '../connections/player-paths.ts'
+import { webSocketPaths } from '../connections/websocket-paths.ts'
 
 const REMEDY = 'Write it like wss://game-1.example, with a path only if a proxy needs one.'
 /** Other shards accept no longer URL. */

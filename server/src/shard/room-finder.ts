@@ -3,12 +3,12 @@
  * the earlier one yet: a shard that has the match may still join.
  */
 import type { RoomSource } from '../cluster/hosting/room-directory.ts'
-import type { EarlierShards } from '../cluster/membership/earlier-shards.ts'
+import type { PreRestartShards } from '../cluster/membership/pre-restart-shards.ts'
 import type { ClusterNode } from '../cluster/node/cluster-node.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
 
 /** When a cluster is started anew, shards that ran in the old one join it within this time. */
-const ANEW_MS = 10_000
+const REWRITE_MS = 10_000
 
 const MAY_RETURN: LocateAnswer = {
   kind: 'unknown',
@@ -34,7 +34,7 @@ export class RoomFinder implements RoomSource {
   /** True while this shard stores its matches. Others may have stored theirs already, so a missing room has not ended. */
   isStopping = false
   readonly #runtime: () => FinderRuntime | undefined
-  readonly #earlier: EarlierShards
+  readonly #earlier: PreRestartShards
   /** True if it is known that no further shard can bring a match back. */
   readonly #areAllHere: () => boolean
   /** Callbacks of requests that are not answered yet. */
@@ -43,7 +43,7 @@ export class RoomFinder implements RoomSource {
   #joinedMs = Number.NEGATIVE_INFINITY
 
   /** `runtime` returns undefined until this server has opened its cluster port. */
-  constructor(runtime: () => FinderRuntime | undefined, earlier: EarlierShards, areAllHere = () => false) {
+  constructor(runtime: () => FinderRuntime | undefined, earlier: PreRestartShards, areAllHere = () => false) {
     this.#areAllHere = areAllHere
     this.#runtime = runtime
     this.#earlier = earlier
@@ -91,7 +91,7 @@ export class RoomFinder implements RoomSource {
   }
 
   get #isAnew(): boolean {
-    return performance.now() - this.#joinedMs < ANEW_MS && !this.#areAllHere()
+    return performance.now() - this.#joinedMs < REWRITE_MS && !this.#areAllHere()
   }
 
   /** Whether a shard that has not joined the new cluster yet may bring back a match of the earlier one. */

@@ -1,10 +1,10 @@
 /** Serves the game's web page in a cluster, whose shards may have different versions of it. */
 import type { Member } from '../cluster/membership/membership.ts'
-import { FilesElsewhere, type FilesElsewhereOptions } from '../cluster/net/files-elsewhere.ts'
-import { PageHosts } from '../cluster/net/page-hosts.ts'
-import type { PageHandler, RequestHandler } from '../transport/front.ts'
+import { AllowedOrigins } from '../cluster/net/allowed-origins.ts'
+import { PeerAssetFetcher, type PeerAssetFetcherOptions } from '../cluster/net/peer-asset-fetcher.ts'
+import type { PageHandler, RequestHandler } from '../transport/listener.ts'
 
-interface ShardPagesOptions extends FilesElsewhereOptions {
+interface ShardPagesOptions extends PeerAssetFetcherOptions {
   readonly cluster: string
   readonly dataDir: string | undefined
   /** A shard that runs a later version of the game, if there is one. */
@@ -15,13 +15,13 @@ interface ShardPagesOptions extends FilesElsewhereOptions {
 
 export class ShardPages {
   readonly #options: ShardPagesOptions
-  readonly #files: FilesElsewhere
-  readonly #hosts: PageHosts
+  readonly #files: PeerAssetFetcher
+  readonly #hosts: AllowedOrigins
 
   constructor(options: ShardPagesOptions) {
     this.#options = options
-    this.#files = new FilesElsewhere(options)
-    this.#hosts = new PageHosts(options.dataDir, options.cluster, performance.now())
+    this.#files = new PeerAssetFetcher(options)
+    this.#hosts = new AllowedOrigins(options.dataDir, options.cluster, performance.now())
   }
 
   /** Answers requests for files of the page that this shard does not have. */

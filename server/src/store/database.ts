@@ -3,7 +3,7 @@ import type { Log } from '../log/log-line.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import {
   type Answer,
-  databaseAway,
+  databaseUnavailable,
   type Given,
   type Operation,
   type Result,
@@ -70,7 +70,7 @@ export class Database implements Store {
   /** Like `ask`. Rejects with NOT_READY, whose text a player may see. */
   request<Name extends Operation>(name: Name, given: Given<Name>): Promise<Result<Name>> {
     return new Promise((resolve, reject) =>
-      this.ask(name, given, (answer) => (answer.ok ? resolve(answer.result) : reject(databaseAway()))),
+      this.ask(name, given, (answer) => (answer.ok ? resolve(answer.result) : reject(databaseUnavailable()))),
     )
   }
 

@@ -2,8 +2,8 @@
 
 import { NetError } from '@tickmesh/shared'
 import { accountOf } from './account.ts'
-import { drawId } from './draw-id.ts'
-import { type Patience, requestPatiently } from './patient-request.ts'
+import { randomId } from './random-id.ts'
+import { type RetryOptions, requestWithRetry } from './retry-request.ts'
 import type { Store } from './store-api.ts'
 
 /** `player.identity` on a server with a database, unless `authenticate` or a ticket of your own gives another identity. */
@@ -61,7 +61,7 @@ export class Identities {
     this.#parts = parts
   }
 
-  async identify({ auth, guest }: Credentials, patience: Patience): Promise<Identified> {
+  async identify({ auth, guest }: Credentials, patience: RetryOptions): Promise<Identified> {
     const { loginCheck, development } = this.#parts
     if (guest && guest.length < MIN_SECRET_LENGTH && development !== true)
       throw refusal('the guest secret is easy to guess.', `Use at least ${MIN_SECRET_LENGTH} random characters.`)
@@ -78,7 +78,7 @@ export class Identities {
    * A guest's open lobby still gets tickets after a login has adopted its account. These tickets must not open that
    * account.
    */
-  async checkTicket(identity: unknown, patience: Patience): Promise<void> {
+  async checkTicket(identity: unknown, patience: RetryOptions): Promise<void> {
     const { isGuest, hasLogin }: Partial<Identity> = identity ?? {}
     if (isGuest === true && hasLogin !== true && (await this.#isAdopted(accountOf(identity) ?? '', patience)))
       throw new NetError(
@@ -88,15 +88,15 @@ export class Identities {
       )
   }
 
-  async #logIn(login: Login, secret: string | undefined, patience: Patience): Promise<Identified> {
+  async #logIn(login: Login, secret: string | undefined, patience: RetryOptions): Promise<Identified> {
     const guest = secret ? this.#accountOf('guest', secret) : null
     const id = await this.#accountFor(login, guest, patience)
     const identity = { id, isGuest: false, claims: login.claims }
-    return { identity, guest: id === guest ? drawId(this.#parts.entropy) : secret }
+    return { identity, guest: id === guest ? randomId(this.#parts.entropy) : secret }
   }
 
-  /** The page keeps its secret, so that a login of any provider can still adopt the guest. */
-  async #enterAnonymously(login: Login, shown: string | undefined, patience: Patience): Promise<Identified> {
+  /** The client keeps its secret, so that a login of any provider can still adopt the guest. */
+  async #enterAnonymously(login: Login, shown: string | undefined, patience: RetryOptions): Promise<Identified> {
     const allowsGuests = this.#parts.loginCheck?.allowsGuests
     const secret = allowsGuests ? await this.#validSecret(shown ?? '', patience) : shown
     const guest = allowsGuests && secret ? this.#accountOf('guest', secret) : null
@@ -111,19 +111,19 @@ export class Identities {
   #accountFor(
     { issuer, subject, isAnonymous = false }: Login,
     guest: string | null,
-    patience: Patience,
+    patience: RetryOptions,
   ): Promise<string> {
     const fresh = this.#accountOf('login', JSON.stringify([issuer, subject]))
-    return requestPatiently(this.#database, 'logIn', { issuer, subject, guest, fresh, isAnonymous }, patience)
+    return requestWithRetry(this.#database, 'logIn', { issuer, subject, guest, fresh, isAnonymous }, patience)
   }
 
-  async #validSecret(shown: string, patience: Patience): Promise<string> {
+  async #validSecret(shown: string, patience: RetryOptions): Promise<string> {
     const isValid = shown !== '' && !(await this.#isAdopted(this.#accountOf('guest', shown), patience))
-    return isValid ? shown : drawId(this.#parts.entropy)
+    return isValid ? shown : randomId(this.#parts.entropy)
   }
 
-  #isAdopted(account: string, patience: Patience): Promise<boolean> {
-    return requestPatiently(this.#database, 'isAdopted', { account }, patience)
+  #isAdopted(account: string, patience: RetryOptions): Promise<boolean> {
+    return requestWithRetry(this.#database, 'isAdopted', { account }, patience)
   }
 
   /** Because of `kind`, no guest secret gives the account that was made for a login. */

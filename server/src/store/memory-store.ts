@@ -1,6 +1,6 @@
 /** A store in memory, for tests and for a server in a page. It answers at once. */
 
-import { keptStates } from './kept-states.ts'
+import { retainedStates } from './history-retention.ts'
 import type { OperatorOperations } from './operator-api.ts'
 import { causeOf } from './row-key.ts'
 import {
@@ -84,7 +84,7 @@ export class MemoryStore implements Store {
     })
   }
 
-  /** Hands the store to a new server, and ends the runs of the old one. The store's time goes on by the new clock. */
+  /** Hands the store to a new server, and ends the save sessions of the old one. The store's time goes on by the new clock. */
   restart(nowMs: () => number): void {
     const aheadMs = this.#nowMs() - nowMs()
     this.#nowMs = () => nowMs() + aheadMs
@@ -331,7 +331,10 @@ export class MemoryStore implements Store {
     const cause = converted ?? (edit !== '' ? 'edit' : isDue ? 'save' : undefined)
     if (cause !== undefined && data !== null && (newest?.cause !== cause || newest.hold !== hold || cause === 'save')) {
       const serial = (newest?.serial ?? 0) + 1
-      row.earlier = keptStates([...earlier, { key, serial, cause, atMs, version, hold, data, scores: before, edit }])
+      row.earlier = retainedStates([
+        ...earlier,
+        { key, serial, cause, atMs, version, hold, data, scores: before, edit },
+      ])
     }
     Object.assign(row, { version: content.version, data: content.data })
     if (content.boards === undefined) return

@@ -5,7 +5,7 @@ export const RECORD_ENTRIES = 10_000
 /** One request moves the scores of about this many accounts into a past season. */
 export const SEASON_STEP = 2_000
 
-export interface RecordEntry {
+export interface AuditLogEntry {
   /** In ms since 1970, by the database's clock. */
   readonly atMs: number
   readonly by: string
@@ -50,13 +50,13 @@ export interface OperatorOperations {
    */
   endSeason(given: { readonly board: string; readonly season: number; readonly countsGain: boolean }): boolean
   /** An id counts once. Of entries with the same time, that with the greater id is newer. */
-  addRecord(given: Omit<RecordEntry, 'atMs'> & { readonly id: string }): null
+  addRecord(given: Omit<AuditLogEntry, 'atMs'> & { readonly id: string }): null
   /** The newest first, after the first `skip`. */
   record(given: {
     readonly account: string | null
     readonly skip: number
     readonly limit: number
-  }): readonly RecordEntry[]
+  }): readonly AuditLogEntry[]
 }
 
 /** As `lower` of both databases, which know no other letters. */

@@ -2,12 +2,12 @@
  * What a server can ask its database. Each operation is one transaction, and all that goes in and out is JSON, so it can
  * cross threads and processes. A request may get lost, arrive late, or arrive twice.
  *
- * A *run* is the life of a room, across all shards that own it. A run *holds* rows, and only it may write them.
+ * A *save session* (`run`) is the life of a room, across all shards that own it. A save session *holds* rows, and only it may write them.
  */
 import { NetError } from '@tickmesh/shared'
 import type { OperatorOperations } from './operator-api.ts'
 
-/** One time that a run has held a row. `hold` grows whenever a free row is taken, so it never repeats for a key. */
+/** One time that a save session has held a row. `hold` grows whenever a free row is taken, so it never repeats for a key. */
 export interface Hold {
   readonly key: string
   readonly hold: number
@@ -46,20 +46,20 @@ export type Written = Omit<Content, 'data'> & { readonly data: string | null }
 export interface RowChange extends Hold {
   readonly content?: Written | undefined
   readonly frees: boolean
-  /** True if an earlier save may have freed the row. If the run does not have this hold, the change is skipped. */
+  /** True if an earlier save may have freed the row. If the save session does not have this hold, the change is skipped. */
   readonly mayBeFree: boolean
-  /** A save that has not freed the row. If that is the run's last one, the run must have the hold despite `mayBeFree`. */
+  /** A save that has not freed the row. If that is the save session's last one, the save session must have the hold despite `mayBeFree`. */
   readonly heldAfter?: string | undefined
 }
 
 export interface Save {
   readonly run: string
   readonly id: string
-  /** The run's last confirmed save, and all later ones before this. A new run's last save is ''. */
+  /** The save session's last confirmed save, and all later ones before this. A new save session's last save is ''. */
   readonly known: readonly string[]
   /** Of rows that reach the same score in this save, the earlier one is first in the leaderboard. */
   readonly rows: readonly RowChange[]
-  /** All rows that the room uses. If the run was evicted, and all are untouched since, it gets them back, and saves. */
+  /** All rows that the room uses. If the save session was evicted, and all are untouched since, it gets them back, and saves. */
   readonly reclaims?: readonly Hold[] | undefined
 }
 
@@ -69,9 +69,9 @@ export interface Eviction {
   readonly gone: readonly string[]
 }
 
-/** When a run counts as dead. It is then *evicted*: deleted, which frees all its rows, but with a note of its last save. */
+/** When a save session counts as dead. It is then *evicted*: deleted, which frees all its rows, but with a note of its last save. */
 export interface Silence {
-  /** The run was not renewed for this long. Without it, no run is evicted. */
+  /** The save session was not renewed for this long. Without it, no run is evicted. */
   readonly silentMs?: number | undefined
   /** The time that the caller expects on the database's clock. The silence must be long enough by this time, too. */
   readonly clockMs?: number | undefined
@@ -82,14 +82,14 @@ export interface Take extends Silence {
   readonly key: string
   /** The account to which the row belongs. A world has none. */
   readonly account?: string | undefined
-  /** For operators: the player's name, if its character has none, and the id of the run's room. */
+  /** For operators: the player's name, if its character has none, and the id of the save session's room. */
   readonly name?: string | undefined
   readonly room?: string | undefined
   /** An operator asks. If the row is busy, joins do not get it for `EDIT_WAIT_MS`, or its player would be back first. */
   readonly isEdit?: boolean | undefined
-  /** Only for a world: the asking server's region. It becomes the world's home if the run gets the row. */
+  /** Only for a world: the asking server's region. It becomes the world's home if the save session gets the row. */
   readonly region?: string | undefined
-  /** The run gets the row even if the world has had another home. */
+  /** The save session gets the row even if the world has had another home. */
   readonly movesHome?: boolean | undefined
 }
 
@@ -119,24 +119,24 @@ export interface Renewed {
   readonly wanted: readonly Wanted[]
   /** Only if the request names no run: whether any run holds a row. A store that no crashed run outlives leaves it out. */
   readonly othersHold?: boolean
-  /** Only with `listsRows`: all rows that the runs hold. */
+  /** Only with `listsRows`: all rows that the save sessions hold. */
   readonly rows?: readonly Wanted[]
   /** The database's clock. The procedures of earlier releases leave it out. */
   readonly clockMs?: number
 }
 
-export interface RunOperations {
-  /** Returns the id of a new run. The store draws it, so a repeated request never revives a deleted run. */
+export interface SaveSessionOperations {
+  /** Returns the id of a new save session. The store draws it, so a repeated request never revives a deleted run. */
   openRun(given: null): string
-  /** Renews the run, and creates the row if needed. A row that the run holds already keeps its hold. Taking clears the mark `wanted`. */
+  /** Renews the save session, and creates the row if needed. A row that the save session holds already keeps its hold. Taking clears the mark `wanted`. */
   take(given: Take): Taken
   /**
-   * The fence. If `id` is the run's last save, this changes nothing, and returns `saved`. It returns `lost`, and changes
-   * nothing, if the run's last save is not `known`, or if the run lacks a hold that must not be free. Only a save with
+   * The fence. If `id` is the save session's last save, this changes nothing, and returns `saved`. It returns `lost`, and changes
+   * nothing, if the save session's last save is not `known`, or if the save session lacks a hold that must not be free. Only a save with
    * `reclaims` can get an `Eviction`, which changes nothing either.
    */
   save(given: Save): 'saved' | 'lost' | Eviction
-  /** Deletes the run, and frees all its rows, if `save` is its last one. */
+  /** Deletes the save session, and frees all its rows, if `save` is its last one. */
   endRun(given: { readonly run: string; readonly save: string }): null
   /** Notes by the database's clock that these runs are alive. An evicted run is `missing`, although it may still save. */
   renew(given: { readonly runs: readonly string[]; readonly listsRows?: boolean }): Renewed
@@ -145,7 +145,7 @@ export interface RunOperations {
 export interface WorldOperations {
   /** Whether a world was saved in this row. */
   hasWorld(given: { readonly key: string }): boolean
-  /** Empties the row, and deletes its earlier states and its home, unless a living run holds it. */
+  /** Empties the row, and deletes its earlier states and its home, unless a living save session holds it. */
   deleteWorld(given: { readonly key: string } & Silence): 'deleted' | 'busy'
 }
 
@@ -197,7 +197,7 @@ export interface History {
   readonly states: readonly (Omit<EarlierState, 'key'> & Content & { readonly edit: string })[]
 }
 
-export interface EarlierOperations {
+export interface HistoryOperations {
   /** A row with all its states. Null if nothing was saved in it. */
   history(given: { readonly key: string }): History | null
   /** The states before conversions, of the first `limit` rows that have some, from the key `from` on, by key and serial. */
@@ -252,7 +252,7 @@ export interface AccountOperations {
   isAdopted(given: { readonly account: string }): boolean
   /** With `isBrief`, the store may leave out the earlier states, which can have megabytes. */
   exportAccount(given: { readonly account: string; readonly isBrief?: boolean }): AccountData
-  /** Deletes all but the ban, and blanks its entries in the record. If a run holds a character, it acts as `take` does, and deletes nothing. */
+  /** Deletes all but the ban, and blanks its entries in the record. If a save session holds a character, it acts as `take` does, and deletes nothing. */
   deleteAccount(given: { readonly account: string } & Silence): 'deleted' | 'busy'
   /** Replaces the subject's ban. With 0 ms, it lifts it. */
   ban(given: Ban): null
@@ -295,12 +295,12 @@ export interface BoardOperations {
   rate(given: MatchResult): boolean
 }
 
-export type Operations = RunOperations &
+export type Operations = SaveSessionOperations &
   WorldOperations &
   HandoverOperations &
   AccountOperations &
   BoardOperations &
-  EarlierOperations &
+  HistoryOperations &
   OperatorOperations
 export type Operation = keyof Operations
 export type Given<Name extends Operation> = Parameters<Operations[Name]>[0]
@@ -316,6 +316,6 @@ export interface Store {
   ask<Name extends Operation>(name: Name, given: Given<Name>, done: (answer: Answer<Name>) => void): void
 }
 
-export function databaseAway(): NetError {
+export function databaseUnavailable(): NetError {
   return new NetError('NOT_READY', "the game's database does not answer.", 'Try again in a moment.')
 }

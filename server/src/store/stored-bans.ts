@@ -2,10 +2,10 @@
 import { NetError } from '@tickmesh/shared'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { isStorableName } from './account.ts'
-import type { Boards } from './boards.ts'
 import type { Database } from './database.ts'
-import type { Patience } from './patient-request.ts'
-import { type Ban, databaseAway } from './store-api.ts'
+import type { LeaderboardCache } from './leaderboard-cache.ts'
+import type { RetryOptions } from './retry-request.ts'
+import { type Ban, databaseUnavailable } from './store-api.ts'
 
 export interface BanOptions {
   /** How long the ban lasts, in ms; for ever by default. */
@@ -30,7 +30,7 @@ export class StoredBans {
   readonly #database: Database
   readonly #timer: TickTimer
   /** Leaderboards leave out banned accounts, so a change outdates their kept answers. */
-  readonly #boards: Boards | undefined
+  readonly #boards: LeaderboardCache | undefined
   readonly #waiting = new Set<() => void>()
   /** `paused`: the last list may be out of date, and no read is under way. `unknown`: a new one is being read. */
   #state: 'unknown' | 'following' | 'paused' = 'unknown'
@@ -40,7 +40,7 @@ export class StoredBans {
   /** Undefined once the server has stopped. */
   #cancel: (() => void) | undefined
 
-  constructor(database: Database, timer: TickTimer, boards?: Boards) {
+  constructor(database: Database, timer: TickTimer, boards?: LeaderboardCache) {
     this.#boards = boards
     this.#database = database
     this.#timer = timer
@@ -53,12 +53,12 @@ export class StoredBans {
   }
 
   /** Waits for the list. When the time is over, the last one stays in force. Rejects with NOT_READY if there is none. */
-  whenRead({ untilMs }: Patience): Promise<void> {
+  whenRead({ untilMs }: RetryOptions): Promise<void> {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         cancel()
         this.#waiting.delete(end)
-        if (!this.#wasRead) return reject(databaseAway())
+        if (!this.#wasRead) return reject(databaseUnavailable())
         this.#state = 'following'
         resolve()
       }

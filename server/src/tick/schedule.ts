@@ -1,10 +1,10 @@
 /**
  * The schedule of one room: when its ticks are due, and when the tick loop has to wake up for it.
  *
- * Tick n is due at `tickZeroMs + n * 1000 / rate`. No tick runs before it is due, and only rests leave any out. If the room is
+ * Tick n is due at `tickZeroMs + n * 1000 / rate`. No tick runs before it is due, and only idle periods leave any out. If the room is
  * too far behind to catch up, all its later ticks are postponed.
  */
-import { groupEndOf } from './group-end.ts'
+import { batchEndOf } from './batch-end.ts'
 
 /**
  * A room may catch up with this much lost time, by running its overdue ticks in a row. If more are overdue, its schedule
@@ -27,7 +27,7 @@ export interface Timeline {
 export class Schedule {
   readonly rate: number
   nextTick: number
-  /** When the next tick should run: when it is due, or the last tick of its group. */
+  /** When the next tick should run: when it is due, or the last tick of its batch. */
   #nextDueMs = 0
   /** When the loop has to wake up for this room next, on the timer's clock. */
   wakeMs = 0
@@ -37,14 +37,14 @@ export class Schedule {
   skippedTicks = 0
   /** How long the last tick took. */
   tickMs = 0
-  /** True from `doze` until `endDoze`. */
+  /** True from `markEmpty` until `markActive`. */
   isEmpty = false
-  /** The last tick before the room's rest; -1: it does not rest. */
-  restTick = -1
-  /** True from the early end of a rest until the room's next tick. */
+  /** The last tick before the room's idle period; -1: it is not idle. */
+  idleTick = -1
+  /** True from the early end of an idle period until the room's next tick. */
   isJustWoken = false
   /** Ticks wait for the next multiple of this number, and run together. */
-  groupTicks = 1
+  batchTicks = 1
   hasRun = false
   /** Ticks do not count as late before this time, because the room was empty until then. */
   #excusedMs = Number.NEGATIVE_INFINITY
@@ -74,8 +74,8 @@ export class Schedule {
   /** Sets which tick runs next, and when the loop has to wake up for it. */
   plan(nextTick: number): void {
     this.nextTick = nextTick
-    this.#nextDueMs = this.dueMs(groupEndOf(this.nextTick, this.groupTicks))
-    if (!this.isEmpty || this.restTick >= 0) this.wakeMs = this.#nextDueMs
+    this.#nextDueMs = this.dueMs(batchEndOf(this.nextTick, this.batchTicks))
+    if (!this.isEmpty || this.idleTick >= 0) this.wakeMs = this.#nextDueMs
     else if (nextTick > this.#turnEndTick) this.wakeMs = this.dueMs(nextTick + this.#dozingTicks - 1)
   }
 
@@ -89,8 +89,8 @@ export class Schedule {
     const { isEmpty, rate } = this
     if (isEmpty && this.nextTick <= this.#turnEndTick) return 0
     const waitedMs = isEmpty ? nowMs - this.wakeMs - EMPTY_PATIENCE_MS : this.lateMs(nowMs)
-    const most = Math.max(CATCH_UP_TICKS, Math.ceil((rate * CATCH_UP_MS) / 1000))
-    const skipped = Math.max(0, Math.floor(waitedMs / this.#intervalMs) + 1 - most)
+    const max = Math.max(CATCH_UP_TICKS, Math.ceil((rate * CATCH_UP_MS) / 1000))
+    const skipped = Math.max(0, Math.floor(waitedMs / this.#intervalMs) + 1 - max)
     if (skipped > 0) this.#postpone(skipped)
     // Ticks in a row find the room in the CPU's cache. The turn ends, so that a slow room cannot keep the others out.
     if (isEmpty) this.#turnEndTick = this.newestDueTick(nowMs)
@@ -100,7 +100,7 @@ export class Schedule {
   #postpone(ticks: number): void {
     this.skippedTicks += ticks
     this.tickZeroMs += ticks * this.#intervalMs
-    this.#nextDueMs = this.dueMs(groupEndOf(this.nextTick, this.groupTicks))
+    this.#nextDueMs = this.dueMs(batchEndOf(this.nextTick, this.batchTicks))
   }
 
   /**
@@ -111,32 +111,32 @@ export class Schedule {
     const skipped = Math.max(0, Math.floor((nowMs - this.#nextDueMs) / this.#intervalMs) + 1)
     this.#postpone(skipped)
     this.#excusedMs = Number.NEGATIVE_INFINITY
-    this.planAnew()
+    this.replan()
     return skipped
   }
 
   /** Call this after a change of the state. An empty room gives up its turn. */
-  planAnew(): void {
+  replan(): void {
     this.#turnEndTick = NO_TURN
     this.plan(this.nextTick)
   }
 
   /** Returns false if the room already dozes in this way. */
-  doze(ticks: number): boolean {
+  markEmpty(ticks: number): boolean {
     if (this.isEmpty && this.#dozingTicks === ticks) return false
     this.isEmpty = true
     this.#dozingTicks = ticks
-    this.planAnew()
+    this.replan()
     return true
   }
 
   /** Returns how many ticks a starved room loses. It loses them now, before a welcome tells a client the schedule. */
-  endDoze(nowMs: number, isPaused: boolean): number {
-    this.planAnew()
+  markActive(nowMs: number, isPaused: boolean): number {
+    this.replan()
     const skipped = isPaused ? 0 : this.skipOverdue(nowMs)
     if (!isPaused) this.#excusedMs = nowMs
     this.isEmpty = false
-    this.planAnew()
+    this.replan()
     return skipped
   }
 }

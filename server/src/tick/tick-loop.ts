@@ -2,17 +2,17 @@
  * Runs the ticks of all rooms of a process, each room by its own `Schedule`.
  *
  * Played rooms, which have a connected player or spectator, come first. Empty rooms get the time that is left, in short
- * slices, and a least share if none is left. Resting rooms only wait in a queue. No step looks at all rooms, except for
+ * slices, and a least share if none is left. Idle rooms only wait in a queue. No step looks at all rooms, except for
  * `pause` and `release`.
  */
 import { NetError } from '@tickmesh/shared'
-import { Headroom } from './headroom.ts'
+import { CpuHeadroom } from './cpu-headroom.ts'
+import { DroppedTickMonitor } from './dropped-tick-monitor.ts'
 import { LogHistogram } from './log-histogram.ts'
-import { type EntryKeeper, LoopEntry, type TickedRoom, type TickHandle } from './loop-entry.ts'
-import { LostTicks } from './lost-ticks.ts'
-import { mainRoom } from './main-room.ts'
-import { firstTickInMs, Placement } from './placement.ts'
+import { priorityRoom } from './priority-room.ts'
 import { EMPTY_PATIENCE_MS, Schedule, type Timeline } from './schedule.ts'
+import { type RoomScheduler, ScheduledRoom, type TickedRoom, type TickHandle } from './scheduled-room.ts'
+import { firstTickInMs, TickPhasePicker } from './tick-phase-picker.ts'
 import type { TickTimer } from './tick-timer.ts'
 import { WakeQueue } from './wake-queue.ts'
 
@@ -30,7 +30,7 @@ const MAX_SKIPPED_COUNTED = 1_000
 /** Empty rooms run for this long in one piece. Then the process handles network messages. */
 const SLICE_MS = 1
 /** Empty rooms get this share of the time even if played rooms need all of it, so that their timers run and they end. */
-const LEAST_SHARE = 0.05
+const MIN_SHARE = 0.05
 /** A slice that took very long, perhaps because the process stood still, uses up the share of at most this time. */
 const MAX_SHARE_PAUSE_MS = 1_000
 
@@ -39,7 +39,7 @@ const NEAR_MAIN_MS = 1.5
 /** How often the loop looks for its main room. */
 const CHOOSE_MAIN_MS = 500
 
-const isJustWoken = ({ schedule }: LoopEntry): boolean => schedule.isJustWoken
+const isJustWoken = ({ schedule }: ScheduledRoom): boolean => schedule.isJustWoken
 
 export interface TickLoopOptions {
   /** How many players are connected to a room. Without this function, the loop has no main room. */
@@ -68,16 +68,16 @@ export class TickLoop {
   readonly lateness = new LogHistogram()
   /** How long ticks took, in all rooms. */
   readonly durations = new LogHistogram()
-  readonly headroom = new Headroom()
-  readonly lostPlayed = new LostTicks()
-  readonly lostEmpty = new LostTicks((share) => this.#options.onEmptyLosing?.(share))
+  readonly headroom = new CpuHeadroom()
+  readonly lostPlayed = new DroppedTickMonitor()
+  readonly lostEmpty = new DroppedTickMonitor((share) => this.#options.onEmptyLosing?.(share))
   readonly #timer: TickTimer
   readonly #options: TickLoopOptions
-  readonly #played = new WakeQueue<LoopEntry>()
-  readonly #empty = new WakeQueue<LoopEntry>()
-  /** Played rooms that rest. They have a queue of their own, because the loop looks through the other played rooms. */
-  readonly #resting = new WakeQueue<LoopEntry>()
-  readonly #placement = new Placement()
+  readonly #played = new WakeQueue<ScheduledRoom>()
+  readonly #empty = new WakeQueue<ScheduledRoom>()
+  /** Played rooms that go idle. They have a queue of their own, because the loop looks through the other played rooms. */
+  readonly #resting = new WakeQueue<ScheduledRoom>()
+  readonly #tickPhasePicker = new TickPhasePicker()
   #cancelWake: (() => void) | undefined
   #wakeMs = Number.POSITIVE_INFINITY
   #running = false
@@ -85,13 +85,13 @@ export class TickLoop {
   #shareDueMs = Number.NEGATIVE_INFINITY
   /** True if the last run left empty rooms that were due. */
   #hasBacklog = false
-  /** The room whose ticks matter most. See `mainRoom`. */
-  #main: LoopEntry | undefined
+  /** The room whose ticks matter most. See `priorityRoom`. */
+  #main: ScheduledRoom | undefined
   #chooseMainMs = Number.NEGATIVE_INFINITY
   /** Since when the ticks of all rooms are stopped; undefined if they run. */
   #pausedMs: number | undefined
   readonly #onWake = (): void => this.#run()
-  readonly #keeper: EntryKeeper = {
+  readonly #keeper: RoomScheduler = {
     nowMs: () => this.#timer.nowMs(),
     place: (entry) => this.#place(entry),
     skippedWhileEmpty: (ticks) => this.lostEmpty.lose(ticks),
@@ -132,7 +132,7 @@ export class TickLoop {
     this.#arm()
   }
 
-  #all(): LoopEntry[] {
+  #all(): ScheduledRoom[] {
     return [...this.#played.entries, ...this.#resting.entries, ...this.#empty.entries]
   }
 
@@ -161,17 +161,17 @@ export class TickLoop {
     return this.#played.entries.every(isJustWoken)
   }
 
-  #nextPlayed(): LoopEntry | undefined {
+  #nextPlayed(): ScheduledRoom | undefined {
     const awake = this.#played.first
     const resting = this.#resting.first
     return resting !== undefined && (awake === undefined || resting.wakeMs < awake.wakeMs) ? resting : awake
   }
 
   /**
-   * Runs `room` at `rate` ticks per second. The first tick comes within one interval. If the room can run `groupTicks`
-   * ticks at once, it may wait for that many intervals. See `placement.ts`.
+   * Runs `room` at `rate` ticks per second. The first tick comes within one interval. If the room can run `batchTicks`
+   * ticks at once, it may wait for that many intervals. See `tick-phase-picker.ts`.
    */
-  add(room: TickedRoom, rate: number, firstTick = 1, groupTicks = 1): TickHandle {
+  add(room: TickedRoom, rate: number, firstTick = 1, batchTicks = 1): TickHandle {
     if (!(rate > 0 && rate <= 1000)) {
       throw new NetError(
         'BAD_ARGUMENT',
@@ -180,18 +180,18 @@ export class TickLoop {
       )
     }
     const nowMs = this.#timer.nowMs()
-    const neighbours = this.#placement.neighbours(this.#played.entries, nowMs)
-    const firstDueMs = nowMs + firstTickInMs({ rate, groupTicks }, neighbours, nowMs, this.#main?.schedule)
+    const neighbours = this.#tickPhasePicker.neighbours(this.#played.entries, nowMs)
+    const firstDueMs = nowMs + firstTickInMs({ rate, batchTicks }, neighbours, nowMs, this.#main?.schedule)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
-    const entry = new LoopEntry(room, new Schedule(rate, timeline), this.#keeper)
-    this.#placement.opened(entry.schedule, nowMs)
+    const entry = new ScheduledRoom(room, new Schedule(rate, timeline), this.#keeper)
+    this.#tickPhasePicker.opened(entry.schedule, nowMs)
     this.#place(entry)
     return entry
   }
 
   /** Adds a room that already has a schedule. The room is paused until `open` is called. */
   addPaused(room: TickedRoom, rate: number, timeline: Timeline): TickHandle {
-    const entry = new LoopEntry(room, new Schedule(rate, timeline), this.#keeper)
+    const entry = new ScheduledRoom(room, new Schedule(rate, timeline), this.#keeper)
     entry.state = 'paused'
     return entry
   }
@@ -240,7 +240,7 @@ export class TickLoop {
       if (!(hasTime || isOwed) || !this.#mayRun()) break
       nowMs = this.#runTick(entry, nowMs)
     }
-    const pauseMs = Math.min(MAX_SHARE_PAUSE_MS, (nowMs - startMs) / LEAST_SHARE)
+    const pauseMs = Math.min(MAX_SHARE_PAUSE_MS, (nowMs - startMs) / MIN_SHARE)
     this.#shareDueMs = Math.max(this.#shareDueMs, startMs + pauseMs)
   }
 
@@ -252,11 +252,11 @@ export class TickLoop {
   #chooseMain(nowMs: number): void {
     const { playersOf } = this.#options
     this.#chooseMainMs = nowMs + CHOOSE_MAIN_MS
-    if (playersOf !== undefined) this.#main = mainRoom(this.#played.entries, playersOf)
+    if (playersOf !== undefined) this.#main = priorityRoom(this.#played.entries, playersOf)
   }
 
   /** Returns the time at which the tick ended. */
-  #runTick(entry: LoopEntry, nowMs: number): number {
+  #runTick(entry: ScheduledRoom, nowMs: number): number {
     const { room, schedule } = entry
     const { isEmpty, nextTick: tick } = schedule
     const skipped = schedule.skipOverdue(nowMs)
@@ -264,8 +264,8 @@ export class TickLoop {
     const lateMs = isEmpty ? 0 : schedule.lateMs(nowMs)
     this.ticks++
     const lost = isEmpty ? this.lostEmpty : this.lostPlayed
-    // Two delays are no sign of load: that of a room's first tick, and that of the first tick after a rest.
-    if (schedule.hasRun && schedule.restTick < 0) lost.count(skipped)
+    // Two delays are no sign of load: that of a room's first tick, and that of the first tick after an idle period.
+    if (schedule.hasRun && schedule.idleTick < 0) lost.count(skipped)
     else lost.excuse(skipped)
     if (!isEmpty) {
       this.lateness.record(lateMs)
@@ -274,7 +274,7 @@ export class TickLoop {
         this.lateness.record(lateMs + (n * 1000) / entry.rate)
     }
     this.#resting.delete(entry)
-    schedule.restTick = -1
+    schedule.idleTick = -1
     schedule.isJustWoken = false
     schedule.hasRun = true
     schedule.plan(tick + 1)
@@ -304,33 +304,33 @@ export class TickLoop {
     this.#cancelWake?.()
     this.#wakeMs = dueMs
     const isUrgent = this.#main !== undefined && this.#main.wakeMs - dueMs < NEAR_MAIN_MS
-    // Precision keeps a stream of snapshots even. For one tick after a rest, it would cost more than the tick.
+    // Precision keeps a stream of snapshots even. For one tick after an idle period, it would cost more than the tick.
     // Rooms with groups save wake-ups, so only the main one of them is worth it.
-    const isGrouped = !isUrgent && (this.#played.first?.schedule.groupTicks ?? 1) > 1
+    const isGrouped = !isUrgent && (this.#played.first?.schedule.batchTicks ?? 1) > 1
     const isRough = isGrouped || this.isCalm
     this.#cancelWake =
       dueMs === Number.POSITIVE_INFINITY ? undefined : this.#timer.wakeAt(dueMs, this.#onWake, isUrgent, isRough)
   }
 
   /** False if an empty room is better run right after the next played room, which saves a wake-up of the process. */
-  #needsOwnWake(empty: LoopEntry): boolean {
+  #needsOwnWake(empty: ScheduledRoom): boolean {
     const leftMs = this.nextTickMs - Math.max(empty.wakeMs, this.#timer.nowMs())
     return leftMs > empty.schedule.tickMs && (this.#hasBacklog || leftMs > EMPTY_PATIENCE_MS)
   }
 
-  #put(entry: LoopEntry): void {
-    const { isEmpty, restTick, wakeMs } = entry.schedule
-    const queue = isEmpty ? this.#empty : restTick >= 0 ? this.#resting : this.#played
+  #put(entry: ScheduledRoom): void {
+    const { isEmpty, idleTick, wakeMs } = entry.schedule
+    const queue = isEmpty ? this.#empty : idleTick >= 0 ? this.#resting : this.#played
     entry.wakeMs = wakeMs
     queue.put(entry)
   }
 
-  #place(entry: LoopEntry): boolean {
+  #place(entry: ScheduledRoom): boolean {
     this.#played.delete(entry)
     this.#resting.delete(entry)
     this.#empty.delete(entry)
     if (entry.state === 'running') this.#put(entry)
-    else if (entry.state === 'removed') this.#placement.closed(entry.schedule)
+    else if (entry.state === 'removed') this.#tickPhasePicker.closed(entry.schedule)
     this.#arm()
     return this.#pausedMs === undefined
   }

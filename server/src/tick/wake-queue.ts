@@ -1,12 +1,12 @@
 /** A binary heap of rooms, ordered by when the tick loop has to wake up for them. */
 
-export interface Waking {
+export interface WakeEntry {
   readonly wakeMs: number
   /** The index in the queue that holds this entry. Only that queue writes it. */
   queueIndex: number
 }
 
-export class WakeQueue<Entry extends Waking> {
+export class WakeQueue<Entry extends WakeEntry> {
   readonly #heap: Entry[] = []
 
   /** The first entry comes next. The others are in no useful order. */

@@ -1,6 +1,6 @@
 /** Decides which URLs of an app's server belong to a game that is attached to it. The app keeps all others. */
-import { asksFor, baseOf, USUAL_PATH } from '../connections/player-paths.ts'
-import { withoutOrigin } from './front.ts'
+import { asksFor, baseOf, USUAL_PATH } from '../connections/websocket-paths.ts'
+import { withoutOrigin } from './listener.ts'
 
 /** The requests of clients and of the doctor, below the game's path. */
 const CLIENT_REQUEST = /\/(rtc|origin|visit)$/

@@ -1,6 +1,6 @@
 /** Bounds request bodies that come in chunks. Their length is unknown until they end. */
 import type { IncomingMessage } from 'node:http'
-import { MAX_BODY_BYTES } from './front.ts'
+import { MAX_BODY_BYTES } from './listener.ts'
 
 /** Counts the body while it arrives. If it becomes too long, calls `onTooLong` once, and drops the rest. */
 export function limitBody(request: IncomingMessage, onTooLong: () => void): void {

@@ -4,7 +4,7 @@ import type { HttpRoute } from '../connections/http-route.ts'
 import { callGuarded } from '../log/call-guarded.ts'
 import { failureLine } from '../log/failure-line.ts'
 import type { Log } from '../log/log-line.ts'
-import { answerPlainly, type PageHandler, type RequestHandler } from './front.ts'
+import { answerPlainly, type PageHandler, type RequestHandler } from './listener.ts'
 
 /**
  * Passes each request to the first of the server's own routes that answers it, or else to the game's `handleRequest`. If

@@ -3,13 +3,13 @@
  * option keeps a restarted server out for a minute.
  */
 import { connect } from 'node:net'
-import type { FrontOptions } from './front.ts'
+import type { ListenerOptions } from './listener.ts'
 
 /** A program on this machine that does not accept a connection within this many ms is busy, but it is there. */
 const ANSWER_MS = 1_000
 
 /** Whether a program listens on this port already. Connects to it, and sends nothing. */
-export function isPortTaken({ port, host }: Pick<FrontOptions, 'port' | 'host'>): Promise<boolean> {
+export function isPortTaken({ port, host }: Pick<ListenerOptions, 'port' | 'host'>): Promise<boolean> {
   if (port === 0) return Promise.resolve(false)
   const isEvery = host === undefined || host === '0.0.0.0' || host === '::'
   return new Promise((resolve) => {

@@ -1,7 +1,7 @@
 /** Loads the optional package `node-datachannel`, and declares its types, so that programs compile without it. */
 import { NetError } from '@tickmesh/shared'
 import { type NativeChannelPeer, type NativeIceServer, SCTP_SETTINGS, useNative } from '@tickmesh/shared/internal'
-import { addCommand } from '../platform/installer.ts'
+import { addCommand } from '../platform/package-manager.ts'
 
 export interface NativePeer extends NativeChannelPeer {
   /**

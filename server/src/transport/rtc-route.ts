@@ -7,10 +7,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { NetErrorCode } from '@tickmesh/shared'
 import { isRecord, type Link, parseJson } from '@tickmesh/shared/internal'
 import type { ConnectionGuard, Entry } from '../connections/connection-guard.ts'
-
-import { asksFor } from '../connections/player-paths.ts'
-import { visitorOf } from '../connections/visitor.ts'
-import { playerAddress } from './rtc-reach.ts'
+import { requestSourceOf } from '../connections/request-source.ts'
+import { asksFor } from '../connections/websocket-paths.ts'
+import { playerAddress } from './rtc-reachability.ts'
 import type { RtcTransport } from './rtc-transport.ts'
 
 export interface RtcRouteOptions {
@@ -54,7 +53,7 @@ export class RtcRoute {
     response.setHeader('Vary', 'Origin')
     response.setHeader('Cache-Control', 'no-store')
     // Pages that may connect by WebSocket may read the answer, such as pages of other shards.
-    if (origin !== undefined && this.#options.doorkeeper.originProblem(visitorOf(request)) === undefined) {
+    if (origin !== undefined && this.#options.doorkeeper.originProblem(requestSourceOf(request)) === undefined) {
       response.setHeader('Access-Control-Allow-Origin', origin)
       response.setHeader('Access-Control-Allow-Methods', 'POST')
       response.setHeader('Access-Control-Allow-Headers', 'Content-Type')
@@ -84,7 +83,7 @@ export class RtcRoute {
 
   async #signal(request: IncomingMessage, response: ServerResponse, transport: RtcTransport): Promise<void> {
     const { doorkeeper: guard, bodyTimeoutMs, accept } = this.#options
-    const visitor = visitorOf(request)
+    const visitor = requestSourceOf(request)
     const knock = guard.knock(visitor, performance.now())
     if (!knock.ok) {
       request.resume()

@@ -12,8 +12,8 @@ import { loadRtcNative, type RtcNative } from './rtc-native.ts'
 import { PROBE_OFFER, readOffer, writeOffer } from './rtc-offer.ts'
 import { checkRtcOptions, nativeConfig, publicAddresses, type WebRtcOptions, withResolvedBind } from './rtc-options.ts'
 import { RtcPeer } from './rtc-peer.ts'
-import { canReach, namedAddresses } from './rtc-reach.ts'
-import { udpProblem } from './udp-problem.ts'
+import { canReach, namedAddresses } from './rtc-reachability.ts'
+import { udpProblem } from './udp-diagnosis.ts'
 
 export interface RtcTransportOptions {
   readonly webrtc: WebRtcOptions

@@ -11,7 +11,7 @@ const READING_BYTES = 65_536
 const KEPT_VIEWS = 512
 
 /** The read buffer that all sockets of a process share. Each chunk is processed before the next read. */
-export class ReadingMemory {
+export class SharedReadBuffer {
   readonly buffer = Buffer.allocUnsafeSlow(READING_BYTES)
   /** The reusable arrays. The array at index n is for messages of n bytes. */
   readonly #views: Uint8Array[] = []

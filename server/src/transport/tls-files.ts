@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { createSecureContext } from 'node:tls'
 import { NetError } from '@tickmesh/shared'
 import { messageOf } from '@tickmesh/shared/internal'
-import type { TlsFiles } from './front.ts'
+import type { TlsFiles } from './listener.ts'
 
 /** Throws BAD_ARGUMENT, with the reason, if the files cannot be used. */
 export async function readTlsFiles({ certFile, keyFile }: TlsFiles): Promise<{ cert: Buffer; key: Buffer }> {

@@ -14,19 +14,19 @@ import {
   type OutgoingHttpHeaders,
 } from 'node:http'
 import { type Duplex, duplexPair } from 'node:stream'
-import { forwardedForOf } from '../connections/own-machine.ts'
+import { forwardedForOf } from '../connections/local-client-detector.ts'
 import {
   BODY_TOO_LONG,
   CUT_AFTER_MS,
-  type FrontOptions,
+  type ListenerOptions,
   MAX_BODY_BYTES,
   MAX_HEADER_BYTES,
   refusalOf,
   refusedBody,
   TOO_MANY_WAIT,
-} from './front.ts'
-import { refuse, UwsAnswer } from './uws-answer.ts'
+} from './listener.ts'
 import type { UwsRequest, UwsResponse } from './uws-module.ts'
+import { refuse, UwsResponseWriter } from './uws-response-writer.ts'
 
 const MAX_REQUESTS = 1_024
 /** Limit for the bytes that are waiting for clients that read slowly. Above it, some answers are cut. */
@@ -48,14 +48,14 @@ type Body = (to: ClientRequest) => void
 /** The request gets some more headers on its way to Node, and the answers of a game may have long ones, too. */
 const HEADER_SIZE = { maxHeaderSize: 2 * MAX_HEADER_BYTES }
 
-type UwsHttpOptions = Pick<FrontOptions, 'handleRequest' | 'ask' | 'whenTime' | 'tls'>
+type UwsHttpOptions = Pick<ListenerOptions, 'handleRequest' | 'ask' | 'whenTime' | 'tls'>
 
 export class UwsHttp {
   /** The port at which the requests arrive. It is known only when the server listens. */
   port = 0
   readonly #server
   readonly #options: UwsHttpOptions
-  readonly #answers = new Set<UwsAnswer>()
+  readonly #answers = new Set<UwsResponseWriter>()
   #onIdle: (() => void) | undefined
   #heldBytes = 0
   #isCutting = false
@@ -80,7 +80,7 @@ export class UwsHttp {
       for (const end of way) end.destroy()
       if (this.#answers.size === 0) this.#onIdle?.()
     }
-    const answer = new UwsAnswer(response, asked.method === 'HEAD', onOver, (change) => this.#buffered(change))
+    const answer = new UwsResponseWriter(response, asked.method === 'HEAD', onOver, (change) => this.#buffered(change))
     this.#answers.add(answer)
     if (this.#heldBytes > MAX_HELD_BYTES || this.#answers.size > MAX_REQUESTS) this.#cut()
     const body = bodyOf(response, () => answer.refuse(BODY_TOO_LONG))
@@ -130,7 +130,13 @@ export class UwsHttp {
     }
   }
 
-  #ask({ peer, method, path, headers }: Asked, body: Body, ours: Duplex, servers: Duplex, answer: UwsAnswer): void {
+  #ask(
+    { peer, method, path, headers }: Asked,
+    body: Body,
+    ours: Duplex,
+    servers: Duplex,
+    answer: UwsResponseWriter,
+  ): void {
     dressAsSocket(servers, peer, this.port, this.#options.tls !== undefined)
     ours.on('error', () => answer.fail())
     servers.on('error', () => {})

@@ -6,7 +6,7 @@
 
 import { messageOf } from '@tickmesh/shared/internal'
 import type { Entry } from '../connections/connection-guard.ts'
-import { MAX_HEADER_BYTES } from './front.ts'
+import { MAX_HEADER_BYTES } from './listener.ts'
 
 /** A WebSocket of uWebSockets.js. Its methods throw after the `close` callback. */
 export interface UwsSocket {

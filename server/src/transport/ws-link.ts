@@ -7,15 +7,15 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { Lane, Link } from '@tickmesh/shared/internal'
 import { fromWebSocketClose, POISON, toWebSocketClose } from '@tickmesh/shared/internal'
 import type { RawData, WebSocket } from 'ws'
-import { FrameReader, type FrameReceiver } from './frame-reader.ts'
-import type { FrameWriter } from './frame-writer.ts'
-import { type ReadingMemory, readThrough } from './socket-reading.ts'
+import { readThrough, type SharedReadBuffer } from './socket-reading.ts'
 import { descriptorOf } from './socket-writing.ts'
 import { WebSocketLink, type WebSocketLinkOptions } from './web-socket-link.ts'
+import { type FrameReceiver, WsFrameReader } from './ws-frame-reader.ts'
+import type { WsFrameWriter } from './ws-frame-writer.ts'
 
 export interface WsLinkOptions extends WebSocketLinkOptions {
   readonly closeTimeoutMs: number
-  readonly reading: ReadingMemory
+  readonly reading: SharedReadBuffer
 }
 
 /** The `readyState` of a WebSocket that may send. */
@@ -26,13 +26,13 @@ export class WsLink extends WebSocketLink<WsLinkOptions> implements Link, FrameR
   readonly #ws: WebSocket
   readonly #socket: Duplex
   readonly #descriptor: number
-  readonly #writer: FrameWriter
+  readonly #writer: WsFrameWriter
   readonly #boundIsHigh: boolean
   /** The function with which `ws` reads the socket. */
   #parse: ((chunk: Buffer) => void) | undefined
   #closeTimer: NodeJS.Timeout | undefined
 
-  constructor(ws: WebSocket, socket: Duplex, writer: FrameWriter, options: WsLinkOptions) {
+  constructor(ws: WebSocket, socket: Duplex, writer: WsFrameWriter, options: WsLinkOptions) {
     super(options)
     this.#ws = ws
     this.#socket = socket
@@ -82,7 +82,7 @@ export class WsLink extends WebSocketLink<WsLinkOptions> implements Link, FrameR
     if (listeners.length !== 1 || parse === undefined) return
     this.#parse = parse as (chunk: Buffer) => void
     const { maxMessageBytes, reading } = this.options
-    const reader = new FrameReader(maxMessageBytes, reading, this)
+    const reader = new WsFrameReader(maxMessageBytes, reading, this)
     socket.removeListener('data', this.#parse)
     // `readThrough` does not see data that arrived together with the handshake. Such data come as a 'data' event.
     socket.on('data', (chunk: Buffer) => {

@@ -6,9 +6,9 @@ import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { Link } from '@tickmesh/shared/internal'
 import { WebSocketServer } from 'ws'
-import { SHORT_HEADER_BYTES } from './frame-reader.ts'
-import { FrameWriter } from './frame-writer.ts'
-import { ReadingMemory } from './socket-reading.ts'
+import { SharedReadBuffer } from './socket-reading.ts'
+import { SHORT_HEADER_BYTES } from './ws-frame-reader.ts'
+import { WsFrameWriter } from './ws-frame-writer.ts'
 import { WsLink, type WsLinkOptions } from './ws-link.ts'
 
 export interface WsTransportOptions {
@@ -32,7 +32,7 @@ const MAX_MESSAGE_BYTES = 65_536
 
 export class WsTransport {
   readonly #server: WebSocketServer
-  readonly #writer = new FrameWriter()
+  readonly #writer = new WsFrameWriter()
   readonly #options: WsLinkOptions
 
   constructor(options: WsTransportOptions = {}) {
@@ -41,7 +41,7 @@ export class WsTransport {
       maxBufferedBytes: options.maxBufferedBytes ?? 1_048_576,
       closeTimeoutMs: options.closeTimeoutMs ?? 2_000,
       onDefect: options.onDefect ?? (() => {}),
-      reading: new ReadingMemory(SHORT_HEADER_BYTES),
+      reading: new SharedReadBuffer(SHORT_HEADER_BYTES),
     }
     this.#server = new WebSocketServer({
       noServer: true,

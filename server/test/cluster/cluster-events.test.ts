@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { CLUSTER_EVENTS } from '../../src/cluster/core/cluster-events.ts'
-import { limitRepeats } from '../../src/cluster/core/note-limit.ts'
+import { limitRepeats } from '../../src/cluster/core/log-rate-limit.ts'
 
 it('the manual has each warning and error, with its level', () => {
   const manual = readFileSync(new URL('../../../docs/operations/cluster-events.md', import.meta.url), 'utf8')

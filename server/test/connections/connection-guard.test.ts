@@ -3,13 +3,13 @@
  */
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { AddressSet, countedAs, originalAddress, parseAddress } from '../../src/connections/address.ts'
+import { AddressSet, originalAddress, parseAddress, rateLimitKey } from '../../src/connections/address.ts'
 import { ConnectionGuard, type Entry } from '../../src/connections/connection-guard.ts'
 import { DEFAULT_LIMITS } from '../../src/connections/limits.ts'
 
 const counted = (text: string): string | undefined => {
   const groups = parseAddress(text)
-  return groups && countedAs(groups)
+  return groups && rateLimitKey(groups)
 }
 
 describe('an address', () => {
@@ -176,14 +176,14 @@ describe('the connection guard', () => {
 
   it('forgets old addresses long before its table is full', () => {
     const guard = keep()
-    let most = 0
+    let max = 0
     for (let n = 0; n < 5_000; n++) {
       const knock = guard.knock({ ...visit, peer: `198.51.${n >> 8}.${n & 255}` }, n * 10)
       if (!knock.ok) throw new Error(`visitor ${n} was refused: ${knock.message}`)
       knock.entry.left()
-      most = Math.max(most, guard.counts.addresses)
+      max = Math.max(max, guard.counts.addresses)
     }
-    expect(most).toBeLessThanOrEqual(512)
+    expect(max).toBeLessThanOrEqual(512)
   })
 
   it('counts connections exactly after any sequence of events', () => {

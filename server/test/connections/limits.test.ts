@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../src/advanced.ts'
-import { AddressBudget } from '../../src/connections/address-budget.ts'
-import { ConnectionGuard, type Visit } from '../../src/connections/connection-guard.ts'
+import { AddressLimits } from '../../src/connections/address-limits.ts'
+import { ConnectionGuard, type RequestSource } from '../../src/connections/connection-guard.ts'
 import { DEFAULT_LIMITS, type Limits } from '../../src/index.ts'
 import { BusyServer } from '../host/busy-server.ts'
 import { TestServer } from '../raw-client.ts'
@@ -18,7 +18,7 @@ const hosting = (limits: Partial<Limits>, options: Partial<HostOptions> = {}) =>
 function guarded(limits: Partial<Limits>) {
   const guard = new ConnectionGuard({ ...DEFAULT_LIMITS, ...limits }, { origins: [], trustedProxies: [] })
   const knock = (peer = '203.0.113.7', nowMs = 0) => {
-    const visit: Visit = { peer, forwardedFor: undefined, origin: undefined, host: undefined }
+    const visit: RequestSource = { peer, forwardedFor: undefined, origin: undefined, host: undefined }
     const answer = guard.knock(visit, nowMs)
     return answer.ok ? { code: 'in', ...answer.entry } : { ...answer, admitted() {}, left() {} }
   }
@@ -157,7 +157,7 @@ const CASES: Readonly<Record<keyof Limits, () => void>> = {
   },
   addressShare() {
     const limits = { messagesPerSecond: 1, messageBurst: 10, connectionsPerAddress: 8, addressShare: 0.5 }
-    const budget = new AddressBudget({ ...DEFAULT_LIMITS, ...limits }, 0)
+    const budget = new AddressLimits({ ...DEFAULT_LIMITS, ...limits }, 0)
     const server = hosting(limits)
     const clients = Array.from({ length: 4 }, () => server.connect({}, undefined, true, { budget }))
     const other = server.connect()
@@ -176,7 +176,7 @@ const CASES: Readonly<Record<keyof Limits, () => void>> = {
   },
   roomsPerMinute() {
     const limits = { connectionsPerAddress: 8, roomsPerMinute: 60 }
-    const budget = new AddressBudget({ ...DEFAULT_LIMITS, ...limits }, 0)
+    const budget = new AddressLimits({ ...DEFAULT_LIMITS, ...limits }, 0)
     const server = hosting(limits)
     const open = (room: string) => {
       const client = server.connect({}, undefined, true, { budget })
@@ -271,7 +271,7 @@ describe('limits', () => {
   for (const [name, holds] of Object.entries(CASES)) it(`${name} holds`, holds)
 
   it('name no time to wait to an address that may create no more rooms', () => {
-    const budget = new AddressBudget({ ...DEFAULT_LIMITS, connectionsPerAddress: 4, roomsPerMinute: 0 }, 0)
+    const budget = new AddressLimits({ ...DEFAULT_LIMITS, connectionsPerAddress: 4, roomsPerMinute: 0 }, 0)
     budget.takeRoom(0)
     expect(() => budget.takeRoom(60_000)).toThrow('0 per minute. Join an existing room.')
   })

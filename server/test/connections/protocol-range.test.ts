@@ -1,7 +1,7 @@
 import { defineGame } from '@tickmesh/shared'
 import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import { mismatchOf } from '../../src/connections/mismatch.ts'
+import { mismatchOf } from '../../src/connections/version-mismatch.ts'
 
 const FIRST_RELEASED = 4
 const game = defineGame({ id: 'range', input: {}, entities: {} })

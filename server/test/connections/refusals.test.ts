@@ -1,9 +1,9 @@
 /** Tests that the server's log names the limit that refused a visitor, and what to do. */
 import { expect, it } from 'vitest'
-import { ConnectionGuard, type Visit } from '../../src/connections/connection-guard.ts'
+import { ConnectionGuard, type RequestSource } from '../../src/connections/connection-guard.ts'
 import { DEFAULT_LIMITS, type Limits } from '../../src/connections/limits.ts'
 
-const visit: Visit = { peer: '10.0.0.2', forwardedFor: undefined, origin: undefined, host: undefined }
+const visit: RequestSource = { peer: '10.0.0.2', forwardedFor: undefined, origin: undefined, host: undefined }
 
 /** Lets visitors come until one is refused, and returns what the log says. */
 function firstRefusal(limits: Partial<Limits>, come: (guard: ConnectionGuard) => void): string | undefined {

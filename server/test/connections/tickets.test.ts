@@ -135,14 +135,14 @@ describe('used tickets', () => {
   it('are forgotten soon after they expire, even if there is room for many more', () => {
     const used = new UsedTickets(100_000)
     const valid = 600
-    let most = 0
+    let max = 0
     for (let n = 0; n < 10_000; n++) {
       used.use(`${n}`, n + valid, n)
-      most = Math.max(most, used.size)
+      max = Math.max(max, used.size)
       if (!used.has(`${Math.max(0, n - valid)}`))
         throw new Error(`ticket ${n - valid} was already forgotten at ${n} ms`)
     }
-    expect(most).toBeLessThanOrEqual(2 * valid + 2)
+    expect(max).toBeLessThanOrEqual(2 * valid + 2)
   })
 
   it('are never forgotten early: if there are too many, new tickets are refused', () => {

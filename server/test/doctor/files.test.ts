@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { IS_WINDOWS, NO_FILE_MODES } from '../../../scripts/rigs/windows.ts'
-import { checkFiles, checkFolder, seeFolder } from '../../src/doctor/files.ts'
+import { checkFiles, checkFolder, inspectFolder } from '../../src/doctor/files.ts'
 import { examineSettings } from '../../src/settings/read-settings.ts'
 
 const GB = 1024 ** 3
@@ -11,14 +11,14 @@ const folder = mkdtempSync(join(tmpdir(), 'tickmesh-doctor-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 test('looks at the disk of a folder that the server would create', async () => {
-  const seen = await seeFolder('--data-dir', join(folder, 'not', 'there', 'yet'))
+  const seen = await inspectFolder('--data-dir', join(folder, 'not', 'there', 'yet'))
   expect(seen.fault).toBeUndefined()
   expect(seen.freeBytes).toBeGreaterThan(0)
 })
 
 test('says if a file has the name of the folder', async () => {
   writeFileSync(join(folder, 'file'), '')
-  const finding = checkFolder(await seeFolder('--journal-dir', join(folder, 'file')))
+  const finding = checkFolder(await inspectFolder('--journal-dir', join(folder, 'file')))
   expect(finding).toMatchObject({ level: 'problem', code: 'FOLDER' })
   expect(finding.message).toContain('is no folder')
 })

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net'
 import { expect, test } from 'vitest'
-import type { ClockReading } from '../../src/doctor/clock.ts'
+import type { ClockReading } from '../../src/doctor/clock-skew.ts'
 import type { Finding } from '../../src/doctor/finding.ts'
-import type { Answer, Network, Question } from '../../src/doctor/network.ts'
+import type { HttpAnswer, HttpQuery, Network } from '../../src/doctor/network.ts'
 import { checkPublicUrl } from '../../src/doctor/public-url.ts'
-import type { PublicServer } from '../../src/doctor/url-answers.ts'
+import type { PublicServer } from '../../src/doctor/url-diagnosis.ts'
 
 const NOW_MS = Date.now()
 const GOOD = {
@@ -21,22 +21,22 @@ const ARRIVED = {
   host: 'game.example',
 }
 
-function answer(status: number, body = '', headers = {}): Answer {
+function answer(status: number, body = '', headers = {}): HttpAnswer {
   return { status, headers, body, askedMs: NOW_MS, answeredMs: NOW_MS }
 }
 
-function visitOf(server: string): Answer {
+function visitOf(server: string): HttpAnswer {
   return answer(200, JSON.stringify({ tickmesh: 'visit', server }), { date: new Date(NOW_MS).toUTCString() })
 }
 
 interface Internet extends Partial<Omit<Network, 'ask'>> {
   /** What answers marked requests, in turn. */
-  readonly visits?: readonly Answer[]
+  readonly visits?: readonly HttpAnswer[]
   /** What answers them once the proxy has checked the health of this server. */
-  readonly later?: readonly Answer[]
+  readonly later?: readonly HttpAnswer[]
   /** The URLs at which this server answers, whatever else answers. */
   readonly right?: string
-  readonly upgrade?: Answer
+  readonly upgrade?: HttpAnswer
 }
 
 /** The servers in `visits` are "this" one or others. */
@@ -65,7 +65,7 @@ async function check(given: string, internet: Internet = {}, server: Partial<Pub
       async pause() {
         if (later !== undefined) visits = later
       },
-      async ask(url: URL, { method = 'GET' }: Question = {}) {
+      async ask(url: URL, { method = 'GET' }: HttpQuery = {}) {
         asked.push(`${method} ${url}`)
         if (method === 'GET') return upgrade
         if (right !== undefined && url.href.startsWith(right)) return visitOf('this')
@@ -169,7 +169,7 @@ test.each([
 })
 
 test('names the health check as a cause, because the configuration may be right', async () => {
-  const remedyFor = async (visits: readonly Answer[], server: Partial<PublicServer>) =>
+  const remedyFor = async (visits: readonly HttpAnswer[], server: Partial<PublicServer>) =>
     (await check('wss://game.example', { visits }, server)).findings.at(-1)?.remedy
   expect(await remedyFor([visitOf('other')], { ingress: 'proxy' })).toContain('health check')
   expect(await remedyFor([answer(503)], {})).toContain('health check')

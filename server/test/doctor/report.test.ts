@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { checkFolder } from '../../src/doctor/files.ts'
 import { reportOf } from '../../src/doctor/finding.ts'
 import { checkProxyTrust } from '../../src/doctor/proxies.ts'
-import { checkSeed } from '../../src/doctor/seed.ts'
+import { checkSeed } from '../../src/doctor/seed-nodes.ts'
 
 test('writes the report that the docs show', () => {
   const visit = { peer: '10.0.0.9', forwardedFor: '203.0.113.7', isTrusted: false, countedAs: '10.0.0.9' }

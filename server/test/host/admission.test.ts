@@ -308,12 +308,12 @@ describe('a reserved seat', () => {
     const deed = fc.constantFrom('join', 'auth', 'reserve', 'reserve', 'use', 'use', 'leave', 'wait')
     await fc.assert(
       fc.asyncProperty(fc.array(fc.array(deed, { maxLength: 8 }), { maxLength: 6 }), async (rounds) => {
-        let most = 0
+        let max = 0
         const server = start(
           { tickets: TICKETS, authenticate: ({ auth }) => (auth === undefined ? 'guest' : turn().then(() => auth)) },
           {
             onTick(room) {
-              most = Math.max(most, room.players.size)
+              max = Math.max(max, room.players.size)
             },
           },
         )
@@ -358,7 +358,7 @@ describe('a reserved seat', () => {
           const taken = server.host.stats.players + kept.filter(({ untilMs }) => untilMs > nowMs).length
           expect(taken).toBeLessThanOrEqual(4)
         }
-        expect(most).toBeLessThanOrEqual(4)
+        expect(max).toBeLessThanOrEqual(4)
         for (const client of entitled) expect(client.welcome).toBeDefined()
         for (const client of clients) client.link.close({ code: 'LEFT', message: '' })
         server.run(25_000)

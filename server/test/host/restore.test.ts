@@ -7,7 +7,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { ServerRoom } from '../../src/features/server-room.ts'
-import { SESSIONS } from '../../src/room/players/sessions.ts'
+import { SESSIONS } from '../../src/room/players/session-state.ts'
 import type { RawClient } from '../raw-client.ts'
 import { line, play, SECOND, type TwoShards, twoShards } from './two-shards.ts'
 
@@ -533,7 +533,7 @@ describe('a planned move', () => {
     core.news.announceMove('ws://second')
     core.lifecycle.stop()
     core.lifecycle.stay(SECOND)
-    expect(core.news.movesTo).toBe('')
+    expect(core.news.migrationUrl).toBe('')
   })
 
   it('sends a client that connected early all messages since then, and says with which number they begin', () => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { HostOptions } from '../../src/advanced.ts'
 import { ConnectionGuard } from '../../src/connections/connection-guard.ts'
-import type { Found } from '../../src/connections/room-directory.ts'
+import type { RoomLookupResult } from '../../src/connections/room-directory.ts'
 import type { Room, Rules } from '../../src/index.ts'
 import { RawClient, TestServer } from '../raw-client.ts'
 import { makeWalkers, type Trace, type Walkers, walkerRules, walkers } from '../test-game.ts'
@@ -460,7 +460,7 @@ describe('a resume token', () => {
   })
 
   it('that reaches a shard over two links at once keeps the first, which its client has chosen by then', () => {
-    const found: Found = { kind: 'here', epoch: [1, 1, 1] }
+    const found: RoomLookupResult = { kind: 'here', epoch: [1, 1, 1] }
     const { server } = start({ directory: { find: () => found, create: () => found, carry: () => undefined } })
     server.host.runner.openRoom('main')
     const one = server.join()
@@ -472,13 +472,13 @@ describe('a resume token', () => {
   })
 
   it('in a hello that has waited for the room does not replace a connection that came later', async () => {
-    let found: Found | Promise<Found> = { kind: 'here', epoch: [1, 1, 1] }
+    let found: RoomLookupResult | Promise<RoomLookupResult> = { kind: 'here', epoch: [1, 1, 1] }
     const directory = { find: () => found, create: () => found, carry: () => undefined }
     const { server } = start({ directory })
     server.host.runner.openRoom('main')
     const one = server.join()
     drop(server, one)
-    let arrive = (_: Found): void => {}
+    let arrive = (_: RoomLookupResult): void => {}
     found = new Promise((resolve) => (arrive = resolve))
     const givenUp = resume(server, secretOf(one))
     found = { kind: 'here', epoch: [1, 1, 1] }

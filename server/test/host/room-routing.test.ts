@@ -2,14 +2,14 @@
 import { NetError } from '@tickmesh/shared'
 import type { HelloMessage } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import type { Found, RoomDirectory } from '../../src/connections/room-directory.ts'
-import { type Asker, RoomRouting } from '../../src/host/room-routing.ts'
+import type { RoomDirectory, RoomLookupResult } from '../../src/connections/room-directory.ts'
+import { RoomRouting, type RoutingClient } from '../../src/host/room-routing.ts'
 
-const MADE: Found = { kind: 'here', epoch: [1, 1, 1] }
+const MADE: RoomLookupResult = { kind: 'here', epoch: [1, 1, 1] }
 const signal = () => new AbortController().signal
 
-function rig(door: Partial<Asker> = {}) {
-  const made: ((found: Found) => void)[] = []
+function rig(door: Partial<RoutingClient> = {}) {
+  const made: ((found: RoomLookupResult) => void)[] = []
   const directory: RoomDirectory = {
     find: () => ({ kind: 'none' }),
     create: () => new Promise((resolve) => made.push(resolve)),

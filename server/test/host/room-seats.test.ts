@@ -166,7 +166,7 @@ describe('the seats stay', () => {
     [8, 3],
     [2, 2],
   ])('in a stored copy that a version with maxPlayers %i continues', (maxPlayers, seats) => {
-    const version = (most: number) => defineGame({ id: 'sizes', maxPlayers: most, input: {}, entities: {} })
+    const version = (max: number) => defineGame({ id: 'sizes', maxPlayers: max, input: {}, entities: {} })
     const old = new TestServer(version(4), { onCreate: (room) => room.setSeats(3) })
     const room = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
     old.run(100)

@@ -1,14 +1,23 @@
 /** Tests what new players hear from a shard that stops. Other shards are fakes. */
 import { createLinkPair } from '@tickmesh/shared/internal'
 import { describe, expect, it, vi } from 'vitest'
-import type { Found, OtherShard, ProxyConnection, RoomDirectory } from '../../src/connections/room-directory.ts'
+import type {
+  OtherShard,
+  ProxyConnection,
+  RoomDirectory,
+  RoomLookupResult,
+} from '../../src/connections/room-directory.ts'
 import type { PeerInfo } from '../../src/index.ts'
 import { RawClient, TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 
 const ELSEWHERE = 'ws://shard-2/tickmesh'
 
-function start(other: OtherShard | undefined, found: Found | Promise<Found>, proxy?: Partial<ProxyConnection>) {
+function start(
+  other: OtherShard | undefined,
+  found: RoomLookupResult | Promise<RoomLookupResult>,
+  proxy?: Partial<ProxyConnection>,
+) {
   const directory: RoomDirectory = {
     find: () => found,
     create: () => found,
@@ -20,8 +29,8 @@ function start(other: OtherShard | undefined, found: Found | Promise<Found>, pro
   return server
 }
 
-const HERE: Found = { kind: 'here', epoch: [1, 1, 1] }
-const THERE: Found = { kind: 'there', place: { room: 'main', url: ELSEWHERE, epoch: [1, 1, 1] } }
+const HERE: RoomLookupResult = { kind: 'here', epoch: [1, 1, 1] }
+const THERE: RoomLookupResult = { kind: 'there', place: { room: 'main', url: ELSEWHERE, epoch: [1, 1, 1] } }
 
 function enter(server: TestServer<Walkers>, info: PeerInfo = {}) {
   const client = server.connect({}, undefined, true, info)

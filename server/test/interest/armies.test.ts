@@ -5,10 +5,10 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { hasBit } from '../../src/interest/bit-set.ts'
+import { ClientInterest } from '../../src/interest/client-interest.ts'
+import { compileInterest } from '../../src/interest/compiled-interest.ts'
 import type { UntypedInterest } from '../../src/interest/interest-api.ts'
-import { makeInterestGame } from '../../src/interest/interest-game.ts'
-import { ViewFinder } from '../../src/interest/view-finder.ts'
-import { Viewer } from '../../src/interest/viewer.ts'
+import { VisibleSetFinder } from '../../src/interest/visible-set-finder.ts'
 
 const RADIUS = 40
 const LEAVE_RADIUS = 50
@@ -28,13 +28,13 @@ function battle(units: readonly Place[], foes: readonly Place[], rule: Partial<U
   for (const { x, y } of units) Object.assign(world.spawn(1, world.takeId(), 1), { x, y })
   world.settle()
   const grid = { x: 'x', y: 'y', radius: RADIUS, leaveRadius: LEAVE_RADIUS }
-  const setup = makeInterestGame(new SnapshotEncoder(game).layout, { grid, ...rule })
-  const viewer = new Viewer(setup, 1, {}, 0)
+  const setup = compileInterest(new SnapshotEncoder(game).layout, { grid, ...rule })
+  const viewer = new ClientInterest(setup, 1, {}, 0)
   const had = foes.flatMap((_, at) => (at % 2 === 0 ? [at] : []))
   const start = viewer.sent.push(1, had.length)
   viewer.sent.rows.set(had, start)
   const map = Int32Array.from(foes.keys())
-  const finder = new ViewFinder(setup, world, Object, () => {})
+  const finder = new VisibleSetFinder(setup, world, Object, () => {})
   finder.begin()
   finder.find(viewer, map)
   return { finder, viewer, map }
@@ -82,7 +82,7 @@ it('any number of units see the same points and boxes as measuring each pair, wi
 })
 
 /** Counts each read and write of a typed array in the finder and its parts. */
-function countAccesses(finder: ViewFinder): { count: number } {
+function countAccesses(finder: VisibleSetFinder): { count: number } {
   const accesses = { count: 0 }
   const counting: ProxyHandler<Int32Array | Float64Array> = {
     get(array, key) {

@@ -30,9 +30,9 @@ import {
   SnapshotRing,
   type View,
 } from '@tickmesh/shared/internal'
+import type { ClientInterest } from '../../src/interest/client-interest.ts'
 import { Interest } from '../../src/interest/interest.ts'
 import type { UntypedInterest } from '../../src/interest/interest-api.ts'
-import type { Viewer } from '../../src/interest/viewer.ts'
 
 const SIZE = 1000
 const place = () => fixed(0, SIZE, 1 / 16)
@@ -102,7 +102,7 @@ export interface LabClient {
   /** The ticks of the newest frames that were sent to this client. */
   sent: number[]
   fresh: boolean
-  viewer: Viewer | undefined
+  viewer: ClientInterest | undefined
 }
 
 export interface LabOptions {

@@ -14,7 +14,7 @@ import {
 } from '@tickmesh/shared'
 import {
   type CompiledGame,
-  LazyPast,
+  LazyLagCompensation,
   Simulation,
   SnapshotEncoder,
   type SnapshotSource,
@@ -24,8 +24,8 @@ import {
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
-import { HiddenTargets } from '../../src/interest/hidden-targets.ts'
-import { makeInterestGame } from '../../src/interest/interest-game.ts'
+import { compileInterest } from '../../src/interest/compiled-interest.ts'
+import { HiddenHitTargets } from '../../src/interest/hidden-hit-targets.ts'
 
 type Stamp = [older: number, newer: number, fraction: number]
 
@@ -80,13 +80,13 @@ function roomOf(game: CompiledGame, interest: string, seed: number) {
   }
   const history = snapshotsOf(0)
   const pages = [1, 2, 3].map(snapshotsOf)
-  const setup = makeInterestGame(new SnapshotEncoder(game).layout, { visible: () => true })
+  const setup = compileInterest(new SnapshotEncoder(game).layout, { visible: () => true })
   return (isLazy: boolean) => {
     const sim = new Simulation(game, { side: 'server', development: false, snapshots: history })
     const shown = { of: (seat: number) => pages[seat - 1] as SnapshotSource }
     fill(sim.world, seed, 3, 0)
-    sim.context.views = { shown, hidden: new HiddenTargets(setup, shown, history) }[interest]
-    if (isLazy) sim.context.past = new LazyPast(sim, history)
+    sim.context.views = { shown, hidden: new HiddenHitTargets(setup, shown, history) }[interest]
+    if (isLazy) sim.context.past = new LazyLagCompensation(sim, history)
     return sim
   }
 }

@@ -4,9 +4,9 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { hasBit } from '../../src/interest/bit-set.ts'
-import { Centres } from '../../src/interest/centres.ts'
-import { makeInterestGame } from '../../src/interest/interest-game.ts'
+import { compileInterest } from '../../src/interest/compiled-interest.ts'
 import { SpatialGrid } from '../../src/interest/spatial-grid.ts'
+import { Viewpoints } from '../../src/interest/viewpoints.ts'
 
 const RADIUS = 160
 const LEAVE_RADIUS = 200
@@ -31,12 +31,12 @@ it('the grid finds the same points and boxes as measuring the distance to each, 
       const world = new World(game, { strict: true })
       for (const place of points) Object.assign(world.spawn(0, world.takeId(), 0), place)
       world.settle()
-      const setup = makeInterestGame(new SnapshotEncoder(game).layout, {
+      const setup = compileInterest(new SnapshotEncoder(game).layout, {
         grid: { x: 'x', y: 'y', radius: RADIUS, leaveRadius: LEAVE_RADIUS, cell },
         extents: hasExtent ? { dot: { width: 'width', height: 'height' } } : {},
         center: () => ({ ...centre, viewRadius }),
       })
-      const [grid, centres] = [new SpatialGrid(setup), new Centres(setup, () => {})]
+      const [grid, centres] = [new SpatialGrid(setup), new Viewpoints(setup, () => {})]
       const near = new Int32Array(4)
       grid.build(world)
       centres.ask({}, {})

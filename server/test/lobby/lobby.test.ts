@@ -15,7 +15,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { describe, expect, it, vi } from 'vitest'
 import type { ChatLine, ListedRoom, LobbyApi, Party, Presence } from '../../src/cluster/lobby/lobby-api.ts'
-import type { Seeker } from '../../src/cluster/matchmaking/criteria.ts'
+import type { MatchCriteria } from '../../src/cluster/matchmaking/criteria.ts'
 import { LobbyServer } from '../../src/lobby/lobby-server.ts'
 import type { LobbyBackend } from '../../src/lobby/lobby-service.ts'
 import { LobbyVersions } from '../../src/lobby/lobby-versions.ts'
@@ -88,7 +88,7 @@ class FakeLobby {
 
 class Rig {
   readonly lobby = new FakeLobby()
-  readonly asked: Seeker[] = []
+  readonly asked: MatchCriteria[] = []
   readonly summoned: ReadonlyMap<string, LobbyPlace>[] = []
   readonly away = new Map<string, unknown>()
   readonly created: unknown[][] = []

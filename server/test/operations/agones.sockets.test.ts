@@ -3,8 +3,8 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { type LogLine, readSettings, serve } from '../../src/index.ts'
 import { Agones } from '../../src/operations/agones/agones.ts'
 import { walkerRules, walkers } from '../test-game.ts'
+import { type Fault, StandInSidecar } from './fake-sidecar.ts'
 import { SocketPeer } from './socket-peer.ts'
-import { type Fault, StandInSidecar } from './stand-in-sidecar.ts'
 
 async function start(flags: string) {
   const events: string[] = []

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import type { AuthorityStatus } from '../../src/cluster/membership/authority.ts'
 import { Operations } from '../../src/operations/operations.ts'
-import { figuresOf } from '../../src/shard/cluster-figures.ts'
+import { clusterMetricsOf } from '../../src/shard/cluster-metrics.ts'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'
 
@@ -14,7 +14,7 @@ const WELL: AuthorityStatus = { name: 'etcd://store:2379/boats', awayMs: 0, requ
 /** Serves the routes of a shard whose figures the test sets. */
 async function shard() {
   const figures = {
-    ...figuresOf(undefined, 0),
+    ...clusterMetricsOf(undefined, 0),
     ...{ leaseLeftMs: 700, frozenRooms: 0, pauses: 0, takenOver: 0, unsavedMs: 0, unsavedRooms: 0 },
   }
   const operations = new Operations(

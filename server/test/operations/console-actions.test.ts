@@ -6,7 +6,7 @@ import type { LocateAnswer } from '../../src/cluster/ownership/api.ts'
 import type { Actions, Args, ConsoleParts } from '../../src/operations/dashboard/action.ts'
 import { ActionRunner } from '../../src/operations/dashboard/action-runner.ts'
 import { ConsoleTokens } from '../../src/operations/dashboard/console-tokens.ts'
-import { LastMinute } from '../../src/operations/dashboard/last-minute.ts'
+import { LastMinuteCounters } from '../../src/operations/dashboard/last-minute-counters.ts'
 import { OVERVIEW_ACTIONS } from '../../src/operations/dashboard/overview-actions.ts'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'
@@ -125,7 +125,7 @@ it.each([
 })
 
 it('troubles count for a minute', () => {
-  const minute = new LastMinute(() => ({ lateInputs: 3, corrections: 2, errors: 1 }), 0)
+  const minute = new LastMinuteCounters(() => ({ lateInputs: 3, corrections: 2, errors: 1 }), 0)
   for (let ms = 10_000; ms <= 50_000; ms += 10_000) minute.note(ms)
   expect(minute.read(59_000)).toEqual({ lateInputs: 3, corrections: 2, errors: 1, seconds: 59 })
   minute.note(60_000)

@@ -1,8 +1,8 @@
 /** Tests how the console's tokens are given, and how wrong ones are slowed down. */
 import { expect, it } from 'vitest'
 import { readSettings } from '../../src/index.ts'
+import { BruteForceThrottle } from '../../src/operations/dashboard/brute-force-throttle.ts'
 import { ConsoleTokens } from '../../src/operations/dashboard/console-tokens.ts'
-import { GuessBrake } from '../../src/operations/dashboard/guess-brake.ts'
 
 const TOKEN = 'hush-hush-hush-hush'
 
@@ -39,7 +39,7 @@ function brake() {
     return () => {}
   }
   const warnings: string[] = []
-  const made = new GuessBrake({ nowMs: () => clock.ms, after }, ({ message }) => warnings.push(message))
+  const made = new BruteForceThrottle({ nowMs: () => clock.ms, after }, ({ message }) => warnings.push(message))
   const guess = (times: number) => Promise.all(Array.from({ length: times }, () => made.pass('proxy', undefined)))
   return { made, clock, warnings, guess }
 }

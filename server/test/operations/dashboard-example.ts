@@ -1,7 +1,7 @@
 /** Made-up data for the dashboard of a cluster with five shards. */
 
 import type { Member } from '../../src/cluster/membership/membership.ts'
-import { zonesOf } from '../../src/cluster/membership/zones.ts'
+import { zonesOf } from '../../src/cluster/membership/zone-redundancy.ts'
 import type { ClusterStatus } from '../../src/cluster/node/cluster-node-api.ts'
 import type { DashboardState, Sample } from '../../src/operations/dashboard/dashboard-state.ts'
 

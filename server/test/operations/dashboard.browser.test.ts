@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
-import { ConsoleDoor } from '../../src/operations/dashboard/console-door.ts'
+import { ConsoleAuth } from '../../src/operations/dashboard/console-auth.ts'
 import { dashboardRoute } from '../../src/operations/dashboard/dashboard-route.ts'
 import { exampleState } from './dashboard-example.ts'
 
@@ -15,7 +15,7 @@ const TOKEN = 'a-token-of-more-than-sixteen'
 
 function listen(token: string | undefined): Promise<Server> {
   const route = dashboardRoute(
-    new ConsoleDoor({ cluster: { dashboard: token === undefined || { token } } }, () => {}),
+    new ConsoleAuth({ cluster: { dashboard: token === undefined || { token } } }, () => {}),
     {
       hasCluster: true,
       hasDatabase: false,

@@ -6,10 +6,10 @@ import { stripVTControlCharacters } from 'node:util'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { LogLine } from '../../src/log/log-line.ts'
-import { LogLimit } from '../../src/operations/log-limit.ts'
+import { LogRateLimiter } from '../../src/operations/log-rate-limiter.ts'
 import { REDACTED, SECRET_NAMES, scrubbed, scrubText } from '../../src/operations/log-scrub.ts'
 import { levelOf, pinoLog, prettyLine } from '../../src/operations/pino-log.ts'
-import { givenUpLine } from '../../src/room/effects/effect-problems.ts'
+import { givenUpLine } from '../../src/room/effects/effect-errors.ts'
 
 /** A clock that moves only when the test calls `pass`. */
 class HandClock {
@@ -36,10 +36,10 @@ class HandClock {
 
 const dropped = (code: string, message = code): LogLine => ({ level: 'warn', event: 'peer-dropped', code, message })
 
-function limited(): { lines: LogLine[]; clock: HandClock; limit: LogLimit } {
+function limited(): { lines: LogLine[]; clock: HandClock; limit: LogRateLimiter } {
   const lines: LogLine[] = []
   const clock = new HandClock()
-  return { lines, clock, limit: new LogLimit((line) => lines.push(line), clock) }
+  return { lines, clock, limit: new LogRateLimiter((line) => lines.push(line), clock) }
 }
 
 describe('the limit of the log', () => {

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { endingsInBackground } from '../../../scripts/rigs/in-background.ts'
 import { serve } from '../../src/index.ts'
 import type { DashboardState } from '../../src/operations/dashboard/dashboard-state.ts'
-import { withoutSecrets } from '../../src/operations/dashboard/without-secrets.ts'
+import { redactSecrets } from '../../src/operations/dashboard/redact-secrets.ts'
 import { walkerRules, walkers } from '../test-game.ts'
 import { skipWithout } from '../transport/native-uws.ts'
 import { exampleState } from './dashboard-example.ts'
@@ -102,9 +102,9 @@ it('standbys, moves, journeys and events do not name a private room, and the roo
     journeys: [{ atMs: 0, room: 'match-that-has-ended', kind: 'lost', from: 'a', to: '' }],
     events: [{ atMs: 0, level: 'info', event: 'room-moved', message: 'room "match-1" has moved', times: 1 }],
   }
-  const shown = withoutSecrets(state, Uint8Array.of(1))
+  const shown = redactSecrets(state, Uint8Array.of(1))
   expect(JSON.stringify(shown)).not.toContain('match-')
   expect(shown.cluster.standby.rooms[0]?.id).toBe(shown.rooms[0]?.id)
   expect(shown.cluster.moves.moving[0]?.room).toBe(shown.rooms[0]?.id)
-  expect(withoutSecrets(state, Uint8Array.of(2)).rooms[0]?.id).not.toBe(shown.rooms[0]?.id)
+  expect(redactSecrets(state, Uint8Array.of(2)).rooms[0]?.id).not.toBe(shown.rooms[0]?.id)
 })

@@ -1,7 +1,7 @@
 /** Tests that an address which is refused for hours takes few lines of the log, and that these count every refusal. */
 import { VirtualScheduler } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import type { RefusedVisit } from '../../src/connections/refusals.ts'
+import type { RefusedRequest } from '../../src/connections/refusals.ts'
 import type { LogLine } from '../../src/log/log-line.ts'
 import { RefusalLog } from '../../src/operations/refusal-log.ts'
 
@@ -12,7 +12,7 @@ function rig() {
   const lines: LogLine[] = []
   const after = (ms: number, run: () => void) => scheduler.at(scheduler.now() + ms, run)
   const log = new RefusalLog((line) => lines.push(line), { after })
-  const refuse = (address = '203.0.113.7', limit: RefusedVisit['limit'] = 'connectionsPerAddress') =>
+  const refuse = (address = '203.0.113.7', limit: RefusedRequest['limit'] = 'connectionsPerAddress') =>
     log.take(`refused ${address}: ${limit}.`, 'TOO_MANY_CONNECTIONS', { address, limit, isUntrustedProxy: false })
   const pass = (ms: number) => scheduler.runUntil(scheduler.now() + ms)
   return { lines, log, refuse, pass }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Player, Rules } from '../../src/index.ts'
-import { packNotes, unpackNotes } from '../../src/room/backup/pack-notes.ts'
-import { SESSIONS } from '../../src/room/players/sessions.ts'
+import { packNotes, unpackNotes } from '../../src/room/backup/state-note-codec.ts'
+import { SESSIONS } from '../../src/room/players/session-state.ts'
 import { line, play, SECOND, twoShards } from '../host/two-shards.ts'
 import type { Walkers } from '../test-game.ts'
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import type { Player, Room } from '../../src/index.ts'
 import type { Effect } from '../../src/room/api/effect-api.ts'
-import { unpackNotes } from '../../src/room/backup/pack-notes.ts'
+import { unpackNotes } from '../../src/room/backup/state-note-codec.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'

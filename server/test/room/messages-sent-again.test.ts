@@ -15,7 +15,7 @@ function connected() {
   const commit = new OutputCommit(standby as StandbyStream, receivers)
   const connection = new PlayerConnection(NO_LINK, { clock: { nowMs: () => nowMs }, commit, maxSilenceMs: 15_000 })
   receivers.push({ connection })
-  connection.greet(WELCOME, [])
+  connection.sendWelcome(WELCOME, [])
   return {
     connection,
     /** Sends `count` messages, each `afterMs` after the one before. */
@@ -35,7 +35,7 @@ function connected() {
       const link: Link = { ...NO_LINK, send: (_lane, bytes) => void got.push(bytes[0]) }
       connection.detach()
       connection.attach(link)
-      connection.greet(WELCOME, [], heard)
+      connection.sendWelcome(WELCOME, [], heard)
       return got[1]
     },
   }

@@ -3,28 +3,28 @@
 import { type Link, VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Rules } from '../../src/index.ts'
 import type { UntypedRules } from '../../src/room/api/rules.ts'
-import { Ledger } from '../../src/room/backup/ledger.ts'
+import { ReplicaStates } from '../../src/room/backup/replica-states.ts'
 import { ALL_STATES } from '../../src/room/backup/room-states.ts'
-import { Effects } from '../../src/room/effects/effects.ts'
+import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
 import { Features } from '../../src/room/extension/features.ts'
-import { ArrivedInputs } from '../../src/room/inputs/arrived-inputs.ts'
-import { RoomEnd } from '../../src/room/lifecycle/room-end.ts'
+import { InputPacketQueue } from '../../src/room/inputs/input-packet-queue.ts'
+import { RoomClosePolicy } from '../../src/room/lifecycle/room-close-policy.ts'
 import { Match } from '../../src/room/match/match.ts'
 import type { RoomOptions } from '../../src/room/match/room-options.ts'
 import { RoomTime } from '../../src/room/match/room-time.ts'
 import { MessageInbox } from '../../src/room/messages/message-inbox.ts'
-import { RoomNews } from '../../src/room/output/room-news.ts'
+import { RoomNotifier } from '../../src/room/output/room-notifier.ts'
 import { AttributeBroadcast } from '../../src/room/players/attribute-broadcast.ts'
 import type { ServerPlayer } from '../../src/room/players/player.ts'
 import { PlayerTeams } from '../../src/room/players/player-team.ts'
-import { GameChecks } from '../../src/room/rules/game-checks.ts'
 import { Hooks } from '../../src/room/rules/hooks.ts'
+import { RulesDiagnostics } from '../../src/room/rules/rules-diagnostics.ts'
 import { TickTimers } from '../../src/room/rules/tick-timers.ts'
 import { Seats } from '../../src/room/seats/seats.ts'
-import type { Note, RoomPart } from '../../src/room/state/room-part.ts'
-import { RoomParts } from '../../src/room/state/room-parts.ts'
-import { LongWork } from '../../src/tick/long-work.ts'
+import type { StateNote, StateOwner } from '../../src/room/state/state-owner.ts'
+import { StateRegistry } from '../../src/room/state/state-registry.ts'
 import type { TickHandle } from '../../src/tick/tick-loop.ts'
+import { TimeSlicedJobs } from '../../src/tick/time-sliced-jobs.ts'
 import { type Walkers, walkers } from '../test-game.ts'
 
 export const TICK_MS = 1000 / 60
@@ -48,9 +48,9 @@ export class KeptLink implements Link {
 }
 
 /** Gives `to` the state of `from`, as a copy of their room would. */
-export function carry(from: RoomPart, to: RoomPart): void {
-  const notes: Note[] = []
-  const ledger = new Ledger()
+export function carry(from: StateOwner, to: StateOwner): void {
+  const notes: StateNote[] = []
+  const ledger = new ReplicaStates()
   from.note(notes, 'all')
   ledger.apply(notes)
   to.adopt({ ledger } as never)
@@ -66,13 +66,13 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
     tickZeroMs: 0,
     skippedTicks: 0,
     dueMs: (tick) => tick * TICK_MS,
-    doze: (ticks) => void calls.push(`doze ${ticks}`),
-    rest: () => false,
+    markEmpty: (ticks) => void calls.push(`doze ${ticks}`),
+    idle: () => false,
     renumber: () => {},
-    restedTick: -1,
-    group: (ticks) => void calls.push(`group ${ticks}`),
+    lastIdleTick: -1,
+    batch: (ticks) => void calls.push(`group ${ticks}`),
     wake: () => {},
-    rouse: () => void calls.push('rouse'),
+    markActive: () => void calls.push('rouse'),
     pause: () => void calls.push('pause'),
     shift: () => void calls.push('shift'),
     open: () => {
@@ -85,29 +85,29 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
     ...{ id: 'main', publicSeed: 1, secretSeed: 2, development: false, syncTest: false, maxRewindMs: 500 },
     ...{ stuckMs: 5_000, fullFramesPerSecond: 4, messagesAhead: 256, idleMs: 5_000, graceMs: 10_000 },
     ...{ log: () => {}, clock, timer, onEnd: ({ message }) => void calls.push(message) },
-    longWork: new LongWork(timer),
+    longWork: new TimeSlicedJobs(timer),
     ...more,
   }
   const untyped = rules as unknown as UntypedRules
   const match = new Match(walkers, options, 0)
   const time = new RoomTime(handle, options)
-  const hooks = new Hooks(untyped, new GameChecks(walkers, options), options)
+  const hooks = new Hooks(untyped, new RulesDiagnostics(walkers, options), options)
   const features = new Features()
   const players: ServerPlayer[] = []
   const changes = new AttributeBroadcast(match, players, () => {})
   const inbox = new MessageInbox(match, hooks, time, changes, options)
-  const news = new RoomNews({ match, time, players, changes, features }, options)
-  const arrived = new ArrivedInputs(4, options.clock)
+  const news = new RoomNotifier({ match, time, players, changes, features }, options)
+  const arrived = new InputPacketQueue(4, options.clock)
   const teams = new PlayerTeams(match.sim.world, players, () => undefined, options)
   const seats = new Seats(
     players,
     { match, time, hooks, arrived, inbox, news, teams, features, commit: undefined },
     options,
   )
-  const kept = new RoomParts(ALL_STATES)
-  const effects = kept.add(new Effects({}, options))
+  const kept = new StateRegistry(ALL_STATES)
+  const effects = kept.add(new SideEffectQueue({}, options))
   const timers = kept.add(new TickTimers(60, hooks, handle, options))
-  const end = new RoomEnd(options)
+  const end = new RoomClosePolicy(options)
   const copied = { match, time, seats, kept, features, timers, effects, hooks, end, options }
   return { ...copied, inbox, news, scheduler, timer, calls, copied }
 }

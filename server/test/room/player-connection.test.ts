@@ -20,7 +20,7 @@ it('what is sent before the welcome follows it, in order', () => {
   connection.sendMessage(text('one'))
   connection.sendNow(text('two'))
   expect(read(link)).toEqual([])
-  connection.greet(text('welcome'), [text('more')])
+  connection.sendWelcome(text('welcome'), [text('more')])
   connection.send(text('three'))
   expect(read(link)).toEqual(['welcome', 'more', 'one', 'two', 'three'])
 })
@@ -28,7 +28,7 @@ it('what is sent before the welcome follows it, in order', () => {
 it('after a reconnect, the client gets the messages that it has missed, and no other', () => {
   const first = new KeptLink()
   const connection = new PlayerConnection(first, { clock })
-  connection.greet(text('welcome'), [])
+  connection.sendWelcome(text('welcome'), [])
   for (const name of ['a', 'b', 'c']) connection.sendMessage(text(name))
   connection.detach()
   connection.sendMessage(text('d'))
@@ -36,7 +36,7 @@ it('after a reconnect, the client gets the messages that it has missed, and no o
   connection.send(text('lost'))
   const second = new KeptLink()
   connection.attach(second)
-  connection.greet(text('back'), [], 2)
+  connection.sendWelcome(text('back'), [], 2)
   expect(read(second)).toEqual(['back', 'c', 'd', 'notice'])
   expect(connection.lostMessages).toBe(0)
 })
@@ -46,12 +46,12 @@ it.each([
   ['not at all in a migration, where the old connection has brought them', true, 0],
 ])('messages that are no longer kept count as lost %s', (_, isMigration, lost) => {
   const connection = new PlayerConnection(new KeptLink(), { clock })
-  connection.greet(text('welcome'), [])
+  connection.sendWelcome(text('welcome'), [])
   for (let n = 0; n < 5; n++) connection.sendMessage(new Uint8Array(300_000))
   if (isMigration) connection.messages.assumeSentArrived()
   for (const link of [new KeptLink(), new KeptLink()]) {
     connection.attach(link)
-    connection.greet(text('back'), [], 0)
+    connection.sendWelcome(text('back'), [], 0)
   }
   expect(connection.lostMessages).toBe(lost)
 })
@@ -66,7 +66,7 @@ it('a player who is removed during a tick is told once the standbys have that ti
   receivers.push({ connection })
   commit.end(4)
   heldTo(5)
-  connection.greet(text('welcome'), [])
+  connection.sendWelcome(text('welcome'), [])
   commit.begin(6)
   connection.end({ code: 'KICKED', message: 'out' })
   expect([read(link), link.closed, connection.isOpen]).toEqual([['welcome'], false, false])

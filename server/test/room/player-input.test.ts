@@ -1,15 +1,15 @@
 import { ByteWriter, createInputHead, INPUT, InputRing } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { ClientSnapshots } from '../../src/room/connection/client-snapshots.ts'
-import { makeWireTools } from '../../src/room/connection/wire-tools.ts'
-import { ACK_IMPOSSIBLE } from '../../src/room/inputs/plausibility.ts'
+import { makeGameCodecs } from '../../src/room/connection/game-codecs.ts'
 import { PlayerInput } from '../../src/room/inputs/player-input.ts'
+import { ACK_IMPOSSIBLE } from '../../src/room/inputs/suspicion-counters.ts'
 import { readSeatRow } from '../../src/room/match/seat-columns.ts'
 import { RawClient } from '../raw-client.ts'
 import { walkers } from '../test-game.ts'
 import { KeptLink, partsOf, TICK_MS } from './parts-rig.ts'
 
-const tools = makeWireTools(walkers)
+const tools = makeGameCodecs(walkers)
 
 /** The inputs of the player in seat 1. The newest tick that has run is 0. */
 function playerInput() {
@@ -139,7 +139,7 @@ it('bytes that are no input change nothing', () => {
 
 it('an acknowledgement of a snapshot that was never sent is suspicious', () => {
   const { input, snapshots, receive } = playerInput()
-  snapshots.frameSent(3, 50, -1)
+  snapshots.snapshotSent(3, 50, -1)
   receive(4, 0)
   expect(input.plausibility.totals[ACK_IMPOSSIBLE]).toBe(0)
   input.receivedAtMs = 100

@@ -1,7 +1,7 @@
 import { PROVISIONAL_SNAPSHOT, TAGGED_SNAPSHOT } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
+import { makeGameCodecs } from '../../src/room/connection/game-codecs.ts'
 import { OutputCommit } from '../../src/room/connection/output-commit.ts'
-import { makeWireTools } from '../../src/room/connection/wire-tools.ts'
 import type { RoomOptions } from '../../src/room/match/room-options.ts'
 import { RoomOutput } from '../../src/room/output/room-output.ts'
 import { Replication } from '../../src/room/snapshots/replication.ts'
@@ -14,7 +14,7 @@ function outputOf(more: Partial<RoomOptions>) {
   const { seats, match, options, scheduler } = parts
   const commit = options.standby && new OutputCommit(options.standby, seats.players)
   const sources = { history: match.history, held: match.history, events: match.sim.events, world: match.sim.world }
-  const replication = new Replication(walkers, makeWireTools(walkers), sources, options, () => {})
+  const replication = new Replication(walkers, makeGameCodecs(walkers), sources, options, () => {})
   const sending = { ...parts, players: seats.players, replication, commit }
   const output = new RoomOutput(sending, options)
   const link = new KeptLink()

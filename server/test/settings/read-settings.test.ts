@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { readSettings, settingsHelp } from '../../src/index.ts'
-import { takeFlags } from '../../src/settings/own-flags.ts'
+import { takeFlags } from '../../src/settings/custom-flags.ts'
 import { SETTINGS } from '../../src/settings/settings-table.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'tickmesh-settings-'))

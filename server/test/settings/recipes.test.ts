@@ -1,8 +1,8 @@
 /** The files in deploy/ and the commands in the docs use flags and variables that exist. */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { variableFor } from '../../src/settings/env-variables.ts'
 import { SETTINGS } from '../../src/settings/settings-table.ts'
-import { variableFor } from '../../src/settings/variables.ts'
 
 const root = new URL('../../../', import.meta.url)
 const flags = new Set([...SETTINGS.values()].flatMap(({ flag, file }) => [flag, `no-${flag}`, ...(file ? [file] : [])]))

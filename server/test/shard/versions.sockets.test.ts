@@ -2,7 +2,7 @@
 import { afterEach, expect, it } from 'vitest'
 import { endingsInBackground } from '../../../scripts/rigs/in-background.ts'
 import { type Server, serve } from '../../src/index.ts'
-import type { PageHandler } from '../../src/transport/front.ts'
+import type { PageHandler } from '../../src/transport/listener.ts'
 import { SocketPeer } from '../operations/socket-peer.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 

@@ -108,14 +108,14 @@ describe('the tick loop', () => {
     const handle = loop.add(room, 100)
     room.onTick = (tick) => expect(machine.nowMs()).toBeGreaterThanOrEqual(handle.dueMs(tick))
     machine.scheduler.runUntil(101)
-    handle.doze(6)
+    handle.markEmpty(6)
     wakes = 0
     machine.scheduler.runUntil(1_301)
     expect(wakes).toBe(20)
     expect(room.ticks).toEqual(Array.from({ length: 130 }, (_, n) => n + 1))
     machine.scheduler.runUntil(1_335)
     expect(room.ticks.at(-1)).toBe(130)
-    handle.rouse()
+    handle.markActive()
     machine.scheduler.runUntil(1_335.1)
     expect(room.ticks.at(-1)).toBe(133)
     machine.scheduler.runUntil(1_401)
@@ -143,7 +143,7 @@ describe('the tick loop', () => {
     loop.add(awake, 60)
     for (const room of dozing) {
       machine.scheduler.runUntil(machine.scheduler.now() + 23)
-      loop.add(room, 60).doze(6)
+      loop.add(room, 60).markEmpty(6)
     }
     machine.scheduler.runUntil(500)
     wakes = 0

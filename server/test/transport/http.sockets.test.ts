@@ -4,9 +4,9 @@ import { type IncomingMessage, request, type ServerResponse } from 'node:http'
 import { connect } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterEach, describe, expect, it } from 'vitest'
-import { type FrontOptions, MAX_BODY_BYTES } from '../../src/transport/front.ts'
+import { type ListenerOptions, MAX_BODY_BYTES } from '../../src/transport/listener.ts'
 import { stepUntil } from '../link-conformance.ts'
-import { listenForTest, type TestFront } from './front-rig.ts'
+import { listenForTest, type TestFront } from './listener-rig.ts'
 
 const until = (condition: () => boolean): Promise<void> => stepUntil(condition, 5_000, () => wait(1))
 const sha = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
@@ -15,7 +15,7 @@ describe.each(['ws', 'uWebSockets.js'] as const)('HTTP with %s', (name) => {
   const fronts: TestFront[] = []
   async function start(
     handle: (request: IncomingMessage, response: ServerResponse) => void,
-    change: Partial<FrontOptions> = {},
+    change: Partial<ListenerOptions> = {},
   ): Promise<TestFront> {
     const front = await listenForTest(name, handle, change)
     fronts.push(front)
@@ -164,8 +164,8 @@ describe.each(['ws', 'uWebSockets.js'] as const)('HTTP with %s', (name) => {
     const post = 'POST / HTTP/1.1\r\nHost: x\r\n'
     expect(await statusOf(front, `${post}Content-Length: ${MAX_BODY_BYTES + 1}\r\n\r\nstart`)).toBe(413)
     expect(asked).toBe(0)
-    const most = await fetch(front.httpUrl, { method: 'POST', body: new Uint8Array(MAX_BODY_BYTES) })
-    expect([most.status, asked]).toEqual([200, 1])
+    const max = await fetch(front.httpUrl, { method: 'POST', body: new Uint8Array(MAX_BODY_BYTES) })
+    expect([max.status, asked]).toEqual([200, 1])
   })
 
   it('asks the connection guard before the handler, and says why it refuses', async () => {

@@ -3,7 +3,7 @@
  * that need it are skipped.
  */
 import { TestRunner } from 'vitest'
-import type { FrontName } from '../../src/transport/front.ts'
+import type { FrontName } from '../../src/transport/listener.ts'
 import { findUws } from '../../src/transport/uws-module.ts'
 
 /**

@@ -1,8 +1,8 @@
 /** Tests the HTTP requests of proxies, load balancers and health checks, in the forms that these programs send. */
 import { connect } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
-import { MAX_BODY_BYTES } from '../../src/transport/front.ts'
-import { listenForTest, type TestFront } from './front-rig.ts'
+import { MAX_BODY_BYTES } from '../../src/transport/listener.ts'
+import { listenForTest, type TestFront } from './listener-rig.ts'
 
 const fronts: TestFront[] = []
 afterEach(async () => {

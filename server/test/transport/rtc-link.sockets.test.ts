@@ -169,15 +169,15 @@ describe('the WebRTC transport', () => {
   it('limits its peers while many offers never connect, frees them after a timeout, and then accepts clients again', {
     tags: ['long'],
   }, async () => {
-    let most = 0
+    let max = 0
     const statuses: number[] = []
     for (let n = 0; n < rounds(200, 1_000); n += 50) {
       const answers = await Promise.all(Array.from({ length: 50 }, () => signal(server, absent())))
       statuses.push(...answers.map(({ status }) => status))
-      most = Math.max(most, server.transport.peerCount)
+      max = Math.max(max, server.transport.peerCount)
       expect(server.gate.inside).toBe(server.transport.peerCount)
     }
-    expect(most).toBeLessThanOrEqual(20)
+    expect(max).toBeLessThanOrEqual(20)
     // On a busy machine, some peers are freed before the 20th comes, but soon there are too many.
     expect(new Set(statuses)).toEqual(new Set([200, 503]))
     await until(() => server.transport.peerCount === 0)

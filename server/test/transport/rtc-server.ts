@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Link, Scheduler } from '@tickmesh/shared/internal'
-import type { Entry, Visit } from '../../src/connections/connection-guard.ts'
+import type { Entry, RequestSource } from '../../src/connections/connection-guard.ts'
 import { RtcRoute } from '../../src/transport/rtc-route.ts'
 import { RtcTransport, type RtcTransportOptions } from '../../src/transport/rtc-transport.ts'
 
@@ -18,7 +18,7 @@ export const scheduler: Scheduler = {
 
 /** A connection guard that accepts everything unless `refusal` is set, and counts its connections. */
 export class CountingGate {
-  readonly visits: Visit[] = []
+  readonly visits: RequestSource[] = []
   inside = 0
   leftTwice = 0
   refusal: { status: number; code: 'TOO_FAST'; message: string } | undefined
@@ -28,7 +28,7 @@ export class CountingGate {
     return /^https?:\/\/(localhost|shard-2\.example)(:|$)/.test(origin) ? undefined : 'a page from elsewhere'
   }
 
-  knock(visit: Visit) {
+  knock(visit: RequestSource) {
     this.visits.push(visit)
     if (this.refusal !== undefined) return { ok: false as const, ...this.refusal }
     this.inside++

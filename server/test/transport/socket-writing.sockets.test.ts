@@ -4,8 +4,8 @@ import { PassThrough } from 'node:stream'
 import { TLSSocket } from 'node:tls'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { IS_WINDOWS } from '../../../scripts/rigs/windows.ts'
-import { FrameWriter } from '../../src/transport/frame-writer.ts'
 import { descriptorOf, writeAtOnce } from '../../src/transport/socket-writing.ts'
+import { WsFrameWriter } from '../../src/transport/ws-frame-writer.ts'
 
 const opened: Socket[] = []
 afterEach(() => {
@@ -31,7 +31,7 @@ describe('frames that are written without the stream', () => {
     const received = async (isDirect: boolean) => {
       const { client, socket } = await pair()
       const descriptor = isDirect ? descriptorOf(socket) : -1
-      const writer = new FrameWriter()
+      const writer = new WsFrameWriter()
       // The client reads nothing yet, and no system buffers 24 MB.
       for (let n = 0; n < 2_400; n++) writer.write(socket, descriptor, new Uint8Array((n * 977) % 20_011).fill(n))
       expect(socket.writableLength).toBeGreaterThan(0)

@@ -1,4 +1,4 @@
-/** Tests WebSocket links between our server and our client. Clients that misbehave are in fronts.sockets.test.ts. */
+/** Tests WebSocket links between our server and our client. Clients that misbehave are in listeners.sockets.test.ts. */
 import { createServer, type Server } from 'node:http'
 import { type AddressInfo, connect, type Socket } from 'node:net'
 import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises'

@@ -1,7 +1,7 @@
 /** Editions 1 and 2 round each turn of a child by itself. This warns, in development, where that leaves the child behind. */
 import { advise } from '#check-options'
-import type { Kind } from './family.ts'
-import { ANGLE, type Move } from './pose.ts'
+import type { HierarchyType } from './hierarchy-schema.ts'
+import { ANGLE, type PoseDelta } from './pose.ts'
 
 /** Rounding may change a move of fewer steps than this by a quarter or more. */
 const SLOW_STEPS = 2
@@ -12,16 +12,16 @@ export class DriftWarning {
   #slowSteps = 0.5
   readonly #shift = new Float64Array(4)
 
-  /** Call this before the child in `row` follows its parent's `move`. */
-  look(child: Kind, parent: Kind, ints: Int32Array, row: number, move: Move): void {
-    if (move.from[ANGLE] === move.to[ANGLE] || this.#slowSteps > MAX_SLOW_STEPS) return
+  /** Call this before the child in `row` follows its parent's `poseDelta`. */
+  look(child: HierarchyType, parent: HierarchyType, ints: Int32Array, row: number, poseDelta: PoseDelta): void {
+    if (poseDelta.from[ANGLE] === poseDelta.to[ANGLE] || this.#slowSteps > MAX_SLOW_STEPS) return
     const shift = this.#shift.fill(0)
     shift[3] = 1
-    child.pose.addShift(parent.pose, ints, row, move, shift)
+    child.pose.addShift(parent.pose, ints, row, poseDelta, shift)
     let steps = 0
     for (let n = 0; n < 3; n++) {
       const field = child.pose.axes[n]?.field
-      const turned = (shift[n] as number) - (move.to[n] as number) + (move.from[n] as number)
+      const turned = (shift[n] as number) - (poseDelta.to[n] as number) + (poseDelta.from[n] as number)
       if (field !== undefined && field.kind !== 'float32') steps = Math.max(steps, Math.abs(turned) / field.step)
     }
     if (steps < SLOW_STEPS) this.#slowSteps += steps

@@ -1,33 +1,33 @@
 /** What a game with a `parentRef` brings along: the parts for its simulations, screens and lag compensation. */
 
-import { groundOf, type Up } from '../fields/up.ts'
-import type { CompiledEntity, PredictRule } from '../game/compiled.ts'
+import { groundAxisOf, type Up } from '../fields/up-axis.ts'
+import type { CompiledEntity, PredictRule } from '../game/compiled-game.ts'
 import type { CompiledAttachments } from '../game/parent-field.ts'
-import type { NearDrawing } from '../sim/near.ts'
+import type { NearDrawing } from '../sim/near-prediction.ts'
 import type { Simulation } from '../sim/simulation.ts'
-import type { Display } from './display.ts'
-import { DrawnChildren } from './drawn-children.ts'
-import { Family } from './family.ts'
-import { Relations } from './relations.ts'
-import { SeenChildren } from './seen-children.ts'
-import { WorldCarrier } from './world-carrier.ts'
+import type { AttachmentDisplay } from './attachment-display.ts'
+import { ChildLagCompensation } from './child-lag-compensation.ts'
+import { ChildRenderPoses } from './child-render-poses.ts'
+import { HierarchyPredictionPolicy } from './hierarchy-prediction-policy.ts'
+import { HierarchySchema } from './hierarchy-schema.ts'
+import { TransformPropagator } from './transform-propagator.ts'
 
 export function attachmentsOf(entities: readonly CompiledEntity[], predict: PredictRule, up: Up): CompiledAttachments {
-  return new GameAttachments(new Family(entities, up), predict, groundOf(up))
+  return new GameAttachments(new HierarchySchema(entities, up), predict, groundAxisOf(up))
 }
 
-class GameAttachments extends Relations implements CompiledAttachments {
-  carrierFor({ world, context, inputs }: Simulation): WorldCarrier {
-    context.observers.push(new SeenChildren(this, world, inputs))
-    return new WorldCarrier(
-      this.family,
+class GameAttachments extends HierarchyPredictionPolicy implements CompiledAttachments {
+  carrierFor({ world, context, inputs }: Simulation): TransformPropagator {
+    context.observers.push(new ChildLagCompensation(this, world, inputs))
+    return new TransformPropagator(
+      this.schema,
       world,
       this.linksOf(world),
       context.predicting ? undefined : this.keepHistories([world]),
     )
   }
 
-  screenFor(display: Display, near: NearDrawing | undefined): NearDrawing {
-    return new DrawnChildren(this, display, near)
+  screenFor(display: AttachmentDisplay, near: NearDrawing | undefined): NearDrawing {
+    return new ChildRenderPoses(this, display, near)
   }
 }

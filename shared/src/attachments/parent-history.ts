@@ -2,9 +2,9 @@
  * Remembers which parents the players' entities had. A character that jumps off a parent keeps it here until it lands,
  * because screens go on drawing it relative to that parent. Clients and the server each keep their own history.
  */
-import { COLUMN_ID, COLUMN_OWNER, HEADER_COUNTS } from '../game/compiled.ts'
-import { teleportsOf } from '../world/rows.ts'
-import { columnOf, type Family, type Kind, refOf } from './family.ts'
+import { COLUMN_ID, COLUMN_OWNER, HEADER_COUNTS } from '../game/compiled-game.ts'
+import { teleportsOf } from '../world/entity-rows.ts'
+import { columnOf, type HierarchySchema, type HierarchyType, refOf } from './hierarchy-schema.ts'
 
 /** A character that is in the air for longer has left its parent. */
 const MAX_JUMP_SECONDS = 2
@@ -21,7 +21,7 @@ export const TELEPORTS = 3
 const IN_AIR = 4
 export const SPAN = 5
 
-class Spans {
+class ParentSpans {
   /** The newest span comes first. */
   readonly ints = new Int32Array(MAX_SPANS * SPAN)
   end = 0
@@ -38,21 +38,21 @@ class Spans {
 export class ParentHistory {
   /** By the index of an entity type: 1 if it has had a parent among its entities. */
   readonly parentTypes: Uint8Array
-  readonly #family: Family
-  readonly #kinds: readonly Kind[]
+  readonly #schema: HierarchySchema
+  readonly #kinds: readonly HierarchyType[]
   readonly #maxJumpTicks: number
-  readonly #spans = new Map<number, Spans>()
-  readonly #unused: Spans[] = []
+  readonly #spans = new Map<number, ParentSpans>()
+  readonly #unused: ParentSpans[] = []
   #tick = 0
 
-  constructor(family: Family, kinds: readonly Kind[], tickRate: number) {
+  constructor(schema: HierarchySchema, kinds: readonly HierarchyType[], tickRate: number) {
     this.#kinds = kinds
-    this.#family = family
+    this.#schema = schema
     this.#maxJumpTicks = MAX_JUMP_SECONDS * tickRate
-    this.parentTypes = new Uint8Array(family.kinds.length)
+    this.parentTypes = new Uint8Array(schema.kinds.length)
   }
 
-  of(id: number): Spans | undefined {
+  of(id: number): ParentSpans | undefined {
     return this.#spans.get(id)
   }
 
@@ -60,21 +60,21 @@ export class ParentHistory {
   note(ints: Int32Array, tick: number): void {
     this.#tick = tick
     for (let n = 0; n < this.#kinds.length; n++) {
-      const kind = this.#kinds[n] as Kind
+      const kind = this.#kinds[n] as HierarchyType
       for (let row = 0; row < (ints[HEADER_COUNTS + kind.type.index] ?? 0); row++)
         if (columnOf(kind, COLUMN_OWNER, ints, row) !== 0) this.#noteRow(kind, ints, row)
     }
-    if (this.#spans.size > 2 * this.#family.mostChildren) this.#spans.forEach(this.#forgetIfGone)
+    if (this.#spans.size > 2 * this.#schema.maxChildren) this.#spans.forEach(this.#forgetIfGone)
   }
 
-  readonly #forgetIfGone = (spans: Spans, id: number): void => {
+  readonly #forgetIfGone = (spans: ParentSpans, id: number): void => {
     if (spans.notedTick === this.#tick) return
     spans.end = 0
     this.#spans.delete(id)
     this.#unused.push(spans)
   }
 
-  #noteRow(kind: Kind, world: Int32Array, row: number): void {
+  #noteRow(kind: HierarchyType, world: Int32Array, row: number): void {
     const spans = this.#spansBefore(columnOf(kind, COLUMN_ID, world, row))
     const { ints } = spans
     const ref = refOf(kind, world, row)
@@ -91,21 +91,21 @@ export class ParentHistory {
     ints[IN_AIR] = inAir
     if (ref !== undefined) ints[TURNS] = ref.turns ? 1 : 0
     spans.end = Math.min(ints.length, spans.end + SPAN)
-    const parentKind = this.#family.kindOf(world, parent)
+    const parentKind = this.#schema.kindOf(world, parent)
     if (parentKind !== undefined) this.parentTypes[parentKind.type.index] = 1
   }
 
   /** A character that another has thrown must not follow the thrower's moves. */
   #keepsParent(newest: Int32Array, world: Int32Array): boolean {
     if (newest[IN_AIR] === 1 && this.#tick - (newest[SINCE] as number) >= this.#maxJumpTicks) return false
-    const parent = this.#family.kindOf(world, newest[PARENT] as number)
+    const parent = this.#schema.kindOf(world, newest[PARENT] as number)
     return parent !== undefined && parent.grounded === undefined
   }
 
-  #spansBefore(id: number): Spans {
+  #spansBefore(id: number): ParentSpans {
     let spans = this.#spans.get(id)
     if (spans === undefined) {
-      spans = this.#unused.pop() ?? new Spans()
+      spans = this.#unused.pop() ?? new ParentSpans()
       this.#spans.set(id, spans)
     }
     const replaced = spans.indexAt(this.#tick - 1)

@@ -1,8 +1,8 @@
 /** Reads where an entity is and how it is turned, and moves a child from one pose of its parent to another. */
 
 import { floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
-import type { Up } from '../fields/up.ts'
-import type { CompiledEntity, CompiledField } from '../game/compiled.ts'
+import type { Up } from '../fields/up-axis.ts'
+import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
 import { cos, sin } from '../math/trig.ts'
 import { rotateOnGrid } from './grid-rotation.ts'
 
@@ -57,15 +57,15 @@ export class PoseFields {
    * A child stands in `row` of `source`, on a parent at the pose `from`. Writes it to `outRow` of `out` as it stands on that
    * parent at the pose `to`. Values that leave a field's range are clamped.
    */
-  follow(parent: PoseFields, source: Int32Array, row: number, move: Move, out: Int32Array, outRow: number) {
-    const { from, to } = move
+  follow(parent: PoseFields, source: Int32Array, row: number, poseDelta: PoseDelta, out: Int32Array, outRow: number) {
+    const { from, to } = poseDelta
     let isTurned = false
     for (let n = ROTATION; n < POSE_LENGTH; n++) isTurned ||= from[n] !== to[n]
     this.read(source, row, true, own)
     if (isTurned) {
-      findTurn(move)
-      if (move.isReversible) this.#turnOnGrid(parent, move)
-      else turnAround(move)
+      findTurn(poseDelta)
+      if (poseDelta.isReversible) this.#turnOnGrid(parent, poseDelta)
+      else turnAround(poseDelta)
       multiply(turn, own, own)
     }
     for (let n = 0; n < 3; n++) {
@@ -92,12 +92,12 @@ export class PoseFields {
     }
   }
 
-  /** Adds to `shift` how far `move` takes the child in `row`, times the weight in `shift[3]`. */
-  addShift(parent: PoseFields, ints: Int32Array, row: number, move: Move, shift: Float64Array): void {
+  /** Adds to `shift` how far `poseDelta` takes the child in `row`, times the weight in `shift[3]`. */
+  addShift(parent: PoseFields, ints: Int32Array, row: number, poseDelta: PoseDelta, shift: Float64Array): void {
     this.read(ints, row, false, own)
     for (let n = 0; n < 3; n++) point[n] = own[n] as number
-    findTurn(move)
-    turnAround(move)
+    findTurn(poseDelta)
+    turnAround(poseDelta)
     for (let n = 0; n < 3; n++)
       if (parent.axes[n] !== undefined)
         shift[n] = (shift[n] as number) + (shift[3] as number) * ((own[n] as number) - (point[n] as number))
@@ -138,7 +138,7 @@ export class PoseFields {
   }
 
   /** Like `turnAround`, but keeps the place on the parent exactly. */
-  #turnOnGrid(parent: PoseFields, { from, to }: Move): void {
+  #turnOnGrid(parent: PoseFields, { from, to }: PoseDelta): void {
     for (let n = 0; n < 3; n++) {
       const field = this.axes[n]?.field
       const step = field === undefined || field.kind === 'float32' || parent.axes[n] === undefined ? 0 : field.step
@@ -157,17 +157,17 @@ export class PoseFields {
 }
 
 /** Moves the position in `own` with a parent that turns by `turn`. */
-function turnAround({ from, to }: Move): void {
+function turnAround({ from, to }: PoseDelta): void {
   for (let n = 0; n < 3; n++) own[n] = (own[n] as number) - (from[n] as number)
   rotate(turn, own)
   for (let n = 0; n < 3; n++) own[n] = (own[n] as number) + (to[n] as number)
 }
 
 /** Two poses of a parent. */
-export class Move {
+export class PoseDelta {
   readonly from = new Float64Array(POSE_LENGTH)
   readonly to = new Float64Array(POSE_LENGTH)
-  /** True if the parent has teleported between them. Only `Family.readMove` sets it. */
+  /** True if the parent has teleported between them. Only `HierarchySchema.readMove` sets it. */
   isTeleport = false
   /** Set this if the result is moved again and again, so that rounding errors would add up. */
   isReversible = false
@@ -189,7 +189,7 @@ function writeField({ field, offset }: CompiledField, values: Float64Array, at: 
 }
 
 /** Sets the rotation of `turn` to what leads from the rotation of `from` to that of `to`. */
-function findTurn({ from, to, keepsSign }: Move): void {
+function findTurn({ from, to, keepsSign }: PoseDelta): void {
   for (let n = ROTATION; n < ROTATION + 3; n++) turn[n] = -(from[n] as number)
   turn[ROTATION + 3] = from[ROTATION + 3] as number
   multiply(to, turn, turn)

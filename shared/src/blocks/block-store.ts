@@ -8,7 +8,7 @@
  */
 import { assert } from '../errors/error.ts'
 import { Block, type BlockColumn, type BlockType, blankBlock, NO_WORDS } from './block.ts'
-import { WordPool } from './word-pool.ts'
+import { IntArrayPool } from './int-array-pool.ts'
 
 /** A handle has the index of its block in the low bits. The others count how often the index was used before. */
 const SLOT_BITS = 21
@@ -29,7 +29,7 @@ export class BlockStore {
   #keptTicks = 0
   #clock = 0
   readonly #columns: readonly BlockColumn[]
-  #pool = new WordPool()
+  #pool = new IntArrayPool()
   /** Index 0 is never used, because handle 0 means the initial contents. */
   slots: Block[] = [new Block()]
   /** Unused blocks, and sealed blocks by their hash. Both are chained by `next`. */

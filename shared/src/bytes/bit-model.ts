@@ -4,9 +4,9 @@
  * count of the bits that were coded with it.
  */
 import { FULL_TEXTS } from '#texts'
-import { mistake } from '../errors/mistake.ts'
+import { usageError } from '../errors/usage-error.ts'
 
-/** Bit models. Reset them before each frame. */
+/** Bit models. Reset them before each snapshot. */
 export type ModelTable = Uint32Array
 
 /** The count in a bit model stops here. With a higher count, the model would adapt too slowly. */
@@ -27,9 +27,9 @@ export const LEARNING_RATES: Int32Array = Int32Array.from({ length: 1024 }, (_, 
 
 /** `probability` is that of a 1. The higher `seen` is (0 to MAX_SEEN), the less new bits change the model. */
 export function modelWord(probability: number, seen: number): number {
-  // A page has the same bit models as its server, which checks them.
+  // A client has the same bit models as its server, which checks them.
   if (FULL_TEXTS && !(probability > 0 && probability < 1 && Number.isInteger(seen) && seen >= 0 && seen <= MAX_SEEN)) {
-    throw mistake('OUT_OF_RANGE', 'a bit model', [
+    throw usageError('OUT_OF_RANGE', 'a bit model', [
       `a model cannot have the probability ${probability} and the count ${seen}.`,
       `Use a probability above 0 and below 1, and a whole count from 0 to ${MAX_SEEN}.`,
     ])

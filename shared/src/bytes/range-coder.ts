@@ -199,9 +199,9 @@ export class RangeDecoder {
       const count = left > 8 ? 8 : left
       left -= count
       this.#range >>>= count
-      const most = (1 << count) - 1
+      const max = (1 << count) - 1
       const quotient = (this.#code / this.#range) | 0
-      const part = quotient < most ? quotient : most
+      const part = quotient < max ? quotient : max
       this.#code -= Math.imul(this.#range, part)
       value = (value << count) | part
       if (this.#range < TOP_BYTE) this.#normalise()

@@ -1,13 +1,13 @@
 /** Field types that hold more than one number: lists, records and texts. */
 
 import type { List } from '../blocks/block-api.ts'
+import type { BlockFieldHooks } from '../fields/block-field-hooks.ts'
 import { type AnyField, type Field, type FieldKind, int } from '../fields/field.ts'
-import type { FieldBlocks } from '../fields/field-blocks.ts'
+import type { ValueOf } from '../game/inferred-types.ts'
 import type { MessageCoding, MessageField, MessageFields } from '../game/message-field.ts'
-import type { ValueOf } from '../game/shape.ts'
-import type { ItemPart } from '../wire/blocks/item-format.ts'
+import type { ItemPart } from '../wire/blocks/list-item-codec.ts'
 import { ListType } from '../wire/blocks/list-type.ts'
-import { listCoding, recordCoding, textCoding } from '../wire/messages/field-codings.ts'
+import { listCoding, recordCoding, textCoding } from '../wire/messages/field-codecs.ts'
 import { defineList } from './list-view.ts'
 import { defineRecord } from './record-view.ts'
 import { defineText } from './text-view.ts'
@@ -15,7 +15,7 @@ import { defineText } from './text-view.ts'
 /** A field whose column holds the handles of blocks. */
 export interface BlockField<Value> extends Field<Value, 'public'> {
   /** @internal */
-  readonly block: FieldBlocks
+  readonly block: BlockFieldHooks
 }
 
 type ItemOf<Item> = Item extends RecordField<infer F> ? { readonly [K in keyof F]: ValueOf<F[K]> } : ValueOf<Item>
@@ -36,7 +36,10 @@ export interface RecordField<F = Record<string, unknown>>
   readonly coding: MessageCoding
 }
 
-export function blockField<Kind extends FieldKind>(kind: Kind, block: FieldBlocks): BlockField<never> & { kind: Kind } {
+export function blockField<Kind extends FieldKind>(
+  kind: Kind,
+  block: BlockFieldHooks,
+): BlockField<never> & { kind: Kind } {
   return { kind, visibility: 'public', rawMin: 0, rawMax: 0, step: 1, initial: 0, smooth: false, names: [], block }
 }
 

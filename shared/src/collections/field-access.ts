@@ -1,7 +1,7 @@
 /** Finds the block of an entity's field, for the objects through which game code reaches lists, records and texts. */
 import { FULL_TEXTS } from '#texts'
 import type { Block } from '../blocks/block.ts'
-import { type Explanation, mistake } from '../errors/mistake.ts'
+import { type Explanation, usageError } from '../errors/usage-error.ts'
 import { mirrorOf, type RowView, refuse, type ViewHost } from '../fields/row-view.ts'
 import type { ListColumn } from '../wire/blocks/list-type.ts'
 
@@ -29,7 +29,7 @@ interface Writer {
 
 /** Throws OUT_OF_RANGE in development. In production the match goes on, and the server logs the place. */
 export function misuse({ world }: Writer, place: string, explanation: Explanation): void {
-  if (world.strict) throw mistake('OUT_OF_RANGE', place, explanation)
+  if (world.strict) throw usageError('OUT_OF_RANGE', place, explanation)
   world.misused = place
 }
 

@@ -2,24 +2,24 @@
 import { FULL_TEXTS } from '#texts'
 import type { Block } from '../blocks/block.ts'
 import type { Grid } from '../blocks/block-api.ts'
-import { mistake } from '../errors/mistake.ts'
-import { addHidden } from '../fields/own-properties.ts'
+import { usageError } from '../errors/usage-error.ts'
+import { addHidden } from '../fields/enumerable-fields.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
 import { refuse } from '../fields/row-view.ts'
-import { type CompiledGrid, HEADER_COUNTS } from '../game/compiled.ts'
-import type { ChunkType } from '../wire/blocks/chunk-type.ts'
-import { findRow } from '../world/rows.ts'
+import { type CompiledGrid, HEADER_COUNTS } from '../game/compiled-game.ts'
+import type { GridChunkType } from '../wire/blocks/grid-chunk-type.ts'
+import { findRow } from '../world/entity-rows.ts'
 import type { Table } from '../world/table.ts'
 import type { World } from '../world/world.ts'
-import { indexesOf } from './indexes.ts'
+import { indexProxy } from './index-proxy.ts'
 
-const NO_INDEXES = /* @__PURE__ */ indexesOf(Object.prototype, { get: refuseIndex, set: refuseIndex })
+const NO_INDEXES = /* @__PURE__ */ indexProxy(Object.prototype, { get: refuseIndex, set: refuseIndex })
 
 export class GridView implements Grid<unknown> {
   readonly width: number
   readonly height: number
   readonly cellSize: number
-  declare readonly chunk: ChunkType
+  declare readonly chunk: GridChunkType
   declare readonly definition: CompiledGrid
   /** How many chunks the whole grid has. */
   declare readonly chunks: number
@@ -30,7 +30,7 @@ export class GridView implements Grid<unknown> {
   /** True on a client that does not know the cells. */
   readonly #isHidden: boolean
 
-  constructor(world: World, table: Table, definition: CompiledGrid, chunk: ChunkType, firstId: number) {
+  constructor(world: World, table: Table, definition: CompiledGrid, chunk: GridChunkType, firstId: number) {
     Object.setPrototypeOf(GridView.prototype, NO_INDEXES)
     this.width = definition.width
     this.height = definition.height
@@ -127,7 +127,7 @@ export class GridView implements Grid<unknown> {
   #check(x: unknown, y: unknown, call: string): void {
     if (!this.#world.strict || (isNumber(x) && isNumber(y))) return
     const { name } = this.#table.type
-    throw mistake(
+    throw usageError(
       'BAD_ARGUMENT',
       name,
       FULL_TEXTS && [`${name} got ${String(x)} and ${String(y)} instead of two numbers.`, `Call ${call}.`],
@@ -136,7 +136,7 @@ export class GridView implements Grid<unknown> {
 
   #secret(): Error {
     const { name } = this.#table.type
-    return mistake(
+    return usageError(
       'SERVER_ONLY',
       name,
       FULL_TEXTS && [
@@ -148,7 +148,11 @@ export class GridView implements Grid<unknown> {
 }
 
 function refuseIndex(): never {
-  throw mistake('BAD_ARGUMENT', 'grid[…]', FULL_TEXTS && ['a grid is no array.', 'Call get(x, y) or set(x, y, value).'])
+  throw usageError(
+    'BAD_ARGUMENT',
+    'grid[…]',
+    FULL_TEXTS && ['a grid is no array.', 'Call get(x, y) or set(x, y, value).'],
+  )
 }
 
 function isNumber(value: unknown): boolean {

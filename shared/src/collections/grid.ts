@@ -4,11 +4,11 @@
  */
 import { checkOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
-import { checkField, checkWhole, wrong } from '../fields/checks.ts'
+import { checkField, checkWhole, definitionError } from '../fields/definition-assertions.ts'
 import type { AnyField, Field } from '../fields/field.ts'
-import { COLUMN_ID, HEADER_COUNTS } from '../game/compiled.ts'
+import { COLUMN_ID, HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { UntypedGrid } from '../game/untyped-definition.ts'
-import { ChunkType } from '../wire/blocks/chunk-type.ts'
+import { GridChunkType } from '../wire/blocks/grid-chunk-type.ts'
 import type { Table } from '../world/table.ts'
 import { FIRST_KEYED_ID, type World } from '../world/world.ts'
 import { blockField } from './block-fields.ts'
@@ -42,19 +42,19 @@ function checkGrid(width: number, height: number, cell: AnyField, cellSize: numb
   checkWhole(`the height of ${place}`, height, 1, MAX_SIDE)
   checkField(`the cell of ${place}`, cell)
   if (cell.block !== undefined || cell.rawMax - cell.rawMin >= MAX_CELL_VALUES) {
-    throw wrong([
+    throw definitionError([
       `a cell of ${place} is one value with at most ${MAX_CELL_VALUES} steps, but this ${cell.kind} is more.`,
       'Use int, bool, enumeration or fixed with a smaller range, and a second grid for a second value.',
     ])
   }
   if (cell.visibility !== 'public' && cell.visibility !== 'server') {
-    throw wrong([
+    throw definitionError([
       `the cells of ${place} have no owner and no team.`,
       'Make them public or serverOnly. To hide distant cells, use `interest` in the rules.',
     ])
   }
   if (!(Number.isFinite(cellSize) && cellSize > 0))
-    throw wrong([`the cellSize of ${place} is ${cellSize}.`, 'Give a number above 0.'])
+    throw definitionError([`the cellSize of ${place} is ${cellSize}.`, 'Give a number above 0.'])
 }
 
 /**
@@ -79,7 +79,7 @@ export function grid<Cell>(
   const shift = Math.ceil(width / 32) * Math.ceil(height / 32) > MAX_CHUNKS ? 6 : 5
   const across = ((width - 1) >> shift) + 1
   const max = across * (((height - 1) >> shift) + 1)
-  const chunk = new ChunkType(cell, shift, [width, height])
+  const chunk = new GridChunkType(cell, shift, [width, height])
   const cells = { ...blockField('cells', chunk), visibility: cell.visibility }
   const definition: GridDefinition<Cell> = {
     ...{ kind: 'grid', width, height, cellSize, predict, cell, shift, across },

@@ -1,16 +1,16 @@
 /** The object that game code gets for a list. block-api.ts documents its methods. */
 import { FULL_TEXTS } from '#texts'
 import type { List } from '../blocks/block-api.ts'
-import { mistake } from '../errors/mistake.ts'
+import { usageError } from '../errors/usage-error.ts'
 import { type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
 import type { ListColumn } from '../wire/blocks/list-type.ts'
-import { defineObjectField, type FieldSource } from '../world/field-object.ts'
+import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
 import { blockOf, draftOf, misuse, tooLong } from './field-access.ts'
-import { indexesOf } from './indexes.ts'
+import { indexProxy } from './index-proxy.ts'
 
 /** For JavaScript, which has no types to stop it: `hand[0]`, and the other methods of arrays, which use such indexes. */
-const AS_ARRAY = /* @__PURE__ */ indexesOf<ListView>(Array.prototype, {
+const AS_ARRAY = /* @__PURE__ */ indexProxy<ListView>(Array.prototype, {
   get: (list, index) => (Number.isInteger(index) && index >= 0 ? list.at(index) : undefined),
   set: (list, index, item) => (index === list.length ? list.splice(index, 0, item) : list.set(index, item)),
 })
@@ -180,7 +180,7 @@ class ListView implements List<unknown> {
   #arrayOf(items: Iterable<unknown>): unknown[] {
     if (typeof items === 'object' && typeof items?.[Symbol.iterator] === 'function') return Array.from(items)
     const { place } = this.#column
-    throw mistake('BAD_ARGUMENT', place, FULL_TEXTS && [`${place} was set to ${String(items)}.`, 'Give an array.'])
+    throw usageError('BAD_ARGUMENT', place, FULL_TEXTS && [`${place} was set to ${String(items)}.`, 'Give an array.'])
   }
 
   #convert(item: unknown): Int32Array {

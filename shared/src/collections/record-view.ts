@@ -4,7 +4,7 @@ import { fromRaw, toRaw } from '../fields/quantize.ts'
 import type { PartMaker } from '../fields/row-view.ts'
 import { printAsPlain } from '../fields/to-plain.ts'
 import type { ListColumn } from '../wire/blocks/list-type.ts'
-import { defineObjectField, type FieldSource } from '../world/field-object.ts'
+import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
 import { blockOf, draftOf } from './field-access.ts'
 
 /** Assigning an object to the field changes only the parts that the object names, as with flags. */

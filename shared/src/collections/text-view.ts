@@ -2,7 +2,7 @@
 import { FULL_TEXTS } from '#texts'
 import type { RowView } from '../fields/row-view.ts'
 import type { ListColumn } from '../wire/blocks/list-type.ts'
-import { cutText } from '../wire/messages/well-formed.ts'
+import { cutText } from '../wire/messages/well-formed-unicode.ts'
 import { blockOf, draftOf, misuse, tooLong } from './field-access.ts'
 
 export function defineText(proto: object, name: string, column: ListColumn): void {

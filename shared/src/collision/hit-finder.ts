@@ -1,8 +1,8 @@
 /** Finds the entities of a world whose hitboxes a ray or a circle hits. */
 import type { AnyField } from '../fields/field.ts'
 import type { Queries, Queries2, Queries3 } from './hitbox-query.ts'
-import type { Places } from './places.ts'
-import { type RayStop, rayStop } from './ray-stops.ts'
+import { type RayStop, rayStop } from './ray-obstacles.ts'
+import type { SpatialIndex } from './spatial-index.ts'
 
 /** What this file needs of a world. */
 export interface World {
@@ -13,7 +13,7 @@ export interface World {
 
 export interface Table {
   readonly count: number
-  readonly places: Pick<Places, 'openForHitbox' | 'close'> | undefined
+  readonly places: Pick<SpatialIndex, 'openForHitbox' | 'close'> | undefined
   livesAt(row: number): boolean
   viewAt(row: number): object
 }
@@ -44,7 +44,7 @@ export interface Findable {
   finder(targets: readonly Target[], present?: Present): HitFinder
 }
 
-/** Like the queries of one shape, for the parts of the entity in a row. part-finder.ts implements them. */
+/** Like the queries of one shape, for the parts of the entity in a row. hitbox-part-finder.ts implements them. */
 export interface PartQueries extends Queries {
   readonly dimensions: 2 | 3
   /** The name of the part that the last query has found. */

@@ -1,10 +1,10 @@
 /** Declares a hitbox of several named shapes, whose sizes and offsets may follow the entity's fields. */
 import { checkOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
-import { checkCount, checkName, entriesOf, wrong } from '../fields/checks.ts'
+import { checkCount, checkName, definitionError, entriesOf } from '../fields/definition-assertions.ts'
 import type { FieldOf, Findable, PartQueries } from './hit-finder.ts'
 import { finder, type Measure, type Part, type Placement3 } from './hitbox.ts'
-import { measuresOf, PartFinder } from './part-finder.ts'
+import { HitboxPartFinder, measuresOf } from './hitbox-part-finder.ts'
 
 const MAX_PARTS = 32
 
@@ -45,14 +45,15 @@ export function parts<Name extends string>(
   const { x = 'x', y = 'y', z = 'z', angle } = placement
   const { dimensions } = Object.values(shapes)[0] as Part
   const own = Object.freeze({ ...shapes })
-  const queriesFor = (fieldOf: FieldOf, isZUp: boolean) => new PartFinder(own, dimensions, fieldOf, isZUp)
+  const queriesFor = (fieldOf: FieldOf, isZUp: boolean) => new HitboxPartFinder(own, dimensions, fieldOf, isZUp)
   return Object.freeze({ kind: 'parts', dimensions, x, y, z, angle, parts: own, finder, queriesFor })
 }
 
 function checkParts(shapes: Readonly<Record<string, Part>>, placement: Placement3): void {
   const entries = entriesOf('parts(…)', shapes)
   checkCount('parts(…)', entries.length, 1, MAX_PARTS)
-  if (placement.at !== undefined) throw wrong(['parts(…) has `at` for all parts.', 'Give `at` to each shape.'])
+  if (placement.at !== undefined)
+    throw definitionError(['parts(…) has `at` for all parts.', 'Give `at` to each shape.'])
   for (const [name, part] of entries) {
     checkName('parts(…)', name)
     checkPart(`the part "${name}" of a hitbox`, part, entries[0]?.[1].dimensions)
@@ -61,24 +62,30 @@ function checkParts(shapes: Readonly<Record<string, Part>>, placement: Placement
 
 function checkPart(place: string, part: Part, dimensions: 2 | 3 | undefined): void {
   if (part?.dimensions === undefined || 'parts' in part)
-    throw wrong([`${place} is no shape.`, 'Give one shape for each name, as in parts({ head: sphere(0.15) }).'])
+    throw definitionError([
+      `${place} is no shape.`,
+      'Give one shape for each name, as in parts({ head: sphere(0.15) }).',
+    ])
   if (part.dimensions !== dimensions)
-    throw wrong([`${place} is ${part.dimensions}D, but the first part is not.`, 'Use only 2D or only 3D shapes.'])
+    throw definitionError([
+      `${place} is ${part.dimensions}D, but the first part is not.`,
+      'Use only 2D or only 3D shapes.',
+    ])
   if (part.x !== 'x' || part.y !== 'y' || (part.z ?? 'z') !== 'z')
-    throw wrong([
+    throw definitionError([
       `${place} names position fields of its own.`,
       "Name them for all parts, as in parts({ … }, { x: 'left' }). Move one part by `at`.",
     ])
   const axes = ['x', 'y', 'z'].slice(0, dimensions)
   const { at = {} } = part
   if (typeof at !== 'object' || at === null || Object.keys(at).some((axis) => !axes.includes(axis)))
-    throw wrong([
+    throw definitionError([
       `${place} has at: ${JSON.stringify(at)}.`,
       `Give offsets along ${axes.join(', ')}, as in at: { y: 1.6 }.`,
     ])
   for (const measure of measuresOf(part))
     if (!isMeasure(measure))
-      throw wrong([
+      throw definitionError([
         `${place} has ${typeof measure === 'number' ? measure : JSON.stringify(measure)} as a size or an offset.`,
         "Give a finite number, the name of a field, or { field: 'height', times: 0.5, plus: 0 }.",
       ])

@@ -5,7 +5,7 @@
  */
 
 import { cos, sin } from '../math/trig.ts'
-import { slabEntry, slabExit } from './slab.ts'
+import { slabEntry, slabExit } from './ray-slab.ts'
 
 /**
  * Distance along a ray to the sphere around (cx, cy, cz); -1 if the ray misses. Source: Ericson, Real-Time Collision

@@ -1,5 +1,12 @@
-/** Checks the lists, records, texts and grids of a game definition. Production pages do not load this file. */
-import { checkCount, checkField, checkName, checkWhole, entriesOf, wrong } from '../fields/checks.ts'
+/** Checks the lists, records, texts and grids of a game definition. Production clients do not load this file. */
+import {
+  checkCount,
+  checkField,
+  checkName,
+  checkWhole,
+  definitionError,
+  entriesOf,
+} from '../fields/definition-assertions.ts'
 import type { AnyField } from '../fields/field.ts'
 import type { UntypedDefinition } from '../game/untyped-definition.ts'
 import type { ListType } from '../wire/blocks/list-type.ts'
@@ -9,7 +16,7 @@ export const MAX_LIST_NUMBERS = 16_384
 const MAX_TEXT_LENGTH = 4_096
 export const MAX_RECORD_FIELDS = 16
 const MAX_GRIDS = 8
-/** A player who joins gets the whole world in one frame, and a new standby in one keyframe. */
+/** A player who joins gets the whole world in one snapshot, and a new standby in one keyframe. */
 const MAX_BYTES = 12 * 1024 * 1024
 
 export function checkBlockField(place: string, { kind, block }: AnyField): void {
@@ -26,20 +33,20 @@ export function checkBlockField(place: string, { kind, block }: AnyField): void 
 
 function checkPart(place: string, field: AnyField): void {
   if (field?.block !== undefined || ['text', 'bytes'].includes(field?.kind)) {
-    throw wrong([
+    throw definitionError([
       `${place} is a ${field.kind}, but in an entity, lists and records hold only single values.`,
       'Make an entity for each item, with a field of its own for the text or the inner list.',
     ])
   }
   checkField(place, field)
   if (field.visibility !== 'public')
-    throw wrong([`${place} is hidden on its own.`, 'Hide the whole field, as in ownerOnly(list(…)).'])
+    throw definitionError([`${place} is hidden on its own.`, 'Hide the whole field, as in ownerOnly(list(…)).'])
 }
 
 /** Inputs, events and commands have single values only. */
 export function refuseBlock(place: string, field: AnyField): void {
   if (field.block === undefined) return
-  throw wrong([
+  throw definitionError([
     `${place} is a ${field.kind}, which only entities and messages can have.`,
     'Declare single values here, or send a message.',
   ])
@@ -50,9 +57,13 @@ export function checkGrids({ id, grids = {}, entities }: UntypedDefinition): voi
   checkCount(`${id}.grids`, all.length, 0, MAX_GRIDS)
   for (const [name, grid] of all) {
     checkName(`${id}.grids`, name, ['find'])
-    if (name in entities) throw wrong([`${id} has a grid and an entity type "${name}".`, 'Rename one of them.'])
+    if (name in entities)
+      throw definitionError([`${id} has a grid and an entity type "${name}".`, 'Rename one of them.'])
     if (grid?.kind !== 'grid')
-      throw wrong([`${id}.grids.${name} is not a grid.`, 'Declare it with a call such as grid(600, 600, int(0, 100)).'])
+      throw definitionError([
+        `${id}.grids.${name} is not a grid.`,
+        'Declare it with a call such as grid(600, 600, int(0, 100)).',
+      ])
   }
   const types = [...Object.entries(entities), ...all.map(([name, grid]) => [name, grid.entity()] as const)]
   const sizes = types.map(([name, { fields, max = 256 }]) => ({
@@ -62,7 +73,7 @@ export function checkGrids({ id, grids = {}, entities }: UntypedDefinition): voi
   const bytes = Math.ceil(sizes.reduce((sum, size) => sum + size.bytes, 0))
   if (bytes <= MAX_BYTES) return
   const [largest] = sizes.sort((a, b) => b.bytes - a.bytes)
-  throw wrong([
+  throw definitionError([
     `the lists, texts and grids of ${id} can take ${bytes} bytes in one snapshot, but the limit is ${MAX_BYTES}. "${largest?.name}" takes the largest part.`,
     'Lower `max` of the entity type, the length of its lists, or the range of the values.',
   ])

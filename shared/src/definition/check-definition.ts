@@ -4,14 +4,21 @@
  */
 
 import type { Hitbox, Part } from '../collision/hitbox.ts'
+import { measuresOf } from '../collision/hitbox-part-finder.ts'
 import type { HitboxParts } from '../collision/hitbox-parts.ts'
-import { measuresOf } from '../collision/part-finder.ts'
-import { checkCount, checkField, checkName, checkWhole, entriesOf, wrong } from '../fields/checks.ts'
+import {
+  checkCount,
+  checkField,
+  checkName,
+  checkWhole,
+  definitionError,
+  entriesOf,
+} from '../fields/definition-assertions.ts'
 import type { AnyField, FieldKind } from '../fields/field.ts'
-import type { Up } from '../fields/up.ts'
-import { MAX_TICKS_PER_SNAPSHOT } from '../game/compiled.ts'
+import type { Up } from '../fields/up-axis.ts'
+import { MAX_TICKS_PER_SNAPSHOT } from '../game/compiled-game.ts'
 import { EDITIONS } from '../game/editions.ts'
-import { type InputDefinition, toLevel } from '../game/input.ts'
+import { type InputDefinition, toHeldInput } from '../game/input.ts'
 import type { MessageField } from '../game/message-field.ts'
 import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 import { MAX_BUILD_NAME } from '../game/version.ts'
@@ -19,7 +26,7 @@ import { hasOwn } from '../platform/has-own.ts'
 import { checkBlockField, checkGrids, refuseBlock } from './check-blocks.ts'
 import { checkMessages } from './check-messages.ts'
 import { checkPublic, checkRecords, MAX_PER_TICK, MAX_RECORD_FIELDS } from './check-records.ts'
-import { checkUp } from './check-up.ts'
+import { checkUpAxis } from './check-up-axis.ts'
 
 /** Snapshots have a bit for each type, and for each field of a type. */
 const MAX_ENTITY_TYPES = 64
@@ -62,18 +69,21 @@ export function checkDefinition(definition: UntypedDefinition, tickRate: number,
     checkName(`${id}.entities`, name)
     checkEntity(`${id}.entities.${name}`, entity, definition.up)
   }
-  checkUp(definition)
+  checkUpAxis(definition)
   checkGrids(definition)
   if (definition.predict === 'near' && types.every(([, { body }]) => body === undefined))
-    throw wrong([`${id}.predict is 'near', but no entity has a body.`, "Give one a `body`, or choose 'own' or 'all'."])
+    throw definitionError([
+      `${id}.predict is 'near', but no entity has a body.`,
+      "Give one a `body`, or choose 'own' or 'all'.",
+    ])
   if (definition.level !== undefined && typeof definition.level?.pack !== 'function')
-    throw wrong([
+    throw definitionError([
       `${id}.level is not a declaration.`,
       'Write `level: level<YourType>()`, and give the data to room.setLevel in rules.onCreate.',
     ])
   if (definition.watch !== undefined) {
     if (typeof definition.watch?.Screen !== 'function')
-      throw wrong([`${id}.watch is not a declaration.`, 'Write `watch: watchable({ maxMsAgo: 3_000 })`.'])
+      throw definitionError([`${id}.watch is not a declaration.`, 'Write `watch: watchable({ maxMsAgo: 3_000 })`.'])
     checkWhole(`${id}.watch.maxMsAgo`, definition.watch.maxMsAgo, 0, MAX_MS_AGO)
   }
   checkRecords(`${id}.events`, definition.events, checkPublic)
@@ -83,7 +93,7 @@ export function checkDefinition(definition: UntypedDefinition, tickRate: number,
 
 export function checkWorldSize(id: string, worldInts: number): void {
   if (worldInts > MAX_WORLD_INTS) {
-    throw wrong([
+    throw definitionError([
       `${id}.entities need ${worldInts * 4} bytes of memory for each world, but ${MAX_WORLD_INTS * 4} are the most.`,
       'Lower `max` of the entities.',
     ])
@@ -93,24 +103,24 @@ export function checkWorldSize(id: string, worldInts: number): void {
 function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate: number): void {
   const { id, build, maxPlayers, predict, inputDelayTicks } = definition
   if (typeof id !== 'string' || !/^[a-z0-9][a-z0-9-]{0,39}$/.test(id)) {
-    throw wrong([
+    throw definitionError([
       `the game's id is "${String(id)}", which is not allowed.`,
       'Use a to z, 0 to 9 and "-", 40 characters at most, and no "-" at the start.',
     ])
   }
   checkEdition(definition)
   if (build !== undefined && (typeof build !== 'string' || build === '' || build.length > MAX_BUILD_NAME))
-    throw wrong([`${id}.build is "${String(build)}".`, `Use a string of 1 to ${MAX_BUILD_NAME} characters.`])
+    throw definitionError([`${id}.build is "${String(build)}".`, `Use a string of 1 to ${MAX_BUILD_NAME} characters.`])
   checkWhole(`${id}.tickRate`, tickRate, 1, 240)
   checkWhole(`${id}.snapshotRate`, snapshotRate, 1, 240)
   if (tickRate % snapshotRate !== 0) {
-    throw wrong([
+    throw definitionError([
       `${id}.snapshotRate is ${snapshotRate}, which does not divide the tickRate ${tickRate}.`,
       `Choose one of ${divisorsOf(tickRate).join(', ')}.`,
     ])
   }
   if (tickRate / snapshotRate > MAX_TICKS_PER_SNAPSHOT) {
-    throw wrong([
+    throw definitionError([
       `${id}.snapshotRate is ${snapshotRate}, so ${tickRate / snapshotRate} ticks lie between two snapshots, but ${MAX_TICKS_PER_SNAPSHOT} are the most.`,
       'Raise snapshotRate.',
     ])
@@ -118,7 +128,7 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
   if (maxPlayers !== undefined) checkWhole(`${id}.maxPlayers`, maxPlayers, 1, 1000)
   if (inputDelayTicks !== undefined) checkWhole(`${id}.inputDelayTicks`, inputDelayTicks, 0, 30)
   if (predict !== undefined && typeof predict !== 'function' && !['own', 'near', 'all'].includes(predict)) {
-    throw wrong([
+    throw definitionError([
       `${id}.predict is ${String(predict)}.`,
       `Give 'own', 'near', 'all', or a function (entity, seat, world) => boolean.`,
     ])
@@ -128,7 +138,7 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
 function checkEdition({ id, edition }: UntypedDefinition): void {
   if (edition === undefined || (typeof edition === 'number' && edition in EDITIONS)) return
   const given = typeof edition === 'string' ? `the string "${edition}"` : String(edition)
-  throw wrong([
+  throw definitionError([
     `${id}.edition is ${given}, but this release of Tickmesh has the editions ${Object.keys(EDITIONS).join(', ')}.`,
     'Name one of these numbers. If the game was written for a later edition, upgrade Tickmesh.',
   ])
@@ -152,13 +162,13 @@ function checkInputs(place: string, inputs: Readonly<Record<string, InputDefinit
       continue
     }
     if (input?.kind !== 'level') checkField(`${place}.${name}`, input)
-    const { parts } = toLevel(input)
+    const { parts } = toHeldInput(input)
     for (const { field } of parts) checkLevel(`${place}.${name}`, field)
     count += parts.length
   }
   checkCount(place, count, 0, MAX_INPUTS)
   if (pressValues > MAX_PRESS_VALUES) {
-    throw wrong([
+    throw definitionError([
       `the presses of ${place} have ${pressValues} values together.`,
       `Declare at most ${MAX_PRESS_VALUES}; each counts \`perTick\` times. Send larger orders as messages.`,
     ])
@@ -168,13 +178,13 @@ function checkInputs(place: string, inputs: Readonly<Record<string, InputDefinit
 /** Returns how many values the press has. */
 function checkPressValues(place: string, values: Readonly<Record<string, AnyField>>): number {
   if (typeof values !== 'object' || values === null || typeof values.kind === 'string')
-    throw wrong([`${place} has values without names.`, 'Name each value, as in press({ x: int(0, 800) }).'])
+    throw definitionError([`${place} has values without names.`, 'Name each value, as in press({ x: int(0, 800) }).'])
   const fields = Object.entries(values)
   checkCount(place, fields.length, 1, MAX_RECORD_FIELDS)
   for (const [name, field] of fields) {
     checkName(place, name)
     if (PRESS_KINDS.includes(field?.kind) && field.visibility === 'public') continue
-    throw wrong([
+    throw definitionError([
       `${place}.${name} cannot be a value of a press.`,
       'Use bool(), int(...), fixed(...), angle(...), enumeration(...) or entityRef(), without ownerOnly or serverOnly. For a string or list, send a message.',
     ])
@@ -185,13 +195,13 @@ function checkPressValues(place: string, values: Readonly<Record<string, AnyFiel
 function checkLevel(place: string, field: AnyField): void {
   refuseBlock(place, field)
   if (field.visibility !== 'public') {
-    throw wrong([
+    throw definitionError([
       `${place} is ownerOnly, teamOnly or serverOnly, which only fields of entities can be.`,
       'Use privateInput(...) to hide an input from other players.',
     ])
   }
   if (field.kind === 'flags' || field.kind === 'float32') {
-    throw wrong([
+    throw definitionError([
       `${place} is of kind ${field.kind}, which an input cannot be.`,
       'Use bool, int, fixed, angle, enumeration or entityRef.',
     ])
@@ -205,7 +215,7 @@ function checkEntity(place: string, entity: UntypedEntity, up: Up): void {
   for (const [name, field] of fields) {
     checkName(`${place}.fields`, name, TAKEN_BY_ENTITIES)
     if ((field as MessageField)?.kind === 'text')
-      throw wrong([
+      throw definitionError([
         `${place}.fields.${name} is text(…), which only messages have.`,
         'In an entity, write textField(…).',
       ])
@@ -221,27 +231,30 @@ function checkEntity(place: string, entity: UntypedEntity, up: Up): void {
 /** The rest is checked by the code that made the body. */
 function checkBody(place: string, { body, onContact }: UntypedEntity): void {
   if (body !== undefined && typeof body?.prepare !== 'function')
-    throw wrong([`${place}.body was not made by physics.body().`, 'Write body: physics.body({ shape: … }).'])
+    throw definitionError([`${place}.body was not made by physics.body().`, 'Write body: physics.body({ shape: … }).'])
   if (body === undefined && onContact !== undefined)
-    throw wrong([`${place} has onContact, but no body.`, 'Add body: physics.body({ shape: … }), or remove onContact.'])
+    throw definitionError([
+      `${place} has onContact, but no body.`,
+      'Add body: physics.body({ shape: … }), or remove onContact.',
+    ])
 }
 
 function checkUse(place: string, part: string, entity: UntypedEntity, name: string, kinds: readonly FieldKind[]): void {
   const field = hasOwn(entity.fields, name) ? entity.fields[name] : undefined
   if (field === undefined) {
-    throw wrong([
+    throw definitionError([
       `${place}.${part} uses the field "${name}", which does not exist.`,
       `Use one of: ${Object.keys(entity.fields).join(', ')}.`,
     ])
   }
   if (field.visibility !== 'public') {
-    throw wrong([
+    throw definitionError([
       `${place}.${part} uses the field "${name}", which is not public.`,
       'Clients need its value: declare the field without ownerOnly, teamOnly or serverOnly.',
     ])
   }
   if (!kinds.includes(field.kind)) {
-    throw wrong([
+    throw definitionError([
       `${place}.${part} uses the field "${name}", which is of kind ${field.kind}.`,
       `Use a field of kind ${kinds.join(', ')}.`,
     ])
@@ -250,7 +263,7 @@ function checkUse(place: string, part: string, entity: UntypedEntity, name: stri
 
 function checkHitbox(place: string, entity: UntypedEntity, hitbox: Hitbox | HitboxParts): void {
   if (hitbox?.kind === undefined)
-    throw wrong([
+    throw definitionError([
       `${place}.hitbox is no shape.`,
       'Write circle(12), or parts({ head: …, body: … }) for several shapes.',
     ])
@@ -259,7 +272,7 @@ function checkHitbox(place: string, entity: UntypedEntity, hitbox: Hitbox | Hitb
   if (hitbox.kind === 'parts')
     for (const [name, part] of Object.entries(hitbox.parts)) checkPart(place, entity, name, part)
   else if (needsParts(hitbox))
-    throw wrong([
+    throw definitionError([
       `${place}.hitbox has \`at\`, or a size that is no number, but only a part can.`,
       `Give the shape a name: hitbox: parts({ body: ${hitbox.kind}(…) }).`,
     ])
@@ -280,9 +293,9 @@ function checkPart(place: string, entity: UntypedEntity, name: string, part: Par
 function checkIndex(place: string, { index, fields }: UntypedEntity, up: Up): void {
   if (index === undefined) return
   if (typeof index?.bucketsFor !== 'function')
-    throw wrong([`${place}.index was not made by placeIndex().`, 'Write index: placeIndex(5).'])
+    throw definitionError([`${place}.index was not made by placeIndex().`, 'Write index: placeIndex(5).'])
   if (!(typeof index.cell === 'number' && index.cell >= 1e-9 && index.cell <= 1e9)) {
-    throw wrong([
+    throw definitionError([
       `${place}.index has cells of size ${String(index.cell)}.`,
       'Give the usual radius of your queries, from 1e-9 to 1e9.',
     ])
@@ -290,7 +303,7 @@ function checkIndex(place: string, { index, fields }: UntypedEntity, up: Up): vo
   const numbers = Object.keys(fields).filter((name) => ['int', 'fixed', 'float32'].includes(fields[name]?.kind ?? ''))
   for (const name of [index.x, index.on(up).y]) {
     if (numbers.includes(name)) continue
-    throw wrong([
+    throw definitionError([
       `${place}.index uses "${String(name)}", which is no int, fixed or float32 field of this type.`,
       "Declare the field, or name others: placeIndex(5, { x: 'left', y: 'top' }).",
     ])
@@ -301,9 +314,12 @@ function checkMotion(place: string, entity: UntypedEntity): void {
   const { motion } = entity
   if (motion === undefined || typeof motion === 'function') return
   if (typeof motion !== 'object')
-    throw wrong([`${place}.motion is ${String(motion)}.`, 'Give a function, or linear(...).'])
+    throw definitionError([`${place}.motion is ${String(motion)}.`, 'Give a function, or linear(...).'])
   const pairs = motion?.pairs ?? []
   if (pairs.length === 0)
-    throw wrong([`${place}.motion has no fields to move.`, "Name a position and its velocity: linear(['x', 'vx'])."])
+    throw definitionError([
+      `${place}.motion has no fields to move.`,
+      "Name a position and its velocity: linear(['x', 'vx']).",
+    ])
   for (const name of pairs.flat()) checkUse(place, 'motion', entity, name, MOVING)
 }

@@ -1,11 +1,11 @@
 /** Checks the messages and requests of a game definition, and that each of them can be sent when it is full. */
 
-import { checkCount, checkName, checkWhole, entriesOf, wrong } from '../fields/checks.ts'
+import { checkCount, checkName, checkWhole, definitionError, entriesOf } from '../fields/definition-assertions.ts'
 import type { MessageField, MessageFields, RequestField } from '../game/message-field.ts'
 import { checkedSizeOf } from '../game/message-size.ts'
 import type { UntypedDefinition } from '../game/untyped-definition.ts'
-import { ANSWER_INDEX, REQUEST_NUMBER } from '../requests/answer.ts'
-import { CONTROL_LIMITS, type ControlLimits, SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
+import { ANSWER_INDEX, REQUEST_NUMBER } from '../requests/rpc-format.ts'
+import { CONTROL_LIMITS, type ControlLimits, SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-validator.ts'
 import { checkPublic, checkRecords, hiddenField, MAX_RECORD_FIELDS } from './check-records.ts'
 
 /** How many lists and records may stand within each other. */
@@ -20,7 +20,10 @@ export function checkMessages(place: string, messages: UntypedDefinition['messag
   checkRecords(`${place}.toClient`, messages?.toClient, checkMessageField, isRequestField)
   for (const [name, fields] of toClient) {
     if (requestIn(fields) !== undefined)
-      throw wrong([`${place}.toClient.${name} is a request, but only clients can ask.`, 'Declare it under `toServer`.'])
+      throw definitionError([
+        `${place}.toClient.${name} is a request, but only clients can ask.`,
+        'Declare it under `toServer`.',
+      ])
     checkSize(`${place}.toClient.${name}`, fields, SERVER_CONTROL_LIMITS)
   }
   for (const [name, fields] of toServer) {
@@ -29,7 +32,7 @@ export function checkMessages(place: string, messages: UntypedDefinition['messag
     if (request === undefined) continue
     checkAnswer(`${place}.toServer.${name}.answer`, request.answer)
     if (toClient.length > ANSWER_INDEX)
-      throw wrong([
+      throw definitionError([
         `${place}.toClient has ${toClient.length} entries, but the answers to requests need one place, too.`,
         `Declare at most ${ANSWER_INDEX}.`,
       ])
@@ -50,7 +53,7 @@ function checkRequestFieldCount(place: string, fields: MessageFields): void {
   const names = Object.keys(fields)
   checkCount(place, names.length - 1, 0, MAX_RECORD_FIELDS - 1)
   if (names.at(-1) !== REQUEST_NUMBER)
-    throw wrong([`${place} has fields beside request(...).`, 'Put all fields into its first argument.'])
+    throw definitionError([`${place} has fields beside request(...).`, 'Put all fields into its first argument.'])
 }
 
 function checkAnswer(place: string, answer: MessageFields): void {
@@ -69,13 +72,13 @@ function checkFields(place: string, fields: MessageFields, depth: number): void 
 /** `depth` is the number of lists and records around the field. */
 function checkMessageField(place: string, field: MessageField, depth = 0): void {
   if (typeof field === 'object' && field !== null && REQUEST_NUMBER in field)
-    throw wrong([`${place} is a request within a message.`, 'Declare it directly under `toServer`.'])
+    throw definitionError([`${place} is a request within a message.`, 'Declare it directly under `toServer`.'])
   if (typeof field !== 'object' || field === null || !('coding' in field)) return checkPublic(place, field)
   if ('visibility' in field && field.visibility !== 'public') throw hiddenField(place)
   if (field.kind === 'textField') checkWhole(`the length of ${place}`, field.maxLength, 1, MAX_TEXT_LENGTH)
   if (field.kind !== 'list' && field.kind !== 'record') return
   if (depth === MAX_DEPTH)
-    throw wrong([
+    throw definitionError([
       `${place} is a ${field.kind} within ${depth} other lists and records, but ${MAX_DEPTH} levels are the most.`,
       'Move its fields one level up.',
     ])
@@ -91,8 +94,9 @@ function checkSize(place: string, fields: MessageFields, limits: ControlLimits, 
   const size = checkedSizeOf(Object.values(fields), isAnswer)
   if (size === undefined) return
   const way = limits === CONTROL_LIMITS ? 'to the server' : 'to a client'
-  const refuse = (has: number, what: string, most: number, remedy: string): void => {
-    if (has > most) throw wrong([`${place} can have ${has} ${what}, but a message ${way} has at most ${most}.`, remedy])
+  const refuse = (has: number, what: string, max: number, remedy: string): void => {
+    if (has > max)
+      throw definitionError([`${place} can have ${has} ${what}, but a message ${way} has at most ${max}.`, remedy])
   }
   const inParts = 'Declare it shorter, and send the data in several messages.'
   refuse(size.longestBytes, 'bytes in one field', limits.maxStringBytes, inParts)

@@ -1,7 +1,7 @@
 /** Checks what events, commands and messages have in common: they are named records of named fields. */
 
 import type { NetError } from '../errors/error.ts'
-import { checkCount, checkField, checkName, entriesOf, wrong } from '../fields/checks.ts'
+import { checkCount, checkField, checkName, definitionError, entriesOf } from '../fields/definition-assertions.ts'
 import type { AnyField } from '../fields/field.ts'
 import type { UntypedRecords } from '../game/untyped-definition.ts'
 import { refuseBlock } from './check-blocks.ts'
@@ -18,7 +18,7 @@ export function checkPublic(place: string, field: AnyField): void {
 }
 
 export function hiddenField(place: string): NetError {
-  return wrong([
+  return definitionError([
     `${place} is ownerOnly, teamOnly or serverOnly, which only fields of entities can be.`,
     'Declare it without ownerOnly, teamOnly or serverOnly.',
   ])

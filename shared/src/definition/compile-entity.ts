@@ -1,8 +1,8 @@
 /** Gives each field of an entity type a place in a world's memory. */
 
 import type { AnyField } from '../fields/field.ts'
-import type { Up } from '../fields/up.ts'
-import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '../game/compiled.ts'
+import type { Up } from '../fields/up-axis.ts'
+import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
 import { linearMotion, linearPairs } from './linear-motion.ts'
 

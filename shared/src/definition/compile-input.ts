@@ -1,10 +1,10 @@
 /** Gives each input of a game definition an index. */
 
-import type { CompiledEntity, CompiledLevel, CompiledPress } from '../game/compiled.ts'
-import { type InputDefinition, toLevel } from '../game/input.ts'
+import type { CompiledEntity, CompiledLevel, CompiledPress } from '../game/compiled-game.ts'
+import { type InputDefinition, toHeldInput } from '../game/input.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import type { DeclaredPress, PressValuesCode } from '../presses/compiled-press.ts'
-import { heldLevelsOf } from './probe-motion.ts'
+import { heldInputsReadBy } from './detect-motion-inputs.ts'
 
 export interface CompiledInputs {
   readonly levels: CompiledLevel[]
@@ -26,9 +26,9 @@ export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>,
       continue
     }
     if (input.kind === 'level' && input.isStick === true) sticks.push(levels.length)
-    const level = toLevel(input)
-    for (const { name: part, field } of level.parts)
-      levels.push({ name, part, field, index: levels.length, shared: false, private: level.private })
+    const heldInput = toHeldInput(input)
+    for (const { name: part, field } of heldInput.parts)
+      levels.push({ name, part, field, index: levels.length, shared: false, private: heldInput.private })
   }
   if (pressValues) return { levels, presses: pressValues.place(presses, seatRows), sticks, pressValues }
   return { levels, presses: presses as CompiledPress[], sticks }
@@ -48,12 +48,12 @@ export function markShared(
   const read = new Set<string>()
   for (const entity of entities) {
     if (entity.motion === undefined || entity.linear.length > 0) continue
-    for (const name of heldLevelsOf(entity, levels, dt, roomLevel)) read.add(name)
+    for (const name of heldInputsReadBy(entity, levels, dt, roomLevel)) read.add(name)
   }
-  return levels.map((level) => ({ ...level, shared: !level.private && (all || read.has(level.name)) }))
+  return levels.map((heldInput) => ({ ...heldInput, shared: !heldInput.private && (all || read.has(heldInput.name)) }))
 }
 
 /** True for an input that snapshots lack, but that a client may ask for, because the steps that it predicts read it. */
-export function isAskable(level: CompiledLevel): boolean {
-  return !level.shared && !level.private
+export function isRequestable(heldInput: CompiledLevel): boolean {
+  return !heldInput.shared && !heldInput.private
 }

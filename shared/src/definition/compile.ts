@@ -4,7 +4,7 @@ import { checkDefinition, checkWorldSize } from '#check-definition'
 import { CHECKS_DEFINITIONS } from '#texts'
 import { hashText } from '../bytes/hash.ts'
 import type { AnyField } from '../fields/field.ts'
-import type { Up } from '../fields/up.ts'
+import type { Up } from '../fields/up-axis.ts'
 import {
   type CompiledEntity,
   type CompiledGame,
@@ -13,15 +13,15 @@ import {
   HEADER_COUNTS,
   MAX_TICKS_PER_SNAPSHOT,
   SEAT_LEVELS,
-} from '../game/compiled.ts'
+} from '../game/compiled-game.ts'
 import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from '../game/editions.ts'
 import type { MessageField } from '../game/message-field.ts'
 import { compileAttachments } from '../game/parent-field.ts'
 import type { TeamField, Teams } from '../game/teams.ts'
 import type { UntypedDefinition, UntypedEntity, UntypedRecords } from '../game/untyped-definition.ts'
-import { adviseOn } from './advice.ts'
 import { compileBlocks, compileEntity } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
+import { definitionWarnings } from './definition-warnings.ts'
 
 const DEFAULT_TICK_RATE = 60
 const DEFAULT_SNAPSHOT_RATE = 20
@@ -83,7 +83,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     blocks: compileBlocks(entities),
     worldInts,
   }
-  if (CHECKS_DEFINITIONS) Object.assign(unhashed, { advice: adviseOn(given, tickRate, snapshotRate) })
+  if (CHECKS_DEFINITIONS) Object.assign(unhashed, { advice: definitionWarnings(given, tickRate, snapshotRate) })
   return Object.freeze({ ...unhashed, schemaHash: hashText(schemaText(unhashed)) })
 }
 

@@ -4,9 +4,7 @@
 import type { Grid, ReadonlyGrid } from '../blocks/block-api.ts'
 import type { Hitbox } from '../collision/hitbox.ts'
 import type { HitboxParts } from '../collision/hitbox-parts.ts'
-import type { CompiledGame, PlaceIndex } from '../game/compiled.ts'
-import type { LinearMotion, MotionFunction } from '../game/motion.ts'
-import type { Body, Contact } from '../game/physics.ts'
+import type { CompiledGame, PlaceIndex } from '../game/compiled-game.ts'
 import type {
   Attributes,
   EntityView,
@@ -22,7 +20,9 @@ import type {
   Shape,
   StepContext,
   WorldView,
-} from '../game/shape.ts'
+} from '../game/inferred-types.ts'
+import type { LinearMotion, MotionFunction } from '../game/motion.ts'
+import type { Body, Contact } from '../game/physics.ts'
 import type { WatchDeclaration } from '../game/watch-declaration.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import { compileGame } from './compile.ts'

@@ -1,11 +1,11 @@
 /**
  * Runs `linear(...)` motions directly on a world's memory. The result equals `entity.x += entity.vx * dt`, with x kept
- * within its range. The snapshot codec predicts positions with the same formula (wire/snapshots/snapshot-values.ts), so
+ * within its range. The snapshot codec predicts positions with the same formula (wire/snapshots/field-residuals.ts), so
  * change both together.
  */
 
 import { angleShift, ROUNDING } from '../fields/quantize.ts'
-import type { CompiledEntity, CompiledField } from '../game/compiled.ts'
+import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
 import type { LinearMotion } from '../game/motion.ts'
 
 interface Row {

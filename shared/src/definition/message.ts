@@ -1,8 +1,8 @@
 /** Texts and bytes for the messages that server and clients send each other. */
 import { CHECKS_DEFINITIONS } from '#texts'
-import { wrong } from '../fields/checks.ts'
+import { definitionError } from '../fields/definition-assertions.ts'
 import type { Bytes, Text } from '../game/message-field.ts'
-import { bytesCoding, textCoding } from '../wire/messages/field-codings.ts'
+import { bytesCoding, textCoding } from '../wire/messages/field-codecs.ts'
 
 /**
  * A string in a message, with at most `maxLength` UTF-16 code units (1 to 4,096). In an entity, use `textField`.
@@ -11,7 +11,7 @@ import { bytesCoding, textCoding } from '../wire/messages/field-codings.ts'
  */
 export function text(maxLength: number): Text {
   if (CHECKS_DEFINITIONS && !(Number.isInteger(maxLength) && maxLength >= 1 && maxLength <= 4096)) {
-    throw wrong([`text(${maxLength}) has an unusable length.`, 'Choose 1 to 4096.'])
+    throw definitionError([`text(${maxLength}) has an unusable length.`, 'Choose 1 to 4096.'])
   }
   return { kind: 'text', maxLength, coding: textCoding(maxLength) }
 }
@@ -22,7 +22,7 @@ export function text(maxLength: number): Text {
  */
 export function bytes(maxLength: number): Bytes {
   if (CHECKS_DEFINITIONS && !(Number.isInteger(maxLength) && maxLength >= 1 && maxLength <= 16_384)) {
-    throw wrong([`bytes(${maxLength}) has an unusable length.`, 'Choose 1 to 16384, and send more in parts.'])
+    throw definitionError([`bytes(${maxLength}) has an unusable length.`, 'Choose 1 to 16384, and send more in parts.'])
   }
   return { kind: 'bytes', maxLength, coding: bytesCoding(maxLength) }
 }

@@ -2,8 +2,8 @@
 
 import type { Field } from '../fields/field.ts'
 import { type TeamField, Teams } from '../game/teams.ts'
-import { type HiddenField, Unpredictable } from '../sim/unpredictable.ts'
-import { hideOnClients, type ServerField } from '../world/server-field.ts'
+import { type HiddenField, UnpredictableEntities } from '../sim/unpredictable-entities.ts'
+import { hideOnClients, type ServerField } from '../world/server-only-field.ts'
 
 /**
  * Hides an entity's field from all players but the entity's owner. Other clients see its initial value.
@@ -11,7 +11,11 @@ import { hideOnClients, type ServerField } from '../world/server-field.ts'
  *     fields: { ammo: ownerOnly(int(0, 99)) }
  */
 export function ownerOnly<Value>(field: Field<Value, 'public'>): Field<Value, 'owner'> {
-  const hidden: Field<Value, 'owner'> & HiddenField = { ...field, visibility: 'owner', Unpredictable }
+  const hidden: Field<Value, 'owner'> & HiddenField = {
+    ...field,
+    visibility: 'owner',
+    Unpredictable: UnpredictableEntities,
+  }
   return hidden
 }
 
@@ -30,6 +34,11 @@ export function serverOnly<Value>(field: Field<Value, 'public'>): Field<Value, '
  * owner, no player gets the field.
  */
 export function teamOnly<Value>(field: Field<Value, 'public'>): Field<Value, 'team'> {
-  const hidden: Field<Value, 'team'> & TeamField & HiddenField = { ...field, visibility: 'team', Teams, Unpredictable }
+  const hidden: Field<Value, 'team'> & TeamField & HiddenField = {
+    ...field,
+    visibility: 'team',
+    Teams,
+    Unpredictable: UnpredictableEntities,
+  }
   return hidden
 }

@@ -13,10 +13,10 @@ import {
   HEADER_COUNTS,
   SEAT_LEVELS,
   SEAT_PRESENT,
-} from '../game/compiled.ts'
+} from '../game/compiled-game.ts'
 import type { Simulation } from '../sim/simulation.ts'
-import { firstDifference, saveWorld } from '../world/live-rows.ts'
-import { describeCell } from './describe-cell.ts'
+import { firstDifference, saveWorld } from '../world/copy-and-compare.ts'
+import { describeCellDiff } from './describe-cell-diff.ts'
 
 const BUILT_IN = ['id', 'owner', 'flags']
 
@@ -60,7 +60,7 @@ export function describeDifference(
   if (at < 0) return undefined
   const column = game.blocks?.columns.find(({ rows, offset }) => at >= offset && at < offset + rows)
   if (!column) return `${placeOf(game, a, at)}: ${a[at]} and ${b[at]} (raw)`
-  return (store && describeCell(game, store, column, at, a, b)) ?? placeOf(game, a, at)
+  return (store && describeCellDiff(game, store, column, at, a, b)) ?? placeOf(game, a, at)
 }
 
 export function notDeterministic(side: 'server' | 'client', tick: number, difference: string): NetError {

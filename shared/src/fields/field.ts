@@ -5,8 +5,8 @@
 
 import { checkOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
-import { checkName, wrong } from './checks.ts'
-import type { FieldBlocks } from './field-blocks.ts'
+import type { BlockFieldHooks } from './block-field-hooks.ts'
+import { checkName, definitionError } from './definition-assertions.ts'
 
 export type FieldKind =
   | 'int'
@@ -53,7 +53,7 @@ export interface Field<Value = unknown, V extends Visibility = Visibility> {
   /** The names of an enumeration's values, or of the flags. */
   readonly names: readonly string[]
   /** @internal Set for a list, a record or a text. The raw value is then the handle of a block, and has no range. */
-  readonly block?: FieldBlocks
+  readonly block?: BlockFieldHooks
   /** @internal Never set at run time. TypeScript reads the type of the field's value from it. */
   readonly valueType?: Value
 }
@@ -76,26 +76,35 @@ const INT32_MAX = 2147483647
 function checkNumeric(kind: 'int' | 'fixed', min: number, max: number, step: number, initial: number): void {
   const place = `${kind}(${min}, ${max}${kind === 'fixed' ? `, ${step}` : ''})`
   if (!(Number.isFinite(min) && Number.isFinite(max) && Number.isFinite(step) && step > 0)) {
-    throw wrong([
+    throw definitionError([
       `${place}: minimum, maximum and step must be finite, and the step above 0.`,
       'Correct them, as in fixed(0, 800, 1/256).',
     ])
   }
   if (!(min < max))
-    throw wrong([`${place}: the minimum ${min} is not below the maximum ${max}.`, 'Give the lower value first.'])
+    throw definitionError([
+      `${place}: the minimum ${min} is not below the maximum ${max}.`,
+      'Give the lower value first.',
+    ])
   const rawMin = Math.round(min / step)
   const rawMax = Math.round(max / step)
   if (Math.abs(rawMin * step - min) > step * 1e-6 || Math.abs(rawMax * step - max) > step * 1e-6) {
-    throw wrong([
+    throw definitionError([
       `${place}: minimum and maximum must be multiples of the step.`,
       `Choose whole multiples of ${step}, or another step.`,
     ])
   }
   if (rawMin < -INT32_MAX || rawMax > INT32_MAX) {
-    throw wrong([`${place} has more steps than fit into 32 bits.`, 'Make the range smaller or the step coarser.'])
+    throw definitionError([
+      `${place} has more steps than fit into 32 bits.`,
+      'Make the range smaller or the step coarser.',
+    ])
   }
   if (!(initial >= min && initial <= max))
-    throw wrong([`${place}: the initial value ${initial} is out of range.`, `Choose a value from ${min} to ${max}.`])
+    throw definitionError([
+      `${place}: the initial value ${initial} is out of range.`,
+      `Choose a value from ${min} to ${max}.`,
+    ])
 }
 
 function publicField<Value>(
@@ -130,7 +139,7 @@ function numeric(
 export function int(min: number, max: number, options: NumberOptions = {}): Field<number, 'public'> {
   checkOptions('int', options)
   if (CHECKS_DEFINITIONS && !(Number.isInteger(min) && Number.isInteger(max))) {
-    throw wrong([`int(${min}, ${max}) needs whole numbers.`, 'Use fixed(min, max, step) for fractions.'])
+    throw definitionError([`int(${min}, ${max}) needs whole numbers.`, 'Use fixed(min, max, step) for fractions.'])
   }
   return numeric('int', min, max, 1, options)
 }
@@ -158,7 +167,7 @@ export function fixed(min: number, max: number, step: number, options: NumberOpt
 export function angle(bits: number, options: { readonly smooth?: boolean } = {}): Field<number, 'public'> {
   checkOptions('angle', options)
   if (CHECKS_DEFINITIONS && !(Number.isInteger(bits) && bits >= 4 && bits <= 24))
-    throw wrong([`angle(${bits}) has an unusable number of bits.`, 'Choose 4 to 24 bits.'])
+    throw definitionError([`angle(${bits}) has an unusable number of bits.`, 'Choose 4 to 24 bits.'])
   const half = 2 ** (bits - 1)
   const step = (2 * Math.PI) / 2 ** bits
   return publicField('angle', -half, half - 1, { step, smooth: options.smooth ?? true })
@@ -173,14 +182,15 @@ export function bool(initial = false): Field<boolean, 'public'> {
   return publicField('bool', 0, 1, { initial: initial ? 1 : 0 })
 }
 
-function checkNames(place: string, names: readonly string[], least: number, most: number): void {
-  if (names.length < least || names.length > most) {
-    throw wrong([`${place} has ${names.length} names.`, `Give ${least} to ${most}.`])
+function checkNames(place: string, names: readonly string[], min: number, max: number): void {
+  if (names.length < min || names.length > max) {
+    throw definitionError([`${place} has ${names.length} names.`, `Give ${min} to ${max}.`])
   }
   const odd = names.find((name) => typeof name !== 'string' || name === '')
-  if (odd !== undefined) throw wrong([`${place} has "${String(odd)}" as a name.`, 'Use strings that are not empty.'])
+  if (odd !== undefined)
+    throw definitionError([`${place} has "${String(odd)}" as a name.`, 'Use strings that are not empty.'])
   const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined) throw wrong([`${place} has the name "${twice}" twice.`, 'Use each name once.'])
+  if (twice !== undefined) throw definitionError([`${place} has the name "${twice}" twice.`, 'Use each name once.'])
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../errors/error.ts'
-import { mistake } from '../errors/mistake.ts'
+import { usageError } from '../errors/usage-error.ts'
 import type { AnyField } from './field.ts'
 
 const scratch = new Float32Array(1)
@@ -51,7 +51,7 @@ function enumerationIndex(field: AnyField, value: unknown, strict: boolean, plac
   const raw = field.names.indexOf(String(value))
   if (raw >= 0) return raw
   if (!strict) return field.initial
-  throw mistake(
+  throw usageError(
     'OUT_OF_RANGE',
     `${place} = ${String(value)}`,
     FULL_TEXTS && [
@@ -66,7 +66,7 @@ type RangedField = AnyField & { readonly remedy?: string }
 
 /** Makes the error for a value that a field cannot store. `verb` is `is` or `was set to`. */
 export function rangeError(field: RangedField, place: string, verb: string, value: unknown): NetError {
-  if (!FULL_TEXTS) return mistake('OUT_OF_RANGE', `${place} = ${String(value)}`, false)
+  if (!FULL_TEXTS) return usageError('OUT_OF_RANGE', `${place} = ${String(value)}`, false)
   const open = field.kind === 'angle' || field.kind === 'float32'
   const range = open ? 'only finite numbers' : `${field.rawMin * field.step} to ${field.rawMax * field.step}`
   let remedy = open ? 'Set a finite number.' : (field.remedy ?? "Correct the value, or widen the field's range.")

@@ -6,7 +6,7 @@
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
 import { NetError } from '../errors/error.ts'
-import { addHidden, showFields } from './own-properties.ts'
+import { addHidden, showFields } from './enumerable-fields.ts'
 import { printAsPlain } from './to-plain.ts'
 
 /**
@@ -19,8 +19,8 @@ export const LOCKED_PAST = 2
 export const LOCKED_INPUT = 3
 export const LOCKED_SHOWN = 4
 export const LOCKED_GONE = 5
-/** The room rests. A write wakes it, and is then carried out. */
-export const LOCKED_RESTING = 6
+/** The room is idle. A write wakes it, and is then carried out. */
+export const LOCKED_IDLE = 6
 /** The row is writable, but its writes take the slow path of locked rows, and the world's observer sees them. */
 export const OBSERVED = -1
 
@@ -48,7 +48,7 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
   : {}
 
 /** `value` is for the field at `place`, or one `item` of it. `full`: the list has no room for an item. */
-export type WriteWatch = (view: RowView, place: string, value: unknown, how?: 'item' | 'full') => void
+export type WriteObserver = (view: RowView, place: string, value: unknown, how?: 'item' | 'full') => void
 
 /** Lets the server follow a world's entities at the moment of each change, in rules and in steps. */
 export interface WorldObserver {
@@ -77,7 +77,7 @@ export interface ViewHost {
   readonly hidesServerFields: boolean
   /** Why game code cannot write to entities: one of the reasons above, or UNLOCKED. */
   readonly viewsLocked: number
-  /** Ends the rest of the room, which unlocks its entities. */
+  /** Ends the idle period of the room, which unlocks its entities. */
   readonly wake?: (() => void) | undefined
   readonly lastSeat: number
   readonly tick: number
@@ -90,7 +90,7 @@ export interface ViewHost {
   /** In development, `walk` sets this if its mesh has platforms. */
   hasPlatforms?: boolean | undefined
   /** Only on servers, also that of an offline game. It gets the writes that may be clamped, cut or replaced. */
-  readonly watchWrite?: WriteWatch | undefined
+  readonly watchWrite?: WriteObserver | undefined
   /** @internal */
   readonly observer?: WorldObserver | undefined
   /** The contents of lists, texts and grids. Undefined if the game has none, or if only motions use this world. */
@@ -137,7 +137,7 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
       `${place} was ${action}, but it is only a copy.`,
       'Get the entity itself by its `id`.',
     )
-  if (view.locked === LOCKED_RESTING) view.world.wake?.()
+  if (view.locked === LOCKED_IDLE) view.world.wake?.()
   if (view.locked === LOCKED_GONE && !view.world.strict) return !view.world.observer?.acceptsLateWrite(view, place)
   if (!(view.locked > UNLOCKED && view.world.strict)) return view.locked > UNLOCKED
   const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']

@@ -1,7 +1,7 @@
 /** What the core knows of `parentRef`. The field brings the code in shared/src/attachments, so other games load none of it. */
 
 /** Which entities of a world are attached to which. An entity's index counts through all tables, by their `max`. */
-export interface Links {
+export interface Hierarchy {
   /** The first `count` entries are the entities that have a parent. A parent comes before its children. */
   readonly children: Int32Array
   readonly count: number
@@ -13,7 +13,7 @@ export interface Links {
 }
 
 /** Moves the children of one simulation with their parents. */
-export interface Carrier {
+export interface Propagator {
   /** Calls `stepRows` for the entities that have no parent, then `stepBodies`, then `stepRows` for the children. */
   step(stepRows: (type: number, from: number, to: number) => void, stepBodies: () => void): void
   /** Call this after game code has run. */
@@ -40,9 +40,9 @@ interface Drawing {
 export interface Attachments {
   /** All that decides how children move, for the fingerprint of the game's code. */
   readonly code: string
-  linksOf(world: object): Links
+  linksOf(world: object): Hierarchy
   /** Also makes `context.seenBy` put children on their parents. */
-  carrierFor(simulation: object): Carrier
+  carrierFor(simulation: object): Propagator
   /** Returns what puts the children of a display frame on their parents, after `near` has drawn the bodies. */
   screenFor(display: object, near: Drawing | undefined): Drawing
   hasParent(type: object, ints: Int32Array, row: number): boolean

@@ -3,7 +3,7 @@
  * what the other did.
  */
 import { hashText } from '../bytes/hash.ts'
-import type { CompiledGame } from './compiled.ts'
+import type { CompiledGame } from './compiled-game.ts'
 import { hasRevision } from './physics.ts'
 
 /**

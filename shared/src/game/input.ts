@@ -1,6 +1,6 @@
 /**
  * Inputs: what one player intends in one tick. Some inputs keep their value until it changes, such as a direction or a
- * held button. In the code they are called levels. Presses are counted instead, so that a lost packet does not lose
+ * held button. These are held inputs. Presses are counted instead, so that a lost packet does not lose
  * them.
  */
 
@@ -33,7 +33,7 @@ export interface PressWithValues<Values extends PressFields = PressFields> exten
 }
 
 /** An input that keeps its value until it changes. It has one field, or two (`x` and `y`). */
-export interface Level<Value = unknown, Private extends boolean = boolean> {
+export interface HeldInput<Value = unknown, Private extends boolean = boolean> {
   readonly kind: 'level'
   /** @internal */
   readonly private: Private
@@ -55,10 +55,10 @@ export interface Axis2 {
  * except `flags` and `float32`, such as `aim: angle(12)`, `weapon: int(0, 3)`, `pointerX: fixed(0, 1000, 1)` or `stance:
  * enumeration('stand', 'duck')`. All but `press()` keep their value until it changes.
  */
-export type InputDefinition = Press | Level | Field<unknown, 'public'>
+export type InputDefinition = Press | HeldInput | Field<unknown, 'public'>
 
 /** An input from -1 to 1 in steps of 1/127, such as a throttle. 0 when the player does nothing. */
-export function axis(): Level<number, false> {
+export function axis(): HeldInput<number, false> {
   return { kind: 'level', private: false, parts: [{ name: '', field: fixed(-1, 1, 1 / 127) }] }
 }
 
@@ -68,7 +68,7 @@ export function axis(): Level<number, false> {
  *
  *     input: { move: stick() }
  */
-export function stick(): Level<Axis2, false> {
+export function stick(): HeldInput<Axis2, false> {
   return { ...axis2(), isStick: true }
 }
 
@@ -77,7 +77,7 @@ export function stick(): Level<Axis2, false> {
  * `input.drive.x` and `input.drive.y`. Both can be 1 at once. If they are a direction to move in, that would make
  * diagonals 41 % faster: use `stick()` for it.
  */
-export function axis2(): Level<Axis2, false> {
+export function axis2(): HeldInput<Axis2, false> {
   const field = fixed(-1, 1, 1 / 127)
   return {
     kind: 'level',
@@ -100,7 +100,7 @@ export function axis2(): Level<Axis2, false> {
  *
  *     hero.x += (input.run ? 300 : 100) * ctx.dt   // in a step
  */
-export function button(): Level<boolean, false> {
+export function button(): HeldInput<boolean, false> {
   return { kind: 'level', private: false, parts: [{ name: '', field: bool() }] }
 }
 
@@ -160,11 +160,11 @@ export function press(values?: PressFields, options?: { readonly perTick: number
 /**
  * Hides an input from other players. A `motion` cannot read it, because the clients of other players run motions too.
  */
-export function privateInput<Value>(level: Level<Value, false> | Field<Value, 'public'>): Level<Value, true> {
-  return { ...toLevel<Value>(level), private: true }
+export function privateInput<Value>(level: HeldInput<Value, false> | Field<Value, 'public'>): HeldInput<Value, true> {
+  return { ...toHeldInput<Value>(level), private: true }
 }
 
-export function toLevel<Value>(definition: Level<Value> | Field<Value, 'public'>): Level<Value> {
+export function toHeldInput<Value>(definition: HeldInput<Value> | Field<Value, 'public'>): HeldInput<Value> {
   if (definition.kind === 'level') return definition
   return { kind: 'level', private: false, parts: [{ name: '', field: definition }] }
 }

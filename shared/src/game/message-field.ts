@@ -1,7 +1,7 @@
 /** The kinds of fields that messages can have. No runtime code. */
 
 import type { AnyField } from '../fields/field.ts'
-import type { AnswerInbox, AskingHost, AskingRoom, RequestOptions } from './asking.ts'
+import type { RequestOptions, ResponseInbox, RpcHost, RpcRoom } from './rpc-types.ts'
 
 /**
  * Converts the values of a field that is not a number. The function that declares such a field brings this code, so a
@@ -60,9 +60,9 @@ export interface RequestField<Answer = MessageFields> {
   readonly answerCoding: MessageCoding
   /** @internal Sends the request, and returns its answer. Throws if it cannot be sent. */
   ask(
-    room: AskingRoom,
-    host: AskingHost,
-    inbox: AnswerInbox,
+    room: RpcRoom,
+    host: RpcHost,
+    inbox: ResponseInbox,
     name: string,
     values?: Readonly<Record<string, unknown>>,
     options?: RequestOptions,

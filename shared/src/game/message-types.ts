@@ -1,6 +1,7 @@
 /** The types of the values in messages and requests, derived from the game definition. No runtime code. */
+
+import type { Shape, ValueOf } from './inferred-types.ts'
 import type { Bytes, RequestField } from './message-field.ts'
-import type { Shape, ValueOf } from './shape.ts'
 
 /** A Uint8Array that `Blob` and `fetch` accept, in old and new versions of TypeScript. */
 type OwnBytes = ReturnType<Uint8Array['slice']>

@@ -2,7 +2,7 @@
  * Motions: how an entity moves by itself in one tick. One function is used in three places: in the game's steps, in the
  * compression of snapshots, and in clients that must extrapolate because snapshots are late.
  */
-import type { HeldView, Inputs, MotionView } from './shape.ts'
+import type { HeldView, Inputs, MotionView } from './inferred-types.ts'
 
 /**
  * Moves an entity by one tick of `dt` seconds. The result may depend only on the entity's public fields, on the room's

@@ -1,8 +1,8 @@
 /** How a `parentRef` field brings its code to a game. */
 
-import type { Up } from '../fields/up.ts'
+import type { Up } from '../fields/up-axis.ts'
 import type { Attachments } from './attachments.ts'
-import type { CompiledEntity, PredictRule } from './compiled.ts'
+import type { CompiledEntity, PredictRule } from './compiled-game.ts'
 
 /** `predict` is the game's, widened by what a player carries and steers. */
 export type CompiledAttachments = Attachments & { readonly predict: PredictRule }

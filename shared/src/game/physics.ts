@@ -99,7 +99,7 @@ export interface CompiledPhysics {
   readonly bodies: readonly (CompiledBody | undefined)[]
   /** All that decides how bodies move, for the fingerprint of the game's code. */
   readonly code: readonly unknown[]
-  /** The code for `predict: 'near'`: a `Near`. */
+  /** The code for `predict: 'near'`: a `NearPrediction`. */
   readonly near: object
   /** Undefined once Rapier has loaded. Until this promise resolves, `bodies`, `near` and `stepperFor` throw. */
   loading(): Promise<unknown> | undefined

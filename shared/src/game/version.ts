@@ -1,5 +1,5 @@
 /**
- * The version of a game is its schema and its build name. Pages and shards of different versions must not meet: with
+ * The version of a game is its schema and its build name. Clients and shards of different versions must not meet: with
  * other fields they cannot read each other's bytes, and with other steps every prediction goes wrong.
  */
 import { hashText } from '../bytes/hash.ts'
@@ -15,12 +15,12 @@ export function versionText(schemaHash: number, build = ''): string {
 }
 
 /** A version without a build name fits every build of its schema. Earlier releases of Tickmesh have no build names. */
-export function versionsFit(a: string, b: string): boolean {
+export function versionsCompatible(a: string, b: string): boolean {
   return a.startsWith(b) || b.startsWith(a)
 }
 
 /**
- * Part of the message that refuses a page for a room of another version. Its code is ROOM_FULL, which all pages know, so
+ * Part of the message that refuses a client for a room of another version. Its code is ROOM_FULL, which all clients know, so
  * the status line tells the two apart by these words. They must not change.
  */
 export const ROOM_OF_OTHER_VERSION = 'runs another version of the game'

@@ -1,6 +1,6 @@
 /** What `watchable()` returns. */
 export interface WatchDeclaration {
   readonly maxMsAgo: number
-  /** @internal The class `WatchedScreen`. Its type would make an import cycle here. */
+  /** @internal The class `KillCamPlayback`. Its type would make an import cycle here. */
   readonly Screen: object
 }

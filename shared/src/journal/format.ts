@@ -7,9 +7,9 @@
  */
 
 import { ByteWriter } from '../bytes/byte-writer.ts'
-import { atOnce, type Work } from '../time/work.ts'
+import { type IncrementalWork, runToCompletion } from '../time/incremental-work.ts'
 import { encodeControl } from '../wire/messages/control-codec.ts'
-import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
+import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-validator.ts'
 import { crc32, signedCrc32 } from './crc32.ts'
 
 /**
@@ -21,7 +21,7 @@ export const JOURNAL_MAGIC: readonly number[] = [0x89, 0x54, 0x4d, 0x4a, 0x0d, 0
 /** There is no format 3: the version has no checksum, and one wrong bit would turn 3 into 1 or 2. */
 export const JOURNAL_VERSION = 4
 /** The format of files without records of still ticks. Earlier releases read it, too. */
-export const VERSION_WITHOUT_RESTS = 2
+export const VERSION_WITHOUT_IDLE = 2
 
 export const RECORD_HEAD = 1
 export const RECORD_KEYFRAME = 2
@@ -80,15 +80,18 @@ export function writeRecord(
 }
 
 /** Returns the next bytes of a file. The head is the first record of a file, so the magic is written before it. */
-export function packRecords(records: readonly JournalRecord[], version = VERSION_WITHOUT_RESTS): Uint8Array {
-  return atOnce(packRecordsInSteps(records, version))
+export function packRecords(records: readonly JournalRecord[], version = VERSION_WITHOUT_IDLE): Uint8Array {
+  return runToCompletion(packRecordsInSteps(records, version))
 }
 
 /** Like `packRecords`, for a long file. */
-export function* packRecordsInSteps(records: readonly JournalRecord[], version = JOURNAL_VERSION): Work<Uint8Array> {
-  let most = JOURNAL_MAGIC.length + 2
-  for (const { content } of records) most += content.length + RECORD_FRAME_BYTES
-  const bytes = new Uint8Array(most)
+export function* packRecordsInSteps(
+  records: readonly JournalRecord[],
+  version = JOURNAL_VERSION,
+): IncrementalWork<Uint8Array> {
+  let max = JOURNAL_MAGIC.length + 2
+  for (const { content } of records) max += content.length + RECORD_FRAME_BYTES
+  const bytes = new Uint8Array(max)
   const writer = new ByteWriter().start(bytes)
   for (const { kind, content } of records) {
     if (kind === RECORD_HEAD) {

@@ -8,15 +8,15 @@
 
 import { ByteWriter } from '../bytes/byte-writer.ts'
 import { NetError } from '../errors/error.ts'
-import { type CompiledGame, HEADER_TICK } from '../game/compiled.ts'
+import { type CompiledGame, HEADER_TICK } from '../game/compiled-game.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
+import { saveWorld } from '../world/copy-and-compare.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
-import type { SnapshotRing } from '../world/history.ts'
-import { saveWorld } from '../world/live-rows.ts'
-import { progressWidth, saveProgress } from './go-on.ts'
-import { type JournalNote, packNote } from './journal-note.ts'
-import { hashTickSigned, settleAll, writeDifference } from './world-difference.ts'
+import type { SnapshotRing } from '../world/snapshot-ring.ts'
+import { type JournalNote, packNote } from './journal-metadata.ts'
+import { progressWidth, saveProgress } from './resume-simulation.ts'
+import { hashTickSigned, settleAll, writeWorldDelta } from './world-delta.ts'
 
 /**
  * What the records of the stream contain. With `inputs`, they have the inputs of each tick, and standbys compute the
@@ -27,7 +27,7 @@ export type StreamMode = 'inputs' | 'states'
 /** The first byte of a tick's record. */
 export const STREAM_INPUTS = 1
 export const STREAM_STATES = 2
-/** The record stands for all ticks of a rest, in which nothing changed. */
+/** The record stands for all ticks of an idle period, in which nothing changed. */
 export const STREAM_STILL = 3
 
 const FIRST_BYTES = 16_384
@@ -154,9 +154,9 @@ export class JournalStream {
   /**
    * Returns everything that is needed to continue after the newest tick: the world, and past snapshots and events. Call
    * this between two ticks. `notes` must describe all current players and attributes. Only the snapshots of the
-   * newest `historyTicks` ticks are included, and only as many as fit into `mostBytes` together with the world.
+   * newest `historyTicks` ticks are included, and only as many as fit into `maxBytes` together with the world.
    */
-  keyframe(notes: readonly JournalNote[], historyTicks = this.history.capacity, mostBytes = MAX_BYTES): Uint8Array {
+  keyframe(notes: readonly JournalNote[], historyTicks = this.history.capacity, maxBytes = MAX_BYTES): Uint8Array {
     const { history, endedTick, ended } = this
     const rest = this.afterWorld(notes)
     return this.pack((writer) => {
@@ -169,7 +169,7 @@ export class JournalStream {
         const start = writer.position
         writer.varint(endedTick - at + 1)
         this.writeWorld(writer, newer, snapshot)
-        if (writer.position > mostBytes && at < endedTick) {
+        if (writer.position > maxBytes && at < endedTick) {
           writer.position = start
           break
         }
@@ -205,7 +205,7 @@ export class JournalStream {
   }
 
   private writeWorld(writer: ByteWriter, from: Int32Array, to: Int32Array): void {
-    writeDifference(writer, this.game, from, to, this.sim.world.blocks)
+    writeWorldDelta(writer, this.game, from, to, this.sim.world.blocks)
   }
 
   /** Returns what `fill` writes. If the memory is too small, it grows and `fill` is called again. */

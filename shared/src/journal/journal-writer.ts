@@ -5,8 +5,8 @@
 import { revisionNote } from '../game/physics.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { encodeControl } from '../wire/messages/control-codec.ts'
-import type { SnapshotRing } from '../world/history.ts'
-import { packedLevelOf } from '../world/use-level.ts'
+import { packedLevelOf } from '../world/load-level.ts'
+import type { SnapshotRing } from '../world/snapshot-ring.ts'
 import {
   headRecord,
   JOURNAL_VERSION,
@@ -18,7 +18,7 @@ import {
   RECORD_LEVEL,
   RECORD_TICK,
 } from './format.ts'
-import type { JournalNote } from './journal-note.ts'
+import type { JournalNote } from './journal-metadata.ts'
 import { JournalStream, type StreamMode } from './journal-stream.ts'
 
 /** Receives a journal's bytes, for example to write them to a file. */
@@ -47,8 +47,8 @@ export interface JournalWriterOptions {
 const KEYFRAME_EVERY_MS = 10_000
 /** How often records are passed to the sink, so that a crash loses little. */
 const FLUSH_EVERY_MS = 250
-/** Seeking over a rest takes about as long as computing this many ticks, so it counts as that much of a keyframe's time. */
-const REST_AS_TICKS = 10
+/** Seeking over an idle period takes about as long as computing this many ticks, so it counts as that much of a keyframe's time. */
+const IDLE_AS_TICKS = 10
 const MAX_REASON_LENGTH = 500
 
 export function journalHead(
@@ -114,11 +114,11 @@ export class JournalWriter {
   skipTo(tick: number): void {
     if (this.closed || tick <= this.tick) return
     this.records.push({ kind: RECORD_TICK, content: this.stream.still(tick) })
-    this.sinceKeyframe += Math.min(tick - this.tick, REST_AS_TICKS)
+    this.sinceKeyframe += Math.min(tick - this.tick, IDLE_AS_TICKS)
     this.tick = tick
   }
 
-  /** Passes all records to the sink now. Call this before a rest, so that a crash during the rest loses no tick. */
+  /** Passes all records to the sink now. Call this before an idle period, so that a crash while idle loses no tick. */
   flush(): void {
     if (this.records.length === 0) return
     this.options.sink.write(packRecords(this.records, JOURNAL_VERSION))

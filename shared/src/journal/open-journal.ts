@@ -4,13 +4,13 @@
  */
 import { checkOptions } from '#check-options'
 import { ByteReader } from '../bytes/byte-reader.ts'
-import { stopShowingFields } from '../fields/own-properties.ts'
-import type { CompiledGame } from '../game/compiled.ts'
+import { stopShowingFields } from '../fields/enumerable-fields.ts'
+import type { CompiledGame } from '../game/compiled-game.ts'
 import { hasRevision, PHYSICS_REVISION } from '../game/physics.ts'
 import { decodeControl } from '../wire/messages/control-codec.ts'
-import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-scan.ts'
+import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-validator.ts'
 import { isObject } from '../wire/messages/plain-data.ts'
-import { maxSnapshots } from '../world/history.ts'
+import { maxSnapshots } from '../world/snapshot-ring.ts'
 import { World } from '../world/world.ts'
 import { crc32 } from './crc32.ts'
 import {
@@ -22,7 +22,7 @@ import {
   RECORD_KEYFRAME,
   RECORD_LEVEL,
   RECORD_TICK,
-  VERSION_WITHOUT_RESTS,
+  VERSION_WITHOUT_IDLE,
 } from './format.ts'
 import { JournalError } from './journal-error.ts'
 import { STREAM_INPUTS, STREAM_STILL } from './journal-stream.ts'
@@ -32,7 +32,7 @@ export interface RecordPlace {
   readonly kind: number
   /** For keyframes and ticks. For others, the tick before them. */
   readonly tick: number
-  /** Only for the record of a rest: how many ticks it stands for. `tick` is the last of them. */
+  /** Only for the record of an idle period: how many ticks it stands for. `tick` is the last of them. */
   readonly stillTicks?: number
   readonly offset: number
   readonly length: number
@@ -51,7 +51,7 @@ export interface Journal {
   /** @internal Where the keyframes (complete worlds) are in the file, sorted by tick. There is at least one. */
   readonly keyframes: readonly RecordPlace[]
   /**
-   * Where the records of the ticks after the first keyframe are in the file. All ticks of a rest share one record.
+   * Where the records of the ticks after the first keyframe are in the file. All ticks of an idle period share one record.
    * @internal
    */
   readonly ticks: readonly RecordPlace[]
@@ -181,7 +181,7 @@ export function recordAt({ bytes }: { readonly bytes: Uint8Array }, { kind, offs
  * Lists and grids came later.
  */
 export function gameAsRecorded({ game, bytes, head }: Journal): CompiledGame {
-  if (versionOf(bytes) > VERSION_WITHOUT_RESTS || 'epoch' in head || game.blocks !== undefined) return game
+  if (versionOf(bytes) > VERSION_WITHOUT_IDLE || 'epoch' in head || game.blocks !== undefined) return game
   // Each game object has classes of its own, so `game` stays as it is.
   const world = new World({ ...game })
   for (const view of [world.inputView(0), world.heldView(0), ...world.tables.map((table) => table.viewAt(0))])
@@ -211,7 +211,7 @@ function checkMagic(bytes: Uint8Array, written: number): void {
       remedy: 'Copy the file again, or use another recording.',
     })
   const version = versionOf(bytes)
-  if (version === 1 || version === VERSION_WITHOUT_RESTS || version === JOURNAL_VERSION) return
+  if (version === 1 || version === VERSION_WITHOUT_IDLE || version === JOURNAL_VERSION) return
   const problem = `the journal has format ${version}, but this program reads formats 1, 2 and ${JOURNAL_VERSION}.`
   throw new JournalError('version', problem, { offset: JOURNAL_MAGIC.length })
 }

@@ -4,12 +4,12 @@
  */
 
 import { fromRaw } from '../fields/quantize.ts'
-import type { Seat } from '../game/shape.ts'
+import type { Seat } from '../game/inferred-types.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
 import { seatOfKey } from '../world/spawn-key.ts'
 import { World } from '../world/world.ts'
 import { JournalError } from './journal-error.ts'
-import type { ReplayPlayer } from './journal-note.ts'
+import type { ReplayPlayer } from './journal-metadata.ts'
 import { gameAsRecorded, type Journal, type RecordPlace, recordAt } from './open-journal.ts'
 import { Replica } from './replica.ts'
 
@@ -101,10 +101,10 @@ export class Replay {
     return true
   }
 
-  /** Computes the next tick. In a rest, skips ticks up to `mostTick`. */
-  private advance(mostTick: number): void {
+  /** Computes the next tick. In an idle period, skips ticks up to `maxTick`. */
+  private advance(maxTick: number): void {
     this.guarded(() => {
-      const isSame = this.applyNext(mostTick)
+      const isSame = this.applyNext(maxTick)
       const { tick } = this
       if (!isSame) throw this.explain(tick)
       const keyframe = this.keyframeAt(tick)
@@ -148,11 +148,11 @@ export class Replay {
   }
 
   /** Returns false if the result differs from the recording. */
-  private applyNext(mostTick: number): boolean {
+  private applyNext(maxTick: number): boolean {
     const { ticks } = this.journal
     const place = ticks[countUpTo(ticks, this.tick)] as RecordPlace
     if (place.stillTicks === undefined) return this.replica.apply(recordAt(this.journal, place), place.offset)
-    this.replica.skipTo(Math.min(place.tick, mostTick))
+    this.replica.skipTo(Math.min(place.tick, maxTick))
     return true
   }
 

@@ -7,19 +7,19 @@
 
 import { ByteReader } from '../bytes/byte-reader.ts'
 import { describeDifference } from '../diagnostics/sync-test.ts'
-import type { CompiledGame, CompiledPress } from '../game/compiled.ts'
+import type { CompiledGame, CompiledPress } from '../game/compiled-game.ts'
 import { Simulation } from '../sim/simulation.ts'
-import { atOnce, type Work } from '../time/work.ts'
-import { rememberWorld } from '../world/earlier-world.ts'
+import { type IncrementalWork, runToCompletion } from '../time/incremental-work.ts'
+import { liveInts } from '../world/copy-and-compare.ts'
 import { EVENT_FIELDS } from '../world/event-log.ts'
-import { SnapshotRing } from '../world/history.ts'
 import { pressOffset } from '../world/input-view.ts'
-import { liveInts } from '../world/live-rows.ts'
-import { progressWidth, resumeAfter } from './go-on.ts'
+import { rememberWorld } from '../world/scratch-world-copy.ts'
+import { SnapshotRing } from '../world/snapshot-ring.ts'
 import { JournalError } from './journal-error.ts'
-import { type JournalNote, NoteBook, unpackNote } from './journal-note.ts'
+import { JournalMetadata, type JournalNote, unpackNote } from './journal-metadata.ts'
 import { STREAM_INPUTS, STREAM_STATES, STREAM_STILL } from './journal-stream.ts'
-import { DifferenceReader, hashTick, settleAll } from './world-difference.ts'
+import { progressWidth, resumeAfter } from './resume-simulation.ts'
+import { hashTick, settleAll, WorldDeltaReader } from './world-delta.ts'
 
 export interface ReplicaHead {
   readonly historyTicks: number
@@ -47,11 +47,11 @@ function overwrite(to: Int32Array, from: Int32Array | undefined): void {
 export class Replica {
   readonly sim: Simulation
   readonly history: SnapshotRing
-  readonly book = new NoteBook()
+  readonly book = new JournalMetadata()
   private readonly game: CompiledGame
   private readonly source: string
   private readonly reader = new ByteReader()
-  private readonly differences: DifferenceReader
+  private readonly differences: WorldDeltaReader
   private readonly scratch: Int32Array
   private readonly progress: Int32Array
   private computedTick = 0
@@ -81,7 +81,7 @@ export class Replica {
     if (head.physicsRevision !== undefined) this.sim.world.physicsRevision = head.physicsRevision
     this.sim.world.mixesKeys = head.mixesKeys === true
     this.sim.inputs.isReplayed = true
-    this.differences = new DifferenceReader(game, this.sim.world.blocks)
+    this.differences = new WorldDeltaReader(game, this.sim.world.blocks)
     this.sim.world.blocks?.keepFor(head.historyTicks)
     this.scratch = new Int32Array(game.worldInts)
     this.progress = new Int32Array(progressWidth(game))
@@ -98,11 +98,11 @@ export class Replica {
    * used until another keyframe is loaded. `offset`, for error messages: where the keyframe begins in its file.
    */
   load(keyframe: Uint8Array, offset = 0): void {
-    atOnce(this.loadInSteps(keyframe, offset))
+    runToCompletion(this.loadInSteps(keyframe, offset))
   }
 
   /** Like `load`. The replica cannot be used until the work is done. */
-  *loadInSteps(keyframe: Uint8Array, offset = 0): Work {
+  *loadInSteps(keyframe: Uint8Array, offset = 0): IncrementalWork {
     const { sim, history, reader, book, scratch } = this
     const { world } = sim
     reader.start(keyframe)
@@ -147,7 +147,7 @@ export class Replica {
   }
 
   /**
-   * Computes the next tick from its record, or skips all ticks of a rest. Returns false if the result differs from the original. Throws JournalError
+   * Computes the next tick from its record, or skips all ticks of an idle period. Returns false if the result differs from the original. Throws JournalError
    * `corrupt` for a damaged record, and `diverged` if the game's code threw an error. In all these cases, load a new
    * keyframe.
    */
@@ -215,7 +215,7 @@ export class Replica {
       const problem = `the state is from tick ${tick}, not from tick ${this.tick}.`
       throw new JournalError('corrupt', problem, { tick, remedy: `Pass the state of tick ${this.tick}.` })
     }
-    atOnce(this.readWorld())
+    runToCompletion(this.readWorld())
     return describeDifference(this.game, this.scratch, this.sim.world.ints, this.sim.world.blocks)
   }
 
@@ -294,7 +294,7 @@ export class Replica {
   }
 
   /** Reads a whole world into `scratch`. */
-  private *readWorld(): Work {
+  private *readWorld(): IncrementalWork {
     overwrite(this.scratch, undefined)
     if (!(yield* this.differences.applyInSteps(this.reader, this.scratch)))
       throw this.damaged('the world of the keyframe cannot be read')
@@ -308,7 +308,7 @@ export class Replica {
   }
 
   /** `scratch` must have the world of the keyframe. */
-  private *readHistory(): Work {
+  private *readHistory(): IncrementalWork {
     const { history, reader, scratch, readTick } = this
     for (let last = 0; ; ) {
       const code = reader.varint()

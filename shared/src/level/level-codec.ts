@@ -85,11 +85,11 @@ function findEqual(bytes: Uint8Array): PackedLevel | undefined {
   return undefined
 }
 
-function refuseAbove(most: number, { length }: Uint8Array, form: string): void {
-  if (length <= most) return
+function refuseAbove(max: number, { length }: Uint8Array, form: string): void {
+  if (length <= max) return
   throw new NetError(
     'TOO_LARGE',
-    `the level has ${length} bytes ${form}, but ${most} are the most.`,
+    `the level has ${length} bytes ${form}, but ${max} are the most.`,
     'Leave out purely visual data, and let the client load that as a file. Or split the level into several rooms.',
   )
 }

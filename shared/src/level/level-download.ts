@@ -1,6 +1,6 @@
 /** Collects the pieces of a room's level in a client. It outlives the connection, so no piece has to come twice. */
 
-import { ArrivingPieces } from '../bytes/pieces.ts'
+import { FragmentReassembler } from '../bytes/fragmentation.ts'
 import type { CloseReason } from '../link/link.ts'
 import { unpackLevel } from './level-codec.ts'
 import { LEVEL_ACK_BYTES, LEVEL_HEAD_BYTES, MAX_LEVEL_BYTES } from './level-limits.ts'
@@ -29,7 +29,7 @@ export class LevelDownload {
   #hash = 0
   #size = 0
   /** Undefined after the last piece. */
-  #pieces: ArrivingPieces | undefined = new ArrivingPieces()
+  #pieces: FragmentReassembler | undefined = new FragmentReassembler()
 
   constructor(listener: LevelListener) {
     this.#listener = listener

@@ -5,8 +5,8 @@
  */
 import { checkOptions } from '#check-options'
 import { NetError } from '../errors/error.ts'
-import { FreezePlan } from './freeze-plan.ts'
 import type { DelayTrace } from './network-trace.ts'
+import { OutageSchedule } from './outage-schedule.ts'
 
 /** How bad the network is in one direction. By default, it is perfect. */
 export interface ImpairmentOptions {
@@ -91,7 +91,7 @@ export class Impairment {
   #bytesPerMs = Number.POSITIVE_INFINITY
   #queueBytes = DEFAULT_QUEUE_BYTES
   #retransmitMs = DEFAULT_RETRANSMIT_MS
-  readonly #freezes: FreezePlan
+  readonly #freezes: OutageSchedule
   #random: number
   #inBurst = false
   /** When the simulated queue will be empty. */
@@ -110,7 +110,7 @@ export class Impairment {
     checkOptions('Impairment', options)
     const { seed = 1, ...rest } = options
     this.#random = seed | 0
-    this.#freezes = new FreezePlan(seed)
+    this.#freezes = new OutageSchedule(seed)
     this.#set(rest)
   }
 

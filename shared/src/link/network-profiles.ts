@@ -109,6 +109,6 @@ function randomStalls({ stalls }: Direction, random: SeededRandom): Float32Array
   return stallsMs
 }
 
-function between([least, most]: Range, random: SeededRandom): number {
-  return least + (most - least) * random.next()
+function between([min, max]: Range, random: SeededRandom): number {
+  return min + (max - min) * random.next()
 }

@@ -1,9 +1,9 @@
 /** The fixed triangles of a mesh, or one platform: its tree, and its offset at the moment of a query. */
 import { followPath, type LevelMesh, onPath } from './level-mesh.ts'
-import { buildTree, type TriangleTree } from './triangle-tree.ts'
+import { buildBvh, type TriangleBvh } from './triangle-bvh.ts'
 
 export class MeshPart {
-  readonly tree: TriangleTree
+  readonly tree: TriangleBvh
   /** Empty for the fixed triangles. */
   readonly path: readonly number[]
   /** The box that it never leaves: the least x, y and z, then the greatest. */
@@ -17,7 +17,7 @@ export class MeshPart {
   wayZ = 0
 
   constructor(mesh: LevelMesh, path: readonly number[]) {
-    this.tree = buildTree(mesh)
+    this.tree = buildBvh(mesh)
     this.path = path
     this.range = Float64Array.from(this.tree.boxes.subarray(0, 6), (side, at) => {
       const offsets = path.filter((_, index) => index % 4 === 1 + (at % 3))

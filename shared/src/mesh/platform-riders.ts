@@ -3,19 +3,19 @@
  * player on or above a platform by the platform's movement between those times. Lag compensation does the same.
  */
 
-import { type Display, FRAME_TICKS } from '../attachments/display.ts'
-import { DrawnRiders, type Ride, type RiderType } from '../attachments/drawn-riders.ts'
+import { type AttachmentDisplay, FRAME_TICKS } from '../attachments/attachment-display.ts'
+import { type Ride, RiderRenderPoses, type RiderType } from '../attachments/rider-render-poses.ts'
 import { RowView } from '../fields/row-view.ts'
 import type { Riders } from '../game/attachments.ts'
-import { COLUMN_ID, type CompiledEntity, type CompiledField } from '../game/compiled.ts'
+import { COLUMN_ID, type CompiledEntity, type CompiledField } from '../game/compiled-game.ts'
 import { WALK_REVISION } from '../game/physics.ts'
 import type { TickInputs } from '../sim/tick-inputs.ts'
-import { FRACTION_ONE } from '../world/interpolate.ts'
-import { discardPlaces, type Table, type View, World } from '../world/world.ts'
+import { FRACTION_ONE } from '../world/interpolation.ts'
+import { invalidateSpatialIndex, type Table, type View, World } from '../world/world.ts'
+import type { CollisionMesh } from './collision-mesh.ts'
 import { onPath } from './level-mesh.ts'
 import type { MeshPart } from './mesh-part.ts'
-import { LENGTH, ray, shortenRay } from './mesh-ray.ts'
-import type { SolidMesh } from './solid-mesh.ts'
+import { LENGTH, ray, shortenRay } from './mesh-raycast.ts'
 
 /** A rider stays with its platform during a jump of this many of its heights. */
 const JUMP = 2
@@ -30,7 +30,7 @@ interface WalkerType extends RiderType {
   readonly axes: readonly CompiledField[]
   hasWalked: boolean
   /** As `walk` was last given them: for this type, or else for any. */
-  solid: SolidMesh
+  solid: CollisionMesh
   radius: number
   height: number
 }
@@ -38,7 +38,7 @@ interface WalkerType extends RiderType {
 /** Call this whenever something walks in a mesh with platforms. It does nothing for an object that is no entity. */
 export function noteRider(
   walker: object,
-  solid: SolidMesh,
+  solid: CollisionMesh,
   size: { readonly radius: number; readonly height: number },
 ): void {
   if (!(walker instanceof RowView && walker.world instanceof World)) return
@@ -55,12 +55,12 @@ class PlatformRiders implements Riders {
   readonly #types: readonly (WalkerType | undefined)[]
   #drawn: DrawnWalkers | undefined
 
-  constructor(world: World, solid: SolidMesh) {
+  constructor(world: World, solid: CollisionMesh) {
     this.#world = world
     this.#types = world.game.entities.map((type) => walkerTypeOf(type, solid))
   }
 
-  note(walker: View, solid: SolidMesh, size: { readonly radius: number; readonly height: number }): void {
+  note(walker: View, solid: CollisionMesh, size: { readonly radius: number; readonly height: number }): void {
     const { type } = this.#world.byName[walker.type] as Table
     for (let index = 0; index < this.#types.length; index++) {
       const known = this.#types[index]
@@ -72,7 +72,7 @@ class PlatformRiders implements Riders {
     }
   }
 
-  draw(display: Display): void {
+  draw(display: AttachmentDisplay): void {
     this.#drawn ??= new DrawnWalkers(display)
     this.#drawn.draw(this.#types)
   }
@@ -101,7 +101,7 @@ class PlatformRiders implements Riders {
         hasRiders = true
       }
     }
-    discardPlaces(seen)
+    invalidateSpatialIndex(seen)
     return hasRiders
   }
 }
@@ -111,16 +111,16 @@ class DrawnWalkers implements Ride {
   support = 0
   timeline = 0
   readonly snaps = false
-  readonly #display: Display
-  readonly #riders: DrawnRiders
+  readonly #display: AttachmentDisplay
+  readonly #riders: RiderRenderPoses
   /** The walker that is being drawn, with its rows in the frame and in the past. */
   #walker: WalkerType | undefined
   #row = 0
   #pastRow = 0
 
-  constructor(display: Display) {
+  constructor(display: AttachmentDisplay) {
     this.#display = display
-    this.#riders = new DrawnRiders(display)
+    this.#riders = new RiderRenderPoses(display)
   }
 
   draw(types: readonly (WalkerType | undefined)[]): void {
@@ -198,7 +198,7 @@ function platformBelow({ axes, solid, radius, height }: WalkerType, { ints, game
   return found
 }
 
-function walkerTypeOf(type: CompiledEntity, solid: SolidMesh): WalkerType | undefined {
+function walkerTypeOf(type: CompiledEntity, solid: CollisionMesh): WalkerType | undefined {
   const { fields } = type
   const axes = ['x', 'y', 'z'].flatMap((axis) =>
     fields.filter(({ name, field }) => name === axis && field.kind === 'fixed'),

@@ -7,14 +7,14 @@ import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../errors/error.ts'
 import { RowView, type ViewHost } from '../fields/row-view.ts'
-import { upOf } from '../fields/up.ts'
+import { upAxisOf } from '../fields/up-axis.ts'
 import { running, WALK_REVISION } from '../game/physics.ts'
 import { tan } from '../math/trig.ts'
 import { World } from '../world/world.ts'
+import { CharacterController } from './character-controller.ts'
+import { cachedMove } from './character-move-cache.ts'
+import { CollisionMesh, type Solid } from './collision-mesh.ts'
 import { noteRider } from './platform-riders.ts'
-import { runOrRecall } from './recent-strides.ts'
-import { type Solid, SolidMesh } from './solid-mesh.ts'
-import { Stride } from './stride.ts'
 
 /** The fields that `walk` reads and writes. y is up, and the position is that of the feet. */
 export interface Walker {
@@ -55,9 +55,9 @@ export interface WalkOptions {
 const INNER_RADIUS = 0.9
 const SLACK = 1 / 64
 /** In steps. The cylinder above the legs needs some height. */
-const LEAST_HEIGHT = 1.5
+const MIN_HEIGHT = 1.5
 
-const stride = /* @__PURE__ */ new Stride()
+const characterController = /* @__PURE__ */ new CharacterController()
 /** The option `slope` of this call, and the slope whose tangent the shape has. */
 const slopes = /* @__PURE__ */ new Float64Array(2)
 
@@ -72,25 +72,31 @@ const slopes = /* @__PURE__ */ new Float64Array(2)
  *     }
  */
 export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOptions): void {
-  if (!(solid instanceof SolidMesh)) refuse('its third argument is no solid mesh', 'Pass solidMesh(level).')
-  if (FULL_TEXTS && upOf(walker) === 'z')
+  if (!(solid instanceof CollisionMesh)) refuse('its third argument is no solid mesh', 'Pass solidMesh(level).')
+  if (FULL_TEXTS && upAxisOf(walker) === 'z')
     refuse("the game has up: 'z', but in a mesh y is up", "Declare up: 'y', and keep the height in y.")
   // `defineGame` tries each motion with an object that throws if a name is read that it lacks.
   if (FULL_TEXTS && 'world' in walker) checkInDevelopment(walker.world as ViewHost | undefined, solid, options)
   readOptions(options)
-  stride.jumpsUphill = stride.isRevised && (options.jumpsUphill ?? jumpsUphillByDefault(walker))
+  characterController.jumpsUphill =
+    characterController.isRevised && (options.jumpsUphill ?? jumpsUphillByDefault(walker))
   if (solid.platforms.length > 0) noteRider(walker, solid, options)
-  stride.dt = dt
+  characterController.dt = dt
   readWalker(walker, solid)
-  stride.vy -= stride.gravity * dt
-  const { x, y, z, vx, vy, vz, tick, shape } = stride
+  characterController.vy -= characterController.gravity * dt
+  const { x, y, z, vx, vy, vz, tick, shape } = characterController
   if (!(Number.isFinite(x + y + z + vx + vy + vz + tick + shape.height) && dt > 0 && 'grounded' in walker))
     refuse(
       'dt, gravity or a field of the entity is missing, or is no finite number',
       'The entity needs the public fields x, y, z, vx, vy, vz and grounded.',
     )
-  runOrRecall(stride, solid)
-  if (stride.isRevised && walker instanceof RowView && walker.world instanceof World && !walker.world.clamping)
+  cachedMove(characterController, solid)
+  if (
+    characterController.isRevised &&
+    walker instanceof RowView &&
+    walker.world instanceof World &&
+    !walker.world.clamping
+  )
     writeClamped(walker, walker.world)
   else writeWalker(walker)
 }
@@ -104,22 +110,22 @@ function refuse(problem: string, remedy: string): never {
 }
 
 function readOptions(options: WalkOptions): void {
-  const { shape } = stride
+  const { shape } = characterController
   const { radius, height } = options
   shape.radius = radius
   shape.innerRadius = INNER_RADIUS * radius
   shape.slack = SLACK * radius
   shape.step = 1.25 * radius
   if (options.step !== undefined) shape.step = options.step
-  shape.height = stride.wantedHeight = height
-  stride.gravity = options.gravity ?? 20
-  stride.isRevised = running.physicsRevision >= WALK_REVISION
+  shape.height = characterController.wantedHeight = height
+  characterController.gravity = options.gravity ?? 20
+  characterController.isRevised = running.physicsRevision >= WALK_REVISION
   slopes[0] = options.slope ?? 0.8
   const isSlope = slopes[0] > 0 && slopes[0] <= 1.4
-  if (!(radius > 0 && shape.step >= 0 && height >= Math.max(radius, LEAST_HEIGHT * shape.step) && isSlope))
+  if (!(radius > 0 && shape.step >= 0 && height >= Math.max(radius, MIN_HEIGHT * shape.step) && isSlope))
     refuse(
       `the options are ${JSON.stringify(options)}`,
-      `Give a radius above 0, a height of at least the radius and ${LEAST_HEIGHT} steps, and a slope above 0 and up to 1.4 radians.`,
+      `Give a radius above 0, a height of at least the radius and ${MIN_HEIGHT} steps, and a slope above 0 and up to 1.4 radians.`,
     )
   if (slopes[0] === slopes[1]) return
   slopes[1] = slopes[0]
@@ -130,18 +136,18 @@ function readOptions(options: WalkOptions): void {
  * This function asks with `in`, because the entities with which `defineGame` tries a motion throw if a missing field is
  * read.
  */
-function readWalker(walker: Walker, { platforms }: SolidMesh): void {
-  const { shape } = stride
-  stride.x = walker.x
-  stride.y = walker.y
-  stride.z = walker.z
-  stride.vx = walker.vx
-  stride.vy = walker.vy
-  stride.vz = walker.vz
-  stride.grounded = walker.grounded
-  if ('height' in walker) shape.height = Math.max(walker.height as number, shape.radius, LEAST_HEIGHT * shape.step)
-  stride.tick = 0
-  if ('tick' in walker) stride.tick = walker.tick as number
+function readWalker(walker: Walker, { platforms }: CollisionMesh): void {
+  const { shape } = characterController
+  characterController.x = walker.x
+  characterController.y = walker.y
+  characterController.z = walker.z
+  characterController.vx = walker.vx
+  characterController.vy = walker.vy
+  characterController.vz = walker.vz
+  characterController.grounded = walker.grounded
+  if ('height' in walker) shape.height = Math.max(walker.height as number, shape.radius, MIN_HEIGHT * shape.step)
+  characterController.tick = 0
+  if ('tick' in walker) characterController.tick = walker.tick as number
   else if (platforms.length > 0)
     refuse(
       'the level has platforms, but the entity has no field `tick`',
@@ -149,7 +155,7 @@ function readWalker(walker: Walker, { platforms }: SolidMesh): void {
     )
 }
 
-function checkInDevelopment(world: ViewHost | undefined, { platforms }: SolidMesh, options: WalkOptions): void {
+function checkInDevelopment(world: ViewHost | undefined, { platforms }: CollisionMesh, options: WalkOptions): void {
   if (!world?.strict) return
   checkStepOptions('walk', options)
   if (platforms.length > 0) world.hasPlatforms = true
@@ -179,19 +185,19 @@ function writeClamped(walker: Walker, world: World): void {
 }
 
 function writePlace(walker: Walker): void {
-  walker.x = stride.x
-  walker.y = stride.y
-  walker.z = stride.z
+  walker.x = characterController.x
+  walker.y = characterController.y
+  walker.z = characterController.z
 }
 
 function writeVelocity(walker: Walker): void {
-  walker.vx = stride.vx
-  walker.vy = stride.vy
-  walker.vz = stride.vz
+  walker.vx = characterController.vx
+  walker.vy = characterController.vy
+  walker.vz = characterController.vz
 }
 
 function writeState(walker: Walker): void {
-  walker.grounded = stride.grounded
-  if ('height' in walker) walker.height = stride.shape.height
-  if ('tick' in walker) walker.tick = stride.tick + 1
+  walker.grounded = characterController.grounded
+  if ('height' in walker) walker.height = characterController.shape.height
+  if ('tick' in walker) walker.tick = characterController.tick + 1
 }

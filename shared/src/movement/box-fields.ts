@@ -5,7 +5,7 @@
 
 import { ROUNDING } from '../fields/quantize.ts'
 import { RowView } from '../fields/row-view.ts'
-import type { CompiledGame } from '../game/compiled.ts'
+import type { CompiledGame } from '../game/compiled-game.ts'
 
 export interface MovingBox {
   x: number
@@ -20,8 +20,8 @@ const NAMES = ['x', 'y', 'vx', 'vy'] as const
 interface Columns {
   readonly offsets: Int32Array
   readonly steps: Float64Array
-  readonly least: Int32Array
-  readonly most: Int32Array
+  readonly min: Int32Array
+  readonly max: Int32Array
   /** Keep a place index up to date. */
   readonly onWrites: readonly (((view: RowView) => void) | undefined)[]
 }
@@ -47,8 +47,8 @@ function findColumns(view: RowView & { readonly type?: string; readonly world: {
   return {
     offsets: Int32Array.from(plain, ({ offset }) => offset),
     steps: Float64Array.from(plain, ({ field }) => field.step),
-    least: Int32Array.from(plain, ({ field }) => field.rawMin),
-    most: Int32Array.from(plain, ({ field }) => field.rawMax),
+    min: Int32Array.from(plain, ({ field }) => field.rawMin),
+    max: Int32Array.from(plain, ({ field }) => field.rawMax),
     onWrites: NAMES.map((name) => entity.placeIndex?.watch(name, entity.index)),
   }
 }
@@ -81,7 +81,7 @@ function writeInRange(view: RowView, numbers: Float64Array): boolean {
   if (!columns) return false
   for (let index = 0; index < NAMES.length; index++) {
     const raw = (numbers[index] as number) / (columns.steps[index] as number) + ROUNDING - ROUNDING
-    const clamped = Math.min(Math.max(raw, columns.least[index] as number), columns.most[index] as number)
+    const clamped = Math.min(Math.max(raw, columns.min[index] as number), columns.max[index] as number)
     if (clamped !== raw && (!view.world.clamping || view.world.watchWrite !== undefined)) return false
     view.ints[(columns.offsets[index] as number) + view.row] = clamped
     columns.onWrites[index]?.(view)

@@ -6,8 +6,9 @@
  * a skin. A wall that only grazes the skin does not stop the box, so it never catches on a seam. The core inside the skin
  * never enters a wall.
  */
-import type { Wall } from '../collision/keep-out.ts'
-import { BOX, LINE, type WallTree } from '../collision/wall-tree.ts'
+
+import { BOX, LINE, type WallBvh } from '../collision/wall-bvh.ts'
+import type { Wall } from '../collision/wall-collision.ts'
 
 /** The tangent of 50°. A box walks up gentler slopes, and slides down steeper ones. */
 export const STEEPEST = 1.19175
@@ -20,7 +21,7 @@ const NOISE = 1e-6
 /** The box's `x`, `y`, `vx` and `vy`. So `state[axis]` is its centre. */
 export const state = /* @__PURE__ */ new Float64Array(4)
 
-class Sweep {
+class BoxSweep {
   readonly half = new Float64Array(2)
   skin = 0.5
   /** How far `slide` and `shift` move the box. Never negative. */
@@ -28,35 +29,35 @@ class Sweep {
   /** How much further `slide` moves the box, if it then touches a wall. */
   snap = 0.5
 }
-export const sweep = /* @__PURE__ */ new Sweep()
+export const sweep = /* @__PURE__ */ new BoxSweep()
 
 /** The part of a wall that lies in the path of the box's core, measured from the box's centre along that path. */
-class Span {
+class WallSpan {
   near = 0.5
   far = 0.5
   /** How far the wall's near side leads sideways for each unit forward. Infinite if it faces the box. */
   slant = 0.5
 }
-const span = /* @__PURE__ */ new Span()
+const span = /* @__PURE__ */ new WallSpan()
 
 /** The nearest wall ahead of the box. */
-class Ahead {
+class NearestWall {
   /** How far to look. */
   reach = 0.5
   /** Infinite if there is no wall. Negative if the wall is in the skin. */
   gap = 0.5
-  /** As in `Span`, but 0 if the box cannot slide along the wall. */
+  /** As in `WallSpan`, but 0 if the box cannot slide along the wall. */
   slant = 0.5
 }
-const ahead = /* @__PURE__ */ new Ahead()
+const nearestWall = /* @__PURE__ */ new NearestWall()
 
 /** Moves the box by `sweep.distance`, and along the slopes that it meets. Returns whether a wall stopped it. */
-export function slide(tree: WallTree, walls: readonly Wall[], axis: number, sign: number): boolean {
+export function slide(tree: WallBvh, walls: readonly Wall[], axis: number, sign: number): boolean {
   let rest = sweep.distance
   for (let slopes = 0; slopes < MAX_SLOPES; slopes++) {
-    ahead.reach = rest + sweep.snap
+    nearestWall.reach = rest + sweep.snap
     lookAhead(tree, walls, axis, sign)
-    const { gap, slant } = ahead
+    const { gap, slant } = nearestWall
     const isStopped = slant === 0 && gap !== Number.POSITIVE_INFINITY
     const step = Math.max(0, isStopped ? gap : Math.min(gap, rest))
     state[axis] = (state[axis] as number) + sign * step
@@ -74,14 +75,14 @@ export function slide(tree: WallTree, walls: readonly Wall[], axis: number, sign
 }
 
 /** Moves the box by `sweep.distance`, or as far as there is room. */
-function shift(tree: WallTree, walls: readonly Wall[], axis: number, sign: number): void {
-  ahead.reach = sweep.distance
+function shift(tree: WallBvh, walls: readonly Wall[], axis: number, sign: number): void {
+  nearestWall.reach = sweep.distance
   lookAhead(tree, walls, axis, sign)
-  state[axis] = (state[axis] as number) + sign * Math.max(0, Math.min(ahead.gap, sweep.distance))
+  state[axis] = (state[axis] as number) + sign * Math.max(0, Math.min(nearestWall.gap, sweep.distance))
 }
 
 /** If the box's core is in a wall, moves the box to the nearest free place above, beside or below it. */
-export function leaveWalls(tree: WallTree, walls: readonly Wall[]): void {
+export function depenetrate(tree: WallBvh, walls: readonly Wall[]): void {
   let shortest = Number.POSITIVE_INFINITY
   let bestAxis = 0
   let bestSign = 0
@@ -106,10 +107,10 @@ export function leaveWalls(tree: WallTree, walls: readonly Wall[]): void {
 }
 
 /** Moves the box until its core is past the walls that it overlaps now. Returns false if there are none. */
-function passOverlaps(tree: WallTree, walls: readonly Wall[], axis: number, sign: number): boolean {
+function passOverlaps(tree: WallBvh, walls: readonly Wall[], axis: number, sign: number): boolean {
   const core = (sweep.half[axis] as number) - sweep.skin
   let far = -core
-  ahead.reach = 0
+  nearestWall.reach = 0
   for (let node = nextLeaf(tree, 0, axis, sign); node >= 0; node = nextLeaf(tree, node + 1, axis, sign)) {
     const wall = tree.leaves[node] as number
     if (measure(tree, wall, axis, sign) && span.near < core && !walls[wall]?.oneWay) far = Math.max(far, span.far)
@@ -121,32 +122,32 @@ function passOverlaps(tree: WallTree, walls: readonly Wall[], axis: number, sign
   return state[axis] !== start
 }
 
-function lookAhead(tree: WallTree, walls: readonly Wall[], axis: number, sign: number): void {
+function lookAhead(tree: WallBvh, walls: readonly Wall[], axis: number, sign: number): void {
   const { skin } = sweep
   let nearest = Number.POSITIVE_INFINITY
-  ahead.gap = nearest
-  ahead.slant = 0
+  nearestWall.gap = nearest
+  nearestWall.slant = 0
   for (let node = nextLeaf(tree, 0, axis, sign); node >= 0; node = nextLeaf(tree, node + 1, axis, sign)) {
     const wall = tree.leaves[node] as number
     if (!measure(tree, wall, axis, sign)) continue
     const gap = span.near - (sweep.half[axis] as number)
-    if (gap < -1.01 * skin || gap > ahead.reach) continue
+    if (gap < -1.01 * skin || gap > nearestWall.reach) continue
     const slides = Math.abs(span.slant) < (MAX_SLANTS[axis] as number)
     if (walls[wall]?.oneWay && !(axis === 1 ? sign > 0 : slides && span.slant < 0)) continue
     // Where a slope ends at the corner of another wall, the slope counts.
     const rank = slides ? gap - NOISE * skin : gap
     if (rank >= nearest) continue
     nearest = rank
-    ahead.gap = gap
-    ahead.slant = slides ? span.slant : 0
+    nearestWall.gap = gap
+    nearestWall.slant = slides ? span.slant : 0
   }
 }
 
 /** The first node from `first` on whose wall may touch the box within `ahead.reach`, or -1. */
-function nextLeaf({ boxes, skips, leaves }: WallTree, first: number, axis: number, sign: number): number {
+function nextLeaf({ boxes, skips, leaves }: WallBvh, first: number, axis: number, sign: number): number {
   const side = 1 - axis
-  const along = (state[axis] as number) + (sign * ahead.reach) / 2
-  const length = (sweep.half[axis] as number) + ahead.reach / 2
+  const along = (state[axis] as number) + (sign * nearestWall.reach) / 2
+  const length = (sweep.half[axis] as number) + nearestWall.reach / 2
   const across = state[side] as number
   const breadth = sweep.half[side] as number
   for (let node = first; node < skips.length; ) {
@@ -160,7 +161,7 @@ function nextLeaf({ boxes, skips, leaves }: WallTree, first: number, axis: numbe
 }
 
 /** Fills `span`. Returns false if the wall is beside the path. Here, u runs along the path, and v across it. */
-function measure({ kinds, shapes }: WallTree, wall: number, axis: number, sign: number): boolean {
+function measure({ kinds, shapes }: WallBvh, wall: number, axis: number, sign: number): boolean {
   const side = 1 - axis
   const u = sign * ((shapes[4 * wall + axis] as number) - (state[axis] as number))
   const v = (shapes[4 * wall + side] as number) - (state[side] as number)

@@ -1,11 +1,11 @@
 /** Platformer physics: a box that falls, lands, slides and bounces. The results are the same in every engine. */
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
-import { refuseYUp, type Wall } from '../collision/keep-out.ts'
-import { treeOf } from '../collision/wall-tree.ts'
+import { wallBvhOf } from '../collision/wall-bvh.ts'
+import { refuseYUp, type Wall } from '../collision/wall-collision.ts'
 import { NetError } from '../errors/error.ts'
 import { type MovingBox, readBox, writeBox } from './box-fields.ts'
-import { leaveWalls, STEEPEST, slide, state, sweep } from './box-sweep.ts'
+import { depenetrate, STEEPEST, slide, state, sweep } from './box-sweep.ts'
 
 interface BoxOptions {
   /** The box is centred on the entity's `x` and `y`. */
@@ -35,12 +35,12 @@ const SKIN = 1 / 30
 const MAX_SUBSTEPS = 64
 
 /** V8 would allocate these numbers as arguments. */
-class Flight {
+class BoxMotion {
   dt = 0.5
   gravity = 0.5
   bounce = 0.5
 }
-const flight = /* @__PURE__ */ new Flight()
+const boxMotion = /* @__PURE__ */ new BoxMotion()
 
 /**
  * Moves a box by its velocity for one tick, as Phaser's Arcade physics does. The box falls, lands, slides along walls
@@ -59,7 +59,7 @@ const flight = /* @__PURE__ */ new Flight()
 export function moveBox(box: MovingBox, dt: number, walls: readonly Wall[], options: BoxOptions): Blocked {
   if (FULL_TEXTS) checkInDevelopment(box, options)
   readOptions(options)
-  flight.dt = dt
+  boxMotion.dt = dt
   readBox(box, state)
   const sides = fly(walls)
   writeBox(box, state)
@@ -77,15 +77,15 @@ function readOptions(options: BoxOptions): void {
   sweep.half[1] = options.height / 2
   sweep.skin = SKIN * Math.min(options.width, options.height)
   // With `??`, V8 would allocate the numbers.
-  flight.gravity = 0
-  flight.bounce = 0
-  if (options.gravity !== undefined) flight.gravity = options.gravity
-  if (options.bounce !== undefined) flight.bounce = options.bounce
+  boxMotion.gravity = 0
+  boxMotion.bounce = 0
+  if (options.gravity !== undefined) boxMotion.gravity = options.gravity
+  if (options.bounce !== undefined) boxMotion.bounce = options.bounce
 }
 
 function checkNumbers(): void {
   const { half, skin } = sweep
-  const { dt, gravity, bounce } = flight
+  const { dt, gravity, bounce } = boxMotion
   if (!(skin > 0 && bounce >= 0 && bounce <= 1 && Number.isFinite((half[0] as number) + (half[1] as number) + gravity)))
     refuseOptions()
   let sum = dt
@@ -97,7 +97,7 @@ function refuseOptions(): never {
   const [width, height] = sweep.half.map((half) => 2 * half)
   throw new NetError(
     'BAD_ARGUMENT',
-    `moveBox got width ${width}, height ${height}, gravity ${flight.gravity} and bounce ${flight.bounce}.`,
+    `moveBox got width ${width}, height ${height}, gravity ${boxMotion.gravity} and bounce ${boxMotion.bounce}.`,
     'Give a width and a height above 0, a finite gravity, and a bounce from 0 to 1.',
   )
 }
@@ -105,7 +105,7 @@ function refuseOptions(): never {
 function refuseState(): never {
   throw new NetError(
     'BAD_ARGUMENT',
-    `moveBox got x ${state[0]}, y ${state[1]}, vx ${state[2]}, vy ${state[3]} and dt ${flight.dt}.`,
+    `moveBox got x ${state[0]}, y ${state[1]}, vx ${state[2]}, vy ${state[3]} and dt ${boxMotion.dt}.`,
     'Give the entity the number fields x, y, vx and vy, and pass the length of a tick in seconds.',
   )
 }
@@ -113,10 +113,10 @@ function refuseState(): never {
 /** Returns the sides that ran into a wall. */
 function fly(walls: readonly Wall[]): number {
   checkNumbers()
-  const tree = treeOf(walls)
-  leaveWalls(tree, walls)
+  const tree = wallBvhOf(walls)
+  depenetrate(tree, walls)
   const { half, skin } = sweep
-  const { dt, gravity, bounce } = flight
+  const { dt, gravity, bounce } = boxMotion
   const startY = state[1] as number
   const vx = state[2] as number
   const vy = state[3] as number

@@ -1,6 +1,6 @@
 /** The form of the codes of rooms and parties. With a region, `E4MESK` becomes `EU-E4MESK`. */
 import { REGION_NAME } from './region-name.ts'
-import { pastedCode } from './typed-text.ts'
+import { pastedCode } from './sanitize-text.ts'
 
 /** Without I, L, O, 0 and 1, because they are easily confused. */
 export const CODE_LETTERS = 'ABCDEFGHJKMNPQRSTUVWXYZ23456789'

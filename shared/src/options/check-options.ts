@@ -3,9 +3,9 @@
  * file of the package that writes to the console: a function such as `int` has no log. Import it as `#check-options`.
  */
 import type { Advice } from './advice.ts'
-import { HABITS, PAGE_HABITS, PLAYER_HABITS } from './habits.ts'
-import { type GameCode, habitsInHooks, timersInSteps } from './habits-in-hooks.ts'
 import { adviceForKey } from './key-codes.ts'
+import { type GameCode, lintHooks, timersInSteps } from './lint-hooks.ts'
+import { HABITS, PAGE_HABITS, PLAYER_HABITS } from './other-framework-hints.ts'
 import { type Call, unknownOptions } from './unknown-options.ts'
 
 export { adviceForKey, unknownOptions }
@@ -15,7 +15,7 @@ type Warn = (advice: Advice) => void
 /** A game may load its own copy of Tickmesh, so `tickmesh check` puts its listeners where all copies find them. */
 const LISTENERS = Symbol.for('tickmesh.adviceListeners')
 const globals = globalThis as { [LISTENERS]?: Set<Warn>; console?: { warn(text: string): void } }
-const MOST_WARNINGS = 100
+const MAX_WARNINGS = 100
 const warned = new Set<string>()
 /** A function may pass its options on to another function, which knows fewer of them. Only the first function checks. */
 const checkedBy = new WeakMap<object, Call>()
@@ -44,7 +44,7 @@ export function checkNamesOf(
   warn: Warn,
 ): void {
   const ofGame = (game.advice ?? []).filter(({ code }) => code === 'UNKNOWN_OPTION')
-  const habits = development ? [...habitsInHooks(rules), ...timersInSteps(game)] : []
+  const habits = development ? [...lintHooks(rules), ...timersInSteps(game)] : []
   for (const advice of [...ofGame, ...unknownOptions('defineRules', rules), ...habits]) advise(advice, warn)
 }
 
@@ -63,7 +63,7 @@ export function advise(advice: Advice, warn: Warn = warnOnce): void {
 function warnOnce({ code, where, problem, remedy }: Advice): void {
   // Without the place, because the name may be passed on to further functions.
   const key = code === 'AMBIGUOUS_FILE' ? problem : where.slice(where.lastIndexOf('.') + 1)
-  if (warned.has(key) || warned.size === MOST_WARNINGS) return
+  if (warned.has(key) || warned.size === MAX_WARNINGS) return
   warned.add(key)
   const print = () => globals.console?.warn(`[tickmesh] ${problem} ${remedy}`)
   // A console may read the clock, which throws until the step has ended.

@@ -1,6 +1,6 @@
 /** Finds a key that is no `event.code`, such as `'e'` or `'UP'`, and names the code that the author meant. */
 
-import { nearestName } from '../errors/nearest-name.ts'
+import { nearestName } from '../errors/did-you-mean.ts'
 import type { Advice } from './advice.ts'
 
 /** The keys of a usual keyboard that are no letter, digit or F key. */

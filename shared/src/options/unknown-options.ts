@@ -1,17 +1,17 @@
 /** Finds the names in an options object that its function does not know, and what the author may have meant. */
 
-import { nameWithSameWords, nearestName } from '../errors/nearest-name.ts'
+import { nameWithSameWords, nearestName } from '../errors/did-you-mean.ts'
 import { hasOwn } from '../platform/has-own.ts'
 import type { Advice } from './advice.ts'
-import { HABITS } from './habits.ts'
 import { KNOWN_OPTIONS } from './known-options.ts'
+import { HABITS } from './other-framework-hints.ts'
 
 /** A public function that takes options. */
 export type Call = Exclude<keyof typeof KNOWN_OPTIONS, `${string}>${string}`>
 
 /** An option of one of these is often given to another function. */
 const HOMES = ['defineGame', 'defineRules', 'serve', 'join'] as const
-const MOST_LISTED = 12
+const MAX_LISTED = 12
 
 /** Also looks into the objects within `options`. */
 export function unknownOptions(call: Call, options: unknown): Advice[] {
@@ -65,6 +65,6 @@ function remedyFor(name: string, known: readonly string[], options: object): str
   if (home !== undefined) return `Give it to ${home}.`
   if (known.includes('options') && !name.startsWith('on')) return 'Remove it. Data of your own goes into `options`.'
   const listed = /^on[A-Z]/.test(name) ? known.filter((one) => /^on[A-Z]/.test(one)) : known
-  if (listed.length === 0 || listed.length > MOST_LISTED) return 'Remove it, or keep its value in a constant.'
+  if (listed.length === 0 || listed.length > MAX_LISTED) return 'Remove it, or keep its value in a constant.'
   return `Remove it, or use one of: ${listed.join(', ')}.`
 }

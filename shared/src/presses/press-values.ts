@@ -3,8 +3,8 @@
 import type { AnyField } from '../fields/field.ts'
 import { fromRaw } from '../fields/quantize.ts'
 import type { PressValuesCode } from './compiled-press.ts'
-import { NumberedPresses } from './press-log.ts'
-import { WaitingPresses } from './press-queues.ts'
+import { PressValueLog } from './press-value-log.ts'
+import { PressValueQueues } from './press-value-queues.ts'
 
 const emptyValues = (length: number) => Object.freeze(Array.from({ length }, () => ({})))
 
@@ -32,6 +32,6 @@ export const PRESS_VALUES: PressValuesCode = {
     }
     return perTick === undefined ? count > 0 && list[0] : list
   },
-  log: (presses, capacity) => new NumberedPresses(presses, capacity),
-  queues: (presses, strict) => new WaitingPresses(presses, strict),
+  log: (presses, capacity) => new PressValueLog(presses, capacity),
+  queues: (presses, strict) => new PressValueQueues(presses, strict),
 }

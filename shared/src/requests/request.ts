@@ -1,11 +1,11 @@
 /** Declares a message to the server that gets an answer. */
 import { CHECKS_DEFINITIONS } from '#texts'
-import { entriesOf } from '../fields/checks.ts'
+import { entriesOf } from '../fields/definition-assertions.ts'
 import type { MessageFields, RequestField } from '../game/message-field.ts'
-import { recordCoding } from '../wire/messages/field-codings.ts'
+import { recordCoding } from '../wire/messages/field-codecs.ts'
 import { isWhole } from '../wire/messages/message-checks.ts'
-import { MAX_REQUEST_NUMBER, REQUEST_NUMBER } from './answer.ts'
-import { WaitingRequests } from './waiting-requests.ts'
+import { PendingRequests } from './pending-requests.ts'
+import { MAX_REQUEST_NUMBER, REQUEST_NUMBER } from './rpc-format.ts'
 
 /**
  * An RPC: a message to the server with a response. Both have the fields that messages can have; the request at most 15.
@@ -37,7 +37,7 @@ export function request<const Values extends MessageFields, const Answer extends
       schema: (inner) => ['request', ...answerCoding.schema(inner)],
     },
     ask(room, host, inbox, name, given = {}, options) {
-      inbox.requests ??= new WaitingRequests(room, host)
+      inbox.requests ??= new PendingRequests(room, host)
       return inbox.requests.ask(answerCoding, name, given, options)
     },
   }

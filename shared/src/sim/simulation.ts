@@ -5,7 +5,7 @@
  */
 import type { BlockStore } from '../blocks/block-store.ts'
 import { LOCKED_NOT_PREDICTED, UNLOCKED } from '../fields/row-view.ts'
-import type { Carrier } from '../game/attachments.ts'
+import type { Propagator } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -15,18 +15,18 @@ import {
   FLAG_DEAD,
   HEADER_SEED,
   predictsAll,
-} from '../game/compiled.ts'
+} from '../game/compiled-game.ts'
 import { type BodyStepper, running } from '../game/physics.ts'
 import type { PressLog } from '../presses/compiled-press.ts'
-import { moveEntity } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { EventLog } from '../world/event-log.ts'
-import { levelOffset, pressOffset } from '../world/input-view.ts'
+import { moveEntity } from '../world/extrapolation.ts'
+import { heldInputOffset, pressOffset } from '../world/input-view.ts'
 import type { Table } from '../world/table.ts'
 import { World } from '../world/world.ts'
-import type { DeterminismGuard } from './guard.ts'
-import type { SnapshotSource } from './lag-compensation/seen-world.ts'
-import { Context, type QueuedCommand } from './step-context.ts'
+import type { DeterminismGuard } from './determinism-guard.ts'
+import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
+import { type QueuedCommand, SimulationContext } from './step-context.ts'
 import { TickInputs } from './tick-inputs.ts'
 
 /** Used instead of an entity id for random numbers that the game's server code draws. */
@@ -62,13 +62,13 @@ export class Simulation {
   declare readonly world: World
   declare readonly inputs: TickInputs
   declare readonly events: EventLog
-  declare readonly context: Context
+  declare readonly context: SimulationContext
   /** The client's own seat. 0 on the server. */
   seat = 0
   readonly #predicting: boolean
   readonly #stepGuarded: (() => void) | undefined
   readonly #bodies: BodyStepper | undefined
-  readonly #carrier: Carrier | undefined
+  readonly #propagator: Propagator | undefined
   readonly #stepRows = (index: number, from: number, to: number): void => this.#stepTable(index, from, to)
   readonly #stepBodies = (): void => this.#bodies?.step()
 
@@ -84,7 +84,7 @@ export class Simulation {
     this.inputs = new TickInputs(game)
     this.world.usePressed(this.inputs.pressed)
     this.events = new EventLog(game, options.eventTicks ?? 128)
-    this.context = new Context(this.world, this.inputs, this.events, {
+    this.context = new SimulationContext(this.world, this.inputs, this.events, {
       predicting: this.#predicting,
       strict: options.development,
       secretSeed: options.secretSeed ?? 0,
@@ -92,7 +92,7 @@ export class Simulation {
     })
     this.actAsRules()
     this.#bodies = game.physics?.stepperFor(this.world, this.context)
-    this.#carrier = game.attachments?.carrierFor(this)
+    this.#propagator = game.attachments?.carrierFor(this)
     const { guard } = options
     const stepAll = () => this.#stepEntities()
     if (guard) this.#stepGuarded = () => guard.run(stepAll, this.world)
@@ -116,11 +116,16 @@ export class Simulation {
    */
   setLevels(seat: number, row: Int32Array, at: number): void {
     const { game, world } = this
-    for (let level = 0; level < game.levels.length; level++)
-      world.ints[levelOffset(game, level) + seat] = row[at + level] ?? 0
+    for (let held = 0; held < game.levels.length; held++)
+      world.ints[heldInputOffset(game, held) + seat] = row[at + held] ?? 0
     for (let i = 0; i < game.sticks.length; i++) {
       const x = game.sticks[i] ?? 0
-      shorten(world.ints, levelOffset(game, x) + seat, levelOffset(game, x + 1) + seat, game.levels[x]?.field.rawMax)
+      clampLength(
+        world.ints,
+        heldInputOffset(game, x) + seat,
+        heldInputOffset(game, x + 1) + seat,
+        game.levels[x]?.field.rawMax,
+      )
     }
   }
 
@@ -175,7 +180,7 @@ export class Simulation {
       running.physicsRevision = outer
     }
     this.#bodies?.closeJoints()
-    this.#carrier?.carry()
+    this.#propagator?.carry()
     this.world.seal()
     this.actAsRules()
   }
@@ -191,14 +196,14 @@ export class Simulation {
   /** Ends the changes that game code has made outside of a step. */
   settle(): void {
     this.#bodies?.closeJoints()
-    this.#carrier?.carry()
+    this.#propagator?.carry()
     this.world.settle()
   }
 
   #stepEntities(): void {
     const { tables } = this.world
-    if (this.#predicting && !this.context.skipsOthers) this.#lockRows()
-    if (this.#carrier !== undefined) this.#carrier.step(this.#stepRows, this.#stepBodies)
+    if (this.#predicting && !this.context.skipsOthers) this.#lockUnpredicted()
+    if (this.#propagator !== undefined) this.#propagator.step(this.#stepRows, this.#stepBodies)
     else {
       for (let index = 0; index < tables.length; index++) this.#stepTable(index, 0, this.world.settledCount(index))
       this.#bodies?.step()
@@ -209,7 +214,7 @@ export class Simulation {
     }
   }
 
-  #lockRows(): void {
+  #lockUnpredicted(): void {
     const { tables } = this.world
     for (let index = 0; index < tables.length; index++) {
       const table = tables[index] as Table
@@ -260,15 +265,15 @@ export class Simulation {
 }
 
 /**
- * Shortens the direction at `ints[x]` and `ints[y]` to a length of at most `most`. Square roots and divisions have the
+ * Shortens the direction at `ints[x]` and `ints[y]` to a length of at most `max`. Square roots and divisions have the
  * same result on every machine, so clients predict exactly this.
  */
-function shorten(ints: Int32Array, x: number, y: number, most = 0): void {
+function clampLength(ints: Int32Array, x: number, y: number, max = 0): void {
   const across = ints[x] ?? 0
   const down = ints[y] ?? 0
   const square = across * across + down * down
-  if (square <= most * most) return
+  if (square <= max * max) return
   const length = Math.sqrt(square)
-  ints[x] = Math.trunc((across * most) / length)
-  ints[y] = Math.trunc((down * most) / length)
+  ints[x] = Math.trunc((across * max) / length)
+  ints[y] = Math.trunc((down * max) / length)
 }

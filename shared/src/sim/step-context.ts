@@ -2,18 +2,18 @@
 
 import { FULL_TEXTS } from '#texts'
 import type { NetError } from '../errors/error.ts'
-import { mistake } from '../errors/mistake.ts'
+import { usageError } from '../errors/usage-error.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
 import { refuse, UNLOCKED } from '../fields/row-view.ts'
-import { type CompiledGame, type CompiledRecord, predictsAll } from '../game/compiled.ts'
+import { type CompiledGame, type CompiledRecord, predictsAll } from '../game/compiled-game.ts'
 import { hashRandom } from '../math/random.ts'
-import { moveEntity } from '../world/advance.ts'
 import type { View } from '../world/entity-view.ts'
 import { EVENT_FIELDS, type EventLog } from '../world/event-log.ts'
+import { moveEntity } from '../world/extrapolation.ts'
 import { makeKey, mixKey } from '../world/spawn-key.ts'
 import type { World } from '../world/world.ts'
-import { PastWorld } from './lag-compensation/past-world.ts'
-import type { SeatViews, SeenWorld, SnapshotSource } from './lag-compensation/seen-world.ts'
+import { LagCompensation } from './lag-compensation/lag-compensation.ts'
+import type { RewoundWorld, SeatViews, SnapshotSource } from './lag-compensation/rewound-world.ts'
 import type { StepObserver } from './step-observer.ts'
 import type { TickInputs } from './tick-inputs.ts'
 
@@ -29,7 +29,7 @@ export interface QueuedCommand {
   readonly values: Values
 }
 
-/** Built pages leave out the reasons why a step is unsteady, because only the log of a server shows them. */
+/** Built clients leave out the reasons why a step is unsteady, because only the log of a server shows them. */
 const DRAWS = FULL_TEXTS ? 'a step draws a random number' : 'a step'
 const NO_VALUES: Values = Object.freeze({})
 
@@ -43,7 +43,7 @@ export interface ContextOptions {
   readonly snapshots: SnapshotSource
 }
 
-export class Context {
+export class SimulationContext {
   readonly dt: number
   /** True from the first time that a step has got the present world, and so the entities of others. */
   hasLooked = false
@@ -84,7 +84,7 @@ export class Context {
   readonly #events: EventLog
   readonly #options: ContextOptions
   /** @internal Made when a step first needs it. A room sets its own. */
-  declare past: Pick<PastWorld, keyof PastWorld> | undefined
+  declare past: Pick<LagCompensation, keyof LagCompensation> | undefined
   readonly #eventIndex: ReadonlyMap<string, CompiledRecord>
   readonly #commandIndex: ReadonlyMap<string, CompiledRecord>
 
@@ -250,8 +250,8 @@ export class Context {
     else this.#live.despawn(entity)
   }
 
-  seenBy(entity: View): SeenWorld {
-    this.past ??= new PastWorld(this.#live, this.#inputs, this.#options, this, this.observers)
+  seenBy(entity: View): RewoundWorld {
+    this.past ??= new LagCompensation(this.#live, this.#inputs, this.#options, this, this.observers)
     this.unsteady = FULL_TEXTS ? 'a step calls ctx.seenBy' : 'a step'
     for (let i = 0; i < this.observers.length; i++) this.observers[i]?.rewinding?.(entity)
     let seen = this.past.seenBy(this.game.attachments?.seatOf(entity) ?? entity.owner, this.views)
@@ -271,7 +271,7 @@ export class Context {
 
   secretRandom(): number {
     if (this.predicting)
-      throw mistake(
+      throw usageError(
         'SERVER_ONLY',
         'ctx.secretRandom()',
         FULL_TEXTS && [
@@ -285,7 +285,7 @@ export class Context {
 }
 
 function unknown(what: string, name: string, known: readonly { readonly name: string }[]): NetError {
-  return mistake(
+  return usageError(
     'BAD_ARGUMENT',
     `the ${what} "${name}"`,
     FULL_TEXTS && [`there is no ${what} "${name}".`, `Use one of: ${known.map((each) => each.name).join(', ')}.`],

@@ -1,6 +1,6 @@
-import type { CompiledGame } from '../game/compiled.ts'
+import type { CompiledGame } from '../game/compiled-game.ts'
 import type { View } from '../world/entity-view.ts'
-import type { QueryObserver, SeenWorld } from './lag-compensation/seen-world.ts'
+import type { QueryObserver, RewoundWorld } from './lag-compensation/rewound-world.ts'
 
 /** Lets the server's tools follow what steps do with their `ctx`. Add one to `Context.observers`. */
 export interface StepObserver extends QueryObserver {
@@ -11,5 +11,5 @@ export interface StepObserver extends QueryObserver {
   /** A step calls `ctx.seenBy`. The result of the previous call is still valid. */
   rewinding?(viewer: View): void
   /** Returns what the step gets from `ctx.seenBy`: `seen`, or a proxy of it. */
-  rewound?(seen: SeenWorld): SeenWorld
+  rewound?(seen: RewoundWorld): RewoundWorld
 }

@@ -2,9 +2,9 @@
  * The new button presses of all players in one tick, and what their screens showed at that time. Buttons and directions
  * that players hold are in the world instead.
  */
-import type { CompiledGame } from '../game/compiled.ts'
+import type { CompiledGame } from '../game/compiled-game.ts'
 import type { View } from '../world/entity-view.ts'
-import type { Origin } from './lag-compensation/origin.ts'
+import type { ShotOrigin } from './lag-compensation/shot-origin.ts'
 
 /** Number of integers that describe what a player's screen showed. STAMP_INTS in input-ring.ts explains them. */
 export const STAMP_WIDTH = 3
@@ -30,7 +30,7 @@ export class TickInputs {
    */
   declare drawsPast: Uint8Array | undefined
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
-  origins: Origin | undefined
+  origins: ShotOrigin | undefined
   /** Called before a step gets an entity as its screen drew it. */
   onOrigin: ((entity: View) => void) | undefined
   readonly #presses: number

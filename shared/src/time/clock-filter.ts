@@ -6,7 +6,7 @@
  * estimate is the middle between the tightest limits of the last ten seconds. An exchange that contradicts the others
  * is ignored, unless three in a row agree: then they replace all older ones. docs/internals/clock.md has the sources.
  */
-import { LeastRing } from './least-ring.ts'
+import { WindowedMinimum } from './windowed-minimum.ts'
 
 /** All values but the drift are in milliseconds. */
 export interface ClockEstimate {
@@ -62,10 +62,10 @@ export class ClockFilter {
    * Shortest travel times of messages to the other machine (`#there`) and back. They include the difference between the
    * two clocks.
    */
-  readonly #there = new LeastRing(SLOTS, SLOT_MS)
-  readonly #back = new LeastRing(SLOTS, SLOT_MS)
-  readonly #longThere = new LeastRing(LONG_SLOTS, LONG_SLOT_MS)
-  readonly #longBack = new LeastRing(LONG_SLOTS, LONG_SLOT_MS)
+  readonly #there = new WindowedMinimum(SLOTS, SLOT_MS)
+  readonly #back = new WindowedMinimum(SLOTS, SLOT_MS)
+  readonly #longThere = new WindowedMinimum(LONG_SLOTS, LONG_SLOT_MS)
+  readonly #longBack = new WindowedMinimum(LONG_SLOTS, LONG_SLOT_MS)
   #ready = false
   #drift = Number.NaN
   #lastLocalMs = Number.NaN
@@ -130,13 +130,13 @@ export class ClockFilter {
   estimate(localMs: number): ClockEstimate | undefined {
     if (!this.#ready) return undefined
     const driftPpm = Number.isNaN(this.#drift) ? undefined : this.#drift * 1e6
-    const delayMs = Math.max(0, this.#mostAt(localMs) - this.#leastAt(localMs))
+    const delayMs = Math.max(0, this.#maxAt(localMs) - this.#minAt(localMs))
     return { offsetMs: this.offsetAt(localMs), delayMs, jitterMs: this.#jitterMs, driftPpm, errorBoundMs: delayMs / 2 }
   }
 
   /** How far the other clock is ahead of ours at `localMs`. NaN while `ready` is false. */
   offsetAt(localMs: number): number {
-    return (this.#mostAt(localMs) + this.#leastAt(localMs)) / 2
+    return (this.#maxAt(localMs) + this.#minAt(localMs)) / 2
   }
 
   reset(): void {
@@ -153,13 +153,13 @@ export class ClockFilter {
   }
 
   /** The most that the other clock can be ahead of ours at `localMs`. */
-  #mostAt(localMs: number): number {
-    return this.#there.least(localMs, AGEING + (this.#drift || 0))
+  #maxAt(localMs: number): number {
+    return this.#there.min(localMs, AGEING + (this.#drift || 0))
   }
 
   /** The least that the other clock can be ahead of ours at `localMs`. */
-  #leastAt(localMs: number): number {
-    return -this.#back.least(localMs, AGEING - (this.#drift || 0))
+  #minAt(localMs: number): number {
+    return -this.#back.min(localMs, AGEING - (this.#drift || 0))
   }
 
   #keep(thereMs: number, backMs: number, receivedMs: number): void {
@@ -177,7 +177,7 @@ export class ClockFilter {
   #isDoubted(thereMs: number, backMs: number, receivedMs: number): boolean {
     if (
       !this.#ready ||
-      (thereMs - this.#leastAt(receivedMs) >= -TOLERANCE_MS && backMs + this.#mostAt(receivedMs) >= -TOLERANCE_MS)
+      (thereMs - this.#minAt(receivedMs) >= -TOLERANCE_MS && backMs + this.#maxAt(receivedMs) >= -TOLERANCE_MS)
     ) {
       this.#doubts = 0
       return false
@@ -200,11 +200,11 @@ export class ClockFilter {
   #measureDrift(): number {
     const there = this.#longThere
     const back = this.#longBack
-    let leastMs = Number.POSITIVE_INFINITY
+    let minMs = Number.POSITIVE_INFINITY
     let origin = 0
     for (let slot = 0; slot < LONG_SLOTS; slot++) {
       if (!there.holds(slot)) continue
-      leastMs = Math.min(leastMs, there.value(slot) + back.value(slot))
+      minMs = Math.min(minMs, there.value(slot) + back.value(slot))
       origin = slot
     }
     let count = 0
@@ -214,7 +214,7 @@ export class ClockFilter {
     let wxx = 0
     let wxy = 0
     for (let slot = 0; slot < LONG_SLOTS; slot++) {
-      const errorMs = FLOOR_MS + (there.value(slot) + back.value(slot) - leastMs) / 2
+      const errorMs = FLOOR_MS + (there.value(slot) + back.value(slot) - minMs) / 2
       if (!there.holds(slot) || errorMs > MAX_FIT_ERROR_MS) continue
       count++
       const weight = 1 / (errorMs * errorMs)

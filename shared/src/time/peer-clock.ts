@@ -7,10 +7,10 @@
 import { NetError } from '../errors/error.ts'
 import { ClockDiscipline, STEP_MS } from './clock-discipline.ts'
 import { type ClockEstimate, ClockFilter } from './clock-filter.ts'
-import { type Interval, intersection } from './intersection.ts'
+import { type Interval, intersection } from './ntp-intersection.ts'
 
 /** What a peer reports about its clock with each answer. */
-export interface PeerStanding {
+export interface PeerClockStatus {
   readonly id: string
   /** Distance from the source of time. 1 is the source itself. */
   readonly stratum: number
@@ -132,7 +132,7 @@ export class PeerClock {
    * too many peers.
    */
   addSample(
-    peer: PeerStanding,
+    peer: PeerClockStatus,
     sentMs: number,
     remoteReceivedMs: number,
     remoteSentMs: number,

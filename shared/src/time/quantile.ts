@@ -3,7 +3,7 @@
  * values, the oldest are dropped earlier.
  */
 import { FULL_TEXTS } from '#texts'
-import { mistake } from '../errors/mistake.ts'
+import { usageError } from '../errors/usage-error.ts'
 
 export class WindowedQuantile {
   readonly #windowMs: number
@@ -16,7 +16,7 @@ export class WindowedQuantile {
 
   constructor(capacity: number, windowMs: number) {
     if (!(capacity >= 1 && capacity <= 4096) || !(windowMs > 0)) {
-      throw mistake(
+      throw usageError(
         'BAD_ARGUMENT',
         'the size of a window',
         FULL_TEXTS && [

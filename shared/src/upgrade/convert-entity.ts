@@ -1,12 +1,22 @@
 /** Converts single entities of one type of another version: by the names of their fields, then by the author's function. */
-import type { CompiledEntity } from '../game/compiled.ts'
-import type { Table } from './aside.ts'
-import { fieldText, isSameField } from './carry-value.ts'
-import { type Conversion, type Misfit, NO_ROOM, REMOVED } from './conversion.ts'
-import type { NamedField } from './description.ts'
-import { isWorthKeeping, type Missing, missingIn, placeOfMissing } from './missing-values.ts'
-import { carryRaw, initialRaw, isSameRaw, misfitOf, plainOf, type Raw, type Row, rawOf, valuesOf } from './raw-value.ts'
-import { ReadWatch } from './read-watch.ts'
+import type { CompiledEntity } from '../game/compiled-game.ts'
+import { fieldText, isSameField } from './convert-value.ts'
+import { FieldReadTracker } from './field-read-tracker.ts'
+import type { Table } from './orphaned-data.ts'
+import {
+  convertRaw,
+  incompatibilityOf,
+  initialRaw,
+  isSameRaw,
+  plainOf,
+  type Raw,
+  type Row,
+  rawOf,
+  valuesOf,
+} from './raw-value.ts'
+import { isWorthKeeping, pathOfRemoved, type RemovedField, removedFields } from './removed-fields.ts'
+import { type Incompatibility, NO_ROOM, REMOVED, type SchemaConversion } from './schema-conversion.ts'
+import type { NamedField } from './schema-description.ts'
 import {
   callConvert,
   checkSet,
@@ -17,15 +27,17 @@ import {
 } from './upgrade-rules.ts'
 
 /** An error shows at most this many characters of a value. */
-const MOST_SHOWN = 120
-const AFTER_ROLLBACK: Misfit = { cause: 'it did not fit in the rollback to this build, and waits for another one' }
+const MAX_SHOWN = 120
+const AFTER_ROLLBACK: Incompatibility = {
+  cause: 'it did not fit in the rollback to this build, and waits for another one',
+}
 
 export interface Source extends Omit<Table, 'rows'> {
   readonly wasAside: boolean
 }
 
 /** `at` is the index of the field in the other version, and `was` the place in that version. */
-type MissingHere = Missing & { readonly type: string; readonly at: number; readonly was: string }
+type MissingHere = RemovedField & { readonly type: string; readonly at: number; readonly was: string }
 
 export interface Converted {
   readonly type: CompiledEntity
@@ -43,8 +55,8 @@ export class TableConverter {
   /** The type and its old fields, with the names of this version. */
   readonly name: string
   readonly fields: readonly NamedField[]
-  readonly #conversion: Conversion
-  readonly #watch = new ReadWatch()
+  readonly #conversion: SchemaConversion
+  readonly #watch = new FieldReadTracker()
   /** The fields of this version, each with the old one and its index. */
   readonly #pairs: readonly (NamedField & { readonly at: number; readonly was: NamedField['field'] | undefined })[]
   readonly #changed: readonly string[]
@@ -53,7 +65,7 @@ export class TableConverter {
   /** Names `#convert` in errors. */
   readonly #place: string
 
-  constructor(source: Source, conversion: Conversion) {
+  constructor(source: Source, conversion: SchemaConversion) {
     const { renames, described } = conversion
     const name = renames.name(source.name)
     const fields = renames.fields(source.fields, source.name, name)
@@ -70,8 +82,8 @@ export class TableConverter {
     this.#changed = this.#pairs.flatMap(({ name, field, was }) => (was && !isSameField(was, field) ? name : []))
     this.#missing = fields
       .flatMap((old, at) =>
-        missingIn(now.find((one) => one.name === old.name)?.field, old).map((missing) => {
-          const was = placeOfMissing(source.name, { ...missing, ...source.fields[at] })
+        removedFields(now.find((one) => one.name === old.name)?.field, old).map((missing) => {
+          const was = pathOfRemoved(source.name, { ...missing, ...source.fields[at] })
           return { ...missing, type: name, at, was }
         }),
       )
@@ -80,14 +92,14 @@ export class TableConverter {
     this.#place = placeOf(functions, `entities.${name}`)
   }
 
-  /** Returns a `Misfit` if the world may go on without the entity. Throws UpgradeRefusal if the author must decide. */
-  convert(row: Row): Converted | Misfit | 'dropped' {
+  /** Returns a `Incompatibility` if the world may go on without the entity. Throws UpgradeRefusal if the author must decide. */
+  convert(row: Row): Converted | Incompatibility | 'dropped' {
     const { wasAside, notFor } = this.source
     const isDropped = this.#conversion.isDropped(this.name)
     if (wasAside && isDropped) return NO_ROOM
     if (wasAside && notFor !== undefined && notFor === this.#conversion.to.build) return AFTER_ROLLBACK
     const carried = this.#pairs.map(({ field, was, at }) =>
-      was === undefined ? initialRaw(field) : carryRaw(was, field, row.raws[at] ?? 0),
+      was === undefined ? initialRaw(field) : convertRaw(was, field, row.raws[at] ?? 0),
     )
     try {
       return this.#converted(row, carried)
@@ -102,10 +114,10 @@ export class TableConverter {
 
   #misfitAt(index: number, { raws }: Row) {
     const { field, was, at = 0 } = this.#pairs[index] ?? {}
-    return field && was && misfitOf(was, field, raws[at] ?? 0)
+    return field && was && incompatibilityOf(was, field, raws[at] ?? 0)
   }
 
-  #converted(row: Row, carried: readonly (Raw | undefined)[]): Converted | Misfit | 'dropped' {
+  #converted(row: Row, carried: readonly (Raw | undefined)[]): Converted | Incompatibility | 'dropped' {
     const { read } = this.#watch
     read.clear()
     const type = this.#typeNamed(this.name)
@@ -125,7 +137,7 @@ export class TableConverter {
     const { name, field, was, at = 0 } = this.#pairs[index] ?? {}
     if (field === undefined || was === undefined) return `${this.#place} has set ${this.name}.${name} to undefined`
     const value = JSON.stringify(plainOf(was, row.raws[at] ?? 0))
-    const shown = value.length > MOST_SHOWN ? `${value.slice(0, MOST_SHOWN)} …` : value
+    const shown = value.length > MAX_SHOWN ? `${value.slice(0, MAX_SHOWN)} …` : value
     const remedy = remedyFor(this.#misfitAt(index, row), this.#place, `${this.name}.${name}`)
     return `${this.name}.${name} is ${shown}, which ${fieldText(field)} cannot hold. ${remedy}`
   }

@@ -3,12 +3,12 @@ import { tooLong } from '../collections/field-access.ts'
 import { NetError } from '../errors/error.ts'
 import type { AnyField } from '../fields/field.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
-import { COLUMN_FLAGS, COLUMN_ID, COLUMN_OWNER, type CompiledEntity, HEADER_COUNTS } from '../game/compiled.ts'
+import { COLUMN_FLAGS, COLUMN_ID, COLUMN_OWNER, type CompiledEntity, HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { ListType } from '../wire/blocks/list-type.ts'
-import { wellFormed } from '../wire/messages/well-formed.ts'
+import { wellFormed } from '../wire/messages/well-formed-unicode.ts'
 import type { World } from '../world/world.ts'
-import { carryValue, familyOf } from './carry-value.ts'
-import type { FieldDescription, NamedField } from './description.ts'
+import { convertValue, familyOf } from './convert-value.ts'
+import type { FieldDescription, NamedField } from './schema-description.ts'
 
 /** A raw number, or the words of a list, record or text: one for each part of each item. */
 export type Raw = number | readonly number[]
@@ -131,8 +131,8 @@ function hasNamedParts(field: FieldDescription): boolean {
 }
 
 /** Returns what means in `to` what `raw` means in `from`, or undefined. Added parts get their initial value. */
-export function carryRaw(from: FieldDescription, to: FieldDescription, raw: Raw): Raw | undefined {
-  if (typeof raw === 'number') return carryValue(from, to, raw)
+export function convertRaw(from: FieldDescription, to: FieldDescription, raw: Raw): Raw | undefined {
+  if (typeof raw === 'number') return convertValue(from, to, raw)
   if (from.kind !== to.kind) return undefined
   const [before, now] = [partsOf(from), partsOf(to)]
   const count = raw.length / before.length
@@ -143,7 +143,7 @@ export function carryRaw(from: FieldDescription, to: FieldDescription, raw: Raw)
     for (const [at, { field }] of now.entries()) {
       const source = sources[at] ?? -1
       const was = before[source]?.field
-      const word = was === undefined ? field.initial : carryValue(was, field, raw[start + source] ?? 0)
+      const word = was === undefined ? field.initial : convertValue(was, field, raw[start + source] ?? 0)
       if (word === undefined) return undefined
       words.push(word)
     }
@@ -155,7 +155,11 @@ export function carryRaw(from: FieldDescription, to: FieldDescription, raw: Raw)
  * Why a value does not carry over. `narrowed`: the field is only smaller, as after the rollback of an addition. `renamed`:
  * a new name stands where the value stood in its enumeration. `retyped`: the field is of another type.
  */
-export function misfitOf(from: FieldDescription, to: FieldDescription, raw: Raw): 'narrowed' | 'renamed' | 'retyped' {
+export function incompatibilityOf(
+  from: FieldDescription,
+  to: FieldDescription,
+  raw: Raw,
+): 'narrowed' | 'renamed' | 'retyped' {
   if (familyOf(from) !== familyOf(to) || hasNamedParts(from) !== hasNamedParts(to)) return 'retyped'
   if (typeof raw === 'number') {
     const [was, now] = [from.names[raw], to.names[raw]]
@@ -166,7 +170,7 @@ export function misfitOf(from: FieldDescription, to: FieldDescription, raw: Raw)
   for (const [at, word] of raw.entries()) {
     const was = parts[at % parts.length]
     const now = partsOf(to).find(({ name }) => name === was?.name)
-    const misfit = was && now ? misfitOf(was.field, now.field, word) : 'narrowed'
+    const misfit = was && now ? incompatibilityOf(was.field, now.field, word) : 'narrowed'
     if (misfit !== 'narrowed') return misfit
   }
   return 'narrowed'

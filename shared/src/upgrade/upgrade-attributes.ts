@@ -1,9 +1,9 @@
 /** Converts the attributes of a room or a player to another version of the game. */
 import { hasOwn } from '../platform/has-own.ts'
 import { copyPlain, equalPlain } from '../wire/messages/plain-data.ts'
-import type { Conversion } from './conversion.ts'
-import { type AttributeDescription, attributeKindOf } from './description.ts'
-import { ReadWatch } from './read-watch.ts'
+import { FieldReadTracker } from './field-read-tracker.ts'
+import type { SchemaConversion } from './schema-conversion.ts'
+import { type AttributeDescription, attributeKindOf } from './schema-description.ts'
 import { callConvert, placeOf, UpgradeRefusal } from './upgrade-rules.ts'
 
 type Values = Record<string, unknown>
@@ -19,7 +19,7 @@ export type AttributesProblem = (attributes: Readonly<Values>, owner: 'room' | '
 export function upgradeAttributes(
   old: Readonly<Values>,
   seat: number,
-  conversion: Conversion,
+  conversion: SchemaConversion,
   problemOf: AttributesProblem,
 ): Values {
   const list = seat === 0 ? 'roomAttributes' : 'playerAttributes'
@@ -40,7 +40,7 @@ export function upgradeAttributes(
   const unfit = changed.filter(({ was, name }) => !fits(name, old[was]))
   for (const { name } of unfit) delete next[name]
 
-  const watch = new ReadWatch()
+  const watch = new FieldReadTracker()
   const source = { build: conversion.from.build, changed: changed.map(({ name }) => name) }
   callConvert(place, () => functions[list]?.(watch.copy(old, list), next, source, seat))
   for (const { was, name } of unfit.filter(({ name }) => next[name] === undefined)) {

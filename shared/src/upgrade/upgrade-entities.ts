@@ -8,14 +8,14 @@ import {
   type CompiledGame,
   HEADER_COUNTS,
   SEAT_PRESENT,
-} from '../game/compiled.ts'
-import type { Work } from '../time/work.ts'
+} from '../game/compiled-game.ts'
+import type { IncrementalWork } from '../time/incremental-work.ts'
 import type { World } from '../world/world.ts'
-import type { Column } from './aside.ts'
-import { type Conversion, type Misfit, NO_ROOM, REMOVED } from './conversion.ts'
 import { type Converted, TableConverter } from './convert-entity.ts'
-import { bringBack, isWorthKeeping, type Missing, placeOfMissing } from './missing-values.ts'
+import type { Column } from './orphaned-data.ts'
 import { isSameRaw, type Row, rowsOf, writeRaw } from './raw-value.ts'
+import { isWorthKeeping, pathOfRemoved, type RemovedField, restoreRemoved } from './removed-fields.ts'
+import { type Incompatibility, NO_ROOM, REMOVED, type SchemaConversion } from './schema-conversion.ts'
 import { UpgradeRefusal } from './upgrade-rules.ts'
 
 interface Entity {
@@ -36,7 +36,7 @@ function seatProblem(seat: number, maxPlayers: number): string {
 }
 
 /** Throws UpgradeRefusal. */
-export function* upgradeEntities(old: World, next: World, conversion: Conversion): Work {
+export function* upgradeEntities(old: World, next: World, conversion: SchemaConversion): IncrementalWork {
   const { build, schema, entities } = conversion.from
   const { seatBase, seatRows } = old.game
   const isSeated = (seat: number) => seat > 0 && old.ints[seatBase + SEAT_PRESENT * seatRows + seat] === 1
@@ -70,14 +70,14 @@ export function* upgradeEntities(old: World, next: World, conversion: Conversion
 }
 
 /** Returns the entities that go on, by their ids, and cuts the others. */
-function* place(all: readonly Entity[], conversion: Conversion): Work<Map<number, Placed>> {
+function* place(all: readonly Entity[], conversion: SchemaConversion): IncrementalWork<Map<number, Placed>> {
   const { maxPlayers } = conversion.to
   const placed = new Map<number, Placed>()
   const cutRows = new Map<TableConverter, Row[]>()
-  const cut = ({ table, row, isPlayed }: Entity, misfit: Misfit): void => {
+  const cut = ({ table, row, isPlayed }: Entity, misfit: Incompatibility): void => {
     // The entity would have gone with its player anyway.
     if (isPlayed && misfit.isRemoved && !conversion.keepsEntities) return
-    // A player cannot go on without an avatar. A lasting room goes to sleep when its shard stops, and is converted then.
+    // A player cannot go on without an avatar. A persistent room goes to sleep when its shard stops, and is converted then.
     if (isPlayed && !conversion.isDropped(table.name))
       throw new UpgradeRefusal(misfit.isRemoved ? `a player owns a "${table.name}", and ${misfit.cause}` : misfit.cause)
     if (conversion.cut(table.name, misfit, table.source.wasAside)) add(cutRows, table, row)
@@ -121,14 +121,14 @@ function add<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): numb
   return list.push(value)
 }
 
-function offerColumns(placed: ReadonlyMap<number, Placed>, conversion: Conversion): void {
+function offerColumns(placed: ReadonlyMap<number, Placed>, conversion: SchemaConversion): void {
   const { renames, described, offered, aside } = conversion
   const idsAside = new Set(aside.tables.flatMap(({ rows }) => rows.map(({ id }) => id)))
   // The last to go returns first: a list must be back before the part that went earlier can find its items.
   for (const old of [...offered.columns].reverse()) {
     const type = renames.name(old.type)
     const column = { ...old, type, ...renames.fields([old], old.type, type)[0] }
-    const place = placeOfMissing(type, column)
+    const place = pathOfRemoved(type, column)
     const fields = described.entities.find(({ name }) => name === type)?.fields ?? []
     const at = conversion.isDropped(place) ? -1 : fields.findIndex(({ name }) => name === column.name)
     const waiting = column.ids.flatMap((id, index) => {
@@ -138,7 +138,7 @@ function offerColumns(placed: ReadonlyMap<number, Placed>, conversion: Conversio
       if (entity === undefined ? !idsAside.has(id) : entity.type.name !== type) return []
       const [to, now] = [fields[at]?.field, entity?.raws[at]]
       if (entity !== undefined && to !== undefined && now !== undefined) {
-        ;[raw, entity.raws[at]] = bringBack(column, raw, to, now)
+        ;[raw, entity.raws[at]] = restoreRemoved(column, raw, to, now)
         if (!isSameRaw(raw, column.raws[index])) conversion.note(place, 'returned')
       }
       return isWorthKeeping(column, raw) ? { id, raw } : []
@@ -148,8 +148,8 @@ function offerColumns(placed: ReadonlyMap<number, Placed>, conversion: Conversio
   aside.columns.reverse()
 }
 
-function cutColumns(placed: ReadonlyMap<number, Placed>, conversion: Conversion): void {
-  const values = new Map<Missing & { readonly type: string }, Kept[]>()
+function cutColumns(placed: ReadonlyMap<number, Placed>, conversion: SchemaConversion): void {
+  const values = new Map<RemovedField & { readonly type: string }, Kept[]>()
   for (const { row, missing } of placed.values())
     for (const one of missing) add(values, one, { id: row.id, raw: row.raws[one.at] ?? 0 })
   for (const [missing, kept] of values) keep(missing, kept, conversion, false)
@@ -160,10 +160,15 @@ interface Kept {
   readonly raw: Column['raws'][number]
 }
 
-function keep(missing: Omit<Column, 'ids' | 'raws'>, kept: Kept[], conversion: Conversion, wasAside: boolean): void {
+function keep(
+  missing: Omit<Column, 'ids' | 'raws'>,
+  kept: Kept[],
+  conversion: SchemaConversion,
+  wasAside: boolean,
+): void {
   const { type, name, field, inner } = missing
   const misfit = wasAside ? NO_ROOM : REMOVED
-  if (kept.length === 0 || !conversion.cut(placeOfMissing(type, missing), misfit, wasAside, kept.length)) return
+  if (kept.length === 0 || !conversion.cut(pathOfRemoved(type, missing), misfit, wasAside, kept.length)) return
   const [ids, raws] = [kept.map(({ id }) => id), kept.map(({ raw }) => raw)]
   conversion.aside.columns.push({ type, name, field, ...(inner && { inner }), ids, raws })
 }

@@ -2,14 +2,14 @@
 
 import type { GridView } from '../collections/grid-view.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
-import type { Work } from '../time/work.ts'
+import type { IncrementalWork } from '../time/incremental-work.ts'
 import { equalPlain } from '../wire/messages/plain-data.ts'
 import type { World } from '../world/world.ts'
-import type { Cells } from './aside.ts'
-import { carryValue, fieldText, isSameField } from './carry-value.ts'
-import { type Conversion, type Misfit, NO_ROOM, REMOVED } from './conversion.ts'
-import type { FieldDescription } from './description.ts'
-import { misfitOf } from './raw-value.ts'
+import { convertValue, fieldText, isSameField } from './convert-value.ts'
+import type { Cells } from './orphaned-data.ts'
+import { incompatibilityOf } from './raw-value.ts'
+import { type Incompatibility, NO_ROOM, REMOVED, type SchemaConversion } from './schema-conversion.ts'
+import type { FieldDescription } from './schema-description.ts'
 import { callConvert, checkSet, placeOf, remedyFor, UpgradeRefusal } from './upgrade-rules.ts'
 
 type Visit = (x: number, y: number, raw: number) => void
@@ -19,11 +19,11 @@ interface Source extends Omit<Cells, 'runs'> {
   /** `cell` with the names of this version. `name` is renamed already. */
   readonly renamed: FieldDescription
   readonly wasAside: boolean
-  visit(each: Visit, skipsBlank: boolean): Work
+  visit(each: Visit, skipsBlank: boolean): IncrementalWork
 }
 
 /** Throws UpgradeRefusal. */
-export function* upgradeGrids(old: World, next: World, conversion: Conversion): Work {
+export function* upgradeGrids(old: World, next: World, conversion: SchemaConversion): IncrementalWork {
   const { from, renames, offered } = conversion
   const { build, schema } = from
   for (const [at, { name, cell: renamed }] of (renames.game(from).grids ?? []).entries()) {
@@ -46,13 +46,13 @@ function gridOf({ byName }: World, name: string): GridView {
   return byName[name] as unknown as GridView
 }
 
-function* upgradeCells(source: Source, next: World, conversion: Conversion): Work {
+function* upgradeCells(source: Source, next: World, conversion: SchemaConversion): IncrementalWork {
   const { name, build, schema, width, cell, renamed, wasAside } = source
   const to = conversion.described.grids?.find((grid) => grid.name === name)?.cell
   const put = to ? putterOf(source, to, gridOf(next, name), conversion) : undefined
   const runs: number[] = []
   let [end, cut, fitted] = [0, 0, 0]
-  let first: Misfit | undefined
+  let first: Incompatibility | undefined
   const each: Visit = (x, y, raw) => {
     const misfit = put ? put(x, y, raw) : raw === cell.initial ? undefined : () => REMOVED
     if (misfit === undefined) return void fitted++
@@ -63,7 +63,7 @@ function* upgradeCells(source: Source, next: World, conversion: Conversion): Wor
     else runs.push(index - end, 1, raw)
     end = index + 1
   }
-  const isBlankSame = to === undefined || carryValue(renamed, to, cell.initial) === to.initial
+  const isBlankSame = to === undefined || convertValue(renamed, to, cell.initial) === to.initial
   yield* source.visit(each, isBlankSame && conversion.functions.grids?.[name] === undefined)
   if (wasAside) conversion.note(name, 'returned', fitted)
   if (first === undefined || !conversion.cut(name, first, wasAside, cut)) return
@@ -72,7 +72,7 @@ function* upgradeCells(source: Source, next: World, conversion: Conversion): Wor
 }
 
 /** The returned function puts a cell into `grid`. If it does not fit, it returns a function that says why. */
-function putterOf(source: Source, to: FieldDescription, grid: GridView, conversion: Conversion) {
+function putterOf(source: Source, to: FieldDescription, grid: GridView, conversion: SchemaConversion) {
   const { name, build, cell, renamed, wasAside, standIn } = source
   const functions = wasAside ? conversion.functionsFor(source) : conversion.functions
   const convert = functions.grids?.[name]
@@ -80,7 +80,7 @@ function putterOf(source: Source, to: FieldDescription, grid: GridView, conversi
   const from = { build, changed: isSameField(renamed, to) ? [] : [name] }
   const isDropped = conversion.isDropped(name)
   const carried = Array.from({ length: cell.rawMax - cell.rawMin + 1 }, (_, at) =>
-    carryValue(renamed, to, at + cell.rawMin),
+    convertValue(renamed, to, at + cell.rawMin),
   )
   const textOf = (x: number, y: number, raw: number) =>
     `the cell ${x}, ${y} of ${name} is ${JSON.stringify(fromRaw(cell, raw))}`
@@ -95,7 +95,7 @@ function putterOf(source: Source, to: FieldDescription, grid: GridView, conversi
     return checkSet(place, () => toRaw(to, result, true, name))
   }
 
-  return (x: number, y: number, raw: number): (() => Misfit) | undefined => {
+  return (x: number, y: number, raw: number): (() => Incompatibility) | undefined => {
     const isBlank = raw === cell.initial
     if (!grid.has(x, y)) {
       const outside = `is outside of ${grid.width} × ${grid.height} cells. rules.upgrade.dropped can drop such cells`
@@ -110,7 +110,7 @@ function putterOf(source: Source, to: FieldDescription, grid: GridView, conversi
       if (!(error instanceof UpgradeRefusal)) throw error
       failure = error
     }
-    const misfit = carried[raw - cell.rawMin] === undefined ? misfitOf(renamed, to, raw) : undefined
+    const misfit = carried[raw - cell.rawMin] === undefined ? incompatibilityOf(renamed, to, raw) : undefined
     // A cell that was never set gets the new initial value.
     if (isBlank && !failure && !(conversion.lasts && misfit === 'narrowed')) return undefined
     const causeOf = () =>
@@ -121,7 +121,7 @@ function putterOf(source: Source, to: FieldDescription, grid: GridView, conversi
   }
 }
 
-function* visitGrid(grid: GridView, each: Visit, skipsBlank: boolean): Work {
+function* visitGrid(grid: GridView, each: Visit, skipsBlank: boolean): IncrementalWork {
   const { chunk, definition } = grid
   const { cell, shift } = chunk
   for (let index = 0; index < grid.chunks; index++) {
@@ -136,7 +136,7 @@ function* visitGrid(grid: GridView, each: Visit, skipsBlank: boolean): Work {
   }
 }
 
-function* visitRuns({ width, runs }: Cells, each: Visit): Work {
+function* visitRuns({ width, runs }: Cells, each: Visit): IncrementalWork {
   let index = 0
   for (let at = 0; at < runs.length; at += 3) {
     const [distance = 0, length = 0, raw = 0] = runs.slice(at, at + 3)

@@ -1,17 +1,17 @@
 /**
  * Converts a match to another version of the game, by names. What was added gets its initial value. Values carry over if
- * their new field holds them, and the author's functions set the others. `Conversion` decides about the rest.
+ * their new field holds them, and the author's functions set the others. `SchemaConversion` decides about the rest.
  *
  * Past snapshots and events are left behind: pages reload, and see the match only from its next tick on.
  */
 
-import { progressWidth, resumeAfter, saveProgress } from '../journal/go-on.ts'
-import type { JournalNote } from '../journal/journal-note.ts'
+import type { JournalNote } from '../journal/journal-metadata.ts'
 import type { Replica } from '../journal/replica.ts'
+import { progressWidth, resumeAfter, saveProgress } from '../journal/resume-simulation.ts'
 import type { Simulation } from '../sim/simulation.ts'
-import type { Work } from '../time/work.ts'
+import type { IncrementalWork } from '../time/incremental-work.ts'
 import { copyPlain, type PlainObject } from '../wire/messages/plain-data.ts'
-import type { Conversion } from './conversion.ts'
+import type { SchemaConversion } from './schema-conversion.ts'
 import { type AttributesProblem, upgradeAttributes } from './upgrade-attributes.ts'
 import { UpgradeRefusal } from './upgrade-rules.ts'
 import { upgradeWorld } from './upgrade-world.ts'
@@ -26,9 +26,9 @@ const DRAWS_AND_SPAWNS = 3
 export function* upgradeMatch(
   old: Pick<Replica, 'sim' | 'book' | 'tick'>,
   next: Replica,
-  conversion: Conversion,
+  conversion: SchemaConversion,
   check: CheckAttributes,
-): Work {
+): IncrementalWork {
   const { from, to } = conversion
   if (from.id !== to.id) throw new UpgradeRefusal(`it is a match of the game "${from.id}", not of "${to.id}"`)
   if (from.tickRate !== to.tickRate)
@@ -46,7 +46,7 @@ export function* upgradeMatch(
   next.startWith(notesOf(old.book, conversion, check))
 }
 
-function upgradeOpaque(old: Simulation, next: Simulation, conversion: Conversion): void {
+function upgradeOpaque(old: Simulation, next: Simulation, conversion: SchemaConversion): void {
   const bytes = conversion.carryBytes('opaque', old.game.opaque?.save(old.context.opaque))
   try {
     if (bytes !== undefined) next.game.opaque?.load(next.context.opaque, bytes)
@@ -55,7 +55,7 @@ function upgradeOpaque(old: Simulation, next: Simulation, conversion: Conversion
   }
 }
 
-function notesOf(book: Replica['book'], conversion: Conversion, checkAttributes: CheckAttributes): JournalNote[] {
+function notesOf(book: Replica['book'], conversion: SchemaConversion, checkAttributes: CheckAttributes): JournalNote[] {
   const problemOf: AttributesProblem = (attributes, owner) => {
     try {
       return void checkAttributes(attributes, owner)

@@ -2,8 +2,8 @@
 import type { Grid, WithArrays } from '../blocks/block-api.ts'
 import { NetError } from '../errors/error.ts'
 import type { EntityId } from '../fields/field.ts'
-import type { EntityName, GridName, RecordOf, Seat, Shape } from '../game/shape.ts'
-import type { RenamedFrom } from './renames.ts'
+import type { EntityName, GridName, RecordOf, Seat, Shape } from '../game/inferred-types.ts'
+import type { RenamedFrom } from './schema-renames.ts'
 
 /** The version from which a match comes. It may be an older one, or a newer one that is rolled back. */
 export interface UpgradeSource {
@@ -125,7 +125,7 @@ export interface UpgradeFunctions<S extends Shape = Shape> {
 export type UntypedConvert = Convert<Record<string, unknown>, [seat: number]>
 export type UntypedEntityConvert = Convert<Record<string, unknown>, [entity: EntityFate]>
 
-export interface UntypedWayBack {
+export interface UntypedDowngrade {
   readonly to: string
   readonly entities?: Readonly<Record<string, ConvertBack<Values, [entity: EntityFate]> | undefined>>
   readonly grids?: Readonly<Record<string, ((cell: unknown) => unknown) | undefined>>
@@ -141,7 +141,7 @@ export interface UntypedUpgrade {
   readonly roomAttributes?: UntypedConvert
   readonly playerAttributes?: UntypedConvert
   readonly level?: (old: unknown, from: Pick<UpgradeSource, 'build'>) => unknown
-  readonly back?: UntypedWayBack
+  readonly back?: UntypedDowngrade
   /** Where the author has written the functions, if not in `rules.upgrade`. */
   readonly place?: string
   /** Only in a rollback: converts the entities of types that this version lacks. */

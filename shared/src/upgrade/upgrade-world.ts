@@ -1,17 +1,17 @@
 /** Copies a world into one of another version of the game, by the names of inputs, entity types and grids. */
 
-import { type CompiledLevel, HEADER_COUNTS, SEAT_PRESENT } from '../game/compiled.ts'
-import type { Work } from '../time/work.ts'
+import { type CompiledLevel, HEADER_COUNTS, SEAT_PRESENT } from '../game/compiled-game.ts'
+import type { IncrementalWork } from '../time/incremental-work.ts'
 import { keepPacked } from '../wire/blocks/encode-blocks.ts'
-import { levelOffset, pressOffset } from '../world/input-view.ts'
+import { heldInputOffset, pressOffset } from '../world/input-view.ts'
 import type { World } from '../world/world.ts'
-import { carryValue } from './carry-value.ts'
-import type { Conversion } from './conversion.ts'
+import { convertValue } from './convert-value.ts'
+import type { SchemaConversion } from './schema-conversion.ts'
 import { refuseSeat, upgradeEntities } from './upgrade-entities.ts'
 import { upgradeGrids } from './upgrade-grids.ts'
 
 /** `next` must be new and empty. `old` is only read. Throws UpgradeRefusal. */
-export function* upgradeWorld(old: World, next: World, conversion: Conversion): Work {
+export function* upgradeWorld(old: World, next: World, conversion: SchemaConversion): IncrementalWork {
   next.ints.set(old.ints.subarray(0, HEADER_COUNTS))
   for (let seat = 1; seat <= old.game.maxPlayers; seat++) upgradeSeat(old, next, seat)
   if (keepsTables(conversion)) yield* copyTables(old, next)
@@ -24,13 +24,13 @@ export function* upgradeWorld(old: World, next: World, conversion: Conversion): 
 }
 
 /** True if all entities and grids stay as they are, as at most wakings. */
-function keepsTables({ from, to, functions, offered }: Conversion): boolean {
+function keepsTables({ from, to, functions, offered }: SchemaConversion): boolean {
   const converts = functions.otherEntities ?? Object.keys({ ...functions.entities, ...functions.grids })[0]
   return from.schema === to.schemaHash && !converts && !(offered.tables[0] ?? offered.columns[0] ?? offered.grids[0])
 }
 
 /** The two games must have the same schema. */
-function* copyTables(old: World, { game, ints, blocks }: World): Work {
+function* copyTables(old: World, { game, ints, blocks }: World): IncrementalWork {
   for (const { index, base, columns, rows } of game.entities) {
     const count = old.ints[HEADER_COUNTS + index] ?? 0
     ints[HEADER_COUNTS + index] = count
@@ -54,7 +54,7 @@ function nameOf({ name, part }: CompiledLevel): string {
   return part === '' ? name : `${name}.${part}`
 }
 
-/** A held input that does not carry over is neutral until the player's page sends the next one. */
+/** A held input that does not carry over is neutral until the player's client sends the next one. */
 function upgradeSeat(old: World, next: World, seat: number): void {
   const [from, to] = [old.game, next.game]
   // An empty seat keeps its press counters, too, so that its next player spawns entities with new ids.
@@ -67,10 +67,10 @@ function upgradeSeat(old: World, next: World, seat: number): void {
   refuseSeat(seat, to)
   next.ints[to.seatBase + SEAT_PRESENT * to.seatRows + seat] = 1
   if (to.teams !== undefined) next.ints[to.teams.base + seat] = from.teams?.of(old.ints, seat) ?? 0
-  for (const level of to.levels) {
-    const before = from.levels.find((other) => nameOf(other) === nameOf(level))
+  for (const heldInput of to.levels) {
+    const before = from.levels.find((other) => nameOf(other) === nameOf(heldInput))
     if (before === undefined) continue
-    const raw = carryValue(before.field, level.field, old.ints[levelOffset(from, before.index) + seat] ?? 0)
-    next.ints[levelOffset(to, level.index) + seat] = raw ?? level.field.initial
+    const raw = convertValue(before.field, heldInput.field, old.ints[heldInputOffset(from, before.index) + seat] ?? 0)
+    next.ints[heldInputOffset(to, heldInput.index) + seat] = raw ?? heldInput.field.initial
   }
 }

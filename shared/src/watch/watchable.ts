@@ -1,7 +1,7 @@
 /** `watchable()` brings the code that shows another player's screen, so pages of other games do not load it. */
 import { checkOptions } from '#check-options'
 import type { WatchDeclaration } from '../game/watch-declaration.ts'
-import { WatchedScreen } from './watched-screen.ts'
+import { KillCamPlayback } from './kill-cam-playback.ts'
 
 /**
  * Lets the rules show one player another player's screen, through `player.watch`. For a kill cam, set `maxMsAgo`: each
@@ -12,5 +12,5 @@ import { WatchedScreen } from './watched-screen.ts'
 export function watchable(options: { readonly maxMsAgo?: number } = {}): WatchDeclaration {
   checkOptions('watchable', options)
   const { maxMsAgo = 0 } = options
-  return { maxMsAgo, Screen: WatchedScreen }
+  return { maxMsAgo, Screen: KillCamPlayback }
 }

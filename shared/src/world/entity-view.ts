@@ -1,6 +1,6 @@
 /** Makes the classes of entity objects: the fields of an entity type, and the properties that every entity has. */
 import { FULL_TEXTS } from '#texts'
-import { mistake } from '../errors/mistake.ts'
+import { usageError } from '../errors/usage-error.ts'
 import { type PartMaker, RowView, refuse, type ViewHost } from '../fields/row-view.ts'
 import {
   COLUMN_FLAGS,
@@ -11,8 +11,8 @@ import {
   FLAG_DEAD,
   TELEPORT_MASK,
   TELEPORT_UNIT,
-} from '../game/compiled.ts'
-import { defineColumn } from './column.ts'
+} from '../game/compiled-game.ts'
+import { defineFieldAccessor } from './field-accessors.ts'
 
 export type View = RowView & {
   readonly id: number
@@ -31,7 +31,7 @@ export type ViewClass = new (world: ViewHost, row: number) => View
 export function checkedSeat(world: ViewHost, seat: number, place: string): number {
   if (seat >= 0 && seat <= world.lastSeat && Number.isInteger(seat)) return seat
   if (!world.strict) return 0
-  throw mistake(
+  throw usageError(
     'OUT_OF_RANGE',
     place,
     FULL_TEXTS && [`${place} was set to ${seat}.`, `Use a seat from 1 to ${world.lastSeat}, or 0 for none.`],
@@ -45,7 +45,7 @@ function unchanging(name: string, get: (this: RowView) => unknown): PropertyDesc
     get,
     set(this: RowView, value: unknown) {
       if (value === get.call(this)) return
-      throw mistake(
+      throw usageError(
         'READ_ONLY',
         name,
         FULL_TEXTS && [
@@ -118,7 +118,7 @@ export function makeViewClass(entity: CompiledEntity): ViewClass {
   defineState(EntityRow.prototype, entity)
   for (const { name, field, offset } of entity.fields) {
     const onWrite = entity.placeIndex?.watch(name, entity.index)
-    defineColumn(EntityRow.prototype, makers, name, `${entity.name}.${name}`, field, offset, onWrite)
+    defineFieldAccessor(EntityRow.prototype, makers, name, `${entity.name}.${name}`, field, offset, onWrite)
   }
   return EntityRow as unknown as ViewClass
 }

@@ -2,7 +2,7 @@
  * The events of the newest ticks, stored as integers in memory that is allocated at the start. If a tick has too many
  * events, the rest are dropped and counted.
  */
-import type { CompiledGame } from '../game/compiled.ts'
+import type { CompiledGame } from '../game/compiled-game.ts'
 
 /**
  * Where the parts of an event are: the index of its kind, the key by which a client recognises an event that it

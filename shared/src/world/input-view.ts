@@ -4,14 +4,14 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import { mistake } from '../errors/mistake.ts'
-import { addHidden } from '../fields/own-properties.ts'
+import { usageError } from '../errors/usage-error.ts'
+import { addHidden } from '../fields/enumerable-fields.ts'
 import { LOCKED_INPUT, type PartMaker, RowView, type ViewHost } from '../fields/row-view.ts'
-import { type CompiledGame, type CompiledLevel, SEAT_LEVELS } from '../game/compiled.ts'
-import { defineColumn } from './column.ts'
+import { type CompiledGame, type CompiledLevel, SEAT_LEVELS } from '../game/compiled-game.ts'
+import { defineFieldAccessor } from './field-accessors.ts'
 
 /** All seats share the array `_pressed`. The entries of this seat start at `row * game.presses.length`. */
-export class SeatView extends RowView {
+export class SeatInputView extends RowView {
   declare _pressed: Int32Array
   declare readonly world: ViewHost & { pressesRead: number }
 
@@ -21,10 +21,10 @@ export class SeatView extends RowView {
   }
 }
 
-export type SeatViewClass = new (world: ViewHost, seat: number) => SeatView
+export type SeatInputViewClass = new (world: ViewHost, seat: number) => SeatInputView
 
 /** Returns where the values of a held input start in `World.ints`. There is one value for each seat. */
-export function levelOffset(game: CompiledGame, level: number): number {
+export function heldInputOffset(game: CompiledGame, level: number): number {
   return game.seatBase + (SEAT_LEVELS + level) * game.seatRows
 }
 
@@ -33,12 +33,17 @@ export function pressOffset(game: CompiledGame, press: number): number {
   return game.seatBase + (SEAT_LEVELS + game.levels.length + press) * game.seatRows
 }
 
-function defineLevels(proto: object, makers: PartMaker[], game: CompiledGame, levels: readonly CompiledLevel[]): void {
+function defineHeldInputs(
+  proto: object,
+  makers: PartMaker[],
+  game: CompiledGame,
+  levels: readonly CompiledLevel[],
+): void {
   for (const name of new Set(levels.map((level) => level.name))) {
     const parts = levels.filter((level) => level.name === name)
     const first = parts[0]
     if (first?.part === '') {
-      defineColumn(proto, makers, name, `input.${name}`, first.field, levelOffset(game, first.index))
+      defineFieldAccessor(proto, makers, name, `input.${name}`, first.field, heldInputOffset(game, first.index))
     } else {
       const part = makers.push(partsMaker(game, parts)) - 1
       Object.defineProperty(proto, name, {
@@ -55,27 +60,27 @@ function partsMaker(game: CompiledGame, parts: readonly CompiledLevel[]): PartMa
   const makers: PartMaker[] = []
   class Parts extends RowView {}
   for (const { name, part, field, index } of parts) {
-    defineColumn(Parts.prototype, makers, part, `input.${name}.${part}`, field, levelOffset(game, index))
+    defineFieldAccessor(Parts.prototype, makers, part, `input.${name}.${part}`, field, heldInputOffset(game, index))
   }
   return (view) => new Parts(view.world, view.row, makers, LOCKED_INPUT)
 }
 
 /** Makes the class of the `input` argument of steps. */
-export function makeInputClass(game: CompiledGame): SeatViewClass {
+export function makeInputClass(game: CompiledGame): SeatInputViewClass {
   const makers: PartMaker[] = []
-  class Input extends SeatView {
+  class Input extends SeatInputView {
     constructor(world: ViewHost, seat: number) {
       super(world, seat, makers)
     }
   }
-  defineLevels(Input.prototype, makers, game, game.levels)
+  defineHeldInputs(Input.prototype, makers, game, game.levels)
   const count = game.presses.length
   for (const press of game.presses) {
     const { name, index } = press
     const part = press.values && makers.push(() => []) - 1
     Object.defineProperty(Input.prototype, name, {
       enumerable: true,
-      get(this: SeatView) {
+      get(this: SeatInputView) {
         const { _pressed, row } = this
         const presses = _pressed[row * count + index] ?? 0
         if (presses > 0) this.world.pressesRead |= 1 << row
@@ -93,7 +98,7 @@ export function makeInputClass(game: CompiledGame): SeatViewClass {
 function defineUnseen(proto: object, name: string): void {
   Object.defineProperty(proto, name, {
     get() {
-      throw mistake(
+      throw usageError(
         'BAD_DEFINITION',
         `a motion that reads "${name}"`,
         FULL_TEXTS && [
@@ -106,15 +111,15 @@ function defineUnseen(proto: object, name: string): void {
 }
 
 /** Makes the class of the `held` argument of `motion` functions. */
-export function makeHeldClass(game: CompiledGame): SeatViewClass {
+export function makeHeldClass(game: CompiledGame): SeatInputViewClass {
   const makers: PartMaker[] = []
-  class Held extends SeatView {
+  class Held extends SeatInputView {
     constructor(world: ViewHost, seat: number) {
       super(world, seat, makers)
     }
   }
   const shared = game.levels.filter((level) => level.shared)
-  defineLevels(Held.prototype, makers, game, shared)
+  defineHeldInputs(Held.prototype, makers, game, shared)
   for (const name of new Set(game.levels.map((level) => level.name))) {
     if (!shared.some((level) => level.name === name)) defineUnseen(Held.prototype, name)
   }

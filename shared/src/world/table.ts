@@ -1,8 +1,8 @@
 /** The entities of one type in a world, in the order of their ids. */
 import { FULL_TEXTS } from '#texts'
-import type { Places } from '../collision/places.ts'
-import { mistake } from '../errors/mistake.ts'
-import { addHidden } from '../fields/own-properties.ts'
+import type { SpatialIndex } from '../collision/spatial-index.ts'
+import { usageError } from '../errors/usage-error.ts'
+import { addHidden } from '../fields/enumerable-fields.ts'
 import type { ViewHost } from '../fields/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
 import {
@@ -13,11 +13,11 @@ import {
   type CompiledGame,
   FLAG_DEAD,
   HEADER_COUNTS,
-} from '../game/compiled.ts'
-import { EntityObjects, type Memory } from './entity-objects.ts'
+} from '../game/compiled-game.ts'
+import { findRow } from './entity-rows.ts'
 import type { View, ViewClass } from './entity-view.ts'
-import { findRow } from './rows.ts'
-import { CIRCLE, Within } from './within.ts'
+import { EntityViewCache, type Memory } from './entity-view-cache.ts'
+import { CIRCLE, RadiusQuery } from './radius-query.ts'
 
 export interface TableHost extends ViewHost {
   readonly game: Pick<CompiledGame, 'up'>
@@ -29,19 +29,19 @@ export interface TableHost extends ViewHost {
 /** Iterating skips despawned entities, and those that are spawned during the loop. */
 export class Table implements Iterable<View> {
   declare readonly type: CompiledEntity
-  declare readonly objects: EntityObjects
+  declare readonly objects: EntityViewCache
   /** By row. Undefined where no object was asked for yet. */
   declare readonly views: (View | undefined)[]
   /** Rows of despawned entities that new ones have taken in this tick, in this order. */
   declare readonly reusedRows: number[]
   /** Set if the type has a place index. */
-  declare readonly places: Places | undefined
+  declare readonly places: SpatialIndex | undefined
   readonly notPlain = NOT_PLAIN
   readonly #world: TableHost
-  #within: Within | undefined
+  #radiusQuery: RadiusQuery | undefined
 
   constructor(world: TableHost, type: CompiledEntity, viewClass: ViewClass) {
-    const objects = new EntityObjects(world, type, viewClass)
+    const objects = new EntityViewCache(world, type, viewClass)
     const places = type.placeIndex?.bucketsFor(type, world)
     addHidden(this, { type, objects, views: objects.views, reusedRows: [], places })
     this.#world = world
@@ -56,7 +56,7 @@ export class Table implements Iterable<View> {
   at(index: number): View {
     if (!(Number.isInteger(index) && index >= 0 && index < this.count)) {
       const place = `${this.type.name}.at(${index})`
-      throw mistake(
+      throw usageError(
         'BAD_ARGUMENT',
         place,
         FULL_TEXTS && [
@@ -109,8 +109,8 @@ export class Table implements Iterable<View> {
     CIRCLE[0] = x
     CIRCLE[1] = y
     CIRCLE[2] = radius
-    this.#within ??= new Within(this, this.#world, this.#world.game.up)
-    this.#within.visit(visit)
+    this.#radiusQuery ??= new RadiusQuery(this, this.#world, this.#world.game.up)
+    this.#radiusQuery.visit(visit)
   }
 
   /**

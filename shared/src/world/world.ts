@@ -7,8 +7,8 @@
 import { FULL_TEXTS } from '#texts'
 import type { BlockStore } from '../blocks/block-store.ts'
 import { hashInts } from '../bytes/hash.ts'
-import { mistake } from '../errors/mistake.ts'
-import { UNLOCKED, type WorldObserver, type WriteWatch } from '../fields/row-view.ts'
+import { usageError } from '../errors/usage-error.ts'
+import { UNLOCKED, type WorldObserver, type WriteObserver } from '../fields/row-view.ts'
 import type { Riders } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
@@ -22,14 +22,20 @@ import {
   HEADER_NEXT_ID,
   HEADER_SEED,
   HEADER_TICK,
-} from '../game/compiled.ts'
+} from '../game/compiled-game.ts'
 import { hasRevision, PHYSICS_REVISION } from '../game/physics.ts'
-import { rememberTable } from './earlier-world.ts'
-import { makeMemory } from './entity-objects.ts'
+import { compactTable } from './compact-table.ts'
+import { copyWorld } from './copy-and-compare.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
-import { levelOffset, makeHeldClass, makeInputClass, type SeatView, type SeatViewClass } from './input-view.ts'
-import { copyWorld } from './live-rows.ts'
-import { settleTable } from './settle.ts'
+import { makeMemory } from './entity-view-cache.ts'
+import {
+  heldInputOffset,
+  makeHeldClass,
+  makeInputClass,
+  type SeatInputView,
+  type SeatInputViewClass,
+} from './input-view.ts'
+import { rememberTable } from './scratch-world-copy.ts'
 import { Table, type TableHost } from './table.ts'
 
 export type { View } from './entity-view.ts'
@@ -56,8 +62,8 @@ export interface WorldOptions {
 
 interface ViewClasses {
   readonly entities: readonly ViewClass[]
-  readonly input: SeatViewClass
-  readonly held: SeatViewClass
+  readonly input: SeatInputViewClass
+  readonly held: SeatInputViewClass
 }
 
 const classesOf = new WeakMap<CompiledGame, ViewClasses>()
@@ -97,9 +103,9 @@ export class World implements TableHost {
   settles = 0
   /** @internal */
   declare pressesRead: number
-  watchWrite: WriteWatch | undefined
+  watchWrite: WriteObserver | undefined
   /** @internal If set, steps get these views of the inputs, by seat, which note what is read. */
-  observedInputs: readonly SeatView[] | undefined
+  observedInputs: readonly SeatInputView[] | undefined
   /** @internal */
   observer: WorldObserver | undefined
   misused: string | undefined
@@ -116,8 +122,8 @@ export class World implements TableHost {
   declare readonly overflowsOf: Int32Array
   readonly #settled: Int32Array
   readonly #dirty: Uint8Array
-  readonly #inputViews: SeatView[] = []
-  readonly #heldViews: SeatView[] = []
+  readonly #inputViews: SeatInputView[] = []
+  readonly #heldViews: SeatInputView[] = []
 
   constructor(game: CompiledGame, options: WorldOptions = {}) {
     this.game = game
@@ -161,7 +167,7 @@ export class World implements TableHost {
   table(index: number): Table {
     const table = this.tables[index]
     if (table === undefined) {
-      throw mistake(
+      throw usageError(
         'BAD_ARGUMENT',
         `table(${index})`,
         FULL_TEXTS && [`there is no entity type ${index}.`, 'Use an index of game.entities.'],
@@ -170,11 +176,11 @@ export class World implements TableHost {
     return table
   }
 
-  inputView(seat: number): SeatView {
-    return (this.observedInputs ?? this.#inputViews)[seat] ?? (this.#inputViews[0] as SeatView)
+  inputView(seat: number): SeatInputView {
+    return (this.observedInputs ?? this.#inputViews)[seat] ?? (this.#inputViews[0] as SeatInputView)
   }
-  heldView(seat: number): SeatView {
-    return this.#heldViews[seat] ?? (this.#heldViews[0] as SeatView)
+  heldView(seat: number): SeatInputView {
+    return this.#heldViews[seat] ?? (this.#heldViews[0] as SeatInputView)
   }
   usePressed(pressed: Int32Array): void {
     for (const view of this.#inputViews) view._pressed = pressed
@@ -182,7 +188,8 @@ export class World implements TableHost {
 
   setNeutral(seat: number): void {
     const { levels } = this.game
-    for (let n = 0; n < levels.length; n++) this.ints[levelOffset(this.game, n) + seat] = levels[n]?.field.initial ?? 0
+    for (let n = 0; n < levels.length; n++)
+      this.ints[heldInputOffset(this.game, n) + seat] = levels[n]?.field.initial ?? 0
   }
 
   settledCount(typeIndex: number): number {
@@ -304,14 +311,14 @@ export class World implements TableHost {
   /** Ends the changes of a tick: removes despawned entities, and sorts new ones in by id. */
   settle(): void {
     this.settles++
-    discardPlaces(this)
+    invalidateSpatialIndex(this)
     this.seal()
     for (let index = 0; index < this.tables.length; index++) {
       if (this.#dirty[index] === 0) continue
       const table = this.table(index)
       this.rowWatcher?.beforeSettle(table)
       const before = rememberTable(this, table)
-      settleTable(table.type, this.ints)
+      compactTable(table.type, this.ints)
       table.objects.follow(before, this.ints)
       this.rowWatcher?.afterSettle(table)
       table.reusedRows.length = 0
@@ -351,7 +358,7 @@ export class World implements TableHost {
   adopt(): void {
     this.settles++
     this.loads++
-    discardPlaces(this)
+    invalidateSpatialIndex(this)
     for (let index = 0; index < this.tables.length; index++) {
       this.#settled[index] = this.ints[HEADER_COUNTS + index] ?? 0
       this.#dirty[index] = 0
@@ -364,8 +371,8 @@ export class World implements TableHost {
   }
 }
 
-/** Call this after writing positions to `ints` directly. The next query builds its place index again. */
-export function discardPlaces({ tables }: World): void {
+/** Call this after writing positions to `ints` directly. The next query builds its spatial index again. */
+export function invalidateSpatialIndex({ tables }: World): void {
   for (let index = 0; index < tables.length; index++) tables[index]?.places?.discard()
 }
 
@@ -387,7 +394,7 @@ function checkNames(type: CompiledEntity, values: Values, game: CompiledGame): v
     const hasName = (field: CompiledField) => field.name === name
     if (name === 'owner' || type.fields.some(hasName)) continue
     if (isCopy && (['id', 'type', 'alive', 'asleep'].includes(name) || source?.fields.some(hasName))) continue
-    throw mistake(
+    throw usageError(
       'BAD_ARGUMENT',
       `${type.name}.${name}`,
       FULL_TEXTS && [

@@ -17,11 +17,11 @@ import {
 } from '../../src/authors.ts'
 import { ByteReader } from '../../src/bytes/byte-reader.ts'
 import { ByteWriter } from '../../src/bytes/byte-writer.ts'
-import { DifferenceReader, writeDifference } from '../../src/journal/world-difference.ts'
+import { WorldDeltaReader, writeWorldDelta } from '../../src/journal/world-delta.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { SnapshotDecoder } from '../../src/wire/snapshots/snapshot-decoder.ts'
 import { SnapshotEncoder } from '../../src/wire/snapshots/snapshot-encoder.ts'
-import { SnapshotRing } from '../../src/world/history.ts'
+import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
 import { World } from '../../src/world/world.ts'
 
 const ITEM = record({
@@ -61,7 +61,7 @@ function contents({ byName: { hero, ground, wide, lit } }) {
 
 function change(sim: Simulation, random: SeededRandom): void {
   const { hero, ground, wide, lit } = sim.world.byName
-  const some = (most: number) => random.int(0, most)
+  const some = (max: number) => random.int(0, max)
   if (hero.count < 4 && some(2) === 0) sim.world.spawn(0, sim.world.takeId(), 1)
   for (const each of hero) {
     if (some(9) === 0) sim.world.despawn(each)
@@ -119,7 +119,7 @@ function client() {
 function differenceOf(sim: Simulation, from: Int32Array): Uint8Array {
   const bytes = new Uint8Array(65_536)
   const writer = new ByteWriter().start(bytes)
-  writeDifference(writer, game, from, sim.world.ints, sim.world.blocks)
+  writeWorldDelta(writer, game, from, sim.world.ints, sim.world.blocks)
   return bytes.subarray(0, writer.position)
 }
 
@@ -134,7 +134,7 @@ describe('lists, texts and grids in snapshots and journals', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const [sim, copy, { world, take }, random] = [server(), server(), client(), new SeededRandom(seed)]
-        const reader = new DifferenceReader(game, copy.world.blocks)
+        const reader = new WorldDeltaReader(game, copy.world.blocks)
         let [sent, got] = [undefined, undefined]
         for (let tick = 0; tick < 12; tick++) {
           const before = sim.world.ints.slice()
@@ -153,7 +153,7 @@ describe('lists, texts and grids in snapshots and journals', () => {
 
   it('never make a decoder throw when they are damaged, and leave the baseline as it was', { tags: ['long'] }, () => {
     const [sim, copy, { world, take }, random] = [server(), server(), client(), new SeededRandom(searchSeed(3))]
-    const reader = new DifferenceReader(game, copy.world.blocks)
+    const reader = new WorldDeltaReader(game, copy.world.blocks)
     const empty = sim.world.ints.slice()
     for (let n = 0; n < 9; n++) change(sim, random)
     take(frameOf(sim, undefined), undefined)

@@ -14,9 +14,9 @@ import {
   text,
   textField,
 } from '../../src/authors.ts'
-import { watchCells } from '../../src/collections/watch-cells.ts'
+import { watchCells } from '../../src/collections/cell-change-tracker.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
-import { SnapshotRing } from '../../src/world/history.ts'
+import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
 
 const game = defineGame({
   id: 'blocks',

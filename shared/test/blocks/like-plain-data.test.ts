@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defineGame, flags, grid, int, list, record, textField, toPlain } from '../../src/authors.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
-import { SnapshotRing } from '../../src/world/history.ts'
+import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
 
 const MAX = 12
 const card = record({ value: int(0, 99), suit: int(0, 3) })

@@ -1,6 +1,6 @@
 import { expectTypeOf, it } from 'vitest'
+import type { HeldView, InitOf, RecordOf } from '../../src/game/inferred-types.ts'
 import type { ReceivedValues, SentValues } from '../../src/game/message-types.ts'
-import type { HeldView, InitOf, RecordOf } from '../../src/game/shape.ts'
 import {
   bool,
   defineGame,

@@ -193,7 +193,7 @@ describe('a definition', () => {
   })
 
   it('may reach every limit', () => {
-    const most = {
+    const max = {
       ...good,
       maxPlayers: 1000,
       tickRate: 240,
@@ -202,7 +202,7 @@ describe('a definition', () => {
       events: many(64, many(16, x)),
       entities: { ...many(63, { fields: {}, max: 1 }), player: { fields: many(60, x), max: 16384 } },
     }
-    expect(compileGame(most as unknown as UntypedDefinition).entities).toHaveLength(64)
+    expect(compileGame(max as unknown as UntypedDefinition).entities).toHaveLength(64)
   })
 
   it('may have names that differ only in capitals', () => {

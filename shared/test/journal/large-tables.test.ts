@@ -5,7 +5,7 @@ import { int } from '../../src/fields/field.ts'
 import { JournalStream } from '../../src/journal/journal-stream.ts'
 import { Replica } from '../../src/journal/replica.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
-import { SnapshotRing } from '../../src/world/history.ts'
+import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
 
 const MAX = 1_000
 const game = defineGame({

@@ -15,8 +15,8 @@ import {
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
-import { progressWidth, saveProgress } from '../../src/journal/go-on.ts'
-import { LivelySim, lively } from './lively-sim.ts'
+import { progressWidth, saveProgress } from '../../src/journal/resume-simulation.ts'
+import { LivelySim, lively } from './all-features-sim.ts'
 
 const HEAD = { historyTicks: 32, secretSeed: 5 }
 

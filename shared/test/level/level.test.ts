@@ -7,9 +7,9 @@ import { packLevel, unpackLevel } from '../../src/level/level-codec.ts'
 import { LevelDownload } from '../../src/level/level-download.ts'
 import { MAX_LEVEL_JSON_BYTES } from '../../src/level/level-limits.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
-import { SnapshotRing } from '../../src/world/history.ts'
-import { schemaHash } from '../wire/stranger-game.ts'
-import { strangersLevel } from '../wire/stranger-level.ts'
+import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
+import { schemaHash } from '../wire/reference-game.ts'
+import { strangersLevel } from '../wire/reference-level.ts'
 
 const anyLevel = fc.jsonValue({ maxDepth: 4, stringUnit: 'binary' }).map((value) => ({ value }))
 const numRuns = searchRounds(100, 300, 1_000)

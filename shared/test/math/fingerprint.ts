@@ -5,15 +5,15 @@
  */
 
 import { box, box3, capsule, capsule3, circle, sphere } from '../../src/collision/hitbox.ts'
-import { keepOut } from '../../src/collision/keep-out.ts'
 import { raySegment } from '../../src/collision/rays2d.ts'
+import { keepOut } from '../../src/collision/wall-collision.ts'
 import { exp, log } from '../../src/math/exponential.ts'
 import { acos, asin, atan, atan2 } from '../../src/math/inverse-trig.ts'
 import { pow } from '../../src/math/pow.ts'
 import { hash32, SeededRandom } from '../../src/math/random.ts'
 import { angleDelta, hypot, lerp, roundHalfEven, wrapAngle } from '../../src/math/scalar.ts'
 import { cos, sin, tan } from '../../src/math/trig.ts'
-import { solidMesh } from '../../src/mesh/solid-mesh.ts'
+import { solidMesh } from '../../src/mesh/collision-mesh.ts'
 import { walk } from '../../src/mesh/walk.ts'
 import { CROUCHING, playground, STANDING, walkerAt } from '../mesh/shapes.ts'
 

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { Wall } from '../../src/collision/keep-out.ts'
-import { keepOutOfWalls, rayWalls } from '../../src/collision/many-walls.ts'
+import type { Wall } from '../../src/collision/wall-collision.ts'
+import { keepOutOfWalls, rayWalls } from '../../src/collision/wall-queries.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { fixed, float32, int } from '../../src/fields/field.ts'
 import { moveBox } from '../../src/movement/move-box.ts'
-import { advanceByMotion } from '../../src/world/advance.ts'
-import { placeIndex } from '../../src/world/place-index.ts'
+import { placeIndex } from '../../src/world/define-spatial-index.ts'
+import { advanceByMotion } from '../../src/world/extrapolation.ts'
 import { World } from '../../src/world/world.ts'
 
 const DT = 1 / 60
@@ -135,7 +135,7 @@ describe.each([0, 1 / 256, 0.1, 1])('with positions in steps of %s', (step) => {
       fc.record({ x: place, y: place, radius: size }),
       fc.record({ ax: place, ay: place, bx: place, by: place }),
     )
-    const speed = fc.oneof(...[300, 3_000, 1e6].map((most) => fc.integer({ min: -most, max: most })))
+    const speed = fc.oneof(...[300, 3_000, 1e6].map((max) => fc.integer({ min: -max, max })))
     const room = [line(-170, 0, 0, -230), line(0, -230, 170, 0), line(170, 0, 90, 150), line(-170, 0, -90, 150)]
     const kicks = fc.array(fc.record({ vx: speed, vy: speed }), { minLength: 8 })
     fc.assert(

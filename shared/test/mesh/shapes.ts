@@ -55,7 +55,7 @@ export const stairs = (count: number, run: number, rise: number) =>
 
 /** One of the things that are hard to walk among, at the origin. Most of them have no thickness. */
 export function obstacle(random: SeededRandom): LevelMesh {
-  const size = (most: number) => 0.05 + random.next() * most
+  const size = (max: number) => 0.05 + random.next() * max
   const [a, b, c] = [size(4), size(3), size(4)]
   const fence = quad([0, 0, 0], [a, 0, 0], [a, b, 0], [0, b, 0])
   const kinds = [

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { solidMesh } from '../../src/mesh/collision-mesh.ts'
 import { type LevelMesh, platformAt } from '../../src/mesh/level-mesh.ts'
-import { solidMesh } from '../../src/mesh/solid-mesh.ts'
 import { type Walker, type WalkOptions, walk } from '../../src/mesh/walk.ts'
 import { box, CROUCHING, floor, merged, placed, quad, ramp, roundWalker, STANDING, stairs, walkerAt } from './shapes.ts'
 

@@ -16,7 +16,7 @@ type Task = (nowMs: number) => void
 type Network = Pick<SimulatedNetwork, 'time' | 'nowMs' | 'attach' | 'datagram' | 'stream' | 'exchange'>
 
 /** A timer is never shorter than this, so that time goes on even if a program always wants to run. */
-const LEAST_WAIT_MS = 0.01
+const MIN_WAIT_MS = 0.01
 const NEVER = Number.POSITIVE_INFINITY
 
 export class SimulatedProcess implements Endpoint {
@@ -121,7 +121,7 @@ export class SimulatedProcess implements Endpoint {
   wake(): void {
     const program = this.#program
     if (program === undefined) return
-    const atMs = Math.max(this.global(program.nextMs), this.#network.nowMs + LEAST_WAIT_MS)
+    const atMs = Math.max(this.global(program.nextMs), this.#network.nowMs + MIN_WAIT_MS)
     if (atMs >= this.#wakeMs) return
     this.#wakeMs = atMs
     this.#network.time.at(atMs, () => {

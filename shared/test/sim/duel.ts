@@ -5,13 +5,13 @@ import { defineGame } from '../../src/definition/define-game.ts'
 import { serverOnly } from '../../src/definition/visibility.ts'
 import { angle, bool, entityRef, fixed, int } from '../../src/fields/field.ts'
 import { toRaw } from '../../src/fields/quantize.ts'
-import type { CompiledGame } from '../../src/game/compiled.ts'
+import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import { axis2, press } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'
-import { DeterminismGuard } from '../../src/sim/guard.ts'
+import { DeterminismGuard } from '../../src/sim/determinism-guard.ts'
 import { Simulation, type SimulationOptions } from '../../src/sim/simulation.ts'
 import type { View } from '../../src/world/entity-view.ts'
-import { SnapshotRing } from '../../src/world/history.ts'
+import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
 
 const place = fixed(0, 512, 1 / 256)
 const speed = fixed(-512, 512, 1 / 1024)

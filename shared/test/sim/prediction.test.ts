@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { fixed, int } from '../../src/fields/field.ts'
-import type { CompiledGame, PredictRule } from '../../src/game/compiled.ts'
+import type { CompiledGame, PredictRule } from '../../src/game/compiled-game.ts'
+import type { Seat } from '../../src/game/inferred-types.ts'
 import { axis } from '../../src/game/input.ts'
-import type { Seat } from '../../src/game/shape.ts'
 import { duel, Match, PLAYER } from './duel.ts'
 
 /** A game in which each entity counts its steps and runs `act`. */

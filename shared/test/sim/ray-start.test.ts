@@ -1,6 +1,6 @@
 import { circle, defineGame, int, parts, sphere } from '@tickmesh/shared'
 import { expect, it } from 'vitest'
-import type { CompiledGame } from '../../src/game/compiled.ts'
+import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 
 /** The targets have a radius of 1, at (10, 20) and (10, 20, 30). */

@@ -67,15 +67,15 @@ describe('a simulation', () => {
       fc.property(fc.integer(), (seed) => {
         const inputs = inputsOf(seed)
         const [one, other] = [start(), start()]
-        let most = 0
+        let max = 0
         for (let tick = 1; tick <= TICKS; tick++) {
           advance(one, tick, inputs[tick - 1] ?? [])
           advance(other, tick, inputs[tick - 1] ?? [])
           expect(other.sim.world.hash(), `tick ${tick} of seed ${seed}`).toBe(one.sim.world.hash())
           expect(other.events(tick)).toEqual(one.events(tick))
-          most = Math.max(most, one.ids(ROCKET).length)
+          max = Math.max(max, one.ids(ROCKET).length)
         }
-        expect(most).toBeGreaterThan(2)
+        expect(max).toBeGreaterThan(2)
       }),
       { numRuns: rounds(4, 10) },
     )

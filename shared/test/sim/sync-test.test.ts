@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { describeDifference, SyncTest } from '../../src/diagnostics/sync-test.ts'
 import { int } from '../../src/fields/field.ts'
-import type { CompiledGame } from '../../src/game/compiled.ts'
+import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import { axis2, press } from '../../src/game/input.ts'
-import { levelOffset, pressOffset } from '../../src/world/input-view.ts'
+import { heldInputOffset, pressOffset } from '../../src/world/input-view.ts'
 import { duel, Match, PLAYER, ROCKET } from './duel.ts'
 
 const gameOf = (step: (me: { n: number; m: number }, ctx: Match['sim']['context']) => void): CompiledGame =>
@@ -111,8 +111,8 @@ describe('describeDifference', () => {
     expect(differing(5)).toBe('number of rocket: 0 and 77 (raw)')
     expect(differing(player.base + player.rows)).toBe('player.owner of entity 5: 1 and 77 (raw)')
     expect(differing(player.fields[4]?.offset ?? 0)).toBe('player.hp of entity 5: 100 and 77 (raw)')
-    expect(differing(levelOffset(duel, 1) + 2)).toBe('input move.y of seat 2: 0 and 77 (raw)')
-    expect(differing(levelOffset(duel, 2) + 2)).toBe('input aim of seat 2: 0 and 77 (raw)')
+    expect(differing(heldInputOffset(duel, 1) + 2)).toBe('input move.y of seat 2: 0 and 77 (raw)')
+    expect(differing(heldInputOffset(duel, 2) + 2)).toBe('input aim of seat 2: 0 and 77 (raw)')
     expect(differing(pressOffset(duel, 1) + 3)).toBe('presses of drop of seat 3: 0 and 77 (raw)')
   })
 })

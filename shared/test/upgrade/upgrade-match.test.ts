@@ -15,11 +15,11 @@ import {
   teamOnly,
 } from '../../src/index.ts'
 import { type CompiledGame, Replica, readerOf, SEAT_PRESENT } from '../../src/internal.ts'
-import { atOnce } from '../../src/time/work.ts'
-import { carriedShare, carryValue } from '../../src/upgrade/carry-value.ts'
-import { Conversion } from '../../src/upgrade/conversion.ts'
-import { describedGame } from '../../src/upgrade/described-game.ts'
-import { describeGame, GAME_DESCRIPTION } from '../../src/upgrade/description.ts'
+import { runToCompletion } from '../../src/time/incremental-work.ts'
+import { convertibleShare, convertValue } from '../../src/upgrade/convert-value.ts'
+import { gameFromDescription } from '../../src/upgrade/game-from-description.ts'
+import { SchemaConversion } from '../../src/upgrade/schema-conversion.ts'
+import { describeGame, GAME_DESCRIPTION } from '../../src/upgrade/schema-description.ts'
 import { upgradeMatch } from '../../src/upgrade/upgrade-match.ts'
 import type { UntypedUpgrade } from '../../src/upgrade/upgrade-rules.ts'
 import { pressOffset } from '../../src/world/input-view.ts'
@@ -62,7 +62,9 @@ function upgraded(changes: object, functions: UntypedUpgrade = {}, fields: Recor
     ...changes,
   })
   const next = new Replica(to, HEAD)
-  atOnce(upgradeMatch(oldMatch(), next, new Conversion({ from: describeGame(OLD), to, own: functions }), () => {}))
+  runToCompletion(
+    upgradeMatch(oldMatch(), next, new SchemaConversion({ from: describeGame(OLD), to, own: functions }), () => {}),
+  )
   const heroes = [...next.sim.world.table(0)] as unknown as Record<string, unknown>[]
   return { next, to, heroes }
 }
@@ -94,13 +96,13 @@ it('teams carry over between versions with teamOnly fields, and begin at 0 in th
   expect([first.heroes[0]?.hp, first.to.teams?.of(first.next.sim.world.ints, 3)]).toEqual([40, 0])
   first.next.sim.world.ints[(first.to.teams?.base ?? 0) + 3] = 9
   const from = describeGame(first.to)
-  const old = new Replica(describedGame(from), HEAD)
+  const old = new Replica(gameFromDescription(from), HEAD)
   old.sim.world.load(first.next.sim.world.ints)
   expect(readerOf(GAME_DESCRIPTION)(JSON.parse(JSON.stringify(from)))).toEqual(from)
   for (const hp of [teamOnly(int(0, 200)), int(0, 200)]) {
     const to = defineGame({ id: 'g', maxPlayers: 3, input: { move: axis() }, entities: { hero: { fields: { hp } } } })
     const next = new Replica(to, HEAD)
-    atOnce(upgradeMatch(old, next, new Conversion({ from, to, own: {} }), () => {}))
+    runToCompletion(upgradeMatch(old, next, new SchemaConversion({ from, to, own: {} }), () => {}))
     expect(Reflect.get(next.sim.world.table(0).at(0), 'hp')).toBe(40)
     expect(to.teams?.of(next.sim.world.ints, 3)).toBe(hp.visibility === 'team' ? 9 : undefined)
   }
@@ -150,7 +152,7 @@ it('a description survives JSON, and gives the memory of its game', () => {
     game.worldInts,
     game.entities.map(({ fields }) => fields.map(({ offset }) => offset)),
   ]
-  expect(read && placesOf(describedGame(read))).toEqual(placesOf(OLD))
+  expect(read && placesOf(gameFromDescription(read))).toEqual(placesOf(OLD))
 })
 
 it('a change counts as harmless exactly if every value of the old field carries over', () => {
@@ -161,7 +163,7 @@ it('a change counts as harmless exactly if every value of the old field carries 
   fc.assert(
     fc.property(fields, fc.oneof(fields, fc.constant(float32())), (from, to) => {
       const raws = Array.from({ length: from.rawMax - from.rawMin + 1 }, (_, n) => from.rawMin + n)
-      expect(carriedShare(from, to) === 'all').toBe(raws.every((raw) => carryValue(from, to, raw) !== undefined))
+      expect(convertibleShare(from, to) === 'all').toBe(raws.every((raw) => convertValue(from, to, raw) !== undefined))
     }),
     { seed: 1, numRuns: 1_000 },
   )

@@ -6,7 +6,7 @@
 import { defineGame } from '../../src/definition/define-game.ts'
 import { text } from '../../src/definition/message.ts'
 import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
-import type { CompiledGame } from '../../src/game/compiled.ts'
+import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import { axis2, button, press, privateInput } from '../../src/game/input.ts'
 import type { InputRing } from '../../src/wire/inputs/input-ring.ts'
 

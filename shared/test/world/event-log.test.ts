@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { int } from '../../src/fields/field.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from '../../src/world/event-log.ts'
-import { zoo } from './zoo.ts'
+import { zoo } from './all-fields-game.ts'
 
 const game = defineGame({
   id: 'bang',

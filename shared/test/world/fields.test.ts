@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { type AnyField, angle, fixed, int } from '../../src/fields/field.ts'
 import { toRaw } from '../../src/fields/quantize.ts'
 import { LOCKED_PAST, RowView } from '../../src/fields/row-view.ts'
-import { defineColumn } from '../../src/world/column.ts'
-import { add, makeZoo, PLAYER, zoo } from './zoo.ts'
+import { defineFieldAccessor } from '../../src/world/field-accessors.ts'
+import { add, makeZoo, PLAYER, zoo } from './all-fields-game.ts'
 
 const production = () => makeZoo({ strict: false })
 
@@ -45,7 +45,7 @@ describe('the fields of an entity', () => {
         (field, value) => {
           const memory = new Int32Array(1)
           class One extends RowView {}
-          defineColumn(One.prototype, [], 'it', 'one.it', field, 0)
+          defineFieldAccessor(One.prototype, [], 'it', 'one.it', field, 0)
           const host = { ints: memory, floats: new Float32Array(memory.buffer), strict: false, clamping: false }
           const view = new One(
             { ...host, hidesServerFields: false, viewsLocked: 0, tick: 0, settles: 0, lastSeat: 0 },

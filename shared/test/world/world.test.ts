@@ -2,12 +2,12 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { bool, fixed, int } from '../../src/fields/field.ts'
-import { HEADER_NEXT_ID } from '../../src/game/compiled.ts'
+import { HEADER_NEXT_ID } from '../../src/game/compiled-game.ts'
 import { axis2 } from '../../src/game/input.ts'
-import { advanceByMotion } from '../../src/world/advance.ts'
+import { advanceByMotion } from '../../src/world/extrapolation.ts'
 import type { Table } from '../../src/world/table.ts'
 import { FIRST_KEYED_ID, World } from '../../src/world/world.ts'
-import { add, BALL, type Creature, get, idsOf, makeZoo, PLAYER, snapshotOf, zoo } from './zoo.ts'
+import { add, BALL, type Creature, get, idsOf, makeZoo, PLAYER, snapshotOf, zoo } from './all-fields-game.ts'
 
 describe('a world', () => {
   it('keeps rows in their places during a tick, and sorts them by id when it settles', () => {

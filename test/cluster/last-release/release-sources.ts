@@ -17,7 +17,7 @@ const MOVED_FILES = {
   'scripts/rigs/equal-bytes.ts': 'scripts/equal-bytes.ts',
   'scripts/rigs/fixed-seed.ts': 'scripts/fixed-seed.ts',
   'server/src/cluster/consensus/protocol.ts': 'server/src/cluster/membership/protocol.ts',
-  'tickmesh/src/processes/calls.ts': 'tickmesh/src/shards/calls.ts',
+  'tickmesh/src/bots/bot-backfill.ts': 'tickmesh/src/bots/keep-bots.ts',
   'tickmesh/src/testing/random-messages.ts': 'tickmesh/src/check/random-messages.ts',
   'tickmesh/src/testing/statistics.ts': 'tickmesh/src/bench/statistics.ts',
 }

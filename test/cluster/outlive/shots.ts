@@ -4,7 +4,7 @@ import { eventually } from '../../../scripts/rigs/eventually.ts'
 import type { Relay } from './game.ts'
 
 /** How often `shoots` presses at most. */
-const MOST_TRIES = 3
+const MAX_TRIES = 3
 
 /** Returns the number of a player's shots as the server last reported it, or -1 if the player has no entity. */
 export function shotsOf(room: Room<Relay>, seat = room.seat): number {
@@ -27,7 +27,7 @@ function latePressesOf({ stats }: Room<Relay>): number {
  * may not be back yet.
  */
 export async function shoots(room: Room<Relay>, wanted: number): Promise<void> {
-  for (let tries = 0; tries < MOST_TRIES && (tries === 0 || shotsOf(room) < wanted); tries++) {
+  for (let tries = 0; tries < MAX_TRIES && (tries === 0 || shotsOf(room) < wanted); tries++) {
     const late = latePressesOf(room)
     room.press('fire')
     await eventually(

@@ -18,12 +18,12 @@ import {
 import { oneOf, type Setting, type Trait } from './trait.ts'
 
 export function fields({ random }: Setting): Trait {
-  const [most, trailLength] = [random.int(3, 3000), random.int(1, 9)]
+  const [max, trailLength] = [random.int(3, 3000), random.int(1, 9)]
   return {
-    game: { input: { wave: press() }, events: { waved: { whole: int(0, most) } } },
+    game: { input: { wave: press() }, events: { waved: { whole: int(0, max) } } },
     hero: {
       fields: {
-        whole: int(0, most),
+        whole: int(0, max),
         coarse: fixed(-8, 8, oneOf(random, [1 / 2, 1 / 64, 0.1])),
         turn: angle(random.int(4, 24)),
         real: ownerOnly(float32()),
@@ -31,10 +31,10 @@ export function fields({ random }: Setting): Trait {
         mood: enumeration('calm', 'glad', 'sad'),
         state: flags('wet', 'warm'),
         label: textField(12),
-        trail: list(int(0, most), trailLength),
+        trail: list(int(0, max), trailLength),
       },
       step(hero, { move, wave }, ctx) {
-        hero.whole = (hero.whole + 7 * wave + 1) % most
+        hero.whole = (hero.whole + 7 * wave + 1) % max
         hero.coarse = hero.coarse * 0.9 + move.x * 0.75
         hero.turn += move.y / 3
         hero.real = hero.real * 0.99 + move.x / 7

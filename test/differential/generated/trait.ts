@@ -1,6 +1,6 @@
 /** A generated game is a hero with some traits. Each trait adds inputs, fields, entities and rules. */
 import type { EntityDefinition, EntityId, Field, LevelMesh, List, Rules, SeededRandom, Shape } from 'tickmesh'
-import type { Level, Press, PressWithValues } from '../../../shared/src/game/input.ts'
+import type { HeldInput, Press, PressWithValues } from '../../../shared/src/game/input.ts'
 
 type Of<Value, Name extends string> = Record<Name, Field<Value, 'public'>>
 type Placed = Of<number, 'x' | 'y' | 'z' | 'vx' | 'vy' | 'vz'>
@@ -9,7 +9,7 @@ type Body = Placed & Of<number, 'angle' | 'spin' | 'calm' | 'qx' | 'qy' | 'qz' |
 /** All that any trait declares. A trait uses only its own part of it, and the hero's position. */
 export interface Generated extends Shape {
   readonly inputs: Record<'jump' | 'throw' | 'grab' | 'roll' | 'wave', Press> & {
-    move: Level<{ x: number; y: number }, false>
+    move: HeldInput<{ x: number; y: number }, false>
     fire: PressWithValues<Of<number, 'aim'>>
   }
   readonly entities: {

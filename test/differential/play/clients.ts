@@ -3,7 +3,7 @@ import { type FrameInfo, joinOver, type Room, spectateOver } from '@tickmesh/cli
 import { createLinkPair, type Link } from '@tickmesh/shared/internal'
 import { type Bots, type Game, SeededRandom, type Shape } from 'tickmesh'
 import { type Lab, type Path, randomPlayer } from 'tickmesh/testing/advanced'
-import { keepBots } from '../../../tickmesh/src/bots/keep-bots.ts'
+import { keepBots } from '../../../tickmesh/src/bots/bot-backfill.ts'
 import { sendRandomMessages } from '../../../tickmesh/src/testing/random-messages.ts'
 import { type Match, NETWORKS, type Recording } from './match.ts'
 import type { Switchboard } from './switchboard.ts'

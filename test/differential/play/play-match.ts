@@ -6,8 +6,8 @@ import { type Bots, type Game, physicsReady, type Rules, type Shape, toPlain } f
 import { Lab } from 'tickmesh/testing/advanced'
 import { ACCOUNTS, Clients, randomInputs } from './clients.ts'
 import { type Arrival, append, type Job, type Played, type Trace } from './match.ts'
-import { ScreenWatch } from './screen-watch.ts'
-import { rowsOf, ServerWatch } from './server-watch.ts'
+import { RenderRecorder } from './render-recorder.ts'
+import { rowsOf, ServerRecorder } from './server-recorder.ts'
 import { Switchboard } from './switchboard.ts'
 
 export interface Program {
@@ -34,8 +34,8 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
   const endMs = match.seconds * 1000
   const calmMs = endMs - UNREST_MS
   const trace: Trace = { states: {}, logs: {}, bytes: {}, drawn: {}, skippedTicks: [], calmUntilTick: 0 }
-  const server = new ServerWatch(game, trace)
-  const screens = new ScreenWatch(game)
+  const server = new ServerRecorder(game, trace)
+  const screens = new RenderRecorder(game)
   const lab: Lab<Shape> = new Lab({
     game,
     rules: server.withNotedHooks(rules),

@@ -1,7 +1,7 @@
 /** Draws releases and rollbacks, and plays them. */
 import fc from 'fast-check'
+import { DeployScenario, TRAVELS, type Travel } from './deploy-scenario.ts'
 import { EDITS, type Edit, edited, FIRST } from './design.ts'
-import { Story, TRAVELS, type Travel } from './story.ts'
 import type { Style } from './version.ts'
 
 interface Step {
@@ -30,16 +30,16 @@ export const step = fc.record({
 /** Each release builds on the newest one, also after a rollback. In the end, the first one returns, and then the newest. */
 export async function play(style: Style, steps: readonly Step[], count: (what: string) => void): Promise<void> {
   const releases = [FIRST]
-  const story = new Story(FIRST, style, count)
+  const deployScenario = new DeployScenario(FIRST, style, count)
   let [running, serial] = [0, 0]
   async function deploy(at: number, travel: Travel, hasGifts: boolean, hasSleepers = false) {
     count(at < running ? 'rollback' : 'release')
     running = at
-    await story.release(releases[at] ?? FIRST, travel)
-    await story.visit({ hasGifts, hasSleepers })
+    await deployScenario.release(releases[at] ?? FIRST, travel)
+    await deployScenario.visit({ hasGifts, hasSleepers })
   }
   try {
-    await story.visit({ hasGifts: true, hasSleepers: true })
+    await deployScenario.visit({ hasGifts: true, hasSleepers: true })
     for (const { does, travel, hasGifts } of steps) {
       if (typeof does === 'number') {
         if (running > 0) await deploy(Math.max(0, running - does), travel, hasGifts)
@@ -55,8 +55,8 @@ export async function play(style: Style, steps: readonly Step[], count: (what: s
     }
     if (running > 0) await deploy(0, 'ahead', false)
     await deploy(releases.length - 1, 'during the move', false, true)
-    story.finish()
+    deployScenario.finish()
   } catch (error) {
-    throw new Error(`In release ${running}, with this log:\n${story.log.join('\n')}`, { cause: error })
+    throw new Error(`In release ${running}, with this log:\n${deployScenario.log.join('\n')}`, { cause: error })
   }
 }

@@ -1,11 +1,11 @@
 /** The room as a server bot has it: a client's attributes, messages and requests, without its snapshots and prediction. */
 import type { RoomPlayer } from '@tickmesh/client'
-import { EndListeners, GameMessages, MessagesToServer, RoomAttributes, undeclared } from '@tickmesh/client/internal'
+import { EndListeners, GameMessages, ReliableSendQueue, RoomAttributes, undeclared } from '@tickmesh/client/internal'
 import type { BotView } from '@tickmesh/server/host'
 import type { CloseReason, RequestOptions, Seat } from '@tickmesh/shared/authors'
 import { checkOptions, requestOf, type ServerMessage } from '@tickmesh/shared/internal'
+import type { BotEnvironment } from './bot-environment.ts'
 import type { BotLink } from './bot-link.ts'
-import type { BotSetting } from './bot-setting.ts'
 
 type Values = Readonly<Record<string, unknown>>
 export type Welcome = Extract<ServerMessage, { t: 'welcome' }>
@@ -15,15 +15,15 @@ export class BotRoom {
   readonly seat: Seat
   readonly level: object | undefined
   readonly #view: BotView
-  readonly #setting: BotSetting
+  readonly #setting: BotEnvironment
   readonly #attributes: RoomAttributes
   readonly #messages: GameMessages
-  readonly #kept: MessagesToServer
+  readonly #kept: ReliableSendQueue
   readonly #closeListeners = new EndListeners<[reason: CloseReason]>()
   /** An answer waits until the view shows the tick of its effects. */
   readonly #shown = { newestTick: -1 }
 
-  constructor(welcome: Welcome, view: BotView, setting: BotSetting) {
+  constructor(welcome: Welcome, view: BotView, setting: BotEnvironment) {
     this.id = welcome.roomId
     this.seat = welcome.seat
     this.level = view.world.level
@@ -31,7 +31,7 @@ export class BotRoom {
     this.#setting = setting
     this.#attributes = new RoomAttributes(welcome)
     this.#messages = new GameMessages(view.world.game, welcome.said ?? 0)
-    this.#kept = new MessagesToServer(welcome.tickRate, welcome.heard ?? 0, welcome.ahead)
+    this.#kept = new ReliableSendQueue(welcome.tickRate, welcome.heard ?? 0, welcome.ahead)
   }
 
   get tick(): number {

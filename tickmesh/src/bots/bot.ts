@@ -1,29 +1,29 @@
 /** One bot: an ordinary client in the process of the server, whose inputs come from the game's `play`. */
 import { type ClientHost, joinOver, type Room } from '@tickmesh/client'
-import type { BotDoor } from '@tickmesh/server/host'
+import type { BotGateway } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { createLinkPair } from '@tickmesh/shared/internal'
-import { BotHands } from './bot-hands.ts'
-import type { BotSetting } from './bot-setting.ts'
+import { BotController } from './bot-controller.ts'
+import type { BotEnvironment } from './bot-environment.ts'
 import type { Bots } from './define-bots.ts'
 
 export class Bot<S extends Shape> {
   readonly index: number
   private readonly game: Game<S>
-  readonly hands: BotHands<S>
-  private readonly setting: BotSetting
+  readonly hands: BotController<S>
+  private readonly setting: BotEnvironment
   private readonly joining = new AbortController()
   private room: Room<S> | undefined
 
-  constructor(game: Game<S>, bots: Bots<S>, index: number, setting: BotSetting) {
+  constructor(game: Game<S>, bots: Bots<S>, index: number, setting: BotEnvironment) {
     this.game = game
     this.index = index
-    this.hands = new BotHands(game, bots, index, setting)
+    this.hands = new BotController(game, bots, index, setting)
     this.setting = setting
   }
 
   /** Joins the room and plays. Resolves when the bot has left it. Rejects if the bot could not join. */
-  async playIn(id: string, door: BotDoor): Promise<void> {
+  async playIn(id: string, door: BotGateway): Promise<void> {
     const { hands } = this
     const host = hostOf(this.setting)
     const [near, far] = createLinkPair(host)
@@ -42,7 +42,7 @@ export class Bot<S extends Shape> {
 }
 
 /** Errors of the game's steps are reported. If they left a timer, they would end a server's process. */
-function hostOf({ scheduler, random, report }: BotSetting): ClientHost {
+function hostOf({ scheduler, random, report }: BotEnvironment): ClientHost {
   return {
     now: () => scheduler.now(),
     at: (timeMs, run) =>

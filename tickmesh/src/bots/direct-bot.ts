@@ -4,34 +4,34 @@
  */
 import type { FrameView } from '@tickmesh/client'
 import { drawnOrigin } from '@tickmesh/client/internal'
-import type { BotDoor, BotView, DirectInput } from '@tickmesh/server/host'
+import type { BotGateway, BotView, DirectBotInput } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { PROTOCOL_VERSION, packControl } from '@tickmesh/shared/internal'
-import { BotHands } from './bot-hands.ts'
+import { BotController } from './bot-controller.ts'
+import type { BotEnvironment } from './bot-environment.ts'
 import { BotInput } from './bot-input.ts'
 import { BotLink } from './bot-link.ts'
 import { BotRoom, type Welcome } from './bot-room.ts'
-import type { BotSetting } from './bot-setting.ts'
 import type { Bots } from './define-bots.ts'
 import { LiveBotPlayer, type PlayedRoom } from './live-bot-player.ts'
 
 export class DirectBot<S extends Shape> {
   readonly index: number
-  readonly hands: BotHands<S>
+  readonly hands: BotController<S>
   readonly #game: Game<S>
-  readonly #setting: BotSetting
+  readonly #setting: BotEnvironment
   #link: BotLink | undefined
   #room: BotRoom | undefined
 
-  constructor(game: Game<S>, bots: Bots<S>, index: number, setting: BotSetting) {
+  constructor(game: Game<S>, bots: Bots<S>, index: number, setting: BotEnvironment) {
     this.#game = game
     this.index = index
-    this.hands = new BotHands(game, bots, index, setting)
+    this.hands = new BotController(game, bots, index, setting)
     this.#setting = setting
   }
 
   /** Joins the room and plays. Resolves when the bot has left it. Rejects if the bot could not join. */
-  playIn(id: string, door: BotDoor): Promise<void> {
+  playIn(id: string, door: BotGateway): Promise<void> {
     const { scheduler } = this.#setting
     return new Promise((resolve, reject) => {
       const hello = this.#helloFor(id)
@@ -72,7 +72,7 @@ export class DirectBot<S extends Shape> {
     })
   }
 
-  #begin(welcome: Welcome, view: BotView, link: BotLink): DirectInput {
+  #begin(welcome: Welcome, view: BotView, link: BotLink): DirectBotInput {
     const { world, stamp } = view
     const { seat } = welcome
     const room = new BotRoom(welcome, view, this.#setting)

@@ -11,7 +11,7 @@ import {
 } from '@tickmesh/shared/authors'
 import type { ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
 import { failedState, type RequestState, WAITING } from '../client-state/request-state.ts'
-import type { BotSetting } from './bot-setting.ts'
+import type { BotEnvironment } from './bot-environment.ts'
 import type { BotPlayer } from './define-bots.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -31,7 +31,7 @@ export class LiveBotPlayer<S extends Shape> implements BotPlayer<S> {
   readonly index: number
   view: FrameView<S>
   readonly #game: Game<S>
-  readonly #setting: BotSetting
+  readonly #setting: BotEnvironment
   readonly #seconds: () => number
   readonly #messages = new Map<string, Values[]>()
   #sent = 0
@@ -43,7 +43,7 @@ export class LiveBotPlayer<S extends Shape> implements BotPlayer<S> {
     room: PlayedRoom<S>,
     view: FrameView<S>,
     index: number,
-    setting: BotSetting,
+    setting: BotEnvironment,
     seconds: () => number,
   ) {
     this.#game = game

@@ -5,7 +5,7 @@ import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.t
 import { DATABASE_FLAGS } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { CHARACTER_FLAGS, CHARACTER_VERBS, gamesInFolder } from './account-character.ts'
-import { printable } from './printable.ts'
+import { printable } from './escape-control-characters.ts'
 import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 
 const FLAGS = { ...DATABASE_FLAGS, ...CHARACTER_FLAGS, hours: TEXT, reason: TEXT, skip: TEXT, gain: FLAG } as const

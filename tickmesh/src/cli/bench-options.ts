@@ -6,8 +6,8 @@ import type { PlayChoices } from '../commands/bench/bench-player.ts'
 import type { LoadPlan } from '../commands/bench/load/run-load.ts'
 import { readArguments, readCount, readRoomOptions } from '../commands/command-line.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { type Condition, conditionOf, gridOf, USUAL_GRID, withProfiles } from '../traces/conditions.ts'
 import { readNetworkNames } from '../traces/load-trace.ts'
+import { type Condition, conditionOf, gridOf, USUAL_GRID, withProfiles } from '../traces/network-conditions.ts'
 
 export const BENCH_HELP = `  tickmesh bench [options]
 
@@ -63,9 +63,9 @@ const FLAGS = ['json', 'random', 'no-messages', 'no-webrtc', 'no-keep-matches']
 const OF_GRID = ['only', 'grid', 'network', 'device']
 const OF_LOAD = ['players', 'url', 'max-seconds', 'metrics-token-file']
 const OF_BOTH = ['seconds', 'room-size', 'room-options', 'auth', 'seed', 'html', 'out', 'compare']
-const MOST_PLAYERS = 20_000
-const MOST_SECONDS = 3_600
-const MOST_SECONDS_PER_NETWORK = 300
+const MAX_PLAYERS = 20_000
+const MAX_SECONDS = 3_600
+const MAX_SECONDS_PER_NETWORK = 300
 
 export function readBenchOptions(args: readonly string[]): BenchOptions {
   const { values } = readArguments(
@@ -78,14 +78,14 @@ export function readBenchOptions(args: readonly string[]): BenchOptions {
     'npx tickmesh bench --help',
   )
   const texts = values as Texts
-  const count = (name: string, most: number) =>
-    texts[name] === undefined ? undefined : readCount(texts[name], `--${name}`, 0, most)
+  const count = (name: string, max: number) =>
+    texts[name] === undefined ? undefined : readCount(texts[name], `--${name}`, 0, max)
   const [roomOptions, ...more] = readRoomOptions(texts['room-options'])
   if (more.length > 0)
     throw new ProjectError('--room-options is a list, but the bench plays with one object. Pass one.')
   const isLoad = texts.players !== undefined || texts.url !== undefined
   refuseMixed(texts, isLoad)
-  const seconds = count('seconds', MOST_SECONDS_PER_NETWORK)
+  const seconds = count('seconds', MAX_SECONDS_PER_NETWORK)
   if (!isLoad && seconds !== undefined && seconds < 2)
     throw new ProjectError('--seconds is 1, which is too short to follow an input. Pass 2 or more.')
   return {
@@ -147,15 +147,13 @@ function readNetwork(text: string): Condition {
 }
 
 function loadOf(texts: Texts, secondsPerStep = 5): Omit<LoadPlan, 'choices'> {
-  const mostSeconds = readCount(texts['max-seconds'], '--max-seconds', 180, MOST_SECONDS)
-  const least = secondsPerStep + 5
-  if (mostSeconds < least)
-    throw new ProjectError(
-      `--max-seconds is ${mostSeconds}, but one step needs ${least}. Raise it, or lower --seconds.`,
-    )
+  const maxSeconds = readCount(texts['max-seconds'], '--max-seconds', 180, MAX_SECONDS)
+  const min = secondsPerStep + 5
+  if (maxSeconds < min)
+    throw new ProjectError(`--max-seconds is ${maxSeconds}, but one step needs ${min}. Raise it, or lower --seconds.`)
   return {
-    mostPlayers: readCount(texts.players, '--players', 100, MOST_PLAYERS),
-    mostSeconds,
+    maxPlayers: readCount(texts.players, '--players', 100, MAX_PLAYERS),
+    maxSeconds,
     secondsPerStep,
     url: texts.url === undefined ? undefined : readUrl(texts.url),
     allowed: { hasWebRtc: !texts['no-webrtc'], keepsMatches: !texts['no-keep-matches'] },

@@ -13,7 +13,7 @@ import { readJson, readOwnResult } from '../commands/bench/read-result.ts'
 import { BUILT_GAME, BUILT_SERVER } from '../project/built-files.ts'
 import { findGameFile } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { USUAL_GRID } from '../traces/conditions.ts'
+import { USUAL_GRID } from '../traces/network-conditions.ts'
 import { BENCH_HELP, type BenchOptions, readBenchOptions } from './bench-options.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 

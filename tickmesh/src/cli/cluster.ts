@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { requireNode } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
-import { BotCrowd } from '../commands/cluster/bot-crowd.ts'
+import { BotSwarm } from '../commands/cluster/bot-swarm.ts'
 import { ClusterDisplay } from '../commands/cluster/cluster-display.ts'
 import { clusterLayout, type LocalCluster, localClusters } from '../commands/cluster/cluster-layout.ts'
 import { CLUSTER_HELP, type ClusterSettings, readClusterSettings } from '../commands/cluster/cluster-settings.ts'
@@ -13,18 +13,18 @@ import { BUILT_GAME } from '../project/built-files.ts'
 import { takeBuild } from '../supervisor/builds.ts'
 import { forgetLocalKey, writeLocalKey } from '../supervisor/local-key.ts'
 import { SharedDatabase } from '../supervisor/shared-database.ts'
-import { stopper } from '../supervisor/stopper.ts'
+import { onShutdownSignal } from '../supervisor/shutdown-signal.ts'
 import { Supervisor } from '../supervisor/supervisor.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
-const LOOK_MS = 250
+const POLL_MS = 250
 const MATCHES_PER_SHARD = 2
 
 interface Running extends LocalCluster {
   readonly supervisor: Supervisor
   say(line: string): void
   isUp: boolean
-  bots?: BotCrowd
+  bots?: BotSwarm
 }
 
 export async function run(
@@ -92,7 +92,7 @@ export async function run(
     }
     if (display.isDue) show()
   }
-  const stop = stopper({ killAll }, async () => {
+  const stop = onShutdownSignal({ killAll }, async () => {
     isStopping = true
     say('Stopping …')
     await Promise.all(clusters.map(({ bots }) => bots?.stop()))
@@ -120,7 +120,7 @@ export async function run(
     },
     (shard) => clusters[chosen]?.supervisor.find(shard) !== undefined,
   )
-  setInterval(look, LOOK_MS)
+  setInterval(look, POLL_MS)
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, stop)
   // The reader of the output has gone, as after `tickmesh cluster | head`.
   process.stdout.on('error', () => isStopping || stop())
@@ -147,11 +147,11 @@ function gameFileOf({ build }: Supervisor): string {
   return join(build.server, BUILT_GAME)
 }
 
-function startBots(settings: ClusterSettings, supervisor: Supervisor, say: (line: string) => void): BotCrowd {
+function startBots(settings: ClusterSettings, supervisor: Supervisor, say: (line: string) => void): BotSwarm {
   const { bots: count, shards, sendsMessages, auth } = settings
   const rooms = shards * MATCHES_PER_SHARD
   const plan = { file: gameFileOf(supervisor), urls: supervisor.urls, count, rooms, sendsMessages, auth }
-  return new BotCrowd(plan, (line) => say(`[bots] ${line}`))
+  return new BotSwarm(plan, (line) => say(`[bots] ${line}`))
 }
 
 function startProblem(problem: string): string {

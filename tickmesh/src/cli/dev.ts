@@ -8,7 +8,7 @@ import { FLAG, readArguments, readPort, TEXT } from '../commands/command-line.ts
 import { ProjectError } from '../project/project-error.ts'
 import { DevPage } from '../share/dev-page.ts'
 import { type SharedGame, startSharing } from '../share/share.ts'
-import { badNetworkPlugin, type DevNetwork } from '../vite/bad-network.ts'
+import { badNetworkPlugin, type DevNetwork } from '../vite/network-conditioner.ts'
 import { devGameOf, tickmesh } from '../vite/plugin.ts'
 import { slowDevicePlugin } from '../vite/slow-device.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
@@ -102,11 +102,11 @@ export function readNetwork({
 }
 
 /** The unit may follow the number, as in `150ms`. */
-function readAmount(given: unknown, option: string, most: number, unit: string): number {
+function readAmount(given: unknown, option: string, max: number, unit: string): number {
   if (given === undefined) return 0
   const value = Number(new RegExp(`^(\\d*\\.?\\d+) ?(?:${unit})?$`).exec(String(given))?.[1])
-  if (value <= most) return value
-  throw new ProjectError(`${option} is "${given}", but must be a number from 0 to ${most}, in ${unit}.`)
+  if (value <= max) return value
+  throw new ProjectError(`${option} is "${given}", but must be a number from 0 to ${max}, in ${unit}.`)
 }
 
 function networkText(network: DevNetwork): string {

@@ -1,11 +1,11 @@
-/** The part of `tickmesh diff` about characters and lasting worlds. */
+/** The part of `tickmesh diff` about characters and persistent worlds. */
 import { styleText } from 'node:util'
 import { databaseName } from '@tickmesh/server/database'
 import { savedRows, type Tally, trySaves, type Verdict, type WayTrial } from '@tickmesh/server/try-saves'
 import type { SaveChange } from '../commands/check/compare-saves.ts'
 import { type Comparison, untyped } from '../commands/check/compare-versions.ts'
 import { type GameModule, gamesOf } from '../project/game-module.ts'
-import { printable } from './printable.ts'
+import { printable } from './escape-control-characters.ts'
 
 export type DatabaseTrial = Awaited<ReturnType<typeof tryDatabase>>
 

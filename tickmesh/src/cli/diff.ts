@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { GameChange } from '../commands/check/compare-games.ts'
-import { type Comparison, compareVersions, type Outlook, untyped } from '../commands/check/compare-versions.ts'
+import { type Comparison, compareVersions, type DeployImpact, untyped } from '../commands/check/compare-versions.ts'
 import { type EditionChange, editionChange, effectLines } from '../commands/check/edition-changes.ts'
 import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
 import { DATABASE_FLAGS, findDatabase } from '../commands/game-database.ts'
@@ -14,7 +14,7 @@ import { ProjectError } from '../project/project-error.ts'
 import { testUpgrade, type UpgradeFailure } from '../testing/test-upgrade.ts'
 import { loadVersion } from '../vite/load-version.ts'
 import { judgeSaves, savesText, touchesRows, tryDatabase } from './diff-saves.ts'
-import { printable } from './printable.ts'
+import { printable } from './escape-control-characters.ts'
 
 interface Trial {
   readonly tried: number
@@ -24,7 +24,7 @@ interface Trial {
 
 const FLAGS = { json: FLAG, recordings: TEXT, saves: FLAG, ...DATABASE_FLAGS } as const
 const UNNOTICED = 'it is the same version. Matches continue, and players notice nothing.'
-const OUTLOOKS: Readonly<Record<Outlook['matches'], string>> = {
+const OUTLOOKS: Readonly<Record<DeployImpact['matches'], string>> = {
   'go-on': 'it is the same version, so clients do not reload.',
   end: 'running matches end on their version, and players reload afterwards.',
   'move-on': 'running matches move on. Players reload, and are back in their seats.',
@@ -150,7 +150,7 @@ function textOf(
     release.matches === 'go-on' && changes.length + saves.release.length === 0 && !touchesRows && !edition
   const named = (build: string) => (build === '' ? 'no name' : build)
   const head = builds.old === builds.new ? named(builds.new) : `${named(builds.old)} → ${named(builds.new)}`
-  const lacksUpgrade = ({ matches, obstacles }: Outlook) => matches === 'end' && obstacles.length === 0
+  const lacksUpgrade = ({ matches, obstacles }: DeployImpact) => matches === 'end' && obstacles.length === 0
   return [
     `Build: ${head}`,
     ...(edition ? [`Edition: ${edition.from} → ${edition.to}, which changes:`, ...effectLines(edition)] : []),
@@ -177,7 +177,7 @@ function changeText({ kind, place, detail }: GameChange): string {
   return `  ${kind.padEnd(8)}${place}${detail === '' ? '' : `: ${detail}`}`
 }
 
-function outlookText(title: string, { matches, obstacles }: Outlook, functions: string): string[] {
+function outlookText(title: string, { matches, obstacles }: DeployImpact, functions: string): string[] {
   return [
     styleText(obstacles.length === 0 ? 'green' : 'yellow', `${title}: ${OUTLOOKS[matches]}`),
     ...obstacles.map((obstacle) => obstacleText(obstacle, functions)),

@@ -6,8 +6,8 @@ import { serverNeedsDatabase } from '@tickmesh/server/internal'
 import { loadBuiltGame, startOptions } from '../project/built-game.ts'
 import { gamesOf } from '../project/game-module.ts'
 import { framedBy } from '../static-page/page-headers.ts'
+import { clusterOfShard, joinsMachines } from '../supervisor/multi-machine.ts'
 import { sharingOptions } from '../supervisor/port-sharing.ts'
-import { clusterOfShard, joinsMachines } from '../supervisor/several-machines.ts'
 import { takeShards } from '../supervisor/shard-count.ts'
 
 const HELP = `  tickmesh doctor [--json] [flags of tickmesh start]

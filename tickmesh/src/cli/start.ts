@@ -2,12 +2,12 @@
 import { settingsHelp } from '@tickmesh/server/authors'
 import { builtFolders, startOptions } from '../project/built-game.ts'
 import { installedVersion } from '../project/installed-package.ts'
-import { keepByDefault } from '../project/keep-by-default.ts'
+import { keepByDefault } from '../project/keep-matches-default.ts'
 import { pageUrl } from '../project/page-url.ts'
 import { startBuilt } from '../project/start-built.ts'
 import { behindTunnel, SHARE, startSharing } from '../share/share.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
-import { SUPERVISED } from '../supervisor/messages.ts'
+import { SUPERVISED } from '../supervisor/ipc-messages.ts'
 import { takeShards } from '../supervisor/shard-count.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
@@ -31,11 +31,12 @@ export async function run(given: readonly string[]): Promise<number> {
     console.log(HELP)
     return 0
   }
-  if (process.env[SUPERVISED] !== undefined) return (await import('../supervisor/supervised.ts')).runSupervised(given)
+  if (process.env[SUPERVISED] !== undefined)
+    return (await import('../supervisor/supervised-shard.ts')).runSupervised(given)
   const { shards, args } = await takeShards(given)
   const share = args.includes(SHARE) ? await startSharing() : undefined
   if (shards !== undefined) {
-    const { serveOnAllCores } = await import('../supervisor/all-cores.ts')
+    const { serveOnAllCores } = await import('../supervisor/serve-on-all-cores.ts')
     stopWithNpm()
     // The supervisor does not pass on its shards' start lines.
     console.log(`This is Tickmesh ${installedVersion()}.`)

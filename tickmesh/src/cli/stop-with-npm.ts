@@ -5,13 +5,13 @@
 import { execFileSync } from 'node:child_process'
 import { fstatSync, readFileSync, statSync } from 'node:fs'
 import { devNull } from 'node:os'
-import { isRunning } from '../processes/is-running.ts'
+import { isRunning } from '../processes/is-process-running.ts'
 
 const IS_WINDOWS = process.platform === 'win32'
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const
 /** npm, and at most two shells below it. */
-const MOST_ANCESTORS = 3
+const MAX_ANCESTORS = 3
 
 interface Ancestor {
   readonly name: string
@@ -33,7 +33,7 @@ export function stopWithNpm(): void {
     // On Windows, a real signal would end this process at once, without its saves.
     if (IS_WINDOWS) process.emit('SIGTERM', 'SIGTERM')
     else process.kill(process.pid, 'SIGTERM')
-  }, LOOK_EVERY_MS)
+  }, POLL_EVERY_MS)
   looking.unref()
   // A second signal would end the server at once, although players may finish.
   for (const signal of SIGNALS) process.once(signal, () => clearInterval(looking))
@@ -56,7 +56,7 @@ function isInBackground(shell: number): boolean {
 /** Empty if npm is not found. Then only the end of this program's parent counts. */
 function processesUpToNpm(parent: number): readonly number[] {
   const ids: number[] = []
-  for (let id = parent; id > 1 && ids.length < MOST_ANCESTORS; ) {
+  for (let id = parent; id > 1 && ids.length < MAX_ANCESTORS; ) {
     const found = look(id)
     if (found === undefined) return []
     ids.push(id)

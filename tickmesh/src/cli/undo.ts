@@ -14,7 +14,7 @@ import { messageOf } from '@tickmesh/shared/internal'
 import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
 import { DATABASE_FLAGS } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { printable } from './printable.ts'
+import { printable } from './escape-control-characters.ts'
 import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 
 const FLAGS = { ...DATABASE_FLAGS, account: TEXT, world: TEXT, before: TEXT, reset: FLAG, yes: FLAG } as const

@@ -1,6 +1,6 @@
 /** Makes Node load the installed package from its bundle, so that a server starts sooner. See `scripts/package/bundle-server.mjs`. */
 import { existsSync, readdirSync } from 'node:fs'
-import { nodeModule } from '../project/newer-node.ts'
+import { nodeModule } from '../project/node-module-compat.ts'
 
 const FILES = new URL('../', import.meta.url).href
 const BUNDLE = new URL('../../bundle/', FILES)

@@ -5,7 +5,7 @@ import { UNKNOWN_OPERATION } from '@tickmesh/server/internal'
 import { findDatabase } from '../commands/game-database.ts'
 import { realTime } from '../platform/real-time.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { printable } from './printable.ts'
+import { printable } from './escape-control-characters.ts'
 
 export const timer = { nowMs: realTime.now, wakeAt: realTime.at }
 

@@ -7,8 +7,8 @@ import { addUp, type Direction } from './direction.ts'
 import { GameButton } from './game-button.ts'
 import { Gamepads } from './gamepads.ts'
 import { Keyboard, type KeyCodes, type MoveKeys } from './keyboard.ts'
-import type { Look, MouseLook } from './look.ts'
 import { Mouse, type MouseButton, type Pointer } from './mouse.ts'
+import type { Look, MouseLook } from './mouse-look.ts'
 import { TouchControls } from './touch-controls.ts'
 
 export interface ButtonOptions {
@@ -116,10 +116,10 @@ const LAST_FACE_BUTTON = 3
 export function controls<const Name extends string = never>(options: ControlsOptions<Name> = {}): Controls<Name> {
   checkOptions('controls', options)
   if (IN_DEVELOPMENT) checkBindings(options)
-  return new AllControls(options)
+  return new CombinedControls(options)
 }
 
-class AllControls<Name extends string> implements Controls<Name> {
+class CombinedControls<Name extends string> implements Controls<Name> {
   readonly move: Direction = { x: 0, y: 0 }
   readonly aim: Direction = { x: 0, y: 0 }
   readonly pointer: Readonly<Pointer>

@@ -2,5 +2,5 @@
 export { type ButtonOptions, type Controls, type ControlsOptions, controls } from './controls.ts'
 export type { Direction } from './direction.ts'
 export type { KeyCodes, MoveKeys } from './keyboard.ts'
-export { type Look, type LookOptions, mouseLook } from './look.ts'
 export type { MouseButton, Pointer } from './mouse.ts'
+export { type Look, type LookOptions, mouseLook } from './mouse-look.ts'

@@ -1,6 +1,6 @@
 /** Where the player points, by mouse or finger, and the mouse buttons. */
 import type { GameButton } from './game-button.ts'
-import type { MouseLook } from './look.ts'
+import type { MouseLook } from './mouse-look.ts'
 import { isPointerOfPage, takesText, targetOf } from './page-elements.ts'
 
 /** Where the player points, in CSS pixels. */

@@ -1,7 +1,7 @@
 /** Sticks and buttons for touch screens. They appear on phones from the start, and elsewhere with the first touch. */
 import { addStyle } from '@tickmesh/client/internal'
 import type { GameButton } from './game-button.ts'
-import type { MouseLook } from './look.ts'
+import type { MouseLook } from './mouse-look.ts'
 import { isPointerOfPage, leaveTextField } from './page-elements.ts'
 import { TouchStick } from './touch-stick.ts'
 import { TOUCH_STYLE } from './touch-style.ts'

@@ -48,8 +48,8 @@ const dracoOf = ({ extensions, mode = TRIANGLES }: GLTF.IMeshPrimitive) =>
   mode < TRIANGLES ? undefined : (extensions?.KHR_draco_mesh_compression as DracoPrimitive | undefined)
 
 /** Does not change `file`, whose JSON may be the caller's object. */
-export async function decompress(file: GltfFile, files: Files): Promise<PlainFile> {
-  const plain = new PlainFile(file, files)
+export async function decompress(file: GltfFile, files: Files): Promise<DecompressedFile> {
+  const plain = new DecompressedFile(file, files)
   const { bufferViews, meshes } = plain.json
   if (bufferViews.some(meshoptOf)) await decodeMeshopt(plain)
   const primitives = meshes.flatMap((mesh) => mesh.primitives)
@@ -58,7 +58,7 @@ export async function decompress(file: GltfFile, files: Files): Promise<PlainFil
   return plain
 }
 
-class PlainFile {
+class DecompressedFile {
   readonly json: GLTF.IGLTF & Required<Pick<GLTF.IGLTF, 'accessors' | 'bufferViews' | 'meshes'>>
   readonly buffers: Uint8Array<ArrayBuffer>[]
   #decodedBytes = 0
@@ -96,7 +96,7 @@ class PlainFile {
   }
 }
 
-async function decodeMeshopt(file: PlainFile): Promise<void> {
+async function decodeMeshopt(file: DecompressedFile): Promise<void> {
   const decoder = await loadMeshopt()
   file.json.bufferViews = file.json.bufferViews.map((view) => {
     const compressed = meshoptOf(view)
@@ -129,7 +129,7 @@ async function decodeMeshopt(file: PlainFile): Promise<void> {
 }
 
 /** Gives the primitive new accessors for its indices and positions. Collision needs no other attribute. */
-function decodeDraco(file: PlainFile, primitive: GLTF.IMeshPrimitive, draco: DecoderModule): void {
+function decodeDraco(file: DecompressedFile, primitive: GLTF.IMeshPrimitive, draco: DecoderModule): void {
   const compressed = dracoOf(primitive)
   if (compressed === undefined) return
   const { accessors, bufferViews } = file.json

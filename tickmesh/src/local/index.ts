@@ -1,5 +1,6 @@
 /** `tickmesh/local`: play a game whose server runs in the page. */
+
+export type { LocalServerOptions } from './in-browser-server.ts'
 export { type LocalServer, localServer } from './local-server.ts'
 export type { LocalNetwork } from './network.ts'
-export type { LocalServerOptions } from './page-server.ts'
 export { type PlayLocallyOptions, playLocally } from './play-locally.ts'

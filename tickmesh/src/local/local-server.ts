@@ -4,8 +4,8 @@ import { type JoinOptions, joinOver, type Room, type SpectateOptions, spectateOv
 import type { Rules, Room as ServerRoom } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { pageHost } from './page-host.ts'
-import { type LocalServerOptions, pageServer } from './page-server.ts'
+import { pageHost } from './browser-host.ts'
+import { type LocalServerOptions, pageServer } from './in-browser-server.ts'
 
 export interface LocalServer<S extends Shape> {
   /** The rooms of the first game, as its rules see them. */

@@ -3,8 +3,8 @@ import type { WrapJoins } from '@tickmesh/client/internal'
 import type { Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
+import type { LocalServerOptions } from './in-browser-server.ts'
 import { localServer } from './local-server.ts'
-import type { LocalServerOptions } from './page-server.ts'
 
 /** The options of `join`, and those of the in-browser server. */
 export interface PlayLocallyOptions<S extends Shape>

@@ -2,11 +2,11 @@
 import { COLUMN_OWNER, FLAG_ASLEEP, hashStep, type World } from '@tickmesh/shared/internal'
 import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
+import { groupsCollide } from './collision-groups.ts'
 import { DYNAMIC, FIXED, KINEMATIC } from './engine.ts'
-import { groupsMeet } from './groups.ts'
 import { IntList } from './int-list.ts'
 import { type BodyType, flagsOf, groupsOf, idOf, isDespawned, type Model } from './model.ts'
-import { mayNeedSlices, Slices } from './slices.ts'
+import { mayNeedSubsteps, SubstepPlanner } from './substep-planner.ts'
 
 /** Bodies are neighbours if the boxes around them meet. Each box is wider by this much, or by one tick's way. */
 const MARGIN_METRES = 0.02
@@ -30,9 +30,9 @@ export class BodyList {
   /** Around all that the body can reach in this tick. */
   readonly boxes: Float64Array
   readonly pairs = new IntList()
-  /** If false, no body needs slices, and `slices` is out of date. */
+  /** If false, no body needs substeps, and `slices` is out of date. */
   hasFastBodies = false
-  readonly slices: Slices
+  readonly slices: SubstepPlanner
   readonly #model: Model
   readonly #world: World
   readonly #ids: Int32Array
@@ -44,19 +44,19 @@ export class BodyList {
   readonly #state = newState()
 
   constructor(model: Model, world: World) {
-    const { most } = model
+    const { max } = model
     this.#model = model
     this.#world = world
-    this.rows = new Int32Array(most)
-    this.modes = new Int8Array(most)
-    this.groups = new Int32Array(most)
-    this.owned = new Uint8Array(most)
-    this.speeds = new Float64Array(most)
-    this.hashes = new Int32Array(most)
-    this.slices = new Slices(model)
-    this.#ids = new Int32Array(most)
-    this.boxes = new Float64Array(most * BOX_LENGTH)
-    this.#order = new Int32Array(most)
+    this.rows = new Int32Array(max)
+    this.modes = new Int8Array(max)
+    this.groups = new Int32Array(max)
+    this.owned = new Uint8Array(max)
+    this.speeds = new Float64Array(max)
+    this.hashes = new Int32Array(max)
+    this.slices = new SubstepPlanner(model)
+    this.#ids = new Int32Array(max)
+    this.boxes = new Float64Array(max * BOX_LENGTH)
+    this.#order = new Int32Array(max)
     this.#firsts = new Int32Array(model.types.length + 1)
   }
 
@@ -105,7 +105,7 @@ export class BodyList {
     codec.read(ints, offsets, row, state)
     const speed = mode === FIXED ? 0 : lengthAt(state, VELOCITY) + lengthAt(state, SPIN) * type.radius
     this.speeds[body] = speed
-    if (speed > 0 && mayNeedSlices(type, state, settings.dt)) this.hasFastBodies = true
+    if (speed > 0 && mayNeedSubsteps(type, state, settings.dt)) this.hasFastBodies = true
     putBox(
       type.extent,
       state,
@@ -156,7 +156,7 @@ export class BodyList {
         const b = order[next] ?? 0
         if ((boxes[b * BOX_LENGTH] ?? 0) > right) break
         if (!boxesMeet(boxes, a * BOX_LENGTH, boxes, b * BOX_LENGTH)) continue
-        if ((modes[a] === DYNAMIC || modes[b] === DYNAMIC) && groupsMeet(groups[a] ?? 0, groups[b] ?? 0))
+        if ((modes[a] === DYNAMIC || modes[b] === DYNAMIC) && groupsCollide(groups[a] ?? 0, groups[b] ?? 0))
           this.#pair(a, b, NO_JOINT)
       }
     }

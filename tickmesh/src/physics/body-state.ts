@@ -30,7 +30,7 @@ export const REST_HASHES = 2 ** 20
 const POSITION_STEP_METRES = 1 / 4096
 const SPEED_STEP_METRES = 1 / 1024
 const TOP_SPIN = 128
-const MOST_STEPS = 2 ** 24
+const MAX_STEPS = 2 ** 24
 
 function powerOfTwoUpTo(value: number): number {
   let power = 2 ** 14
@@ -40,10 +40,10 @@ function powerOfTwoUpTo(value: number): number {
 
 function symmetric(option: string, limit: number, wantedStep: number): AnyField {
   const step = powerOfTwoUpTo(wantedStep)
-  if (limit > MOST_STEPS * step)
+  if (limit > MAX_STEPS * step)
     throw wrong(
       `the physics' ${option} is ${limit}, and bodies would not move exactly there.`,
-      `Give at most ${MOST_STEPS * step}, or check unitsPerMetre.`,
+      `Give at most ${MAX_STEPS * step}, or check unitsPerMetre.`,
     )
   const end = Math.ceil(limit / step) * step
   const field = fixed(-end, end, step)
@@ -123,7 +123,7 @@ export class StateCodec {
       const exact = (state[place] ?? 0) / (this.steps[i] ?? 1) || 0
       const limit = this.#limits[i] ?? 0
       let raw = exact + ROUNDING - ROUNDING
-      // A speed that `Rounding` has not put on a step goes towards 0, so that a weak drag still takes steps off it.
+      // A speed that `DitheredRounding` has not put on a step goes towards 0, so that a weak drag still takes steps off it.
       if (isSpeed && !onlySpeeds) raw = Math.trunc(exact + Math.sign(exact) / 16)
       if (place === ANGLE) raw = (raw << this.#angleShift) >> this.#angleShift
       else if (raw > limit || raw < -limit) {

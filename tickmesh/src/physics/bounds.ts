@@ -34,9 +34,9 @@ export function extentOf(shape: AnyShape): Extent {
   if ('points' in shape) {
     const points = shape.points.map((point) => Float64Array.of(point.x, point.y, 'z' in point ? point.z : 0))
     const half = Float64Array.from([0, 1, 2], (axis) =>
-      points.reduce((most, point) => Math.max(most, Math.abs(point[axis] ?? 0)), 0),
+      points.reduce((max, point) => Math.max(max, Math.abs(point[axis] ?? 0)), 0),
     )
-    const radius = points.reduce((most, point) => Math.max(most, lengthAt(point, 0)), 0)
+    const radius = points.reduce((max, point) => Math.max(max, lengthAt(point, 0)), 0)
     return { half, radius, core: shape.kind === 'hull' ? coreOfHull(points) : 0 }
   }
   if (shape.kind === 'box') {

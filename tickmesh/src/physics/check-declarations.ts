@@ -24,12 +24,11 @@ function is(test: (value: unknown) => boolean, remedy: string): Check {
   }
 }
 
-const isIn = (value: unknown, least: number, most: number) =>
-  typeof value === 'number' && value >= least && value <= most
-const between = (least: number, most: number) =>
-  is((value) => isIn(value, least, most), `Give a number from ${least} to ${most}.`)
-const whole = (least: number, most: number) =>
-  is((value) => Number.isInteger(value) && isIn(value, least, most), `Give a whole number from ${least} to ${most}.`)
+const isIn = (value: unknown, min: number, max: number) => typeof value === 'number' && value >= min && value <= max
+const between = (min: number, max: number) =>
+  is((value) => isIn(value, min, max), `Give a number from ${min} to ${max}.`)
+const whole = (min: number, max: number) =>
+  is((value) => Number.isInteger(value) && isIn(value, min, max), `Give a whole number from ${min} to ${max}.`)
 const oneOf = (...values: unknown[]) =>
   is((value) => values.includes(value), `Give one of: ${values.map(shown).join(', ')}.`)
 const number = is((value) => isIn(value, -HUGE, HUGE), 'Give a finite number.')
@@ -38,12 +37,12 @@ const notNegative = is((value) => isIn(value, 0, HUGE), 'Give 0 or more.')
 const name = is((value) => typeof value === 'string' && value !== '', 'Give a name.')
 const yesOrNo = oneOf(true, false)
 
-function listOf(check: Check, least = 0): Check {
+function listOf(check: Check, min = 0): Check {
   return (place, value) => {
-    if (!Array.isArray(value) || value.length < least)
+    if (!Array.isArray(value) || value.length < min)
       throw wrong(
         `${place} is ${shown(value).slice(0, 80)}.`,
-        least > 0 ? `Give a list of ${least} or more.` : 'Give a list.',
+        min > 0 ? `Give a list of ${min} or more.` : 'Give a list.',
       )
     for (const [index, item] of value.entries()) check(`${place}[${index}]`, item)
   }

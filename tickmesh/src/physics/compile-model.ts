@@ -3,11 +3,11 @@ import { type CompiledEntity, type CompiledField, hashText, type UntypedEntity }
 import type { StateCodec } from './body-state.ts'
 import { BOX_LENGTH, extentOf, extentOfAll, placementOf, putBox } from './bounds.ts'
 import { wrong } from './check-declarations.ts'
+import { CollisionGroups } from './collision-groups.ts'
+import { ConvexParts } from './convex-parts.ts'
 import type { AnyBodyOptions, AnyShape, Scenery } from './declarations.ts'
 import { DYNAMIC, type Engine, FIXED, KINEMATIC, type Settings, type Solid } from './engine.ts'
-import { Groups } from './groups.ts'
-import type { BodyType, Model, Piece } from './model.ts'
-import { Parts } from './parts.ts'
+import type { BodyType, Model, StaticCollider } from './model.ts'
 
 export interface DeclaredBody {
   /** The entity type as errors name it. */
@@ -17,7 +17,7 @@ export interface DeclaredBody {
   readonly onContact: UntypedEntity['onContact']
 }
 
-type Base = Pick<Model, 'engine' | 'codec' | 'settings'> & { readonly groups: Groups }
+type Base = Pick<Model, 'engine' | 'codec' | 'settings'> & { readonly groups: CollisionGroups }
 
 const MODES = { dynamic: DYNAMIC, kinematic: KINEMATIC, fixed: FIXED }
 
@@ -30,7 +30,7 @@ export function compileModel(
   isOfLevel: boolean,
 ): Model {
   const known = [...declared.map(({ options, entity }) => options.group ?? entity.name), ...scenery.map(groupOfPiece)]
-  const groups = new Groups(isOfLevel ? undefined : known)
+  const groups = new CollisionGroups(isOfLevel ? undefined : known)
   for (const { place, options } of declared) {
     groups.bitsOf(`${place}.body.ignores`, options.ignores)
     groups.bitsOf(`${place}.body.ignoresWhile`, Object.values(options.ignoresWhile ?? {}).flat())
@@ -47,7 +47,7 @@ export function compileModel(
     bodies: Array.from(bodies),
     types,
     scenery: scenery.map((piece, index) => compilePiece(base, `scenery[${index}]`, piece)),
-    most: types.reduce((sum, { entity }) => sum + entity.max, 0),
+    max: types.reduce((sum, { entity }) => sum + entity.max, 0),
     hash: hashText(JSON.stringify([settings, scenery, declared.map(({ options }) => options)], asRapierHasIt)),
   }
 }
@@ -74,7 +74,7 @@ function shapeOf(engine: Engine, place: string, shape: AnyShape): unknown {
 /** Rapier may crash on such a hull, and then it is of no use for any other room of the process. */
 function isFlat(dimensions: number, shape: AnyShape): boolean {
   if (shape.kind !== 'hull') return false
-  const least = extentOf(shape).radius / 10_000
+  const min = extentOf(shape).radius / 10_000
   const [origin = [], ...others] = shape.points.map((point) => [point.x, point.y, 'z' in point ? point.z : 0])
   const dot = (a: number[], b: number[]) => a.reduce((sum, value, axis) => sum + value * (b[axis] ?? 0), 0)
   const minus = (a: number[], b: number[], times: number) => a.map((value, axis) => value - times * (b[axis] ?? 0))
@@ -82,13 +82,13 @@ function isFlat(dimensions: number, shape: AnyShape): boolean {
   // Take away the longest direction, once for each dimension. There must be one left each time.
   for (let round = 0; round < dimensions; round++) {
     const longest = left.reduce((a, b) => (dot(b, b) > dot(a, a) ? b : a))
-    if (dot(longest, longest) <= least * least) return true
+    if (dot(longest, longest) <= min * min) return true
     left = left.map((point) => minus(point, longest, dot(point, longest) / dot(longest, longest)))
   }
   return false
 }
 
-function compilePiece({ engine, groups }: Base, place: string, piece: Scenery<AnyShape>): Piece {
+function compilePiece({ engine, groups }: Base, place: string, piece: Scenery<AnyShape>): StaticCollider {
   const [extent, state] = [extentOf(piece.shape), placementOf(engine.dimensions, piece.shape)]
   const box = new Float64Array(BOX_LENGTH)
   putBox(extent, state, 0, box, 0)
@@ -96,7 +96,7 @@ function compilePiece({ engine, groups }: Base, place: string, piece: Scenery<An
   return {
     name: piece.name ?? 'scenery',
     solid,
-    parts: new Parts(engine, [piece.shape], solid),
+    parts: new ConvexParts(engine, [piece.shape], solid),
     extent,
     isSensor: piece.sensor ?? false,
     groups: groups.of(groupOfPiece(piece), groups.bitsOf(place, piece.ignores)),
@@ -127,7 +127,7 @@ function compileBody(
     mode: MODES[kind],
     solid,
     pivoted: { ...solid, isPivoted: true },
-    parts: new Parts(engine, parts, solid),
+    parts: new ConvexParts(engine, parts, solid),
     extent,
     radius: extent.radius,
     isRound: isPlain && parts.every((part) => part.kind === 'circle' || part.kind === 'sphere'),

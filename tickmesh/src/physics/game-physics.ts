@@ -1,17 +1,17 @@
 /** The physics of one game: what the core gets as `game.physics`. All worlds of the game share it. */
-import type { BodyStepper, CompiledPhysics, Context, Near, World } from '@tickmesh/shared/internal'
+import type { BodyStepper, CompiledPhysics, NearPrediction, SimulationContext, World } from '@tickmesh/shared/internal'
 import type { EngineLoader } from './engine-loader.ts'
 import { Impulses } from './impulses.ts'
+import { LevelPhysics } from './level-physics.ts'
 import type { Model } from './model.ts'
-import { makeNear } from './near/near.ts'
-import { Stage } from './stage.ts'
+import { makeNear } from './near/near-prediction.ts'
 import type { Stepper } from './stepper.ts'
-import { Teleports } from './teleports.ts'
+import { TeleportDetector } from './teleport-detector.ts'
 
 /** What can only be made once Rapier has loaded. */
 function partsOf(model: Model) {
   const scene = model.engine.scene(model.settings)
-  return { scene, stage: new Stage(model, scene), near: makeNear(model), impulses: new Impulses(model) }
+  return { scene, stage: new LevelPhysics(model, scene), near: makeNear(model), impulses: new Impulses(model) }
 }
 
 export class GamePhysics implements CompiledPhysics {
@@ -19,7 +19,7 @@ export class GamePhysics implements CompiledPhysics {
   readonly #loader: EngineLoader
   readonly #compile: (level?: object) => Model
   /** Undefined if all rooms have the same scenery. */
-  readonly #stages: WeakMap<object, Stage> | undefined
+  readonly #stages: WeakMap<object, LevelPhysics> | undefined
   #made: ReturnType<typeof partsOf> | undefined
 
   /** `isOfLevel`: the scenery depends on the room's level. Without a level, `compile` then gives a model without scenery. */
@@ -45,7 +45,7 @@ export class GamePhysics implements CompiledPhysics {
     return this.#parts().stage.model.bodies
   }
 
-  get near(): Near {
+  get near(): NearPrediction {
     return this.#parts().near
   }
 
@@ -57,19 +57,21 @@ export class GamePhysics implements CompiledPhysics {
     this.stageOf(level)
   }
 
-  stageOf(level: object | undefined): Stage {
+  stageOf(level: object | undefined): LevelPhysics {
     if (level === undefined || this.#stages === undefined) return this.#parts().stage
     let stage = this.#stages.get(level)
     if (stage === undefined) {
-      stage = new Stage(this.#compile(level), this.#parts().scene)
+      stage = new LevelPhysics(this.#compile(level), this.#parts().scene)
       this.#stages.set(level, stage)
     }
     return stage
   }
 
-  stepperFor(world: World, context: Context): BodyStepper {
+  stepperFor(world: World, context: SimulationContext): BodyStepper {
     const { model } = this.#parts().stage
-    const teleports = model.types.some(({ joints }) => joints.length > 0) ? new Teleports(model, world) : undefined
+    const teleports = model.types.some(({ joints }) => joints.length > 0)
+      ? new TeleportDetector(model, world)
+      : undefined
     // A world gets its level after it was made, but before its first step.
     let stepper: Stepper | undefined
     return {

@@ -1,10 +1,10 @@
 /** Changes the speeds of a body by an impulse. It writes the fields at once, so nothing waits outside of the world. */
 import { refuse, type View, type World } from '@tickmesh/shared/internal'
 import { MOVING, newState, POSITION, rotate, SPIN, VELOCITY } from './body-state.ts'
+import { DitheredRounding } from './dithered-rounding.ts'
 import { DYNAMIC } from './engine.ts'
 import type { BodyType, Model } from './model.ts'
 import { isMended } from './revision.ts'
-import { Rounding } from './rounding.ts'
 
 /** Where the three numbers of each row of the inertia are, among the six that are stored. */
 const INERTIA = [0, 1, 2, 1, 3, 4, 2, 4, 5]
@@ -15,13 +15,13 @@ export class Impulses {
   readonly angular = new Float64Array(3)
   readonly point = new Float64Array(3)
   readonly #model: Model
-  readonly #rounding: Rounding
+  readonly #rounding: DitheredRounding
   readonly #state = newState()
   readonly #vector = new Float64Array(3)
 
   constructor(model: Model) {
     this.#model = model
-    this.#rounding = new Rounding(model)
+    this.#rounding = new DitheredRounding(model)
   }
 
   /** As in the real world, an impulse does nothing to a body that is fixed or kinematic. */

@@ -12,7 +12,7 @@ import { MOVING, REST_HASHES, RESTING, SLOW } from './body-state.ts'
 import { DYNAMIC, KINEMATIC } from './engine.ts'
 import type { BodyType, Model } from './model.ts'
 import { checksSupport } from './revision.ts'
-import type { Slowness } from './slowness.ts'
+import type { SleepThreshold } from './sleep-threshold.ts'
 
 /** What an island does, from the calmest to the most active. It does what its most active body does. */
 const RESTS = 0
@@ -28,16 +28,16 @@ export class Islands {
   readonly #list: BodyList
   readonly #activity: Uint8Array
   readonly #surroundings: Int32Array
-  readonly #slowness: Slowness
+  readonly #sleepThreshold: SleepThreshold
 
-  constructor(model: Model, list: BodyList, slowness: Slowness) {
-    this.#slowness = slowness
+  constructor(model: Model, list: BodyList, sleepThreshold: SleepThreshold) {
+    this.#sleepThreshold = sleepThreshold
     this.#model = model
     this.#list = list
-    this.roots = new Int32Array(model.most)
-    this.sizes = new Int32Array(model.most)
-    this.#activity = new Uint8Array(model.most)
-    this.#surroundings = new Int32Array(model.most)
+    this.roots = new Int32Array(model.max)
+    this.sizes = new Int32Array(model.max)
+    this.#activity = new Uint8Array(model.max)
+    this.#surroundings = new Int32Array(model.max)
   }
 
   /** Also writes `calm`, and stops the bodies that come to rest. */
@@ -46,7 +46,7 @@ export class Islands {
     const { count } = this.#list
     const { roots, sizes } = this
     const activity = this.#activity
-    const isCheck = this.#slowness.isCheck(tick)
+    const isCheck = this.#sleepThreshold.isCheck(tick)
     // An island that comes to rest takes one more step, which shows whether something still holds its bodies.
     const leastStepped = checksSupport(world) ? MAY_REST : MOVES
     this.#link(checksSupport(world) ? this.#model.hash : 0)
@@ -103,7 +103,7 @@ export class Islands {
     const type = types[body] as BodyType
     const calm = ints[type.calm.offset + (rows[body] ?? 0)]
     if (calm === this.#restValue(body) && speeds[body] === 0) return RESTS
-    return isCheck && calm === SLOW && type.sleeps && this.#slowness.isSlow(body) ? MAY_REST : MOVES
+    return isCheck && calm === SLOW && type.sleeps && this.#sleepThreshold.isSlow(body) ? MAY_REST : MOVES
   }
 
   #note(body: number, ints: Int32Array, comesToRest: boolean, isCheck: boolean): void {
@@ -115,7 +115,7 @@ export class Islands {
       for (let i = 0; i < codec.width; i++) if (codec.isSpeed(i)) ints[(offsets[i] ?? 0) + row] = 0
     } else
       ints[calm.offset + row] =
-        this.#slowness.isSlow(body) && (isCheck || ints[calm.offset + row] === SLOW) ? SLOW : MOVING
+        this.#sleepThreshold.isSlow(body) && (isCheck || ints[calm.offset + row] === SLOW) ? SLOW : MOVING
   }
 
   #restValue(body: number): number {

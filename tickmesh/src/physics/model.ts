@@ -10,27 +10,27 @@ import {
 } from '@tickmesh/shared/internal'
 import type { StateCodec } from './body-state.ts'
 import type { Extent } from './bounds.ts'
+import type { ConvexParts } from './convex-parts.ts'
 import type { Joint2, Joint3 } from './declarations.ts'
 import type { Engine, Inertia, Settings, Solid } from './engine.ts'
-import type { Parts } from './parts.ts'
 
 /** What bodies and scenery have in common. */
-export interface Thing {
+export interface Collidable {
   /** What contacts and rays give as its `type`. */
   readonly name: string
   readonly solid: Solid<unknown>
-  readonly parts: Parts
+  readonly parts: ConvexParts
   readonly extent: Extent
   readonly isSensor: boolean
   readonly groups: number
 }
 
-export interface Piece extends Thing {
+export interface StaticCollider extends Collidable {
   readonly state: Float64Array
   readonly box: Float64Array
 }
 
-export interface BodyType extends Thing, CompiledBody {
+export interface BodyType extends Collidable, CompiledBody {
   readonly entity: CompiledEntity
   readonly extent: Extent
   /** DYNAMIC, KINEMATIC or FIXED. */
@@ -62,9 +62,9 @@ export interface Model {
   /** By the index of the entity type. */
   readonly bodies: readonly (BodyType | undefined)[]
   readonly types: readonly BodyType[]
-  readonly scenery: readonly Piece[]
+  readonly scenery: readonly StaticCollider[]
   /** How many bodies there can be. */
-  readonly most: number
+  readonly max: number
   /** A hash of the settings, the scenery and the declarations of the bodies. */
   readonly hash: number
 }

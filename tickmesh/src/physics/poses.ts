@@ -56,12 +56,12 @@ export function wayBetween(a: Pose, b: Pose, reach: number): number {
 export function closed(joint: Joint2 | Joint3, own: Pose, other: Pose): Pose {
   const given: Vector = 'axis' in joint ? vectorOf(joint.axis) : [0, 0, 1]
   const axis = scaled(given, 1 / lengthOf(given))
-  const [least, most] = ('limits' in joint && joint.limits) || NO_LIMITS
+  const [min, max] = ('limits' in joint && joint.limits) || NO_LIMITS
   let { turn } = own
   if (joint.kind === 'fixed' || joint.kind === 'slider') turn = other.turn
   if (joint.kind === 'hinge') {
     const [x, y, z, w] = times(back(other.turn), own.turn)
-    const half = clamp(atan2((w < 0 ? -1 : 1) * dot([x, y, z], axis), Math.abs(w)), least / 2, most / 2)
+    const half = clamp(atan2((w < 0 ? -1 : 1) * dot([x, y, z], axis), Math.abs(w)), min / 2, max / 2)
     turn = times(other.turn, [...scaled(axis, sin(half)), cos(half)])
   }
   const anchor = plus(other.at, turned(other.turn, vectorOf(joint.atOther)))
@@ -70,7 +70,7 @@ export function closed(joint: Joint2 | Joint3, own: Pose, other: Pose): Pose {
   if ('length' in joint) play = lengthOf(apart) > joint.length ? scaled(apart, joint.length / lengthOf(apart)) : apart
   if (joint.kind === 'slider') {
     const along = turned(other.turn, axis)
-    play = scaled(along, clamp(dot(apart, along), least, most))
+    play = scaled(along, clamp(dot(apart, along), min, max))
   }
   return { at: plus(plus(anchor, play), turned(turn, vectorOf(joint.at)), -1), turn }
 }

@@ -5,10 +5,10 @@
 import type { View, World } from '@tickmesh/shared/internal'
 import { newState } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox } from './bounds.ts'
+import { groupsCollide } from './collision-groups.ts'
 import { ContactRecord, closingSpeed } from './contact-record.ts'
 import { DISTANCE, NORMAL, POINT, TOUCH_LENGTH } from './engine.ts'
-import { groupsMeet } from './groups.ts'
-import { type BodyType, groupsOf, isDespawned, type Model, type Piece, type Thing } from './model.ts'
+import { type BodyType, type Collidable, groupsOf, isDespawned, type Model, type StaticCollider } from './model.ts'
 
 /** Solid things count as touching if they are at most this far apart. */
 const TOUCH_METRES = 0.01
@@ -23,7 +23,7 @@ function putRoughBox({ position, radius }: BodyType, ints: Int32Array, row: numb
   }
 }
 
-export class Touching {
+export class OverlapQueries {
   readonly #model: Model
   readonly #state = newState()
   readonly #otherState = newState()
@@ -48,19 +48,19 @@ export class Touching {
       for (let row = 0; row < count; row++) {
         putRoughBox(type, ints, row, this.#otherBox)
         if (!boxesMeet(this.#box, 0, this.#otherBox, 0) || (type === own && row === entity.row)) continue
-        if (isDespawned(type, ints, row) || !groupsMeet(groups, groupsOf(type, ints, row))) continue
+        if (isDespawned(type, ints, row) || !groupsCollide(groups, groupsOf(type, ints, row))) continue
         codec.read(ints, type.offsets, row, this.#otherState)
         if (this.#touches(own, type, this.#otherState, table.viewAt(row).id)) visit(this.#record)
       }
     }
     for (let index = 0; index < scenery.length; index++) {
-      const piece = scenery[index] as Piece
-      if (!boxesMeet(this.#box, 0, piece.box, 0) || !groupsMeet(groups, piece.groups)) continue
+      const piece = scenery[index] as StaticCollider
+      if (!boxesMeet(this.#box, 0, piece.box, 0) || !groupsCollide(groups, piece.groups)) continue
       if (this.#touches(own, piece, piece.state, 0)) visit(this.#record)
     }
   }
 
-  #touches(own: Thing, other: Thing, otherState: Float64Array, id: number): boolean {
+  #touches(own: Collidable, other: Collidable, otherState: Float64Array, id: number): boolean {
     const { engine, settings } = this.#model
     const { touch } = this.#record
     const isSensor = own.isSensor || other.isSensor
@@ -72,7 +72,7 @@ export class Touching {
   }
 }
 
-export class Rays {
+export class RaycastQueries {
   /** The caller fills this: origin, direction of length 1, and length. */
   readonly ray = new Float64Array(TOUCH_LENGTH)
   readonly #model: Model
@@ -90,7 +90,7 @@ export class Rays {
     const { ints } = world
     let found = false
     for (let index = 0; index < scenery.length; index++) {
-      const piece = scenery[index] as Piece
+      const piece = scenery[index] as StaticCollider
       if (canHit(piece, names) && this.#crosses(piece.box) && this.#hits(piece, piece.state, 0)) found = true
     }
     for (let index = 0; index < types.length; index++) {
@@ -109,7 +109,7 @@ export class Rays {
   }
 
   /** A hit shortens the ray, so that only nearer things are hit after it. */
-  #hits(thing: Thing, state: Float64Array, id: number): boolean {
+  #hits(thing: Collidable, state: Float64Array, id: number): boolean {
     const record = this.#record
     if (!this.#model.engine.casts(thing.solid.shape, state, this.ray, record.touch)) return false
     this.ray[DISTANCE] = record.with(id, thing.name, thing.isSensor).distance
@@ -133,6 +133,6 @@ export class Rays {
   }
 }
 
-function canHit({ name, isSensor }: Thing, names: readonly string[] | undefined): boolean {
+function canHit({ name, isSensor }: Collidable, names: readonly string[] | undefined): boolean {
   return names === undefined ? !isSensor : names.includes(name)
 }

@@ -2,10 +2,10 @@
 import { lengthAt, VELOCITY } from './body-state.ts'
 import type { Joint2, Joint3 } from './declarations.ts'
 import { DYNAMIC, MANIFOLD_LENGTH, MAY_HAVE_PUSHED, NORMAL, POINT, PUSHED, TOO_FAR, WATCHED } from './engine.ts'
+import { FinalizerBypass } from './finalizer-bypass.ts'
 import type { IntList } from './int-list.ts'
 import { numberOf, PairFilter } from './pair-filter.ts'
-import { buffer, type Freed } from './rapier-parts.ts'
-import { ShortLived } from './short-lived.ts'
+import { buffer, type Freed } from './rapier-conversions.ts'
 
 const SLIDER_AXIS = 0
 /** Rapier looks no further than a body moves in a step, so this is only a limit that is never reached. */
@@ -43,7 +43,7 @@ interface NarrowPhase extends Freed {
 interface JointSet extends Freed {
   createJoint(joint: Freed, first: number, second: number, wakes: boolean): number
   jointSetContactsEnabled(joint: number, isEnabled: boolean): void
-  jointSetLimits(joint: number, axis: number, least: number, most: number): void
+  jointSetLimits(joint: number, axis: number, min: number, max: number): void
 }
 
 /** The objects that make up one of Rapier's worlds. Only those that this file uses are named. */
@@ -76,13 +76,13 @@ function effectOf(manifold: Manifold, isClustered: boolean): number {
 /** A subclass adds the rest of `Scene`: `add`, `step` and `read`. Rapier's calls for these differ between 2D and 3D. */
 export abstract class RapierScene<Parts extends WorldParts> {
   readonly #parts: Parts
-  readonly #kinds: readonly { readonly name: string; readonly objects: ShortLived<Freed> }[]
+  readonly #kinds: readonly { readonly name: string; readonly objects: FinalizerBypass<Freed> }[]
   /** A cleared scene holds no parts, because they have no finalizers, and the scene may be dropped. */
   #isCleared = false
-  readonly #pairs = new ShortLived((a: number, b: number) =>
+  readonly #pairs = new FinalizerBypass((a: number, b: number) =>
     this.parts.narrowPhase.contact_pair(this.#colliders[a] ?? 0, this.#colliders[b] ?? 0),
   )
-  readonly #manifolds = new ShortLived((pair: Pair, index: number) => pair.contactManifold(index))
+  readonly #manifolds = new FinalizerBypass((pair: Pair, index: number) => pair.contactManifold(index))
   /** Rapier's handle of each body, by its number in the scene. It is 0 for scenery. */
   readonly handles: number[] = []
   readonly #colliders: number[] = []
@@ -108,7 +108,7 @@ export abstract class RapierScene<Parts extends WorldParts> {
     this.#parts = parts
     this.#kinds = Object.entries(parts).map(([name, part]) => {
       const Raw = part.constructor as new () => Freed
-      return { name, objects: new ShortLived(() => new Raw()) }
+      return { name, objects: new FinalizerBypass(() => new Raw()) }
     })
   }
 
@@ -194,14 +194,14 @@ export abstract class RapierScene<Parts extends WorldParts> {
     return hardest > 0
   }
 
-  /** Fills `touch` if the two pushed harder than the impulse `least`. Returns the greater impulse. */
-  #readHarderPush(body: number, other: number, least: number, touch: Float64Array): number {
+  /** Fills `touch` if the two pushed harder than the impulse `min`. Returns the greater impulse. */
+  #readHarderPush(body: number, other: number, min: number, touch: Float64Array): number {
     const own = this.#colliders[body] ?? 0
     const pair = this.#pairs.make(body, other)
-    if (pair === undefined) return least
+    if (pair === undefined) return min
     // Rapier's normal points from the first collider of the pair to the second.
     const sign = pair.collider1() === own ? -1 : 1
-    let hardest = least
+    let hardest = min
     for (let index = 0; index < pair.numContactManifolds(); index++) {
       const manifold = this.#manifolds.make(pair, index)
       if (manifold === undefined) continue

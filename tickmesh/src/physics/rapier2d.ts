@@ -4,7 +4,7 @@ import { ANGLE, newState, POSITION, SPIN, VELOCITY } from './body-state.ts'
 import type { AnyShape, Joint2, Joint3 } from './declarations.ts'
 import { ATTACHED, DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
 import { EngineLoader } from './engine-loader.ts'
-import { startRapier } from './rapier-package.ts'
+import { FinalizerBypass } from './finalizer-bypass.ts'
 import {
   BY_CENTRE,
   BY_MASS,
@@ -15,10 +15,10 @@ import {
   HIGHER_COUNTS,
   LOWER_COUNTS,
   WITH_DYNAMIC,
-} from './rapier-parts.ts'
+} from './rapier-conversions.ts'
+import { startRapier } from './rapier-package.ts'
 import { shapeQueries } from './rapier-queries.ts'
 import { type Joint, RapierScene } from './rapier-scene.ts'
-import { ShortLived } from './short-lived.ts'
 
 type Shape = ReturnType<Types.Shape['intoRaw']>
 type Vector = ReturnType<typeof Types.VectorOps.intoRaw>
@@ -43,7 +43,7 @@ function set(vector: Vector, values: Float64Array, at: number): Vector {
 const positionOf = ([x = 0, y = 0]: Float64Array) => ({ x, y })
 const angleOf = (state: Float64Array) => state[ANGLE] ?? 0
 const rotationOf = (state: Float64Array) => Rapier.RotationOps.intoRaw(angleOf(state))
-const rotations = new ShortLived(rotationOf)
+const rotations = new FinalizerBypass(rotationOf)
 
 function shapeOf(shape: AnyShape): Types.Shape {
   if (shape.kind === 'box') return new Rapier.Cuboid(shape.width / 2, shape.height / 2)
@@ -75,7 +75,7 @@ function newParts() {
   }
 }
 
-class Scene2 extends RapierScene<ReturnType<typeof newParts>> implements Scene<Shape, Joint> {
+class RapierScene2d extends RapierScene<ReturnType<typeof newParts>> implements Scene<Shape, Joint> {
   readonly #pipeline = new Rapier.PhysicsPipeline().raw
   readonly #parameters = new Rapier.IntegrationParameters().raw
   readonly #events = new Rapier.EventQueue(true).raw
@@ -205,11 +205,11 @@ const newEngine = (): Engine<Shape, Joint> => ({
     new Rapier.Compound(shapes.map(shapeOf), states.map(positionOf), states.map(angleOf)).intoRaw(),
   surfaceOf: (hull) => ({ points: hull.vertices() ?? new Float32Array() }),
   joint: (declared) => ({ raw: jointOf(declared).intoRaw(), declared }),
-  scene: (settings) => new Scene2(settings),
+  scene: (settings) => new RapierScene2d(settings),
   ...shapeQueries(2, newVector, set, rotationOf),
 
   inertia(solid) {
-    const scene = new Scene2({ gravity: ORIGIN, unitsPerMetre: 1, substeps: 1, dt: 1 })
+    const scene = new RapierScene2d({ gravity: ORIGIN, unitsPerMetre: 1, substeps: 1, dt: 1 })
     scene.add({ ...solid, turns: true }, 0, DYNAMIC, newState())
     scene.step()
     const [body = 0] = scene.handles

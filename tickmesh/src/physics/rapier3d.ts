@@ -7,7 +7,7 @@ import { newState, POSITION, ROTATION, SPIN, VELOCITY } from './body-state.ts'
 import type { AnyShape, AnyVector, Joint2, Joint3 } from './declarations.ts'
 import { ATTACHED, DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
 import { EngineLoader } from './engine-loader.ts'
-import { startRapier } from './rapier-package.ts'
+import { FinalizerBypass } from './finalizer-bypass.ts'
 import {
   BY_CENTRE,
   BY_MASS,
@@ -18,10 +18,10 @@ import {
   HIGHER_COUNTS,
   LOWER_COUNTS,
   WITH_DYNAMIC,
-} from './rapier-parts.ts'
+} from './rapier-conversions.ts'
+import { startRapier } from './rapier-package.ts'
 import { shapeQueries } from './rapier-queries.ts'
 import { type Joint, RapierScene } from './rapier-scene.ts'
-import { ShortLived } from './short-lived.ts'
 
 type Shape = ReturnType<Types.Shape['intoRaw']>
 type Vector = ReturnType<typeof Types.VectorOps.intoRaw>
@@ -55,7 +55,7 @@ const quaternionOf = (state: Float64Array) => ({
   w: state[ROTATION + 3] ?? 0,
 })
 const rotationOf = (state: Float64Array) => Rapier.RotationOps.intoRaw(quaternionOf(state))
-const rotations = new ShortLived(rotationOf)
+const rotations = new FinalizerBypass(rotationOf)
 
 function shapeOf(shape: AnyShape): Types.Shape {
   if (shape.kind === 'box')
@@ -97,7 +97,7 @@ function newParts() {
   }
 }
 
-class Scene3 extends RapierScene<ReturnType<typeof newParts>> implements Scene<Shape, Joint> {
+class RapierScene3d extends RapierScene<ReturnType<typeof newParts>> implements Scene<Shape, Joint> {
   readonly #pipeline = new Rapier.PhysicsPipeline().raw
   readonly #parameters = new Rapier.IntegrationParameters().raw
   readonly #events = new Rapier.EventQueue(true).raw
@@ -254,11 +254,11 @@ const newEngine = (): Engine<Shape, Joint> => ({
     return surface
   },
   joint: (declared) => ({ raw: jointOf(declared).intoRaw(), declared }),
-  scene: (settings) => new Scene3(settings),
+  scene: (settings) => new RapierScene3d(settings),
   ...shapeQueries(3, newVector, set, rotationOf),
 
   inertia(solid) {
-    const scene = new Scene3({ gravity: ORIGIN, unitsPerMetre: 1, substeps: 1, dt: 1 })
+    const scene = new RapierScene3d({ gravity: ORIGIN, unitsPerMetre: 1, substeps: 1, dt: 1 })
     scene.add({ ...solid, turns: true }, 0, DYNAMIC, newState())
     scene.step()
     const [body = 0] = scene.handles

@@ -6,11 +6,11 @@ import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
 import { KINEMATIC, SCENERY, type Scene } from './engine.ts'
 import { IntList } from './int-list.ts'
-import { BODY_HEAD, JOB_HEAD, JOB_SLICES, JOINT_LENGTH } from './job.ts'
-import type { Model, Piece } from './model.ts'
+import type { Model, StaticCollider } from './model.ts'
 import { isMendedJob } from './revision.ts'
-import { SceneThings } from './scene-things.ts'
-import { SlicedStep } from './sliced-step.ts'
+import { SceneColliders } from './scene-colliders.ts'
+import { BODY_HEAD, JOB_HEAD, JOB_SLICES, JOINT_LENGTH } from './solver-job.ts'
+import { Substepper } from './substepper.ts'
 
 /** A body can get this much faster in one tick than the fastest body was, in metres per second and as a factor. */
 const GAINED_SPEED = 3
@@ -24,21 +24,21 @@ export interface JobSolver {
 export class Solver implements JobSolver {
   readonly #model: Model
   readonly #scene: Scene<unknown, unknown>
-  readonly #things: SceneThings
+  readonly #things: SceneColliders
   readonly #boxes: Float64Array
   readonly #allBoxes = new Float64Array(BOX_LENGTH)
   /** The numbers of the pieces of scenery in the scene. They come after the bodies. */
   readonly #pieces = new IntList()
   readonly #state = newState()
-  readonly #step: SlicedStep
+  readonly #step: Substepper
 
   /** The scene is empty between two jobs, so solvers can share it. */
   constructor(model: Model, scene: Scene<unknown, unknown>) {
     this.#model = model
     this.#scene = scene
-    this.#boxes = new Float64Array(model.most * BOX_LENGTH)
-    this.#things = new SceneThings(model, this.#pieces, this.#boxes)
-    this.#step = new SlicedStep(model, scene, this.#pieces, this.#things, (job) => this.#fill(job))
+    this.#boxes = new Float64Array(model.max * BOX_LENGTH)
+    this.#things = new SceneColliders(model, this.#pieces, this.#boxes)
+    this.#step = new Substepper(model, scene, this.#pieces, this.#things, (job) => this.#fill(job))
   }
 
   solve({ ints: job }: IntList, result: IntList): void {
@@ -106,7 +106,7 @@ export class Solver implements JobSolver {
     const { scenery } = this.#model
     this.#pieces.length = 0
     for (let number = 0; number < scenery.length; number++) {
-      const { box, isSensor, solid, groups, state } = scenery[number] as Piece
+      const { box, isSensor, solid, groups, state } = scenery[number] as StaticCollider
       if (isSensor || !boxesMeet(box, 0, this.#allBoxes, 0)) continue
       let body = 0
       while (body < bodies && !boxesMeet(box, 0, this.#boxes, body * BOX_LENGTH)) body++

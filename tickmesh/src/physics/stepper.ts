@@ -1,19 +1,19 @@
 /** Moves the bodies of one world by a tick, and then calls the game's `onContact` functions. */
-import { type Context, discardPlaces, type View, type World } from '@tickmesh/shared/internal'
+import { invalidateSpatialIndex, type SimulationContext, type View, type World } from '@tickmesh/shared/internal'
 import { BodyList } from './body-list.ts'
 import { ContactRecord } from './contact-record.ts'
-import { Crossings } from './crossings.ts'
+import { DitheredRounding } from './dithered-rounding.ts'
 import { TOUCH_LENGTH } from './engine.ts'
 import { IntList } from './int-list.ts'
 import { Islands } from './islands.ts'
-import { CONTACT_HEAD, CONTACT_LENGTH, Jobs } from './job.ts'
 import type { BodyType, Model } from './model.ts'
-import { Touching } from './queries.ts'
+import { OverlapQueries } from './queries.ts'
 import { isMended } from './revision.ts'
-import { Rounding } from './rounding.ts'
-import { Slowness } from './slowness.ts'
+import { SensorSweep } from './sensor-sweep.ts'
+import { SleepThreshold } from './sleep-threshold.ts'
 import type { JobSolver } from './solver.ts'
-import type { Teleports } from './teleports.ts'
+import { CONTACT_HEAD, CONTACT_LENGTH, SolverJobs } from './solver-job.ts'
+import type { TeleportDetector } from './teleport-detector.ts'
 
 /** Random numbers in `onContact` are counted from a multiple of this, so that they differ from those of the entity's step. */
 const DRAWS_PER_CALL = 1024
@@ -21,43 +21,49 @@ const DRAWS_PER_CALL = 1024
 export class Stepper {
   readonly #model: Model
   readonly #world: World
-  readonly #context: Context
+  readonly #context: SimulationContext
   readonly #solver: JobSolver
   /** Undefined in a game without joints. */
-  readonly #teleports: Teleports | undefined
+  readonly #teleports: TeleportDetector | undefined
   readonly #list: BodyList
-  readonly #slowness: Slowness
+  readonly #sleepThreshold: SleepThreshold
   readonly #islands: Islands
-  readonly #jobs: Jobs
-  readonly #rounding: Rounding
+  readonly #jobs: SolverJobs
+  readonly #rounding: DitheredRounding
   readonly #result = new IntList()
   /** For each body that has moved, its number and its raw values. They are written when all jobs have read the world. */
   readonly #moves = new IntList()
   /** As in the result of a job, but with the numbers of the list. */
   readonly #contacts = new IntList()
   /** Undefined if no sensor has an `onContact`. */
-  readonly #crossings: Crossings | undefined
+  readonly #sensorSweep: SensorSweep | undefined
   readonly #record = new ContactRecord()
-  readonly #touching: Touching
+  readonly #overlapQueries: OverlapQueries
   readonly #calls: Int32Array
   #sensor = 0
   readonly #tellSensor = (contact: ContactRecord): void => this.#tell(this.#sensor, contact)
 
-  constructor(model: Model, world: World, context: Context, solver: JobSolver, teleports: Teleports | undefined) {
+  constructor(
+    model: Model,
+    world: World,
+    context: SimulationContext,
+    solver: JobSolver,
+    teleports: TeleportDetector | undefined,
+  ) {
     this.#teleports = teleports
     this.#model = model
     this.#world = world
     this.#context = context
     this.#solver = solver
     this.#list = new BodyList(model, world)
-    this.#slowness = new Slowness(model, this.#list, world)
-    this.#islands = new Islands(model, this.#list, this.#slowness)
-    this.#rounding = new Rounding(model)
-    this.#jobs = new Jobs(model, this.#list, this.#islands)
-    this.#touching = new Touching(model)
+    this.#sleepThreshold = new SleepThreshold(model, this.#list, world)
+    this.#islands = new Islands(model, this.#list, this.#sleepThreshold)
+    this.#rounding = new DitheredRounding(model)
+    this.#jobs = new SolverJobs(model, this.#list, this.#islands)
+    this.#overlapQueries = new OverlapQueries(model)
     const hasSensors = model.types.some((type) => type.isSensor && type.onContact !== undefined)
-    this.#crossings = hasSensors ? new Crossings(model, this.#list, this.#moves) : undefined
-    this.#calls = new Int32Array(model.most)
+    this.#sensorSweep = hasSensors ? new SensorSweep(model, this.#list, this.#moves) : undefined
+    this.#calls = new Int32Array(model.max)
   }
 
   step(): void {
@@ -76,11 +82,11 @@ export class Stepper {
       this.#solver.solve(jobs.job, this.#result)
       this.#takeResult()
     }
-    const crossings = mended ? this.#crossings : undefined
+    const crossings = mended ? this.#sensorSweep : undefined
     crossings?.find(this.#world.ints)
     this.#move()
     this.#teleports?.remember()
-    discardPlaces(this.#world)
+    invalidateSpatialIndex(this.#world)
     this.#calls.fill(0, 0, this.#list.count)
     this.#tellContacts(this.#contacts, false)
     if (crossings !== undefined) this.#tellContacts(crossings.found, true)
@@ -96,7 +102,7 @@ export class Stepper {
     const contacts = this.#contacts
     for (let body = 0; body < moved; body++) {
       const number = bodies.ints[body] ?? 0
-      if (this.#slowness.confirmRest(number, result.floats, body * width)) continue
+      if (this.#sleepThreshold.confirmRest(number, result.floats, body * width)) continue
       if (isMended(this.#world))
         this.#rounding.afterStep(result, body * width, types[number] as BodyType, this.#world, rows[number] ?? 0)
       this.#moves.push(number)
@@ -146,7 +152,7 @@ export class Stepper {
       const type = types[body] as BodyType
       if (!type.isSensor || type.onContact === undefined) continue
       this.#sensor = body
-      this.#touching.visit(this.#world, type, this.#viewOf(body), this.#tellSensor)
+      this.#overlapQueries.visit(this.#world, type, this.#viewOf(body), this.#tellSensor)
     }
   }
 

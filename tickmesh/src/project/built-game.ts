@@ -6,7 +6,7 @@ import { readSettings, type ServeOptions, type Variables } from '@tickmesh/serve
 import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, COPY_OF } from './built-files.ts'
 import { loadBuiltEnv } from './env-files.ts'
 import { type GameModule, gameModule } from './game-module.ts'
-import { nodeModule } from './newer-node.ts'
+import { nodeModule } from './node-module-compat.ts'
 import { ProjectError } from './project-error.ts'
 
 const DEFAULT_PORT = 8080

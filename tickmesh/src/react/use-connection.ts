@@ -44,7 +44,7 @@ export function useConnection<Opened extends Closable>(
   const again = useCallback(() => setAttempt((before) => before + 1), [])
   const id = `${attempt} ${key}`
   const [reported, setReported] = useState<{ readonly id: string; readonly now: Connection<Opened> }>()
-  const opening = useRef<Opening<Opened>>(undefined)
+  const opening = useRef<ConnectionAttempt<Opened>>(undefined)
   const latest = useRef(actions)
   useEffect(() => {
     latest.current = actions
@@ -54,7 +54,7 @@ export function useConnection<Opened extends Closable>(
     if (opening.current?.id !== id || opening.current.isOver) {
       // The earlier connection is closed. It must not count again if `key` changes back.
       setReported(undefined)
-      opening.current = new Opening(id, latest.current, (now) => setReported({ id, now }))
+      opening.current = new ConnectionAttempt(id, latest.current, (now) => setReported({ id, now }))
     }
     const mine = opening.current
     mine.keep()
@@ -68,7 +68,7 @@ export function useConnection<Opened extends Closable>(
  * React's StrictMode, and each edit of a component under a dev server, run an effect's end and its start at once, one
  * after the other. So opening and closing wait until that is over: the player joins once, and keeps the seat.
  */
-class Opening<Opened extends Closable> {
+class ConnectionAttempt<Opened extends Closable> {
   readonly id: string
   readonly #actions: ConnectionActions<Opened>
   readonly #report: (now: Connection<Opened>) => void

@@ -3,7 +3,7 @@ import { autoReload, type Lobby, type LobbyOptions, lobby, type Regions } from '
 import type { Game, LobbyLine, LobbyParty, LobbyPerson, LobbyRoom, NetError, Shape } from '@tickmesh/shared/authors'
 import { useEffect } from 'react'
 import { useConnection } from './use-connection.ts'
-import { useFollowed } from './use-followed.ts'
+import { useExternalValue } from './use-external-value.ts'
 
 /** The URLs of one server or several, a list of regions, or a function that connects. */
 export type LobbyTarget = string | readonly string[] | Regions | ((options: LobbyOptions) => Promise<Lobby>)
@@ -75,8 +75,8 @@ export function useLobby<S extends Shape>(
   const { state, opened, error } = now
   const filter = JSON.stringify(options.filter ?? {})
   useEffect(() => opened?.setFilter(JSON.parse(filter)), [opened, filter])
-  const isConnected = useFollowed(opened, onConnection, readConnected)
-  const isOutdated = useFollowed(opened, onOutdated, readOutdated) || error?.code === 'SCHEMA_MISMATCH'
+  const isConnected = useExternalValue(opened, onConnection, readConnected)
+  const isOutdated = useExternalValue(opened, onOutdated, readOutdated) || error?.code === 'SCHEMA_MISMATCH'
   const { reloadWhen } = options
   useEffect(() => {
     if (reloadWhen !== 'now') return
@@ -91,10 +91,10 @@ export function useLobby<S extends Shape>(
     lobby: opened,
     error,
     isRetrying: now.state === 'closed' && now.isRetrying === true,
-    rooms: useFollowed(opened, onRooms, readRooms),
-    counts: useFollowed(opened, onRooms, readCounts),
-    present: useFollowed(opened, onPresent, readPresent),
-    party: useFollowed(opened, onParty, readParty),
+    rooms: useExternalValue(opened, onRooms, readRooms),
+    counts: useExternalValue(opened, onRooms, readCounts),
+    present: useExternalValue(opened, onPresent, readPresent),
+    party: useExternalValue(opened, onParty, readParty),
     joinAgain,
   }
 }
@@ -105,7 +105,7 @@ export function useLobby<S extends Shape>(
  *     const lines = useChat(lobby, 'all')
  */
 export function useChat(lobby: Lobby | undefined, channel: string): readonly LobbyLine[] {
-  return useFollowed(lobby, onChat, (from) => {
+  return useExternalValue(lobby, onChat, (from) => {
     const lines = from?.lines(channel) ?? []
     return lines.length === 0 ? NO_LINES : lines
   })

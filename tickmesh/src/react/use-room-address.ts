@@ -17,7 +17,7 @@ export type RoomAddress = Omit<WholeAddress, 'follow'>
  *       return place ? <Match key={place.room} place={place} /> : <Hall onPlace={enter} />
  *     }
  *
- * `Match` then calls `useRoom(game, place)`, and `Hall` calls, for example, `onPlace(await lobby.quickMatch())`.
+ * `Match` then calls `useRoom(game, place)`, and `RegionLobbyClient` calls, for example, `onPlace(await lobby.quickMatch())`.
  */
 export function useRoomAddress(options: RoomAddressOptions = {}): RoomAddress {
   checkOptions('useRoomAddress', options)

@@ -11,12 +11,12 @@ import {
   type Room,
   type RoomPlayer,
 } from '@tickmesh/client'
-import { Journey } from '@tickmesh/client/journey'
+import { TravelFollower } from '@tickmesh/client/journey'
 import { type Game, type NetError, retryOf, type Shape } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { useEffect, useMemo, useRef, useState } from 'react'
 import { useConnection } from './use-connection.ts'
-import { useFollowed } from './use-followed.ts'
+import { useExternalValue } from './use-external-value.ts'
 
 /** Where to join: see `PlayTarget`. */
 export type JoinTarget<S extends Shape> = PlayTarget<S>
@@ -97,8 +97,10 @@ export function useRooms<S extends Shape>(
     const newest = () => latest.current.find(({ game }) => game.id === one.game.id)?.options.sample ?? sample
     return { ...one, options: { ...one.options, sample: () => newest()() } }
   }
-  const [arrivals] = useState(() => new WeakMap<object, { journey: Journey; game: string; isNewPlayer: boolean }>())
-  const arrive = (journey: Journey, room: Room<Shape>, isNewPlayer: boolean): Room<Shape> => {
+  const [arrivals] = useState(
+    () => new WeakMap<object, { journey: TravelFollower; game: string; isNewPlayer: boolean }>(),
+  )
+  const arrive = (journey: TravelFollower, room: Room<Shape>, isNewPlayer: boolean): Room<Shape> => {
     arrivals.set(room, { journey, game: journey.now.game.id, isNewPlayer })
     room.onClose(({ code }) => code !== 'TRAVEL' && retryOf(code) === 'never' && journey.isOver(code))
     journey.now.play?.(room)
@@ -112,8 +114,8 @@ export function useRooms<S extends Shape>(
   ])
   const [now, joinAgain] = useConnection(key, {
     async open(signal, onRetry) {
-      const journey = new Journey(current(first), games.map(current))
-      const { sample } = journey.now.options as JoinOptions<S>
+      const travelFollower = new TravelFollower(current(first), games.map(current))
+      const { sample } = travelFollower.now.options as JoinOptions<S>
       const asked: JoinOptions<S> = {
         retryMs: RETRY_MS,
         ...options,
@@ -124,17 +126,17 @@ export function useRooms<S extends Shape>(
         ...(sample === undefined ? {} : { sample }),
         signal,
       }
-      return arrive(journey, await journey.start(target, asked), false)
+      return arrive(travelFollower, await travelFollower.start(target, asked), false)
     },
     close: (room: Room<Shape>) => void room.leave(),
     async reopen(ended, signal) {
-      const { journey = new Journey(first) } = arrivals.get(ended) ?? {}
+      const { journey = new TravelFollower(first) } = arrivals.get(ended) ?? {}
       const next = await journey.next(ended, { signal, onRetry: (error) => options.onRetry?.(error) })
       return arrive(journey, next, ended.destination === undefined)
     },
   })
   const { state, opened: room, error } = now
-  const isConnected = useFollowed(room, followConnection, readConnected)
+  const isConnected = useExternalValue(room, followConnection, readConnected)
   const isRetrying = now.state === 'closed' && now.isRetrying === true
   const arrival = room && arrivals.get(room)
   const roomIn = <Of extends Shape>({ id }: Game<Of>) =>
@@ -153,12 +155,12 @@ const readConnected = (room: AnyRoom | undefined) => room?.connection.state !== 
 export function useAttributes<S extends Shape>(room: Room<S>): Readonly<S['roomAttributes']>
 export function useAttributes<S extends Shape>(room: Room<S> | undefined): Readonly<S['roomAttributes']> | undefined
 export function useAttributes<S extends Shape>(room: Room<S> | undefined): Readonly<S['roomAttributes']> | undefined {
-  return useFollowed(room, followAttributes, readAttributes<S>)
+  return useExternalValue(room, followAttributes, readAttributes<S>)
 }
 
 /** Returns all players and their attributes, in seat order. Empty until the room is joined. */
 export function usePlayers<S extends Shape>(room: Room<S> | undefined): readonly RoomPlayer<S['playerAttributes']>[] {
-  const players = useFollowed(room, followAttributes, readPlayers<S>)
+  const players = useExternalValue(room, followAttributes, readPlayers<S>)
   return useMemo(() => [...(players?.values() ?? [])], [players])
 }
 

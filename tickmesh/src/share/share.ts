@@ -1,12 +1,12 @@
-/** `--share`: gives a game on this machine a public link, by a tunnel that ends at the public door. */
+/** `--share`: gives a game on this machine a public link, by a tunnel that ends at the gateway. */
 import { isIP } from 'node:net'
 import type { ServeOptions } from '@tickmesh/server/authors'
 import { renderUnicodeCompact } from 'uqr'
 import { ProjectError } from '../project/project-error.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import { type PageServer, servePage } from '../static-page/static-files.ts'
-import { openDoor } from './public-door.ts'
 import { openTunnel } from './tunnel.ts'
+import { openGateway } from './tunnel-gateway.ts'
 
 export const SHARE = '--share'
 
@@ -28,7 +28,7 @@ export async function startSharing(): Promise<(game: SharedGame) => void> {
   let game: SharedGame | undefined
   let listed: { readonly key: string; readonly serve: PageServer } | undefined
   let isStopping = false
-  const door = await openDoor({
+  const gateway = await openGateway({
     async server() {
       const url = await game?.server()
       return url && `http://${new URL(url).host}`
@@ -40,7 +40,7 @@ export async function startSharing(): Promise<(game: SharedGame) => void> {
       return listed?.serve
     },
   })
-  const { link } = await openTunnel(door, (problem) => isStopping || console.error(problem))
+  const { link } = await openTunnel(gateway, (problem) => isStopping || console.error(problem))
   return (running) => {
     game = running
     // Ctrl-C ends the tunnel's program, too.
@@ -56,7 +56,7 @@ export async function startSharing(): Promise<(game: SharedGame) => void> {
 }
 
 /**
- * Lets a server believe the addresses that the door names. `other` is a flag that sends players elsewhere, if such a
+ * Lets a server believe the addresses that the gateway names. `other` is a flag that sends players elsewhere, if such a
  * flag is set.
  */
 export function behindTunnel(options: ServeOptions, other: string | undefined): ServeOptions {
@@ -68,6 +68,6 @@ export function behindTunnel(options: ServeOptions, other: string | undefined): 
     )
   // A connection to an address of this machine comes from that address.
   const own = isIP(host) === 0 ? [] : [host]
-  // The door sets only X-Forwarded-For.
+  // The gateway sets only X-Forwarded-For.
   return { ...options, trustedProxies: [...trustedProxies, 'loopback', ...own], trustRealIp: false }
 }

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { endWithThisProcess } from '../processes/end-with-this-process.ts'
+import { killOnParentExit } from '../processes/kill-on-parent-exit.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 /** The first one that is installed runs. `link` and `ready` match lines of its output. */
@@ -47,7 +47,7 @@ export async function openTunnel(origin: string, report: (problem: string) => vo
     const tell = (problem: string) => report([problem, ...lines].join('\n    '))
     const slow = setTimeout(() => tell(`${name} has no link yet. Does a firewall block it?`), SLOW_MS)
     // A tunnel that outlives this process would publish the next program that gets its port.
-    endWithThisProcess(child, 'TERM')
+    killOnParentExit(child, 'TERM')
     child.once('close', (code, signal) => {
       clearTimeout(slow)
       tell(`${name} has ended (${signal ?? `exit code ${code}`}), so the game has no link. For a new one, start anew.`)

@@ -8,7 +8,7 @@ type Sound = (zzfx: Zzfx) => void
 /** A sound waits this long for ZzFX to load and for the context to start. Later it would not fit the picture. */
 const WAIT_MS = 500
 /** If more sounds wait, the oldest is dropped. */
-const MOST_WAITING = 4
+const MAX_WAITING = 4
 
 let zzfx: Zzfx | undefined
 let isWanted = false
@@ -17,7 +17,7 @@ const waiting: { readonly sound: Sound; readonly untilMs: number }[] = []
 export function withZzfx(sound: Sound): void {
   const context = audioContext()
   if (context === undefined) return
-  if (waiting.push({ sound, untilMs: performance.now() + WAIT_MS }) > MOST_WAITING) waiting.shift()
+  if (waiting.push({ sound, untilMs: performance.now() + WAIT_MS }) > MAX_WAITING) waiting.shift()
   if (!isWanted) void load(context)
   isWanted = true
   playWaiting(context)

@@ -6,7 +6,7 @@ import { constants, existsSync, readdirSync, realpathSync, rmSync } from 'node:f
 import { cp } from 'node:fs/promises'
 import { dirname, extname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { isRunning } from '../processes/is-running.ts'
+import { isRunning } from '../processes/is-process-running.ts'
 import { type BuiltFolders, builtFolders } from '../project/built-game.ts'
 import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
 

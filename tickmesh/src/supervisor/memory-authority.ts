@@ -2,7 +2,7 @@
  * The supervisor as its cluster's authority, so that two shards can fail over. Memory is enough for the record, because
  * no shard outlives the supervisor.
  */
-import type { AuthorityCalls } from './messages.ts'
+import type { AuthorityCalls } from './ipc-messages.ts'
 
 export class MemoryAuthority {
   #value: string | undefined

@@ -9,15 +9,15 @@ import {
   journalFolder,
   type SharedPort,
 } from '@tickmesh/server/internal'
-import type { Calls } from '../processes/calls.ts'
+import type { ProcessRpc } from '../processes/process-rpc.ts'
 import { startOptions } from '../project/built-game.ts'
 import type { GameModule } from '../project/game-module.ts'
-import { isServerDefault, keepByDefault } from '../project/keep-by-default.ts'
+import { isServerDefault, keepByDefault } from '../project/keep-matches-default.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { behindTunnel, SHARE } from '../share/share.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
-import type { ShardCalls, ShardRole, SupervisorCalls, SupervisorMessage } from './messages.ts'
-import { clusterOfShard, joinsMachines } from './several-machines.ts'
+import type { ShardCalls, ShardRole, SupervisorCalls, SupervisorMessage } from './ipc-messages.ts'
+import { clusterOfShard, joinsMachines } from './multi-machine.ts'
 import { portOfShard, takeShardUrl, withOwnPage } from './shard-url.ts'
 
 const CLUSTER = 'machine'
@@ -49,7 +49,7 @@ export function sharingOptions(own: ServeOptions, given: readonly string[], vari
 export async function withEditionDefaults(
   given: SharingOptions,
   module: GameModule,
-  supervisor: Calls<SupervisorCalls>,
+  supervisor: ProcessRpc<SupervisorCalls>,
 ): Promise<SharingOptions> {
   if (joinsMachines(given)) return given
   const kept = { ...given, ...keepByDefault(module, given, true) }
@@ -76,7 +76,7 @@ export async function sharePort(
   { shardUrl, ...options }: SharingOptions,
   ownPage: PageOptions,
   { number, sharing }: ShardRole,
-  supervisor: Calls<SupervisorCalls>,
+  supervisor: ProcessRpc<SupervisorCalls>,
   own: ShardCalls,
 ): Promise<InnerOptions> {
   const { port = 0, host, tls, logLevel } = options

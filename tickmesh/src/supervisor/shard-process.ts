@@ -5,20 +5,20 @@ import { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import type { Variables } from '@tickmesh/server/authors'
 import { messageOf } from '@tickmesh/shared/internal'
-import { Calls } from '../processes/calls.ts'
-import { endWithThisProcess } from '../processes/end-with-this-process.ts'
+import { killOnParentExit } from '../processes/kill-on-parent-exit.ts'
+import { ProcessRpc } from '../processes/process-rpc.ts'
 import { type Build, foldersOf } from './builds.ts'
 import { ControlChannel, PIPE_FD } from './control-channel.ts'
 import {
   type ShardCalls,
+  type ShardHeartbeat,
   type ShardMessage,
-  type ShardPulse,
   type ShardReport,
   type ShardRole,
   SUPERVISED,
   type SupervisorCalls,
   type SupervisorMessage,
-} from './messages.ts'
+} from './ipc-messages.ts'
 import { handleOf, type SocketHandle } from './socket-handle.ts'
 
 /** After its drain, a shard has this long to leave the cluster. Then it is killed. */
@@ -55,8 +55,8 @@ export class ShardProcess {
   readonly number: number
   readonly name: string
   readonly build: Build
-  readonly calls: Calls<ShardCalls>
-  pulse: ShardPulse | undefined
+  readonly calls: ProcessRpc<ShardCalls>
+  pulse: ShardHeartbeat | undefined
   report: ShardReport | undefined
   /** Why the shard could not start. */
   problem: string | undefined
@@ -96,11 +96,11 @@ export class ShardProcess {
     this.#child = child
     const pipe = child.stdio?.[PIPE_FD]
     this.#control = new ControlChannel(child, pipe instanceof Socket ? pipe : undefined, 'supervisor')
-    this.calls = new Calls(this.#control, owner.calls, messageOf)
+    this.calls = new ProcessRpc(this.#control, owner.calls, messageOf)
     for (const input of [child.stdout, child.stderr])
       if (input) createInterface({ input }).on('line', (line) => line !== '' && owner.said(line))
     child.on('message', (message: ShardMessage) => this.#receive(message))
-    endWithThisProcess(child, 'KILL')
+    killOnParentExit(child, 'KILL')
     this.#ended = new Promise<void>((resolve) => {
       child.once('exit', () => resolve())
       child.on('error', ({ message }) => {

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { DatabaseCalls } from './messages.ts'
+import type { DatabaseCalls } from './ipc-messages.ts'
 
 interface Opened {
   readonly file: string

@@ -6,9 +6,9 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { LogLine } from '@tickmesh/server/authors'
 import { type Build, dropBuild } from './builds.ts'
+import type { MachineCalls } from './ipc-messages.ts'
 import { MemoryAuthority } from './memory-authority.ts'
-import type { MachineCalls } from './messages.ts'
-import { type Fleet, type Roll, rollInTurn } from './rolls.ts'
+import { type Fleet, type RollingUpdate, rollInTurn } from './rolling-updates.ts'
 import { type Launch, ShardProcess, type ShardRow } from './shard-process.ts'
 import { SharedDatabase } from './shared-database.ts'
 
@@ -32,7 +32,7 @@ const MAX_SHARDS = 50
 /** A starting process would take CPU time from the failover, so a restart waits until that is over. */
 const RESTART_MS = 1_000
 const MAX_RESTART_MS = 30_000
-const LOOK_MS = 50
+const POLL_MS = 50
 
 export class Supervisor {
   readonly clusterKey = randomBytes(32).toString('base64')
@@ -100,7 +100,7 @@ export class Supervisor {
   }
 
   /** Replaces all running shards by shards of `build`. Returns false if a roll is in progress. */
-  roll(build = this.#build, how: Roll = rollInTurn): boolean {
+  roll(build = this.#build, how: RollingUpdate = rollInTurn): boolean {
     if (this.#rolling !== undefined || this.#isStopping) return false
     const before = this.#build
     this.#rolling = how(this.#fleet(), build).then((isDone) => {
@@ -137,9 +137,9 @@ export class Supervisor {
       isKept: (shard) => !this.#retired.has(shard),
       drain: (shard) => this.drain(shard),
       forget: ({ number }) => void this.#shards.delete(number),
-      until: async (isSo, mostMs) => {
-        const endMs = performance.now() + mostMs
-        while (!isSo() && !this.#isStopping && performance.now() < endMs) await wait(LOOK_MS)
+      until: async (isSo, maxMs) => {
+        const endMs = performance.now() + maxMs
+        while (!isSo() && !this.#isStopping && performance.now() < endMs) await wait(POLL_MS)
       },
       say: (line, about) => this.#options.say(line, about),
     }

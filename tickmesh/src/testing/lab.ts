@@ -25,7 +25,7 @@ import {
   slowScheduler,
   VirtualScheduler,
 } from '@tickmesh/shared/internal'
-import { RealTime } from './real-time.ts'
+import { RealIoWaiter } from './real-io-waiter.ts'
 
 /** The simulated network path between a client and the server. */
 export interface Path {
@@ -107,7 +107,7 @@ export class Lab<S extends Shape> {
   private readonly seed: number
   private readonly development: boolean
   private links = 0
-  private readonly realTime: RealTime
+  private readonly realIoWaiter: RealIoWaiter
 
   constructor(options: LabOptions<S>) {
     const { game, rules, seed, development = true, tapTimer = UNTAPPED, database, tapDatabase, ...host } = options
@@ -134,22 +134,22 @@ export class Lab<S extends Shape> {
     }
     const saving = { saves: this.saves, ...(this.accounts === 0 && { authenticate: accountFromAuth }) }
     this.host = new RoomHost(game, rules, { groupsTicks: false, ...host, ...saving, timer, seed, development })
-    this.realTime = new RealTime(this.host)
+    this.realIoWaiter = new RealIoWaiter(this.host)
   }
 
   run(ms: number): Promise<void> {
     return this.runUntil(() => false, ms)
   }
 
-  /** Advances virtual time until `isDone` returns true, but by `mostMs` at most. */
-  async runUntil(isDone: () => boolean, mostMs: number): Promise<void> {
+  /** Advances virtual time until `isDone` returns true, but by `maxMs` at most. */
+  async runUntil(isDone: () => boolean, maxMs: number): Promise<void> {
     const loading = physicsLoading(this.games)
     if (loading.length > 0) await Promise.all(loading)
-    const end = this.scheduler.now() + mostMs
+    const end = this.scheduler.now() + maxMs
     while (this.scheduler.now() < end && !isDone()) {
       this.scheduler.runUntil(Math.min(end, this.scheduler.now() + STEP_MS))
       await Promise.resolve()
-      if (this.realTime.isNeeded()) await this.realTime.pass(STEP_MS)
+      if (this.realIoWaiter.isNeeded()) await this.realIoWaiter.pass(STEP_MS)
     }
   }
 

@@ -5,10 +5,10 @@ import { checkedSizeOf, fromRaw, type MessageField } from '@tickmesh/shared/inte
 
 const LETTERS = [...'abc XYZ 012 <>&"\\/.-ßé漢🙂']
 /** Text is mostly short, as from a person. */
-const MOST_LETTERS = 24
+const MAX_LETTERS = 24
 /** Lists are mostly short. This share of them is full, because rules often fail at the ends. */
 const FULL_CHANCE = 0.1
-const MOST_ITEMS = 4
+const MAX_ITEMS = 4
 /** Players say yes more often than no, so that a match begins which waits until all are ready. */
 const YES_CHANCE = 0.8
 /** How many messages a player sends per tick, on average. */
@@ -43,7 +43,7 @@ function randomValue(field: MessageField, random: SeededRandom, isLarge: boolean
   switch (field.kind) {
     case 'text':
     case 'textField': {
-      const length = random.int(0, Math.min(field.maxLength >> (isLarge ? 1 : 0), MOST_LETTERS) >> 1)
+      const length = random.int(0, Math.min(field.maxLength >> (isLarge ? 1 : 0), MAX_LETTERS) >> 1)
       return Array.from({ length }, () => LETTERS[random.int(0, LETTERS.length - 1)]).join('')
     }
     case 'bytes':
@@ -59,6 +59,6 @@ function randomValue(field: MessageField, random: SeededRandom, isLarge: boolean
   }
 }
 
-function randomLength(most: number, random: SeededRandom): number {
-  return random.next() < FULL_CHANCE ? most : random.int(0, Math.min(most, MOST_ITEMS))
+function randomLength(max: number, random: SeededRandom): number {
+  return random.next() < FULL_CHANCE ? max : random.int(0, Math.min(max, MAX_ITEMS))
 }

@@ -7,9 +7,9 @@ import { type CompiledGame, fromRaw } from '@tickmesh/shared/internal'
 type Sample = Record<string, unknown>
 
 /** Buttons and directions stay the same for at least this many inputs. */
-const HOLD_LEAST = 5
+const HOLD_MIN = 5
 /** After about this many inputs at the latest, new buttons and directions are drawn. */
-const HOLD_MOST = 60
+const HOLD_MAX = 60
 const PRESS_CHANCE = 0.04
 /**
  * The chance that a button or direction gets the lowest, the highest or the initial value of its range. Bugs are more
@@ -23,8 +23,8 @@ export function randomPlayer(game: CompiledGame, seed: number): () => Sample {
   let calls = 0
   return () => {
     if (calls-- <= 0) {
-      calls = random.int(HOLD_LEAST, HOLD_MOST)
-      held = drawLevels(game, random)
+      calls = random.int(HOLD_MIN, HOLD_MAX)
+      held = randomHeldInputs(game, random)
     }
     const sample: Sample = { ...held }
     for (const { name, values } of game.presses) {
@@ -36,7 +36,7 @@ export function randomPlayer(game: CompiledGame, seed: number): () => Sample {
   }
 }
 
-function drawLevels(game: CompiledGame, random: SeededRandom): Sample {
+function randomHeldInputs(game: CompiledGame, random: SeededRandom): Sample {
   const levels: Sample = {}
   for (const { name, part, field } of game.levels) {
     const value = draw(field, random)

@@ -7,13 +7,13 @@ import type { Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, SeededRandom, type Shape } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { BotHands } from '../bots/bot-hands.ts'
+import { BotController } from '../bots/bot-controller.ts'
 import type { Bots } from '../bots/define-bots.ts'
+import { GameCoverage } from './game-coverage.ts'
 import { GameErrors } from './game-errors.ts'
 import { Lab, type Path } from './lab.ts'
 import { sendRandomMessages } from './random-messages.ts'
 import { randomPlayer } from './random-player.ts'
-import { Reach } from './reach.ts'
 
 export interface SyncTestOptions<S extends Shape = Shape> {
   /** How long the match takes, in seconds of virtual time; 20 by default. */
@@ -72,11 +72,11 @@ export async function syncTest<S extends Shape>(
   checkOptions('syncTest', options)
   const { seconds = 20, seed = 1, players = 4, repeatTicks = 8, bots, roomOptions, onProgress } = options
   const errors = new GameErrors()
-  const reach = new Reach(game, rules)
+  const gameCoverage = new GameCoverage(game, rules)
   const lab = new Lab({
     keepsPlayers: true,
     game,
-    rules: reach.rules,
+    rules: gameCoverage.rules,
     seed,
     syncTest: true,
     roomOptions,
@@ -91,13 +91,13 @@ export async function syncTest<S extends Shape>(
     const seats = () => [...lab.host.rooms.values()][0]?.seats ?? game.maxPlayers
     for (let n = 0; n < Math.min(players, seats()); n++) {
       const path = PATHS[n % PATHS.length] ?? { rttMs: 50 }
-      const hands = n % 2 === 1 && bots !== undefined ? new BotHands(game, bots, n >> 1, setting) : undefined
+      const hands = n % 2 === 1 && bots !== undefined ? new BotController(game, bots, n >> 1, setting) : undefined
       const sample = hands?.sample ?? (randomPlayer(game, seed * 100 + n) as () => InputSample<S['inputs']>)
       const options = hands?.options ?? { name: `player ${n}` }
       const display = hands === undefined ? {} : { displayHz: 0 }
       const room = await lab.join({ path, sample, options, ...display, syncTestTicks: repeatTicks })
       rooms.push(room)
-      reach.watch(room)
+      gameCoverage.watch(room)
       hands?.play(room)
     }
     for (; played < seconds && !errors.hasNew; played++) {
@@ -121,7 +121,7 @@ export async function syncTest<S extends Shape>(
     repeatedTicks: ticks.reduce((sum, tick) => sum + tick, 0) * repeatTicks,
     rollbacks: rooms.reduce((sum, room) => sum + room.stats.rollbacks, 0),
     difference,
-    unreached: reach.unreached,
+    unreached: gameCoverage.unreached,
   }
 }
 

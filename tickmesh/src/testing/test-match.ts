@@ -12,12 +12,12 @@ import {
   type Shape,
 } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
+import { type InspectableBackfill, keepBots } from '../bots/bot-backfill.ts'
 import type { Bots } from '../bots/define-bots.ts'
-import { keepBots, type WatchedKeeper } from '../bots/keep-bots.ts'
 import { gamesWithBots, type ServedGame } from '../bots/served-game.ts'
-import { CuttablePath } from './cuttable-path.ts'
 import { type EntityState, entityStates } from './entity-state.ts'
 import { GameErrors } from './game-errors.ts'
+import { InterruptibleConnection } from './interruptible-connection.ts'
 import { Lab } from './lab.ts'
 import { loadRanking, type RankedTest, rosterOf } from './ranked-test.ts'
 import { TestBot } from './test-bot.ts'
@@ -81,7 +81,7 @@ export class TestMatch<S extends Shape> implements Play {
   readonly #recorded: Uint8Array[] | undefined
   readonly #isRanked: boolean
   readonly #botFill: number
-  readonly #bots: WatchedKeeper<S> | undefined
+  readonly #bots: InspectableBackfill<S> | undefined
 
   /** @internal */
   constructor(game: Game<S>, rules: Rules<S>, options: TestMatchOptions<S>) {
@@ -151,7 +151,7 @@ export class TestMatch<S extends Shape> implements Play {
     checkOptions('testMatch.join', options)
     const { network, sample, ...rest } = options
     if (this.#isRanked) await loadRanking(this.#lab.saves)
-    const path = new CuttablePath(pathOf(this.#network, network))
+    const path = new InterruptibleConnection(pathOf(this.#network, network))
     const read = (): object => ({ ...this.#sampled(sample), ...person.held })
     const person = new TestTraveller([this.#game, ...this.#others], this.#lab.clientHost(), read, this.#errors.add)
     const { tapClient, redials } = path
@@ -196,19 +196,19 @@ export class TestMatch<S extends Shape> implements Play {
   }
 
   /**
-   * Runs the match until the condition is true. Throws if it does not come true within `mostMs`, 60,000 by default.
+   * Runs the match until the condition is true. Throws if it does not come true within `maxMs`, 60,000 by default.
    *
    *     await match.until(() => match.room.attributes.goals > 0)
    */
-  async until(condition: () => boolean, mostMs: number = UNTIL_LIMIT_MS): Promise<void> {
+  async until(condition: () => boolean, maxMs: number = UNTIL_LIMIT_MS): Promise<void> {
     let isTrue = false
     await this.runUntil(() => {
       isTrue = condition()
       return isTrue
-    }, mostMs)
+    }, maxMs)
     if (!isTrue && !condition())
       throw new Error(
-        `the match ran for ${mostMs} ms, but this did not come true: ${condition}. If it needs longer, pass more ms after it.`,
+        `the match ran for ${maxMs} ms, but this did not come true: ${condition}. If it needs longer, pass more ms after it.`,
       )
   }
 
@@ -246,8 +246,8 @@ export class TestMatch<S extends Shape> implements Play {
   }
 
   /** @internal */
-  async runUntil(isDone: () => boolean, mostMs: number): Promise<void> {
-    await this.#lab.runUntil(() => this.#errors.hasNew || isDone(), mostMs)
+  async runUntil(isDone: () => boolean, maxMs: number): Promise<void> {
+    await this.#lab.runUntil(() => this.#errors.hasNew || isDone(), maxMs)
     const error = this.#errors.take()
     if (error !== undefined) throw error
   }

@@ -12,8 +12,8 @@ import type {
   Shape,
 } from '@tickmesh/shared/authors'
 import type { PressArguments, PressKeys, ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
-import type { CuttablePath } from './cuttable-path.ts'
 import { type EntityState, entityStates, ownState } from './entity-state.ts'
+import type { InterruptibleConnection } from './interruptible-connection.ts'
 import type { TestTraveller, Visit } from './test-traveller.ts'
 
 /** Inputs that keep their value until they change, such as directions and held buttons. */
@@ -27,7 +27,7 @@ export interface TestPlayerOptions<S extends Shape>
 
 /** @internal What a player needs of its match. */
 export interface Play {
-  runUntil(isDone: () => boolean, mostMs: number): Promise<void>
+  runUntil(isDone: () => boolean, maxMs: number): Promise<void>
   hasPlayer(room: string, seat: Seat): boolean
 }
 
@@ -39,11 +39,11 @@ const FRAME_LIMIT_MS = 1_000
 export class TestPlayer<S extends Shape> {
   readonly #game: Game<S>
   readonly #match: Play
-  readonly #path: CuttablePath
+  readonly #path: InterruptibleConnection
   readonly #person: TestTraveller
 
   /** @internal */
-  constructor(game: Game<S>, match: Play, path: CuttablePath, person: TestTraveller) {
+  constructor(game: Game<S>, match: Play, path: InterruptibleConnection, person: TestTraveller) {
     this.#game = game
     this.#match = match
     this.#path = path

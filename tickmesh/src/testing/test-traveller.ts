@@ -1,6 +1,6 @@
 /** Follows the travels of one person in a test, as a page does, and keeps what the person has seen in each game. */
 import { type ClientHost, type FrameView, otherGame, type Room } from '@tickmesh/client'
-import { Journey } from '@tickmesh/client/journey'
+import { TravelFollower } from '@tickmesh/client/journey'
 import type { CloseReason, Game, InputSample, Shape } from '@tickmesh/shared/authors'
 
 type Values = Readonly<Record<string, unknown>>
@@ -41,7 +41,7 @@ export class TestTraveller {
   /** The inputs that the test holds. A travel lets go of them. */
   held: object = {}
   #game: Game
-  readonly #journey: Journey
+  readonly #travelFollower: TravelFollower
   readonly #report: (error: unknown) => void
   /** The newest visit of each game, by its id. */
   readonly #visits = new Map<string, unknown>()
@@ -55,7 +55,7 @@ export class TestTraveller {
   ) {
     const entry = (game: Game, read: () => object) =>
       otherGame(game, { sample: read as () => InputSample<Shape['inputs']> })
-    this.#journey = new Journey(
+    this.#travelFollower = new TravelFollower(
       entry(first, sample),
       others.map((game) => entry(game, () => this.held)),
       host,
@@ -79,12 +79,12 @@ export class TestTraveller {
 
   arrive(joined: object): void {
     const room = joined as Room<Shape>
-    this.#game = this.#journey.now.game
+    this.#game = this.#travelFollower.now.game
     this.#visits.set(this.#game.id, new Visit(this.#game, room))
     room.onClose(({ code }) => {
       if (code !== 'TRAVEL') return
       this.held = {}
-      this.#journey.next(room).then((next) => this.arrive(next), this.#report)
+      this.#travelFollower.next(room).then((next) => this.arrive(next), this.#report)
     })
   }
 }

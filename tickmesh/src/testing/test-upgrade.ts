@@ -2,7 +2,7 @@
  * `testUpgrade`: moves recorded matches of the old version on to the new version, at many ticks, and plays on from each
  * of them.
  */
-import { continueRecording, type Rules } from '@tickmesh/server/host'
+import { type Rules, resumeRecording } from '@tickmesh/server/host'
 import { type Game, type InputSample, type Journal, NetError, openJournal, type Shape } from '@tickmesh/shared'
 import {
   checkOptions,
@@ -136,7 +136,7 @@ async function playOn<S extends Shape>(
     database: lab.database,
   }
   try {
-    const tokens = continueRecording(lab.host, rules, recorded)
+    const tokens = resumeRecording(lab.host, rules, recorded)
     const joins = tokens.map((resume, seat) => {
       const hello = {
         t: 'hello',

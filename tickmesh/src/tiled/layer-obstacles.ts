@@ -1,6 +1,6 @@
 /** Chooses the solid tiles or objects of a layer, and says where they are. */
 import { advise } from '@tickmesh/shared/internal'
-import { mapError, shown } from './json-part.ts'
+import { mapError, shown } from './json-reader.ts'
 import { findLayer } from './layers.ts'
 import { merged, moved, type Obstacle, obstaclesOf } from './obstacles.ts'
 import { ownValue } from './properties.ts'

@@ -1,6 +1,6 @@
 /** Finds layers and objects in a map. */
 import { checkOptions } from '@tickmesh/shared/internal'
-import { mapError, shown } from './json-part.ts'
+import { mapError, shown } from './json-reader.ts'
 import type { TiledLayer, TiledMap, TiledObject, TiledObjectLayer, TiledTileLayer } from './tiled-map.ts'
 
 type Kind = TiledLayer['kind']

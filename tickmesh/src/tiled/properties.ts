@@ -1,5 +1,5 @@
 /** Custom properties: reading them from a file, and giving a property to an author. */
-import { isObject, type JsonPart, mapError, SAVE_AGAIN, shown } from './json-part.ts'
+import { isObject, type JsonReader, mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 import { pathFrom } from './tiled-files.ts'
 import type { TiledProperties, TiledValue } from './tiled-map.ts'
 
@@ -10,7 +10,7 @@ const keyOf = (name: string) => (name.endsWith('__proto__') ? `_${name}` : name)
 export const nameOfKey = (key: string) => (key.endsWith('__proto__') ? key.slice(1) : key)
 
 /** `file` is the path of the file that has the properties. Before Tiled 1.2 they were an object, with their types in another. */
-export function readProperties(owner: JsonPart, file: string): TiledProperties {
+export function readProperties(owner: JsonReader, file: string): TiledProperties {
   const types = owner.part('propertytypes').values
   const { properties } = owner.values
   const all = isObject(properties)

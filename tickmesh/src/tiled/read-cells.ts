@@ -1,6 +1,6 @@
 /** Reads the cells of tile layers, from lists or base64, whole or in chunks. */
 import { Gunzip, gzipSync, Unzlib, zlibSync } from 'fflate'
-import { type JsonPart, mapError, SAVE_AGAIN, shown } from './json-part.ts'
+import { type JsonReader, mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 import type { Cells } from './tiled-map.ts'
 
 /** For all layers of a map together. */
@@ -16,11 +16,11 @@ type Area = Omit<Cells, 'cells'>
 export function areaAround(areas: readonly Area[]): Area {
   const used = areas.filter(({ width, height }) => width * height > 0)
   if (used.length === 0) return { left: 0, top: 0, width: 0, height: 0 }
-  const least = (of: (area: Area) => number) => used.reduce((low, area) => Math.min(low, of(area)), -ANY)
-  const left = least((area) => area.left)
-  const top = least((area) => area.top)
-  const right = -least((area) => -area.left - area.width)
-  const bottom = -least((area) => -area.top - area.height)
+  const min = (of: (area: Area) => number) => used.reduce((low, area) => Math.min(low, of(area)), -ANY)
+  const left = min((area) => area.left)
+  const top = min((area) => area.top)
+  const right = -min((area) => -area.left - area.width)
+  const bottom = -min((area) => -area.top - area.height)
   return { left, top, width: right - left, height: bottom - top }
 }
 
@@ -29,7 +29,7 @@ export class CellReader {
   #decoded = 0
   #kept = 0
 
-  read(layer: JsonPart): Cells {
+  read(layer: JsonReader): Cells {
     if (!layer.has('chunks')) {
       const whole = this.#block(layer, layer)
       this.#kept = counted(this.#kept, whole, layer)
@@ -48,7 +48,7 @@ export class CellReader {
     return { ...area, cells }
   }
 
-  #block(block: JsonPart, layer: JsonPart): Cells {
+  #block(block: JsonReader, layer: JsonReader): Cells {
     const area = {
       left: block.integer('x', ANY, 0),
       top: block.integer('y', ANY, 0),
@@ -68,7 +68,7 @@ export class CellReader {
   }
 }
 
-function counted(before: number, { width, height }: Area, layer: JsonPart): number {
+function counted(before: number, { width, height }: Area, layer: JsonReader): number {
   const count = before + width * height
   if (count <= MAX_CELLS) return count
   throw mapError(
@@ -90,7 +90,7 @@ function usedArea({ left, top, width, cells }: Cells): Area {
 const wrongLength = (place: string, found: number | string, count: number) =>
   mapError(`The data of ${place} has ${found} cells, but its width and height make ${count}.`, SAVE_AGAIN)
 
-function fromBase64(data: string, count: number, place: string, layer: JsonPart): number[] {
+function fromBase64(data: string, count: number, place: string, layer: JsonReader): number[] {
   const compression = layer.text('compression', '')
   if (!['', 'zlib', 'gzip'].includes(compression))
     throw mapError(`The compression ${shown(compression)} of ${layer.place} is not supported.`, OTHER_FORMAT)

@@ -1,6 +1,6 @@
 /** Reads one object of an object layer, or one collision shape of a tile. */
 import { cos, sin } from '@tickmesh/shared/authors'
-import type { JsonPart } from './json-part.ts'
+import type { JsonReader } from './json-reader.ts'
 import { plainMembers, readProperties } from './properties.ts'
 import type { Point, TiledObject, TiledProperties, TiledTileset } from './tiled-map.ts'
 import { flipsOf, TILE_BITS, tileIn, tilesetOf } from './tiles.ts'
@@ -23,10 +23,10 @@ export function placer(origin: Point, angle: number): (x: number, y: number) => 
 }
 
 /** Tiled 1.9 writes `class` where all other versions write `type`. */
-export const classOf = (json: JsonPart) => json.text('class', '') || json.text('type', '')
+export const classOf = (json: JsonReader) => json.text('class', '') || json.text('type', '')
 
 /** `inherited` are the properties of its template. */
-export function readObject(json: JsonPart, around: ObjectSurroundings, inherited: TiledProperties = {}): TiledObject {
+export function readObject(json: JsonReader, around: ObjectSurroundings, inherited: TiledProperties = {}): TiledObject {
   const origin = { x: json.number('x', 0) + around.offsetX, y: json.number('y', 0) + around.offsetY }
   const angle = (json.number('rotation', 0) / 180) * Math.PI + 0
   const width = json.number('width', 0)

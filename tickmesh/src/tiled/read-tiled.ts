@@ -1,6 +1,6 @@
 /** Reads a map and its layers. */
 import { checkOptions } from '@tickmesh/shared/internal'
-import { type JsonPart, mapError } from './json-part.ts'
+import { type JsonReader, mapError } from './json-reader.ts'
 import { readProperties } from './properties.ts'
 import { areaAround, CellReader } from './read-cells.ts'
 import { readTileset } from './read-tileset.ts'
@@ -68,7 +68,7 @@ export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
   }
 }
 
-function readLayers(parent: JsonPart, group: LayerBase | undefined, depth: number, reading: Reading): TiledLayer[] {
+function readLayers(parent: JsonReader, group: LayerBase | undefined, depth: number, reading: Reading): TiledLayer[] {
   if (depth > MAX_GROUP_DEPTH)
     throw mapError(`The map's groups are nested more than ${MAX_GROUP_DEPTH} deep.`, 'Nest them less in Tiled.')
   return parent.parts('layers', 'layer').flatMap((json): TiledLayer | TiledLayer[] => {
@@ -101,7 +101,7 @@ function readLayers(parent: JsonPart, group: LayerBase | undefined, depth: numbe
   })
 }
 
-function readBase(json: JsonPart, group: LayerBase | undefined): LayerBase {
+function readBase(json: JsonReader, group: LayerBase | undefined): LayerBase {
   const name = json.text('name', '')
   return {
     id: json.integer('id', 0, 0),
@@ -120,7 +120,7 @@ function readBase(json: JsonPart, group: LayerBase | undefined): LayerBase {
 }
 
 /** Multiplies the layer's tint with that of its group. */
-function tintOf(json: JsonPart, ofGroup: string): string {
+function tintOf(json: JsonReader, ofGroup: string): string {
   const own = json.text('tintcolor', '')
   if (own === '') return ofGroup
   if (!/^#(?:[\da-f]{2}){3,4}$/i.test(own)) throw json.wrong('tintcolor', 'a colour such as "#ff8800"')

@@ -1,12 +1,12 @@
 /** Reads a tileset that is embedded in a map, or that the map names. */
-import { JsonPart } from './json-part.ts'
+import { JsonReader } from './json-reader.ts'
 import { readProperties } from './properties.ts'
 import { classOf, readObject } from './read-object.ts'
 import { findFile, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
 import type { TiledTile, TiledTileset } from './tiled-map.ts'
 import { plainTile } from './tiles.ts'
 
-export function readTileset(entry: JsonPart, files: TiledFiles): TiledTileset {
+export function readTileset(entry: JsonReader, files: TiledFiles): TiledTileset {
   const source = pathFrom('', entry.text('source', ''))
   const found = source === '' ? entry : findFile(files, source, 'tileset')
   const json = found ?? entry
@@ -47,17 +47,17 @@ export function readTileset(entry: JsonPart, files: TiledFiles): TiledTileset {
  * Before Tiled 1.2, tiles, their properties and the types of these properties were three objects with the tiles' ids as
  * keys.
  */
-function oldTiles(json: JsonPart): JsonPart[] {
+function oldTiles(json: JsonReader): JsonReader[] {
   const tiles = json.part('tiles')
   const properties = json.part('tileproperties').values
   const types = json.part('tilepropertytypes').values
   return Object.keys({ ...tiles.values, ...properties }).map((id) => {
     const tile = { ...tiles.part(id).values, id: Number(id), properties: properties[id], propertytypes: types[id] }
-    return new JsonPart(tile, `the tile ${id} of ${json.place}`)
+    return new JsonReader(tile, `the tile ${id} of ${json.place}`)
   })
 }
 
-function readTile(json: JsonPart, tileset: TiledTileset): TiledTile {
+function readTile(json: JsonReader, tileset: TiledTileset): TiledTile {
   const { firstTile, source: file } = tileset
   const plain = plainTile(tileset, firstTile + json.integer('id', 0))
   const group = json.part('objectgroup')

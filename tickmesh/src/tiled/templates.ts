@@ -1,5 +1,5 @@
 /** Fills in what the objects of a map take from their templates. */
-import { JsonPart, mapError, shown } from './json-part.ts'
+import { JsonReader, mapError, shown } from './json-reader.ts'
 import { readProperties } from './properties.ts'
 import { classOf, type ObjectSurroundings, readObject } from './read-object.ts'
 import { findFile, isXmlPath, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
@@ -11,14 +11,14 @@ const DETACH = 'in Tiled, turn on Preferences > Export Options > "Detach templat
 /** Serves one map, and reads each template once. */
 export class Templates {
   readonly #files: TiledFiles
-  readonly #known = new Map<string, JsonPart>()
+  readonly #known = new Map<string, JsonReader>()
 
   constructor(files: TiledFiles) {
     this.#files = files
   }
 
   /** Reads an object, with or without a template. */
-  objectOf(json: JsonPart, around: ObjectSurroundings): TiledObject {
+  objectOf(json: JsonReader, around: ObjectSurroundings): TiledObject {
     if (!json.has('template')) return readObject(json, around)
     const path = pathFrom('', json.text('template'))
     const template = this.#find(path, json)
@@ -30,10 +30,10 @@ export class Templates {
       ...json.values,
       class: classOf(json) || classOf(base),
     }
-    return readObject(new JsonPart(merged, json.place), around, readProperties(base, path))
+    return readObject(new JsonReader(merged, json.place), around, readProperties(base, path))
   }
 
-  #find(path: string, user: JsonPart): JsonPart {
+  #find(path: string, user: JsonReader): JsonReader {
     const template = this.#known.get(path) ?? findFile(this.#files, path, 'template')
     if (template === undefined)
       throw mapError(
@@ -46,7 +46,7 @@ export class Templates {
 }
 
 /** A template numbers its tile by its own tileset, which has other numbers in the map. */
-function cellInMap(template: JsonPart, path: string, tilesets: readonly TiledTileset[]): number {
+function cellInMap(template: JsonReader, path: string, tilesets: readonly TiledTileset[]): number {
   const own = template.part('tileset')
   const source = pathFrom(path, own.text('source'))
   const tileset = tilesets.find((known) => withoutExtension(known.source) === withoutExtension(source))

@@ -1,6 +1,6 @@
 /** Turns what authors have of a file (text, bytes or parsed JSON) into JSON, and finds the files that a map names. */
 import { encodingOf } from '../platform/text-encoding.ts'
-import { isObject, JsonPart, mapError, SAVE_AGAIN, shown } from './json-part.ts'
+import { isObject, JsonReader, mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 
 /**
  * A map's external tilesets and templates, as strings, bytes or parsed JSON. Pass an object keyed by path or file name,
@@ -24,12 +24,12 @@ const FOREIGN: readonly (readonly [keys: readonly string[], name: string, remedy
   [['asset'], 'a glTF scene', "Use readGltf from 'tickmesh/gltf'."],
 ]
 
-export function parseFile(file: unknown, kind: Kind, place: string): JsonPart {
+export function parseFile(file: unknown, kind: Kind, place: string): JsonReader {
   if (file instanceof Promise) throw mapError(`Got a promise for ${place}.`, 'Await it first: readTiled does not wait.')
   // `import()` and `import.meta.glob` give modules.
   const content = isObject(file) && 'default' in file ? file.default : file
   const text = content instanceof ArrayBuffer || ArrayBuffer.isView(content) ? decode(content, place) : content
-  const json = new JsonPart(typeof text === 'string' ? parseText(text, kind, place) : text, place)
+  const json = new JsonReader(typeof text === 'string' ? parseText(text, kind, place) : text, place)
   const foreign = json.has('orientation') ? undefined : FOREIGN.find(([keys]) => keys.some((key) => json.has(key)))
   if (kind === 'map' && foreign !== undefined) throw mapError(`The file is ${foreign[1]}, not a Tiled map.`, foreign[2])
   const type = json.text('type', kind)
@@ -89,7 +89,7 @@ export const withoutExtension = (path: string) => path.replace(/\.\w+$/, '')
  * Reads a tileset or a template from `files`. Returns undefined if `files` lacks it. If `path` names an XML file, the
  * JSON file of the same name is read instead.
  */
-export function findFile(files: TiledFiles, path: string, kind: Kind): JsonPart | undefined {
+export function findFile(files: TiledFiles, path: string, kind: Kind): JsonReader | undefined {
   const stem = withoutExtension(path)
   const paths = /\.(?:tsj|tj|json)$/i.test(path) ? [path] : [`${stem}.${EXTENSIONS[kind]}`, `${stem}.json`]
   for (const candidate of paths) {

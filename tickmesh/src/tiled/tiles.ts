@@ -1,5 +1,5 @@
 /** Tiles: which tile is in a cell, how it is flipped, and what its tileset says about it. */
-import { mapError, shown } from './json-part.ts'
+import { mapError, shown } from './json-reader.ts'
 import { isXmlPath } from './tiled-files.ts'
 import type { TiledFlips, TiledMap, TiledTile, TiledTileLayer, TiledTileset } from './tiled-map.ts'
 

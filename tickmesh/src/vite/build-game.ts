@@ -6,7 +6,7 @@ import { chunksOf } from './built-chunks.ts'
 import { explainError } from './explain-error.ts'
 import { GAME_ENVIRONMENT } from './game-environment.ts'
 import { tickmesh } from './plugin.ts'
-import { tryBuiltGame } from './try-built-game.ts'
+import { smokeTestBuild } from './smoke-test-build.ts'
 
 /**
  * `base` replaces that of the project's Vite configuration.
@@ -29,5 +29,6 @@ export async function buildGame(base?: string): Promise<void> {
       throw new ProjectError(`The game cannot be built.\n${message}\n${stack}`)
     })
   }
-  for (const warning of await tryBuiltGame(await build('client'), await build(GAME_ENVIRONMENT))) console.warn(warning)
+  for (const warning of await smokeTestBuild(await build('client'), await build(GAME_ENVIRONMENT)))
+    console.warn(warning)
 }

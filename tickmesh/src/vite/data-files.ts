@@ -4,8 +4,8 @@ import { posix, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { normalizePath, type Rollup } from 'vite'
 import { ESModulesEvaluator } from 'vite/module-runner'
-import { isWithin, SCRIPT } from './named-files.ts'
-import { ANCHOR_WORDS, anchorsOf, UNKNOWN } from './named-paths.ts'
+import { ANCHOR_WORDS, anchorsOf, UNKNOWN } from './path-references.ts'
+import { isWithin, SCRIPT } from './referenced-files.ts'
 
 const FS = /^(?:node:)?fs(?:\/promises)?$/
 /** What the functions of `node:fs` do with their first and second argument. The same holds for their `Sync` twins. */

@@ -4,8 +4,8 @@ import type { Game } from '@tickmesh/shared/authors'
 import { createServer, type DevEnvironment } from 'vite'
 import { type GameModule, isGame } from '../project/game-module.ts'
 import { gameEnvironmentOf, importAnew, importGame } from './game-environment.ts'
-import { SCRIPT } from './named-files.ts'
 import { tickmesh } from './plugin.ts'
+import { SCRIPT } from './referenced-files.ts'
 import type { Resolve } from './shared-code.ts'
 
 export interface LoadedGame extends GameModule {

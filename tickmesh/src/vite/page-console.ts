@@ -15,7 +15,7 @@ const OPENED = 'tickmesh:opened'
 /** How Vite begins the lines that it prints for a page. */
 const FROM_PAGE = /\[(?:Unhandled |console\.)/
 /** With more different problems, all count as new again. */
-const MOST_KNOWN = 200
+const MAX_KNOWN = 200
 
 export class PageConsole {
   readonly #vite: ViteDevServer
@@ -70,7 +70,7 @@ export class PageConsole {
 
   /** False if this text came before, since a page last opened or code changed. */
   isNew(text: string): boolean {
-    if (this.#known.size >= MOST_KNOWN) this.#known.clear()
+    if (this.#known.size >= MAX_KNOWN) this.#known.clear()
     return this.#known.size < this.#known.add(text).size
   }
 

@@ -18,25 +18,25 @@ import {
 import { findGameFile, GAME_FILES, type GameModule } from '../project/game-module.ts'
 import { serveGame } from '../project/serve-game.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
-import { networkOptions } from './bad-network.ts'
+import { firstUseInBuild, prepareFirstUse } from './await-physics.ts'
 import { buildName } from './build-name.ts'
+import { proxyConnections, type ServedGame } from './connection-proxy.ts'
 import { DataFiles } from './data-files.ts'
 import { sendPageHeaders, withNonces } from './dev-headers.ts'
 import { answerAsBuilt } from './dev-paths.ts'
 import { debuggerOptions, devOptions, keepEnvLoaded, loadEnvForBuild } from './env-and-settings.ts'
 import { type ExplainedError, explainError } from './explain-error.ts'
-import { passConnections, type ServedGame } from './game-connections.ts'
 import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './game-environment.ts'
 import { GameReloader } from './game-reloader.ts'
 import { hideSecrets } from './hide-secrets.ts'
-import { MathFirst } from './math-first.ts'
+import { MathImportHoister } from './math-import-hoister.ts'
+import { networkOptions } from './network-conditioner.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
-import { borderInBuild, borderInDev, throwIfRefused } from './page-border.ts'
 import { consoleScript, PageConsole } from './page-console.ts'
 import { loadPhaserMath } from './phaser-math.ts'
-import { firstUseInBuild, prepareFirstUse } from './prepare-first-use.ts'
 import { requireRapier } from './require-rapier.ts'
 import { filesInBuild, filesInDev } from './server-files.ts'
+import { importGuardInBuild, importGuardInDev, throwIfRefused } from './server-import-guard.ts'
 import { serverLog } from './server-log.ts'
 import { writeManifest } from './write-manifest.ts'
 
@@ -69,7 +69,7 @@ const SAVING_MS = 200
 export function tickmesh(options: PluginOptions = {}): Plugin {
   checkOptions('tickmesh', options)
   let game: DevGame | undefined
-  let math: MathFirst | undefined
+  let math: MathImportHoister | undefined
   /** When Vite restarts, it makes the new server before it closes the old one. */
   const reloaders = new WeakMap<object, { close(): Promise<void> }>()
   /** False if the project's configuration has this plugin already, and a command has added it once more. */
@@ -82,14 +82,14 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
   const building: Plugin = { name: NAME, ...requireRapier }
   const plugin: Plugin = {
     ...building,
-    resolveId: borderInDev(() => game !== undefined),
+    resolveId: importGuardInDev(() => game !== undefined),
     api: () => game,
     async config(config, { command }) {
       const plugins: readonly unknown[] = config.plugins ?? []
       isFirst = plugins.flat(Number.POSITIVE_INFINITY).find(isTickmesh) === plugin
       if (!isFirst) return undefined
       own = config
-      math = new MathFirst(config.root ?? process.cwd())
+      math = new MathImportHoister(config.root ?? process.cwd())
       return addedConfig(config, command)
     },
     configEnvironment: (name, _options, { command }) => (command === 'build' ? math?.buildOptions(name) : undefined),
@@ -106,7 +106,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         writeManifest,
         copyToDist(own),
         ...filesInBuild(name, config),
-        name === 'client' && borderInBuild(),
+        name === 'client' && importGuardInBuild(),
       ],
     load(id) {
       throwIfRefused(this.environment as DevEnvironment, id)
@@ -128,7 +128,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       game = gameIn(vite, inner)
       const games = game.reloader
       reloaders.set(gameEnvironmentOf(vite), games)
-      passConnections(vite, () => games.running())
+      proxyConnections(vite, () => games.running())
       sendPageHeaders(vite, async () => (await games.running())?.page)
       vite.httpServer.once('listening', () => void games.reload())
       return answerAsBuilt(vite, own.base ?? '/')

@@ -9,8 +9,8 @@ import type { Plugin, ResolvedConfig, Rollup } from 'vite'
 import { ENV_FILE_LIST } from '../project/env-files.ts'
 import { envFilesOf } from './env-and-settings.ts'
 import { GAME_ENVIRONMENT } from './game-environment.ts'
-import { isWithin, namedFiles, SCRIPT } from './named-files.ts'
-import { ANCHOR_WORDS, type Anchor, anchorsOf, type PathUse, UNKNOWN } from './named-paths.ts'
+import { ANCHOR_WORDS, type Anchor, anchorsOf, type PathUse, UNKNOWN } from './path-references.ts'
+import { isWithin, referencedFiles, SCRIPT } from './referenced-files.ts'
 
 interface Edit {
   readonly start: number
@@ -45,7 +45,7 @@ function copyFiles(config: ResolvedConfig): Plugin {
         copies.set(id, own)
         const edits: Edit[] = []
         const filesOf = (use: PathUse): readonly string[] => {
-          const named = namedFiles(use, all, id, root)
+          const named = referencedFiles(use, all, id, root)
           const [script] = named.paths
           if (STARTS_SCRIPT.test(use.by) && script === use.path && SCRIPT.test(script)) {
             const fileName = `worker-${createHash('sha256').update(posix.relative(root, script)).digest('hex').slice(0, 8)}.mjs`

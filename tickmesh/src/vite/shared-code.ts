@@ -5,8 +5,8 @@ import { isBuiltin } from 'node:module'
 import { posix } from 'node:path'
 import { findPackage } from '../project/find-package.ts'
 import { IN_FRAMEWORK } from './game-environment.ts'
-import { namedFiles, SCRIPT } from './named-files.ts'
-import { ANCHOR_WORDS, anchorsOf } from './named-paths.ts'
+import { ANCHOR_WORDS, anchorsOf } from './path-references.ts'
+import { referencedFiles, SCRIPT } from './referenced-files.ts'
 
 /** What is used of a plugin's context. */
 interface Bundler {
@@ -57,7 +57,7 @@ export function sharedCode(bundler: Bundler, resolve: Resolve, root: string): (i
     try {
       const tree = bundler.parse(text, { lang: /\.[cm]?ts$/.test(id) ? 'ts' : 'tsx' })
       const uses = anchorsOf(tree, id).flatMap((anchor) => anchor.uses)
-      return uses.flatMap((use) => namedFiles(use, uses, id, root).paths).filter(isFile)
+      return uses.flatMap((use) => referencedFiles(use, uses, id, root).paths).filter(isFile)
     } catch {
       // Vite 7 parses no TypeScript.
       return []

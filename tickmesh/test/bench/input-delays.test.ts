@@ -1,12 +1,12 @@
 import { axis, defineGame, fixed, type Game } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { delaysOf } from '../../src/commands/bench/grid/input-delays.ts'
-import { PlayerWatch } from '../../src/commands/bench/grid/player-watch.ts'
+import { PlayerRecorder } from '../../src/commands/bench/grid/player-recorder.ts'
 
 it('does not count a kill cam as latency', () => {
   const entities = { dot: { fields: { x: fixed(0, 9, 1) } } }
   const game = defineGame({ id: 'cam', input: { run: axis() }, entities }) as unknown as Game
-  const player = new PlayerWatch(game)
+  const player = new PlayerRecorder(game)
   for (let tick = 0; tick < 100; tick++) {
     const isKillCam = tick >= 40 && tick < 70
     const shown = isKillCam ? tick - 30 : tick

@@ -21,7 +21,7 @@ it.each([
 it('a load test of a running server is bounded without options, and takes the address of the page', () => {
   expect(readBenchOptions(['--url', 'https://localhost:8443']).load).toMatchObject({
     url: 'wss://localhost:8443/tickmesh',
-    mostPlayers: 100,
-    mostSeconds: 180,
+    maxPlayers: 100,
+    maxSeconds: 180,
   })
 })

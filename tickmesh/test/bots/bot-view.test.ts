@@ -14,7 +14,7 @@ import {
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { keepBots } from '../../src/bots/keep-bots.ts'
+import { keepBots } from '../../src/bots/bot-backfill.ts'
 
 let steps = 0
 const place = fixed(0, 4_000, 1)
@@ -87,7 +87,7 @@ describe.each([
     steps = timers = attributeLags.length = 0
     await lab.run(1_000)
     const ticks = room.match.tick - before.tick
-    expect(room.time.groupTicks).toBeGreaterThan(1)
+    expect(room.time.batchTicks).toBeGreaterThan(1)
     expect(steps).toBe(7 * ticks)
     expect(attributeLags).toEqual(Array(7 * ticks).fill(0))
     expect(counts.framesSent - before.framesSent).toBe(ticks / game.ticksPerSnapshot)

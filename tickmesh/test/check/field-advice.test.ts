@@ -1,10 +1,10 @@
 import { type CompiledGame, checkNamesOf, Simulation } from '@tickmesh/shared/internal'
 import { defineGame, fixed, int, keepOut, linear } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { adviseOnBounds } from '../../src/testing/check/bound-advice.ts'
-import { Moment } from '../../src/testing/check/moment.ts'
+import { adviseOnBounds } from '../../src/testing/check/field-range-advice.ts'
 import { Problems } from '../../src/testing/check/problem.ts'
 import { adviseOnRounding } from '../../src/testing/check/rounding-advice.ts'
+import { WorldCheckpoint } from '../../src/testing/check/world-checkpoint.ts'
 
 type Ship = { x: number; y: number; vx: number; n: number; teleported(): void }
 type Change = (ship: Ship, dt: number) => unknown
@@ -18,7 +18,7 @@ function foundIn(parts: object): string[] {
   const [game, problems] = [gameOf(parts), new Problems()]
   const sim = new Simulation(game, { side: 'server', development: false, snapshots: { find: () => undefined } })
   sim.context.spawn('ship', { x: 50, y: 50, vx: 0.125, n: 5 })
-  adviseOnRounding(game, [new Moment(sim)], problems)
+  adviseOnRounding(game, [new WorldCheckpoint(sim)], problems)
   adviseOnBounds(game, undefined, problems)
   return problems.list.map(({ code, where }) => `${code} ${where.split('.').at(-1)}`)
 }

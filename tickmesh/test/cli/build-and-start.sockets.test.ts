@@ -29,7 +29,7 @@ describe('tickmesh build and start', () => {
     const folder = `${project.folder}/dist/page/assets`
     const code = readdirSync(folder).map((name) => `${name} ${readFileSync(`${folder}/${name}`, 'utf8')}`)
     expect(code.join()).toContain('WebSocket')
-    expect(code.filter((text) => /STAYS_MISPREDICTED|watched-prediction/.test(text))).toHaveLength(0)
+    expect(code.filter((text) => /STAYS_MISPREDICTED|prediction-diagnostics/.test(text))).toHaveLength(0)
   })
 
   it('serve the page and a match with bots on one port, and stop gently', async ({ skip }) => {

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join as joinPath } from 'node:path'
 import { expect, it } from 'vitest'
-import { isRunning } from '../../src/processes/is-running.ts'
-import { ask, expectOnlyTheGame, install, projectToShare, scriptOf, share } from './tunnel-stand-in.ts'
+import { isRunning } from '../../src/processes/is-process-running.ts'
+import { ask, expectOnlyTheGame, install, projectToShare, scriptOf, share } from './fake-tunnel.ts'
 
 it('start shares only the game, also with shards, and the tunnel ends even if the server is killed', {
   timeout: 120_000,

@@ -2,9 +2,9 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { openDoor } from '../../src/share/public-door.ts'
 import { behindTunnel } from '../../src/share/share.ts'
-import { ask } from './tunnel-stand-in.ts'
+import { openGateway } from '../../src/share/tunnel-gateway.ts'
+import { ask } from './fake-tunnel.ts'
 
 it("the door passes on none of a visitor's paths, and only the address that the tunnel added", async () => {
   const asked: string[] = []
@@ -15,7 +15,7 @@ it("the door passes on none of a visitor's paths, and only the address that the 
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
   const inner = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  const door = await openDoor({ server: async () => inner, page: async () => undefined })
+  const door = await openGateway({ server: async () => inner, page: async () => undefined })
   const headers = { 'x-forwarded-for': '127.0.0.1, 203.0.113.7', authorization: 'Bearer x' }
   expect((await ask(door, '/metrics')).status).toBe(503)
   await ask(door, '/dashboard/origin', 'POST')

@@ -2,7 +2,7 @@
 import { runInNewContext } from 'node:vm'
 import { minifySync } from 'vite'
 import { expect, it } from 'vitest'
-import { OPAQUE_MATH } from '../../src/vite/math-first.ts'
+import { OPAQUE_MATH } from '../../src/vite/math-import-hoister.ts'
 import { bundle, ENTRIES, importing, PAGE_ENTRIES } from './entries.ts'
 
 const RAPIER = ['@dimforge/*']
@@ -34,7 +34,8 @@ it('a bundler for Node needs none of the optional packages, and webpack is told 
 })
 
 it('no file of the console is in a page, not even in one that runs its own server', async () => {
-  const OF_THE_CONSOLE = /dashboard|lit-html|uplot|\/operations\/|\/(inspect|past)\/|operator|action-record/i
+  const OF_THE_CONSOLE =
+    /dashboard|lit-html|uplot|\/operations\/|\/(inspect|past)\/|operator|admin-operations|audit-log/i
   // esbuild writes the path of each file above what it has kept of it.
   const filesOf = ({ code }: { code: string }) => code.match(/(?<=^ *\/\/ )\S+\.[cm]?[jt]s$/gm) ?? []
   const entries = PAGE_ENTRIES.filter((entry) => !entry.startsWith('tickmesh/testing'))

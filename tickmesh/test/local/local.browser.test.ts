@@ -17,10 +17,10 @@ async function bundle(): Promise<Bundle> {
     logLevel: 'silent',
     // As in `tickmesh build`. Under a test, Vite would choose `development`.
     resolve: { conditions: ['source', 'module', 'browser', 'production'] },
-    // Only games that save load `page-saves.ts`. Without it, the page is one script.
+    // Only games that save load `in-browser-saves.ts`. Without it, the page is one script.
     build: {
       write: false,
-      rolldownOptions: { input: fileURLToPath(new URL('page/main.ts', import.meta.url)), external: /page-saves/ },
+      rolldownOptions: { input: fileURLToPath(new URL('page/main.ts', import.meta.url)), external: /in-browser-saves/ },
     },
   })
   const outputs = [built].flat().flatMap((result) => ('output' in result ? result.output : []))

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest'
-import { JOB_SLICES } from '../../src/physics/job.ts'
+import { JOB_SLICES } from '../../src/physics/solver-job.ts'
 import { batRig, PHASES } from './bat-rig.ts'
 
 describe('in 2D', () => testFastBodies(2))

@@ -1,7 +1,7 @@
 /** The table that `tickmesh cluster` prints. */
 import { stripVTControlCharacters } from 'node:util'
 import { expect, it } from 'vitest'
-import { tableOf } from '../../src/commands/cluster/table.ts'
+import { tableOf } from '../../src/commands/cluster/status-table.ts'
 import type { ShardRow, ShardState } from '../../src/supervisor/shard-process.ts'
 
 function row(n: number, state: ShardState, leaseLeftMs = 700): ShardRow {

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events'
 import { Duplex, PassThrough } from 'node:stream'
 import { expect, it } from 'vitest'
-import { Calls } from '../../src/processes/calls.ts'
+import { ProcessRpc } from '../../src/processes/process-rpc.ts'
 import { ControlChannel } from '../../src/supervisor/control-channel.ts'
 
 /** Node's channel in a rush: what the supervisor sends waits behind sockets. */
@@ -10,14 +10,14 @@ function connect() {
   const [up, down] = [new PassThrough(), new PassThrough()]
   const node = Object.assign(new EventEmitter(), { send: (message: object) => waiting.push(message) })
   const supervisor = new ControlChannel(node, Duplex.from({ readable: up, writable: down }), 'supervisor')
-  new Calls(supervisor, { double: (value: number) => 2 * value }, String)
+  new ProcessRpc(supervisor, { double: (value: number) => 2 * value }, String)
   return { waiting, node, up, supervisor, pipe: Duplex.from({ readable: down, writable: up }) }
 }
 
 it('answers and orders of the supervisor do not wait behind sockets', async () => {
   const { waiting, supervisor, pipe } = connect()
   const shard = new ControlChannel(new EventEmitter(), pipe, 'shard')
-  expect(await new Calls<{ double(value: number): number }>(shard, {}, String).ask('double', 21)).toBe(42)
+  expect(await new ProcessRpc<{ double(value: number): number }>(shard, {}, String).ask('double', 21)).toBe(42)
   supervisor.send({ t: 'ended', life: 'a\nb' })
   expect(await once(shard, 'message')).toEqual([{ t: 'ended', life: 'a\nb' }])
   expect(waiting).toEqual([])

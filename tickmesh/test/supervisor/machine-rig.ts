@@ -1,7 +1,7 @@
 /** `tickmesh start --shards` in a sample project, and players on it. */
 import { type JoinOptions, join } from 'tickmesh/client'
 import { expect, onTestFailed, onTestFinished } from 'vitest'
-import { isRunning } from '../../src/processes/is-running.ts'
+import { isRunning } from '../../src/processes/is-process-running.ts'
 import { game } from '../cli/sample-game/src/game.ts'
 import { SampleProject } from '../cli/sample-project.ts'
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'tickmesh/client'
 import { expect, onTestFailed, onTestFinished } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
-import { isRunning } from '../../src/processes/is-running.ts'
+import { isRunning } from '../../src/processes/is-process-running.ts'
 import { game } from './mine.ts'
 
 export const soon = (read) => expect.poll(read, { timeout: 90_000 })

@@ -52,27 +52,27 @@ describe('testMatch', () => {
         },
       },
     })
-    let most = 0
+    let max = 0
     const match = testMatch(
       counting,
       defineRules(counting, {
         onJoin: (room, { seat }) => void room.spawn('clock', { owner: seat }),
         onTick: ({ world }) => {
-          for (const { count } of world.clock) most = Math.max(most, count)
+          for (const { count } of world.clock) max = Math.max(max, count)
         },
       }),
     )
     const ann = await match.join()
     ann.press('reset')
     await match.until(() => ann.own('clock').count < 2)
-    most = 0
+    max = 0
     for (let n = 0; n < 10; n++) {
       await match.until(() => ann.own('clock').count === 20)
       ann.press('reset')
       await match.until(() => ann.own('clock').count === 0)
     }
     await match.run(300)
-    expect(most).toBe(20)
+    expect(max).toBe(20)
   })
 
   it('moves players by a stick as fast on diagonals as straight on, and their pages predict that', async () => {

@@ -2,15 +2,15 @@ import { beforeAll, expect, it } from 'vitest'
 import { defineGame, defineRules, int, press } from '../../src/index.ts'
 import { testMatch, testUpgrade } from '../../src/testing/index.ts'
 
-function counters(most: number, perPress = 1) {
+function counters(max: number, perPress = 1) {
   return defineGame({
     id: 'counters',
     input: { add: press() },
     entities: {
       counter: {
-        fields: { count: int(0, most) },
+        fields: { count: int(0, max) },
         step(counter, { add }) {
-          counter.count = Math.min(most, counter.count + add * perPress)
+          counter.count = Math.min(max, counter.count + add * perPress)
         },
       },
     },
@@ -35,18 +35,18 @@ beforeAll(async () => {
 
 it('the recorded players come back to their seats after each upgrade, and play on', { tags: ['long'] }, async () => {
   const game = counters(1_000)
-  let [away, most] = [0, 0]
+  let [away, max] = [0, 0]
   const rules = defineRules(game, {
     upgrade: true,
     onDisconnect: () => away++,
     onTick(room) {
-      most = Math.max(most, room.world.counter.ownedBy(2)?.count ?? 0)
+      max = Math.max(max, room.world.counter.ownedBy(2)?.count ?? 0)
     },
   })
   expect(await testUpgrade(game, rules, { from, recordings, times: 4 })).toEqual({ tried: 4, failed: 0, failures: [] })
   expect(away).toBe(0)
   // The second player has never pressed in the recording.
-  expect(most).toBeGreaterThan(0)
+  expect(max).toBeGreaterThan(0)
 })
 
 it('names the ticks at which a value does not fit', async () => {

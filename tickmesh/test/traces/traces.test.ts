@@ -5,12 +5,12 @@ import { axis, defineGame, int } from '@tickmesh/shared'
 import { createLinkPair, VirtualScheduler } from '@tickmesh/shared/internal'
 import { afterAll, describe, expect, it } from 'vitest'
 import { readBenchOptions } from '../../src/cli/bench-options.ts'
-import { networkName } from '../../src/commands/bench/grid/game-figures.ts'
+import { networkName } from '../../src/commands/bench/grid/game-metrics.ts'
 import { heatMap } from '../../src/commands/bench/report-page/heat-map.ts'
 import { Lab } from '../../src/testing/lab.ts'
 import { testMatch } from '../../src/testing/test-match.ts'
 import { loadTrace } from '../../src/traces/load-trace.ts'
-import { badNetworkPlugin, networkOptions } from '../../src/vite/bad-network.ts'
+import { badNetworkPlugin, networkOptions } from '../../src/vite/network-conditioner.ts'
 import { collectAdvice } from '../collect-advice.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'traces-'))
@@ -240,8 +240,8 @@ describe('a named network', () => {
       unit: '',
       better: 'lower',
       digits: 0,
-      leastChange: 1,
-      leastRatio: 0,
+      minChange: 1,
+      minRatio: 0,
     } as const
     const { text } = heatMap({ ...figure, read: ({ profile }) => profile?.length }, cells)
     expect(text).toMatch(/>wifi<\/th><td[^>]*>4<.*>lte<\/th><td[^>]*>3</)

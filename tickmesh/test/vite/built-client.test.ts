@@ -10,7 +10,7 @@ import { createLinkPair, type Link, requestOf, VirtualScheduler } from '@tickmes
 import { createBuilder, type InlineConfig, mergeConfig, type Rolldown } from 'vite'
 import { afterAll, describe, expect, it, vi } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
-import { blankPrior } from '../../../shared/src/wire/snapshots/prior.ts'
+import { blankPrior } from '../../../shared/src/wire/snapshots/compression-prior.ts'
 import { makeLayout } from '../../../shared/src/wire/snapshots/snapshot-layout.ts'
 import { BUILT_GAME, BUILT_SERVER } from '../../src/project/built-files.ts'
 import { GAME_ENVIRONMENT } from '../../src/vite/game-environment.ts'

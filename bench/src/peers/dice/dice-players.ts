@@ -1,5 +1,5 @@
 /** The waiting players. Their rooms roll one after the other, evenly spread over the time between two rolls. */
-import { ActWatch } from '../workloads/act-watch.ts'
+import { ActionMonitor } from '../workloads/action-monitor.ts'
 import { inBatches, type Players, type PlayersSetup, roomId } from '../workloads/players.ts'
 import type { DiceClient, JoinTable } from './dice-client.ts'
 import { PLAYERS_PER_TABLE } from './dice-table.ts'
@@ -8,14 +8,14 @@ import { PLAYERS_PER_TABLE } from './dice-table.ts'
 const HURRY = 20
 
 interface Table {
-  readonly watch: ActWatch
+  readonly watch: ActionMonitor
   readonly clients: DiceClient[]
 }
 
 export async function startDicePlayers(setup: PlayersSetup, onEnd: (why: string) => void): Promise<Players> {
   const { joinTable }: { joinTable: JoinTable } = await import(setup.client)
   const tables = await inBatches(setup.rooms, async (number): Promise<Table> => {
-    const watch = new ActWatch(PLAYERS_PER_TABLE)
+    const watch = new ActionMonitor(PLAYERS_PER_TABLE)
     const clients: DiceClient[] = []
     for (let player = 0; player < PLAYERS_PER_TABLE; player++) {
       const port = setup.ports[number % setup.ports.length] ?? 0

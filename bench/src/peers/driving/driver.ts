@@ -1,13 +1,13 @@
 /** A player of the load game whose hands follow the clock, so they do the same however often a client reads them. */
-import { Hand } from '../../load/player.ts'
+import { InputGenerator } from '../../load/player.ts'
 import type { Input } from '../client.ts'
-import { AIM_STEPS } from '../move-watch.ts'
+import { AIM_STEPS } from '../movement-monitor.ts'
 
 /** As fast as in the load bench. The aim then differs in any two inputs that are 4 ms or more apart. */
 const AIM_STEPS_PER_TICK = 4.5
 
 export class Driver {
-  private readonly hand: Hand
+  private readonly inputGenerator: InputGenerator
   private readonly hz: number
   private readonly hasMouse: boolean
   private readonly startMs: number
@@ -17,7 +17,7 @@ export class Driver {
 
   /** With a mouse, the aim turns all the time. Without one, the player aims where it drives. */
   constructor(seed: number, hz: number, hasMouse: boolean, nowMs: number) {
-    this.hand = new Hand(seed, hz)
+    this.inputGenerator = new InputGenerator(seed, hz)
     this.hz = hz
     this.hasMouse = hasMouse
     this.startMs = nowMs
@@ -25,15 +25,15 @@ export class Driver {
 
   /** Each dash is in exactly one result, and never in two results in a row. */
   read(nowMs: number): Input {
-    const { hand } = this
+    const { inputGenerator } = this
     const ticks = ((nowMs - this.startMs) * this.hz) / 1000
-    for (; this.ticks < ticks; this.ticks++) hand.move()
-    const dash = hand.dashes > this.dashes && !this.hasJustDashed
+    for (; this.ticks < ticks; this.ticks++) inputGenerator.move()
+    const dash = inputGenerator.dashes > this.dashes && !this.hasJustDashed
     if (dash) this.dashes++
     this.hasJustDashed = dash
     const turns = ((ticks * AIM_STEPS_PER_TICK) / AIM_STEPS) % 1
-    const aim = this.hasMouse ? (turns - 0.5) * 2 * Math.PI : Math.atan2(hand.y, hand.x)
-    return { x: hand.x, y: hand.y, aim, fire: hand.fire, dash }
+    const aim = this.hasMouse ? (turns - 0.5) * 2 * Math.PI : Math.atan2(inputGenerator.y, inputGenerator.x)
+    return { x: inputGenerator.x, y: inputGenerator.y, aim, fire: inputGenerator.fire, dash }
   }
 }
 

@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
 import type { Client, ClientUser, Connect, Input } from '../client.ts'
-import { ActWatch } from '../workloads/act-watch.ts'
+import { ActionMonitor } from '../workloads/action-monitor.ts'
 import { inBatches, type Players, type PlayersSetup, roomId } from '../workloads/players.ts'
 import { Driver, isNews } from './driver.ts'
 import { DEFAULT_RATES } from './rates.ts'
@@ -13,14 +13,14 @@ const TICK_MS = 1000 / DEFAULT_RATES.ticks
 class DrivingPlayer implements ClientUser {
   readonly watches = true
   readonly onEnd: (why: string) => void
-  private readonly watch: ActWatch
+  private readonly watch: ActionMonitor
   private readonly index: number
   private readonly dashesById = new Map<string | number, number>()
   private dashes = 0
   private hasState = false
   private next: () => Input = () => STILL
 
-  constructor(watch: ActWatch, index: number, onEnd: (why: string) => void) {
+  constructor(watch: ActionMonitor, index: number, onEnd: (why: string) => void) {
     this.watch = watch
     this.index = index
     this.onEnd = onEnd
@@ -79,7 +79,7 @@ export async function startDrivingPlayers(setup: PlayersSetup, onEnd: (why: stri
   const { connect }: { connect: Connect } = await import(setup.client)
   const { ticks: hz, states: statesHz } = DEFAULT_RATES
   const rooms = await inBatches(setup.rooms, async (number) => {
-    const watch = new ActWatch(PLAYERS_PER_ROOM)
+    const watch = new ActionMonitor(PLAYERS_PER_ROOM)
     const seats: { player: DrivingPlayer; client: Client }[] = []
     for (let index = 0; index < PLAYERS_PER_ROOM; index++) {
       const player = new DrivingPlayer(watch, index, onEnd)

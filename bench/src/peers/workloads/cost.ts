@@ -2,7 +2,7 @@
 
 import { percentile, sum } from '../../figures.ts'
 import type { Timing } from '../client.ts'
-import { IN_TIME_MS, LEAST_SHARE } from '../turn.ts'
+import { IN_TIME_MS, MIN_SHARE } from '../measurement.ts'
 import type { PlayersFigures } from './players.ts'
 import type { Served } from './servers.ts'
 import type { Workload } from './workload.ts'
@@ -26,10 +26,10 @@ export function costOf(workload: Rules, load: Load, served: Served, played: Play
     if (ageP99Ms > IN_TIME_MS) return `${acts} late`
     if (rates === undefined) {
       const due = Math.floor((load.rooms * played.wallMs) / load.rollMs)
-      return played.acts < LEAST_SHARE * due ? `${acts} missing` : undefined
+      return played.acts < MIN_SHARE * due ? `${acts} missing` : undefined
     }
-    if (each(served.clientTicks, served) < LEAST_SHARE * rates.ticks) return 'ticks missing'
-    return each(played.states, played) < LEAST_SHARE * rates.states ? 'states missing' : undefined
+    if (each(served.clientTicks, served) < MIN_SHARE * rates.ticks) return 'ticks missing'
+    return each(played.states, played) < MIN_SHARE * rates.states ? 'states missing' : undefined
   }
 
   return {

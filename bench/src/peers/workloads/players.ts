@@ -1,6 +1,6 @@
 /** What the bench and its process of real clients agree on, and functions that fill the rooms. */
 import type { Timing } from '../client.ts'
-import type { ActWatch, SeenActs } from './act-watch.ts'
+import type { ActionMonitor, SeenActs } from './action-monitor.ts'
 
 export type WorkloadId = 'waiting' | 'defaults' | 'keyboard'
 
@@ -20,7 +20,7 @@ export interface PlayersSetup {
 
 /** Players who have joined, and play. */
 export interface Players {
-  readonly watches: readonly ActWatch[]
+  readonly watches: readonly ActionMonitor[]
   /** Ends the hurry of the warm-up, if the workload has one. */
   calmDown?(): void
   timings?(): readonly Timing[]

@@ -16,7 +16,7 @@
 import { writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { ProgressMeter } from '../../../../tickmesh/src/commands/bench/progress-meter.ts'
-import { conditionOf, nameOf, networkModelText } from '../../../../tickmesh/src/traces/conditions.ts'
+import { conditionOf, nameOf, networkModelText } from '../../../../tickmesh/src/traces/network-conditions.ts'
 import { JITTER_SHAPE, option, peekOption, readOptions, SEED } from '../../options.ts'
 import { playAll } from '../../play-all.ts'
 import { finish, heading, progress, table } from '../../report.ts'

@@ -6,7 +6,7 @@ import type { FrameView, Room } from '@tickmesh/client'
 import { type InputSample, SeededRandom, type ShapeOf, type StepContext } from '@tickmesh/shared'
 import type { BotPlayer } from 'tickmesh'
 import { bots, game, rules } from '../../../../examples/starters/football/src/server.ts'
-import { type Condition, type JitterShape, pathOf } from '../../../../tickmesh/src/traces/conditions.ts'
+import { type Condition, type JitterShape, pathOf } from '../../../../tickmesh/src/traces/network-conditions.ts'
 import { Lab } from '../../lab/lab.ts'
 
 type Football = ShapeOf<typeof game>

@@ -1,6 +1,6 @@
 /** The result of the football bench: the counts of matches as shares and rates. */
 
-import type { Condition } from '../../../../tickmesh/src/traces/conditions.ts'
+import type { Condition } from '../../../../tickmesh/src/traces/network-conditions.ts'
 import { median, percentile, round, sum } from '../../figures.ts'
 import type { Counts, MatchCounts } from './figures.ts'
 import type { Choice } from './match.ts'

@@ -20,17 +20,17 @@ import { basename } from 'node:path'
 import { isSlowDevice } from '@tickmesh/shared/internal'
 import { compareCells, differingSettings } from '../../../../tickmesh/src/commands/bench/compare.ts'
 import { showComparison } from '../../../../tickmesh/src/commands/bench/comparison-text.ts'
-import { networkName } from '../../../../tickmesh/src/commands/bench/grid/game-figures.ts'
+import { networkName } from '../../../../tickmesh/src/commands/bench/grid/game-metrics.ts'
 import { ProgressMeter } from '../../../../tickmesh/src/commands/bench/progress-meter.ts'
 import { cellsOf, readJson, validated } from '../../../../tickmesh/src/commands/bench/read-result.ts'
-import type { Figure } from '../../../../tickmesh/src/commands/bench/report-page/figure.ts'
-import { LINKS, type LinkKind } from '../../../../tickmesh/src/traces/conditions.ts'
+import type { Figure } from '../../../../tickmesh/src/commands/bench/report-page/metric.ts'
 import { readNetworkNames } from '../../../../tickmesh/src/traces/load-trace.ts'
-import { DELIVERY } from '../../deliver.ts'
+import { LINKS, type LinkKind } from '../../../../tickmesh/src/traces/network-conditions.ts'
 import { mean, round } from '../../figures.ts'
 import { type Options, option, readOptions, SEED } from '../../options.ts'
 import { playAll } from '../../play-all.ts'
 import { finish, heading, progress, table } from '../../report.ts'
+import { DELIVERY } from '../../write-result.ts'
 import { FIXED_DELAY_MS, FIXED_LEAD_MS } from './fixed-buffer.ts'
 import type { Played, Practice, playPractice } from './target-practice.ts'
 import { type Timeline, timelinePlot } from './timeline-plot.ts'
@@ -53,12 +53,12 @@ const OPTIONS = {
   plot: option.text,
 }
 const COLUMNS = [
-  { id: 'latencyMs', name: 'lead + delay', unit: 'ms', digits: 0, better: 'lower', leastChange: 3 },
-  { id: 'lateInputsPct', name: 'late inputs', unit: '%', digits: 1, better: 'lower', leastChange: 0.3 },
-  { id: 'starvationPct', name: 'starved frames', unit: '%', digits: 1, better: 'lower', leastChange: 0.3 },
-  { id: 'hitsPct', name: 'hits', unit: '%', digits: 1, better: 'higher', leastChange: 0.5 },
+  { id: 'latencyMs', name: 'lead + delay', unit: 'ms', digits: 0, better: 'lower', minChange: 3 },
+  { id: 'lateInputsPct', name: 'late inputs', unit: '%', digits: 1, better: 'lower', minChange: 0.3 },
+  { id: 'starvationPct', name: 'starved frames', unit: '%', digits: 1, better: 'lower', minChange: 0.3 },
+  { id: 'hitsPct', name: 'hits', unit: '%', digits: 1, better: 'higher', minChange: 0.5 },
 ] as const
-const COMPARED = COLUMNS.map((one): Figure<Cell> => ({ ...one, leastRatio: 0, read: (cell) => cell.adaptive[one.id] }))
+const COMPARED = COLUMNS.map((one): Figure<Cell> => ({ ...one, minRatio: 0, read: (cell) => cell.adaptive[one.id] }))
 
 export async function run(args: readonly string[]): Promise<void> {
   const given = readOptions(args, OPTIONS)

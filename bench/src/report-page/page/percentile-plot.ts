@@ -35,7 +35,7 @@ export function percentilePlot(
   return mount(frame, [nines, ...curves], () => ({
     height,
     cursor: { y: false, points: { size: 6 }, drag: { x: false, y: false } },
-    scales: { x: { time: false }, y: { range: (_, __, most) => [0, most * 1.05] } },
+    scales: { x: { time: false }, y: { range: (_, __, max) => [0, max * 1.05] } },
     axes: [
       axis({
         size: 26,

@@ -1,7 +1,7 @@
 /** Lists all figures of a network condition as text, for its tooltip and its details. */
 
-import { figureText, keepsLimit } from '../../../../tickmesh/src/commands/bench/report-page/figure.ts'
 import { formatValue } from '../../../../tickmesh/src/commands/bench/report-page/format.ts'
+import { figureText, keepsLimit } from '../../../../tickmesh/src/commands/bench/report-page/metric.ts'
 import type { CellFact } from '../../../../tickmesh/src/commands/bench/report-page/page/quality-detail.ts'
 import type { QualityCell } from '../../quality/quality-result.ts'
 import { QUALITY_FIGURES } from '../quality-figures.ts'

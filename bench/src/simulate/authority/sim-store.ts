@@ -2,9 +2,9 @@
 
 import type { AuthorityAnswer, AuthorityLink, AuthorityRequest, Stored } from '@tickmesh/server/cluster'
 import type { SeededRandom } from '@tickmesh/shared'
-import type { ProcessHome } from '../process-home.ts'
-import { StoreLine } from '../store-line.ts'
-import type { Surroundings } from '../surroundings.ts'
+import type { ProcessHost } from '../process-host.ts'
+import type { SimEnvironment } from '../sim-environment.ts'
+import { StoreConnection } from '../store-connection.ts'
 
 export interface Version {
   readonly value: string | undefined
@@ -18,23 +18,23 @@ const STALE_VERSIONS = 12
 const RATE = { requests: 50, withinMs: 10_000 } as const
 
 export class SimStore {
-  readonly line: StoreLine
+  readonly line: StoreConnection
   requests = 0
   /** All that was ever stored, the oldest first. A restored backup is appended as well. */
   readonly versions: Version[] = []
   #now: Version = { value: undefined, revision: 0, atMs: 0 }
-  readonly #around: Pick<Surroundings, 'time' | 'trace' | 'invariants'>
+  readonly #around: Pick<SimEnvironment, 'time' | 'trace' | 'invariants'>
   readonly #random: SeededRandom
 
-  constructor(around: Pick<Surroundings, 'time' | 'trace' | 'invariants'>, random: SeededRandom) {
+  constructor(around: Pick<SimEnvironment, 'time' | 'trace' | 'invariants'>, random: SeededRandom) {
     this.#around = around
     this.#random = random
-    this.line = new StoreLine(around.time, random)
+    this.line = new StoreConnection(around.time, random)
     this.versions.push(this.#now)
   }
 
   /** Connects the process that starts on this machine now. */
-  link(machine: ProcessHome): AuthorityLink {
+  link(machine: ProcessHost): AuthorityLink {
     const { boot, index } = machine
     const askedMs: number[] = []
     return {

@@ -6,14 +6,14 @@ import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Invariants } from '../invariants.ts'
 import type { Machine } from '../machine.ts'
 import { comesTrue, passUntil } from '../pass-time.ts'
-import type { Play } from '../play/play.ts'
+import type { GameplayDriver } from '../play/gameplay-driver.ts'
 import type { StoreFaults } from '../store-faults.ts'
 
 export interface TrialGround {
   readonly time: VirtualScheduler
   readonly invariants: Invariants
   readonly machines: readonly Machine[]
-  readonly play: Play
+  readonly play: GameplayDriver
   readonly storeFaults: StoreFaults
 }
 

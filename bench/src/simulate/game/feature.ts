@@ -1,11 +1,11 @@
 /** What a feature adds to the simulated game, and how the additions of all features become one game. */
 import type { Rules } from '@tickmesh/server'
 import type { StepContext, ViewOf } from '@tickmesh/shared'
-import type { InputView } from '../../../../shared/src/game/shape.ts'
-import type { Page, Visitor } from '../play/page.ts'
-import type { HostGround, KeptRoom } from '../play/play-ground.ts'
+import type { InputView } from '../../../../shared/src/game/inferred-types.ts'
+import type { ClientSession, Visitor } from '../play/client-session.ts'
+import type { HostGround, KeptRoom } from '../play/gameplay-api.ts'
+import type { FeatureContext } from './feature-context.ts'
 import type { Sim, SimWorld } from './schema.ts'
-import type { Stage } from './stage.ts'
 import type { Row } from './world-rows.ts'
 
 /** The simulation has one for each run. Its rules keep no state of the match in variables: they may only observe. */
@@ -17,15 +17,15 @@ export interface Feature {
   /** Events that the feature causes on purpose. Any other error in a shard's log is a violation. */
   readonly expectedErrors?: readonly string[]
   /** Called when a player or spectator has got into a room. */
-  play?(page: Page): void
+  play?(page: ClientSession): void
   /** Called when a join has failed. */
   refused?(player: Visitor, code: string): void
   /** Called after each tick of a room. */
   ticked?(room: KeptRoom): void
   /** Lists what is wrong with a world. It is asked a few times a second in pages, and at the end in rooms. */
-  checkWorld?(world: SimWorld, page: Page | undefined): string[]
+  checkWorld?(world: SimWorld, page: ClientSession | undefined): string[]
   /** Changes a row of the server's world into what the page must have of it. */
-  project?(row: Row, page: Page, world: SimWorld): void
+  project?(row: Row, page: ClientSession, world: SimWorld): void
   /** Lists what is not well yet. It is asked after the faults, until the list stays empty. */
   whatIsWrong?(): string[]
   /** Called once, at the end of the run. */
@@ -34,7 +34,7 @@ export interface Feature {
   counts?(): Record<string, number>
 }
 
-export type MakeFeature = (stage: Stage) => Feature
+export type MakeFeature = (stage: FeatureContext) => Feature
 
 type Steps = {
   readonly [Name in keyof Sim['entities'] & string]?: {

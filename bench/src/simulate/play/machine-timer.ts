@@ -4,7 +4,7 @@
  */
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import type { ServerHome } from './play-ground.ts'
+import type { ServerHome } from './gameplay-api.ts'
 
 const LATE_MS = 0.15
 

@@ -1,13 +1,13 @@
 /** The figures about the played matches of a run. */
 import { sum } from '../../figures.ts'
 import { isRanked } from '../game/features/ranked.ts'
-import { type Met, WAYS } from '../pairs.ts'
+import { type Met, WAYS } from '../pairwise-coverage.ts'
+import type { ClientSession } from './client-session.ts'
+import type { GameplayDriver } from './gameplay-driver.ts'
 import type { Match } from './match.ts'
-import type { Page } from './page.ts'
-import type { Play } from './play.ts'
 
-const ofMatches = (of: (match: Match) => number) => (play: Play) => sum(play.stage.matches.all.map(of))
-const ofPresses = (name: keyof Page['presses']) => (play: Play) =>
+const ofMatches = (of: (match: Match) => number) => (play: GameplayDriver) => sum(play.stage.matches.all.map(of))
+const ofPresses = (name: keyof ClientSession['presses']) => (play: GameplayDriver) =>
   sum(play.stage.pages().map(({ presses, counts }) => (counts.wasSetBack ? 0 : presses[name])))
 
 const FIGURES = {
@@ -44,16 +44,16 @@ const FIGURES = {
   restsTakenOver: ofMatches(({ rests }) => rests.takenOver),
   joins: ({ stage }) => sum(stage.players.map(({ joins }) => joins)),
   reconnects: ({ stage }) => sum(stage.players.map(({ reconnects }) => reconnects)),
-} satisfies Record<string, (play: Play) => number>
+} satisfies Record<string, (play: GameplayDriver) => number>
 
 export type PlayCounts = Readonly<Record<keyof typeof FIGURES, number>>
 export const PLAY_COUNTS = Object.keys(FIGURES) as readonly (keyof PlayCounts)[]
 
-export function countsOf(play: Play): PlayCounts {
+export function countsOf(play: GameplayDriver): PlayCounts {
   return Object.fromEntries(PLAY_COUNTS.map((name) => [name, FIGURES[name](play)])) as PlayCounts
 }
 
-export function waysOf({ stage }: Play): Pick<Met, 'ways' | 'rankedWays'> {
+export function waysOf({ stage }: GameplayDriver): Pick<Met, 'ways' | 'rankedWays'> {
   const of = (matches: readonly Match[]) => WAYS.filter((way) => matches.some(({ continued }) => continued[way] > 0))
   return { ways: of(stage.matches.all), rankedWays: of(stage.matches.all.filter(({ room }) => isRanked(room))) }
 }

@@ -1,7 +1,7 @@
 /** What the played game needs of a machine. It runs a shard of a cluster, or a single server. */
 import type { ClusterNode, RoomEpoch } from '@tickmesh/server/cluster'
 import type { Link } from '@tickmesh/shared/internal'
-import type { PlayedHost, ServerHome } from './play-ground.ts'
+import type { PlayedHost, ServerHome } from './gameplay-api.ts'
 
 export type Attributes = Readonly<Record<string, unknown>>
 

@@ -15,18 +15,18 @@ import {
   type ShardCallbacks,
 } from '@tickmesh/server/cluster'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
-import { versionFields } from '../../../../server/src/cluster/ownership/versions.ts'
-import { RESTART_MS } from '../../../../server/src/host/room-keeper.ts'
+import { versionFields } from '../../../../server/src/cluster/ownership/game-versions.ts'
+import { RESTART_MS } from '../../../../server/src/host/restart-api.ts'
 import type { NoteJournal } from '../../../../server/src/journal/journal-store.ts'
 import { ShardJournals } from '../../../../server/src/journal/shard-journals.ts'
 import type { BuildName } from '../game/builds.ts'
 import { type Accused, epochText } from '../invariants.ts'
-import type { ProcessHome } from '../process-home.ts'
+import type { ProcessHost } from '../process-host.ts'
 import { replacing } from '../seeded-bug.ts'
 import { SimDisk } from '../sim-disk.ts'
-import type { Surroundings } from '../surroundings.ts'
+import type { SimEnvironment } from '../sim-environment.ts'
+import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './gameplay-api.ts'
 import { MachineTimer } from './machine-timer.ts'
-import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './play-ground.ts'
 import type { Attributes } from './played-machine.ts'
 
 type Upgrades = ReturnType<NonNullable<ShardCallbacks['upgrades']>>
@@ -49,8 +49,8 @@ export class PlayedRooms {
   readonly callbacks: ShardCallbacks
   readonly running = new Map<string, RoomEpoch>()
   readonly build: BuildName | undefined
-  readonly #machine: ProcessHome
-  readonly #around: Surroundings
+  readonly #machine: ProcessHost
+  readonly #around: SimEnvironment
   readonly #shard: PlayedShard
   readonly #witness: RoomWitness
   readonly #timer: MachineTimer
@@ -64,7 +64,7 @@ export class PlayedRooms {
   #isGone = false
   #drains: 'moving' | 'playing on' | undefined
 
-  constructor(machine: ProcessHome, around: Surroundings, shard: PlayedShard, entropy: () => number) {
+  constructor(machine: ProcessHost, around: SimEnvironment, shard: PlayedShard, entropy: () => number) {
     const ground = around.play()
     this.build = machine.build
     this.#machine = machine

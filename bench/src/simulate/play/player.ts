@@ -7,13 +7,13 @@ import { type CloseReason, type Game, NetError, type SeededRandom } from '@tickm
 import { connectAndJoin } from '../../../../client-sdk/src/join/join.ts'
 import { watching } from '../../../../client-sdk/src/join/spectate.ts'
 import type { BuildName } from '../game/builds.ts'
+import type { FeatureContext } from '../game/feature-context.ts'
 import { isRanked } from '../game/features/ranked.ts'
 import { DELAY_MS } from '../game/features/spectators.ts'
 import type { Sim } from '../game/schema.ts'
-import type { Stage } from '../game/stage.ts'
 import type { ClientConnections } from './client-connections.ts'
 import { clientHost } from './client-host.ts'
-import { Page, type Visitor } from './page.ts'
+import { ClientSession, type Visitor } from './client-session.ts'
 import { SeatCounts } from './seat-counts.ts'
 import { openTab } from './tab.ts'
 
@@ -27,15 +27,15 @@ export interface PlayerOptions {
 
 export interface PlayerGround {
   readonly options: PlayerOptions
-  readonly stage: Stage
+  readonly stage: FeatureContext
   readonly lines: ClientConnections
   gameOf(build: BuildName | undefined): Game<Sim>
   /** Adds a line to the run's trace. */
   note(what: string): void
-  joined(page: Page): void
+  joined(page: ClientSession): void
   refused(player: Visitor, code: string): void
   /** Called when a room has closed a player's page. */
-  placeLost(page: Page, reason: CloseReason): void
+  placeLost(page: ClientSession, reason: CloseReason): void
 }
 
 const FRAME_MS = 50
@@ -60,9 +60,9 @@ export class SimPlayer implements Visitor {
   /** The player's address in the network. */
   readonly place: number
   roomId: string
-  page: Page | undefined
+  page: ClientSession | undefined
   /** All its open pages. The rooms must close those of earlier tabs. */
-  readonly pages = new Set<Page>()
+  readonly pages = new Set<ClientSession>()
   joins = 0
   reconnects = 0
   /** How often the page was loaded again, because there was a new version. */
@@ -71,13 +71,13 @@ export class SimPlayer implements Visitor {
   resumes = 0
   joinError = ''
   readonly #ground: PlayerGround
-  readonly #stage: Stage
+  readonly #stage: FeatureContext
   readonly #home: string
   #host: ClientHost
   /** The build of the page that is loaded. */
   #build: BuildName | undefined
   /** A page that was refused for its version. The next page must get its seat back, unless it was leaving. */
-  #kept: { readonly page: Page; readonly mustResume: boolean } | undefined
+  #kept: { readonly page: ClientSession; readonly mustResume: boolean } | undefined
   /** The counts for each player id. A tab that returns from another room can resume its seat, and counts on. */
   readonly #counts = new Map<string | undefined, SeatCounts>()
   #isPaused = false
@@ -142,7 +142,7 @@ export class SimPlayer implements Visitor {
   }
 
   #enter(roomId: string, join: (steering: { sample(): typeof IDLE }) => Promise<Room<Sim>>): void {
-    let page: Page | undefined
+    let page: ClientSession | undefined
     // The room does not count presses from before the join has finished, so the player makes none.
     join({ sample: () => (page !== undefined && page === this.page ? this.#sample(page) : IDLE) }).then(
       (room) => {
@@ -180,7 +180,7 @@ export class SimPlayer implements Visitor {
   }
 
   /** Some players reload soon after they hear of a new version. The others play on until their room ends. */
-  #reloadSoon(page: Page): void {
+  #reloadSoon(page: ClientSession): void {
     if (this.random.next() < STAYING_SHARE || isRanked(page.room.id)) return
     this.#after(RELOAD_MS * this.random.next(), () => {
       if (this.page !== page) return
@@ -198,9 +198,9 @@ export class SimPlayer implements Visitor {
     time.at(time.now() + ms, run)
   }
 
-  #joined(room: Room<Sim>): Page | undefined {
+  #joined(room: Room<Sim>): ClientSession | undefined {
     if (!room.open) return void this.#again()
-    const page = new Page(this.#stage, this, room, this.#game, this.#countsFor(room))
+    const page = new ClientSession(this.#stage, this, room, this.#game, this.#countsFor(room))
     this.page = page
     this.pages.add(page)
     this.joins++
@@ -233,12 +233,12 @@ export class SimPlayer implements Visitor {
     return counts
   }
 
-  #hasSeat({ id, match, counts }: Page): boolean {
+  #hasSeat({ id, match, counts }: ClientSession): boolean {
     const { dismissed, sentOn } = this.#stage
     return match?.over === undefined && !counts.wasSetBack && !dismissed.has(id) && !sentOn.has(id)
   }
 
-  #closed(page: Page, reason: CloseReason): void {
+  #closed(page: ClientSession, reason: CloseReason): void {
     const { room, counts } = page
     const isSteered = this.page === page
     this.pages.delete(page)
@@ -275,7 +275,7 @@ export class SimPlayer implements Visitor {
     this.#ground.note(`${this.roomId} ${this.account} ${what}`)
   }
 
-  #sample({ counts }: Page): typeof IDLE {
+  #sample({ counts }: ClientSession): typeof IDLE {
     const { isQuiet, hasFaults } = this.#ground.options
     const isCalm = this.#stage.has('rest')
     if (this.#stage.isResting || isQuiet || (isCalm && this.#waits())) return IDLE

@@ -8,16 +8,16 @@ import { type BuildName, FULL_BUILD } from '../game/builds.ts'
 import { type FeatureChoice, type FeatureName, featuresOf } from '../game/feature-names.ts'
 import { Invariants } from '../invariants.ts'
 import { comesTrue, passUntil } from '../pass-time.ts'
-import { Play } from '../play/play.ts'
+import { GameplayDriver } from '../play/gameplay-driver.ts'
 import { awaitRecovery } from '../recovery.ts'
 import { ReleaseHistory } from '../release-history.ts'
+import { SecretLeakCheck } from '../secret-leak-check.ts'
 import type { OpenSqlite } from '../sim-database.ts'
 import { type SimRules, TRUE_RULES } from '../sim-rules.ts'
 import { DATABASE_FAULTS, StoreFaults } from '../store-faults.ts'
 import { Trace } from '../trace.ts'
-import { Twin } from '../twin.ts'
 import { Container } from './container.ts'
-import { KeptMatches } from './kept-matches.ts'
+import { ResumeInvariants } from './resume-invariants.ts'
 import type { Volume } from './single-server.ts'
 
 export interface SingleSettings extends FeatureChoice {
@@ -43,7 +43,7 @@ export const hostOf = (seed: number) => HOSTS[seed % HOSTS.length] ?? HOSTS[0]
 /** A longer outage lets a server without a volume take over while the old one still runs, which `keepMatches` allows. */
 const BRIEF_FAULTS = ['doubled', 'restart'] as const
 const DATABASE_FAULT_GAP_MS = 6_000
-const PLAY_MS = { least: 1_000, most: 8_000 }
+const PLAY_MS = { min: 1_000, max: 8_000 }
 const GAP_MS = { stop: 60_000, kill: 3_000, overlap: 3_000 }
 const KILL_SHARE = { withVolume: 0.5, without: 0.15 }
 /** After this share of the kills, the host starts another build. */
@@ -64,8 +64,8 @@ export class SingleRun {
   readonly trace = new Trace()
   readonly invariants = new Invariants(this.trace, () => this.time.now())
   readonly features: readonly FeatureName[]
-  readonly play: Play
-  readonly kept: KeptMatches
+  readonly play: GameplayDriver
+  readonly kept: ResumeInvariants
   readonly databaseFaults: StoreFaults | undefined
   readonly history: ReleaseHistory | undefined
   readonly counts = { stops: 0, overlaps: 0, kills: 0, killsAtWrites: 0, olderDisks: 0, olderDatabases: 0 }
@@ -99,15 +99,25 @@ export class SingleRun {
       network.attach(machine)
     }
     const route = () => (this.#random.next() < this.#spareShare ? this.#spare : this.#current)
-    const around = { time, trace, network, invariants, machines, shards: 1, rules, openSqlite, twin: new Twin('usual') }
+    const around = {
+      time,
+      trace,
+      network,
+      invariants,
+      machines,
+      shards: 1,
+      rules,
+      openSqlite,
+      twin: new SecretLeakCheck('usual'),
+    }
     const how = { isPlayed: true, isQuiet: false, hasFaults: faults.length > 0, isGentle: false, wildClocks: false }
-    this.play = new Play({ ...around, ...how, features, route, needsDatabase: hasPostgres }, fork())
+    this.play = new GameplayDriver({ ...around, ...how, features, route, needsDatabase: hasPostgres }, fork())
     const store = this.play.stage.database
     if (store !== undefined && hasPostgres && faults.length > 0 && this.#random.next() < 0.5) {
       const names = hasVolume ? DATABASE_FAULTS : BRIEF_FAULTS
       this.databaseFaults = new StoreFaults({ time, trace, machines, store, names }, fork())
     }
-    this.kept = new KeptMatches(this.play, this.databaseFaults !== undefined)
+    this.kept = new ResumeInvariants(this.play, this.databaseFaults !== undefined)
   }
 
   async run(): Promise<void> {
@@ -118,7 +128,7 @@ export class SingleRun {
     this.databaseFaults?.start(DATABASE_FAULT_GAP_MS, 0)
     // Only the time with a server counts, so that long gaps do not shorten the play.
     for (let leftMs = this.settings.minutes * 60_000 - 10_000; ; ) {
-      const playMs = PLAY_MS.least + (PLAY_MS.most - PLAY_MS.least) * random.next()
+      const playMs = PLAY_MS.min + (PLAY_MS.max - PLAY_MS.min) * random.next()
       await this.#pass(playMs / 2)
       this.#volume?.disk.backUp()
       await this.#pass(playMs / 2)

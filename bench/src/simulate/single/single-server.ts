@@ -6,24 +6,24 @@ import { NetError } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { CLUSTER_EVENTS, type NoteEvent } from '../../../../server/src/cluster/core/cluster-events.ts'
 import type { Saves } from '../../../../server/src/features/saves/saves.ts'
-import { RESTART_MS } from '../../../../server/src/host/room-keeper.ts'
-import { CrashGuard, type CrashNote } from '../../../../server/src/journal/crash-guard.ts'
-import { Handover } from '../../../../server/src/journal/handover.ts'
+import { RESTART_MS } from '../../../../server/src/host/restart-api.ts'
+import { CrashLoopGuard, type CrashNote } from '../../../../server/src/journal/crash-loop-guard.ts'
+import { DeployHandover } from '../../../../server/src/journal/deploy-handover.ts'
 import type { KeepingHost } from '../../../../server/src/journal/journaled-rooms.ts'
-import { MatchKeeper } from '../../../../server/src/journal/match-keeper.ts'
+import { RestartCoordinator } from '../../../../server/src/journal/restart-coordinator.ts'
 import { RestartJournals } from '../../../../server/src/journal/restart-journals.ts'
 import type { DiskFaults } from '../disk-faults.ts'
 import type { Sim } from '../game/schema.ts'
 import type { Accused } from '../invariants.ts'
+import type { ServerHome } from '../play/gameplay-api.ts'
+import type { GameplayDriver } from '../play/gameplay-driver.ts'
 import { MachineTimer } from '../play/machine-timer.ts'
-import type { Play } from '../play/play.ts'
-import type { ServerHome } from '../play/play-ground.ts'
 import type { Attributes, PlayedProcess, PlayedServer } from '../play/played-machine.ts'
 import { GRACE_MS, ROOM_IDLE_MS } from '../play/played-rooms.ts'
 import { replacing } from '../seeded-bug.ts'
 import { SimDisk } from '../sim-disk.ts'
-import type { Surroundings } from '../surroundings.ts'
-import type { KeptMatches } from './kept-matches.ts'
+import type { SimEnvironment } from '../sim-environment.ts'
+import type { ResumeInvariants } from './resume-invariants.ts'
 
 export interface Volume {
   readonly id: string
@@ -31,10 +31,10 @@ export interface Volume {
   note: CrashNote
 }
 
-export interface ServerGround extends Pick<Surroundings, 'time' | 'trace' | 'invariants'> {
+export interface ServerGround extends Pick<SimEnvironment, 'time' | 'trace' | 'invariants'> {
   readonly hasPostgres: boolean
-  play(): Play
-  kept(): KeptMatches
+  play(): GameplayDriver
+  kept(): ResumeInvariants
 }
 
 export class SingleServer implements PlayedProcess, PlayedServer, Accused {
@@ -46,7 +46,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
   readonly #volume: Volume
   readonly #journals: RestartJournals
   #isAlive = true
-  #keeper: MatchKeeper | undefined
+  #keeper: RestartCoordinator | undefined
 
   constructor(machine: ServerHome, ground: ServerGround, volume: Volume, entropy: () => number) {
     this.index = machine.index
@@ -68,14 +68,14 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
     const journals = this.#witnessed(new RestartJournals('.', note, true, { disk }))
     this.#journals = journals
-    const keeperFor = (saves: Saves | undefined): MatchKeeper => {
+    const keeperFor = (saves: Saves | undefined): RestartCoordinator => {
       const database = saves?.database
       const name = { volume: volume.id, startedMs: wallMs() }
-      this.#keeper = new MatchKeeper({
+      this.#keeper = new RestartCoordinator({
         ...{ timer, log, wallMs, journals, database },
         host: () => this.host as unknown as KeepingHost,
-        crashes: new CrashGuard(volume.note, (note) => this.#isAlive && Object.assign(volume, { note }), timer),
-        handover: ground.hasPostgres && database ? new Handover(database, timer, 'simulated', name) : undefined,
+        crashes: new CrashLoopGuard(volume.note, (note) => this.#isAlive && Object.assign(volume, { note }), timer),
+        handover: ground.hasPostgres && database ? new DeployHandover(database, timer, 'simulated', name) : undefined,
       })
       return this.#keeper
     }

@@ -4,8 +4,8 @@ import { WORLD_HEIGHT, WORLD_WIDTH } from '../map.ts'
 import { pixelRatio } from '../page/quality.ts'
 import type { ViewCamera } from '../page/view-camera.ts'
 
-const LEAST = 0.38
-const MOST = 4
+const MIN = 0.38
+const MAX = 4
 const WHEEL_SHARE = 0.0013
 /** Speed of the keys, in world units per second at magnification 1. */
 const KEY_SPEED = 760
@@ -106,7 +106,7 @@ export class FreeCamera {
   private wheel(event: WheelEvent): void {
     event.preventDefault()
     const before = this.magnification
-    this.magnification = Math.min(MOST, Math.max(LEAST, before * Math.exp(-event.deltaY * WHEEL_SHARE)))
+    this.magnification = Math.min(MAX, Math.max(MIN, before * Math.exp(-event.deltaY * WHEEL_SHARE)))
     if (this.following !== 0) return
     const ratio = pixelRatio()
     const awayX = ((event.clientX - window.innerWidth / 2) * ratio) / this.view.zoom

@@ -12,14 +12,14 @@ import { FreeCamera } from './free-camera.ts'
 import { Onlooker } from './onlooker.ts'
 
 /** The longest delay that the page's URL can ask for, in seconds. The server may allow less. */
-const MOST_SECONDS = 86_400
+const MAX_SECONDS = 86_400
 
 /** The delay in the page's URL, in ms. Undefined if the URL has none: then the player plays instead of watching. */
 export function delayAsked(search: string): number | undefined {
   const text = new URLSearchParams(search).get('spectate')
   if (text === null) return undefined
   const seconds = text === '' ? 0 : Number(text)
-  return Number.isFinite(seconds) && seconds >= 0 ? Math.min(seconds, MOST_SECONDS) * 1000 : 0
+  return Number.isFinite(seconds) && seconds >= 0 ? Math.min(seconds, MAX_SECONDS) * 1000 : 0
 }
 
 /** The spectator's label and camera. All matches on the page use the same ones. */

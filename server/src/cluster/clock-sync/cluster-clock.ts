@@ -9,7 +9,7 @@ import { ClockFilter, PeerClock } from '@tickmesh/shared/internal'
 import type { Protocol, ProtocolHost } from '../core/protocol.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareAges, type Membership } from '../membership/membership.ts'
-import { type ClockAnswer, type ClockMessage, MAX_FOLLOWED, UNSYNCHRONISED } from './clock-message.ts'
+import { type ClockAnswer, type ClockMessage, MAX_FOLLOWED, UNSYNCHRONISED } from './clock-sync-messages.ts'
 
 /** The time between two comparisons. The first six after a change of membership are `QUICK_MS` apart. */
 const ROUND_MS = 1_000

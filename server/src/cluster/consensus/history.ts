@@ -6,7 +6,7 @@ import { dropOldest } from '../core/bounded-map.ts'
 import type { MembershipId } from '../core/membership-id.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, idOf, type Membership, memberOf } from '../membership/membership.ts'
-import { type ChainMessage, MAX_CHAIN, MAX_REMOVED } from '../membership/messages.ts'
+import { type HistoryMessage, MAX_CHAIN, MAX_REMOVED } from '../membership/messages.ts'
 import { applyChange, type MembershipChange } from '../membership/next-membership.ts'
 
 /** Each shard gets at most one message in this time. */
@@ -14,7 +14,7 @@ const SEND_AGAIN_MS = 250
 const MAX_SENT = 4_096
 
 export class MembershipHistory {
-  readonly #send: (to: ShardId, message: ChainMessage) => void
+  readonly #send: (to: ShardId, message: HistoryMessage) => void
   #membership: Membership | undefined
   /** The latest changes, oldest first. The last one led to the current membership. */
   readonly #changes: MembershipChange[] = []
@@ -22,7 +22,7 @@ export class MembershipHistory {
   readonly #removed = new Set<ShardId>()
   readonly #sentMs = new Map<ShardId, number>()
 
-  constructor(send: (to: ShardId, message: ChainMessage) => void) {
+  constructor(send: (to: ShardId, message: HistoryMessage) => void) {
     this.#send = send
   }
 

@@ -6,9 +6,9 @@
 
 import type { MembershipId } from '../core/membership-id.ts'
 import type { ShardId } from '../core/shard-id.ts'
+import type { LeaseTimes, MembershipRules } from '../membership/lease-rules.ts'
 import { idOf, type Membership } from '../membership/membership.ts'
-import type { AnswerMessage, AskMessage } from '../membership/messages.ts'
-import type { LeaseTimes, MembershipRules } from '../membership/rules.ts'
+import type { LeaseRequest, LeaseResponse } from '../membership/messages.ts'
 
 /** Remembers when the last 64 requests were sent. These cover at least five seconds, far longer than any lease. */
 const KEPT = 64
@@ -91,7 +91,7 @@ export class LeaseHolder {
     return true
   }
 
-  ask(voter: number, leaselessMs: number, lateMs: number): AskMessage {
+  ask(voter: number, leaselessMs: number, lateMs: number): LeaseRequest {
     const seq = this.#seq
     const gotSeq = this.#gotSeqs[voter] ?? -1
     return { kind: 'ask', view: this.#membership, seq, gotSeq, leaselessMs, lateMs, takesLonger: seq > this.#shortSeq }
@@ -107,7 +107,7 @@ export class LeaseHolder {
     return this.#voters.filter((_, index) => !(nowMs < (this.#ends[index] ?? Number.NEGATIVE_INFINITY)))
   }
 
-  answered(from: ShardId, { view: membership, seq, granted, extraMs = 0 }: AnswerMessage, nowMs: number): void {
+  answered(from: ShardId, { view: membership, seq, granted, extraMs = 0 }: LeaseResponse, nowMs: number): void {
     const voter = this.#voters.indexOf(from)
     if (voter === -1 || seq > this.#seq || seq <= this.#seq - KEPT) return
     if (seq > (this.#gotSeqs[voter] ?? -1)) this.#gotSeqs[voter] = seq

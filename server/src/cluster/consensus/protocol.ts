@@ -15,7 +15,8 @@ import type {
   SelfDescription,
 } from '../membership/api.ts'
 import type { AuthorityLink } from '../membership/authority.ts'
-import { AUTHORITY } from '../membership/ballot.ts'
+import { LatenessTracker } from '../membership/lateness-tracker.ts'
+import { LeaseWaitLogger, whyNoLease } from '../membership/lease-wait-logger.ts'
 import {
   compareMemberships,
   describeMembership,
@@ -26,41 +27,40 @@ import {
   survivableLosses,
 } from '../membership/membership.ts'
 import type {
-  AskMessage,
   BallotMessage,
   BootstrapMessage,
-  ChainMessage,
   ChangeMessage,
+  HistoryMessage,
+  LeaseRequest,
   MembershipMessage,
 } from '../membership/messages.ts'
 import type { MemberChange, MembershipChange, NewMember } from '../membership/next-membership.ts'
-import { memoryOf } from '../membership/saved-membership.ts'
-import { Slowness } from '../membership/slowness.ts'
-import { WaitingLog, whyNoLease } from '../membership/waiting.ts'
-import { describeZones, ZoneLog, zonesOf } from '../membership/zones.ts'
+import { AUTHORITY } from '../membership/paxos-ballot.ts'
+import { toSavedMembership } from '../membership/saved-membership.ts'
+import { describeZones, ZoneRedundancyMonitor, zonesOf } from '../membership/zone-redundancy.ts'
 import { AuthorityAgent } from '../tie-breaker/authority-agent.ts'
 import { MembershipHistory } from './history.ts'
-import { Joining } from './joining.ts'
+import { JoinProtocol } from './join-protocol.ts'
+import { LeaseRenewalSchedule } from './lease-renewal-schedule.ts'
 import { LeaseHolder } from './leases.ts'
-import { RoundPace } from './round-pace.ts'
 import { BUSY_EVERY_MS, Voter, type VoterHost } from './voter.ts'
 
 /** After this long without a lease, this shard asks not only voters for a newer membership, but random shards. */
 const LOST_MS = 1_000
-const WISH_AGAIN_MS = 400
+const PROPOSE_AGAIN_MS = 400
 
 export class MembershipProtocol implements Protocol<MembershipMessage> {
   readonly #options: MembershipConfig
   readonly #host: ProtocolHost<MembershipMessage>
   readonly #events: MembershipEvents
-  readonly #chain: MembershipHistory
+  readonly #history: MembershipHistory
   readonly #lease: LeaseHolder
-  readonly #pace: RoundPace
-  readonly #slowness: Slowness
+  readonly #renewal: LeaseRenewalSchedule
+  readonly #lateness: LatenessTracker
   readonly #voter: Voter
-  readonly #joining: Joining
-  readonly #waiting: WaitingLog
-  readonly #zoneLog: ZoneLog
+  readonly #joinProtocol: JoinProtocol
+  readonly #waiting: LeaseWaitLogger
+  readonly #zoneRedundancyMonitor: ZoneRedundancyMonitor
   readonly #authority: AuthorityAgent | undefined
   #self: SelfDescription
   #members = new Set<ShardId>()
@@ -83,29 +83,33 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#events = events
     this.#self = options.self
     this.#lease = new LeaseHolder(options.rules, options.times)
-    this.#pace = new RoundPace(options.askEveryMs)
+    this.#renewal = new LeaseRenewalSchedule(options.askEveryMs)
     this.#authority = options.authority && this.#agentFor(options.authority)
-    this.#slowness = new Slowness(options.shardId)
+    this.#lateness = new LatenessTracker(options.shardId)
     const voterHost: VoterHost = {
       tieBreaker: this.#authority,
-      voteWaits: (nowMs) => this.#pace.restart(nowMs),
+      voteWaits: (nowMs) => this.#renewal.restart(nowMs),
       send: (to, message) => host.send(to, message, 'datagram'),
-      voting: (membership, change) => events.remember(memoryOf(membership, change)),
-      decided: (change, restMs, nowMs) => this.#decided(change, restMs, nowMs),
+      voting: (membership, change) => events.remember(toSavedMembership(membership, change)),
+      decided: (change, takeoverWaitMs, nowMs) => this.#onDecided(change, takeoverWaitMs, nowMs),
     }
-    this.#voter = new Voter(options, voterHost, this.#slowness)
+    this.#voter = new Voter(options, voterHost, this.#lateness)
     const bootstrapped = (membership: Membership, nowMs: number) => {
       for (const member of membership.members)
         if (member.life !== options.shardId)
           this.#host.send(member.life, { kind: 'whole', view: membership, removed: [] }, 'stream')
-      if (memberOf(membership, options.shardId) !== undefined) this.#begin(membership, [], nowMs)
+      if (memberOf(membership, options.shardId) !== undefined) this.#installFull(membership, [], nowMs)
     }
     const send = (to: ShardId, message: MembershipMessage) => this.#host.send(to, message, 'stream')
-    this.#chain = new MembershipHistory(send)
-    this.#waiting = new WaitingLog((event, message) => events.note(event, message), this.#authority !== undefined)
-    this.#zoneLog = new ZoneLog((event, message) => events.note(event, message))
+    this.#history = new MembershipHistory(send)
+    this.#waiting = new LeaseWaitLogger((event, message) => events.note(event, message), this.#authority !== undefined)
+    this.#zoneRedundancyMonitor = new ZoneRedundancyMonitor((event, message) => events.note(event, message))
     const postponed = (nowMs: number) => this.#authority?.postpone(nowMs)
-    this.#joining = new Joining(options, { send, self: () => this.#newMember(), bootstrapped, postponed }, events)
+    this.#joinProtocol = new JoinProtocol(
+      options,
+      { send, self: () => this.#newMember(), bootstrapped, postponed },
+      events,
+    )
   }
 
   #agentFor(link: AuthorityLink): AuthorityAgent {
@@ -118,8 +122,8 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
           this.#voter.receive(AUTHORITY, answer, nowMs)
       },
       found: (addresses, nowMs) => this.#events.found?.(addresses, nowMs),
-      bootstrapped: (membership, nowMs) => this.#begin(membership, [], nowMs),
-      removed: (reason, isReplaced, nowMs) => this.#end(reason, nowMs, isReplaced),
+      bootstrapped: (membership, nowMs) => this.#installFull(membership, [], nowMs),
+      removed: (reason, isReplaced, nowMs) => this.#markRemoved(reason, nowMs, isReplaced),
       wake: (nowMs) => {
         if (!this.#removed) this.#nextMs = Math.min(this.#nextMs, nowMs)
       },
@@ -128,7 +132,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   }
 
   get view(): Membership | undefined {
-    return this.#chain.membership
+    return this.#history.membership
   }
 
   /**
@@ -145,36 +149,36 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   }
 
   get nextMs(): number {
-    return this.#removed || this.view === undefined ? this.#nextMs : Math.min(this.#nextMs, this.#pace.nextMs)
+    return this.#removed || this.view === undefined ? this.#nextMs : Math.min(this.#nextMs, this.#renewal.nextMs)
   }
 
   /** True if all voters have granted each request for a lease at once, for some seconds. */
   get isCalm(): boolean {
-    return this.#pace.wasCalm
+    return this.#renewal.wasCalm
   }
 
   /** How much longer than usual to wait for a member, because it or this shard is slow. Only voters know about others. */
   slackMs(shardId: ShardId): number {
-    return this.#slowness.slackMs(shardId)
+    return this.#lateness.slackMs(shardId)
   }
 
   /** Tells this shard which others gossip has found. Until it is a member, it asks them to let it join. */
   knowShards(shards: readonly KnownShard[], nowMs: number): void {
-    this.#joining.know(shards)
+    this.#joinProtocol.know(shards)
     if (this.view === undefined && !this.#removed) this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
 
   /** Reports that a connection from this shard to the member was refused or reset. */
   connectionRefused(shardId: ShardId, nowMs: number): void {
-    this.#voter.failureDetector.accuse(shardId, 'refused')
-    this.#pace.hurry(nowMs)
+    this.#voter.failureDetector.addEvidence(shardId, 'refused')
+    this.#renewal.hurry(nowMs)
     this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
 
   /** Reports that a supervisor on the member's host saw its process end. */
   endProven(shardId: ShardId, nowMs: number): void {
     if (shardId === this.#options.shardId) return
-    this.#voter.failureDetector.accuse(shardId, 'proof')
+    this.#voter.failureDetector.addEvidence(shardId, 'proof')
     this.#sendToVoters({ kind: 'ended', life: shardId })
     this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
@@ -192,7 +196,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   describe(change: Partial<Pick<Member, 'weight' | 'draining' | 'zone'>>, nowMs: number): void {
     this.#self = { ...this.#self, ...change }
     this.#nextProposalMs = nowMs
-    this.#pace.hurry(nowMs)
+    this.#renewal.hurry(nowMs)
   }
 
   /**
@@ -203,9 +207,9 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     if (this.#removed || this.#leaving) return
     this.#leaving = true
     this.#lease.release()
-    if (this.view === undefined) return this.#end('the shard left before it had joined a cluster', nowMs)
+    if (this.view === undefined) return this.#markRemoved('the shard left before it had joined a cluster', nowMs)
     this.#nextProposalMs = nowMs
-    this.#pace.hurry(nowMs)
+    this.#renewal.hurry(nowMs)
   }
 
   /**
@@ -214,15 +218,15 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
    */
   missent(message: MembershipMessage, nowMs: number): void {
     if (this.view === undefined && message.kind === 'ask' && message.leaselessMs === 0)
-      this.#joining.predecessorAsked(nowMs)
+      this.#joinProtocol.predecessorAsked(nowMs)
   }
 
   status(nowMs: number): MembershipStatus {
-    const { membership } = this.#chain
+    const { membership } = this.#history
     const members = (membership?.members ?? []).map((member) =>
       this.#voter.active ? this.#voter.failureDetector.report(member, nowMs) : { member },
     )
-    const phase = this.#removed ? 'removed' : membership !== undefined ? 'member' : this.#joining.phase
+    const phase = this.#removed ? 'removed' : membership !== undefined ? 'member' : this.#joinProtocol.phase
     const authority = this.#authority?.status(nowMs)
     const hasVote = authority !== undefined && authority.problem === undefined
     const survives = membership ? survivableLosses(membership.voters.length, hasVote) : 0
@@ -244,8 +248,8 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   }
 
   #waitsFor(nowMs: number): string {
-    const { membership } = this.#chain
-    if (membership === undefined) return this.#authority?.waitsFor(nowMs) ?? this.#joining.waitsFor
+    const { membership } = this.#history
+    if (membership === undefined) return this.#authority?.waitsFor(nowMs) ?? this.#joinProtocol.waitsFor
     return whyNoLease(membership, this.#lease.silent(nowMs))
   }
 
@@ -260,20 +264,20 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     if (!this.#started) {
       this.#started = true
       this.#lastTickMs = nowMs
-      this.#joining.start(nowMs)
+      this.#joinProtocol.start(nowMs)
     }
     // If this process was paused, it could not hear the other members. So a long pause must not count as their silence.
-    this.#awakeMs += Math.max(0, Math.min(nowMs - this.#lastTickMs, this.#pace.longestGapMs))
+    this.#awakeMs += Math.max(0, Math.min(nowMs - this.#lastTickMs, this.#renewal.longestGapMs))
     this.#authority?.stoodStill(nowMs - this.#lastTickMs)
     this.#lastTickMs = nowMs
     this.#waiting.tick(!this.#hasLease(nowMs) && !this.#leaving, () => this.#waitsFor(nowMs), nowMs)
     if (this.view === undefined) {
-      const nextMs = this.#joining.tick(nowMs)
+      const nextMs = this.#joinProtocol.tick(nowMs)
       this.#nextMs = this.view === undefined ? nextMs : nowMs
       return
     }
-    this.#zoneLog.tick(nowMs)
-    if (nowMs >= this.#pace.nextMs) this.#round(this.view, nowMs)
+    this.#zoneRedundancyMonitor.tick(nowMs)
+    if (nowMs >= this.#renewal.nextMs) this.#runLeaseRound(this.view, nowMs)
     if (!this.#removed) this.#voter.tick(nowMs)
     this.#nextMs = this.#removed ? Number.POSITIVE_INFINITY : this.#voter.nextMs(nowMs)
   }
@@ -282,23 +286,23 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     if (this.#removed || from === this.#options.shardId) return
     switch (message.kind) {
       case 'ask':
-        return this.#asked(from, message, nowMs)
+        return this.#onLeaseRequest(from, message, nowMs)
       case 'answer':
         this.#lease.answered(from, message, nowMs)
         // The lease of a very slow shard ends before each of its rounds, but its rooms do run in between.
         if (this.#hasLease(nowMs)) this.#leaselessMs = 0
-        if (this.#lease.isGrantedByAll) this.#pace.granted()
-        return this.#send(from, message.view, nowMs)
+        if (this.#lease.isGrantedByAll) this.#renewal.granted()
+        return this.#sendCatchUp(from, message.view, nowMs)
       case 'prepare':
       case 'promise':
       case 'overtaken':
       case 'accept':
       case 'accepted':
-        return this.#balloted(from, message, nowMs)
+        return this.#onBallotMessage(from, message, nowMs)
       case 'chain':
       case 'whole':
       case 'fetch':
-        return this.#chained(from, message, nowMs)
+        return this.#onHistoryMessage(from, message, nowMs)
       case 'found-prepare':
       case 'found-promise':
       case 'found-overtaken':
@@ -306,40 +310,40 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       case 'found-accepted':
         return this.#receiveBootstrap(from, message, nowMs)
       default:
-        this.#pace.hurry(nowMs)
-        return this.#proposed(from, message, nowMs)
+        this.#renewal.hurry(nowMs)
+        return this.#onChangeMessage(from, message, nowMs)
     }
   }
 
   /** Asks for leases, checks for silent members, and repeats this shard's own requests. */
-  #round(membership: Membership, nowMs: number): void {
+  #runLeaseRound(membership: Membership, nowMs: number): void {
     const hasLease = this.#hasLease(nowMs)
-    this.#slowness.roundBegan(this.#pace.nextMs, nowMs)
+    this.#lateness.roundBegan(this.#renewal.nextMs, nowMs)
     this.#leaselessMs = hasLease ? 0 : this.#leaselessMs + this.#awakeMs
     const { active, failureDetector } = this.#voter
-    if (active) failureDetector.passed(this.#awakeMs, hasLease, this.#authority?.isWitness(nowMs))
-    const silent = active ? failureDetector.toLookAt(nowMs) : []
+    if (active) failureDetector.advance(this.#awakeMs, hasLease, this.#authority?.isWitness(nowMs))
+    const silent = active ? failureDetector.dueForProbe(nowMs) : []
     for (const shardId of silent) this.#host.send(shardId, { kind: 'look' }, 'stream')
-    this.#pace.started(nowMs, !hasLease || silent.length > 0 || this.slackMs(this.#options.shardId) > 0)
+    this.#renewal.started(nowMs, !hasLease || silent.length > 0 || this.slackMs(this.#options.shardId) > 0)
     this.#awakeMs = 0
-    this.#joining.lookBeyond(membership, nowMs)
+    this.#joinProtocol.probeForFormerCluster(membership, nowMs)
     this.#lease.startRound(nowMs, !this.#voter.isVoteDue(nowMs))
     for (const [index, shardId] of membership.voters.entries()) {
-      const ask = this.#lease.ask(index, this.#leaselessMs, this.#slowness.ownMs)
+      const ask = this.#lease.ask(index, this.#leaselessMs, this.#lateness.ownMs)
       if (shardId !== this.#options.shardId) {
         if (this.#lease.takesTurn(index, nowMs)) this.#host.send(shardId, ask, 'datagram')
       } else if (this.#authority?.isRechecking !== true)
         this.#lease.answered(shardId, this.#voter.answer(shardId, ask, nowMs), nowMs)
     }
-    if (this.#lease.isGrantedByAll) this.#pace.granted()
+    if (this.#lease.isGrantedByAll) this.#renewal.granted()
     if (nowMs >= this.#nextProposalMs) {
-      this.#nextProposalMs = nowMs + WISH_AGAIN_MS
+      this.#nextProposalMs = nowMs + PROPOSE_AGAIN_MS
       this.#proposeChange(membership, nowMs)
     }
     if (this.#leaselessMs >= LOST_MS && nowMs >= this.#nextFetchMs) {
       this.#nextFetchMs = nowMs + LOST_MS / 2
-      if (!this.#joining.searchNewer(membership))
-        this.#end(
+      if (!this.#joinProtocol.searchNewer(membership))
+        this.#markRemoved(
           'too many voters of its membership have restarted, so they can never be a majority again. The shard joins again with a new id',
           nowMs,
         )
@@ -349,7 +353,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   #proposeChange(membership: Membership, nowMs: number): void {
     const { shardId } = this.#options
     if (this.#leaving) {
-      this.#voter.failureDetector.accuse(shardId, 'leaving')
+      this.#voter.failureDetector.addEvidence(shardId, 'leaving')
       return this.#sendToVoters({ kind: 'leave' })
     }
     const { weight, draining, zone } = this.#self
@@ -360,72 +364,72 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#sendToVoters({ kind: 'change', change })
   }
 
-  #asked(from: ShardId, ask: AskMessage, nowMs: number): void {
-    const { membership } = this.#chain
+  #onLeaseRequest(from: ShardId, ask: LeaseRequest, nowMs: number): void {
+    const { membership } = this.#history
     if (membership === undefined) return
     const member = this.#members.has(from)
     const order = compareMemberships(ask.view, membership)
     if (this.#voter.active && member) {
-      this.#slowness.reported(from, ask.lateMs)
-      this.#voter.failureDetector.asked(from, ask, nowMs, this.#pace.calmForMs(nowMs))
-      if (membership.voters.includes(from)) this.#pace.voterAsked(nowMs)
+      this.#lateness.reported(from, ask.lateMs)
+      this.#voter.failureDetector.onLeaseRequest(from, ask, nowMs, this.#renewal.calmForMs(nowMs))
+      if (membership.voters.includes(from)) this.#renewal.voterAsked(nowMs)
       this.#host.send(from, this.#voter.answer(from, ask, nowMs), 'datagram')
     }
-    if (order > 0) this.#chain.fetch(from, nowMs)
-    else if (order < 0) this.#send(from, ask.view, nowMs)
-    else if (!member) this.#send(from, undefined, nowMs)
+    if (order > 0) this.#history.fetch(from, nowMs)
+    else if (order < 0) this.#sendCatchUp(from, ask.view, nowMs)
+    else if (!member) this.#sendCatchUp(from, undefined, nowMs)
   }
 
-  #balloted(from: ShardId, message: BallotMessage, nowMs: number): void {
-    const { membership } = this.#chain
+  #onBallotMessage(from: ShardId, message: BallotMessage, nowMs: number): void {
+    const { membership } = this.#history
     if (membership === undefined) return
     const order = compareMemberships(message.view, membership)
-    if (order > 0) return this.#chain.fetch(from, nowMs)
-    if (order < 0) return this.#send(from, message.view, nowMs)
+    if (order > 0) return this.#history.fetch(from, nowMs)
+    if (order < 0) return this.#sendCatchUp(from, message.view, nowMs)
     this.#voter.receive(from, message, nowMs)
     if (!this.#removed) this.#nextMs = Math.min(this.#nextMs, nowMs + BUSY_EVERY_MS)
   }
 
-  #proposed(from: ShardId, message: ChangeMessage, nowMs: number): void {
-    const { membership } = this.#chain
+  #onChangeMessage(from: ShardId, message: ChangeMessage, nowMs: number): void {
+    const { membership } = this.#history
     switch (message.kind) {
       case 'join':
-        return this.#joinAsked(from, message.member, message.forwarded, nowMs)
+        return this.#onJoinRequest(from, message.member, message.forwarded, nowMs)
       case 'voters':
-        if (membership === undefined) return this.#joining.votersLearned(message.voters, message.live, nowMs)
-        return this.#joining.yieldsTo(membership, message)
-          ? this.#end(
+        if (membership === undefined) return this.#joinProtocol.votersLearned(message.voters, message.live, nowMs)
+        return this.#joinProtocol.yieldsTo(membership, message)
+          ? this.#markRemoved(
               'the shard was alone in its cluster, and found another one with several voters. It joins that one',
               nowMs,
             )
           : undefined
       case 'refusal':
-        return membership === undefined ? this.#end(message.reason, nowMs) : undefined
+        return membership === undefined ? this.#markRemoved(message.reason, nowMs) : undefined
       case 'change':
         if (message.change.life === from && this.#members.has(from))
           this.#voter.pendingChanges.change(message.change, nowMs)
         return
       case 'leave':
-        return this.#voter.failureDetector.accuse(from, 'leaving')
+        return this.#voter.failureDetector.addEvidence(from, 'leaving')
       case 'ended':
         if (!this.#members.has(from)) return
-        this.#voter.failureDetector.accuse(message.life, 'proof')
+        this.#voter.failureDetector.addEvidence(message.life, 'proof')
         this.#nextMs = Math.min(this.#nextMs, nowMs)
     }
   }
 
-  #joinAsked(from: ShardId, member: NewMember, forwarded: boolean, nowMs: number): void {
-    const { membership } = this.#chain
+  #onJoinRequest(from: ShardId, member: NewMember, forwarded: boolean, nowMs: number): void {
+    const { membership } = this.#history
     if (membership === undefined || (from !== member.life && !this.#members.has(from))) return
-    if (this.#members.has(member.life)) return this.#send(member.life, undefined, nowMs)
-    if (this.#chain.wasRemoved(member.life)) {
+    if (this.#members.has(member.life)) return this.#sendCatchUp(member.life, undefined, nowMs)
+    if (this.#history.wasRemoved(member.life)) {
       const reason =
         'the cluster has removed this shard id, and a removed id cannot join again. The shard joins with a new one'
       return this.#host.send(member.life, { kind: 'refusal', reason }, 'stream')
     }
     if (this.#voter.active && this.#voter.pendingChanges.join(member, nowMs)) {
       const namesake = membership.members.find(({ name }) => name === member.name)
-      if (namesake !== undefined) this.#voter.failureDetector.accuse(namesake.life, 'replaced')
+      if (namesake !== undefined) this.#voter.failureDetector.addEvidence(namesake.life, 'replaced')
       this.#nextMs = Math.min(this.#nextMs, nowMs + BUSY_EVERY_MS)
     }
     if (forwarded) return
@@ -434,10 +438,10 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   }
 
   #receiveBootstrap(from: ShardId, message: BootstrapMessage, nowMs: number): void {
-    const { membership } = this.#chain
-    if (membership === undefined) return this.#joining.receive(from, message, nowMs)
+    const { membership } = this.#history
+    if (membership === undefined) return this.#joinProtocol.receive(from, message, nowMs)
     if (message.kind !== 'found-prepare') return
-    if (this.#members.has(from)) return this.#send(from, undefined, nowMs)
+    if (this.#members.has(from)) return this.#sendCatchUp(from, undefined, nowMs)
     this.#sendVoters(from, membership, nowMs)
   }
 
@@ -446,48 +450,48 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#host.send(to, { kind: 'voters', view: idOf(membership), voters: membership.voters, live }, 'stream')
   }
 
-  #chained(from: ShardId, message: ChainMessage, nowMs: number): void {
-    const { membership } = this.#chain
-    if (message.kind === 'fetch') return this.#send(from, message.view, nowMs)
-    if (message.kind === 'whole') return this.#sentWhole(message.view, message.removed, nowMs)
+  #onHistoryMessage(from: ShardId, message: HistoryMessage, nowMs: number): void {
+    const { membership } = this.#history
+    if (message.kind === 'fetch') return this.#sendCatchUp(from, message.view, nowMs)
+    if (message.kind === 'whole') return this.#onFullMembership(message.view, message.removed, nowMs)
     if (membership === undefined) return
     const { base, changes } = message
     // Do not trust a greater value from the sender: no lease lasts longer than this.
-    const restMs = Math.min(message.restMs, this.#longestWaitMs)
+    const takeoverWaitMs = Math.min(message.restMs, this.#longestWaitMs)
     if (base.generation > membership.generation)
-      return this.#end(
+      return this.#markRemoved(
         `the cluster was started anew as generation ${base.generation}. This shard joins it with a new id`,
         nowMs,
       )
     const known = membership.number - base.number
     if (base.generation < membership.generation || known >= changes.length) return
-    if (known < 0) return this.#chain.fetch(from, nowMs)
+    if (known < 0) return this.#history.fetch(from, nowMs)
     for (const change of changes.slice(known)) {
-      if (!this.#removed) this.#extend(change, restMs, nowMs)
+      if (!this.#removed) this.#applyChange(change, takeoverWaitMs, nowMs)
     }
   }
 
-  #sentWhole(newMembership: Membership, removed: readonly ShardId[], nowMs: number): void {
+  #onFullMembership(newMembership: Membership, removed: readonly ShardId[], nowMs: number): void {
     const { shardId, cluster } = this.#options
     if (newMembership.cluster !== cluster) return
-    const { membership } = this.#chain
+    const { membership } = this.#history
     const named = memberOf(newMembership, shardId) !== undefined
     if (membership === undefined) {
-      if (named) this.#begin(newMembership, removed, nowMs)
+      if (named) this.#installFull(newMembership, removed, nowMs)
       else if (removed.includes(shardId))
-        this.#end('the cluster has removed this shard id. This shard joins again with a new one', nowMs, true)
-      else this.#joining.votersLearned(newMembership.voters, false, nowMs)
+        this.#markRemoved('the cluster has removed this shard id. This shard joins again with a new one', nowMs, true)
+      else this.#joinProtocol.votersLearned(newMembership.voters, false, nowMs)
       return
     }
     if (newMembership.generation > membership.generation)
-      return this.#end(
+      return this.#markRemoved(
         `the cluster was started anew as generation ${newMembership.generation}. This shard joins it with a new id`,
         nowMs,
       )
     const order = compareMemberships(newMembership, membership)
-    if (order > 0 && named) this.#begin(newMembership, removed, nowMs)
+    if (order > 0 && named) this.#installFull(newMembership, removed, nowMs)
     else if (order >= 0 && !named)
-      this.#end(
+      this.#markRemoved(
         `this shard is not in membership ${newMembership.number} any more. It joins again with a new id`,
         nowMs,
         true,
@@ -499,9 +503,9 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
    * to it. This shard does not know when the removed members last got a lease. So before it takes over their rooms, it
    * waits for the longest time that a lease can last.
    */
-  #begin(membership: Membership, removed: readonly ShardId[], nowMs: number): void {
+  #installFull(membership: Membership, removed: readonly ShardId[], nowMs: number): void {
     const before = this.view
-    this.#chain.start(membership, removed)
+    this.#history.start(membership, removed)
     this.#install(membership, before, this.#longestWaitMs, nowMs)
   }
 
@@ -509,50 +513,54 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     return this.#options.times.leaseMs * this.#options.times.clockBound
   }
 
-  #extend(change: MembershipChange, restMs: number, nowMs: number): void {
+  #applyChange(change: MembershipChange, takeoverWaitMs: number, nowMs: number): void {
     const before = this.view
-    const membership = this.#chain.extend(change)
+    const membership = this.#history.extend(change)
     if (memberOf(membership, this.#options.shardId) === undefined)
-      return this.#end(`removed by membership ${membership.number}. This shard joins again with a new id`, nowMs, true)
-    this.#install(membership, before, restMs, nowMs)
+      return this.#markRemoved(
+        `removed by membership ${membership.number}. This shard joins again with a new id`,
+        nowMs,
+        true,
+      )
+    this.#install(membership, before, takeoverWaitMs, nowMs)
   }
 
-  #install(membership: Membership, before: Membership | undefined, restMs: number, nowMs: number): void {
+  #install(membership: Membership, before: Membership | undefined, takeoverWaitMs: number, nowMs: number): void {
     this.#members = new Set(membership.members.map((member) => member.life))
     // Members report their lateness only to voters.
-    this.#slowness.keepOnly(membership.voters.includes(this.#options.shardId) ? this.#members : new Set())
-    if (restMs > 0) this.#takeoverFromMs = Math.max(this.#takeoverFromMs, nowMs + restMs)
-    this.#events.remember(memoryOf(membership, undefined))
+    this.#lateness.keepOnly(membership.voters.includes(this.#options.shardId) ? this.#members : new Set())
+    if (takeoverWaitMs > 0) this.#takeoverFromMs = Math.max(this.#takeoverFromMs, nowMs + takeoverWaitMs)
+    this.#events.remember(toSavedMembership(membership, undefined))
     this.#lease.installed(membership)
     this.#voter.install(membership, nowMs)
     // With an authority, silence counts without a lease, too. The time before this shard joined must not count.
     if (before === undefined && this.#authority !== undefined) this.#awakeMs = 0
     this.#authority?.installed(nowMs)
-    this.#pace.restart(nowMs)
+    this.#renewal.restart(nowMs)
     const hasAuthority = this.#authority !== undefined
     const zones = zonesOf(membership, hasAuthority)
-    this.#zoneLog.installed(zones, nowMs)
+    this.#zoneRedundancyMonitor.installed(zones, nowMs)
     const aboutZones = membership.members.length > 1 ? describeZones(zones) : undefined
     this.#events.note('view', describeMembership(membership, hasAuthority) + (aboutZones ? `; ${aboutZones}` : ''))
     this.#events.viewInstalled(membership, before, nowMs)
   }
 
-  #decided(change: MembershipChange, restMs: number, nowMs: number): void {
+  #onDecided(change: MembershipChange, takeoverWaitMs: number, nowMs: number): void {
     const before = this.view
     if (before === undefined) return
-    const message: MembershipMessage = { kind: 'chain', base: idOf(before), changes: [change], restMs }
+    const message: MembershipMessage = { kind: 'chain', base: idOf(before), changes: [change], restMs: takeoverWaitMs }
     // If this shard has decided its own removal, it ends with the next step, and can send nothing after that.
     for (const member of before.members)
       if (member.life !== this.#options.shardId) this.#host.send(member.life, message, 'stream')
-    this.#extend(change, restMs, nowMs)
-    for (const member of change.joins) this.#send(member.life, undefined, nowMs)
+    this.#applyChange(change, takeoverWaitMs, nowMs)
+    for (const member of change.joins) this.#sendCatchUp(member.life, undefined, nowMs)
   }
 
-  #send(to: ShardId, from: MembershipId | undefined, nowMs: number): void {
-    if (to !== this.#options.shardId) this.#chain.update(to, from, this.#takeoverFromMs - nowMs, nowMs)
+  #sendCatchUp(to: ShardId, from: MembershipId | undefined, nowMs: number): void {
+    if (to !== this.#options.shardId) this.#history.update(to, from, this.#takeoverFromMs - nowMs, nowMs)
   }
 
-  #end(reason: string, nowMs: number, isReplaced = false): void {
+  #markRemoved(reason: string, nowMs: number, isReplaced = false): void {
     this.#removed = true
     this.#authority?.stop()
     this.#nextMs = Number.POSITIVE_INFINITY

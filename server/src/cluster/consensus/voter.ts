@@ -1,5 +1,5 @@
 /**
- * A voter's tasks in a membership: it grants leases, watches the members, collects requests for changes, and takes part
+ * A voter's tasks in a membership: it grants leases, monitors the members, collects requests for changes, and takes part
  * in the ballot for the next membership. Once it has voted, it grants no more leases under the current membership, not
  * even to itself.
  *
@@ -10,22 +10,22 @@
 import type { MembershipId } from '../core/membership-id.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { MembershipConfig } from '../membership/api.ts'
-import { type BallotHost, type BallotVoter, NextMembershipBallot, type Reason } from '../membership/ballot.ts'
 import { spreadVoters } from '../membership/choose-voters.ts'
 import { FailureDetector } from '../membership/failure-detector.ts'
+import type { LatenessTracker } from '../membership/lateness-tracker.ts'
 import { compareAges, idOf, type Membership, memberOf } from '../membership/membership.ts'
-import type { AnswerMessage, AskMessage, BallotMessage } from '../membership/messages.ts'
+import type { BallotMessage, LeaseRequest, LeaseResponse } from '../membership/messages.ts'
 import type { MembershipChange } from '../membership/next-membership.ts'
+import { type BallotHost, type BallotReason, type BallotVoter, PaxosBallot } from '../membership/paxos-ballot.ts'
 import { PendingChanges } from '../membership/pending-changes.ts'
-import type { Slowness } from '../membership/slowness.ts'
 
 export interface VoterHost extends BallotHost {
   /** Saves that this voter accepts a change. This must happen before its vote is sent. */
   voting(membership: Membership, change: MembershipChange): void
   /** A vote waits for longer grants. Start a round, which gives this shard's own back. */
   voteWaits(nowMs: number): void
-  /** The voters have accepted this voter's change. Rooms of removed members must not be taken over for `restMs`. */
-  decided(change: MembershipChange, restMs: number, nowMs: number): void
+  /** The voters have accepted this voter's change. Rooms of removed members must not be taken over for `takeoverWaitMs`. */
+  decided(change: MembershipChange, takeoverWaitMs: number, nowMs: number): void
 }
 
 type Options = Pick<MembershipConfig, 'shardId' | 'rules' | 'times' | 'askEveryMs' | 'evidenceMs' | 'random'>
@@ -35,7 +35,7 @@ export const BUSY_EVERY_MS = 25
 /** When a voter is asked for its vote, it gives and takes no longer grants for this long, or until the next membership. */
 const VOTE_DUE_MS = 3_000
 
-interface Grant {
+interface LeaseGrant {
   /** When the member's grants count as made. For a longer grant, this is in the future. */
   atMs: number
   /** The newest request that was granted. */
@@ -47,23 +47,23 @@ export class Voter implements BallotVoter {
   readonly pendingChanges = new PendingChanges()
   readonly #options: Options
   readonly #host: VoterHost
-  readonly #slowness: Slowness
-  readonly #grants = new Map<ShardId, Grant>()
+  readonly #lateness: LatenessTracker
+  readonly #grants = new Map<ShardId, LeaseGrant>()
   #membership: Membership | undefined
   #id: MembershipId = { generation: 0, number: 0 }
   #installedMs = 0
   #votedFor: MembershipId | undefined
-  #ballot: NextMembershipBallot | undefined
+  #ballot: PaxosBallot | undefined
   #busy = false
   /** Whether the voters could be spread more evenly over the zones. */
   #isUneven = false
   #voteDueUntilMs = Number.NEGATIVE_INFINITY
 
-  constructor(options: Options, host: VoterHost, slowness: Slowness) {
+  constructor(options: Options, host: VoterHost, lateness: LatenessTracker) {
     this.#options = options
     this.#host = host
-    this.#slowness = slowness
-    this.failureDetector = new FailureDetector(options.shardId, options, slowness)
+    this.#lateness = lateness
+    this.failureDetector = new FailureDetector(options.shardId, options, lateness)
   }
 
   /** Switches to a new membership. If this shard is not a voter in it, it stops acting as a voter. */
@@ -76,15 +76,15 @@ export class Voter implements BallotVoter {
       this.#ballot = undefined
       this.#busy = false
       this.#grants.clear()
-      this.failureDetector.forget()
+      this.failureDetector.clear()
       return
     }
     this.#membership = membership
     this.#id = idOf(membership)
     this.#isUneven =
       spreadVoters(membership.members, membership.voters, this.#host.tieBreaker !== undefined) !== undefined
-    this.#ballot = new NextMembershipBallot(membership, this.#options, this, this.#host)
-    this.failureDetector.follow(membership, nowMs)
+    this.#ballot = new PaxosBallot(membership, this.#options, this, this.#host)
+    this.failureDetector.setMembership(membership, nowMs)
     for (const granted of this.#grants.keys())
       if (memberOf(membership, granted) === undefined) this.#grants.delete(granted)
     this.pendingChanges.expire(membership, nowMs)
@@ -102,7 +102,7 @@ export class Voter implements BallotVoter {
   }
 
   /** Grants a lease if that is safe, and remembers when. This voter must be active, and `from` must be a member. */
-  answer(from: ShardId, { view, seq, takesLonger = false }: AskMessage, nowMs: number): AnswerMessage {
+  answer(from: ShardId, { view, seq, takesLonger = false }: LeaseRequest, nowMs: number): LeaseResponse {
     const { rules, times } = this.#options
     const grant = this.#grants.get(from) ?? { atMs: Number.NEGATIVE_INFINITY, seq: -1 }
     // A request that was overtaken gives nothing back: a later one may have got a longer grant.
@@ -110,7 +110,7 @@ export class Voter implements BallotVoter {
     const granted = rules.mayGrant(this.#id, this.#votedFor, view)
     const answer = { kind: 'answer', view: this.#id, seq, granted } as const
     if (!granted) return answer
-    const extraMs = takesLonger && !this.isVoteDue(nowMs) ? Math.min(times.leaseMs, this.#slowness.slackMs(from)) : 0
+    const extraMs = takesLonger && !this.isVoteDue(nowMs) ? Math.min(times.leaseMs, this.#lateness.slackMs(from)) : 0
     grant.atMs = Math.max(grant.atMs, nowMs + extraMs * times.clockBound)
     grant.seq = Math.max(grant.seq, seq)
     this.#grants.set(from, grant)
@@ -129,12 +129,12 @@ export class Voter implements BallotVoter {
   }
 
   get slackMs(): number {
-    return Math.max(0, ...(this.#membership?.voters ?? []).map((shardId) => this.#slowness.slackMs(shardId)))
+    return Math.max(0, ...(this.#membership?.voters ?? []).map((shardId) => this.#lateness.slackMs(shardId)))
   }
 
   /** A member gives up its lease before it asks to leave. That is as good as a proof that its process has ended. */
   #hasNoLease(shardId: ShardId): boolean {
-    const evidence = this.failureDetector.of(shardId)
+    const evidence = this.failureDetector.evidenceAgainst(shardId)
     return evidence === 'proof' || evidence === 'leaving'
   }
 
@@ -147,16 +147,16 @@ export class Voter implements BallotVoter {
     const ballot = this.#ballot
     if (membership === undefined || ballot === undefined) return
     this.pendingChanges.expire(membership, nowMs)
-    const backs = this.failureDetector.backs()
-    const reason = this.#reason(membership, backs)
+    const suspects = this.failureDetector.suspects()
+    const reason = this.#ballotReason(membership, suspects)
     this.#busy = reason !== 'none' || ballot.hasVoted
-    const unclear = reason === 'evidence' && this.failureDetector.unclear()
+    const hasPendingSuspects = reason === 'evidence' && this.failureDetector.hasPendingSuspects()
     ballot.tick(
       nowMs,
       reason,
       this.failureDetector.version,
-      rankAmong(membership, backs, this.#options.shardId),
-      unclear,
+      rankAmong(membership, suspects, this.#options.shardId),
+      hasPendingSuspects,
     )
   }
 
@@ -167,9 +167,12 @@ export class Voter implements BallotVoter {
     this.#host.voting(membership, change)
   }
 
-  testify(removals: readonly ShardId[], nowMs: number): { ages: number[]; proofs: boolean[]; refused: boolean[] } {
+  leaseEvidence(
+    removals: readonly ShardId[],
+    nowMs: number,
+  ): { ages: number[]; proofs: boolean[]; refused: boolean[] } {
     const { rules } = this.#options
-    const evidence = removals.map((shardId) => this.failureDetector.of(shardId))
+    const evidence = removals.map((shardId) => this.failureDetector.evidenceAgainst(shardId))
     const ages = removals.map((shardId) => {
       const grantedMs = this.#grants.get(shardId)?.atMs ?? Number.NEGATIVE_INFINITY
       const newestMs = rules.newestGrantMs(grantedMs, this.#installedMs)
@@ -184,32 +187,35 @@ export class Voter implements BallotVoter {
     votes: readonly { ages: readonly number[]; proofs: readonly boolean[]; refused: readonly boolean[] }[],
     nowMs: number,
   ): void {
-    let restMs = 0
+    let takeoverWaitMs = 0
     for (let i = 0; i < change.removals.length; i++) {
       const ages = votes.map((vote) => vote.ages[i] ?? 0)
       const proof = votes.some((vote) => vote.proofs[i] === true)
       const refused = votes.some((vote) => vote.refused[i] === true)
-      restMs = Math.max(restMs, this.#options.rules.takeoverWaitMs(ages, { proof, refused }, this.#options.times))
+      takeoverWaitMs = Math.max(
+        takeoverWaitMs,
+        this.#options.rules.takeoverWaitMs(ages, { proof, refused }, this.#options.times),
+      )
     }
-    this.#host.decided(change, restMs, nowMs)
+    this.#host.decided(change, takeoverWaitMs, nowMs)
   }
 
-  #reason(membership: Membership, backs: readonly ShardId[]): Reason {
-    if (backs.some((shardId) => this.failureDetector.of(shardId) === 'proof')) return 'proof'
-    if (backs.length > 0) return 'evidence'
-    const spreads = this.#isUneven && !this.failureDetector.unclear()
-    return spreads || this.#wanted(membership, backs) ? 'wishes' : 'none'
+  #ballotReason(membership: Membership, suspects: readonly ShardId[]): BallotReason {
+    if (suspects.some((shardId) => this.failureDetector.evidenceAgainst(shardId) === 'proof')) return 'proof'
+    if (suspects.length > 0) return 'evidence'
+    const spreads = this.#isUneven && !this.failureDetector.hasPendingSuspects()
+    return spreads || this.#hasApplicableChanges(membership, suspects) ? 'wishes' : 'none'
   }
 
   /**
    * Whether a shard can join now, or a member wants to change its weight, zone or draining state. A shard can join only
    * if its name is free, or if this voter wants to remove the member that has the name.
    */
-  #wanted(membership: Membership, backs: readonly ShardId[]): boolean {
+  #hasApplicableChanges(membership: Membership, suspects: readonly ShardId[]): boolean {
     if (this.pendingChanges.empty) return false
     if (this.pendingChanges.changes.length > 0) return true
     const taken = new Set<string>()
-    for (const member of membership.members) if (!backs.includes(member.life)) taken.add(member.name)
+    for (const member of membership.members) if (!suspects.includes(member.life)) taken.add(member.name)
     return this.pendingChanges.joins.some(({ name }) => !taken.has(name))
   }
 }

@@ -1,6 +1,6 @@
 /** Computes when to repeat messages that were not answered. */
 
-export interface Retried {
+export interface RetryState {
   /** When to send the message again, if it was not answered by then. */
   dueMs: number
   /** The delay before the message is repeated, in ms. It grows with each repetition. */
@@ -11,7 +11,7 @@ export interface Retried {
  * Call this each time the message is sent. It sets when to send the message again. The delay doubles each time, up to
  * `maxRetryMs`.
  */
-export function postpone(said: Retried, maxRetryMs: number, nowMs: number): void {
+export function backOff(said: RetryState, maxRetryMs: number, nowMs: number): void {
   said.dueMs = nowMs + said.retryMs
   said.retryMs = Math.min(2 * said.retryMs, maxRetryMs)
 }

@@ -1,5 +1,5 @@
 /** The ids and addresses of shards. */
-import { drawId } from '../../store/draw-id.ts'
+import { randomId } from '../../store/random-id.ts'
 
 /**
  * Identifies one run of a shard: 16 hexadecimal digits, drawn at random when it starts. After a restart, a shard has
@@ -18,5 +18,5 @@ export function isShardId(value: unknown): value is ShardId {
 
 /** Draws the id for a new run of a shard. `random` returns 32 random bits. */
 export function drawShardId(random: () => number): ShardId {
-  return drawId(random, 2)
+  return randomId(random, 2)
 }

@@ -24,7 +24,7 @@ const MAX_KEY_BYTES = 512
 export type LegacyProblem = 'more' | 'bad'
 
 /** Reads one value after another, and stops at the first problem. */
-export class LegacyReader {
+export class SerfMsgpackReader {
   /** Offset of the next byte. It is meaningless once `problem` is set. */
   at: number
   problem: LegacyProblem | undefined
@@ -184,7 +184,7 @@ export interface WritableRecord {
 }
 
 /** Appends the value to `out`. Numbers must be integers that are not negative. */
-export function writeLegacy(out: number[], value: Writable): void {
+export function writeSerfMsgpack(out: number[], value: Writable): void {
   if (value === null) out.push(0xc0)
   else if (typeof value === 'boolean') out.push(value ? 0xc3 : 0xc2)
   else if (typeof value === 'number') writeUint(out, value)
@@ -192,13 +192,13 @@ export function writeLegacy(out: number[], value: Writable): void {
   else if (value instanceof Uint8Array) writeRaw(out, value)
   else if (isList(value)) {
     writeHead(out, value.length, 0x90, 16, 0xdc)
-    for (const item of value) writeLegacy(out, item)
+    for (const item of value) writeSerfMsgpack(out, item)
   } else {
     const keys = Object.keys(value).sort()
     writeHead(out, keys.length, 0x80, 16, 0xde)
     for (const key of keys) {
       writeRaw(out, writeUtf8(key))
-      writeLegacy(out, value[key] ?? null)
+      writeSerfMsgpack(out, value[key] ?? null)
     }
   }
 }

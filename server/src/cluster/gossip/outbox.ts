@@ -6,13 +6,13 @@ import type { ClusterAddress } from '../core/shard-id.ts'
 import { BroadcastQueue } from './broadcast-queue.ts'
 import { type MemberTable, randomBelow } from './member-table.ts'
 import { MAX_PACKET_BYTES, type Message } from './messages.ts'
-import type { Packets } from './packets.ts'
+import type { PacketCodec } from './packet-codec.ts'
 import type { SwimHost, SwimOptions } from './swim-api.ts'
 import { retransmitLimit } from './swim-scaling.ts'
 
 /** Bytes that AES-GCM encryption would add to a packet. Packets leave room for them, even if there is no key. */
 const ENCRYPTION_BYTES = 29
-const MAX_NEWS = 8_192
+const MAX_BROADCASTS = 8_192
 const MAX_USER_MESSAGES = 256
 
 export class Outbox {
@@ -20,16 +20,16 @@ export class Outbox {
   bytesSent = 0
   readonly #options: SwimOptions
   readonly #table: MemberTable
-  readonly #packets: Packets
+  readonly #packets: PacketCodec
   readonly #host: Pick<SwimHost, 'sendPacket'>
-  readonly #news = new BroadcastQueue(MAX_NEWS)
+  readonly #news = new BroadcastQueue(MAX_BROADCASTS)
   readonly #user = new BroadcastQueue(MAX_USER_MESSAGES)
   readonly #parts: Uint8Array[] = []
   /** News is sent only at this time plus a multiple of `gossipIntervalMs`. */
   #phaseMs: number | undefined
   #nextMs = Number.POSITIVE_INFINITY
 
-  constructor(options: SwimOptions, table: MemberTable, packets: Packets, host: Pick<SwimHost, 'sendPacket'>) {
+  constructor(options: SwimOptions, table: MemberTable, packets: PacketCodec, host: Pick<SwimHost, 'sendPacket'>) {
     this.#options = options
     this.#table = table
     this.#packets = packets

@@ -7,12 +7,12 @@
  */
 import type { ClusterAddress } from '../core/shard-id.ts'
 import { formatAddress } from './addresses.ts'
-import type { Awareness } from './awareness.ts'
-import type { Exchanges } from './exchanges.ts'
+import type { LocalHealth } from './local-health.ts'
+import type { MemberStateMachine } from './member-state-machine.ts'
 import { type MemberRecord, type MemberTable, randomBelow } from './member-table.ts'
 import type { Ack, IndirectPing, Message, Nack, Ping } from './messages.ts'
 import type { Outbox } from './outbox.ts'
-import type { StateRules } from './state-rules.ts'
+import type { PushPullSync } from './push-pull-sync.ts'
 import type { SwimHost, SwimOptions } from './swim-api.ts'
 
 const NO_PAYLOAD = new Uint8Array(0)
@@ -44,10 +44,10 @@ interface Relay {
 
 export interface ProberParts {
   readonly table: MemberTable
-  readonly awareness: Awareness
+  readonly awareness: LocalHealth
   readonly outbox: Outbox
-  readonly rules: StateRules
-  readonly exchanges: Exchanges
+  readonly rules: MemberStateMachine
+  readonly exchanges: PushPullSync
 }
 
 export class Prober {

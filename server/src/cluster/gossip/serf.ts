@@ -3,8 +3,8 @@
  * is passed on once. A shard that leaves announces that, so that `serf members` shows it as `left` and not as `failed`.
  */
 import { dropOldest } from '../core/bounded-map.ts'
-import { Fields } from './fields.ts'
-import { LegacyReader, PACKET_LIMITS, writeLegacy } from './msgpack-serf.ts'
+import { FieldReader } from './field-reader.ts'
+import { PACKET_LIMITS, SerfMsgpackReader, writeSerfMsgpack } from './msgpack-serf.ts'
 import type { Outbox } from './outbox.ts'
 
 export interface SerfMessage {
@@ -74,7 +74,7 @@ export class SerfGossip {
 
 export function encodeLeaveIntent({ lTime, node, prune }: Required<Omit<SerfMessage, 'kind'>>): Uint8Array {
   const out: number[] = [LEAVE]
-  writeLegacy(out, { LTime: lTime, Node: node, Prune: prune })
+  writeSerfMsgpack(out, { LTime: lTime, Node: node, Prune: prune })
   return Uint8Array.from(out)
 }
 
@@ -82,9 +82,9 @@ export function decodeSerfMessage(bytes: Uint8Array): SerfMessage | undefined {
   const type = bytes[0]
   if (type === undefined) return undefined
   if (type > QUERY || type === PUSH_PULL) return { kind: 'other', lTime: 0 }
-  const map = new LegacyReader(bytes, 1, PACKET_LIMITS).map()
+  const map = new SerfMsgpackReader(bytes, 1, PACKET_LIMITS).map()
   if (map === undefined) return undefined
-  const fields = new Fields(map)
+  const fields = new FieldReader(map)
   const lTime = fields.uint('LTime', MAX_L_TIME)
   let message: SerfMessage
   if (type === LEAVE) message = { kind: 'leave', lTime, node: fields.name('Node'), prune: fields.flag('Prune') }
@@ -96,9 +96,9 @@ export function decodeSerfMessage(bytes: Uint8Array): SerfMessage | undefined {
 /** Returns undefined if the bytes are malformed, or not from Serf. */
 export function decodeSerfState(bytes: Uint8Array): SerfState | undefined {
   if (bytes[0] !== PUSH_PULL) return undefined
-  const map = new LegacyReader(bytes, 1, STATE_LIMITS).map()
+  const map = new SerfMsgpackReader(bytes, 1, STATE_LIMITS).map()
   if (map === undefined) return undefined
-  const fields = new Fields(map)
+  const fields = new FieldReader(map)
   const state = {
     lTime: fields.uint('LTime', MAX_L_TIME),
     eventLTime: fields.uint('EventLTime', MAX_L_TIME),

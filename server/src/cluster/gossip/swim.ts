@@ -9,15 +9,15 @@
 import { NetError } from '@tickmesh/shared'
 import type { ClusterAddress } from '../core/shard-id.ts'
 import { parseAddress } from './addresses.ts'
-import { Awareness } from './awareness.ts'
-import { Exchanges } from './exchanges.ts'
+import { LocalHealth } from './local-health.ts'
+import { MemberStateMachine } from './member-state-machine.ts'
 import { MemberRecord, MemberTable } from './member-table.ts'
 import { type Message, type NodeState, OUR_VERSIONS } from './messages.ts'
 import { Outbox } from './outbox.ts'
-import { Packets } from './packets.ts'
+import { PacketCodec } from './packet-codec.ts'
 import { Prober } from './prober.ts'
+import { PushPullSync } from './push-pull-sync.ts'
 import { SerfGossip } from './serf.ts'
-import { StateRules } from './state-rules.ts'
 import { Suspicions } from './suspicions.ts'
 import type { SwimHost, SwimOptions } from './swim-api.ts'
 import { encodeTags } from './tags.ts'
@@ -35,14 +35,14 @@ export class Swim {
   /** How many messages were refused, by reason. */
   readonly refused: ReadonlyMap<string, number>
   readonly #options: SwimOptions
-  readonly #packets = new Packets()
+  readonly #packets = new PacketCodec()
   readonly #table: MemberTable
-  readonly #awareness: Awareness
+  readonly #localHealth: LocalHealth
   readonly #suspicions: Suspicions
   readonly #outbox: Outbox
   readonly #serf: SerfGossip
-  readonly #rules: StateRules
-  readonly #exchanges: Exchanges
+  readonly #rules: MemberStateMachine
+  readonly #pushPullSync: PushPullSync
   readonly #prober: Prober
   readonly #refuse: (reason: string) => void
   #isStarted = false
@@ -58,23 +58,23 @@ export class Swim {
     const refused = new Map<string, number>()
     const refuse = (reason: string) => refused.set(reason, (refused.get(reason) ?? 0) + 1)
     const table = new MemberTable(selfOf(options), random)
-    const awareness = new Awareness(lifeguard.awareness ? times.awarenessMax : 1)
+    const awareness = new LocalHealth(lifeguard.awareness ? times.awarenessMax : 1)
     const suspicions = new Suspicions(times, lifeguard.dynamicSuspicion)
     const outbox = new Outbox(options, table, this.#packets, host)
     const serf = new SerfGossip(outbox)
-    const rules = new StateRules(options, { table, suspicions, awareness, outbox }, host, refuse)
-    const exchanges = new Exchanges(options, { table, rules, serf }, host, refuse)
+    const rules = new MemberStateMachine(options, { table, suspicions, awareness, outbox }, host, refuse)
+    const exchanges = new PushPullSync(options, { table, rules, serf }, host, refuse)
     this.#prober = new Prober(options, { table, awareness, outbox, rules, exchanges }, host, refuse)
     this.#options = options
     this.refused = refused
     this.#refuse = refuse
     this.#table = table
-    this.#awareness = awareness
+    this.#localHealth = awareness
     this.#suspicions = suspicions
     this.#outbox = outbox
     this.#serf = serf
     this.#rules = rules
-    this.#exchanges = exchanges
+    this.#pushPullSync = exchanges
   }
 
   get members(): ReadonlyMap<string, MemberRecord> {
@@ -83,7 +83,7 @@ export class Swim {
 
   /** Lifeguard's health score, from 0 (healthy) to 7. */
   get awareness(): number {
-    return this.#awareness.score
+    return this.#localHealth.score
   }
 
   get counts() {
@@ -93,7 +93,7 @@ export class Swim {
 
   get nextMs(): number {
     const nextMs = Math.min(this.#outbox.nextMs, this.#prober.nextMs, this.#suspicions.nextMs, this.#leaveMs)
-    return this.#isLeaving ? nextMs : Math.min(nextMs, this.#exchanges.nextMs)
+    return this.#isLeaving ? nextMs : Math.min(nextMs, this.#pushPullSync.nextMs)
   }
 
   tick(nowMs: number): void {
@@ -107,7 +107,7 @@ export class Swim {
       this.#rules.announceLeft(nowMs)
     }
     this.#prober.tick(nowMs)
-    if (!this.#isLeaving) this.#exchanges.tick(nowMs)
+    if (!this.#isLeaving) this.#pushPullSync.tick(nowMs)
     this.#outbox.tick(nowMs)
   }
 
@@ -117,7 +117,7 @@ export class Swim {
    */
   setCalm(isCalm: boolean, nowMs: number): void {
     this.#prober.setCalm(isCalm, nowMs)
-    this.#exchanges.isCalm = isCalm
+    this.#pushPullSync.isCalm = isCalm
   }
 
   /** Hot path: runs for every packet. */
@@ -138,12 +138,12 @@ export class Swim {
    * - `close`: close the connection without an answer
    */
   asked(_from: ClusterAddress, request: Uint8Array, nowMs: number): Uint8Array | 'more' | 'close' {
-    return this.#exchanges.asked(request, nowMs)
+    return this.#pushPullSync.asked(request, nowMs)
   }
 
   /** Call this with the answer to a request that the host has sent by `exchange`. */
   answered(id: number, answer: Uint8Array | undefined, nowMs: number): void {
-    const seqNo = this.#exchanges.answered(id, answer, nowMs)
+    const seqNo = this.#pushPullSync.answered(id, answer, nowMs)
     if (seqNo !== undefined) this.#prober.ackedOverTcp(seqNo)
   }
 
@@ -152,7 +152,7 @@ export class Swim {
    * delays. Setting the same seeds again changes nothing.
    */
   setSeeds(seeds: readonly ClusterAddress[], nowMs: number): void {
-    this.#exchanges.setSeeds(seeds, nowMs)
+    this.#pushPullSync.setSeeds(seeds, nowMs)
   }
 
   /** Replaces this member's tags, except the tag `cluster`. Throws TOO_LARGE if the tags do not fit. */
@@ -183,7 +183,7 @@ export class Swim {
     if (lateMs < this.#options.times.probeTimeoutMs) return
     this.#suspicions.delay(lateMs)
     this.#prober.delay(lateMs)
-    this.#awareness.add(1)
+    this.#localHealth.add(1)
   }
 
   /**

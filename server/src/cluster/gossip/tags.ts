@@ -4,7 +4,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { MAX_META_BYTES } from './messages.ts'
-import { LegacyReader, writeLegacy } from './msgpack-serf.ts'
+import { SerfMsgpackReader, writeSerfMsgpack } from './msgpack-serf.ts'
 import { readUtf8 } from './utf8.ts'
 
 export type Tags = Readonly<Record<string, string>>
@@ -29,7 +29,7 @@ export function encodeTags(tags: Tags): Uint8Array {
 
 function writeTags(tags: Tags): number[] {
   const out: number[] = [MAGIC]
-  writeLegacy(out, tags)
+  writeSerfMsgpack(out, tags)
   return out
 }
 
@@ -43,7 +43,7 @@ export function decodeTags(meta: Uint8Array): Tags | undefined {
     const role = readUtf8(meta)
     return role === undefined ? undefined : { role }
   }
-  const map = new LegacyReader(meta, 1, { maxDepth: 1, maxItems: 256, maxRawBytes: MAX_META_BYTES }).map()
+  const map = new SerfMsgpackReader(meta, 1, { maxDepth: 1, maxItems: 256, maxRawBytes: MAX_META_BYTES }).map()
   if (map === undefined) return undefined
   const entries: [string, string][] = []
   for (const [key, value] of map) {

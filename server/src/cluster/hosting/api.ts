@@ -9,7 +9,7 @@ import type { Keyframe, StandbyMode, StandbyStream } from '../../room/match/stan
 import type { NoteEvent } from '../core/cluster-events.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { Membership } from '../membership/membership.ts'
-import type { MigrationCallbacks } from '../migration/migrate-api.ts'
+import type { MigrationCallbacks } from '../migration/migration-api.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
 import type { StandbyApi } from '../standby/standby.ts'
 import type { StandbyCallbacks } from '../standby/standby-api.ts'
@@ -27,16 +27,16 @@ export interface HostedRoom {
 }
 
 /** What the cluster uses of a room. */
-export type KeptRoom = Pick<
+export type HostedServerRoom = Pick<
   ServerRoom,
   'match' | 'seats' | 'news' | 'backup' | 'lifecycle' | 'committed' | 'saves' | 'parts'
 >
 
 /** The room host of this server, which creates, restores and closes rooms. */
 export interface KeptHost {
-  openRoom(id: string, room: HostedRoom): KeptRoom
+  openRoom(id: string, room: HostedRoom): HostedServerRoom
   openReplica(keyframe: Keyframe): RoomReplica
-  restoreRoom(id: string, room: HostedRoom, replica: RoomReplica, late?: Uint8Array): KeptRoom
+  restoreRoom(id: string, room: HostedRoom, replica: RoomReplica, late?: Uint8Array): HostedServerRoom
   /** Lets players connect to a room before it moves here. Pass undefined to accept no more players. */
   expectRoom(id: string, replica: RoomReplica | undefined): void
   /** How many players have already connected here to a room that will move here. */
@@ -45,7 +45,7 @@ export interface KeptHost {
   dropRoom(id: string, reason: CloseReason): void
   /** Closes a room that another shard runs now, and sends its players to that shard. */
   handOver(id: string, place: { readonly url: string; readonly epoch: EpochTriple }): void
-  roomNamed(id: string): KeptRoom | undefined
+  roomNamed(id: string): HostedServerRoom | undefined
   readonly formerFeeds?: { readonly areWatched: boolean }
   /** How busy the host is, from 0 to 1 (full). */
   readonly load: number
@@ -75,7 +75,7 @@ export interface HostingOptions extends ResumeOptions {
   /** Called after the use of a protocol of the node, which may now have something to do earlier than planned. */
   readonly wake: () => void
   readonly note: NoteEvent
-  /** Writes journals to disk, so that rooms can continue after all shards were restarted. */
+  /** Writes journals to disk, so that rooms can resume after all shards were restarted. */
   readonly store?: JournalStore
   /** Called when a room starts to run here. Players who wait for it can join now. */
   readonly onOpened?: (room: string) => void
@@ -88,7 +88,7 @@ export interface HostingOptions extends ResumeOptions {
 /** What happened to rooms on this shard, for operators. */
 export interface HostingCounts {
   readonly takenOver: number
-  /** How many ticks the last takeover had to compute before the room could continue. */
+  /** How many ticks the last takeover had to compute before the room could resume. */
   readonly replayedTicks: number
   /** How long the last takeover took. */
   readonly replayMs: number

@@ -4,42 +4,42 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
-import { OfferedRooms } from '../../journal/offered-rooms.ts'
+import { RecoveryOffers } from '../../journal/recovery-offers.ts'
 import { abandonMatch, blaming, replayRefusal } from '../../journal/resume-journal.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
-import { whenFinished } from '../../journal/when-finished.ts'
+import { whenRoomFinished } from '../../journal/when-room-finished.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
-import type { StoppedAt } from '../migration/migrate-api.ts'
+import type { StoppedAt } from '../migration/migration-api.ts'
 import type { CopyClaim } from '../ownership/api.ts'
 import {
   type HostedRoom,
+  type HostedServerRoom,
   type HostingCounts,
   type HostingNode,
   type HostingOptions,
   type KeptHost,
-  type KeptRoom,
   NO_HOSTING,
   type ShardCallbacks,
 } from './api.ts'
-import { RoomLister } from './room-lister.ts'
-import { RoomUpgrades, unpackMoving } from './room-upgrades.ts'
+import { ListingPublisher } from './listing-publisher.ts'
+import { RoomUpgrades, unpackUpgradeState } from './room-upgrades.ts'
 
 /** Tells clients why they are disconnected. They connect again, and are sent to the shard that runs the room. */
-const NOT_OURS: CloseReason = {
+const NOT_OWNER: CloseReason = {
   code: 'STALE_EPOCH',
   message: 'this server does not run the room any more. The client reconnects by itself.',
 }
 
-interface Hosted {
+interface HostedEntry {
   epoch: RoomEpoch
   readonly stream: RoomStandbyStream
   /** The room's last tick, if it was stopped here because it moves to another shard. */
   stoppedAfter: number | undefined
 }
 
-interface Restoring {
+interface RestoreOptions {
   /** Only in a live migration: the inputs that the last owner had not used. */
   readonly late?: Uint8Array
   readonly isRestarted?: boolean
@@ -51,13 +51,13 @@ export class HostedRooms {
   readonly counts: { -readonly [K in keyof HostingCounts]: HostingCounts[K] } = { ...NO_HOSTING }
   readonly #options: HostingOptions
   readonly #host: KeptHost
-  readonly #rooms = new Map<string, Hosted>()
+  readonly #rooms = new Map<string, HostedEntry>()
 
-  readonly #offered: OfferedRooms
-  readonly #lister: RoomLister
+  readonly #offered: RecoveryOffers
+  readonly #listingPublisher: ListingPublisher
   readonly #upgrades: RoomUpgrades
   /** The room that is being taken over, with the time and the tick at which that began. */
-  #begun: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
+  #currentTakeover: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
   /** The journals are for another process now, so this one neither offers nor drops any. */
   #isClosing = false
   #isDraining = false
@@ -68,8 +68,8 @@ export class HostedRooms {
   constructor(options: HostingOptions) {
     this.#options = options
     this.#host = options.host
-    this.#offered = new OfferedRooms(options)
-    this.#lister = new RoomLister(() => this.#node?.lobby, options.note)
+    this.#offered = new RecoveryOffers(options)
+    this.#listingPublisher = new ListingPublisher(() => this.#node?.lobby, options.note)
     this.#upgrades = new RoomUpgrades(options)
   }
 
@@ -83,7 +83,7 @@ export class HostedRooms {
     return hosted?.stoppedAfter === undefined ? hosted?.epoch : undefined
   }
 
-  /** Whether this shard could take over a room that it does not run: it stopped the room for a move, or has a copy. */
+  /** Whether this shard could take over a room that it does not run: it stopped the room for a migration, or has a copy. */
   standsBy(id: string): boolean {
     return this.#rooms.get(id)?.stoppedAfter !== undefined || this.#node?.standby.held.has(id) === true
   }
@@ -102,7 +102,7 @@ export class HostedRooms {
   /** A room has ended. It leaves the lobby, but keeps its standbys until the game has finished its work: see `over`. */
   ended(id: string): void {
     this.#rooms.get(id)?.stream.ended()
-    this.#lister.unlist(id)
+    this.#listingPublisher.unlist(id)
   }
 
   /**
@@ -113,12 +113,12 @@ export class HostedRooms {
     return this.#forget(id, 'ended')
   }
 
-  /** This shard has left the cluster. Keeps the state of its rooms, unless others continue them (`isReplaced`). */
+  /** This shard has left the cluster. Keeps the state of its rooms, unless others resume them (`isReplaced`). */
   closeAll(isReplaced = false): void {
     for (const id of [...this.#rooms.keys()]) this.#close(id, 'removed')
     this.#offered.left(isReplaced)
-    this.#begun = undefined
-    this.#lister.clear()
+    this.#currentTakeover = undefined
+    this.#listingPublisher.clear()
   }
 
   /** @internal Call this before the server stops and closes its rooms. Returns their epochs. */
@@ -146,7 +146,7 @@ export class HostedRooms {
     if (this.#isClosing) return
     this.#offered.expire()
     for (const id of this.#offered.stored.expire()) this.#options.onGivenUp?.(id)
-    for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#list(id, hosted)
+    for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#publishListing(id, hosted)
   }
 
   /** What the protocols of the cluster call. */
@@ -161,12 +161,12 @@ export class HostedRooms {
       // If an older room with this id still runs here, it is closed first.
       this.#close(id, 'lost-ownership')
       this.#offered.withdraw(id, 'a new room has taken its name')
-      return this.#run(id, epoch, (about) => this.#host.openRoom(id, { ...about, created, version }))
+      return this.#startRoom(id, epoch, (about) => this.#host.openRoom(id, { ...about, created, version }))
     },
     prepare: (id, maxMs) => {
       // A refusal could end the match. Its coordinator waits instead, until this shard has left.
       if (this.#isClosing) return false
-      if (maxMs > 0) this.#begin(id)
+      if (maxMs > 0) this.#beginTakeover(id)
       const copy = this.#prefersStored(id) ? undefined : this.#node?.standby.replicaOf(id)
       if (!(copy instanceof RoomReplica)) return this.#offered.prepare(id, maxMs)
       const crashes = this.#options.keeping?.crashes
@@ -197,10 +197,10 @@ export class HostedRooms {
     close: (id, why) => this.#close(id, why),
     handedOver: (id, to, url, epoch) => {
       if (this.#rooms.get(id)?.stoppedAfter === undefined) return
-      this.#lister.unlist(id)
+      this.#listingPublisher.unlist(id)
       this.#forget(id, 'moved')
-      if (this.#options.carries === true) this.#host.dropRoom(id, NOT_OURS)
-      else this.#host.handOver(id, { url, epoch: tripleOf(epoch) })
+      if (this.#options.carries === true) this.#host.dropRoom(id, NOT_OWNER)
+      else this.#host.handOver(id, { url, epoch: epochTriple(epoch) })
       const name = this.#memberOf(to)?.name ?? to
       this.#options.note('room-moved', `the room "${id}" has moved to the shard ${name} (${url})`)
     },
@@ -239,7 +239,7 @@ export class HostedRooms {
     announce: (id, url) => {
       if (this.#options.carries !== true) this.#host.roomNamed(id)?.news.announceMove(url)
     },
-    // Proxied players never connect to the target in advance. With 0 players, the move does not wait for them.
+    // Proxied players never connect to the target in advance. With 0 players, the migration does not wait for them.
     connected: (id) => {
       if (this.#options.carries === true) return 0
       const players = this.#host.roomNamed(id)?.seats.players ?? []
@@ -256,14 +256,14 @@ export class HostedRooms {
       hosted.stoppedAfter = stopped.tick
       return stopped
     },
-    goOn: (id, epoch) => this.#goOn(id, epoch),
+    goOn: (id, epoch) => this.#resumeStopped(id, epoch),
     calledOff: (id) => {
       const room = this.#host.roomNamed(id)
       room?.news.announceMove('')
       room?.lifecycle.openInputs()
     },
     runsElsewhere: (id) => {
-      if (this.#options.carries === true) this.#host.roomNamed(id)?.seats.redial(NOT_OURS)
+      if (this.#options.carries === true) this.#host.roomNamed(id)?.seats.redial(NOT_OWNER)
     },
     expect: (id, isExpected) => {
       const replica = isExpected ? this.#node?.standby.replicaOf(id) : undefined
@@ -271,7 +271,7 @@ export class HostedRooms {
     },
     arrived: (id) => this.#host.arrived(id),
     openAt: (id, epoch, stopped) =>
-      stopped.isUpgrade === true ? this.#upgradeAt(id, epoch, stopped) : this.#openAt(id, epoch, stopped),
+      stopped.isUpgrade === true ? this.#resumeUpgraded(id, epoch, stopped) : this.#resumeMigrated(id, epoch, stopped),
     isWatched: () => this.#host.formerFeeds?.areWatched === true,
     upgrades: () => this.#upgrades,
   } satisfies ShardCallbacks
@@ -290,35 +290,35 @@ export class HostedRooms {
   }
 
   /** Remembers when the takeover of a room began, and after which tick. */
-  #begin(id: string): { readonly ms: number; readonly tick: number | undefined } {
-    if (this.#begun?.id === id) return this.#begun
+  #beginTakeover(id: string): { readonly ms: number; readonly tick: number | undefined } {
+    if (this.#currentTakeover?.id === id) return this.#currentTakeover
     const copy = this.#node?.standby.replicaOf(id)
     const tick = copy instanceof RoomReplica ? copy.replayed : this.#offered.tickOf(id)
-    this.#begun = { id, ms: this.#options.nowMs(), tick }
-    return this.#begun
+    this.#currentTakeover = { id, ms: this.#options.nowMs(), tick }
+    return this.#currentTakeover
   }
 
   #takeOver(id: string, epoch: RoomEpoch): boolean {
     const hosted = this.#rooms.get(id)
-    // Continues the room that was stopped here, unless this shard has since received a newer copy of it.
+    // Resumes the room that was stopped here, unless this shard has since received a newer copy of it.
     if (
       hosted?.stoppedAfter !== undefined &&
       !isNewer(this.#node?.standby.held.get(id), hosted.epoch) &&
       compareEpochs(this.#offered.epochOf(id) ?? hosted.epoch, hosted.epoch) <= 0
     ) {
-      this.#goOn(id, epoch)
-      // `#goOn` does nothing if the room was closed in the meantime.
+      this.#resumeStopped(id, epoch)
+      // `#resumeStopped` does nothing if the room was closed in the meantime.
       return this.epochOf(id) !== undefined
     }
     const { note, nowMs, store } = this.#options
-    const from = this.#begin(id)
-    this.#begun = undefined
+    const from = this.#beginTakeover(id)
+    this.#currentTakeover = undefined
     const generation = this.#offered.epochOf(id)?.generation
     const isOrphan = store?.isOrphan?.(id) === true
     const stored = this.#prefersStored(id) ? this.#offered.take(id) : undefined
     const replica = stored?.replica ?? this.#node?.standby.takeOver(id, epoch, nowMs())
     const isStored = replica === stored?.replica
-    if (!(replica instanceof RoomReplica) || this.#refuses(id, replica, !isStored || isOrphan)) return false
+    if (!(replica instanceof RoomReplica) || this.#rejectsReplica(id, replica, !isStored || isOrphan)) return false
     if (isStored && (isOrphan || this.#node?.standby.held.has(id) === true))
       this.#node?.standby.succeed(id, epoch, nowMs())
     // A journal with ticks is that of a sibling that has just died, so its players are back as soon as in any failover.
@@ -346,7 +346,7 @@ export class HostedRooms {
   }
 
   /** The copy of a standby has to pass the same checks as a journal. */
-  #refuses(id: string, replica: RoomReplica, hasCrashed: boolean): boolean {
+  #rejectsReplica(id: string, replica: RoomReplica, hasCrashed: boolean): boolean {
     const { keeping, note } = this.#options
     let why = keeping?.crashes?.resumes(id, hasCrashed)
     if (why === undefined) blaming(keeping?.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
@@ -358,7 +358,7 @@ export class HostedRooms {
     return true
   }
 
-  #openAt(id: string, epoch: RoomEpoch, stopped: StoppedAt): boolean {
+  #resumeMigrated(id: string, epoch: RoomEpoch, stopped: StoppedAt): boolean {
     const { note, nowMs } = this.#options
     const standby = this.#node?.standby
     const replica = standby?.replicaOf(id)
@@ -383,8 +383,8 @@ export class HostedRooms {
     return this.#restore(id, epoch, replica, { late: stopped.late })
   }
 
-  /** Continues a room that a shard of another version has stopped. */
-  #upgradeAt(id: string, epoch: RoomEpoch, { tick, late: state, level }: StoppedAt): boolean {
+  /** Resumes a room that a shard of another version has stopped. */
+  #resumeUpgraded(id: string, epoch: RoomEpoch, { tick, late: state, level }: StoppedAt): boolean {
     const { note, nowMs, store } = this.#options
     const replica = this.#upgrades.convert(state, level)
     if (typeof replica === 'string') {
@@ -397,7 +397,7 @@ export class HostedRooms {
     if (replica.tick !== tick) return false
     this.#node?.standby.succeed(id, epoch, nowMs())
     // If this version fails, a rollback resumes the match from its state before the conversion.
-    const keyframe = store?.sync && unpackMoving(state, level)
+    const keyframe = store?.sync && unpackUpgradeState(state, level)
     const inherits =
       keyframe !== undefined && store?.receive?.({ id, epoch, journal: { keyframe, records: [] } }) === true
     if (!this.#restore(id, epoch, replica, { inherits })) {
@@ -408,12 +408,12 @@ export class HostedRooms {
     return true
   }
 
-  /** Continues a room on this shard, from a copy of it. */
+  /** Resumes a room on this shard, from a copy of it. */
   #restore(
     id: string,
     epoch: RoomEpoch,
     replica: RoomReplica,
-    { late, isRestarted = false, inherits = false }: Restoring,
+    { late, isRestarted = false, inherits = false }: RestoreOptions,
   ): boolean {
     try {
       replica.replay(Number.POSITIVE_INFINITY)
@@ -432,7 +432,12 @@ export class HostedRooms {
     this.#close(id, 'lost-ownership')
     const { created } = replica.head
     const more = { created, isRestarted, suspend: () => this.#suspend(id) }
-    return this.#run(id, epoch, (about) => this.#host.restoreRoom(id, { ...about, ...more }, replica, late), inherits)
+    return this.#startRoom(
+      id,
+      epoch,
+      (about) => this.#host.restoreRoom(id, { ...about, ...more }, replica, late),
+      inherits,
+    )
   }
 
   /** This shard stays the room's owner, so that its players wait, and no new room takes its name. */
@@ -441,10 +446,10 @@ export class HostedRooms {
     return epoch !== undefined && this.#offered.stored.suspend(id, epoch) && this.#forget(id, 'moved')
   }
 
-  #run(
+  #startRoom(
     id: string,
     epoch: RoomEpoch,
-    open: (about: Omit<HostedRoom, 'created'>) => KeptRoom,
+    open: (about: Omit<HostedRoom, 'created'>) => HostedServerRoom,
     inherits = false,
   ): boolean {
     const { mode, note, nowMs, store, wake } = this.#options
@@ -453,10 +458,10 @@ export class HostedRooms {
       store?.record(id, record)
     })
     this.#options.keeping?.crashes?.start()
-    const hosted: Hosted = { epoch, stream, stoppedAfter: undefined }
+    const hosted: HostedEntry = { epoch, stream, stoppedAfter: undefined }
     this.#rooms.set(id, hosted)
     try {
-      stream.room = open({ epoch: tripleOf(epoch), standby: stream })
+      stream.room = open({ epoch: epochTriple(epoch), standby: stream })
     } catch (error) {
       this.#rooms.delete(id)
       note(
@@ -466,24 +471,23 @@ export class HostedRooms {
       return false
     }
     this.#node?.standby.protect(id, epoch, stream, nowMs())
-    if (store !== undefined) stream.writeTo(store, id, epoch, inherits || this.#writesAtOnce(id, hosted))
+    if (store !== undefined) stream.writeTo(store, id, epoch, inherits || this.#writeJournalNow(id, hosted))
     this.#offered.resumed(id)
     // The lobby lists the room only now, when its listing is complete. Otherwise a private room could appear for a
     // moment, or matchmaking could miss the room's attributes.
-    this.#list(id, hosted)
+    this.#publishListing(id, hosted)
     this.#options.onOpened?.(id)
     return true
   }
 
   /** Without a standby, a migrated room needs its journal before the last owner deletes its own. */
-  #writesAtOnce(id: string, { epoch, stream }: Hosted): boolean {
+  #writeJournalNow(id: string, { epoch, stream }: HostedEntry): boolean {
     const { store } = this.#options
     if (store?.syncsAll !== true || stream.room?.match.tick === 0) return false
     return store.receive?.({ id, epoch, journal: { keyframe: stream.keyframe('for-restart'), records: [] } }) === true
   }
 
-  /** Continues a room that was stopped here. */
-  #goOn(id: string, epoch: RoomEpoch): void {
+  #resumeStopped(id: string, epoch: RoomEpoch): void {
     const [room, hosted] = [this.#host.roomNamed(id), this.#rooms.get(id)]
     if (room === undefined || hosted === undefined) return
     const { nowMs, note, onOpened, store } = this.#options
@@ -491,7 +495,7 @@ export class HostedRooms {
     hosted.stoppedAfter = undefined
     hosted.stream.standbyTick = NOT_YET
     if (store !== undefined) hosted.stream.writeTo(store, id, epoch)
-    room.lifecycle.stay(tripleOf(epoch))
+    room.lifecycle.stay(epochTriple(epoch))
     this.#node?.standby.unprotect(id, 'moved', nowMs())
     this.#node?.standby.protect(id, epoch, hosted.stream, nowMs())
     onOpened?.(id)
@@ -501,17 +505,18 @@ export class HostedRooms {
   #close(id: string, why: 'lost-ownership' | 'removed'): void {
     const hosted = this.#rooms.get(id)
     if (hosted === undefined) return
-    this.#lister.unlist(id)
-    if (why === 'removed' && !(this.#isClosing && this.#host.roomNamed(id) === undefined)) this.#shelve(id, hosted)
+    this.#listingPublisher.unlist(id)
+    if (why === 'removed' && !(this.#isClosing && this.#host.roomNamed(id) === undefined))
+      this.#storeForRejoin(id, hosted)
     this.#forget(id, 'moved')
     this.#options.note(
       'room-taken',
       `closed the room "${id}", because this shard does not own it any more (${why}). Its players reconnect by themselves`,
     )
-    this.#host.dropRoom(id, NOT_OURS)
+    this.#host.dropRoom(id, NOT_OWNER)
   }
 
-  #shelve(id: string, { epoch, stream }: Hosted): void {
+  #storeForRejoin(id: string, { epoch, stream }: HostedEntry): void {
     void this.#options.store?.shelved(id)
     try {
       this.#offered.stored.put({ id, epoch, journal: { keyframe: stream.keyframe(), records: [] } })
@@ -528,18 +533,18 @@ export class HostedRooms {
     const { store } = this.#options
     const room = why === 'ended' && store?.sync !== undefined ? this.#rooms.get(id)?.stream.room : undefined
     if (!this.#rooms.delete(id)) return false
-    store?.ended(id, room && whenFinished(room))
+    store?.ended(id, room && whenRoomFinished(room))
     this.#node?.standby.unprotect(id, why, this.#options.nowMs())
     return true
   }
 
-  #list(id: string, { epoch, stream }: Hosted): void {
+  #publishListing(id: string, { epoch, stream }: HostedEntry): void {
     const about = {
       draining: this.#isDraining && !this.#playsOn,
       standbys: stream.standbys,
       namesGame: this.#options.hasSeveralGames,
     }
-    this.#lister.list(id, epoch, this.#host.roomNamed(id), about)
+    this.#listingPublisher.list(id, epoch, this.#host.roomNamed(id), about)
   }
 }
 
@@ -547,6 +552,6 @@ function isNewer(copy: CopyClaim | undefined, than: RoomEpoch): boolean {
   return copy !== undefined && compareEpochs(copy.epoch, than) > 0
 }
 
-export function tripleOf({ generation, view, k }: RoomEpoch): EpochTriple {
+export function epochTriple({ generation, view, k }: RoomEpoch): EpochTriple {
   return [generation, view, k]
 }

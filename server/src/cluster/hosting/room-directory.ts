@@ -1,22 +1,22 @@
 /**
  * Finds the shard that runs a room, for players who connect to this shard. If the room's shard may have died and this
- * shard has a copy of the room, players wait here for a while, because the room may continue here.
+ * shard has a copy of the room, players wait here for a while, because the room may resume here.
  */
 import { NetError } from '@tickmesh/shared'
 import { type EpochTriple, type HelloMessage, isStaleEpoch, type Link, versionText } from '@tickmesh/shared/internal'
 import type {
   Cancellation,
-  Elsewhere,
-  Found,
   OtherShard,
   ProxiedFrom,
   ProxyConnection,
+  RemoteRoom,
   RoomDirectory,
+  RoomLookupResult,
 } from '../../connections/room-directory.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from '../ownership/api.ts'
-import { versionFields } from '../ownership/versions.ts'
-import { tripleOf } from './hosted-rooms.ts'
+import { versionFields } from '../ownership/game-versions.ts'
+import { epochTriple } from './hosted-rooms.ts'
 
 /** Finds and creates rooms in the cluster. */
 export interface RoomSource {
@@ -37,17 +37,17 @@ export interface RoomSource {
 
 export interface RoomGateOptions {
   readonly owned: (room: string) => RoomEpoch | undefined
-  /** Whether this shard could continue a room if its owner dies. */
+  /** Whether this shard could resume a room if its owner dies. */
   readonly standsBy: (room: string) => boolean
   /** Whether the room's shard answers. Undefined if it has an address of its own, where clients find that out. */
-  readonly answers?: (place: Elsewhere) => Promise<boolean> | undefined
+  readonly answers?: (place: RemoteRoom) => Promise<boolean> | undefined
   readonly nowMs: () => number
   /** Calls a function after a delay. The returned function cancels the call. */
   readonly after: (ms: number, run: () => void) => () => void
   /** How long this shard looks for a player's room, in ms. Must be shorter than the time limit of the handshake. */
   readonly patienceMs: number
   /** Proxies a client to the room's shard. Returns undefined if the client should connect to that shard itself. */
-  readonly carry?: (hello: HelloMessage, link: Link, place: Elsewhere, address: string) => ProxyConnection | undefined
+  readonly carry?: (hello: HelloMessage, link: Link, place: RemoteRoom, address: string) => ProxyConnection | undefined
   /** Whether this shard is handing its matches to shards of another version at the moment. */
   readonly isUpgrading?: () => boolean
   /** Where new players may go while this shard stops. */
@@ -75,7 +75,7 @@ export class RoomGate implements RoomDirectory {
     this.options = options
   }
 
-  find(room: string, signal: () => Cancellation, left?: EpochTriple): Found | Promise<Found> {
+  find(room: string, signal: () => Cancellation, left?: EpochTriple): RoomLookupResult | Promise<RoomLookupResult> {
     return this.here(room) ?? this.ask((source) => this.locate(source, room), room, signal(), left)
   }
 
@@ -85,7 +85,7 @@ export class RoomGate implements RoomDirectory {
     attributes?: Readonly<Record<string, unknown>>,
     schema?: number,
     build?: string,
-  ): Found | Promise<Found> {
+  ): RoomLookupResult | Promise<RoomLookupResult> {
     const request = {
       id: room,
       ...(attributes === undefined ? {} : { attributes }),
@@ -125,7 +125,7 @@ export class RoomGate implements RoomDirectory {
   carry(
     hello: HelloMessage,
     link: Link,
-    place: Elsewhere,
+    place: RemoteRoom,
     { address, carried }: ProxiedFrom,
   ): ProxyConnection | undefined {
     return carried ? undefined : this.options.carry?.(hello, link, place, address)
@@ -141,10 +141,10 @@ export class RoomGate implements RoomDirectory {
     return asked
   }
 
-  private here(room: string): Found | undefined {
+  private here(room: string): RoomLookupResult | undefined {
     const epoch = this.options.owned(room)
     if (epoch === undefined || this.source()?.mayAct() !== true) return undefined
-    return { kind: 'here', epoch: tripleOf(epoch) }
+    return { kind: 'here', epoch: epochTriple(epoch) }
   }
 
   private async ask(
@@ -152,7 +152,7 @@ export class RoomGate implements RoomDirectory {
     room: string,
     signal: Cancellation,
     left?: EpochTriple,
-  ): Promise<Found> {
+  ): Promise<RoomLookupResult> {
     const { nowMs, patienceMs } = this.options
     const startMs = nowMs()
     const leftMs = (): number => {
@@ -192,7 +192,7 @@ export class RoomGate implements RoomDirectory {
    * the cluster has named no new owner yet. If both shards have one address, this one finds out whether the owner is dead.
    * Otherwise the player waits if this shard could take over the room.
    */
-  private async isLeft(room: string, place: Elsewhere, left: EpochTriple | undefined): Promise<boolean> {
+  private async isLeft(room: string, place: RemoteRoom, left: EpochTriple | undefined): Promise<boolean> {
     if (left === undefined || isStaleEpoch(left, place.epoch)) return false
     const answer = this.options.answers?.(place)
     return answer === undefined ? this.options.standsBy(room) : (await this.wait(room, ANSWER_MS, answer)) !== true
@@ -221,6 +221,6 @@ function outdated(room: string, why: string): NetError {
   return new NetError('SCHEMA_MISMATCH', `cannot create the room "${room}": ${why}.`, 'Reload the page.')
 }
 
-function placeOf({ id, owner, url, epoch }: RoomPlace): Elsewhere {
-  return { room: id, url, shard: owner, epoch: tripleOf(epoch) }
+function placeOf({ id, owner, url, epoch }: RoomPlace): RemoteRoom {
+  return { room: id, url, shard: owner, epoch: epochTriple(epoch) }
 }

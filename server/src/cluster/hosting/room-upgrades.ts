@@ -15,10 +15,10 @@ import {
 } from '@tickmesh/shared/internal'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
-import { MAX_HANDOFF_BYTES } from '../../room/players/handoff-inputs.ts'
+import { MAX_HANDOFF_BYTES } from '../../room/players/migration-inputs.ts'
 import { bytes, COUNT } from '../core/message-fields.ts'
-import type { UpgradeCallbacks } from '../migration/migrate-api.ts'
-import type { HostingOptions, KeptRoom } from './api.ts'
+import type { UpgradeCallbacks } from '../migration/migration-api.ts'
+import type { HostedServerRoom, HostingOptions } from './api.ts'
 
 const NEW_VERSION: CloseReason = {
   code: 'SCHEMA_MISMATCH',
@@ -37,7 +37,7 @@ const readKeyframe = readerOf(
   }),
 )
 
-export function unpackMoving(state: Uint8Array, level: Uint8Array | undefined): MovingRoom | undefined {
+export function unpackUpgradeState(state: Uint8Array, level: Uint8Array | undefined): MovingRoom | undefined {
   const decoded = decodeControl(state, LIMITS)
   const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
   return keyframe && { ...keyframe, ...(level && { level }) }
@@ -46,7 +46,7 @@ export function unpackMoving(state: Uint8Array, level: Uint8Array | undefined): 
 export class RoomUpgrades implements UpgradeCallbacks {
   readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'note'>
   /** Rooms of which the log has said why they stay. They are offered again and again, because their state changes. */
-  readonly #explained = new WeakSet<KeptRoom>()
+  readonly #explained = new WeakSet<HostedServerRoom>()
 
   constructor(options: Pick<HostingOptions, 'host' | 'upgrader' | 'note'>) {
     this.#options = options
@@ -76,7 +76,7 @@ export class RoomUpgrades implements UpgradeCallbacks {
 
   /** Returns a copy of the room in this shard's version, or why there is none. */
   convert(state: Uint8Array, level?: Uint8Array): RoomReplica | string {
-    const keyframe = unpackMoving(state, level)
+    const keyframe = unpackUpgradeState(state, level)
     if (keyframe === undefined) return 'its state cannot be read'
     try {
       return this.#options.upgrader?.upgrade(keyframe) ?? 'this shard cannot convert matches'

@@ -4,23 +4,23 @@
  */
 
 import { compareStamps, type Stamp } from './crdt/hybrid-clock.ts'
-import type { HashTree, Leaf } from './crdt/merkle.ts'
+import type { Leaf, MerkleTree } from './crdt/merkle-tree.ts'
 import type { ChatLine } from './lobby-api.ts'
 import type { LobbyLimits } from './lobby-rules.ts'
-import { canonical } from './plain.ts'
+import { canonical } from './plain-data.ts'
 
 export interface StampedLine extends ChatLine {
   readonly stamp: Stamp
 }
 
 export class ChatLines {
-  readonly #tree: HashTree
+  readonly #tree: MerkleTree
   readonly #limits: Pick<LobbyLimits, 'maxLines' | 'maxLinesPerChannel'>
   readonly #channels = new Map<string, StampedLine[]>()
   #count = 0
 
   /** `tree` has the hashes of all lines. */
-  constructor(tree: HashTree, limits: Pick<LobbyLimits, 'maxLines' | 'maxLinesPerChannel'>) {
+  constructor(tree: MerkleTree, limits: Pick<LobbyLimits, 'maxLines' | 'maxLinesPerChannel'>) {
     this.#tree = tree
     this.#limits = limits
   }

@@ -13,7 +13,7 @@ export interface ListedRoom {
   readonly url: string
   readonly epoch: RoomEpoch
   /**
-   * `recovering`: the owner failed, and another shard may soon continue the room. `lost`: the owner and all shards with
+   * `recovering`: the owner failed, and another shard may soon resume the room. `lost`: the owner and all shards with
    * a copy of the room have failed. The room is shown for another minute.
    */
   readonly state: 'open' | 'full' | 'closed' | 'recovering' | 'lost'
@@ -24,7 +24,7 @@ export interface ListedRoom {
    * Strings, numbers and booleans to filter by, such as `mode`, `map`, `skill` or `code`. At most 1 kB when encoded.
    */
   readonly attributes: Readonly<Record<string, string | number | boolean>>
-  /** The shards with a live copy of the room, which could continue it. For display only. Left out if there are none. */
+  /** The shards with a live copy of the room, which could resume it. For display only. Left out if there are none. */
   readonly holders?: readonly ShardId[]
   /** On a server with several games: the `schemaHash` of the room's game, as 8 hexadecimal digits. */
   readonly schema?: string | undefined

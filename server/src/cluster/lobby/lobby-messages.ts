@@ -8,26 +8,26 @@ import {
   listOf,
   oneOf,
   optional,
-  type Read,
   readerOf,
   record,
   shape,
+  type Validated,
   where,
 } from '@tickmesh/shared/internal'
 import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-fields.ts'
 import type { StampedLine } from './chat.ts'
-import type { MapDigest } from './crdt/all-shard-entries.ts'
 import type { DotEntry } from './crdt/dot-store.ts'
-import { LEAVES } from './crdt/merkle.ts'
+import { LEAVES } from './crdt/merkle-tree.ts'
 import { DOT, DOTS, KEY, MAX_ITEMS, OPERATION, STAMP, STORE, TEXT, VALUE } from './crdt/operation.ts'
+import type { MapDigest } from './crdt/replicated-shard-entries.ts'
 import type { MapChunk, MapEntry } from './crdt/shard-entries.ts'
 
-export type LobbyMessage = Read<typeof MESSAGE>
+export type LobbyMessage = Validated<typeof MESSAGE>
 export type DigestMessage = Extract<LobbyMessage, { readonly type: 'digest' }>
 export type DeltaMessage = Extract<LobbyMessage, { readonly type: 'delta' }>
-export type WholeMessage = Extract<LobbyMessage, { readonly type: 'whole' }>
-export type MendMessage = Extract<LobbyMessage, { readonly type: 'mend' }>
-export type KnownDigest = Read<typeof KNOWN_DIGEST>
+export type FullStateMessage = Extract<LobbyMessage, { readonly type: 'whole' }>
+export type RepairMessage = Extract<LobbyMessage, { readonly type: 'mend' }>
+export type KnownDigest = Validated<typeof KNOWN_DIGEST>
 
 /** The most operations in `KnownDigest.waiting`. */
 export const MAX_WAITING = 64

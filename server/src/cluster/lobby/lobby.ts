@@ -5,27 +5,27 @@
 
 import { NetError } from '@tickmesh/shared'
 import { PARTY_CODE_LENGTH } from '@tickmesh/shared/internal'
-import { drawCode } from '../core/code.ts'
+import { drawCode } from '../core/invite-code.ts'
 import type { Protocol, ProtocolHost } from '../core/protocol.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { type Membership, memberOf, oldestOf } from '../membership/membership.ts'
+import { AntiEntropy } from './anti-entropy.ts'
 import { Bans } from './bans.ts'
 import type { StampedLine } from './chat.ts'
-import { AllShardEntries } from './crdt/all-shard-entries.ts'
-import { rootOf, type TextHash } from './crdt/merkle.ts'
+import { CrdtState } from './crdt/crdt-state.ts'
+import { rootOf, type TextHash } from './crdt/merkle-tree.ts'
 import type { Operation, OperationBody } from './crdt/operation.ts'
+import { ReplicatedShardEntries } from './crdt/replicated-shard-entries.ts'
 import type { ShardEntries } from './crdt/shard-entries.ts'
-import { SharedState } from './crdt/shared-state.ts'
 import { dotKey } from './crdt/version-vector.ts'
-import { Exchange } from './exchange.ts'
-import { Listing, LOAD_KEY, ROOM_KEY, roomValue } from './listing.ts'
 import type { ChatLine, ListedRoom, LobbyApi, OwnRoom, Presence, RoomCount } from './lobby-api.ts'
 import type { LobbyMessage } from './lobby-messages.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
-import { OwnPeople } from './own-people.ts'
 import { Parties } from './parties.ts'
-import { AWAY } from './people.ts'
-import { canonical, isPlain, type Plain, problemOf } from './plain.ts'
+import { canonical, isPlain, type Plain, problemOf } from './plain-data.ts'
+import { PresencePublisher } from './presence-publisher.ts'
+import { AWAY } from './presence-table.ts'
+import { LOAD_KEY, ROOM_KEY, RoomListing, roomValue } from './room-listing.ts'
 import { Settings } from './settings.ts'
 
 const LOAD_STEPS = 64
@@ -82,14 +82,14 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   readonly parties: Parties
   readonly #options: LobbyOptions
   /** What each shard publishes about itself. */
-  readonly #entries: AllShardEntries
-  readonly #listing: Listing
-  readonly #ownPeople: OwnPeople
+  readonly #entries: ReplicatedShardEntries
+  readonly #listing: RoomListing
+  readonly #presencePublisher: PresencePublisher
   /** What all shards may write. */
-  readonly #state: SharedState
+  readonly #state: CrdtState
   readonly #settings: Settings
   readonly #bans: Bans
-  readonly #exchange: Exchange
+  readonly #antiEntropy: AntiEntropy
   #membership: Membership | undefined
   #tidyMs = 0
 
@@ -99,21 +99,21 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     const { limits, random, rules, recovers } = options
     const isMember = (shardId: ShardId) => this.#isMember(shardId)
     const changed = (shardId: ShardId, key: string) => this.#listing.changed(shardId, key)
-    this.#entries = new AllShardEntries({ ...options, maxEntries: limits.maxEntries, isMember, changed })
-    this.#listing = new Listing(this.#entries, {
+    this.#entries = new ReplicatedShardEntries({ ...options, maxEntries: limits.maxEntries, isMember, changed })
+    this.#listing = new RoomListing(this.#entries, {
       maxChanges: limits.maxChanges,
       memberOf: (shardId) => this.#membership && memberOf(this.#membership, shardId),
       recovers,
     })
-    this.#state = new SharedState(options)
-    this.#exchange = new Exchange({ ...options, isMember }, this.#entries, this.#state, host)
+    this.#state = new CrdtState(options)
+    this.#antiEntropy = new AntiEntropy({ ...options, isMember }, this.#entries, this.#state, host)
     const { settings, bans, parties } = this.#state.stores
     const send = (body: OperationBody) => this.#send(body)
     this.#settings = new Settings(settings, { limits, rules }, send)
     this.#bans = new Bans(bans, limits.maxBans, send)
-    const joined = (player: string) => this.#ownPeople.joinedParty(player)
+    const joined = (player: string) => this.#presencePublisher.joinedParty(player)
     this.parties = new Parties(parties, limits.maxPartySize, () => drawCode(random, PARTY_CODE_LENGTH), send, joined)
-    this.#ownPeople = new OwnPeople({
+    this.#presencePublisher = new PresencePublisher({
       shardId: options.shardId,
       entries: this.#entries,
       people: this.#listing.people,
@@ -123,7 +123,7 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   get #isSampled(): boolean {
-    return this.#exchange.isLarge && this.#options.samplePresence === true
+    return this.#antiEntropy.isLarge && this.#options.samplePresence === true
   }
 
   #isMember(shardId: ShardId): boolean {
@@ -133,19 +133,19 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   viewInstalled(membership: Membership, _before: Membership | undefined, nowMs: number): void {
     this.#membership = membership
     this.#entries.removeStrangers()
-    this.#exchange.viewInstalled(membership, nowMs)
-    this.#ownPeople.viewInstalled(membership.members.length, this.#isSampled)
+    this.#antiEntropy.viewInstalled(membership, nowMs)
+    this.#presencePublisher.viewInstalled(membership.members.length, this.#isSampled)
   }
 
   receive(from: ShardId, message: LobbyMessage, nowMs: number): void {
-    this.#exchange.receive(from, message, nowMs)
+    this.#antiEntropy.receive(from, message, nowMs)
     this.parties.update()
   }
 
   tick(nowMs: number): void {
-    this.#exchange.tick(nowMs)
+    this.#antiEntropy.tick(nowMs)
     this.parties.update()
-    this.#ownPeople.tick(nowMs)
+    this.#presencePublisher.tick(nowMs)
     if (nowMs < this.#tidyMs + TIDY_PARTIES_MS || this.#state.isMerging) return
     this.#tidyMs = nowMs
     if (this.#membership === undefined || oldestOf(this.#membership)?.life !== this.#options.life) return
@@ -156,7 +156,7 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   get nextMs(): number {
-    return Math.min(this.#exchange.nextMs, this.#ownPeople.nextMs)
+    return Math.min(this.#antiEntropy.nextMs, this.#presencePublisher.nextMs)
   }
 
   rooms(): IterableIterator<ListedRoom> {
@@ -231,11 +231,16 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
 
   setPresent({ id, name, where, version }: Presence): void {
     const cut = (text: string) => text.slice(0, MAX_ID_LENGTH)
-    this.#ownPeople.set({ id: cut(id), name: cut(name), where: cut(where), ...(version !== undefined && { version }) })
+    this.#presencePublisher.set({
+      id: cut(id),
+      name: cut(name),
+      where: cut(where),
+      ...(version !== undefined && { version }),
+    })
   }
 
   removePresent(id: string): void {
-    this.#ownPeople.remove(id.slice(0, MAX_ID_LENGTH))
+    this.#presencePublisher.remove(id.slice(0, MAX_ID_LENGTH))
   }
 
   present(): IterableIterator<Presence> {
@@ -301,10 +306,10 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
       entries: maps.reduce((sum, { size }) => sum + size, 0),
       tombstones: maps.reduce((sum, { tombstones }) => sum + tombstones, 0),
       root: this.root,
-      alarms: this.#exchange.alarms,
-      mended: this.#exchange.mended,
+      alarms: this.#antiEntropy.alarms,
+      mended: this.#antiEntropy.mended,
       resets: this.#entries.resets,
-      refused: this.#exchange.refused + this.#entries.refused,
+      refused: this.#antiEntropy.refused + this.#entries.refused,
       operations: log.length,
       waiting: log.waiting,
       waived: log.waived,
@@ -314,12 +319,12 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   #publish(key: string, value: Plain, isUrgent = false): void {
-    if (this.#entries.write(key, value)) this.#exchange.changed(isUrgent)
+    if (this.#entries.write(key, value)) this.#antiEntropy.changed(isUrgent)
   }
 
   #send(body: OperationBody): Operation {
     const operation = this.#state.write(body)
-    this.#exchange.created(operation)
+    this.#antiEntropy.created(operation)
     // A player who joins a party is published with the operation.
     this.parties.update()
     return operation

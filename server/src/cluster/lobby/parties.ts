@@ -8,7 +8,7 @@ import type { DotEntry, DotStore } from './crdt/dot-store.ts'
 import { compareStamps, type Stamp } from './crdt/hybrid-clock.ts'
 import type { SendOperation } from './crdt/operation.ts'
 import type { Party, PartyApi } from './lobby-api.ts'
-import type { Plain } from './plain.ts'
+import type { Plain } from './plain-data.ts'
 
 /** The regular clean-up deletes at most this many ended parties at a time, and as many abandoned ones. */
 const MAX_TIDIED = 16
@@ -16,7 +16,7 @@ const MAX_TIDIED = 16
  * A party must look abandoned in this many checks in a row before it is deleted, because a shard may learn of the party
  * before it learns that its players are present.
  */
-const ABANDONED_LOOKS = 6
+const ABANDONED_CHECKS = 6
 
 /**
  * The value of an entry is one of these:
@@ -129,7 +129,7 @@ export class Parties implements PartyApi {
       looks.set(id, (this.#abandoned.get(id) ?? 0) + 1)
     }
     this.#abandoned = looks
-    const abandoned = [...looks].filter(([, count]) => count >= ABANDONED_LOOKS)
+    const abandoned = [...looks].filter(([, count]) => count >= ABANDONED_CHECKS)
     for (const [id] of abandoned.slice(0, MAX_TIDIED)) this.disband(id)
   }
 

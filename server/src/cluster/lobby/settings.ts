@@ -3,7 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import type { DotStore } from './crdt/dot-store.ts'
 import type { SendOperation } from './crdt/operation.ts'
 import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
-import { type Plain, problemOf } from './plain.ts'
+import { type Plain, problemOf } from './plain-data.ts'
 
 export interface SettingsOptions {
   readonly limits: Pick<LobbyLimits, 'maxSettings' | 'maxValueBytes'>

@@ -14,7 +14,7 @@ import {
 import { FINITE, text, UNCHECKED } from '../core/message-fields.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
 
-export interface Seeker {
+export interface MatchCriteria {
   /** A group of players who stay together, at most as many as a room has seats. */
   readonly players: readonly SeekingPlayer[]
   /** Attributes that the room must have. A newly created room gets them. */
@@ -44,7 +44,7 @@ const MAX_TEXT = 64
 const DEFAULT_SKILL_RANGE = 300
 
 /** How well a room with the wanted attributes suits the players: higher is better. Undefined if the skills differ too much. */
-export function suitability(room: ListedRoom, seeker: Seeker): number | undefined {
+export function suitability(room: ListedRoom, seeker: MatchCriteria): number | undefined {
   const fullness = room.players / room.maxPlayers
   const { skill } = room.attributes
   if (seeker.skill === undefined || typeof skill !== 'number') return fullness
@@ -55,7 +55,7 @@ export function suitability(room: ListedRoom, seeker: Seeker): number | undefine
 
 const PLAYERS = listOf(record<SeekingPlayer>({ id: text(MAX_TEXT), identity: UNCHECKED }), MAX_PARTY)
 const readSeeker = readerOf(
-  record<Partial<Seeker> & Pick<Seeker, 'players'>>({
+  record<Partial<MatchCriteria> & Pick<MatchCriteria, 'players'>>({
     players: where(PLAYERS, ({ length }) => length > 0),
     attributes: optional(is(isAttributes)),
     skill: optional(FINITE),
@@ -66,7 +66,7 @@ const readSeeker = readerOf(
   }),
 )
 
-export function parseSeeker(value: unknown): Seeker | undefined {
+export function parseMatchCriteria(value: unknown): MatchCriteria | undefined {
   const seeker = readSeeker(value)
   return seeker && { attributes: {}, skill: undefined, skillRange: DEFAULT_SKILL_RANGE, ...seeker }
 }

@@ -51,12 +51,12 @@ function evenTeams<Player extends Candidate>(players: readonly Player[], count: 
 
 function swapBest<Player extends Candidate>(one: Player[], other: Player[]): boolean {
   const lead = strengthOf(one) - strengthOf(other)
-  let least = Math.abs(lead) - 1e-9
+  let min = Math.abs(lead) - 1e-9
   let best: readonly [Player, Player] | undefined
   for (const a of one) {
     for (const b of other) {
       const gap = Math.abs(lead - 2 * (a.skill - b.skill))
-      if (gap < least) [least, best] = [gap, [a, b]]
+      if (gap < min) [min, best] = [gap, [a, b]]
     }
   }
   if (best === undefined) return false

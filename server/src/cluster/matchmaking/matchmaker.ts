@@ -8,21 +8,21 @@
  */
 
 import { isCount } from '@tickmesh/shared/internal'
-import { remember } from '../core/bounded-map.ts'
+import { setBounded } from '../core/bounded-map.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
 import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
-import { type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
-import { parseSeeker, type Seeker } from './criteria.ts'
+import { type VersionOf, versionFields, versionIn } from '../ownership/game-versions.ts'
+import { type MatchCriteria, parseMatchCriteria } from './criteria.ts'
 import { OpenRooms, type RoomList } from './open-rooms.ts'
-import type { Answer, PeerCalls } from './peer-calls.ts'
+import type { Answer, PeerRpc } from './peer-rpc.ts'
 import { RoomIndex } from './room-index.ts'
-import { overloaded, SearchWindow } from './search-window.ts'
+import { overloaded, SearchFlowControl } from './search-flow-control.ts'
 
 export interface MatchHost {
   readonly shardId: ShardId
   readonly maxPlayers: number
-  readonly calls: PeerCalls
+  readonly calls: PeerRpc
   readonly lobby: RoomList
   /** Whether this shard makes the matches for the whole cluster, and has a valid lease. */
   isSingleton(nowMs: number): boolean
@@ -59,7 +59,7 @@ const TOO_LATE = notReady('quick match found no seat in time.')
 
 /** A group of players that wants seats in a room, and where to send the answer. */
 interface Search {
-  readonly seeker: Seeker
+  readonly seeker: MatchCriteria
   readonly answer: (answer: Answer) => void
   readonly isAwaited: (atMs: number) => boolean
   /** The rooms that have refused these players. */
@@ -68,7 +68,7 @@ interface Search {
 
 export class Matchmaker {
   readonly #host: MatchHost
-  readonly #window: SearchWindow
+  readonly #window: SearchFlowControl
   readonly #open: OpenRooms
   /** The rooms that are being created, under provisional ids. Their `players` are those who wait for them. */
   readonly #opening: RoomIndex
@@ -84,11 +84,11 @@ export class Matchmaker {
 
   constructor(host: MatchHost) {
     this.#host = host
-    this.#window = new SearchWindow(host)
+    this.#window = new SearchFlowControl(host)
     this.#open = new OpenRooms(host.lobby, host.versionOf)
     this.#opening = new RoomIndex(() => undefined)
     host.calls.handle(MATCH, (body, from, nowMs, answer, isAwaited) => {
-      const seeker = parseSeeker(body)
+      const seeker = parseMatchCriteria(body)
       const count = seeker?.players.length ?? 0
       if (seeker === undefined) answer({ ok: false, code: 'BAD_ARGUMENT', message: MALFORMED })
       else if (count > host.maxPlayers) {
@@ -108,7 +108,7 @@ export class Matchmaker {
    * player, in the same order, or an error. `isNew` is true if the room was created for these players. A search
    * may have to wait for its turn, and is dropped if `isWanted` is false by then.
    */
-  seek(seeker: Seeker, nowMs: number, done: (answer: Answer) => void, isWanted = () => true): void {
+  seek(seeker: MatchCriteria, nowMs: number, done: (answer: Answer) => void, isWanted = () => true): void {
     const send = (atMs: number, answer: (answer: Answer) => void): void => {
       const to = this.#host.singleton()
       if (!isWanted()) answer({ ok: false, code: 'LEFT', message: 'the player has left the lobby.' })
@@ -197,7 +197,7 @@ export class Matchmaker {
   /** Asks the room's shard for seats. Until it answers, and for a while after that, they count as taken. */
   #takeSeats(
     { id: room, owner }: ListedRoom,
-    seeker: Seeker,
+    seeker: MatchCriteria,
     nowMs: number,
     done: (answer: Answer) => void,
     isNew = false,
@@ -217,7 +217,7 @@ export class Matchmaker {
       if (!Array.isArray(tickets) || tickets.length !== players.length) return fail(UNAVAILABLE)
       if (isCount(seats) && seats > 0) {
         this.#open.setCapacity(room, seats)
-        remember(this.#usualSeats, kindOf(seeker), seats, MAX_KINDS)
+        setBounded(this.#usualSeats, kindOf(seeker), seats, MAX_KINDS)
         // A cluster without keys reserves nothing, so the room's shard has not counted.
         if (tickets[0] === '' && needed > seats) return fail(tooFew(room, seats))
       }
@@ -226,7 +226,7 @@ export class Matchmaker {
   }
 }
 
-function kindOf({ version, attributes }: Seeker): string {
+function kindOf({ version, attributes }: MatchCriteria): string {
   return JSON.stringify([version, attributes])
 }
 

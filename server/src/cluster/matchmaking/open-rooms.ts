@@ -3,8 +3,8 @@
  * the seats that the matchmaker has given away, and the rooms that it has created.
  */
 import type { ListedRoom, LobbyApi } from '../lobby/lobby-api.ts'
-import type { VersionOf } from '../ownership/versions.ts'
-import type { Seeker } from './criteria.ts'
+import type { VersionOf } from '../ownership/game-versions.ts'
+import type { MatchCriteria } from './criteria.ts'
 import { RoomIndex } from './room-index.ts'
 
 export type RoomList = Pick<LobbyApi, 'rooms' | 'room' | 'version' | 'changedSince'>
@@ -56,7 +56,7 @@ export class OpenRooms {
     }
   }
 
-  best(seeker: Seeker, except: readonly string[]): ListedRoom | undefined {
+  best(seeker: MatchCriteria, except: readonly string[]): ListedRoom | undefined {
     return this.#index.best(seeker, except)
   }
 

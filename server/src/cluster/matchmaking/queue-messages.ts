@@ -1,5 +1,5 @@
 /** The request by which a shard repeats who waits in its ranked queues, and the reply of the shard that makes the matches. */
-import { flag, listOf, optional, type Read, readerOf, shape, where } from '@tickmesh/shared/internal'
+import { flag, listOf, optional, readerOf, shape, type Validated, where } from '@tickmesh/shared/internal'
 import { COUNT, FINITE, ROOM_ID, text } from '../core/message-fields.ts'
 
 export const QUEUE = 'queue'
@@ -8,10 +8,10 @@ export const STOOD_UP = 'stood-up'
 export const MAX_REPORTED = 100
 export const MAX_RANKED_PLAYERS = 128
 
-export type Pool = Read<typeof POOL>
-export type Search = Read<typeof SEARCH>
-export type SearchState = Read<typeof STATE>
-export type StoodUp = Read<typeof ONE_STOOD_UP>
+export type Pool = Validated<typeof POOL>
+export type Search = Validated<typeof SEARCH>
+export type SearchState = Validated<typeof STATE>
+export type StoodUp = Validated<typeof ONE_STOOD_UP>
 
 /** Only players with equal pools play together. A version also says which game it is. */
 const POOL = where(

@@ -3,11 +3,11 @@
  * version, the names of the attributes, and whether there is a skill. A game has only a few shapes. A table groups the
  * rooms by the values of these attributes, then by how full they are, and sorts each group by skill and id.
  */
-import { remember } from '../core/bounded-map.ts'
-import { isPrivate } from '../lobby/filters.ts'
+import { setBounded } from '../core/bounded-map.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
-import { isRoomOf, runsVersion, type VersionOf } from '../ownership/versions.ts'
-import { type Seeker, suitability } from './criteria.ts'
+import { isPrivate } from '../lobby/room-filters.ts'
+import { isRoomOf, runsVersion, type VersionOf } from '../ownership/game-versions.ts'
+import { type MatchCriteria, suitability } from './criteria.ts'
 
 /** Beyond this, the table that was not used for the longest time is dropped. A search that needs it builds it again. */
 const MAX_TABLES = 32
@@ -48,14 +48,14 @@ export class RoomIndex {
   }
 
   /** Of equally good rooms, returns the one with the lowest id. */
-  best(seeker: Seeker, except: readonly string[]): ListedRoom | undefined {
+  best(seeker: MatchCriteria, except: readonly string[]): ListedRoom | undefined {
     const { version } = seeker
     const names = Object.keys(seeker.attributes).sort()
     const hasSkill = seeker.skill !== undefined
     const shape = JSON.stringify([version, hasSkill, names])
     const fits = (room: ListedRoom) => isRoomOf(room, version) && runsVersion(room.owner, version, this.#versionOf)
     const table = this.#tables.get(shape) ?? new RoomTable(names, hasSkill, fits, this.#rooms.values())
-    remember(this.#tables, shape, table, MAX_TABLES)
+    setBounded(this.#tables, shape, table, MAX_TABLES)
     table.sortIn(this.#buildStep)
     return table.best(seeker, except)
   }
@@ -114,18 +114,18 @@ class RoomTable {
     if (groups.size === 0) this.#groups.delete(values)
   }
 
-  best(seeker: Seeker, except: readonly string[]): ListedRoom | undefined {
+  best(seeker: MatchCriteria, except: readonly string[]): ListedRoom | undefined {
     let best: ListedRoom | undefined
-    let most = Number.NEGATIVE_INFINITY
+    let max = Number.NEGATIVE_INFINITY
     const hasSeats = (room: ListedRoom) => room.maxPlayers - room.players >= seeker.players.length
     // `fits` is asked again, because a shard's version may have become known after its rooms.
     const isUsable = (room: ListedRoom) => !except.includes(room.id) && this.#fits(room)
     const consider = (room: ListedRoom | undefined): void => {
       const score = room && suitability(room, seeker)
-      if (room === undefined || score === undefined || score < most) return
-      if ((score === most && best !== undefined && best.id < room.id) || !isUsable(room)) return
+      if (room === undefined || score === undefined || score < max) return
+      if ((score === max && best !== undefined && best.id < room.id) || !isUsable(room)) return
       best = room
-      most = score
+      max = score
     }
     for (const group of this.#groups.get(this.#valuesOf(seeker) ?? '')?.values() ?? [])
       if (group[0] !== undefined && hasSeats(group[0]))
@@ -143,12 +143,12 @@ class RoomTable {
       }
     }
     if (skill === undefined) return [next(0, 1)]
-    const firstWith = (least: number) => next(this.#placeOf(group, least), 1)
+    const firstWith = (min: number) => next(this.#placeOf(group, min), 1)
     const below = next(this.#placeOf(group, skill) - 1, -1)
     return [firstWith(NO_SKILL), firstWith(skill), below && firstWith(this.#skillOf(below))]
   }
 
-  #isAlike(room: ListedRoom, seeker: Seeker): boolean {
+  #isAlike(room: ListedRoom, seeker: MatchCriteria): boolean {
     for (const name of this.#names) if (room.attributes[name] !== seeker.attributes[name]) return false
     return true
   }

@@ -3,8 +3,8 @@
 import type { ClusterEvent } from '../core/cluster-events.ts'
 import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 import type { AuthorityLink, AuthorityStatus } from './authority.ts'
+import type { LeaseTimes, MembershipRules } from './lease-rules.ts'
 import type { Member, Membership } from './membership.ts'
-import type { LeaseTimes, MembershipRules } from './rules.ts'
 
 /** How a shard describes itself in the membership. The shard id and the time of joining are added later. */
 export type SelfDescription = Omit<Member, 'life' | 'since'>
@@ -89,7 +89,7 @@ export interface MembershipEvents {
   /**
    * This shard is no member any more, for example because it was removed. The caller must drop all state. To join
    * again, it needs a new shard id.
-   * - `isReplaced`: the other shards have removed this shard, so they continue its rooms
+   * - `isReplaced`: the other shards have removed this shard, so they resume its rooms
    */
   removed(reason: string, nowMs: number, isReplaced: boolean): void
   /** Save this to disk before you return, because the protocol sends its vote right after the call. */

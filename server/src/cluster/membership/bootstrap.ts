@@ -10,11 +10,11 @@
  */
 import type { ShardId } from '../core/shard-id.ts'
 import type { KnownShard, MembershipConfig, SavedMembership } from './api.ts'
-import { compareBallots, MAX_ROUNDS_AHEAD, sameBallot } from './ballot.ts'
 import { chooseVoters } from './choose-voters.ts'
 import { blockingOf, compareShardIds, type Membership, majorityOf, memberOf } from './membership.ts'
 import type { Ballot, BootstrapMessage } from './messages.ts'
 import type { NewMember } from './next-membership.ts'
+import { compareBallots, MAX_ROUNDS_AHEAD, sameBallot } from './paxos-ballot.ts'
 import { rememberedQuorums, voterNames } from './saved-membership.ts'
 
 type Promised = Extract<BootstrapMessage, { kind: 'found-promise' }>

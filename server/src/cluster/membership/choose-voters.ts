@@ -48,14 +48,14 @@ export function spreadVoters(
  * than seven voters without it.
  */
 function voterCount(members: readonly Member[], hasAuthority: boolean): number {
-  const most = Math.min(MAX_VOTERS, members.length)
-  if (hasAuthority || !hasKnownZones(members)) return most
+  const max = Math.min(MAX_VOTERS, members.length)
+  if (hasAuthority || !hasKnownZones(members)) return max
   const sizes = [...countByZone(members).values()]
-  for (let count = most; count >= 3; count--) {
+  for (let count = max; count >= 3; count--) {
     const places = sizes.reduce((sum, size) => sum + Math.min(size, survivableLosses(count)), 0)
     if (places >= count) return count
   }
-  return most
+  return max
 }
 
 /** The member that gets the next free place. */

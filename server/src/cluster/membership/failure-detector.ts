@@ -6,25 +6,25 @@
  */
 import type { ShardId } from '../core/shard-id.ts'
 import type { Evidence, MemberStatus } from './api.ts'
+import type { LatenessTracker } from './lateness-tracker.ts'
 import type { Member, Membership } from './membership.ts'
-import type { AskMessage } from './messages.ts'
-import type { Slowness } from './slowness.ts'
+import type { LeaseRequest } from './messages.ts'
 
 /**
  * A silent member counts as healthy again only when this share of the lease requests completes a round trip. Otherwise,
  * a member with a bad connection would seem silent to some voters and healthy to others, and they would not agree to
  * remove it. A connection that loses 30 % of its packets is good enough.
  */
-const RECOVERED = 1 / 3
+const RECOVERED_QUALITY = 1 / 3
 /** Time constant of the moving average `quality`, as a multiple of `evidenceMs`. */
-const MEASURED = 2.5
+const QUALITY_TIME_CONSTANT = 2.5
 /** After this long without a round trip, the voter opens a connection, which is refused if the process has ended. */
-const LOOK_AFTER_MS = 400
-const LOOK_EVERY_MS = 1_000
+const PROBE_AFTER_MS = 400
+const PROBE_EVERY_MS = 1_000
 /** The strongest evidence first. */
 const EVIDENCE: readonly Evidence[] = ['proof', 'leaving', 'replaced', 'refused', 'silent', 'leaseless']
 
-interface Seen {
+interface Observation {
   readonly evidence: Set<Evidence>
   /** When the last round trip with the member was completed, as a value of `#clockMs`. */
   heardMs: number
@@ -41,24 +41,28 @@ interface Seen {
   /** `answeredSeq` when a connection to the member was refused. It is alive if it gets a newer answer. */
   refusedSeq: number
   leaselessMs: number
-  lookedMs: number
+  probedMs: number
 }
 
 export class FailureDetector {
   readonly #self: ShardId
   readonly #times: { readonly evidenceMs: number; readonly askEveryMs: number }
-  readonly #slowness: Slowness
-  readonly #seen = new Map<ShardId, Seen>()
+  readonly #lateness: LatenessTracker
+  readonly #observations = new Map<ShardId, Observation>()
   /** Measures how long members are silent. It stands still while this process is paused or this voter has no lease. */
   #clockMs = 0
   /** How long this voter has had a lease without interruption. */
-  #heldMs = 0
+  #leaseHeldMs = 0
   #version = 0
 
-  constructor(self: ShardId, times: { readonly evidenceMs: number; readonly askEveryMs: number }, slowness: Slowness) {
+  constructor(
+    self: ShardId,
+    times: { readonly evidenceMs: number; readonly askEveryMs: number },
+    lateness: LatenessTracker,
+  ) {
     this.#self = self
     this.#times = times
-    this.#slowness = slowness
+    this.#lateness = lateness
   }
 
   /** Increases when there is new evidence against a member. */
@@ -67,38 +71,39 @@ export class FailureDetector {
   }
 
   /** Switches to a new membership, and keeps the observations of members that stay. */
-  follow(membership: Membership, nowMs: number): void {
+  setMembership(membership: Membership, nowMs: number): void {
     const members = new Set(membership.members.map((member) => member.life))
-    for (const shardId of this.#seen.keys()) if (!members.has(shardId)) this.#seen.delete(shardId)
-    for (const shardId of members) if (!this.#seen.has(shardId)) this.#seen.set(shardId, this.#fresh(nowMs))
+    for (const shardId of this.#observations.keys()) if (!members.has(shardId)) this.#observations.delete(shardId)
+    for (const shardId of members)
+      if (!this.#observations.has(shardId)) this.#observations.set(shardId, this.#newObservation(nowMs))
   }
 
   /** Call this when this shard is no voter. Members stop asking it, so its observations would be out of date. */
-  forget(): void {
-    this.#seen.clear()
+  clear(): void {
+    this.#observations.clear()
   }
 
-  /** Call this when this voter answers a member's request for a lease. `uncountedMs`: the time since the last call of `passed`. */
-  asked(shardId: ShardId, { seq, gotSeq, leaselessMs }: AskMessage, nowMs: number, uncountedMs = 0): void {
-    const seen = this.#seen.get(shardId)
-    if (seen === undefined) return
-    seen.leaselessMs = leaselessMs
+  /** Call this when this voter answers a member's request for a lease. `uncountedMs`: the time since the last call of `advance`. */
+  onLeaseRequest(shardId: ShardId, { seq, gotSeq, leaselessMs }: LeaseRequest, nowMs: number, uncountedMs = 0): void {
+    const observed = this.#observations.get(shardId)
+    if (observed === undefined) return
+    observed.leaselessMs = leaselessMs
     // `gotSeq` proves a new round trip only if it has increased, and if this voter has really sent that answer.
-    const isRoundTrip = gotSeq > seen.gotSeq && gotSeq <= seen.answeredSeq
-    seen.answeredSeq = Math.max(seen.answeredSeq, seq)
+    const isRoundTrip = gotSeq > observed.gotSeq && gotSeq <= observed.answeredSeq
+    observed.answeredSeq = Math.max(observed.answeredSeq, seq)
     if (!isRoundTrip) return
-    seen.gotSeq = gotSeq
-    seen.heardMs = this.#clockMs + uncountedMs
-    seen.roundTripMs = nowMs
-    const measuredMs = MEASURED * this.#times.evidenceMs
-    const kept = Math.exp((seen.measuredMs - this.#clockMs) / measuredMs)
+    observed.gotSeq = gotSeq
+    observed.heardMs = this.#clockMs + uncountedMs
+    observed.roundTripMs = nowMs
+    const measuredMs = QUALITY_TIME_CONSTANT * this.#times.evidenceMs
+    const kept = Math.exp((observed.measuredMs - this.#clockMs) / measuredMs)
     // A slow member asks seldom, so each of its round trips counts for more.
-    const everyMs = this.#times.askEveryMs + this.#slowness.slackMs(shardId) / 2
-    seen.quality = Math.min(1, seen.quality * kept + everyMs / measuredMs)
-    seen.measuredMs = this.#clockMs
-    if (seen.quality >= RECOVERED) seen.evidence.delete('silent')
-    if (gotSeq > seen.refusedSeq) seen.evidence.delete('refused')
-    seen.evidence.delete('replaced')
+    const everyMs = this.#times.askEveryMs + this.#lateness.slackMs(shardId) / 2
+    observed.quality = Math.min(1, observed.quality * kept + everyMs / measuredMs)
+    observed.measuredMs = this.#clockMs
+    if (observed.quality >= RECOVERED_QUALITY) observed.evidence.delete('silent')
+    if (gotSeq > observed.refusedSeq) observed.evidence.delete('refused')
+    observed.evidence.delete('replaced')
   }
 
   /**
@@ -107,80 +112,80 @@ export class FailureDetector {
    * - `hasLease`: whether this voter has a lease
    * - `hasWitness`: whether an authority answers this voter. Then its own connection works, also without a lease
    */
-  passed(awakeMs: number, hasLease: boolean, hasWitness = false): void {
-    this.#heldMs = hasLease ? this.#heldMs + awakeMs : 0
+  advance(awakeMs: number, hasLease: boolean, hasWitness = false): void {
+    this.#leaseHeldMs = hasLease ? this.#leaseHeldMs + awakeMs : 0
     if (hasLease || hasWitness) this.#clockMs += awakeMs
-    for (const [shardId, seen] of this.#seen) {
+    for (const [shardId, observed] of this.#observations) {
       if (shardId === this.#self) continue
-      const evidenceMs = this.#times.evidenceMs + this.#slowness.slackMs(shardId)
-      if (seen.leaselessMs < evidenceMs || this.#heldMs < evidenceMs) seen.evidence.delete('leaseless')
-      else this.#add(seen, 'leaseless')
-      if (seen.evidence.has('silent') || this.#clockMs - seen.heardMs < evidenceMs) continue
-      this.#add(seen, 'silent')
-      seen.quality = 0
-      seen.measuredMs = this.#clockMs
+      const evidenceMs = this.#times.evidenceMs + this.#lateness.slackMs(shardId)
+      if (observed.leaselessMs < evidenceMs || this.#leaseHeldMs < evidenceMs) observed.evidence.delete('leaseless')
+      else this.#add(observed, 'leaseless')
+      if (observed.evidence.has('silent') || this.#clockMs - observed.heardMs < evidenceMs) continue
+      this.#add(observed, 'silent')
+      observed.quality = 0
+      observed.measuredMs = this.#clockMs
     }
   }
 
   /** Notes evidence that another part of this shard, or another shard, has found. */
-  accuse(shardId: ShardId, evidence: Exclude<Evidence, 'silent' | 'leaseless'>): void {
-    const seen = this.#seen.get(shardId)
-    if (seen === undefined || (shardId === this.#self && evidence !== 'leaving')) return
+  addEvidence(shardId: ShardId, evidence: Exclude<Evidence, 'silent' | 'leaseless'>): void {
+    const observed = this.#observations.get(shardId)
+    if (observed === undefined || (shardId === this.#self && evidence !== 'leaving')) return
     // A member that has just sent something has not been replaced, even if another shard with its name says so.
-    if (evidence === 'replaced' && this.#clockMs - seen.heardMs < 4 * this.#times.askEveryMs) return
-    if (evidence === 'refused') seen.refusedSeq = seen.answeredSeq
-    this.#add(seen, evidence)
+    if (evidence === 'replaced' && this.#clockMs - observed.heardMs < 4 * this.#times.askEveryMs) return
+    if (evidence === 'refused') observed.refusedSeq = observed.answeredSeq
+    this.#add(observed, evidence)
   }
 
-  /** The strongest evidence against the member. */
-  of(shardId: ShardId): Evidence | undefined {
-    const evidence = this.#seen.get(shardId)?.evidence
+  /** Returns only the strongest kind. */
+  evidenceAgainst(shardId: ShardId): Evidence | undefined {
+    const evidence = this.#observations.get(shardId)?.evidence
     return evidence && EVIDENCE.find((kind) => evidence.has(kind))
   }
 
   /** The members that this voter wants to remove. */
-  backs(): ShardId[] {
-    const backs: ShardId[] = []
-    for (const [shardId, { evidence }] of this.#seen) if (evidence.size > 0) backs.push(shardId)
-    return backs
+  suspects(): ShardId[] {
+    const suspects: ShardId[] = []
+    for (const [shardId, { evidence }] of this.#observations) if (evidence.size > 0) suspects.push(shardId)
+    return suspects
   }
 
   /** Whether more members may soon be suspected, so that it is better to wait, and to remove them all together. */
-  unclear(): boolean {
+  hasPendingSuspects(): boolean {
     const half = this.#times.evidenceMs / 2
-    for (const [shardId, { evidence, heardMs }] of this.#seen)
+    for (const [shardId, { evidence, heardMs }] of this.#observations)
       if (shardId !== this.#self && this.#clockMs - heardMs >= half && evidence.size === 0) return true
     return false
   }
 
   report(member: Member, nowMs: number): MemberStatus {
-    const seen = this.#seen.get(member.life)
-    const evidence = this.of(member.life)
+    const observed = this.#observations.get(member.life)
+    const evidence = this.evidenceAgainst(member.life)
     return {
       member,
       evidence,
-      roundTripAgeMs: seen && member.life !== this.#self ? nowMs - seen.roundTripMs : undefined,
+      roundTripAgeMs: observed && member.life !== this.#self ? nowMs - observed.roundTripMs : undefined,
     }
   }
 
   /** Members that have been silent for a while, to which this voter should now open a connection. */
-  toLookAt(nowMs: number): ShardId[] {
+  dueForProbe(nowMs: number): ShardId[] {
     const shardIds: ShardId[] = []
-    for (const [shardId, seen] of this.#seen) {
-      if (shardId === this.#self || this.#clockMs - seen.heardMs < LOOK_AFTER_MS) continue
-      if (nowMs - seen.lookedMs < LOOK_EVERY_MS) continue
-      seen.lookedMs = nowMs
+    for (const [shardId, observed] of this.#observations) {
+      if (shardId === this.#self || this.#clockMs - observed.heardMs < PROBE_AFTER_MS) continue
+      if (nowMs - observed.probedMs < PROBE_EVERY_MS) continue
+      observed.probedMs = nowMs
       shardIds.push(shardId)
     }
     return shardIds
   }
 
-  #add({ evidence }: Seen, kind: Evidence): void {
+  #add({ evidence }: Observation, kind: Evidence): void {
     if (!evidence.has(kind)) this.#version++
     evidence.add(kind)
   }
 
-  #fresh(nowMs: number): Seen {
+  #newObservation(nowMs: number): Observation {
     return {
       evidence: new Set(),
       heardMs: this.#clockMs,
@@ -191,7 +196,7 @@ export class FailureDetector {
       answeredSeq: -1,
       refusedSeq: -1,
       leaselessMs: 0,
-      lookedMs: Number.NEGATIVE_INFINITY,
+      probedMs: Number.NEGATIVE_INFINITY,
     }
   }
 }

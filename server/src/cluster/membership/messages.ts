@@ -1,15 +1,15 @@
 /** The messages between shards about membership and leases, and their parser. */
 import {
-  type Form,
   flag,
   is,
   kindsOf,
   listOf,
   optional,
-  type Read,
   readerOf,
   record,
   shape,
+  type Validated,
+  type Validator,
   where,
 } from '@tickmesh/shared/internal'
 import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-fields.ts'
@@ -25,13 +25,13 @@ import {
   type NewMember,
 } from './next-membership.ts'
 
-export type Ballot = Read<typeof BALLOT>
-export type MembershipMessage = Read<typeof MESSAGE>
+export type Ballot = Validated<typeof BALLOT>
+export type MembershipMessage = Validated<typeof MESSAGE>
 type MessageOf<Kind> = Extract<MembershipMessage, { readonly kind: Kind }>
-export type AskMessage = MessageOf<'ask'>
-export type AnswerMessage = MessageOf<'answer'>
+export type LeaseRequest = MessageOf<'ask'>
+export type LeaseResponse = MessageOf<'answer'>
 export type BallotMessage = MessageOf<keyof typeof BALLOT_KINDS>
-export type ChainMessage = MessageOf<keyof typeof CHAIN_KINDS>
+export type HistoryMessage = MessageOf<keyof typeof CHAIN_KINDS>
 export type ChangeMessage = MessageOf<keyof typeof CHANGE_KINDS>
 export type BootstrapMessage = MessageOf<keyof typeof BOOTSTRAP_KINDS>
 
@@ -168,9 +168,9 @@ const MESSAGE = kindsOf('kind', {
 export const parseMembershipMessage = readerOf(MESSAGE)
 
 /** Parses a saved membership from disk. */
-export const parseMemory = readerOf(MEMORY)
+export const parseSavedMembership = readerOf(MEMORY)
 
 /** A list without duplicates. */
-function shardIds(most: number): Form<readonly ShardId[]> {
-  return where(listOf(SHARD_ID, most), (list) => new Set(list).size === list.length)
+function shardIds(max: number): Validator<readonly ShardId[]> {
+  return where(listOf(SHARD_ID, max), (list) => new Set(list).size === list.length)
 }

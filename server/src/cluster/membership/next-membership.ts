@@ -37,7 +37,7 @@ export function applyChange(membership: Membership, change: MembershipChange): M
   return { cluster: membership.cluster, generation: membership.generation, number, members, voters: change.voters }
 }
 
-export interface Wanted {
+export interface RequestedChanges {
   /** For each member, how many voters want to remove it. */
   readonly backing: ReadonlyMap<ShardId, number>
   readonly joins: readonly NewMember[]
@@ -51,7 +51,7 @@ export interface Wanted {
  */
 export function chooseChange(
   membership: Membership,
-  wanted: Wanted,
+  wanted: RequestedChanges,
   hasAuthority = false,
 ): MembershipChange | undefined {
   const enough = majorityOf(membership.voters.length)

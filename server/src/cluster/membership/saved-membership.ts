@@ -5,7 +5,7 @@ import { compareMemberships, type Membership, memberOf } from './membership.ts'
 import type { MembershipChange } from './next-membership.ts'
 
 /** Returns what this shard must save about the membership. `next` is the change for which it has voted, if any. */
-export function memoryOf(membership: Membership, next: MembershipChange | undefined): SavedMembership {
+export function toSavedMembership(membership: Membership, next: MembershipChange | undefined): SavedMembership {
   const { generation, number } = membership
   const written = { generation, number, voterNames: voterNames(membership) }
   if (next === undefined) return written

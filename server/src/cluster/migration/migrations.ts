@@ -1,20 +1,20 @@
 /**
- * Planned moves of rooms from and to this shard. Outgoing and incoming moves are handled in files of their own. Only a
- * few outgoing moves run at a time. The rules that keep moves safe are in `migrate-rules.ts`.
+ * Planned migrations of rooms from and to this shard. Outgoing and incoming migrations are handled in files of their own. Only a
+ * few outgoing migrations run at a time. The rules that keep migrations safe are in `migration-rules.ts`.
  */
 
 import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, idOf, type Membership, memberOf } from '../membership/membership.ts'
-import { IncomingMoves } from './incoming-move.ts'
-import type { MigrationCallbacks, MoveOutcome, MoveParts, MoveStatus } from './migrate-api.ts'
-import { MOVE_RULES, MOVE_TIMES, type MoveRules, type MoveTimes } from './migrate-rules.ts'
-import { type MoveContext, MoveMemory } from './move-memory.ts'
-import type { MoveMessage, MoveMessageBody } from './move-messages.ts'
-import { OutgoingMoves } from './outgoing-move.ts'
+import { IncomingMigrations } from './incoming-migrations.ts'
+import type { MigrationCallbacks, MoveOutcome, MoveParts, MoveStatus } from './migration-api.ts'
+import type { MigrationMessage, MigrationMessageBody } from './migration-messages.ts'
+import { MOVE_RULES, MOVE_TIMES, type MoveRules, type MoveTimes } from './migration-rules.ts'
+import { type MigrationContext, MigrationState } from './migration-state.ts'
+import { OutgoingMigrations } from './outgoing-migrations.ts'
 
 /**
- * The most outgoing moves at a time. They are limited because each move copies a room and makes all its players connect
+ * The most outgoing migrations at a time. They are limited because each move copies a room and makes all its players connect
  * again.
  */
 const MAX_AT_A_TIME = 2
@@ -27,55 +27,55 @@ export interface MigrationsOptions {
   /** How a room can get to this shard, if at all. By default all shards run the same version. */
   readonly kindOfMove?: KindOfMove
   /**
-   * The decisions that make a move safe, as functions. Only tests set this: they put in a wrong function, and check
+   * The decisions that make a migration safe, as functions. Only tests set this: they put in a wrong function, and check
    * that the simulation finds the mistake.
    */
   readonly rules?: MoveRules
   readonly times?: MoveTimes
-  /** Only for tests, which use this to return to an earlier state of all moves. */
-  readonly memory?: MoveMemory
+  /** Only for tests, which use this to return to an earlier state of all migrations. */
+  readonly memory?: MigrationState
 }
 
 /** What a shard calls, besides running the protocol. */
-export type MigrationsApi = Omit<Migrations, keyof Protocol<MoveMessage> | 'inLine' | 'stranded'>
+export type MigrationsApi = Omit<Migrations, keyof Protocol<MigrationMessage> | 'inLine' | 'stranded'>
 
-export class Migrations implements Protocol<MoveMessage> {
-  readonly #context: MoveContext
-  readonly #out: OutgoingMoves
-  readonly #in: IncomingMoves
+export class Migrations implements Protocol<MigrationMessage> {
+  readonly #context: MigrationContext
+  readonly #out: OutgoingMigrations
+  readonly #in: IncomingMigrations
   readonly #kindOfMove: KindOfMove
   readonly #ended: Record<MoveOutcome, number> = { moved: 0, refused: 0, aborted: 0, unknown: 0 }
   #isOver = false
 
-  constructor(options: MigrationsOptions, callbacks: MigrationCallbacks, host: ProtocolHost<MoveMessage>) {
-    const { life: shardId, parts, rules = MOVE_RULES, times = MOVE_TIMES, memory = new MoveMemory() } = options
-    const send = (to: ShardId, body: MoveMessageBody) => {
+  constructor(options: MigrationsOptions, callbacks: MigrationCallbacks, host: ProtocolHost<MigrationMessage>) {
+    const { life: shardId, parts, rules = MOVE_RULES, times = MOVE_TIMES, memory = new MigrationState() } = options
+    const send = (to: ShardId, body: MigrationMessageBody) => {
       if (memory.membership !== undefined) host.send(to, { view: idOf(memory.membership), ...body }, laneOf(body))
     }
     this.#context = { shardId, memory, callbacks, parts, rules, times, send }
-    this.#out = new OutgoingMoves(this.#context, ({ done }, outcome) => {
+    this.#out = new OutgoingMigrations(this.#context, ({ done }, outcome) => {
       this.#ended[outcome]++
       done(outcome)
     })
     this.#kindOfMove = options.kindOfMove ?? (() => 'move')
-    this.#in = new IncomingMoves(this.#context)
+    this.#in = new IncomingMigrations(this.#context)
   }
 
   get moving(): ReadonlyMap<string, MoveStatus> {
     return this.#context.memory.outgoing
   }
 
-  /** How many moves wait until earlier ones have finished. */
+  /** How many migrations wait until earlier ones have finished. */
   get inLine(): number {
     return this.#context.memory.line.length
   }
 
-  /** Number of rooms that were stopped here for a move, and may run on another shard now. */
+  /** Number of rooms that were stopped here for a migration, and may run on another shard now. */
   get stranded(): number {
     return this.#context.memory.stranded.size
   }
 
-  /** How many moves from this shard had each outcome. `taken`: how many rooms were moved to this shard. */
+  /** How many migrations from this shard had each outcome. `taken`: how many rooms were moved to this shard. */
   get counts(): Readonly<Record<MoveOutcome, number>> & { readonly taken: number } {
     return { ...this.#ended, taken: this.#in.taken }
   }
@@ -90,7 +90,7 @@ export class Migrations implements Protocol<MoveMessage> {
     const { memory } = this.#context
     if (this.#isOver || (memory.membership !== undefined && compareMemberships(membership, memory.membership) <= 0))
       return
-    // Abort the moves first, because the messages about that must still name the old membership.
+    // Abort the migrations first, because the messages about that must still name the old membership.
     this.#out.viewInstalled(nowMs)
     memory.membership = membership
     this.#in.forgetAll()
@@ -98,7 +98,7 @@ export class Migrations implements Protocol<MoveMessage> {
 
   /**
    * Moves a room that this shard runs to another member. The callback is called once. If the member runs another
-   * version of the game, the move is an upgrade, which that version must allow.
+   * version of the game, the migration is an upgrade, which that version must allow.
    */
   move(room: string, to: ShardId, nowMs: number, done: (outcome: MoveOutcome) => void): void {
     const { membership, line, outgoing } = this.#context.memory
@@ -111,7 +111,7 @@ export class Migrations implements Protocol<MoveMessage> {
     this.#beginNext(nowMs)
   }
 
-  /** Aborts a move. If the room has stopped already, this does nothing. */
+  /** Aborts a migration. If the room has stopped already, this does nothing. */
   abort(room: string, nowMs: number): void {
     const { line } = this.#context.memory
     const at = line.findIndex((waiting) => waiting.room === room)
@@ -120,7 +120,7 @@ export class Migrations implements Protocol<MoveMessage> {
     else this.#out.abort(room, nowMs)
   }
 
-  receive(from: ShardId, message: MoveMessage, nowMs: number): void {
+  receive(from: ShardId, message: MigrationMessage, nowMs: number): void {
     const { memory, rules } = this.#context
     if (this.#isOver || memory.membership === undefined || memberOf(memory.membership, from) === undefined) return
     if (!rules.acceptsView(idOf(memory.membership), message.view)) return
@@ -143,7 +143,7 @@ export class Migrations implements Protocol<MoveMessage> {
     this.#isOver = true
   }
 
-  #receive(from: ShardId, message: MoveMessage, nowMs: number): void {
+  #receive(from: ShardId, message: MigrationMessage, nowMs: number): void {
     switch (message.t) {
       case 'prepare':
         return this.#in.prepare(from, message, nowMs)
@@ -186,10 +186,10 @@ export class Migrations implements Protocol<MoveMessage> {
 }
 
 /**
- * The message that asks the target to continue the room goes by stream, because it can be long. It also must not
+ * The message that asks the target to resume the room goes by stream, because it can be long. It also must not
  * overtake the data of the room's last ticks, which uses the same stream. An offer is long, too, and its refusal
  * may be. The pieces of a level are long, and each waits for the answer to the piece before.
  */
-function laneOf({ t }: MoveMessageBody): PeerLane {
+function laneOf({ t }: MigrationMessageBody): PeerLane {
   return t === 'word' || t === 'offer' || t === 'declined' || t === 'level' || t === 'got' ? 'stream' : 'datagram'
 }

@@ -7,10 +7,10 @@
  * move, that shard must not have more rooms than this shard.
  */
 
-import { STRAINED_LOAD } from '../../tick/strained-load.ts'
+import { STRAINED_LOAD } from '../../tick/reported-load.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, type Membership, memberOf } from '../membership/membership.ts'
-import type { MoveOutcome } from './migrate-api.ts'
+import type { MoveOutcome } from './migration-api.ts'
 
 export interface PlanFacts {
   readonly view: Membership
@@ -22,7 +22,7 @@ export interface PlanFacts {
   readonly isUpgrade?: boolean
   /** The rooms that this shard runs and is not moving. */
   readonly rooms: readonly string[]
-  /** Number of moves that are under way or waiting. */
+  /** Number of migrations that are under way or waiting. */
   readonly moving: number
   isHolding(room: string, shardId: ShardId): boolean
   /** How busy a shard is, from 0 (idle) to 1 (full), as a rough value. */
@@ -45,12 +45,12 @@ export interface PlannerOptions {
 
 /** How many rooms a draining shard moves at a time. */
 const DRAIN_AT_A_TIME = 2
-/** After a failed move, the shard waits this long before it moves the same room again. */
+/** After a failed migration, the shard waits this long before it moves the same room again. */
 const AGAIN_MS = 1_000
-const DRAIN_LOOK_MS = 50
+const DRAIN_CHECK_MS = 50
 /**
- * If all pages reloaded at once, each would wait for the others. So upgrades are spread over this share of the time that
- * the shard has for its moves, but are never further apart than UPGRADE_GAP_MS.
+ * If all clients reloaded at once, each would wait for the others. So upgrades are spread over this share of the time that
+ * the shard has for its migrations, but are never further apart than UPGRADE_GAP_MS.
  */
 const UPGRADES_SHARE = 2 / 3
 const UPGRADE_GAP_MS = 1_000
@@ -107,7 +107,7 @@ export class MovePlanner {
     if (this.#options.rebalance && !this.isDraining) this.#rebalanceMs = nowMs + VIEW_AGE_MS + this.#every()
   }
 
-  /** `withinMs`: how long the shard has for all its moves. */
+  /** `withinMs`: how long the shard has for all its migrations. */
   drain(nowMs: number, withinMs = 0): void {
     if (!this.isDraining) {
       this.#drainMs = this.#drainFromMs = nowMs
@@ -121,7 +121,7 @@ export class MovePlanner {
       this.#failures.delete(room)
       return
     }
-    // The move has failed, so no page reloads, and the next upgrade need not wait.
+    // The migration has failed, so no client reloads, and the next upgrade need not wait.
     this.#nextUpgradeMs = nowMs
     const failure = this.#failures.get(room) ?? { tried: new Set(), againMs: 0 }
     failure.tried.add(to)
@@ -132,7 +132,7 @@ export class MovePlanner {
   next(facts: PlanFacts, nowMs: number): Plan[] {
     if (this.isDraining) {
       if (nowMs < this.#drainMs) return []
-      this.#drainMs = nowMs + DRAIN_LOOK_MS
+      this.#drainMs = nowMs + DRAIN_CHECK_MS
       const isKnown = memberOf(facts.view, this.#options.life)?.draining === true
       return isKnown || nowMs >= this.#drainFromMs + DRAIN_VIEW_MS ? this.#drain(facts, nowMs) : []
     }
@@ -153,7 +153,7 @@ export class MovePlanner {
       if (to !== undefined && facts.isUpgrade === true)
         this.#nextUpgradeMs = nowMs + Math.min(UPGRADE_GAP_MS, (this.#upgradesUntilMs - nowMs) / facts.rooms.length)
       if (to !== undefined) plans.push({ room, to })
-      // The move has failed with each possible target, so start again with the first one after a while.
+      // The migration has failed with each possible target, so start again with the first one after a while.
       else if (failure !== undefined) this.#failures.set(room, { tried: new Set(), againMs: nowMs + AGAIN_MS })
     }
     return plans
@@ -174,7 +174,7 @@ export class MovePlanner {
     )
     const calm = free.filter((shardId) => facts.loadOf(shardId) < STRAINED_LOAD)
     const among = calm.length > 0 ? calm : free
-    return among.find((shardId) => facts.isHolding(room, shardId)) ?? least(among, facts.loadOf)
+    return among.find((shardId) => facts.isHolding(room, shardId)) ?? min(among, facts.loadOf)
   }
 
   #even(facts: PlanFacts, nowMs: number): Plan | undefined {
@@ -185,7 +185,7 @@ export class MovePlanner {
     const others = this.#others(facts).filter((shardId) => facts.loadOf(shardId) < STRAINED_LOAD)
     const own = share(this.#options.life)
     const mean = others.reduce((sum, shardId) => sum + share(shardId), own) / (others.length + 1)
-    const to = least(others, share)
+    const to = min(others, share)
     if (to === undefined || rooms.length < 2 || own <= mean) return undefined
     const its = share(to)
     const isUneven = own > (1 + UNEVEN) * mean || its < (1 - UNEVEN) * mean
@@ -210,7 +210,7 @@ export class MovePlanner {
   }
 }
 
-function least(shardIds: readonly ShardId[], of: (shardId: ShardId) => number): ShardId | undefined {
+function min(shardIds: readonly ShardId[], of: (shardId: ShardId) => number): ShardId | undefined {
   let found: ShardId | undefined
   for (const shardId of shardIds) if (found === undefined || of(shardId) < of(found)) found = shardId
   return found

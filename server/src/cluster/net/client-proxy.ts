@@ -21,8 +21,8 @@ import {
   toWebSocketClose,
 } from '@tickmesh/shared/internal'
 import { WebSocket } from 'ws'
-import type { Elsewhere, ProxyConnection } from '../../connections/room-directory.ts'
-import { VOUCHER_HEADER } from '../../transport/front.ts'
+import type { ProxyConnection, RemoteRoom } from '../../connections/room-directory.ts'
+import { VOUCHER_HEADER } from '../../transport/listener.ts'
 import { isShardId, type ShardId } from '../core/shard-id.ts'
 
 const MAX_HOPS = 3
@@ -38,7 +38,7 @@ const SILENT = 'it does not answer'
 const OPEN_ALREADY = 'ws://shard/'
 
 /** The shard that runs the room. Shards of earlier releases redirect without naming the other shard. */
-type Place = Pick<Elsewhere, 'url' | 'shard'>
+type Place = Pick<RemoteRoom, 'url' | 'shard'>
 
 export interface ClientProxyOptions {
   /** Returns the client's IP address with a signature, so that the room's shard can trust it. */
@@ -68,7 +68,7 @@ export class ClientProxy implements ProxyConnection {
   #arrived = false
   #ended = false
 
-  constructor(hello: HelloMessage, link: Link, place: Elsewhere, options: ClientProxyOptions) {
+  constructor(hello: HelloMessage, link: Link, place: RemoteRoom, options: ClientProxyOptions) {
     this.#link = link
     this.#options = options
     this.#hello = packControl(hello)

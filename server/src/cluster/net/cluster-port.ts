@@ -16,13 +16,13 @@ import { lookup as lookUpName } from 'node:dns'
 import { once } from 'node:events'
 import { createServer, isIP, isIPv4, isIPv6, type Server, type Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
-import { countedAs, parseAddress } from '../../connections/address.ts'
+import { parseAddress, rateLimitKey } from '../../connections/address.ts'
 import { dropOldest } from '../core/bounded-map.ts'
 import type { NoteEvent } from '../core/cluster-events.ts'
 import type { ClusterAddress } from '../core/shard-id.ts'
 import { joinAddress } from '../gossip/addresses.ts'
 import { targetOf } from './cluster-options.ts'
-import { ContactLog } from './contact-log.ts'
+import { ConnectivityWarnings } from './connectivity-warnings.ts'
 import { exchangeGossip, GossipStream } from './gossip-stream.ts'
 import type { Keyring } from './keyring.ts'
 
@@ -80,7 +80,7 @@ export class ClusterPort {
   readonly port: number
   readonly counts = { undecryptable: 0, limited: 0 }
   readonly #options: PortOptions
-  readonly #contacts: ContactLog
+  readonly #contacts: ConnectivityWarnings
   readonly #isIpv6: boolean
   readonly #udp: UdpSocket
   readonly #tcp: Server
@@ -95,7 +95,7 @@ export class ClusterPort {
 
   private constructor(options: PortOptions, udp: UdpSocket, tcp: Server, port: number) {
     this.#options = options
-    this.#contacts = new ContactLog(options.note)
+    this.#contacts = new ConnectivityWarnings(options.note)
     this.#isIpv6 = isIPv6(options.host)
     this.#udp = udp
     this.#tcp = tcp
@@ -269,14 +269,14 @@ export class ClusterPort {
   #admit(socket: Socket): boolean {
     const host = countedHost(socket)
     const isProved = this.#provedHosts.has(host)
-    const most = /^(127\.|0:0:0:0::)/.test(host) ? MAX_INBOUND_LOOPBACK : MAX_INBOUND_PER_HOST
+    const max = /^(127\.|0:0:0:0::)/.test(host) ? MAX_INBOUND_LOOPBACK : MAX_INBOUND_PER_HOST
     let ofKind = 0
     let ofHost = 0
     for (const other of this.#inbound.values()) {
       if (other.isProved === isProved) ofKind++
       if (other.host === host) ofHost++
     }
-    if (ofKind >= MAX_INBOUND || ofHost >= most) return false
+    if (ofKind >= MAX_INBOUND || ofHost >= max) return false
     this.#inbound.set(socket, { host, isProved })
     return true
   }
@@ -299,5 +299,5 @@ export class ClusterPort {
 /** The host for which a connection is counted. All IPv6 addresses in the same /64 network count as one host. */
 function countedHost({ remoteAddress = '' }: Socket): string {
   const groups = parseAddress(remoteAddress)
-  return groups === undefined ? '' : countedAs(groups)
+  return groups === undefined ? '' : rateLimitKey(groups)
 }

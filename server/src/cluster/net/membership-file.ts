@@ -27,7 +27,7 @@ import { NetError } from '@tickmesh/shared'
 import { messageOf, parseJson } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../../log/disk-error.ts'
 import type { SavedMembership } from '../membership/api.ts'
-import { parseMemory } from '../membership/messages.ts'
+import { parseSavedMembership } from '../membership/messages.ts'
 
 /** The size of a file is a multiple of this. File systems reserve space in blocks of this size. */
 const BLOCK_BYTES = 4_096
@@ -73,7 +73,7 @@ export class MembershipFile {
         `${describeDiskError(error).remedy} The option \`dataDir\` names the folder.`,
       )
     }
-    const memory = parseMemory(parseJson(this.#content()))
+    const memory = parseSavedMembership(parseJson(this.#content()))
     if (memory !== undefined) {
       this.#saved = memory
       this.#reserve()

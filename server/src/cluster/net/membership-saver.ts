@@ -1,6 +1,6 @@
 /**
  * Saves the membership, and tries again every few seconds if that fails. Matches continue meanwhile: a shard needs the
- * file only after a restart, to tell whether it may start a new cluster. Once a minute, the saver looks whether the
+ * file only after a restart, to tell whether it may start a new cluster. Once a minute, the saver checks whether the
  * file is still there.
  */
 import { describeDiskError } from '../../log/disk-error.ts'
@@ -22,7 +22,7 @@ export interface MembershipSaverOptions {
 
 const RETRY_MS = 5_000
 const SAY_AGAIN_MS = 60_000
-const LOOK_MS = 60_000
+const CHECK_MS = 60_000
 
 export class MembershipSaver {
   readonly #options: MembershipSaverOptions
@@ -55,7 +55,7 @@ export class MembershipSaver {
       this.#cancel = after(RETRY_MS, () => this.save(memory))
       return
     }
-    this.#lookLater(memory)
+    this.#scheduleCheck(memory)
     if (this.#unsavedSinceMs === undefined) return
     this.#unsavedSinceMs = undefined
     this.#saidMs = Number.NEGATIVE_INFINITY
@@ -67,11 +67,11 @@ export class MembershipSaver {
     this.#cancel?.()
   }
 
-  #lookLater(memory: SavedMembership): void {
-    this.#cancel = this.#options.after(LOOK_MS, () =>
+  #scheduleCheck(memory: SavedMembership): void {
+    this.#cancel = this.#options.after(CHECK_MS, () =>
       this.#options.file.look((isThere) => {
         if (this.#newest !== memory) return
-        if (isThere) this.#lookLater(memory)
+        if (isThere) this.#scheduleCheck(memory)
         else this.save(memory)
       }),
     )

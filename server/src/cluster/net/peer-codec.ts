@@ -4,7 +4,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { decodeControl, encodeControl, isRecord } from '@tickmesh/shared/internal'
-import { remember } from '../core/bounded-map.ts'
+import { setBounded } from '../core/bounded-map.ts'
 import { isShardId, type ShardId } from '../core/shard-id.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
 import { COMMIT, isCommit, packCommit, unpackCommit } from './commit-codec.ts'
@@ -50,7 +50,7 @@ export class PeerCodec {
     const envelope = (isBinary ? unpackCommit : unpackEnvelope)(bytes, this.#cluster)
     if (envelope === undefined || this.#binaryPeers.has(envelope.from)) return envelope
     if (isBinary || (isRecord(envelope.body) && envelope.body.takesBinary === true))
-      remember(this.#binaryPeers, envelope.from, true, MAX_BINARY_PEERS)
+      setBounded(this.#binaryPeers, envelope.from, true, MAX_BINARY_PEERS)
     return envelope
   }
 }

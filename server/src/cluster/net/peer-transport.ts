@@ -10,12 +10,12 @@ import type { ClusterAddress } from '../core/shard-id.ts'
 import { joinAddress } from '../gossip/addresses.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
 import { targetOf } from './cluster-options.ts'
-import { DatagramSeal, SEAL_BYTES } from './datagram-seal.ts'
-import { FrameGatherer } from './frame-gatherer.ts'
+import { DatagramCipher, SEAL_BYTES } from './datagram-cipher.ts'
+import { FrameDecoder } from './frame-decoder.ts'
 import type { Keyring } from './keyring.ts'
 import { PeerCodec } from './peer-codec.ts'
 import { PEER_TLS, PeerStream } from './peer-stream.ts'
-import { CONSOLE_STREAM, PLAYER_STREAM } from './player-streams.ts'
+import { CONSOLE_STREAM, PLAYER_STREAM } from './proxy-dialer.ts'
 
 /** The most bytes in a datagram after encryption. Larger messages go over TLS. */
 const MAX_DATAGRAM_BYTES = 1_200
@@ -23,7 +23,7 @@ const MAX_PEERS = 1_024
 /** For connections that have proved the cluster's key. `cluster-port.ts` has lower limits for others. */
 const MAX_INBOUND = 1_024
 const HANDSHAKE_MS = 3_000
-const LOOK_MS = 500
+const CHECK_MS = 500
 const SAY_AGAIN_MS = 10_000
 /** After this long without a TCP connection to a shard that still sends datagrams, a firewall is probably to blame. */
 const ONLY_UDP_MS = 10_000
@@ -59,7 +59,7 @@ export interface PeerTransportOptions {
 
 export class PeerTransport {
   readonly #options: PeerTransportOptions
-  readonly #seal: DatagramSeal
+  readonly #seal: DatagramCipher
   readonly #codec: PeerCodec
   readonly #tls: Server
   readonly #peers = new Map<ClusterAddress, PeerStream>()
@@ -78,7 +78,7 @@ export class PeerTransport {
   constructor(options: PeerTransportOptions) {
     this.#options = options
     this.#codec = new PeerCodec(options.cluster)
-    this.#seal = new DatagramSeal(options.keyring)
+    this.#seal = new DatagramCipher(options.keyring)
     const pskCallback = (_: TLSSocket, identity: string): Buffer | null =>
       options.keyring.streamKeys().find((key) => key.identity === identity)?.psk ?? null
     const protocols = options.player === undefined ? {} : { ALPNProtocols: [CONSOLE_STREAM, PLAYER_STREAM] }
@@ -88,7 +88,7 @@ export class PeerTransport {
       this.#counts.undecryptable++
       socket.destroy()
     })
-    this.#watch = setInterval(() => this.#look(), LOOK_MS)
+    this.#watch = setInterval(() => this.#check(), CHECK_MS)
     this.#watch.unref()
   }
 
@@ -168,7 +168,7 @@ export class PeerTransport {
     socket.on('error', () => {})
     socket.on('close', () => open.delete(socket))
     if (isPlayer) return this.#options.player?.(socket)
-    const frames = new FrameGatherer()
+    const frames = new FrameDecoder()
     socket.setKeepAlive(true, 2_000)
     socket.on('data', (bytes) => {
       const sound = frames.take(bytes, (frame) => this.#take(frame))
@@ -216,11 +216,11 @@ export class PeerTransport {
     return peer
   }
 
-  #look(): void {
+  #check(): void {
     const nowMs = performance.now()
     for (const [address, peer] of this.#peers) {
       peer.look(nowMs)
-      const isHeard = nowMs - (this.#kept.get(address) ?? Number.NEGATIVE_INFINITY) < 2 * LOOK_MS
+      const isHeard = nowMs - (this.#kept.get(address) ?? Number.NEGATIVE_INFINITY) < 2 * CHECK_MS
       if (isHeard && peer.downMs(nowMs) > ONLY_UDP_MS)
         this.#options.note(
           'no-tcp',

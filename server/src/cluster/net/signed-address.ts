@@ -4,7 +4,7 @@
  * apply to all of them together. The header has a time limit, and a signature made with a key of the cluster.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto'
-import type { Visit } from '../../connections/connection-guard.ts'
+import type { RequestSource } from '../../connections/connection-guard.ts'
 import type { Keyring } from './keyring.ts'
 
 const GOOD_MS = 15_000
@@ -32,7 +32,10 @@ export class SignedAddresses {
    * Returns the client's IP address if a shard of this cluster has signed it, otherwise undefined. In a cluster without
    * keys, anyone could forge the signature, so it is accepted only on direct connections from this machine.
    */
-  addressOf(signedAddress: string, { peer, forwardedFor }: Pick<Visit, 'peer' | 'forwardedFor'>): string | undefined {
+  addressOf(
+    signedAddress: string,
+    { peer, forwardedFor }: Pick<RequestSource, 'peer' | 'forwardedFor'>,
+  ): string | undefined {
     if (!this.keyring.encrypts && (forwardedFor !== undefined || !LOOPBACK.test(peer))) return undefined
     const { address, untilMs } = this.read(signedAddress) ?? { untilMs: 0 }
     const leftMs = untilMs - this.wallMs()

@@ -12,13 +12,13 @@ import type { LobbyOptions } from '../lobby/lobby.ts'
 import type { LobbyRules } from '../lobby/lobby-rules.ts'
 import type { Bootstrap, MembershipStatus, SavedMembership, SelfDescription } from '../membership/api.ts'
 import type { AuthorityLink } from '../membership/authority.ts'
+import type { LeaseTimes, MembershipRules } from '../membership/lease-rules.ts'
 import type { Membership } from '../membership/membership.ts'
-import type { LeaseTimes, MembershipRules } from '../membership/rules.ts'
-import type { MigrationCallbacks, MovesStatus } from '../migration/migrate-api.ts'
-import type { MoveRules } from '../migration/migrate-rules.ts'
+import type { MigrationCallbacks, MovesStatus } from '../migration/migration-api.ts'
+import type { MoveRules } from '../migration/migration-rules.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
-import type { JobRules } from '../ownership/jobs.ts'
-import type { RoomRules } from '../ownership/rules.ts'
+import type { RoomRules } from '../ownership/ownership-rules.ts'
+import type { JobRules } from '../ownership/singleton-jobs.ts'
 import type { StandbyCallbacks, StandbyStatus } from '../standby/standby-api.ts'
 import type { StandbyRules } from '../standby/standby-rules.ts'
 import type { NodeRules } from './node-rules.ts'
@@ -56,7 +56,7 @@ export interface ClusterNodeOptions {
   readonly version?: string
   /** The game's build name, for operators. */
   readonly buildName?: string
-  /** Whether the rules can continue matches of other versions. The last shard of such a version then moves its rooms here. */
+  /** Whether the rules can resume matches of other versions. The last shard of such a version then moves its rooms here. */
   readonly upgrades?: boolean
   /** Seats of each room. Matchmaking needs this number. */
   readonly maxPlayers?: number
@@ -106,7 +106,7 @@ export interface ClusterNodeHost extends OwnershipCallbacks, StandbyCallbacks, M
   viewInstalled(membership: Membership, before: Membership | undefined): void
   /**
    * Called when this shard has left the cluster. To join again, the server creates a new node with a new shard id.
-   * `isReplaced`: the other shards have removed this shard, so they continue its rooms.
+   * `isReplaced`: the other shards have removed this shard, so they resume its rooms.
    */
   lifeEnded(reason: string, isReplaced: boolean): void
   note(event: ClusterEvent, message: string): void

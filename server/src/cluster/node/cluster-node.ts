@@ -1,12 +1,12 @@
 /**
- * The cluster node of a shard, as pure code. It connects gossip, membership, leases, rooms, standbys, moves, the lobby,
+ * The cluster node of a shard, as pure code. It connects gossip, membership, leases, rooms, standbys, migrations, the lobby,
  * cluster time and jobs.
  *
  * Before it handles anything, it checks the lease: if the process was paused, the lease may have ended without notice.
  * Once the shard has left the cluster, the node does nothing more.
  */
 import { ClusterClock } from '../clock-sync/cluster-clock.ts'
-import { DistanceLog } from '../clock-sync/distance-log.ts'
+import { PeerLatencyMonitor } from '../clock-sync/peer-latency-monitor.ts'
 import { MembershipProtocol } from '../consensus/protocol.ts'
 import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol.ts'
 import type { ShardId } from '../core/shard-id.ts'
@@ -14,11 +14,11 @@ import type { Swim } from '../gossip/swim.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
 import { Lobby } from '../lobby/lobby.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/lobby-rules.ts'
+import { ASK_EVERY_MS, EVIDENCE_MS } from '../membership/default-timeouts.ts'
 import type { Membership } from '../membership/membership.ts'
-import { ASK_EVERY_MS, EVIDENCE_MS } from '../membership/times.ts'
 import type { Migrations } from '../migration/migrations.ts'
-import { Jobs } from '../ownership/jobs.ts'
 import { Ownership } from '../ownership/ownership.ts'
+import { SingletonJobs } from '../ownership/singleton-jobs.ts'
 import { Standby } from '../standby/standby.ts'
 import {
   type ClusterNodeHost,
@@ -31,19 +31,19 @@ import { statusOf } from './cluster-status.ts'
 import { MatchmakingService } from './matchmaking-service.ts'
 import { Mover } from './mover.ts'
 import { NodeNetwork, type Protocols } from './network.ts'
-import { listingCallbacks, makeSwim, tagsOf } from './node-parts.ts'
 import { NODE_RULES } from './node-rules.ts'
+import { listingCallbacks, makeSwim, tagsOf } from './protocol-wiring.ts'
 import { RecoveringRooms } from './recovering-rooms.ts'
 import { ShardAddresses } from './shard-addresses.ts'
 import { ShardVersions } from './shard-versions.ts'
 
 /** The longest time that a leaving shard waits until the others have removed it from the membership. */
-const LEAVE_PATIENCE_MS = 2_500
+const LEAVE_TIMEOUT_MS = 2_500
 /** How long a leaving shard tells the others by gossip that it leaves. */
 const FAREWELL_MS = 1_000
 const LOAD_EVERY_MS = 500
 /** After gossip has brought news, it keeps its usual pace for this long, so that all shards learn it. */
-const NEWS_MS = 15_000
+const GOSSIP_SETTLE_MS = 15_000
 /** If the clocks differ by more than this, an operator should look at them. */
 const CLOCKS_DIFFER_MS = 5_000
 
@@ -62,12 +62,12 @@ export class ClusterNode {
   /** Finds and creates rooms, and knows which ones this shard owns. */
   readonly rooms: Ownership
   readonly lobby: Lobby
-  readonly jobs: Jobs
+  readonly jobs: SingletonJobs
   /** Requests between shards, and matchmaking. */
   readonly services: MatchmakingService
   /** Live copies of rooms on other shards. */
   readonly standby: Standby
-  /** Planned moves of rooms to other shards. */
+  /** Planned migrations of rooms to other shards. */
   readonly moves: Migrations
   /** Which version of the game each shard runs. */
   readonly versions: ShardVersions
@@ -79,7 +79,7 @@ export class ClusterNode {
   readonly #mover: Mover
   readonly #recoveringRooms: RecoveringRooms
   readonly #clock: ClusterClock
-  readonly #distances = new DistanceLog((event, message) => this.#host.note(event, message))
+  readonly #peerLatency = new PeerLatencyMonitor((event, message) => this.#host.note(event, message))
   readonly #swim: Swim
   readonly #addresses: ShardAddresses
   readonly #protocols: Protocols
@@ -92,8 +92,8 @@ export class ClusterNode {
   #hasLease = false
   #nowMs: number
   #loadMs: number
-  #gossipNews = false
-  #newsMs = Number.NEGATIVE_INFINITY
+  #hasGossipChanged = false
+  #gossipChangedMs = Number.NEGATIVE_INFINITY
   #isCalm = false
 
   constructor(options: ClusterNodeOptions, host: ClusterNodeHost, nowMs: number) {
@@ -108,7 +108,7 @@ export class ClusterNode {
     this.#addresses = addresses
     const membership = new MembershipProtocol(
       { ...options, askEveryMs: ASK_EVERY_MS, evidenceMs: EVIDENCE_MS },
-      this.#peers('view'),
+      this.#protocolHost('view'),
       {
         viewInstalled: (installed, before, atMs) => this.#membershipInstalled(installed, before, atMs),
         removed: (reason, _, isReplaced) => this.#removed(reason, isReplaced),
@@ -118,7 +118,7 @@ export class ClusterNode {
       },
     )
     this.#membership = membership
-    const clock = new ClusterClock({ shardId, wallMs: options.wallMs(), nowMs }, this.#peers('clock'))
+    const clock = new ClusterClock({ shardId, wallMs: options.wallMs(), nowMs }, this.#protocolHost('clock'))
     this.#clock = clock
     const lobby = new Lobby(
       {
@@ -128,7 +128,7 @@ export class ClusterNode {
         rules: options.lobbyRules ?? LOBBY_RULES,
         recovers: ({ state }) => state !== 'lost',
       },
-      this.#peers('lobby'),
+      this.#protocolHost('lobby'),
     )
     this.lobby = lobby
     this.#recoveringRooms = new RecoveringRooms(lobby, shardId)
@@ -143,7 +143,7 @@ export class ClusterNode {
         onOver: (id, epoch) => this.standby.over(id, epoch),
       },
       listingCallbacks(host, lobby, shardId, this.#recoveringRooms, () => this.#nowMs),
-      this.#peers('rooms'),
+      this.#protocolHost('rooms'),
     )
     this.rooms = rooms
     const standby = new Standby(
@@ -157,13 +157,13 @@ export class ClusterNode {
         slackMs: (other) => membership.slackMs(other),
       },
       host,
-      this.#peers('standby'),
+      this.#protocolHost('standby'),
       options.standbyRules,
     )
     this.standby = standby
-    this.#mover = new Mover(options, this, host, this.#peers('moves'))
+    this.#mover = new Mover(options, this, host, this.#protocolHost('moves'))
     this.moves = this.#mover.migrations
-    const jobs = new Jobs({ shardId, mayAct, leaseEndMs: () => this.leaseEndMs, ...(rules && { rules }) })
+    const jobs = new SingletonJobs({ shardId, mayAct, leaseEndMs: () => this.leaseEndMs, ...(rules && { rules }) })
     this.jobs = jobs
     this.services = new MatchmakingService(
       {
@@ -171,7 +171,7 @@ export class ClusterNode {
         isSingleton: (atMs) => jobs.mayRun(atMs),
         create: (request, atMs, done) => rooms.create(request, atMs, done),
       },
-      this.#peers('calls'),
+      this.#protocolHost('calls'),
     )
     this.#swim = makeSwim(options, host, (member, before) => this.#memberChanged(member, before))
     this.#protocols = {
@@ -231,23 +231,23 @@ export class ClusterNode {
   call<Result>(nowMs: number, task: () => Result): Result | undefined {
     this.#nowMs = nowMs
     if (this.#phase === 'over') return undefined
-    this.#lookAtLease(nowMs)
+    this.#checkLease(nowMs)
     const result = task()
     if (!this.#isPresent()) return result
-    if (this.#gossipNews) {
-      this.#gossipNews = false
-      this.#newsMs = nowMs
+    if (this.#hasGossipChanged) {
+      this.#hasGossipChanged = false
+      this.#gossipChangedMs = nowMs
       this.versions.gossipChanged(this.#swim.members.values())
       this.#membership.knowShards(this.#addresses.gossipChanged(this.#swim.members.values()), nowMs)
     }
-    this.#lookAtLease(nowMs)
-    this.#lookAtCalm(nowMs)
+    this.#checkLease(nowMs)
+    this.#checkCalm(nowMs)
     return result
   }
 
   /** In a calm cluster, the rounds of leases show that all members are well. So gossip and clocks may ask less often. */
-  #lookAtCalm(nowMs: number): void {
-    const isCalm = this.#membership.isCalm && nowMs - this.#newsMs >= NEWS_MS
+  #checkCalm(nowMs: number): void {
+    const isCalm = this.#membership.isCalm && nowMs - this.#gossipChangedMs >= GOSSIP_SETTLE_MS
     if (isCalm === this.#isCalm) return
     this.#isCalm = isCalm
     this.#swim.setCalm(isCalm, nowMs)
@@ -269,12 +269,12 @@ export class ClusterNode {
       this.lobby.setLoad(this.#host.load())
       this.#recoveringRooms.tick(nowMs)
       this.#compareClocks(nowMs)
-      this.#distances.tick(this.#clock, this.view, nowMs)
+      this.#peerLatency.tick(this.#clock, this.view, nowMs)
       if (this.#isDraining && this.#mover.isEmpty && this.#host.isWatched?.() !== true) this.leave(nowMs)
     }
     this.#swim.tick(nowMs)
     this.#membership.tick(nowMs)
-    this.#lookAtLease(nowMs)
+    this.#checkLease(nowMs)
     for (const protocol of this.#ticked) protocol.tick(nowMs)
   }
 
@@ -302,7 +302,7 @@ export class ClusterNode {
     this.call(nowMs, () => {
       if (this.#phase !== 'running') return
       this.#phase = 'leaving'
-      this.#phaseEndMs = nowMs + LEAVE_PATIENCE_MS
+      this.#phaseEndMs = nowMs + LEAVE_TIMEOUT_MS
       this.#swim.setTags(tagsOf(this.#options, 'leaving'), nowMs)
       this.#membership.leave(nowMs)
       // No other shard can remove the only member of a cluster, so there is nothing to wait for.
@@ -331,7 +331,7 @@ export class ClusterNode {
     return this.#phase === 'running' || this.#phase === 'leaving'
   }
 
-  #lookAtLease(nowMs: number): void {
+  #checkLease(nowMs: number): void {
     const held = this.#options.rules.mayAct(nowMs, this.leaseEndMs)
     if (held === this.#hasLease) return
     this.#hasLease = held
@@ -369,19 +369,19 @@ export class ClusterNode {
     this.#stopRooms(nowMs)
     this.#phase = 'farewell'
     this.#phaseEndMs = nowMs + FAREWELL_MS
-    this.#lookAtLease(nowMs)
+    this.#checkLease(nowMs)
     this.#swim.leave(nowMs)
   }
 
   #finish(reason: string, isReplaced = false): void {
     this.#stopRooms(this.#nowMs)
     this.#phase = 'over'
-    this.#lookAtLease(this.#nowMs)
+    this.#checkLease(this.#nowMs)
     this.#host.lifeEnded(reason, isReplaced)
   }
 
   #stopRooms(nowMs: number): void {
-    this.#lookAtLease(nowMs)
+    this.#checkLease(nowMs)
     this.rooms.stop()
     this.standby.stop()
     this.#mover.stop()
@@ -389,13 +389,13 @@ export class ClusterNode {
   }
 
   #memberChanged(member: GossipMember, before: GossipMember | undefined): void {
-    this.#gossipNews = true
+    this.#hasGossipChanged = true
     const { life: shardId } = member.tags
     if (shardId === undefined || shardId === this.life || member.state === before?.state) return
     if (member.state !== 'alive') this.#membership.look(shardId)
   }
 
-  #peers<Message>(part: PeerEnvelope['part']): ProtocolHost<Message> {
+  #protocolHost<Message>(part: PeerEnvelope['part']): ProtocolHost<Message> {
     const { cluster } = this.#options
     return {
       send: (to, body, lane) => {

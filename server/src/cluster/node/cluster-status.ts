@@ -1,12 +1,12 @@
 /** Collects what operators can see of a shard's part in the cluster, as plain data for JSON. */
 import type { Swim } from '../gossip/swim.ts'
-import type { Jobs } from '../ownership/jobs.ts'
+import type { SingletonJobs } from '../ownership/singleton-jobs.ts'
 import type { ClusterNodeOptions, ClusterStatus } from './cluster-node-api.ts'
 import type { Protocols } from './network.ts'
 
 export interface StatusParts {
   readonly swim: Swim
-  readonly jobs: Jobs
+  readonly jobs: SingletonJobs
   /** How many messages of other shards were dropped. */
   readonly dropped: number
   /** Why the other shards cannot read what this one sends, if that is so. */

@@ -3,9 +3,9 @@
 import type { Protocol, ProtocolHost } from '../core/protocol.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
-import type { CallsMessage } from '../matchmaking/call-messages.ts'
 import { type MatchHost, Matchmaker } from '../matchmaking/matchmaker.ts'
-import { PeerCalls } from '../matchmaking/peer-calls.ts'
+import { PeerRpc } from '../matchmaking/peer-rpc.ts'
+import type { RpcMessage } from '../matchmaking/rpc-messages.ts'
 import { type Membership, memberOf, oldestOf } from '../membership/membership.ts'
 
 export interface MatchmakingServiceOptions {
@@ -20,18 +20,18 @@ export interface MatchmakingServiceOptions {
   readonly versionOf?: MatchHost['versionOf']
 }
 
-export class MatchmakingService implements Protocol<CallsMessage> {
+export class MatchmakingService implements Protocol<RpcMessage> {
   readonly maxPlayers: number
-  readonly calls: PeerCalls
+  readonly calls: PeerRpc
   readonly matchmaker: Matchmaker
   readonly isSingleton: (nowMs: number) => boolean
   #membership: Membership | undefined
   #singleton: ShardId | undefined
 
-  constructor({ shardId, random, ...options }: MatchmakingServiceOptions, peers: ProtocolHost<CallsMessage>) {
+  constructor({ shardId, random, ...options }: MatchmakingServiceOptions, peers: ProtocolHost<RpcMessage>) {
     this.maxPlayers = options.maxPlayers
     this.isSingleton = options.isSingleton
-    this.calls = new PeerCalls({ shardId, random }, peers)
+    this.calls = new PeerRpc({ shardId, random }, peers)
     this.matchmaker = new Matchmaker({
       ...options,
       versionOf: options.versionOf ?? (() => undefined),
@@ -60,7 +60,7 @@ export class MatchmakingService implements Protocol<CallsMessage> {
       if (memberOf(membership, member.life) === undefined) this.calls.shardRemoved(member.life)
   }
 
-  receive(from: ShardId, message: CallsMessage, nowMs: number): void {
+  receive(from: ShardId, message: RpcMessage, nowMs: number): void {
     this.calls.receive(from, message, nowMs)
   }
 

@@ -7,10 +7,10 @@ import type { Protocol, ProtocolHost } from '../core/protocol.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { Lobby } from '../lobby/lobby.ts'
 import type { Membership } from '../membership/membership.ts'
-import type { MoveParts, MovesStatus } from '../migration/migrate-api.ts'
-import { MOVE_RULES } from '../migration/migrate-rules.ts'
+import type { MoveParts, MovesStatus } from '../migration/migration-api.ts'
+import type { MigrationMessage } from '../migration/migration-messages.ts'
+import { MOVE_RULES } from '../migration/migration-rules.ts'
 import { Migrations } from '../migration/migrations.ts'
-import type { MoveMessage } from '../migration/move-messages.ts'
 import { MovePlanner, type Plan, type PlanFacts } from '../migration/move-planner.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import type { Standby } from '../standby/standby.ts'
@@ -27,7 +27,7 @@ interface MoverParts {
   mayAct(nowMs: number): boolean
 }
 
-export class Mover implements Protocol<MoveMessage> {
+export class Mover implements Protocol<MigrationMessage> {
   readonly migrations: Migrations
   readonly #node: MoverParts
   readonly #host: ClusterNodeHost
@@ -35,7 +35,12 @@ export class Mover implements Protocol<MoveMessage> {
   #membership: Membership | undefined
   #nowMs = 0
 
-  constructor(options: ClusterNodeOptions, node: MoverParts, host: ClusterNodeHost, peers: ProtocolHost<MoveMessage>) {
+  constructor(
+    options: ClusterNodeOptions,
+    node: MoverParts,
+    host: ClusterNodeHost,
+    peers: ProtocolHost<MigrationMessage>,
+  ) {
     const { life: shardId, random, moveRules: rules = MOVE_RULES, rebalance = true } = options
     const { rooms, standby } = node
     const isHeld = (room: string) => {
@@ -68,7 +73,7 @@ export class Mover implements Protocol<MoveMessage> {
     return Math.min(this.migrations.nextMs, this.#planner.nextMs)
   }
 
-  /** Whether all rooms have left this shard. No room runs here, and no move is unfinished. */
+  /** Whether all rooms have left this shard. No room runs here, and no migration is unfinished. */
   get isEmpty(): boolean {
     const { moving, inLine, stranded } = this.migrations
     return this.#node.rooms.owned.size + moving.size + inLine + stranded === 0
@@ -85,7 +90,7 @@ export class Mover implements Protocol<MoveMessage> {
     this.#planner.drain(nowMs, withinMs)
   }
 
-  receive(from: ShardId, message: MoveMessage, nowMs: number): void {
+  receive(from: ShardId, message: MigrationMessage, nowMs: number): void {
     this.#nowMs = nowMs
     this.migrations.receive(from, message, nowMs)
   }

@@ -2,7 +2,7 @@
  * Receives what other shards send to this shard: gossip, messages for the protocols, and refused connections. Malformed
  * messages, and those for another cluster or another run of this shard, are dropped and counted.
  */
-import { parseClockMessage } from '../clock-sync/clock-message.ts'
+import { parseClockMessage } from '../clock-sync/clock-sync-messages.ts'
 import type { ClusterClock } from '../clock-sync/cluster-clock.ts'
 import type { MembershipProtocol } from '../consensus/protocol.ts'
 import type { Protocol } from '../core/protocol.ts'
@@ -10,9 +10,9 @@ import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 import type { Swim } from '../gossip/swim.ts'
 import type { Lobby } from '../lobby/lobby.ts'
 import { parseLobbyMessage } from '../lobby/lobby-messages.ts'
-import { parseCallsMessage } from '../matchmaking/call-messages.ts'
+import { parseRpcMessage } from '../matchmaking/rpc-messages.ts'
 import { parseMembershipMessage } from '../membership/messages.ts'
-import { parseMoveMessage } from '../migration/move-messages.ts'
+import { parseMigrationMessage } from '../migration/migration-messages.ts'
 import { parseRoomMessage } from '../ownership/messages.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import type { Standby } from '../standby/standby.ts'
@@ -52,9 +52,9 @@ const PARSERS: ReadonlyMap<string, (body: unknown) => unknown> = new Map<keyof P
   ['rooms', parseRoomMessage],
   ['lobby', parseLobbyMessage],
   ['clock', parseClockMessage],
-  ['calls', parseCallsMessage],
+  ['calls', parseRpcMessage],
   ['standby', parseStandbyMessage],
-  ['moves', parseMoveMessage],
+  ['moves', parseMigrationMessage],
 ])
 
 /** Returns undefined if the message is malformed, or if this version does not know the protocol. */

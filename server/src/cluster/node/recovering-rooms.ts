@@ -10,7 +10,7 @@ import type { RoomClaim } from '../ownership/messages.ts'
 
 /**
  * How long the lobby shows a room as recovering, once the leases of removed shards have ended. A room that had ended just
- * before its shard was removed would otherwise be shown forever: no shard continues it or reports it as lost.
+ * before its shard was removed would otherwise be shown forever: no shard resumes it or reports it as lost.
  */
 const RECOVERING_MS = 15_000
 const LOST_MS = 60_000
@@ -53,7 +53,7 @@ export class RecoveringRooms {
     }
   }
 
-  /** This shard continues a room. The lobby lists it as recovering, with the details that were last known. */
+  /** This shard resumes a room. The lobby lists it as recovering, with the details that were last known. */
   takenOver(id: string, epoch: RoomEpoch): void {
     const known = this.#lobby.room(id)
     if (known?.owner === this.#shardId && compareEpochs(known.epoch, epoch) >= 0) return

@@ -1,13 +1,20 @@
 /**
  * Knows which version of the game each shard runs, from its gossip tags. A member whose tags have not arrived yet may run
- * any version, so it never makes a page reload.
+ * any version, so it never makes a client reload.
  */
 
 import type { ShardId } from '../core/shard-id.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { Member, Membership } from '../membership/membership.ts'
-import { gamesIn, isOutdated, runsVersion, type VersionOf, versionFields, versionIn } from '../ownership/versions.ts'
+import {
+  gamesIn,
+  isOutdated,
+  runsVersion,
+  type VersionOf,
+  versionFields,
+  versionIn,
+} from '../ownership/game-versions.ts'
 import type { ClusterNodeOptions, VersionStatus } from './cluster-node-api.ts'
 
 type Counted = { -readonly [Key in keyof VersionStatus]: VersionStatus[Key] }

@@ -19,7 +19,7 @@ export type LocateAnswer =
   | { readonly kind: 'here'; readonly id: string; readonly epoch: RoomEpoch }
   | { readonly kind: 'there'; readonly place: RoomPlace }
   | { readonly kind: 'none' }
-  /** The owner died, and no other shard could continue the room. */
+  /** The owner died, and no other shard could resume the room. */
   | { readonly kind: 'lost' }
   /**
    * There is no answer now, for example because the coordinator has no lease. Ask again after a moment, unless there is a
@@ -48,24 +48,24 @@ export interface OwnershipCallbacks {
   open(id: string, epoch: RoomEpoch, attributes: Readonly<Record<string, unknown>>, version?: string): boolean
   /** On a shard with several games: the version of the game of a room that runs here. */
   versionOfRoom?(id: string): string | undefined
-  /** Continues a room from this shard's copy, as its owner with this epoch. Returns false if that fails. */
+  /** Resumes a room from this shard's copy, as its owner with this epoch. Returns false if that fails. */
   takeOver(id: string, epoch: RoomEpoch): boolean
   /**
    * Called before `takeOver`, again and again until it returns true. Computes ticks that the copy still lacks, for up to
    * `maxMs`, so that the shard can do other work in between. By default, `takeOver` is called at once.
    */
   prepare?(id: string, maxMs: number): boolean
-  /** Another shard continues a room of which this shard has a copy. */
+  /** Another shard resumes a room of which this shard has a copy. */
   continued?(id: string): void
   /** @internal This shard's copies of a room up to this epoch are out of date. */
   outdated?(id: string, epoch: RoomEpoch): void
-  /** The rooms that this shard does not run, but could continue, for example because it is their standby. */
+  /** The rooms that this shard does not run, but could resume, for example because it is their standby. */
   holds(): Iterable<CopyClaim>
-  /** The room's owner is gone, and no shard could continue it. Usually called on only one shard of the cluster. */
+  /** The room's owner is gone, and no shard could resume it. Usually called on only one shard of the cluster. */
   lost(id: string, epoch: RoomEpoch): void
   /** Closes a room, because this shard does not own it any more, or because this shard has left the cluster. */
   close(id: string, why: 'lost-ownership' | 'removed'): void
-  /** A room that was stopped here for a move runs on another shard. Clients that are still here need its address. */
+  /** A room that was stopped here for a migration runs on another shard. Clients that are still here need its address. */
   handedOver(id: string, to: ShardId, url: string, epoch: RoomEpoch): void
   /** How busy this shard is, from 0 to 1. At 1 it gets no new rooms. */
   load(): number

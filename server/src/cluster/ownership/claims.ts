@@ -7,7 +7,7 @@
 
 import { firstDue } from '../core/retry.ts'
 import type { ShardId } from '../core/shard-id.ts'
-import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
+import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
 import { CHUNK_ROOMS, type RoomMessageBody } from './messages.ts'
 
 /** How many parts of a report may be on their way to one coordinator, without an acknowledgement. */
@@ -38,9 +38,9 @@ interface Report {
  */
 export class OutgoingClaims {
   readonly #reports: Map<ShardId, Report>
-  readonly #sendMessage: RoomsContext['send']
+  readonly #sendMessage: OwnershipContext['send']
 
-  constructor(send: RoomsContext['send'], claims: ReadonlyMap<ShardId, ClaimChunk>) {
+  constructor(send: OwnershipContext['send'], claims: ReadonlyMap<ShardId, ClaimChunk>) {
     this.#sendMessage = send
     this.#reports = new Map(
       [...claims].map(([coordinator, claim]) => [

@@ -4,10 +4,10 @@ import type { ShardId } from '../core/shard-id.ts'
 import type { Membership, RoomEpoch } from '../membership/membership.ts'
 import type { OwnershipCallbacks } from './api.ts'
 import type { EndedRooms } from './ended-rooms.ts'
+import type { VersionOf } from './game-versions.ts'
 import type { Ring, TextHash } from './hash-ring.ts'
 import type { RoomMessageBody } from './messages.ts'
-import type { RoomRules } from './rules.ts'
-import type { VersionOf } from './versions.ts'
+import type { RoomRules } from './ownership-rules.ts'
 
 export interface ClusterRoomsOptions {
   /** @internal How long a room without a copy waits for its removed shard to rejoin, before it is lost. */
@@ -29,7 +29,7 @@ export interface ClusterRoomsOptions {
   readonly onOver?: (id: string, epoch: RoomEpoch) => void
 }
 
-export interface Installed {
+export interface InstalledMembership {
   readonly membership: Membership
   readonly ring: Ring
   readonly shardIds: ReadonlySet<ShardId>
@@ -39,13 +39,13 @@ export interface Installed {
   readonly lostFromMs: number
 }
 
-export interface RoomsContext extends Required<Omit<ClusterRoomsOptions, 'life'>> {
+export interface OwnershipContext extends Required<Omit<ClusterRoomsOptions, 'life'>> {
   readonly shardId: ShardId
   readonly callbacks: OwnershipCallbacks
   /** Rooms that have ended, as far as this shard knows. */
   readonly ended: EndedRooms
   /** Undefined until this shard has joined a cluster. */
-  readonly installed: Installed | undefined
+  readonly installed: InstalledMembership | undefined
   /** Sends a message. A message to this shard itself is processed immediately. */
   send(to: ShardId, body: RoomMessageBody, nowMs: number): void
   /** Sends a message to the coordinator of this room. */
@@ -56,4 +56,4 @@ export interface RoomsContext extends Required<Omit<ClusterRoomsOptions, 'life'>
 export const RETRY_MS = 150
 export const MAX_RETRY_MS = 1_200
 /** How often a coordinator without a lease checks whether it has a lease again. */
-export const LEASE_LOOK_MS = 20
+export const LEASE_CHECK_MS = 20

@@ -4,23 +4,23 @@ import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { RoomPlace } from './api.ts'
 import { IncomingClaims } from './claims.ts'
-import type { Installed, RoomsContext } from './context.ts'
+import type { InstalledMembership, OwnershipContext } from './context.ts'
 import { LostRooms } from './lost-rooms.ts'
-import type { CoordinatorKnowledge } from './rules.ts'
+import type { CoordinatorKnowledge } from './ownership-rules.ts'
 
 export class CoordinatedRooms {
-  readonly installed: Installed
+  readonly installed: InstalledMembership
   readonly places = new Map<string, RoomPlace>()
   readonly lost: LostRooms
   readonly claims: IncomingClaims
-  readonly #context: RoomsContext
+  readonly #context: OwnershipContext
   /**
    * Where rooms ran under earlier memberships, until all members have reported their rooms. If an owner is removed in
    * the meantime, its rooms count as lost.
    */
   readonly #earlier: Map<string, RoomPlace>
 
-  constructor(context: RoomsContext, installed: Installed, before: CoordinatedRooms | undefined) {
+  constructor(context: OwnershipContext, installed: InstalledMembership, before: CoordinatedRooms | undefined) {
     this.#context = context
     this.installed = installed
     this.claims = new IncomingClaims(installed.shardIds)

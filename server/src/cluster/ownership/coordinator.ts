@@ -6,37 +6,42 @@
 
 import type { ShardId } from '../core/shard-id.ts'
 import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
-import { Assignment, BEING_TAKEN_OVER } from './assignment.ts'
 import type { ClaimChunk } from './claims.ts'
-import type { Installed, RoomsContext } from './context.ts'
+import type { InstalledMembership, OwnershipContext } from './context.ts'
 import { CoordinatedRooms } from './coordinated-rooms.ts'
 import type { CoordinatorAnswer, RoomClaim } from './messages.ts'
-import type { Owner } from './owner.ts'
+import { BEING_TAKEN_OVER, OwnerAssignment } from './owner-assignment.ts'
+import { whyNot } from './ownership-rules.ts'
 import { Reassignment } from './reassignment.ts'
+import type { RoomOwner } from './room-owner.ts'
 import { RoomRecovery } from './room-recovery.ts'
-import { whyNot } from './rules.ts'
 import { SupersededOwners } from './superseded-owners.ts'
 
 export class Coordinator {
   readonly rooms: CoordinatedRooms
-  readonly assignment: Assignment
+  readonly assignment: OwnerAssignment
   readonly reassignment: Reassignment
   readonly #recovery: RoomRecovery
   readonly #superseded: SupersededOwners
-  readonly #context: RoomsContext
+  readonly #context: OwnershipContext
   /** When to report the rooms whose shards have not returned. */
   #reportMs = Number.POSITIVE_INFINITY
 
   /** `before`: this shard's coordinator under the previous membership. */
-  constructor(context: RoomsContext, installed: Installed, owner: Owner, before: Coordinator | undefined) {
+  constructor(
+    context: OwnershipContext,
+    installed: InstalledMembership,
+    owner: RoomOwner,
+    before: Coordinator | undefined,
+  ) {
     this.#context = context
     this.rooms = new CoordinatedRooms(context, installed, before?.rooms)
     this.#superseded = new SupersededOwners(context.send)
-    this.assignment = new Assignment(context, this.rooms, owner, {
+    this.assignment = new OwnerAssignment(context, this.rooms, owner, {
       postponed: (id, left, nowMs) => this.#recovery.postponed(id, left, nowMs),
       ownerless: (id, newest, nowMs) => {
         this.rooms.lost.add(id, newest)
-        // The room is lost for good. So no shard may continue it from a copy that turns up later.
+        // The room is lost for good. So no shard may resume it from a copy that turns up later.
         context.ended.note(id, newest, nowMs)
         this.#reportLost(nowMs)
       },
@@ -49,7 +54,7 @@ export class Coordinator {
     return Math.min(this.assignment.nextMs, this.#recovery.nextMs, this.#superseded.nextMs, this.#reportMs)
   }
 
-  claimed(
+  onClaims(
     from: ShardId,
     part: { readonly chunk: number; readonly chunks: number },
     { rooms, held: copies, gone, over: ended }: ClaimChunk,
@@ -59,21 +64,21 @@ export class Coordinator {
     if (!claims.received(from, part.chunk, part.chunks)) return
     for (const { id, epoch } of rooms)
       if (this.rooms.isOurs(id) && this.rooms.isPossible(epoch) && !claims.hasEnded(from, id))
-        this.#claim(from, id, epoch, nowMs)
+        this.#resolveClaim(from, id, epoch, nowMs)
     for (const { id, epoch } of ended) if (this.rooms.isPossible(epoch)) this.#context.ended.note(id, epoch, nowMs)
     for (const { id, epoch } of gone) if (!places.has(id)) lost.add(id, epoch)
-    this.#recovery.claimed(
+    this.#recovery.claimedCopies(
       from,
       copies.filter(({ epoch }) => this.rooms.isPossible(epoch)),
     )
     if (!claims.isComplete) return
     this.rooms.allReported()
-    this.#recovery.look()
+    this.#recovery.markDirty()
   }
 
   /** Assigns owners to rooms that have none, if it is certain that no other shard still runs them. */
-  decide(nowMs: number): void {
-    if (this.#recovery.decide(nowMs)) this.#reportLost(nowMs)
+  recoverRooms(nowMs: number): void {
+    if (this.#recovery.assignOwners(nowMs)) this.#reportLost(nowMs)
   }
 
   /**
@@ -83,15 +88,15 @@ export class Coordinator {
   ownersGone(rooms: Iterable<RoomClaim>): void {
     for (const { id, epoch } of rooms)
       if (this.rooms.isOurs(id) && !this.rooms.places.has(id)) this.rooms.lose(id, epoch)
-    this.#recovery.look()
+    this.#recovery.markDirty()
   }
 
   find(from: ShardId, request: number, id: string, nowMs: number): void {
-    this.assignment.want(id, nowMs)
+    this.assignment.prioritize(id, nowMs)
     this.#context.send(from, { t: 'found', request, answer: this.#answerFor(id, nowMs) }, nowMs)
   }
 
-  make(from: ShardId, asked: Parameters<Assignment['make']>[1], nowMs: number): void {
+  create(from: ShardId, asked: Parameters<OwnerAssignment['make']>[1], nowMs: number): void {
     const isKnown = this.rooms.places.has(asked.id) || this.#recovery.has(asked.id) || this.#mayReturn(asked.id, nowMs)
     this.assignment.make(from, asked, isKnown ? this.#answerFor(asked.id, nowMs) : undefined, nowMs)
   }
@@ -111,15 +116,15 @@ export class Coordinator {
     if (ranNext || (known?.owner === from && isSameEpoch(known.epoch, epoch))) places.delete(id)
     else this.assignment.ended(from, epoch, nowMs)
     this.#context.send(from, { t: 'noted', id, epoch }, nowMs)
-    this.#recovery.look()
+    this.#recovery.markDirty()
   }
 
   tick(nowMs: number): void {
     if (nowMs >= this.#reportMs) {
       this.#reportMs = Number.POSITIVE_INFINITY
-      this.#recovery.look()
+      this.#recovery.markDirty()
     }
-    this.decide(nowMs)
+    this.recoverRooms(nowMs)
     this.assignment.tick(nowMs)
     this.#superseded.tick(nowMs)
   }
@@ -146,7 +151,7 @@ export class Coordinator {
   }
 
   /** If two shards run the same room, the shard with the greater epoch keeps it, and the other must close it. */
-  #claim(owner: ShardId, id: string, epoch: RoomEpoch, nowMs: number): void {
+  #resolveClaim(owner: ShardId, id: string, epoch: RoomEpoch, nowMs: number): void {
     const known = this.rooms.places.get(id)
     const isNewer = known === undefined || known.owner === owner || this.#context.rules.isOutranked(known.epoch, epoch)
     if (isNewer) this.rooms.register(id, owner, epoch)

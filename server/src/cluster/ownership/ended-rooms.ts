@@ -1,8 +1,8 @@
 /**
  * Remembers which rooms have ended, and the epoch of each room's last owner. After a change of membership, new
- * coordinators get the latest entries, so that no shard continues an ended room from an old copy.
+ * coordinators get the latest entries, so that no shard resumes an ended room from an old copy.
  */
-import { remember } from '../core/bounded-map.ts'
+import { setBounded } from '../core/bounded-map.ts'
 import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
 import type { RoomClaim } from './messages.ts'
 
@@ -16,7 +16,7 @@ export class EndedRooms {
   note(id: string, epoch: RoomEpoch, nowMs: number): void {
     const known = this.epochOf(id)
     if (known === undefined || compareEpochs(known, epoch) < 0)
-      remember(this.#rooms, id, { epoch, sinceMs: nowMs }, MAX_ENDED)
+      setBounded(this.#rooms, id, { epoch, sinceMs: nowMs }, MAX_ENDED)
   }
 
   /** The epoch of the room's last owner. Undefined if the room has not ended, as far as this shard knows. */

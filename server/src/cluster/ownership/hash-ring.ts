@@ -61,10 +61,10 @@ export function makeRing(membership: Membership, hash: TextHash, before?: Ring):
     )
   const staying = membership.members.filter((member) => !member.draining)
   const members = [...(staying.length > 0 ? staying : membership.members)].sort((a, b) => (a.name < b.name ? -1 : 1))
-  return new PointRing(members, hash, before instanceof PointRing ? before : undefined)
+  return new HashRing(members, hash, before instanceof HashRing ? before : undefined)
 }
 
-class PointRing implements Ring {
+class HashRing implements Ring {
   readonly #members: readonly Member[]
   readonly #hash: TextHash
   /** The positions of all members' points on the circle, in ascending order. */
@@ -72,7 +72,7 @@ class PointRing implements Ring {
   /** For each point, the index of its member in `#members`. */
   readonly #ranks: Uint16Array
 
-  constructor(members: readonly Member[], hash: TextHash, before: PointRing | undefined) {
+  constructor(members: readonly Member[], hash: TextHash, before: HashRing | undefined) {
     this.#members = members
     this.#hash = hash
     const names = before === undefined ? [] : before.#members.map(({ name }) => name)
@@ -95,7 +95,7 @@ class PointRing implements Ring {
   }
 
   /** Fills the ring with the added points, and those of `before`. `newRanks` has the new index of each of its members. */
-  #merge(added: Float64Array, before: PointRing | undefined, newRanks: Int32Array): void {
+  #merge(added: Float64Array, before: HashRing | undefined, newRanks: Int32Array): void {
     const [points, ranks] = [this.#points, this.#ranks]
     const [oldPoints, oldRanks] =
       before === undefined ? [points.subarray(0, 0), ranks] : [before.#points, before.#ranks]

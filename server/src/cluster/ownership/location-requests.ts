@@ -4,16 +4,16 @@
  * room runs on another shard, its place is kept for a second, because many players may look for the same room.
  */
 
-import { remember } from '../core/bounded-map.ts'
-import { firstDue, postpone } from '../core/retry.ts'
+import { setBounded } from '../core/bounded-map.ts'
+import { backOff, firstDue } from '../core/retry.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { memberOf } from '../membership/membership.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from './api.ts'
-import { type Installed, MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
+import { type InstalledMembership, MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
+import { isOutdated, runsVersion, versionFields, versionIn } from './game-versions.ts'
 import type { CoordinatorAnswer } from './messages.ts'
-import type { Owner } from './owner.ts'
 import { drawPlacedId } from './placement.ts'
-import { isOutdated, runsVersion, versionFields, versionIn } from './versions.ts'
+import type { RoomOwner } from './room-owner.ts'
 
 /** Time limits for finding and for creating a room. After that, the request is answered with `unknown`. */
 const LOCATE_MS = 3_000
@@ -48,14 +48,14 @@ interface Request {
 }
 
 export class LocationRequests {
-  readonly #context: RoomsContext
-  readonly #owner: Owner
+  readonly #context: OwnershipContext
+  readonly #owner: RoomOwner
   #lastNumber = 0
   /** The open requests by number, the lowest first. */
   readonly #open = new Map<number, Request>()
   readonly #places = new Map<string, { readonly place: RoomPlace; readonly untilMs: number }>()
 
-  constructor(context: RoomsContext, owner: Owner) {
+  constructor(context: OwnershipContext, owner: RoomOwner) {
     this.#context = context
     this.#owner = owner
   }
@@ -108,7 +108,7 @@ export class LocationRequests {
     }
     const mine = this.#owner.owned.get(id)
     if (mine !== undefined) return this.#finish(request, { kind: 'here', id, epoch: mine })
-    if (this.#owner.isMoving(id, epoch))
+    if (this.#owner.isMigrating(id, epoch))
       return waitBeforeNext(request, 'the room is being moved to another shard', nowMs)
     // The coordinator does not know yet that the room has ended here. Tell it again.
     this.#owner.reportEnd(id, epoch, nowMs)
@@ -159,7 +159,7 @@ export class LocationRequests {
       request.askedMs = nowMs
       request.why = 'the coordinator of the room does not answer'
     }
-    postpone(request, MAX_RETRY_MS, nowMs)
+    backOff(request, MAX_RETRY_MS, nowMs)
     request.dueMs = Math.min(request.dueMs, request.endMs)
     const { number, id } = request
     const coordinator = installed.ring.coordinatorOf(id)
@@ -175,7 +175,7 @@ export class LocationRequests {
    * Gives the new room another id, and so another coordinator, because the first one does not answer. If the first one
    * creates a room after all, that room stays empty and ends by itself.
    */
-  #drawAgain(request: Request, { ring }: Installed): void {
+  #drawAgain(request: Request, { ring }: InstalledMembership): void {
     request.silent.add(ring.coordinatorOf(request.id))
     this.#open.delete(request.number)
     request.number = ++this.#lastNumber
@@ -186,7 +186,7 @@ export class LocationRequests {
   }
 
   /** Prefers coordinators that can run the room themselves. */
-  #draw({ silent, create }: Request, { ring, shardIds }: Installed): string {
+  #draw({ silent, create }: Request, { ring, shardIds }: InstalledMembership): string {
     const { callbacks, shardId: self, random, versionOf } = this.#context
     const loadOf = (member: ShardId) => (member === self ? callbacks.load() : callbacks.loadOf(member))
     const others = [...shardIds].filter((member) => !runsVersion(member, versionIn(create ?? {}), versionOf))
@@ -198,7 +198,7 @@ export class LocationRequests {
   }
 
   #keep(place: RoomPlace, nowMs: number): void {
-    remember(this.#places, place.id, { place, untilMs: nowMs + PLACE_KEPT_MS }, MAX_PLACES)
+    setBounded(this.#places, place.id, { place, untilMs: nowMs + PLACE_KEPT_MS }, MAX_PLACES)
     for (const [id, { untilMs }] of this.#places) {
       if (nowMs < untilMs) break
       this.#places.delete(id)

@@ -1,5 +1,5 @@
 /** Rooms that are lost, because their owners were removed and no other shard has taken them over. */
-import { remember } from '../core/bounded-map.ts'
+import { setBounded } from '../core/bounded-map.ts'
 import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
 import type { RoomClaim } from './messages.ts'
 
@@ -12,7 +12,7 @@ export class LostRooms {
   add(id: string, epoch: RoomEpoch): void {
     const known = this.#epochs.get(id)
     if (known !== undefined && compareEpochs(known, epoch) >= 0) return
-    remember(this.#epochs, id, epoch, MAX_LOST)
+    setBounded(this.#epochs, id, epoch, MAX_LOST)
     this.#unreported.add(id)
   }
 

@@ -1,6 +1,6 @@
 /**
  * The messages about room ownership between shards, and their parser. Each message names the sender's version of the
- * member list (the membership). A shard acts on the message only if it has the same version. A shard that needs an
+ * membership. A shard acts on the message only if it has the same version. A shard that needs an
  * answer repeats its message.
  */
 import {
@@ -10,19 +10,19 @@ import {
   kindsOf,
   listOf,
   optional,
-  type Read,
   record,
   shape,
+  type Validated,
   where,
 } from '@tickmesh/shared/internal'
 import type { MembershipId } from '../core/membership-id.ts'
-import { COUNT, EPOCH, ROOM_ID, readerWithView, SHARD_ID, text } from '../core/message-fields.ts'
+import { COUNT, EPOCH, ROOM_ID, readerWithMembership, SHARD_ID, text } from '../core/message-fields.ts'
 import type { CopyClaim } from './api.ts'
 
-export type RoomClaim = Read<typeof CLAIMS>[number]
+export type RoomClaim = Validated<typeof CLAIMS>[number]
 export type Attributes = Readonly<Record<string, unknown>>
-export type CoordinatorAnswer = Read<typeof ANSWER>
-export type RoomMessageBody = Read<typeof BODY>
+export type CoordinatorAnswer = Validated<typeof ANSWER>
+export type RoomMessageBody = Validated<typeof BODY>
 export type RoomMessage = { readonly view: MembershipId } & RoomMessageBody
 
 /** The most rooms in one `claims` message. When packed, they take about 20 kB. */
@@ -71,7 +71,7 @@ const BODY = kindsOf('t', {
   /**
    * From a coordinator: run this room. All `open` messages with an `epoch.k` below `settled` are finished, so the
    * receiver can forget its answers to them.
-   * - `takeOver`: if true, continue the room from the receiver's copy. If false, start a new room.
+   * - `takeOver`: if true, resume the room from the receiver's copy. If false, start a new room.
    * - `version`: that of a new room's players. The coordinator may not know the version of the receiver yet.
    * - `isWanted`: a client waits for the room, so it resumes before others. Older shards ignore it.
    */
@@ -92,7 +92,7 @@ const BODY = kindsOf('t', {
   renamed: { request: COUNT, epoch: EPOCH },
   /** From a coordinator: it cannot give the room a new owner now. */
   refused: { request: COUNT },
-  /** To a coordinator: the sender runs this room, with the epoch (owner number) that was reserved for it. */
+  /** To a coordinator: the sender runs this room, with the epoch that was reserved for it. */
   runs: CLAIM,
   registered: CLAIM,
   /** From a coordinator, to a shard with a copy: the room has ended, or copies up to this epoch are out of date. */
@@ -102,6 +102,6 @@ const BODY = kindsOf('t', {
 })
 
 /** Returns undefined for anything that is not a valid message, such as one from an incompatible version. */
-export const parseRoomMessage = readerWithView(
+export const parseRoomMessage = readerWithMembership(
   where(BODY, (body) => body.t !== 'claims' || (body.chunks <= MAX_CHUNKS && body.chunk < body.chunks)),
 )

@@ -3,7 +3,7 @@
  * shard that knows who runs the room, and chooses its owner.
  *
  * When the membership changes, rooms can get other coordinators. So every member then reports the rooms that it runs or
- * has copies of. The rules that keep a room from having two owners are in `rules.ts`.
+ * has copies of. The rules that keep a room from having two owners are in `ownership-rules.ts`.
  */
 
 import { assertPlain } from '@tickmesh/shared/internal'
@@ -20,32 +20,32 @@ import {
 } from '../membership/membership.ts'
 import type { CreateRequest, LocateAnswer, OwnershipCallbacks, RoomPlace } from './api.ts'
 import { noClaims, OutgoingClaims } from './claims.ts'
-import type { ClusterRoomsOptions, Installed, RoomsContext } from './context.ts'
+import type { ClusterRoomsOptions, InstalledMembership, OwnershipContext } from './context.ts'
 import { Coordinator } from './coordinator.ts'
-import { EarlyClaims } from './early-claims.ts'
+import { EarlyClaimBuffer } from './early-claim-buffer.ts'
 import { EndedRooms } from './ended-rooms.ts'
+import { runsVersion } from './game-versions.ts'
 import { makeRing } from './hash-ring.ts'
 import { type RingSample, sampleRing } from './hash-ring-sample.ts'
 import { LocationRequests } from './location-requests.ts'
 import type { RoomClaim, RoomMessage, RoomMessageBody } from './messages.ts'
-import { Owner } from './owner.ts'
+import { ROOM_RULES } from './ownership-rules.ts'
 import { ReassignmentRequests } from './reassignment-requests.ts'
-import { ROOM_RULES } from './rules.ts'
-import { runsVersion } from './versions.ts'
+import { RoomOwner } from './room-owner.ts'
 
 const LEFT = { kind: 'unknown', why: 'this shard has left the cluster' } as const
 
 export class Ownership implements Protocol<RoomMessage> {
-  readonly #context: RoomsContext
+  readonly #context: OwnershipContext
   readonly #host: ProtocolHost<RoomMessage>
-  readonly #owner: Owner
+  readonly #owner: RoomOwner
   readonly #locations: LocationRequests
   readonly #reassignments: ReassignmentRequests
-  readonly #early = new EarlyClaims()
-  #installed: Installed | undefined
+  readonly #earlyClaims = new EarlyClaimBuffer()
+  #installed: InstalledMembership | undefined
   /** Undefined until this shard has joined a cluster. */
   #coordinator: Coordinator | undefined
-  #outgoing: OutgoingClaims
+  #outgoingClaims: OutgoingClaims
   #hasLeft = false
 
   constructor(options: ClusterRoomsOptions, callbacks: OwnershipCallbacks, host: ProtocolHost<RoomMessage>) {
@@ -69,13 +69,13 @@ export class Ownership implements Protocol<RoomMessage> {
         if (coordinator !== undefined) this.#send(coordinator, body, nowMs)
       },
     }
-    this.#owner = new Owner(this.#context)
+    this.#owner = new RoomOwner(this.#context)
     this.#locations = new LocationRequests(this.#context, this.#owner)
     this.#reassignments = new ReassignmentRequests(this.#context)
-    this.#outgoing = new OutgoingClaims(this.#context.send, new Map())
+    this.#outgoingClaims = new OutgoingClaims(this.#context.send, new Map())
   }
 
-  /** The rooms that this shard runs, by room id. The value is the epoch (owner number) with which it runs the room. */
+  /** The rooms that this shard runs, by room id. The value is the epoch with which it runs the room. */
   get owned(): ReadonlyMap<string, RoomEpoch> {
     return this.#owner.owned
   }
@@ -98,7 +98,7 @@ export class Ownership implements Protocol<RoomMessage> {
 
   get nextMs(): number {
     return Math.min(
-      this.#outgoing.nextMs,
+      this.#outgoingClaims.nextMs,
       this.#owner.nextMs,
       this.#coordinator?.nextMs ?? Number.POSITIVE_INFINITY,
       this.#locations.nextMs,
@@ -117,7 +117,7 @@ export class Ownership implements Protocol<RoomMessage> {
     const last = this.#installed
     if (this.#hasLeft || (last !== undefined && compareMemberships(membership, last.membership) <= 0)) return
     const hasShrunk = last?.membership.members.some(({ life }) => memberOf(membership, life) === undefined)
-    const installed: Installed = {
+    const installed: InstalledMembership = {
       membership,
       ring: makeRing(membership, this.#context.hash, last?.ring),
       shardIds: new Set(membership.members.map((member) => member.life)),
@@ -132,10 +132,10 @@ export class Ownership implements Protocol<RoomMessage> {
     // The claims pass these rooms on to their new coordinators.
     for (const { id, epoch } of gone)
       if (last !== undefined && isUnknownToCoordinator(id, last, installed)) coordinator.rooms.lose(id, epoch)
-    this.#claim(installed, coordinator, nowMs)
+    this.#sendClaims(installed, coordinator, nowMs)
     this.#reassignments.stop()
-    coordinator.decide(nowMs)
-    for (const { from, message } of this.#early.take(membership)) this.receive(from, message, nowMs)
+    coordinator.recoverRooms(nowMs)
+    for (const { from, message } of this.#earlyClaims.take(membership)) this.receive(from, message, nowMs)
     this.#locations.askAgain(nowMs)
   }
 
@@ -205,8 +205,8 @@ export class Ownership implements Protocol<RoomMessage> {
   }
 
   /**
-   * Asks the coordinator for the epoch (owner number) with which the shard `to` may run the room. This is needed to
-   * move a room, or to continue it here after a failed move. The callback is called once. It gets undefined if there
+   * Asks the coordinator for the epoch with which the shard `to` may run the room. This is needed to
+   * move a room, or to resume it here after a failed migration. The callback is called once. It gets undefined if there
    * can be no new owner now.
    */
   nextEpoch(
@@ -221,25 +221,25 @@ export class Ownership implements Protocol<RoomMessage> {
   }
 
   /**
-   * Call this when this shard has stopped a room to move it, before it asks the target to continue it. This shard may
-   * run the room again only with a new epoch (owner number). If the membership changes meanwhile, any shard with a copy
-   * may be chosen to continue the room.
+   * Call this when this shard has stopped a room to move it, before it asks the target to resume it. This shard may
+   * run the room again only with a new epoch. If the membership changes meanwhile, any shard with a copy
+   * may be chosen to resume the room.
    */
   halted(id: string, _nowMs: number): void {
-    this.#owner.halted(id)
+    this.#owner.stoppedForMigration(id)
   }
 
   /**
-   * Call this when this shard has started to run a room that was moved here, or has continued a room after a failed
+   * Call this when this shard has started to run a room that was moved here, or has resumed a room after a failed
    * move. It reports that to the room's coordinator.
    */
   runs(id: string, epoch: RoomEpoch, nowMs: number): void {
     if (!this.#hasLeft) this.#owner.runs(id, epoch, nowMs)
   }
 
-  /** Call this when another shard continues a room that was stopped here for a move. `epoch` is the new owner's. */
+  /** Call this when another shard resumes a room that was stopped here for a migration. `epoch` is the new owner's. */
   gave(id: string, epoch: RoomEpoch, _nowMs: number): void {
-    this.#owner.gave(id, epoch)
+    this.#owner.migratedAway(id, epoch)
   }
 
   /**
@@ -249,7 +249,7 @@ export class Ownership implements Protocol<RoomMessage> {
   stop(): void {
     if (this.#hasLeft) return
     this.#hasLeft = true
-    this.#outgoing = new OutgoingClaims(this.#context.send, new Map())
+    this.#outgoingClaims = new OutgoingClaims(this.#context.send, new Map())
     this.#owner.closeAll()
     this.#locations.stop(LEFT.why)
     this.#reassignments.stop()
@@ -259,16 +259,16 @@ export class Ownership implements Protocol<RoomMessage> {
     const installed = this.#installed
     if (this.#hasLeft) return
     if (installed === undefined || compareMemberships(message.view, installed.membership) > 0)
-      this.#early.keep(from, message)
+      this.#earlyClaims.keep(from, message)
     if (installed === undefined || !installed.shardIds.has(from)) return
     if (!this.#context.rules.acceptsView(idOf(installed.membership), message.view)) return
     this.#receive(from, message, nowMs)
-    this.#coordinator?.decide(nowMs)
+    this.#coordinator?.recoverRooms(nowMs)
   }
 
   tick(nowMs: number): void {
     if (this.#hasLeft) return
-    this.#outgoing.tick(nowMs)
+    this.#outgoingClaims.tick(nowMs)
     this.#owner.tick(nowMs)
     this.#coordinator?.tick(nowMs)
     this.#locations.tick(nowMs)
@@ -280,20 +280,20 @@ export class Ownership implements Protocol<RoomMessage> {
     if (coordinator === undefined) return
     switch (message.t) {
       case 'claims':
-        coordinator.claimed(from, message, message, nowMs)
+        coordinator.onClaims(from, message, message, nowMs)
         return this.#send(from, { t: 'claimed', chunk: message.chunk }, nowMs)
       case 'claimed':
-        return this.#acknowledged(from, message.chunk, coordinator, nowMs)
+        return this.#onClaimsAcked(from, message.chunk, coordinator, nowMs)
       case 'outranked':
         return this.#owner.superseded(message.id, message.epoch, nowMs)
       case 'find':
         return coordinator.find(from, message.request, message.id, nowMs)
       case 'make':
-        return coordinator.make(from, message, nowMs)
+        return coordinator.create(from, message, nowMs)
       case 'found':
         return this.#locations.found(from, message.request, message.answer, nowMs)
       case 'open':
-        return this.#owner.granted(from, message, nowMs)
+        return this.#owner.onAssigned(from, message, nowMs)
       case 'opened':
         return coordinator.assignment.opened(from, message.k, message.isOpen, nowMs)
       case 'ended':
@@ -314,7 +314,7 @@ export class Ownership implements Protocol<RoomMessage> {
         this.#context.callbacks.outdated?.(message.id, message.epoch)
         return this.#context.onOver(message.id, message.epoch)
       case 'taken':
-        return this.#owner.taken(message.id, message.owner, message.epoch)
+        return this.#owner.onTakenOver(message.id, message.owner, message.epoch)
     }
   }
 
@@ -322,7 +322,7 @@ export class Ownership implements Protocol<RoomMessage> {
    * Reports to each coordinator the rooms that it coordinates: those that this shard runs, those of which it has
    * copies, those that have lost their owners, and those that have ended.
    */
-  #claim({ ring, shardIds }: Installed, coordinator: Coordinator, nowMs: number): void {
+  #sendClaims({ ring, shardIds }: InstalledMembership, coordinator: Coordinator, nowMs: number): void {
     const { shardId: self, ended, callbacks } = this.#context
     const claims = new Map([...shardIds].map((shardId) => [shardId, noClaims()]))
     const claimsFor = (id: string) => claims.get(ring.coordinatorOf(id))
@@ -332,15 +332,15 @@ export class Ownership implements Protocol<RoomMessage> {
     for (const claim of coordinator.rooms.lost.claims())
       if (!coordinator.rooms.isOurs(claim.id)) claimsFor(claim.id)?.gone.push(claim)
     for (const claim of ended.recent(nowMs)) claimsFor(claim.id)?.over.push(claim)
-    coordinator.claimed(self, { chunk: 0, chunks: 1 }, claims.get(self) ?? noClaims(), nowMs)
+    coordinator.onClaims(self, { chunk: 0, chunks: 1 }, claims.get(self) ?? noClaims(), nowMs)
     claims.delete(self)
-    this.#outgoing = new OutgoingClaims(this.#context.send, claims)
-    this.#outgoing.start(nowMs)
+    this.#outgoingClaims = new OutgoingClaims(this.#context.send, claims)
+    this.#outgoingClaims.start(nowMs)
   }
 
-  #acknowledged(from: ShardId, chunk: number, { rooms }: Coordinator, nowMs: number): void {
+  #onClaimsAcked(from: ShardId, chunk: number, { rooms }: Coordinator, nowMs: number): void {
     // The coordinator knows these lost rooms now, so this shard can forget them.
-    for (const { id } of this.#outgoing.acknowledged(from, chunk, nowMs)?.gone ?? []) rooms.lost.delete(id)
+    for (const { id } of this.#outgoingClaims.acknowledged(from, chunk, nowMs)?.gone ?? []) rooms.lost.delete(id)
   }
 
   /** Adds the membership that this shard has installed. Receivers act on a message only if they have the same membership. */
@@ -356,7 +356,7 @@ export class Ownership implements Protocol<RoomMessage> {
  * Whether one change of membership has removed the room's coordinator and added its new one, as when a shard restarts.
  * The old coordinator then hands nothing over, and the new coordinator's lobby is still empty.
  */
-function isUnknownToCoordinator(id: string, before: Installed, now: Installed): boolean {
+function isUnknownToCoordinator(id: string, before: InstalledMembership, now: InstalledMembership): boolean {
   return !now.shardIds.has(before.ring.coordinatorOf(id)) && !before.shardIds.has(now.ring.coordinatorOf(id))
 }
 

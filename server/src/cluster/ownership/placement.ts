@@ -4,8 +4,8 @@
  * choices would be worse: load figures are up to a second old, so all shards would send their new rooms to the same shard.
  */
 
-import { STRAINED_LOAD } from '../../tick/strained-load.ts'
-import { drawCode } from '../core/code.ts'
+import { STRAINED_LOAD } from '../../tick/reported-load.ts'
+import { drawCode } from '../core/invite-code.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { Member } from '../membership/membership.ts'
 import type { Ring } from './hash-ring.ts'

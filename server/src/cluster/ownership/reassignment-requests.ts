@@ -1,13 +1,13 @@
 /**
- * To move a room, or to continue it after a failed move, its next owner needs a new epoch. This file asks the room's
+ * To move a room, or to resume it after a failed migration, its next owner needs a new epoch. This file asks the room's
  * coordinator for it. A request is repeated until it is answered or times out. When the membership changes, all open
  * requests fail.
  */
 
-import { firstDue, postpone } from '../core/retry.ts'
+import { backOff, firstDue } from '../core/retry.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import { MAX_RETRY_MS, RETRY_MS, type RoomsContext } from './context.ts'
+import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
 
 const TIMEOUT_MS = 2_000
 const MAX_OPEN = 10_000
@@ -23,11 +23,11 @@ interface Request {
 }
 
 export class ReassignmentRequests {
-  readonly #context: RoomsContext
+  readonly #context: OwnershipContext
   #lastNumber = 0
   readonly #open = new Map<number, Request>()
 
-  constructor(context: RoomsContext) {
+  constructor(context: OwnershipContext) {
     this.#context = context
   }
 
@@ -71,7 +71,7 @@ export class ReassignmentRequests {
 
   #send(number: number, request: Request, nowMs: number): void {
     const { id, from: epoch, to } = request
-    postpone(request, MAX_RETRY_MS, nowMs)
+    backOff(request, MAX_RETRY_MS, nowMs)
     request.dueMs = Math.min(request.dueMs, request.endMs)
     this.#context.sendToCoordinator(id, { t: 'rename', request: number, id, epoch, to }, nowMs)
   }

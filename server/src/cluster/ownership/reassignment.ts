@@ -1,6 +1,6 @@
 /**
- * How a room gets a new owner by a planned move. The present owner asks the coordinator for an epoch for the next
- * owner. That is another shard, or the present owner itself after a failed move. The next owner reports when it runs
+ * How a room gets a new owner by a planned migration. The present owner asks the coordinator for an epoch for the next
+ * owner. That is another shard, or the present owner itself after a failed migration. The next owner reports when it runs
  * the room with exactly this epoch, and is then registered.
  *
  * Only one epoch is reserved for a room at a time. Only the shard that asked for it may replace it.
@@ -8,22 +8,22 @@
 
 import type { ShardId } from '../core/shard-id.ts'
 import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
-import type { RoomsContext } from './context.ts'
+import type { OwnershipContext } from './context.ts'
 import type { CoordinatedRooms } from './coordinated-rooms.ts'
 import type { RoomMessageBody } from './messages.ts'
-import type { ReassignmentCheck } from './rules.ts'
+import type { ReassignmentCheck } from './ownership-rules.ts'
 
 interface Reserved extends ReassignmentCheck {
   readonly request: number
 }
 
 export class Reassignment {
-  readonly #context: RoomsContext
+  readonly #context: OwnershipContext
   readonly #rooms: CoordinatedRooms
   readonly #nextEpoch: () => RoomEpoch
   readonly #reserved = new Map<string, Reserved>()
 
-  constructor(context: RoomsContext, rooms: CoordinatedRooms, nextEpoch: () => RoomEpoch) {
+  constructor(context: OwnershipContext, rooms: CoordinatedRooms, nextEpoch: () => RoomEpoch) {
     this.#context = context
     this.#rooms = rooms
     this.#nextEpoch = nextEpoch

@@ -1,27 +1,32 @@
 /**
  * Finds new owners for rooms that have lost theirs. After a change of membership, the coordinator first waits until all
  * members have reported their rooms and copies, and until the leases of removed shards have ended. Then the shard with
- * the best copy continues each room that no shard runs. A room without a copy is lost.
+ * the best copy resumes each room that no shard runs. A room without a copy is lost.
  */
 import type { ShardId } from '../core/shard-id.ts'
 import type { CopyClaim } from './api.ts'
-import type { Assignment } from './assignment.ts'
-import { LEASE_LOOK_MS, type RoomsContext } from './context.ts'
+import { LEASE_CHECK_MS, type OwnershipContext } from './context.ts'
 import type { CoordinatedRooms } from './coordinated-rooms.ts'
-import type { CoordinatorKnowledge, CopyOwner } from './rules.ts'
+import type { OwnerAssignment } from './owner-assignment.ts'
+import type { CoordinatorKnowledge, CopyOwner } from './ownership-rules.ts'
 import type { SupersededOwners } from './superseded-owners.ts'
 
 export class RoomRecovery {
-  readonly #context: RoomsContext
+  readonly #context: OwnershipContext
   readonly #rooms: CoordinatedRooms
   readonly #superseded: SupersededOwners
-  readonly #assignment: Assignment
+  readonly #assignment: OwnerAssignment
   /** Rooms that may need a new owner, with the shards that have copies of them. */
   readonly #copies = new Map<string, readonly CopyOwner[]>()
   /** When to try again to check all rooms. Undefined: nothing has changed since the last check. */
   #dueMs: number | undefined = Number.NEGATIVE_INFINITY
 
-  constructor(context: RoomsContext, rooms: CoordinatedRooms, superseded: SupersededOwners, assignment: Assignment) {
+  constructor(
+    context: OwnershipContext,
+    rooms: CoordinatedRooms,
+    superseded: SupersededOwners,
+    assignment: OwnerAssignment,
+  ) {
     this.#context = context
     this.#rooms = rooms
     this.#superseded = superseded
@@ -37,49 +42,51 @@ export class RoomRecovery {
     return this.#copies.has(id)
   }
 
-  /** Makes the next call of `decide` check all rooms. */
-  look(): void {
+  /** Makes the next call of `assignOwners` check all rooms. */
+  markDirty(): void {
     this.#dueMs = Number.NEGATIVE_INFINITY
   }
 
-  claimed(shardId: ShardId, copies: readonly CopyClaim[]): void {
+  claimedCopies(shardId: ShardId, copies: readonly CopyClaim[]): void {
     for (const { id, ...copy } of copies) {
       if (!this.#rooms.isOurs(id)) continue
       const others = (this.#copies.get(id) ?? []).filter((standby) => standby.life !== shardId)
       this.#copies.set(id, [...others, { life: shardId, ...copy }])
     }
-    if (copies.length > 0) this.look()
+    if (copies.length > 0) this.markDirty()
   }
 
-  /** No shard can be asked to continue the room now. `standbys`: the shards with a copy that were not asked yet. */
+  /** No shard can be asked to resume the room now. `standbys`: the shards with a copy that were not asked yet. */
   postponed(id: string, standbys: readonly CopyOwner[], nowMs: number): void {
     this.#copies.set(id, standbys)
-    this.#dueMs = nowMs + LEASE_LOOK_MS
+    this.#dueMs = nowMs + LEASE_CHECK_MS
   }
 
   /**
    * Finds new owners for rooms that have none, if it is certain that no other shard still runs them. Called with every
    * message and every tick, so that no time is lost. Returns whether it has checked all rooms.
    */
-  decide(nowMs: number): boolean {
+  assignOwners(nowMs: number): boolean {
     if (this.#dueMs === undefined) return false
     const knows = this.#rooms.knows(nowMs)
     if (!this.#context.rules.mayName(knows)) {
-      this.#dueMs = whenAgain(knows)
+      this.#dueMs = nextCheckMs(knows)
       return false
     }
     this.#dueMs = undefined
-    for (const [id, standbys] of [...this.#copies]) this.#decideOne(id, standbys, nowMs)
+    for (const [id, standbys] of [...this.#copies]) this.#recoverRoom(id, standbys, nowMs)
     return true
   }
 
-  #decideOne(id: string, claimed: readonly CopyOwner[], nowMs: number): void {
+  #recoverRoom(id: string, claimedCopies: readonly CopyOwner[], nowMs: number): void {
     const { rules } = this.#context
     if (this.#superseded.has(id)) return
     // The end of a room is soon forgotten, but its loss is not. So a returning shard's copy counts only for a lost room.
-    const stale = claimed.filter(({ mayBeStale, epoch }) => mayBeStale && !this.#rooms.lost.isLostSince(id, epoch))
+    const stale = claimedCopies.filter(
+      ({ mayBeStale, epoch }) => mayBeStale && !this.#rooms.lost.isLostSince(id, epoch),
+    )
     for (const { life, epoch } of stale) this.#context.send(life, { t: 'over', id, epoch }, nowMs)
-    const standbys = claimed.filter((copy) => !stale.includes(copy))
+    const standbys = claimedCopies.filter((copy) => !stale.includes(copy))
     const newest = rules.bestHolder(standbys)
     if (newest === undefined) return void this.#copies.delete(id)
     const place = this.#rooms.places.get(id)
@@ -112,7 +119,7 @@ export class RoomRecovery {
   }
 }
 
-function whenAgain({ claimsComplete, takeoverFromMs, nowMs }: CoordinatorKnowledge): number {
+function nextCheckMs({ claimsComplete, takeoverFromMs, nowMs }: CoordinatorKnowledge): number {
   if (!claimsComplete) return Number.POSITIVE_INFINITY
-  return nowMs < takeoverFromMs ? takeoverFromMs : nowMs + LEASE_LOOK_MS
+  return nowMs < takeoverFromMs ? takeoverFromMs : nowMs + LEASE_CHECK_MS
 }

@@ -6,7 +6,7 @@
 import { firstDue } from '../core/retry.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import { RETRY_MS, type RoomsContext } from './context.ts'
+import { type OwnershipContext, RETRY_MS } from './context.ts'
 
 interface SupersededOwner {
   readonly owner: ShardId
@@ -17,10 +17,10 @@ interface SupersededOwner {
 }
 
 export class SupersededOwners {
-  readonly #send: RoomsContext['send']
+  readonly #send: OwnershipContext['send']
   readonly #waiting = new Map<string, SupersededOwner>()
 
-  constructor(send: RoomsContext['send']) {
+  constructor(send: OwnershipContext['send']) {
     this.#send = send
   }
 

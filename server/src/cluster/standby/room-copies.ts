@@ -7,8 +7,8 @@
  */
 
 import type { StandbyReplica } from '../../room/match/standby-stream.ts'
-import { Arrivals, type Arriving } from '../core/arrivals.ts'
-import { remember } from '../core/bounded-map.ts'
+import { setBounded } from '../core/bounded-map.ts'
+import { type ChunkedTransfer, ChunkedTransfers } from '../core/chunked-transfers.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import { RoomCopy } from './room-copy.ts'
@@ -27,8 +27,8 @@ const MAX_HELD = 10_000
 const MAX_KNOWN = 20_000
 /** After this time without a message from the owner, the standby asks whether its copy is still needed. */
 const SILENT_MS = 10_000
-/** The same for a room that rests. It runs a tick at least every 10 s. */
-const RESTING_SILENT_MS = 20_000
+/** The same for a room that is idle. It runs a tick at least every 10 s. */
+const IDLE_SILENT_MS = 20_000
 const ASK_AGAIN_MS = 2_000
 /** How long a copy is kept after its room got a newer owner, unless that owner has it deleted earlier. */
 const FENCED_MS = 10_000
@@ -48,7 +48,7 @@ type StateMessage = Extract<StandbyMessage, { readonly t: 'state' }>
 
 export class RoomCopies {
   readonly #copies = new Map<string, RoomCopy>()
-  readonly #incoming = new Arrivals<OfKeyframe>()
+  readonly #incoming = new ChunkedTransfers<OfKeyframe>()
   /** The greatest epoch that this shard knows for each room. Messages from owners with a smaller one are refused. */
   readonly #known = new Map<string, RoomEpoch>()
   readonly #context: StandbyContext
@@ -75,7 +75,7 @@ export class RoomCopies {
   }
 
   /**
-   * Removes the copy from this list and returns it. The caller continues the room as its owner with this epoch.
+   * Removes the copy from this list and returns it. The caller resumes the room as its owner with this epoch.
    * Undefined if there is no suitable copy.
    */
   take(room: string, epoch: RoomEpoch, nowMs: number): StandbyReplica | undefined {
@@ -89,7 +89,7 @@ export class RoomCopies {
   /** Call this when a new owner of the room is known. From then on, data from earlier owners is refused. */
   fence(room: string, epoch: RoomEpoch, nowMs: number): void {
     const { rules } = this.#context
-    if (!rules.isRefused(epoch, this.#known.get(room))) remember(this.#known, room, epoch, MAX_KNOWN)
+    if (!rules.isRefused(epoch, this.#known.get(room))) setBounded(this.#known, room, epoch, MAX_KNOWN)
     const newest = this.#known.get(room) ?? epoch
     const copy = this.#copies.get(room)
     if (copy !== undefined && copy.fencedMs === Number.POSITIVE_INFINITY && rules.isRefused(copy.epoch, newest))
@@ -100,7 +100,7 @@ export class RoomCopies {
 
   /**
    * Call this when the owner with this epoch has a standby. Deletes the copy if it comes from an earlier owner, because
-   * the room must not be continued from it any more.
+   * the room must not be resumed from it any more.
    */
   outdated(room: string, epoch: RoomEpoch, nowMs: number): void {
     this.fence(room, epoch, nowMs)
@@ -182,8 +182,8 @@ export class RoomCopies {
         this.#context.counts.bytesReceived += journal.length + session.length
       }
     }
-    // The few ticks of a resting room wait for `look`, which saves a wake-up.
-    if (!copy.isResting) this.#planReplay(copy)
+    // The few ticks of an idle room wait for `poll`, which saves a wake-up.
+    if (!copy.isIdle) this.#planReplay(copy)
     this.#context.send(from, isWhole ? acknowledgementOf(copy) : { t: 'need', ...streamOf(copy), tick: copy.tick })
   }
 
@@ -203,7 +203,7 @@ export class RoomCopies {
   }
 
   /** Reports how this copy differs from the owner's state, at the tick where the two began to differ. */
-  explain(from: ShardId, { room, line, tick, bytes }: StateMessage): void {
+  reportDivergence(from: ShardId, { room, line, tick, bytes }: StateMessage): void {
     const copy = this.#copies.get(room)
     if (copy?.owner !== from || copy.line !== line || copy.hasExplained || copy.replica.diverged !== tick) return
     copy.hasExplained = true
@@ -214,11 +214,11 @@ export class RoomCopies {
   }
 
   /** Asks silent owners whether their copies are still needed, and deletes copies that have become useless. */
-  look(nowMs: number): void {
+  poll(nowMs: number): void {
     this.#incoming.deleteSilent(nowMs)
     for (const copy of this.#copies.values()) {
       this.#planReplay(copy)
-      const silentMs = copy.isResting ? RESTING_SILENT_MS : SILENT_MS
+      const silentMs = copy.isIdle ? IDLE_SILENT_MS : SILENT_MS
       const isAbandoned = !this.#context.members.has(copy.owner) && nowMs - copy.heardMs > ABANDONED_MS
       if (isAbandoned || (nowMs - copy.fencedMs > FENCED_MS && this.#incoming.get(copy.id) === undefined)) {
         this.forget(copy.id)
@@ -275,7 +275,7 @@ export class RoomCopies {
     this.#context.send(copy.owner, { t: 'diverged', ...streamOf(copy), tick: diverged })
   }
 
-  #open(room: string, { owner, epoch, line, tick, sizes, pieces }: Arriving<OfKeyframe>, nowMs: number): void {
+  #open(room: string, { owner, epoch, line, tick, sizes, pieces }: ChunkedTransfer<OfKeyframe>, nowMs: number): void {
     this.#incoming.delete(room)
     const replica = this.#context.callbacks.openReplica(room, epoch, keyframeOf(tick, sizes, pieces.join()))
     if (replica === undefined) return this.#context.send(owner, { t: 'refused', room, epoch, line, why: 'unreadable' })

@@ -3,7 +3,7 @@ import type { StandbyReplica, TickRecord } from '../../room/match/standby-stream
 import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { CopiedRoom } from './standby-api.ts'
-import type { Having } from './standby-rules.ts'
+import type { CopyPosition } from './standby-rules.ts'
 
 /**
  * A standby accepts no further ticks while this many wait to be computed. The room's owner then sees that this standby
@@ -11,7 +11,7 @@ import type { Having } from './standby-rules.ts'
  */
 const MAX_WAITING = 2_400
 
-export class RoomCopy implements CopiedRoom, Having {
+export class RoomCopy implements CopiedRoom, CopyPosition {
   readonly id: string
   readonly owner: ShardId
   readonly epoch: RoomEpoch
@@ -29,11 +29,11 @@ export class RoomCopy implements CopiedRoom, Having {
   hasExplained = false
   /**
    * Whether the owner has said that this copy is complete. Before that it may lack ticks that other standbys have, so
-   * the room must not be continued from it.
+   * the room must not be resumed from it.
    */
   isHolder = false
-  /** Whether the room rests, so that its owner sends nothing for a while. */
-  isResting = false
+  /** Whether the room is idle, so that its owner sends nothing for a while. */
+  isIdle = false
 
   constructor(
     of: { readonly id: string; readonly owner: ShardId; readonly epoch: RoomEpoch; readonly line: number },
@@ -60,7 +60,7 @@ export class RoomCopy implements CopiedRoom, Having {
 
   /** Adds a tick that the owner has sent. Returns false if its data are damaged. */
   take(record: TickRecord): boolean {
-    this.isResting = record.restsUntil !== undefined
+    this.isIdle = record.restsUntil !== undefined
     try {
       this.replica.append(record)
       return true

@@ -1,6 +1,6 @@
 /**
  * Live copies of rooms on other shards, called standbys. The owner of a room sends them each tick. If the owner dies,
- * one of them continues the room. A tick is committed when all standbys have it.
+ * one of them resumes the room. A tick is committed when all standbys have it.
  *
  * A standby accepts ticks only from the owner of its copy, and in order. As soon as it knows of a newer owner, it
  * refuses everything from earlier owners.
@@ -31,8 +31,8 @@ export interface StandbyCallbacks {
    */
   holdersChanged(room: string, standbys: readonly ShardId[], mode: StandbyMode): void
   /**
-   * Called on the owner when the room has to stay awake from now on, or may rest again. It has to stay awake for a standby
-   * of an older release, and for a planned move. This function may call `append`.
+   * Called on the owner when the room has to stay awake from now on, or may go idle again. It has to stay awake for a standby
+   * of an older release, and for a planned migration. This function may call `append`.
    */
   mayRestChanged?(room: string, mayRest: boolean): void
   /**
@@ -81,7 +81,7 @@ export interface CopiedRoom {
   readonly owner: ShardId
   readonly epoch: RoomEpoch
   readonly tick: number
-  /** Whether the owner has said that this copy is complete. Only then can the room be continued from it. */
+  /** Whether the owner has said that this copy is complete. Only then can the room be resumed from it. */
   readonly isHolder: boolean
 }
 

@@ -33,4 +33,4 @@ export interface StandbyContext {
 /** Delay before an unanswered message is repeated for the first time, in ms. */
 export const RETRY_MS = 250
 /** How often timeouts are checked while a room waits for a standby. */
-export const LOOK_MS = 50
+export const POLL_MS = 50

@@ -3,21 +3,21 @@
  * epoch. Keyframes have sequence numbers, so that an owner can ignore answers about an older keyframe.
  */
 import {
-  type Form,
   is,
   isWhole,
   kindsOf,
   listOf,
   oneOf,
   optional,
-  type Read,
   readerOf,
+  type Validated,
+  type Validator,
   where,
 } from '@tickmesh/shared/internal'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import { bytes, EPOCH, ROOM_ID, text, whole } from '../core/message-fields.ts'
 
-export type StandbyMessage = Read<typeof MESSAGE>
+export type StandbyMessage = Validated<typeof MESSAGE>
 export type ReplicateMessage = Extract<StandbyMessage, { readonly t: 'hold' }>
 export type RecordsMessage = Extract<StandbyMessage, { readonly t: 'records' }>
 type Sizes = readonly [about: number, journal: number, session: number, level?: number]
@@ -39,7 +39,7 @@ const COUNT = is(isCount)
 const TICK = whole(1, 0x7fff_ffff)
 const BUILD = text(128)
 /** Anything but `true` counts as false. */
-const MARK: Form<boolean> = (value) => value === true
+const MARK: Validator<boolean> = (value) => value === true
 const SIZES = is(
   (value): value is Sizes => Array.isArray(value) && (value.length === 3 || value.length === 4) && value.every(isCount),
 )
@@ -61,7 +61,7 @@ const MESSAGE = kindsOf('t', {
    * message only shows that the owner still runs the room.
    * - `counts`: whether the standby's copy is complete, so that the standby may be chosen as the next owner.
    * - `stillTicks`: the number of skipped ticks that the first record stands for. Only for standbys that have said `takesRests`.
-   * - `restsUntil`: the room rests after the last record, and this is the next tick that is sure to run.
+   * - `restsUntil`: the room is idle after the last record, and this is the next tick that is sure to run.
    */
   records: {
     ...OF_STREAM,
@@ -73,7 +73,7 @@ const MESSAGE = kindsOf('t', {
   },
   /**
    * Standby to owner: it has all ticks up to `tick`. `counts`: whether it knows that its copy is complete. `takesRests`:
-   * it can follow a room that rests. Older shards leave that out.
+   * it can follow a room that is idle. Older shards leave that out.
    */
   held: { ...OF_STREAM, tick: COUNT, counts: MARK, takesRests: optional(MARK) },
   /**

@@ -10,7 +10,7 @@ import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 
 /** A standby's copy of a room, or a tick that an owner has sent for it. */
-export interface Having {
+export interface CopyPosition {
   readonly owner: ShardId
   readonly epoch: RoomEpoch
   /**
@@ -45,7 +45,7 @@ export const STANDBY_RULES = {
   isRefused: (epoch: RoomEpoch, known: RoomEpoch | undefined): boolean =>
     known !== undefined && compareEpochs(epoch, known) < 0,
   /** What a standby does with a tick that an owner has sent. `gap`: an earlier tick is missing. */
-  fits: (have: Having, { owner, epoch, line, tick }: Having): 'take' | 'have' | 'gap' | 'refuse' => {
+  fits: (have: CopyPosition, { owner, epoch, line, tick }: CopyPosition): 'take' | 'have' | 'gap' | 'refuse' => {
     if (owner !== have.owner || !isSameEpoch(epoch, have.epoch) || line !== have.line) return 'refuse'
     if (tick === have.tick + 1) return 'take'
     return tick <= have.tick ? 'have' : 'gap'
@@ -54,10 +54,10 @@ export const STANDBY_RULES = {
    * Whether a standby may delete its copy when an owner tells it to. A message about an earlier keyframe than the
    * copy's is out of date.
    */
-  mayDrop: (have: Having, { owner, epoch, line }: Omit<Having, 'tick'>): boolean =>
+  mayDrop: (have: CopyPosition, { owner, epoch, line }: Omit<CopyPosition, 'tick'>): boolean =>
     owner === have.owner && isSameEpoch(epoch, have.epoch) && line >= have.line,
-  /** Whether a standby may continue the room from its copy, as the owner with this epoch. */
-  mayTakeOver: (have: Having, epoch: RoomEpoch): boolean => compareEpochs(epoch, have.epoch) > 0,
+  /** Whether a standby may resume the room from its copy, as the owner with this epoch. */
+  mayTakeOver: (have: CopyPosition, epoch: RoomEpoch): boolean => compareEpochs(epoch, have.epoch) > 0,
   /** Whether an owner accepts a standby's answer. Answers about earlier keyframes than the newest are out of date. */
   counts: (line: number, current: number): boolean => line === current,
   /**
@@ -68,12 +68,12 @@ export const STANDBY_RULES = {
     state === 'holding' || (state === 'leaving' && wasRequired),
   /** Returns the newest tick that all these standbys have. Infinity if there are none. */
   heldTick: (required: readonly StandbyState[]): number => {
-    let least = Number.POSITIVE_INFINITY
-    for (const { tick } of required) if (tick < least) least = tick
-    return least
+    let min = Number.POSITIVE_INFINITY
+    for (const { tick } of required) if (tick < min) min = tick
+    return min
   },
   /**
-   * Whether further ticks may be committed. Only a copy that is known to be complete can be continued. After a change
+   * Whether further ticks may be committed. Only a copy that is known to be complete can be resumed. After a change
    * of owner, all other shards must first have deleted their older copies (`isFenced`), which lack the newest ticks.
    */
   maySayHeld: (required: readonly StandbyState[], isFenced: boolean): boolean =>

@@ -3,11 +3,11 @@
  * then each tick. Data that the standby does not acknowledge is sent again. At most about 1 MB of ticks and two chunks
  * of a keyframe are unacknowledged at a time.
  */
-import { PieceWindow } from '@tickmesh/shared/internal'
+import { FragmentSendWindow } from '@tickmesh/shared/internal'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
-import type { RecordLog } from './record-log.ts'
+import type { ReplicationLog } from './replication-log.ts'
 import { RETRY_MS, type StandbyContext } from './standby-context.ts'
 import {
   CHUNK_BYTES,
@@ -42,7 +42,7 @@ interface Transfer {
   readonly tick: number
   readonly sizes: ReplicateMessage['sizes']
   readonly bytes: Uint8Array
-  readonly window: PieceWindow
+  readonly window: FragmentSendWindow
 }
 
 /** A standby's answer about the data that it gets. */
@@ -51,9 +51,9 @@ type Acknowledgement = Extract<StandbyMessage, { readonly t: 'got' | 'held' | 'n
 export class StandbyShard implements StandbyState {
   readonly shardId: ShardId
   readonly role: {
-    /** True for a regular standby of the room, false for a standby that was only added for a planned move. */
+    /** True for a regular standby of the room, false for a standby that was only added for a planned migration. */
     isCore: boolean
-    /** True while a planned move needs this standby, so that it is not replaced. */
+    /** True while a planned migration needs this standby, so that it is not replaced. */
     isPinned: boolean
   }
   state: StandbyState['state'] = 'joining'
@@ -61,7 +61,7 @@ export class StandbyShard implements StandbyState {
   isKnowing = false
   /** The standby has all ticks up to this tick. -1: it has none. */
   tick = -1
-  /** What the standby has said so far: the version of its game code, and whether it can follow a room that rests. */
+  /** What the standby has said so far: the version of its game code, and whether it can follow a room that is idle. */
   readonly said: { build?: string; takesRests?: boolean } = {}
   /** Sequence number of the newest keyframe that was sent to the standby. 0 if none was sent. */
   line = 0
@@ -80,13 +80,13 @@ export class StandbyShard implements StandbyState {
   #confirmedMs = Number.NEGATIVE_INFINITY
   #retryMs = RETRY_MS
   readonly #room: { readonly room: string; readonly epoch: RoomEpoch }
-  readonly #log: RecordLog
+  readonly #log: ReplicationLog
   readonly #context: StandbyContext
 
   constructor(
     context: StandbyContext,
     room: { readonly room: string; readonly epoch: RoomEpoch },
-    log: RecordLog,
+    log: ReplicationLog,
     shardId: ShardId,
     isCore: boolean,
     nowMs: number,
@@ -128,7 +128,7 @@ export class StandbyShard implements StandbyState {
     return this.state === 'holding' && this.isOpen && !this.isKnowing
   }
 
-  /** Tells the standby that its copy is complete, if it does not know. The next tick would, but a resting room has none. */
+  /** Tells the standby that its copy is complete, if it does not know. The next tick would, but an idle room has none. */
   confirm(nowMs: number): void {
     if (!this.#needsConfirmation || nowMs - this.#confirmedMs < RETRY_MS) return
     this.#confirmedMs = nowMs
@@ -154,7 +154,7 @@ export class StandbyShard implements StandbyState {
     if (level !== undefined) bytes.set(level, totalOf(three))
     this.#phase = 'sending'
     this.line = this.#context.nextLine()
-    this.#transfer = { tick, sizes, bytes, window: new PieceWindow(CHUNK_BYTES, WINDOW_CHUNKS * CHUNK_BYTES) }
+    this.#transfer = { tick, sizes, bytes, window: new FragmentSendWindow(CHUNK_BYTES, WINDOW_CHUNKS * CHUNK_BYTES) }
     this.#context.keyframes.set(this.shardId, (this.#context.keyframes.get(this.shardId) ?? 0) + 1)
     this.#progressMs = nowMs
     this.#sendChunks(this.#transfer, true)
@@ -165,15 +165,15 @@ export class StandbyShard implements StandbyState {
   acknowledged(message: Acknowledgement, nowMs: number): void {
     if (message.t === 'got') {
       this.said.build = message.build
-      this.#gotBytes(message.bytes, nowMs)
+      this.#onBytesAcked(message.bytes, nowMs)
       return
     }
     if (message.t === 'held') {
       this.isKnowing = message.counts
       this.said.takesRests = message.takesRests === true
     }
-    this.#gotTicks(message.tick, nowMs)
-    if (message.t === 'need') this.#fill(message.tick, nowMs)
+    this.#onTicksAcked(message.tick, nowMs)
+    if (message.t === 'need') this.#resendAfter(message.tick, nowMs)
   }
 
   /** Sends new ticks, until too many bytes are unacknowledged. Called in every tick, so it must be fast. */
@@ -187,11 +187,11 @@ export class StandbyShard implements StandbyState {
 
   /**
    * Sends again what the standby has not acknowledged. The delay between repetitions grows. Returns false if the
-   * standby has made no progress with its first copy for too long, and no planned move needs it.
+   * standby has made no progress with its first copy for too long, and no planned migration needs it.
    */
-  look(nowMs: number): boolean {
+  poll(nowMs: number): boolean {
     const silentMs = nowMs - this.#progressMs - this.#context.slackMs(this.shardId)
-    if (silentMs >= RETRY_MS && nowMs - this.#repeatedMs >= this.#retryMs && this.#repeat(nowMs)) {
+    if (silentMs >= RETRY_MS && nowMs - this.#repeatedMs >= this.#retryMs && this.#retransmit(nowMs)) {
       this.#repeatedMs = nowMs
       this.#retryMs = Math.min(this.#retryMs * 2, MAX_RETRY_MS)
     }
@@ -213,14 +213,14 @@ export class StandbyShard implements StandbyState {
     this.#context.keyframes.set(this.shardId, (this.#context.keyframes.get(this.shardId) ?? 1) - 1)
   }
 
-  #gotBytes(bytes: number, nowMs: number): void {
+  #onBytesAcked(bytes: number, nowMs: number): void {
     const transfer = this.#transfer
     if (transfer === undefined || !transfer.window.confirm(Math.min(bytes, transfer.bytes.length))) return
     this.#progressed(nowMs)
     this.#sendChunks(transfer)
   }
 
-  #gotTicks(tick: number, nowMs: number): void {
+  #onTicksAcked(tick: number, nowMs: number): void {
     if (tick > this.#log.newest) return
     if (this.#phase === 'sending') {
       this.#sentTo = this.#transfer?.tick ?? tick
@@ -237,7 +237,7 @@ export class StandbyShard implements StandbyState {
   }
 
   /** Sends the ticks after `after` again, because the standby lacks them. */
-  #fill(after: number, nowMs: number): void {
+  #resendAfter(after: number, nowMs: number): void {
     if (this.#phase !== 'open') return
     if (after === this.#filled && nowMs - this.#filledMs < FILL_AGAIN_MS) return
     this.#filled = after
@@ -249,7 +249,7 @@ export class StandbyShard implements StandbyState {
   }
 
   /** Returns false if there is nothing to repeat. */
-  #repeat(nowMs: number): boolean {
+  #retransmit(nowMs: number): boolean {
     const transfer = this.#transfer
     if (this.state === 'leaving') this.#sendDrop()
     else if (transfer !== undefined) {
@@ -284,7 +284,7 @@ export class StandbyShard implements StandbyState {
     let last: TickRecord | undefined
     while (this.#sentTo < log.newest && records.length < 2 * RUN_RECORDS) {
       const record = log.at(this.#sentTo + 1)
-      // A message can name a rest only as its first record.
+      // A message can name an idle period only as its first record.
       if (record === undefined || (last !== undefined && record.stillTicks !== undefined)) break
       const size = record.journal.length + record.session.length
       if (bytes > 0 && bytes + size > RUN_BYTES) break

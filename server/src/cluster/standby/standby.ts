@@ -4,15 +4,15 @@
  * decisions on which safety rests are in `standby-rules.ts`.
  */
 import type { StandbyReplica, TickRecord } from '../../room/match/standby-stream.ts'
-import { remember } from '../core/bounded-map.ts'
+import { setBounded } from '../core/bounded-map.ts'
 import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, isSameEpoch, type Membership, type RoomEpoch } from '../membership/membership.ts'
-import { AckedMessages } from './acked-messages.ts'
+import { ReliableMessages } from './reliable-messages.ts'
 import { RoomCopies } from './room-copies.ts'
-import { RoomStream } from './room-stream.ts'
+import { RoomReplicator } from './room-replicator.ts'
 import type { CopiedRoom, JournalSource, StandbyCallbacks, StandbyOptions, StandbyStatus } from './standby-api.ts'
-import { LOOK_MS, type StandbyContext } from './standby-context.ts'
+import { POLL_MS, type StandbyContext } from './standby-context.ts'
 import type { StandbyMessage } from './standby-messages.ts'
 import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
 
@@ -20,7 +20,7 @@ const MOVED_MS = 30_000
 const MAX_MOVED = 10_000
 const AUDIT_EVERY_ROOMS = 16
 /** How often the timeouts of copies are checked. They last seconds, so this is often enough. */
-const COPIES_LOOK_MS = 700
+const COPIES_POLL_MS = 700
 
 /** What a shard calls, besides running the protocol. */
 export type StandbyApi = Omit<Standby, keyof Protocol<StandbyMessage> | 'over'>
@@ -28,11 +28,11 @@ export type StandbyApi = Omit<Standby, keyof Protocol<StandbyMessage> | 'over'>
 export class Standby implements Protocol<StandbyMessage> {
   readonly #context: StandbyContext
   /** The rooms that run here, with their standbys. */
-  readonly #rooms = new Map<string, RoomStream>()
+  readonly #rooms = new Map<string, RoomReplicator>()
   /** The rooms whose timeouts must be checked. A room is left out while its standbys have all ticks. */
-  readonly #watched = new Set<RoomStream>()
+  readonly #watched = new Set<RoomReplicator>()
   readonly #copies: RoomCopies
-  readonly #ackedMessages: AckedMessages
+  readonly #reliableMessages: ReliableMessages
   /** Rooms that this shard has just taken over, and does not copy to standbys yet. */
   readonly #taken = new Set<string>()
   #membership: Membership | undefined
@@ -47,8 +47,8 @@ export class Standby implements Protocol<StandbyMessage> {
   #openedRooms = 0
   #hasLeft = false
   #nowMs = 0
-  #lookMs = Number.POSITIVE_INFINITY
-  #copiesLookMs = Number.POSITIVE_INFINITY
+  #pollMs = Number.POSITIVE_INFINITY
+  #copiesPollMs = Number.POSITIVE_INFINITY
 
   constructor(
     options: StandbyOptions,
@@ -77,7 +77,7 @@ export class Standby implements Protocol<StandbyMessage> {
       nextLine: () => ++this.#line,
     }
     this.#copies = new RoomCopies(this.#context)
-    this.#ackedMessages = new AckedMessages(this.#context)
+    this.#reliableMessages = new ReliableMessages(this.#context)
   }
 
   /** The rooms of which this shard has copies, by id. */
@@ -87,7 +87,7 @@ export class Standby implements Protocol<StandbyMessage> {
 
   get nextMs(): number {
     if (this.#hasLeft) return Number.POSITIVE_INFINITY
-    return Math.min(this.#lookMs, this.#copiesLookMs + SLACK_MS, this.#copies.nextMs, this.#ackedMessages.nextMs)
+    return Math.min(this.#pollMs, this.#copiesPollMs + SLACK_MS, this.#copies.nextMs, this.#reliableMessages.nextMs)
   }
 
   viewInstalled(membership: Membership, nowMs: number): void {
@@ -97,8 +97,8 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#membership = membership
     this.#members = new Set(membership.members.map((member) => member.life))
     this.#zones = new Map(membership.members.map(({ life, zone }) => [life, zone]))
-    this.#ackedMessages.viewInstalled()
-    for (const id of this.#rooms.keys()) this.#watch(id, nowMs)?.viewInstalled(nowMs)
+    this.#reliableMessages.viewInstalled()
+    for (const id of this.#rooms.keys()) this.#monitor(id, nowMs)?.viewInstalled(nowMs)
     this.#arm(nowMs)
   }
 
@@ -120,10 +120,10 @@ export class Standby implements Protocol<StandbyMessage> {
     const isAudited = auditsDeterminism && holders > 0 && ++this.#openedRooms % AUDIT_EVERY_ROOMS === 0
     this.#rooms.set(
       room,
-      new RoomStream(this.#context, this.#ackedMessages, { id: room, epoch, isContinued, isAudited }, source),
+      new RoomReplicator(this.#context, this.#reliableMessages, { id: room, epoch, isContinued, isAudited }, source),
     )
-    this.#watch(room, nowMs)
-    this.#lookMs = nowMs
+    this.#monitor(room, nowMs)
+    this.#pollMs = nowMs
   }
 
   /**
@@ -135,7 +135,7 @@ export class Standby implements Protocol<StandbyMessage> {
     stream?.append(record, nowMs)
     if (stream === undefined || stream.isQuiet) return false
     const wasIdle = this.#watched.size === 0
-    this.#watch(room, nowMs)
+    this.#monitor(room, nowMs)
     return wasIdle
   }
 
@@ -156,14 +156,14 @@ export class Standby implements Protocol<StandbyMessage> {
     const standbys = [...ending.standbys.keys()]
     this.#end(room)
     const { epoch } = ending
-    if (why === 'moved') remember(this.#moved, room, { epoch, untilMs: nowMs + MOVED_MS }, MAX_MOVED)
-    else this.#ackedMessages.send({ t: 'drop', room, epoch, line: this.#context.nextLine() }, standbys, nowMs)
+    if (why === 'moved') setBounded(this.#moved, room, { epoch, untilMs: nowMs + MOVED_MS }, MAX_MOVED)
+    else this.#reliableMessages.send({ t: 'drop', room, epoch, line: this.#context.nextLine() }, standbys, nowMs)
     this.#arm(nowMs)
   }
 
   /** Makes another shard an additional standby of a room, because the room will move to that shard. */
   addHolder(room: string, shardId: ShardId, nowMs: number): void {
-    this.#watch(room, nowMs)?.pin(shardId, nowMs)
+    this.#monitor(room, nowMs)?.pin(shardId, nowMs)
   }
 
   /** Whether the shard has a complete copy of this room, which runs here. */
@@ -171,9 +171,9 @@ export class Standby implements Protocol<StandbyMessage> {
     return this.#rooms.get(room)?.standbys.get(shardId)?.state === 'holding'
   }
 
-  /** Call this when the planned move of a room no longer needs the standby that `addHolder` has added. */
+  /** Call this when the planned migration of a room no longer needs the standby that `addHolder` has added. */
   releaseHolder(room: string, shardId: ShardId, nowMs: number): void {
-    this.#watch(room, nowMs)?.unpin(shardId, nowMs)
+    this.#monitor(room, nowMs)?.unpin(shardId, nowMs)
   }
 
   /** This shard's copy of a room, if there is one. The copy may have received ticks that it has not computed yet. */
@@ -182,7 +182,7 @@ export class Standby implements Protocol<StandbyMessage> {
   }
 
   /**
-   * Makes this shard the owner of a room, with this epoch, and returns the copy from which it must continue the room.
+   * Makes this shard the owner of a room, with this epoch, and returns the copy from which it must resume the room.
    * Returns undefined if there is no copy from an earlier owner. That owner must have stopped the room, or must have
    * been removed from the cluster.
    *
@@ -202,7 +202,7 @@ export class Standby implements Protocol<StandbyMessage> {
     if (this.#hasLeft) return
     this.#taken.add(room)
     const others = [...this.#members].filter((shardId) => shardId !== this.#context.options.life)
-    this.#ackedMessages.send({ t: 'fence', room, epoch, drops: false }, others, nowMs)
+    this.#reliableMessages.send({ t: 'fence', room, epoch, drops: false }, others, nowMs)
     this.#arm(nowMs)
   }
 
@@ -246,16 +246,16 @@ export class Standby implements Protocol<StandbyMessage> {
   tick(nowMs: number): void {
     if (this.#hasLeft) return
     this.#nowMs = nowMs
-    this.#ackedMessages.tick(nowMs)
-    if (nowMs >= this.#copiesLookMs) {
-      this.#copiesLookMs = Number.POSITIVE_INFINITY
-      this.#copies.look(nowMs)
+    this.#reliableMessages.tick(nowMs)
+    if (nowMs >= this.#copiesPollMs) {
+      this.#copiesPollMs = Number.POSITIVE_INFINITY
+      this.#copies.poll(nowMs)
     }
     this.#copies.replay(nowMs)
-    if (nowMs >= this.#lookMs) {
-      this.#lookMs = Number.POSITIVE_INFINITY
+    if (nowMs >= this.#pollMs) {
+      this.#pollMs = Number.POSITIVE_INFINITY
       for (const room of this.#watched) {
-        room.look(nowMs)
+        room.poll(nowMs)
         if (room.isQuiet) this.#watched.delete(room)
       }
     }
@@ -272,13 +272,13 @@ export class Standby implements Protocol<StandbyMessage> {
       case 'drop':
         return this.#copies.drop(from, message)
       case 'state':
-        return this.#copies.explain(from, message)
+        return this.#copies.reportDivergence(from, message)
       case 'fence':
         if (message.drops) this.#copies.outdated(room, epoch, nowMs)
         else this.#copies.fence(room, epoch, nowMs)
         return this.#context.send(from, { ...message, t: 'fenced' })
       case 'fenced':
-        return this.#ackedMessages.answered(from, message)
+        return this.#reliableMessages.answered(from, message)
       default:
         return this.#answered(from, message, nowMs)
     }
@@ -289,9 +289,9 @@ export class Standby implements Protocol<StandbyMessage> {
     const { room, epoch } = message
     const ours = this.#rooms.get(room)
     const standby = ours?.standbys.get(from)
-    if (message.t === 'dropped') this.#ackedMessages.answered(from, message)
+    if (message.t === 'dropped') this.#reliableMessages.answered(from, message)
     if (ours !== undefined && standby !== undefined && isSameEpoch(ours.epoch, epoch)) {
-      this.#watch(room, nowMs)?.receive(standby, message, nowMs)
+      this.#monitor(room, nowMs)?.receive(standby, message, nowMs)
       if (ours.isQuiet) this.#watched.delete(ours)
       return
     }
@@ -304,7 +304,7 @@ export class Standby implements Protocol<StandbyMessage> {
   }
 
   /** Returns the room, whose timeouts are checked from now on. */
-  #watch(id: string, nowMs: number): RoomStream | undefined {
+  #monitor(id: string, nowMs: number): RoomReplicator | undefined {
     const room = this.#rooms.get(id)
     if (room === undefined || this.#watched.has(room)) return room
     this.#watched.add(room)
@@ -321,7 +321,7 @@ export class Standby implements Protocol<StandbyMessage> {
   }
 
   #arm(nowMs: number): void {
-    this.#lookMs = this.#watched.size > 0 ? Math.min(this.#lookMs, nowMs + LOOK_MS) : Number.POSITIVE_INFINITY
-    if (!this.#copies.isEmpty) this.#copiesLookMs = Math.min(this.#copiesLookMs, nowMs + COPIES_LOOK_MS)
+    this.#pollMs = this.#watched.size > 0 ? Math.min(this.#pollMs, nowMs + POLL_MS) : Number.POSITIVE_INFINITY
+    if (!this.#copies.isEmpty) this.#copiesPollMs = Math.min(this.#copiesPollMs, nowMs + COPIES_POLL_MS)
   }
 }

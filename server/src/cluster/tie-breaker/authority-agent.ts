@@ -18,15 +18,15 @@ import type { NoteEvent } from '../core/cluster-events.ts'
 import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 import type { MembershipConfig, SavedMembership } from '../membership/api.ts'
 import type { AuthorityLink, AuthorityStatus } from '../membership/authority.ts'
-import type { TieBreaker } from '../membership/ballot.ts'
 import { firstMembership } from '../membership/bootstrap.ts'
 import { compareMemberships, idOf, MAX_VOTERS, type Membership, memberOf } from '../membership/membership.ts'
 import type { BallotMessage } from '../membership/messages.ts'
 import type { NewMember } from '../membership/next-membership.ts'
-import { type VoteRequest, voteOf } from './acceptor.ts'
+import type { TieBreaker } from '../membership/paxos-ballot.ts'
+import { type AuthorityRecord, withMembership, withSavedMembership } from './authority-record.ts'
 import { BootstrapGate, SILENT_MS } from './bootstrap-gate.ts'
-import { type AuthorityRecord, withMembership, withMemory } from './record.ts'
-import { RecordKeeper, type Update } from './record-keeper.ts'
+import { type VoteRequest, voteOf } from './paxos-acceptor.ts'
+import { RecordUpdater, type Update } from './record-updater.ts'
 
 export interface AgentHost {
   membership(): Membership | undefined
@@ -37,7 +37,7 @@ export interface AgentHost {
   /** The authority names these shards as voters of the cluster. */
   found(addresses: readonly ClusterAddress[], nowMs: number): void
   bootstrapped(membership: Membership, nowMs: number): void
-  /** The authority has a newer membership without this shard. `isReplaced`: the others continue its rooms. */
+  /** The authority has a newer membership without this shard. `isReplaced`: the others resume its rooms. */
   removed(reason: string, isReplaced: boolean, nowMs: number): void
   /** Call `tick` now. */
   wake(nowMs: number): void
@@ -65,7 +65,7 @@ export class AuthorityAgent implements TieBreaker {
   #waitsFor = ''
   readonly #options: Options
   readonly #host: AgentHost
-  readonly #keeper: RecordKeeper
+  readonly #keeper: RecordUpdater
   readonly #bootstrapGate: BootstrapGate
   readonly #isLossless: boolean
   /** The shards that this shard has seen writing. They have the same authority. */
@@ -93,7 +93,7 @@ export class AuthorityAgent implements TieBreaker {
     this.#isLossless = link.isLossless === true
     this.#newest = memory
     const knows = idOf(memory ?? { generation: 0, number: 0 })
-    this.#keeper = new RecordKeeper({ cluster, region, shardId, name: self.name, knows }, link, host.note)
+    this.#keeper = new RecordUpdater({ cluster, region, shardId, name: self.name, knows }, link, host.note)
     this.#bootstrapGate = new BootstrapGate({ name: self.name, memory, waitMs: times.leaseMs * times.clockBound })
   }
 
@@ -257,7 +257,7 @@ export class AuthorityAgent implements TieBreaker {
     const contactMs = this.#keeper.answers(nowMs) ? this.#keeper.contactMs : nowMs
     if (compareMemberships(before.view, this.#newest ?? { generation: 0, number: 0 }) > 0)
       this.#newest = { ...before.view, voterNames: before.voters.map(({ name }) => name) }
-    const next = withMemory(before, this.#newest)
+    const next = withSavedMembership(before, this.#newest)
     const isUnused = this.#isLossless && before.voters.length === 0 && next.remembered === undefined
     const whyNot = isUnused ? undefined : this.#bootstrapGate.whyNot(next, contactMs, nowMs)
     this.#waitsFor = whyNot ?? 'it has heard of a running cluster, and tries to join that'

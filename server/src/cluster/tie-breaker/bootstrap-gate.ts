@@ -8,7 +8,7 @@ import type { ShardId } from '../core/shard-id.ts'
 import type { SavedMembership } from '../membership/api.ts'
 import { compareMemberships, majorityOf } from '../membership/membership.ts'
 import { rememberedQuorums } from '../membership/saved-membership.ts'
-import type { AuthorityRecord } from './record.ts'
+import type { AuthorityRecord } from './authority-record.ts'
 
 /** Members write once a second. If none has for this long, they are gone, or cut off from the authority. */
 export const SILENT_MS = 2_500

@@ -2,21 +2,21 @@
  * What the map shows of a room's level. A level is any data, so this looks for the forms that Tickmesh itself takes: lists
  * of walls, a mesh, a Tiled map, and the scenery of physics.
  */
-import { isRecord, type Work, type World } from '@tickmesh/shared/internal'
-import { type Outline, rounded, standsOnXZ } from './outlines.ts'
+import { type IncrementalWork, isRecord, type World } from '@tickmesh/shared/internal'
+import { type Outline, rounded, standsOnXZ } from './entity-outlines.ts'
 
 /** The map leaves out what a level has beyond these limits. */
-const MOST_OUTLINES = 3_000
-const MOST_TRIANGLES = 10_000
-const MOST_TILES = 65_536
-const MOST_PROPERTIES = 32
+const MAX_OUTLINES = 3_000
+const MAX_TRIANGLES = 10_000
+const MAX_TILES = 65_536
+const MAX_PROPERTIES = 32
 const STEP_ITEMS = 200
 
-export function* levelOutlines({ game, level }: Pick<World, 'game' | 'level'>): Work<Outline[]> {
+export function* levelOutlines({ game, level }: Pick<World, 'game' | 'level'>): IncrementalWork<Outline[]> {
   const outlines: Outline[] = []
   let items = 0
   for (const outline of find(game, level)) {
-    if (outline !== undefined && outlines.push(rounded(outline)) === MOST_OUTLINES) break
+    if (outline !== undefined && outlines.push(rounded(outline)) === MAX_OUTLINES) break
     if (++items % STEP_ITEMS === 0) yield STEP_ITEMS
   }
   return outlines
@@ -30,8 +30,8 @@ function* find(game: World['game'], level: object | undefined): Generator<Outlin
     yield [(left + right) / 2, (top + bottom) / 2, right - left, bottom - top, 0, 0]
   }
   if (level === undefined) return
-  for (const part of [level, ...Object.values(level).slice(0, MOST_PROPERTIES)]) {
-    if (Array.isArray(part) && isRecord(part[0])) for (const item of part.slice(0, MOST_OUTLINES)) yield wall(item)
+  for (const part of [level, ...Object.values(level).slice(0, MAX_PROPERTIES)]) {
+    if (Array.isArray(part) && isRecord(part[0])) for (const item of part.slice(0, MAX_OUTLINES)) yield wall(item)
     else if (isRecord(part)) {
       yield* meshWalls(part)
       yield* tiles(part)
@@ -62,7 +62,7 @@ function wall(item: unknown): Outline | undefined {
 function* meshWalls({ points, triangles }: Readonly<Record<string, unknown>>): Generator<Outline | undefined> {
   if (!Array.isArray(points) || !Array.isArray(triangles) || typeof points[0] !== 'number') return
   const corner = (at: number): number[] => points.slice(3 * triangles[at], 3 * triangles[at] + 3)
-  for (let at = 0; at < Math.min(triangles.length, 3 * MOST_TRIANGLES); at += 3) {
+  for (let at = 0; at < Math.min(triangles.length, 3 * MAX_TRIANGLES); at += 3) {
     const [ax = 0, ay = 0, az = 0] = corner(at)
     const [bx = 0, by = 0, bz = 0] = corner(at + 1)
     const [cx = 0, cy = 0, cz = 0] = corner(at + 2)
@@ -77,7 +77,7 @@ function* meshWalls({ points, triangles }: Readonly<Record<string, unknown>>): G
 function* tiles(map: Readonly<Record<string, unknown>>): Generator<Outline> {
   const [width = 0, height = 0] = numbers(map, 'tileWidth', 'tileHeight') ?? []
   if (map.orientation !== 'orthogonal' || !Array.isArray(map.layers)) return
-  let unread = MOST_TILES
+  let unread = MAX_TILES
   for (const layer of map.layers.filter((one) => Array.isArray(one?.cells)).slice(1)) {
     const [left = 0, top = 0, columns = 1] = numbers(layer, 'left', 'top', 'width') ?? []
     for (let at = 0, run = 0; at < layer.cells.length && unread-- > 0; at++) {

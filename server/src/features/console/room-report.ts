@@ -1,31 +1,31 @@
 /** All that the console shows of a room at this moment. Looking changes nothing in the match, and wakes nothing. */
-import { isRecord, whyAwake } from '@tickmesh/shared/internal'
+import { isRecord, whyNotIdle } from '@tickmesh/shared/internal'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import { accountOf } from '../../store/account.ts'
 import type { ServerRoom } from '../server-room.ts'
-import { type MomentQuery, momentOf } from './moment.ts'
-import { RoomTraffic } from './room-traffic.ts'
-import { shortText } from './short-text.ts'
+import { type InspectionQuery, inspectTick } from './tick-inspection.ts'
+import { TrafficMonitor } from './traffic-monitor.ts'
+import { truncatedJson } from './truncated-json.ts'
 
 export type RoomReport = ReturnType<typeof reportOf>
 
 /** The report lists at most this many players, from `firstSeat` on. */
-const MOST_PLAYERS = 50
-const MOST_TIMERS = 20
+const MAX_PLAYERS = 50
+const MAX_TIMERS = 20
 const SHORT = 200
 
-const traffics = new WeakMap<ServerRoom, RoomTraffic>()
+const traffics = new WeakMap<ServerRoom, TrafficMonitor>()
 
 /** Call this between two ticks. */
-export function reportOf(room: ServerRoom, query: MomentQuery = {}, firstSeat = 0) {
+export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSeat = 0) {
   const { match, time, seats, lifecycle, parts, stats } = room
   const { id: game, tickRate } = match.game
   const chosen = seats.players.find(({ seat }) => seat === query.seat)
-  const traffic = traffics.get(room) ?? new RoomTraffic(room)
+  const traffic = traffics.get(room) ?? new TrafficMonitor(room)
   traffics.set(room, traffic)
   traffic.look(chosen)
   const listed = seats.players.filter(({ seat }) => seat >= firstSeat).sort((a, b) => a.seat - b.seat)
-  const timers = parts.timers.upcoming(MOST_TIMERS)
+  const timers = parts.timers.upcoming(MAX_TIMERS)
   const { awakeBecause } = lifecycle.rest
   const msOf = (ticks: number) => (ticks * 1000) / tickRate
   const marks = { seat: chosen?.seat, ids: chosen && idsSentTo(room, chosen), ground: parts.interest?.setup.ground }
@@ -37,24 +37,24 @@ export function reportOf(room: ServerRoom, query: MomentQuery = {}, firstSeat = 
     state: time.state === 'running' && stats.isResting ? 'resting' : time.state,
     notice: room.news.announcement.now,
     awake:
-      stats.isResting || time.state === 'paused' || awakeBecause === '' ? undefined : whyAwake(awakeBecause, match),
+      stats.isResting || time.state === 'paused' || awakeBecause === '' ? undefined : whyNotIdle(awakeBecause, match),
     stats,
     /** Differs between two rooms of one name, which may have different levels. */
     levelKey: match.sim.world.level === undefined ? 0 : match.seeds.publicSeed,
     attributes: match.attributes.now,
-    players: listed.slice(0, MOST_PLAYERS).map((player) => playerReport(room, player)),
-    nextSeat: listed[MOST_PLAYERS]?.seat,
+    players: listed.slice(0, MAX_PLAYERS).map((player) => playerReport(room, player)),
+    nextSeat: listed[MAX_PLAYERS]?.seat,
     chosen: chosen && { ...playerReport(room, chosen), allAttributes: chosen.attributes.now },
     timerCount: timers.count,
     timers: timers.next.map(({ name, dueTick, everyTicks, data }) => ({
       name: name.slice(0, SHORT),
       inMs: msOf(dueTick - stats.tick),
       everyMs: msOf(everyTicks),
-      data: data === null || data === undefined ? '' : shortText(data, SHORT),
+      data: data === null || data === undefined ? '' : truncatedJson(data, SHORT),
     })),
     messages: [...traffic.messages],
-    bytes: traffic.bytesOf(chosen ? [chosen] : listed.slice(0, MOST_PLAYERS)),
-    moment: momentOf(match.sim.world, { ...query, ...marks }),
+    bytes: traffic.bytesOf(chosen ? [chosen] : listed.slice(0, MAX_PLAYERS)),
+    moment: inspectTick(match.sim.world, { ...query, ...marks }),
   }
 }
 
@@ -75,12 +75,12 @@ function playerReport({ saves }: ServerRoom, player: ServerPlayer) {
     account: accountOf(who.identity),
     isBot: forRules.isBot,
     team: forRules.team,
-    state: away ? 'away' : !connection.isWelcomed ? 'connecting' : snapshots.rest.tick >= 0 ? 'resting' : 'playing',
+    state: away ? 'away' : !connection.isWelcomed ? 'connecting' : snapshots.idle.tick >= 0 ? 'resting' : 'playing',
     link: forRules.isBot ? 'bot' : !connection.isOpen ? '' : ordered ? 'WebSocket' : 'WebRTC',
     /** The share of lost packets. A WebSocket hides its losses. */
-    loss: ordered ? undefined : Math.max(snapshots.path.uplinkLoss, snapshots.path.downlinkLoss),
+    loss: ordered ? undefined : Math.max(snapshots.quality.uplinkLoss, snapshots.quality.downlinkLoss),
     stats: forRules.stats,
-    attributes: shortText(attributes.now, SHORT),
+    attributes: truncatedJson(attributes.now, SHORT),
   }
 }
 

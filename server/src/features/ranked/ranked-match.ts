@@ -1,18 +1,18 @@
 /** A room's ranked match: lets in only its roster, begins when all are there, and has at most one result. */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { packedBytes } from '../../room/api/named-data.ts'
 import { RATE_EFFECT } from '../../room/api/reserved-names.ts'
 import { rankedListing } from '../../room/api/room-listing.ts'
 import type { Ranked } from '../../room/api/rules-api.ts'
-import { MAY_COME_BACK } from '../../room/connection/player-connection.ts'
-import type { Effects } from '../../room/effects/effects.ts'
+import { packedBytes } from '../../room/api/timer-and-effect-data.ts'
+import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
+import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Hooks } from '../../room/rules/hooks.ts'
 import type { TickTimers } from '../../room/rules/tick-timers.ts'
 import { accountOf } from '../../store/account.ts'
-import { Forfeit } from './forfeit.ts'
+import { ForfeitTracker } from './forfeit-tracker.ts'
 import { ARRIVAL_MS, type Member, type Roster } from './roster.ts'
 
 export interface RankedParts {
@@ -20,7 +20,7 @@ export interface RankedParts {
   readonly players: readonly ServerPlayer[]
   readonly hooks: Hooks
   readonly timers: TickTimers
-  readonly effects: Effects
+  readonly effects: SideEffectQueue
   readonly end: { reason: CloseReason | undefined }
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
@@ -54,7 +54,7 @@ export class RankedMatch implements RoomFeature {
   /** The last tick in which players were removed. -1 before the first tick on this shard. */
   #leftTick = -1
   /** Set while only one team is left. */
-  #forfeit: Forfeit | undefined
+  #forfeit: ForfeitTracker | undefined
 
   /** With an empty roster, the match is over. `calledOff` gets the players who have come in vain. */
   constructor(roster: Roster, parts: RankedParts, calledOff: (present: readonly Member[]) => void) {
@@ -187,7 +187,7 @@ export class RankedMatch implements RoomFeature {
     const staying = this.#parts.players.filter(isStaying)
     const [last, rival] = new Set(this.#accountsOf(staying).map((account) => this.#teamOf(account)))
     if (last === undefined) this.#enter('over')
-    else this.#forfeit = rival === undefined ? new Forfeit(last, staying, why, this.#parts) : undefined
+    else this.#forfeit = rival === undefined ? new ForfeitTracker(last, staying, why, this.#parts) : undefined
   }
 
   rate(places: readonly number[]): boolean {
@@ -235,7 +235,7 @@ export class RankedMatch implements RoomFeature {
 
 /** False for a player who has left or was removed, even if it still has its seat. */
 function isStaying({ leaveReason, connection: { endReason } }: ServerPlayer): boolean {
-  return leaveReason === undefined && (endReason === undefined || MAY_COME_BACK.has(endReason.code))
+  return leaveReason === undefined && (endReason === undefined || RECONNECTABLE_CODES.has(endReason.code))
 }
 
 function isPlaying({ seated, connection }: ServerPlayer): boolean {

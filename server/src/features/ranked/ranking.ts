@@ -4,9 +4,9 @@ import { rate, rating } from 'openskill'
 import type { EffectRules } from '../../room/api/effect-api.ts'
 import { MATCH_ID, RATE_EFFECT } from '../../room/api/reserved-names.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
-import type { Boards } from '../../store/boards.ts'
 import type { Database } from '../../store/database.ts'
-import { drawId } from '../../store/draw-id.ts'
+import type { LeaderboardCache } from '../../store/leaderboard-cache.ts'
+import { randomId } from '../../store/random-id.ts'
 import type { Rating } from '../../store/store-api.ts'
 import { type Outcome, RankedMatch, type RankedParts } from './ranked-match.ts'
 import { type Member, rosterIn } from './roster.ts'
@@ -17,7 +17,7 @@ const TAU = INITIAL.mu / 300
 
 /** The id of a match, and of its room. */
 export function drawMatchId(entropy: () => number): string {
-  return `ranked-${drawId(entropy, 3)}`
+  return `ranked-${randomId(entropy, 3)}`
 }
 
 export class Ranking {
@@ -26,9 +26,9 @@ export class Ranking {
   /** Gets the players who were present when a match of this queue was called off. */
   onCalledOff: ((queue: string, present: readonly Member[]) => void) | undefined
   readonly #database: Database
-  readonly #boards: Boards
+  readonly #boards: LeaderboardCache
 
-  constructor({ database, boards }: { readonly database: Database; readonly boards: Boards }) {
+  constructor({ database, boards }: { readonly database: Database; readonly boards: LeaderboardCache }) {
     this.#database = database
     this.#boards = boards
   }

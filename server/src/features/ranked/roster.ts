@@ -1,7 +1,7 @@
 /**
  * Who plays a ranked match. The roster is a part of the data with which its room was created, so all copies of the room
- * have it. Pages can give such data, too, but objects only under the name `UNLISTED` of made-with.ts. So none can forge a
- * roster, which is an object, and `madeWith` sends it to none.
+ * have it. Clients can give such data, too, but objects only under the name `UNLISTED` of creation-options.ts. So none can forge a
+ * roster, which is an object, and `creationOptions` sends it to none.
  */
 import { isRecord } from '@tickmesh/shared/internal'
 import { ROSTER } from '../../room/api/reserved-names.ts'

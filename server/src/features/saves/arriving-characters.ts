@@ -1,27 +1,33 @@
 /**
- * The characters of a match that goes on under these rules, after a move, a failover or an upgrade. Each takes the way of a
+ * The characters of a match that goes on under these rules, after a migration, a failover or an upgrade. Each takes the way of a
  * player who was offline: from the fields that the match saved into its data, through the migrations, into the new fields.
  */
 import { toPlain } from '@tickmesh/shared'
-import { type AnyField, type Conversion, equalPlain, type Replica, UpgradeRefusal } from '@tickmesh/shared/internal'
-import type { Ledger } from '../../room/backup/ledger.ts'
-import { SESSIONS } from '../../room/players/sessions.ts'
-import type { Rows } from '../../room/state/room-part.ts'
-import { RUN, SAVED_ROWS } from '../../room/state/run-state.ts'
+import {
+  type AnyField,
+  equalPlain,
+  type Replica,
+  type SchemaConversion,
+  UpgradeRefusal,
+} from '@tickmesh/shared/internal'
+import type { ReplicaStates } from '../../room/backup/replica-states.ts'
+import { SESSIONS } from '../../room/players/session-state.ts'
+import { RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
+import type { Rows } from '../../room/state/state-owner.ts'
 import { splitKey } from '../../store/row-key.ts'
 import {
   type CharacterData,
+  CharacterRefusal,
   characterKey,
   type Definition,
   definitionIn,
-  Refusal,
   unpackCharacter,
   type Values,
 } from './character-data.ts'
-import { partsOf, valueAt } from './data-parts.ts'
 import { heldBy, misfitOf } from './field-values.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored, storedText } from './stored-character.ts'
+import { partsOf, valueAt } from './walk-character-data.ts'
 
 type CopiedMatch = Pick<Replica, 'sim' | 'book'>
 
@@ -81,7 +87,7 @@ export class ArrivingCharacters {
   }
 
   /** Lets an upgrade set the saved fields, whatever the author's functions do with them. */
-  addTo(conversion: Conversion): this {
+  addTo(conversion: SchemaConversion): this {
     const { functions, renames, to } = conversion
     const { initial } = this.#next.rules.character?.definition ?? {}
     const entities = { ...functions.entities }
@@ -95,7 +101,7 @@ export class ArrivingCharacters {
         // Entities come in the order in which `ownedBy` looks at them.
         if (seats.has(old.owner)) return convert?.(old, next, ...rest)
         seats.add(old.owner)
-        // A lasting world sets aside only what was not read. These values live on in the character.
+        // A persistent world sets aside only what was not read. These values live on in the character.
         for (const name of savedBefore) toPlain(old[name])
         const data = this.#bySeat.get(Number(old.owner))?.after.value ?? initial
         const values = () =>
@@ -155,13 +161,13 @@ export class ArrivingCharacters {
   }
 
   /** Puts the converted characters into the copy, whose fields are converted, too. */
-  keep(ledger: Ledger): void {
-    for (const row of ledger.rowsOf(SAVED_ROWS)) {
+  keep(replicaStates: ReplicaStates): void {
+    for (const row of replicaStates.rowsOf(SAVED_ROWS)) {
       const next = { ...row, ...this.characters.get(row.key)?.content }
-      ledger.apply([SAVED_ROWS.noteOf(next.data === row.data ? next : { ...next, firstSave: undefined })])
+      replicaStates.apply([SAVED_ROWS.noteOf(next.data === row.data ? next : { ...next, firstSave: undefined })])
     }
-    for (const run of ledger.rowsOf(RUN))
-      ledger.apply([RUN.noteOf({ ...run, savedFields: this.#next.rules.savedFields })])
+    for (const run of replicaStates.rowsOf(RUN))
+      replicaStates.apply([RUN.noteOf({ ...run, savedFields: this.#next.rules.savedFields })])
   }
 }
 
@@ -169,7 +175,7 @@ function migrated(definition: Definition, version: number, text: string, fields:
   try {
     return unpackCharacter(definition, version, text, fields)
   } catch (error) {
-    throw new UpgradeRefusal(`a character cannot be loaded: ${error instanceof Refusal ? error.why : error}`)
+    throw new UpgradeRefusal(`a character cannot be loaded: ${error instanceof CharacterRefusal ? error.why : error}`)
   }
 }
 

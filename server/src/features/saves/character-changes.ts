@@ -24,7 +24,7 @@ export interface CharacterChange {
 }
 
 const FORMS = ['from', 'to', 'from,to', 'add', 'remove']
-const MOST_SHOWN = 200
+const MAX_SHOWN = 200
 
 function pathOf({ path }: CharacterChange): readonly string[] {
   return typeof path === 'string' ? path.split('.') : path
@@ -185,5 +185,5 @@ function kindOf(value: unknown): string {
 }
 
 function shown(value: unknown): string {
-  return JSON.stringify(value)?.slice(0, MOST_SHOWN) ?? 'missing'
+  return JSON.stringify(value)?.slice(0, MAX_SHOWN) ?? 'missing'
 }

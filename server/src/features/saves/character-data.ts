@@ -30,7 +30,7 @@ export interface LoadedCharacter extends CharacterData {
 }
 
 /** Why a player cannot play with its character. */
-export class Refusal extends NetError {
+export class CharacterRefusal extends NetError {
   readonly why: string
 
   constructor(why: string) {
@@ -107,9 +107,9 @@ export function unpackCharacter(
   const { initial, migrations = [] } = definition
   if (text === null) return unpackCharacter(definition, migrations.length, '{}', fields)
   if (version > migrations.length)
-    throw new Refusal(`it has version ${version}, but this server knows only up to ${migrations.length}`)
+    throw new CharacterRefusal(`it has version ${version}, but this server knows only up to ${migrations.length}`)
   const stored = readStored(text)
-  if (stored === undefined || !Number.isInteger(version) || version < 0) throw new Refusal('it is damaged')
+  if (stored === undefined || !Number.isInteger(version) || version < 0) throw new CharacterRefusal('it is damaged')
   try {
     // A migration may change what it gets.
     let data: unknown = readStored(text)?.data
@@ -127,7 +127,7 @@ export function unpackCharacter(
     return { ...loaded, rounded: rounded.map(({ type, name }) => `${type.name}.${name}`) }
   } catch (error) {
     const cause = error instanceof NetError ? error.text : messageOf(error)
-    throw new Refusal(`its version ${version} does not fit this server (${cause})`)
+    throw new CharacterRefusal(`its version ${version} does not fit this server (${cause})`)
   }
 }
 
@@ -153,9 +153,9 @@ function fitted(fields: readonly SavedField[], data: Values, stored: Values): Va
   return { ...data, ...Object.fromEntries(held) }
 }
 
-function checkSize(text: string, most: number): void {
+function checkSize(text: string, max: number): void {
   // A UTF-16 unit takes at most three bytes.
-  if (text.length * 3 > most && bytesOf(text) > most)
+  if (text.length * 3 > max && bytesOf(text) > max)
     throw new LimitError('TOO_LARGE', `the character has ${bytesOf(text)} bytes as JSON.`, `Save at most ${MAX_BYTES}.`)
 }
 

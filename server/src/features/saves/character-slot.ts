@@ -3,14 +3,14 @@ import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Hold } from '../../store/store-api.ts'
-import type { Owner } from './belongings.ts'
-import { type CharacterData, type Definition, packCharacter, Refusal, type Values } from './character-data.ts'
-import { type Copier, Cuts } from './cut-copies.ts'
-import type { Run } from './run.ts'
+import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
+import type { Owner } from './inventory.ts'
+import type { SaveSession } from './save-session.ts'
+import { type Copier, TruncatedCopies } from './truncated-copies.ts'
 
 export interface SlotParts {
   readonly definition: Definition
-  readonly run: Run
+  readonly run: SaveSession
   readonly log: Log
   warn(event: string, message: string): void
   /** Removes a player for good. */
@@ -22,7 +22,7 @@ const explained = new WeakSet<Definition>()
 
 export class CharacterSlot implements Owner, Copier {
   readonly player: ServerPlayer
-  readonly cuts = new Cuts()
+  readonly cuts = new TruncatedCopies()
   data: CharacterData
   isLeft = false
   /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */
@@ -30,7 +30,7 @@ export class CharacterSlot implements Owner, Copier {
   /** Undefined for a bot, whose character is not saved. */
   readonly #key: string | undefined
   readonly #parts: SlotParts
-  #refusal: Refusal | undefined
+  #refusal: CharacterRefusal | undefined
 
   constructor(player: ServerPlayer, key: string | undefined, data: CharacterData, parts: SlotParts) {
     this.player = player
@@ -96,7 +96,7 @@ export class CharacterSlot implements Owner, Copier {
 
   refuse(cause: string): void {
     if (this.#refusal !== undefined || this.#key === undefined) return
-    this.#refusal = new Refusal(cause)
+    this.#refusal = new CharacterRefusal(cause)
     this.#parts.log(refusedLine(this.#key, this.player, this.#refusal))
     if (this.player.hasSat) this.#parts.dismiss(this.player, this.#refusal.reason)
   }

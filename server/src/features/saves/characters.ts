@@ -1,17 +1,16 @@
 /** The characters of a room's players: loads each before `onJoin`, lets the rules change it, and frees it after `onLeave`. */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { CHARACTERS, type CharacterAccess, equalPlain, type WriteWatch } from '@tickmesh/shared/internal'
+import { CHARACTERS, type CharacterAccess, equalPlain, type WriteObserver } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/call-guarded.ts'
 import type { Log } from '../../log/log-line.ts'
-import { LateCallError } from '../../room/api/late-call.ts'
+import { LateCallError } from '../../room/api/late-call-guard.ts'
 import { LimitError } from '../../room/api/limit-error.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { SavedRow } from '../../room/state/run-state.ts'
+import type { SavedRow } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
-import { hasScores } from '../../store/boards.ts'
-import { Belongings } from './belongings.ts'
+import { hasScores } from '../../store/leaderboard-cache.ts'
 import {
   type CharacterData,
   characterKey,
@@ -23,16 +22,17 @@ import {
   type Values,
 } from './character-data.ts'
 import { CharacterSlot, refusedLine, type SlotParts } from './character-slot.ts'
-import { CopyBack } from './copy-back.ts'
-import { findCuts, watchCopies } from './cut-copies.ts'
-import type { RowLoads } from './row-loads.ts'
+import { Inventory } from './inventory.ts'
+import type { RowLoader } from './row-loader.ts'
 import type { SavedField } from './saved-fields.ts'
+import { findTruncations, trackCopies } from './truncated-copies.ts'
+import { TruncationGuard } from './truncation-guard.ts'
 
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
   readonly match: Match
   readonly fields: readonly SavedField[]
-  readonly loads: RowLoads
+  readonly loads: RowLoader
 }
 
 /** One character within a call of `change`. */
@@ -40,7 +40,7 @@ interface Edit {
   readonly slot: CharacterSlot
   readonly before: Values
   readonly copy: Record<string, unknown>
-  readonly back: CopyBack | undefined
+  readonly back: TruncationGuard | undefined
 }
 
 const REPLACED: CloseReason = {
@@ -57,7 +57,7 @@ const NOT_LOADED: CloseReason = { code: 'ROOM_LOST', message: 'The game saves it
 export class Characters implements CharacterAccess, RoomFeature {
   readonly definition: Definition
   /** Undefined if the rules have no saved fields. */
-  readonly belongings: Belongings | undefined
+  readonly belongings: Inventory | undefined
   readonly #parts: CharacterParts & SlotParts
   /** By the `player` of the rules. A slot outlasts the stay, so that an `async` `onLeave` can still read it. */
   readonly #slots = new WeakMap<object, CharacterSlot>()
@@ -65,15 +65,15 @@ export class Characters implements CharacterAccess, RoomFeature {
   /** By key: the players who have their character, and those who wait for it. */
   readonly #holders = new Map<string, ServerPlayer>()
   readonly #waiting = new Map<string, ServerPlayer>()
-  readonly #watch: WriteWatch
+  readonly #watch: WriteObserver
   #isEditing = false
 
   constructor(definition: Definition, parts: CharacterParts) {
     const { match, fields, log } = parts
     this.definition = definition
     this.#parts = { ...parts, definition: definitionIn(parts.match.game, definition), warn: onceInRoom(log) }
-    this.belongings = fields.length === 0 ? undefined : new Belongings(match, fields, this.#parts.warn)
-    this.#watch = watchCopies(match.game, (seat) => this.#copierOf(seat))
+    this.belongings = fields.length === 0 ? undefined : new Inventory(match, fields, this.#parts.warn)
+    this.#watch = trackCopies(match.game, (seat) => this.#copierOf(seat))
     match.sim.world.watchWrite = this.#watch
   }
 
@@ -194,7 +194,7 @@ export class Characters implements CharacterAccess, RoomFeature {
     for (const key of characters.keys()) if (!this.#holders.has(key)) this.#parts.run.release(key)
     for (const { seat } of players) {
       const copier = this.#copierOf(seat)
-      if (copier !== undefined) findCuts(this.#parts.match.sim.world, seat, copier)
+      if (copier !== undefined) findTruncations(this.#parts.match.sim.world, seat, copier)
     }
   }
 
@@ -232,7 +232,7 @@ export class Characters implements CharacterAccess, RoomFeature {
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
-      const back = slot.cuts.all.size > 0 ? new CopyBack(slot, copy, this.definition.initial) : undefined
+      const back = slot.cuts.all.size > 0 ? new TruncationGuard(slot, copy, this.definition.initial) : undefined
       return { slot, before: slot.value, copy, back }
     })
     this.#isEditing = true

@@ -21,7 +21,7 @@ export interface Misfit {
 
 /** Steps such as 0.1 are not exact. A number counts as the same if it differs by less than this share of a step. */
 const ROUNDING_ERROR = 1e-3
-const MOST_SHOWN = 60
+const MAX_SHOWN = 60
 const LONGEST_NUMBER = 24
 
 export function listTypeOf({ block }: AnyField): ListType | undefined {
@@ -101,7 +101,7 @@ function misfit(name: string, value: unknown, which: string): Misfit {
 }
 
 function shown(value: unknown): string {
-  return (typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'a missing value')).slice(0, MOST_SHOWN)
+  return (typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'a missing value')).slice(0, MAX_SHOWN)
 }
 
 /** What the field has after it got a value that fits. For undefined, that is what it has in a new entity. */
@@ -117,19 +117,19 @@ export function heldBy(field: AnyField, value: unknown): unknown {
 }
 
 /** True if `value` is what the field has after it got `saved`. */
-export function isCutOf(saved: unknown, value: unknown, field: AnyField): boolean {
+export function isTruncationOf(saved: unknown, value: unknown, field: AnyField): boolean {
   if (field.kind === 'textField') return value !== '' && String(saved).startsWith(String(value))
   const held = heldBy(field, saved)
   return equalPlain(value, Array.isArray(held) ? held.slice(0, listTypeOf(field)?.max) : held)
 }
 
 /** The most bytes that the field's value can take as JSON, with its name. */
-export function mostBytesOf(field: AnyField, name: string): number {
+export function maxBytesOf(field: AnyField, name: string): number {
   const type = listTypeOf(field)
   const bytesOf = (text: string) => JSON.stringify(text).replace(/[^ -~]/g, '...').length + 2
   const sum = (all: number[]) => all.reduce((total, one) => total + one, bytesOf(name))
   if (field.kind === 'textField') return sum([6 * (type?.max ?? 0)])
-  if (type !== undefined) return sum(type.items.parts.map((part) => type.max * mostBytesOf(part.field, part.name)))
+  if (type !== undefined) return sum(type.items.parts.map((part) => type.max * maxBytesOf(part.field, part.name)))
   if (field.kind === 'flags') return sum(field.names.map((flag) => bytesOf(flag) + 'false'.length))
   if (field.kind === 'enumeration') return sum([Math.max(...field.names.map(bytesOf))])
   return sum([field.step === 1 && field.kind !== 'float32' ? `${field.rawMin}${field.rawMax}`.length : LONGEST_NUMBER])

@@ -1,24 +1,24 @@
-/** Connects a room with its run, its characters and its lasting world. Only rooms of a game that saves have this part. */
+/** Connects a room with its save session, its characters and its persistent world. Only rooms of a game that saves have this part. */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { Arrival, Note, RoomPart } from '../../room/state/room-part.ts'
-import { RUN, SAVED_ROWS, type SavedRow, type SavesHead } from '../../room/state/run-state.ts'
+import { RUN, SAVED_ROWS, type SavedRow, type SavesHead } from '../../room/state/save-session-state.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../../room/state/state-owner.ts'
 import { worldKey } from '../../store/row-key.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { nameOf } from './character-data.ts'
 import { Characters } from './characters.ts'
-import { LastingWorld, type WorldParts } from './lasting-world.ts'
-import type { RowLoads } from './row-loads.ts'
-import { NO_ROOM, type Run } from './run.ts'
+import { PersistentWorld, type WorldParts } from './persistent-world.ts'
+import type { RowLoader } from './row-loader.ts'
+import { NO_ROOM, type SaveSession } from './save-session.ts'
 import { savedFieldsOf } from './saved-fields.ts'
-import { Waking, type WakingRoom } from './waking.ts'
-import type { WorldClaims } from './world-claims.ts'
+import { type LoadingRoom, WorldLoader } from './world-loader.ts'
+import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
-export interface SavesParts extends WorldParts, WakingRoom {
+export interface SavesParts extends WorldParts, LoadingRoom {
   readonly handle: TickHandle
   readonly players: readonly ServerPlayer[]
   dismiss(player: ServerPlayer, reason: CloseReason): void
@@ -29,7 +29,7 @@ const LOST: CloseReason = {
   message: 'The room can no longer save, so all its players go back to its last save. Join again.',
 }
 
-/** Pages of all releases join again after this code. */
+/** Clients of all releases join again after this code. */
 const EDITED: CloseReason = { code: 'ROOM_LOST', message: 'An operator changes your character. Join again.' }
 
 const GONE: CloseReason = {
@@ -39,21 +39,27 @@ const GONE: CloseReason = {
 
 const PASSED_ON: CloseReason = { code: 'SERVER_STOPPING', message: 'This world moves to the next server. Join again.' }
 
-export class RoomSaves implements RoomFeature, RoomPart, SavesService {
+export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
-  readonly run: Run
+  readonly run: SaveSession
   readonly characters: Characters | undefined
   keepsOpen = false
-  readonly #loads: RowLoads
+  readonly #loads: RowLoader
   readonly #parts: SavesParts
   readonly #region: string | undefined
-  #world: LastingWorld | undefined
-  #waking: Waking | undefined
+  #world: PersistentWorld | undefined
+  #worldLoader: WorldLoader | undefined
   /** Spectators of the shard before come only after their delay. Until this tick, the world stays awake for them. */
   #awaitedTick = 0
 
   /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
-  constructor(run: Run, loads: RowLoads, parts: SavesParts, claims: WorldClaims | undefined, home?: string) {
+  constructor(
+    run: SaveSession,
+    loads: RowLoader,
+    parts: SavesParts,
+    claims: WorldTakeoverRequests | undefined,
+    home?: string,
+  ) {
     const { match, rules, handle, options, dismiss } = parts
     this.run = run
     this.#loads = loads
@@ -86,18 +92,18 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
       },
     }
     if (claims === undefined) return
-    this.#world = new LastingWorld(worldKey(match.game.id, options.id), parts, fields)
-    this.#waking = new Waking(this.#world, run, loads, { region: claims.region, home })
+    this.#world = new PersistentWorld(worldKey(match.game.id, options.id), parts, fields)
+    this.#worldLoader = new WorldLoader(this.#world, run, loads, { region: claims.region, home })
     run.world = this.#world
   }
 
   get isWaking(): boolean {
-    return this.#waking !== undefined
+    return this.#worldLoader !== undefined
   }
 
   wake(): boolean {
-    if (this.#waking?.look(this.#parts) === false) return false
-    this.#waking = undefined
+    if (this.#worldLoader?.look(this.#parts) === false) return false
+    this.#worldLoader = undefined
     this.#world?.markSaved()
     return true
   }
@@ -142,12 +148,12 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
     options.log({ level: 'error', event: 'run-lost', message, room: options.id })
   }
 
-  note(notes: Note[], which: 'all' | 'changes'): void {
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
     this.run.note(notes, which)
   }
 
   /** Throws if this server cannot read a character of the copy. */
-  adopt({ ledger, match, conversion }: Arrival): void {
+  adopt({ ledger, match, conversion }: ResumeContext): void {
     const { game } = this.#parts.match
     const { characters } = new ArrivingCharacters({ game, rules: this.#parts.rules }, { match, ledger }).checkCopies()
     const awaitedMs = this.#parts.feed?.awaitedMs ?? 0
@@ -170,8 +176,8 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
       this.#loads.settle(this.#world.key, this.#region)
   }
 
-  #inheritWorld(rows: ReadonlyMap<unknown, SavedRow>, conversion: Arrival['conversion']): void {
-    this.#waking = undefined
+  #inheritWorld(rows: ReadonlyMap<unknown, SavedRow>, conversion: ResumeContext['conversion']): void {
+    this.#worldLoader = undefined
     if (this.#world === undefined) return
     const row = rows.get(this.#world.key)
     if (row !== undefined) {
@@ -187,10 +193,10 @@ export class RoomSaves implements RoomFeature, RoomPart, SavesService {
     log({ level: 'warn', event: 'world-not-lasting', message, room: id })
   }
 
-  /** The run may outlive the room, but must not keep it in memory. */
+  /** The save session may outlive the room, but must not keep it in memory. */
   ended(how: 'closed' | 'abandoned', reason: CloseReason): void {
     this.run.room = NO_ROOM
-    this.#waking?.cancel()
+    this.#worldLoader?.cancel()
     if (how === 'abandoned') return this.run.finish('elsewhere')
     const isClean = reason.code !== 'INTERNAL'
     // Code that threw, or an unfinished `onCreate`, may have left half a change in the world.

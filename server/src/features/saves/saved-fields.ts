@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { CompiledEntity, CompiledField, CompiledGame } from '@tickmesh/shared/internal'
 import { functionsOf, type UntypedRules } from '../../room/api/rules.ts'
-import { listTypeOf, mostBytesOf } from './field-values.ts'
+import { listTypeOf, maxBytesOf } from './field-values.ts'
 
 export interface SavedField extends CompiledField {
   readonly type: CompiledEntity
@@ -51,7 +51,7 @@ export function savedFieldsOf({ game, rules }: SavingGame): SavedField[] {
         `Give the rules a \`character\`, and add a new player's ${name} to its \`initial\`.`,
       )
   }
-  const bytes = fields.reduce((sum, { field, name }) => sum + mostBytesOf(field, name), 0)
+  const bytes = fields.reduce((sum, { field, name }) => sum + maxBytesOf(field, name), 0)
   if (bytes > MAX_BYTES)
     wrong(`can take ${bytes} bytes as JSON.`, `Declare shorter lists or strings, of at most ${MAX_BYTES}.`)
   return fields

@@ -1,29 +1,29 @@
 /**
- * The runs of all rooms of one server. Once a second it tells the database that they are alive, and learns which of their
+ * The save sessions of all rooms of one server. Once a second it tells the database that they are alive, and learns which of their
  * rows other rooms want. While no room holds or wants a row, it sends nothing, so that a serverless database can sleep.
  * Only servers whose games save load this folder.
  */
 
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
-import { isLasting } from '../../room/api/rules.ts'
-import { Boards } from '../../store/boards.ts'
+import { isPersistent } from '../../room/api/rules.ts'
 import { Database } from '../../store/database.ts'
 import { Identities, type IdentityParts } from '../../store/identities.ts'
+import { LeaderboardCache } from '../../store/leaderboard-cache.ts'
 import type { Renewed, Silence, Store } from '../../store/store-api.ts'
 import { StoredBans } from '../../store/stored-bans.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { Ranking } from '../ranked/ranking.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
-import { Contact, DatabaseClock, RENEW_MS, SILENT_MS } from './contact.ts'
+import { DatabaseClock, EvictionTimeout, RENEW_MS, SILENT_MS } from './eviction-timeout.ts'
 import { namedHome } from './home-region.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
-import { type LoadHost, RowLoads } from './row-loads.ts'
-import { Run } from './run.ts'
+import { type LoadHost, RowLoader } from './row-loader.ts'
+import { SaveSession } from './save-session.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
-import { SpareRun } from './spare-run.ts'
-import { WorldClaims } from './world-claims.ts'
+import { SpareSaveSession } from './spare-save-session.ts'
+import { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
 export interface SavesOptions {
   readonly store: Store
@@ -41,13 +41,13 @@ export interface SavesOptions {
 
 /** The fractions of its multiples are spread evenly, however many there are. */
 const GOLDEN_RATIO = 1.618034
-const LOOK_MS = 20
+const POLL_MS = 20
 
 export class Saves {
   readonly database: Database
-  readonly boards: Boards
+  readonly boards: LeaderboardCache
   /** @internal */
-  readonly worlds: WorldClaims
+  readonly worlds: WorldTakeoverRequests
   /** The host gets this from here, so that servers without a database do not load its code. */
   readonly ArrivingCharacters = ArrivingCharacters
   /** @deprecated Use `new saves.ArrivingCharacters(…)`. */
@@ -59,13 +59,13 @@ export class Saves {
   ranking: Ranking | undefined
   readonly #options: SavesOptions
   readonly #host: LoadHost
-  readonly #runs = new Map<Run, RowLoads>()
+  readonly #runs = new Map<SaveSession, RowLoader>()
   readonly #definitions = new Map<string, Definition>()
   /** The timers that have not run yet. Undefined once the server has stopped. */
   #timers: Set<() => void> | undefined = new Set()
   /** Only a server with a region has one, because its database may be far away. */
-  #spare: SpareRun | undefined
-  readonly #contact = new Contact()
+  #spare: SpareSaveSession | undefined
+  readonly #evictionTimeout = new EvictionTimeout()
   readonly #clock = new DatabaseClock()
   /** Until then, renewals go on without rows. Undefined before the first answer. */
   #watchUntilMs: number | undefined
@@ -74,9 +74,9 @@ export class Saves {
     const { store, timer, log, entropy, mayAct = () => true } = options
     this.#options = options
     this.database = new Database(store, timer, log)
-    this.boards = new Boards(this.database, timer)
-    this.worlds = new WorldClaims(options.passesWorlds === true, options.region)
-    if (options.region !== undefined) this.#spare = new SpareRun(this.database)
+    this.boards = new LeaderboardCache(this.database, timer)
+    this.worlds = new WorldTakeoverRequests(options.passesWorlds === true, options.region)
+    if (options.region !== undefined) this.#spare = new SpareSaveSession(this.database)
     this.#host = {
       database: this.database,
       region: options.region,
@@ -93,7 +93,7 @@ export class Saves {
 
   /** For `take`. */
   get silentMs(): number | undefined {
-    return this.#contact.silentMs(this.#host.nowMs())
+    return this.#evictionTimeout.silentMs(this.#host.nowMs())
   }
 
   /** @internal */
@@ -101,7 +101,7 @@ export class Saves {
     return { silentMs: this.silentMs, clockMs: this.#clock.expectedMs(this.#host.nowMs()) }
   }
 
-  /** Call this when a row is busy. Its run may have crashed, so this server stays in contact until it can tell. */
+  /** Call this when a row is busy. Its save session may have crashed, so this server stays in contact until it can tell. */
   wants(key: string): void {
     this.#watchUntilMs = this.#host.nowMs() + SILENT_MS
     const holders = [...this.#runs.keys()].filter((run) => run.has(key))
@@ -145,7 +145,7 @@ export class Saves {
     let lasts: boolean
     let home: string | undefined
     try {
-      lasts = isLasting(parts.rules, parts.options.id)
+      lasts = isPersistent(parts.rules, parts.options.id)
       if (lasts) home = namedHome(parts.rules, parts.options.id)
     } catch (error) {
       // The room is only half built, so it must never tick.
@@ -153,21 +153,21 @@ export class Saves {
       throw error
     }
     if (parts.rules.character === undefined && !lasts) return undefined
-    const run = new Run(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1))
-    const loads = new RowLoads(run, this.#host)
+    const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1))
+    const loads = new RowLoader(run, this.#host)
     this.#runs.set(run, loads)
     return new RoomSaves(run, loads, parts, lasts ? this.worlds : undefined, home)
   }
 
-  /** Call this when all rooms have ended. Waits for their last saves, but at most `mostMs`. */
-  async close(mostMs: number): Promise<void> {
-    const untilMs = this.#host.nowMs() + mostMs
+  /** Call this when all rooms have ended. Waits for their last saves, but at most `maxMs`. */
+  async close(maxMs: number): Promise<void> {
+    const untilMs = this.#host.nowMs() + maxMs
     const spare = this.#spare
     this.#spare = undefined
     spare?.end()
     const isEnding = () => spare?.isBusy === true || [...this.#runs.keys()].some(({ state }) => state === 'ending')
     while (isEnding() && this.#host.nowMs() < untilMs)
-      await new Promise<void>((resolve) => this.#options.timer.wakeAt(this.#host.nowMs() + LOOK_MS, resolve))
+      await new Promise<void>((resolve) => this.#options.timer.wakeAt(this.#host.nowMs() + POLL_MS, resolve))
     if (this.unsavedRooms > 0) {
       const message = `the server stops, but ${this.unsavedRooms} rooms could not save. Their players go back to the last save.`
       this.#options.log({ level: 'error', event: 'saves-unfinished', message })
@@ -193,12 +193,12 @@ export class Saves {
     this.#after(RENEW_MS, () => this.#keepRenewing())
     for (const run of this.#runs.keys()) if (run.state === 'over' || run.state === 'lost') this.#runs.delete(run)
     const [nowMs, mayAct, isAway] = [this.#host.nowMs(), this.#host.mayAct(), this.database.problem !== undefined]
-    if (isAway || !mayAct) this.#contact.cutOff(nowMs)
+    if (isAway || !mayAct) this.#evictionTimeout.cutOff(nowMs)
     const isIdle = [...this.#runs].every(([run, loads]) => run.isEmpty && loads.isIdle)
     if (isIdle || isAway || !mayAct) this.#spare?.end()
     else this.#spare?.keep()
     if (!mayAct) return
-    // Before it falls silent, the server frees the rows that its runs hold unawares.
+    // Before it falls silent, the server frees the rows that its save sessions hold unawares.
     const unchecked = isIdle ? [...this.#runs].filter(([run, loads]) => run.id !== undefined && !loads.isChecked) : []
     for (const [, loads] of unchecked) loads.isChecked = true
     // Without requests, the server would not notice that the database is back.
@@ -206,7 +206,7 @@ export class Saves {
       this.#renew([...this.#runs.keys()], isIdle)
   }
 
-  #renew(runs: readonly Run[], listsRows = false): void {
+  #renew(runs: readonly SaveSession[], listsRows = false): void {
     const byId = new Map(runs.flatMap((run) => (run.id === undefined ? [] : [[run.id, run]])))
     const spare = this.#spare?.id
     const ids = [...byId.keys(), ...(spare === undefined ? [] : [spare])]
@@ -217,11 +217,11 @@ export class Saves {
     })
   }
 
-  #renewed(byId: ReadonlyMap<string, Run>, { missing, wanted, othersHold, rows = [], clockMs }: Renewed): void {
+  #renewed(byId: ReadonlyMap<string, SaveSession>, { missing, wanted, othersHold, rows = [], clockMs }: Renewed): void {
     const nowMs = this.#host.nowMs()
-    this.#contact.renewed(nowMs)
+    this.#evictionTimeout.renewed(nowMs)
     this.#clock.read(nowMs, clockMs)
-    // The previous server may have crashed. So this server checks the silence of its runs now, and not at the first join.
+    // The previous server may have crashed. So this server checks the silence of its save sessions now, and not at the first join.
     this.#watchUntilMs ??= nowMs + (othersHold === true ? SILENT_MS : 0)
     for (const id of missing) byId.get(id)?.doubt()
     const strays = rows.filter(({ run, key }) => byId.get(run)?.has(key) === false)

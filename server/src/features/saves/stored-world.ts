@@ -1,26 +1,25 @@
 /**
- * Turns the world of a lasting room into the text that is saved, and back. The row's version is that of this format:
+ * Turns the world of a persistent room into the text that is saved, and back. The row's version is that of this format:
  * a CRC-32 in 8 hex digits, then the base64 of a packed keyframe, which describes its game, and has no players.
  */
 
 import { NetError } from '@tickmesh/shared'
 import {
-  atOnce,
   crc32,
   decodeControl,
-  describedGame,
   encodeControl,
+  gameFromDescription,
+  type IncrementalWork,
   is,
   isCount,
   messageOf,
   optional,
   readerOf,
   record,
+  runToCompletion,
   UpgradeRefusal,
-  type Work,
 } from '@tickmesh/shared/internal'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
-import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-ledger.ts'
 import {
   addWayBack,
   type MovingRoom,
@@ -28,8 +27,9 @@ import {
   originOf,
   upgradeReplica,
 } from '../../room/backup/upgrade-room.ts'
+import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-states.ts'
 import { EFFECTS } from '../../room/effects/effects-state.ts'
-import { LAST_TICK } from '../../room/lifecycle/room-end.ts'
+import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-columns.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
 import type { Content } from '../../store/store-api.ts'
@@ -65,7 +65,7 @@ export function bytesOfWorld({ about, journal, session, level, back }: MovingRoo
 }
 
 /** A mistake in `rules.upgrade.back` must not stop the saves. The earlier build then refuses this world. */
-export function* withWayBack(version: NextVersion, world: MovingRoom): Work<MovingRoom> {
+export function* withWayBack(version: NextVersion, world: MovingRoom): IncrementalWork<MovingRoom> {
   try {
     return yield* addWayBack(version, world)
   } catch {
@@ -74,7 +74,7 @@ export function* withWayBack(version: NextVersion, world: MovingRoom): Work<Movi
 }
 
 /** Throws TOO_LARGE. */
-export function* packWorld(world: MovingRoom, hasAside: boolean): Work<Content> {
+export function* packWorld(world: MovingRoom, hasAside: boolean): IncrementalWork<Content> {
   if (bytesOfWorld(world) > MAX_WORLD_BYTES)
     throw new NetError(
       'TOO_LARGE',
@@ -94,10 +94,10 @@ export function* packWorld(world: MovingRoom, hasAside: boolean): Work<Content> 
 
 /** Returns the world in this version of the game, with empty seats. Throws JOIN_REFUSED with the cause. */
 export function readWorld(next: NextVersion, content: Content): RoomReplica {
-  return atOnce(readWorldInSteps(next, content))
+  return runToCompletion(readWorldInSteps(next, content))
 }
 
-export function* readWorldInSteps(next: NextVersion, { version, data }: Content): Work<RoomReplica> {
+export function* readWorldInSteps(next: NextVersion, { version, data }: Content): IncrementalWork<RoomReplica> {
   if (version > WORLD_FORMAT) refuse(`it has format ${version}, but this Tickmesh knows only up to ${WORLD_FORMAT}`)
   if (data.length * 0.75 > ROOMY_BYTES) refuse(`it is larger than ${MAX_WORLD_BYTES} bytes`)
   try {
@@ -110,7 +110,7 @@ export function* readWorldInSteps(next: NextVersion, { version, data }: Content)
   }
 }
 
-function* keyframeOf(data: string): Work<MovingRoom> {
+function* keyframeOf(data: string): IncrementalWork<MovingRoom> {
   const bytes = new Uint8Array(Math.ceil(data.length * 0.75))
   let [length, sum] = [0, 0]
   for (let from = SUM_DIGITS; from < data.length; from += PIECE_LETTERS) {
@@ -127,10 +127,10 @@ function* keyframeOf(data: string): Work<MovingRoom> {
   return keyframe
 }
 
-function* converted(next: NextVersion, keyframe: MovingRoom): Work<RoomReplica> {
+function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<RoomReplica> {
   const origin = originOf(next.game, keyframe)
   const { from } = origin
-  const game = describedGame(from)
+  const game = gameFromDescription(from)
   yield 0
   const old = new RoomReplica(game, keyframe, { nowMs: () => 0 }, { readsLater: true })
   yield 0

@@ -3,13 +3,13 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { BroadcastChange } from '../../room/players/attribute-changes.ts'
-import type { Core } from '../../room/room-assembly.ts'
+import type { CoreParts } from '../../room/room-assembly.ts'
 import type { SpectatorFeed } from './spectator-feed.ts'
 
 /** After a long wait for the standbys, spectators are shown at most this many ticks at once. */
 const MAX_SHOWN_TICKS = 64
 
-type Parts = Pick<Core, 'match' | 'time' | 'players'>
+type Parts = Pick<CoreParts, 'match' | 'time' | 'players'>
 
 export class Spectating implements RoomFeature {
   readonly #feed: SpectatorFeed

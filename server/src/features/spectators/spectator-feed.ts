@@ -19,21 +19,21 @@ import {
 import { callGuarded } from '../../log/call-guarded.ts'
 import { failureLine } from '../../log/failure-line.ts'
 import { startFrom } from '../../room/connection/client-snapshots.ts'
+import type { GameCodecs } from '../../room/connection/game-codecs.ts'
 import { packToClient } from '../../room/connection/player-connection.ts'
-import type { WireTools } from '../../room/connection/wire-tools.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
-import type { RoomNews } from '../../room/output/room-news.ts'
+import type { RoomNotifier } from '../../room/output/room-notifier.ts'
 import { welcomeOf } from '../../room/output/welcome.ts'
 import { rosterOf } from '../../room/players/attribute-broadcast.ts'
 import type { BroadcastChange } from '../../room/players/attribute-changes.ts'
 import { ServerPlayer } from '../../room/players/player.ts'
 import { joinPlayers, knownPlayer, partsOf } from '../../room/players/player-list.ts'
 import type { Newcomer } from '../../room/players/resume-token.ts'
-import { TREND_TICKS } from '../../room/snapshots/frame-plan.ts'
-import { Replication, type SuspectListener } from '../../room/snapshots/replication.ts'
+import { TREND_TICKS } from '../../room/snapshots/baseline-selector.ts'
+import { type MotionMismatchListener, Replication } from '../../room/snapshots/replication.ts'
 import { BroadcastLog } from './broadcast-log.ts'
-import { DelayedPast } from './delayed-past.ts'
-import { type FeedParts, Spectator, type Watched } from './spectator.ts'
+import { DelayBuffer } from './delay-buffer.ts'
+import { type FeedParts, type SpectatedRoom, Spectator } from './spectator.ts'
 import { checkDelay, type SpectatorLimits } from './spectator-limits.ts'
 
 /** While the server is overloaded, spectators get only every 4th snapshot. */
@@ -73,9 +73,9 @@ export class SpectatorFeed {
   private readonly parts: FeedParts
   private readonly options: RoomOptions
   private readonly world: Simulation['world']
-  private readonly news: RoomNews
+  private readonly news: RoomNotifier
   private readonly limits: SpectatorLimits
-  private readonly past: DelayedPast
+  private readonly past: DelayBuffer
   private readonly log: BroadcastLog
   private readonly audiences: Audience[] = []
   private readonly maxDelayTicks: number
@@ -89,11 +89,11 @@ export class SpectatorFeed {
 
   constructor(
     sim: Simulation,
-    tools: WireTools,
-    news: RoomNews,
+    tools: GameCodecs,
+    news: RoomNotifier,
     options: RoomOptions,
     limits: SpectatorLimits,
-    onPlainType: SuspectListener,
+    onPlainType: MotionMismatchListener,
   ) {
     const { game } = sim
     this.game = game
@@ -103,7 +103,7 @@ export class SpectatorFeed {
     this.limits = limits
     this.maxDelayTicks = this.ticksOf(limits.maxDelayMs)
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
-    this.past = new DelayedPast(game, sim, ticks)
+    this.past = new DelayBuffer(game, sim, ticks)
     this.log = new BroadcastLog(game.roomAttributes)
     const { held, events, blocks } = this.past
     const world = {
@@ -173,7 +173,7 @@ export class SpectatorFeed {
   }
 
   /** Reads what the welcome of this match has told a spectator to say when it comes back. */
-  private watchedBy({ watched, spectate, heard = 0 }: HelloMessage): Watched | undefined {
+  private watchedBy({ watched, spectate, heard = 0 }: HelloMessage): SpectatedRoom | undefined {
     if (watched === undefined || spectate === undefined) return undefined
     const [seed, firstTick, offset, tick] = watched
     if (seed !== this.options.publicSeed) return undefined
@@ -225,7 +225,7 @@ export class SpectatorFeed {
     }
   }
 
-  /** Call this when the room stops for a move. Then call `redial` if it stays, or else `abandon`. */
+  /** Call this when the room stops for a migration. Then call `redial` if it stays, or else `abandon`. */
   playOut(): void {
     if (Number.isNaN(this.tickZeroMs)) return
     this.finale ??= { lastTick: this.shownTick }
@@ -238,7 +238,7 @@ export class SpectatorFeed {
     this.close(reason)
   }
 
-  /** Call this if another shard runs the room now, or if it is lost. Only after a planned move do spectators stay. */
+  /** Call this if another shard runs the room now, or if it is lost. Only after a planned migration do spectators stay. */
   abandon(reason: CloseReason, lastTick = this.newestTick): void {
     if (this.finale === undefined) return this.close(reason)
     this.finale.lastTick = lastTick
@@ -317,7 +317,7 @@ export class SpectatorFeed {
   private show(tick: number, dueMs: number, overload: number): void {
     const { ticksPerSnapshot, tickRate } = this.game
     const { finale } = this
-    // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, a frame would have to contain the whole world.
+    // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, a packet would have to contain the whole world.
     const divisor = overload > 0 ? Math.min(OVERLOAD_DIVISOR, Math.floor(MAX_WINDOW_TICKS / ticksPerSnapshot)) : 1
     const every = ticksPerSnapshot * divisor
     for (let a = this.audiences.length - 1; a >= 0; a--) {
@@ -379,11 +379,11 @@ export class SpectatorFeed {
       watched: [options.publicSeed, firstTick, first - (heard ?? 0)],
     }
     const notices = this.news.standingNotices(heard !== undefined)
-    connection.greet(packToClient({ ...welcome, ...roster.first, ...place }), [...roster.more, ...notices])
+    connection.sendWelcome(packToClient({ ...welcome, ...roster.first, ...place }), [...roster.more, ...notices])
     spectator.begin(log, next, first)
-    snapshots.lastFrameTick = before
+    snapshots.lastSentTick = before
     player.seated = true
-    // A full frame has no events. A frame that builds on the spectator's snapshot has all events since then.
+    // A full snapshot has no events. A packet that builds on the spectator's snapshot has all events since then.
     if (watched !== undefined && this.past.find(watched.tick) !== undefined) startFrom(snapshots, watched.tick)
   }
 

@@ -27,7 +27,7 @@ export interface SpectatorLimits {
 /** @internal */
 export const DEFAULT_SPECTATORS: SpectatorLimits = { maxDelayMs: 30_000, minDelayMs: 0, max: 64 }
 
-const MOST_SPECTATORS = 1000
+const MAX_SPECTATORS = 1000
 
 /** Throws BAD_ARGUMENT if a limit is out of range. */
 export function spectatorLimits(given: Partial<SpectatorLimits> | undefined): SpectatorLimits | undefined {
@@ -45,8 +45,8 @@ export function spectatorLimits(given: Partial<SpectatorLimits> | undefined): Sp
       `Set it to 0 to ${maxDelayMs} ms, which is your maxDelayMs.`,
     )
   }
-  if (!(Number.isInteger(max) && max >= 1 && max <= MOST_SPECTATORS)) {
-    const remedy = `Set it to a whole number from 1 to ${MOST_SPECTATORS}, or leave \`spectators\` out to allow no spectators.`
+  if (!(Number.isInteger(max) && max >= 1 && max <= MAX_SPECTATORS)) {
+    const remedy = `Set it to a whole number from 1 to ${MAX_SPECTATORS}, or leave \`spectators\` out to allow no spectators.`
     throw new NetError('BAD_ARGUMENT', `spectators.max is ${max}.`, remedy)
   }
   return limits

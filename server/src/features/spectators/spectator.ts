@@ -2,14 +2,14 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { readInputHead } from '@tickmesh/shared/internal'
 import { acknowledgeByPing } from '../../room/connection/client-snapshots.ts'
-import type { WireTools } from '../../room/connection/wire-tools.ts'
+import type { GameCodecs } from '../../room/connection/game-codecs.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Participant } from '../../room/seats/participant.ts'
 import type { Replication } from '../../room/snapshots/replication.ts'
 import type { BroadcastLog } from './broadcast-log.ts'
 
 /** What a spectator has who comes back over a new connection, perhaps from another shard. */
-export interface Watched {
+export interface SpectatedRoom {
   /** How many of the game's messages in this feed it has got. */
   readonly said: number
   /** The spectator's newest snapshot. */
@@ -21,7 +21,7 @@ export interface FeedParts {
   /** How many of the game's messages they have sent. */
   ignoredMessages: number
   readonly replication: Replication
-  readonly tools: WireTools
+  readonly tools: GameCodecs
   serverMs(): number
   newestTick(): number
 }
@@ -35,10 +35,10 @@ export class Spectator implements Participant {
   readonly player: ServerPlayer
   readonly roomId: string
   readonly delayTicks: number
-  /** How many of the game's messages it has got in all. Undefined for a new spectator, and for an older page. */
+  /** How many of the game's messages it has got in all. Undefined for a new spectator, and for an older client. */
   heard: number | undefined
   /** Undefined also if it comes from an older server. */
-  watched: Watched | undefined
+  watched: SpectatedRoom | undefined
   /** Sequence number of the next entry of the log that this spectator has to get. */
   private nextEntry = 0
   private readonly feed: FeedParts

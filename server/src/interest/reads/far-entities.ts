@@ -1,7 +1,7 @@
 /** Tells which of a player's entities are so far from its centres that they touch things beyond its view. */
 import { type CompiledEntity, fromRaw } from '@tickmesh/shared/internal'
-import type { Centres } from '../centres.ts'
-import type { InterestGame } from '../interest-game.ts'
+import type { CompiledInterest } from '../compiled-interest.ts'
+import type { Viewpoints } from '../viewpoints.ts'
 
 /** An entity within this part of the view's radius is near. */
 const NEAR_SHARE = 1 / 2
@@ -9,8 +9,8 @@ const NEAR_SHARE = 1 / 2
 export type IsFar = (type: CompiledEntity, ints: Int32Array, row: number) => boolean
 
 /** Copies the centres, which are overwritten for the next player. */
-export function farFrom(centres: Centres, { tables, radius }: InterestGame): IsFar {
-  const copy = centres.clone()
+export function farFrom(viewpoints: Viewpoints, { tables, radius }: CompiledInterest): IsFar {
+  const copy = viewpoints.clone()
   return (type, ints, row) => {
     const { x, y } = tables[type.index] ?? {}
     if (x === undefined || y === undefined) return false

@@ -1,4 +1,4 @@
-/** A `ctx.world` that reports how steps read it. It is slow, so only rehearsals use it. */
+/** A `ctx.world` that reports how steps read it. It is slow, so only dry runs use it. */
 import type { CompiledEntity, Simulation, View, World } from '@tickmesh/shared/internal'
 
 export interface Read {
@@ -25,7 +25,7 @@ export function tracedWorld(
   )
 }
 
-/** Reports only the reads of `targets`. Of other types, the server's `seenBy` has what the page has. */
+/** Reports only the reads of `targets`. Of other types, the server's `seenBy` has what the client has. */
 export function tracedSeen(seen: SeenWorld, targets: readonly CompiledEntity[], report: Report): SeenWorld {
   const ofTargets: Report = (read) => void (targets.includes(read.type) && report(read))
   return new Proxy(seen, {

@@ -22,9 +22,9 @@ export function checkedQueues(queues: LobbyOptions['queues'], games: QueueGames)
     if (!isLobbyChannel(queue)) throw wrong('has no valid name', 'Use 1 to 64 letters, digits, ":", "_" and "-".')
     if (game === undefined)
       throw wrong(`is for the game "${gameId}"`, `Name a game of this server: ${games.map(({ id }) => id).join(', ')}.`)
-    const most = Math.min(game.maxPlayers, MAX_RANKED_PLAYERS)
-    if (!Number.isInteger(teams) || !Number.isInteger(size) || teams < 2 || size < 1 || teams * size > most)
-      throw wrong(`has ${teams} teams of ${size}`, `Use at least 2 teams of 1, and at most ${most} players in all.`)
+    const max = Math.min(game.maxPlayers, MAX_RANKED_PLAYERS)
+    if (!Number.isInteger(teams) || !Number.isInteger(size) || teams < 2 || size < 1 || teams * size > max)
+      throw wrong(`has ${teams} teams of ${size}`, `Use at least 2 teams of 1, and at most ${max} players in all.`)
     checked.set(queue, { gameId: game.id, pool: { queue, teams, size } })
   }
   return checked

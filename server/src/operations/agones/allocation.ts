@@ -18,7 +18,7 @@ export interface Occupancy {
   readonly isInUse: boolean
 }
 
-export type Wish = 'ready' | 'allocate'
+export type DesiredState = 'ready' | 'allocate'
 
 const BEFORE_READY = new Set(['PortAllocation', 'Creating', 'Starting', 'Scheduled'])
 const FINAL = new Set(['Shutdown', 'Unhealthy', 'Error'])
@@ -33,7 +33,7 @@ export class Allocation {
   private before: GameServer | undefined
   /** When the server was last in use, or was allocated. */
   private neededMs = 0
-  private last: { readonly wish: Wish; readonly atMs: number } | undefined
+  private last: { readonly wish: DesiredState; readonly atMs: number } | undefined
 
   /** An allocated server becomes ready again when it was empty for `idleMs`. */
   constructor(idleMs: number) {
@@ -41,7 +41,7 @@ export class Allocation {
   }
 
   /** Returns what to tell the sidecar now, if anything. */
-  decide(seen: GameServer, occupancy: Occupancy, nowMs: number): Wish | undefined {
+  decide(seen: GameServer, occupancy: Occupancy, nowMs: number): DesiredState | undefined {
     const { before, last } = this
     // After Agones' own allocator has chosen this server, players are on their way.
     const hasChanged = seen.state !== before?.state || seen.lastAllocated !== before.lastAllocated
@@ -52,12 +52,12 @@ export class Allocation {
   }
 
   /** Call this when the sidecar has accepted a wish. */
-  accepted(wish: Wish, nowMs: number): void {
+  accepted(wish: DesiredState, nowMs: number): void {
     this.last = { wish, atMs: nowMs }
   }
 }
 
-function wishOf(state: string, { isReady, isInUse }: Occupancy, hasWaited: boolean): Wish | undefined {
+function wishOf(state: string, { isReady, isInUse }: Occupancy, hasWaited: boolean): DesiredState | undefined {
   if (FINAL.has(state)) return undefined
   if (isInUse) return state === 'Allocated' ? undefined : 'allocate'
   const isFree = BEFORE_READY.has(state) || (state === 'Allocated' && hasWaited)

@@ -1,6 +1,6 @@
 /** The REST interface of Agones' sidecar, which runs in the same pod: https://agones.dev/site/docs/guides/client-sdks/rest/ */
 import { request } from 'node:http'
-import type { GameServer, Wish } from './allocation.ts'
+import type { DesiredState, GameServer } from './allocation.ts'
 
 const TIMEOUT_MS = 1_500
 /** Kubernetes allows 256 kB of annotations, which are most of an answer. */
@@ -19,7 +19,7 @@ export class Sidecar {
     this.port = port
   }
 
-  async tell(what: Wish | 'health' | 'shutdown', signal?: AbortSignal): Promise<void> {
+  async tell(what: DesiredState | 'health' | 'shutdown', signal?: AbortSignal): Promise<void> {
     await this.ask('POST', `/${what}`, signal)
   }
 

@@ -3,14 +3,14 @@ import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
 import type { Member } from '../../cluster/membership/membership.ts'
 import { failureLine } from '../../log/failure-line.ts'
+import { type ConsoleRpc, MAX_ANSWER_BYTES } from '../../shard/console-rpc.ts'
 import type { ServerCluster } from '../../shard/options.ts'
-import { MAX_ANSWER_BYTES, type ShardCalls } from '../../shard/shard-calls.ts'
 import type { Action, Actions, Args, ConsoleParts, ShardAnswer } from './action.ts'
 import type { ConsoleTokens, Operator } from './console-tokens.ts'
 
 export interface ConsoleShard {
   readonly operator: Pick<ServerCluster, 'name' | 'locate'>
-  readonly calls: Pick<ShardCalls, 'ask' | 'others'>
+  readonly calls: Pick<ConsoleRpc, 'ask' | 'others'>
 }
 
 interface Asked {

@@ -4,16 +4,16 @@ import type { BackgroundWork } from '../../connections/background-work.ts'
 import type { Accounts } from '../../database/accounts.ts'
 import type { ServerDatabase } from '../../database/server-database.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
+import type { RoomKeeper } from '../../host/restart-api.ts'
 import type { RoomHost } from '../../host/room-host.ts'
-import type { RoomKeeper } from '../../host/room-keeper.ts'
 import type { Log } from '../../log/log-line.ts'
-import type { ActionRecord } from '../../store/action-record.ts'
+import type { ActionRecord } from '../../store/audit-log.ts'
 import type { BanOptions } from '../../store/stored-bans.ts'
 import type { EventEntry } from './dashboard-state.ts'
-import type { Troubles } from './last-minute.ts'
+import type { ProblemCounts } from './last-minute-counters.ts'
 
 /** A token that may `change` may also `read`. Only the author under `tickmesh dev` has the right `dev`. */
-export type Right = 'read' | 'change' | 'dev'
+export type Permission = 'read' | 'change' | 'dev'
 
 /** The JSON object of the request. Its values are not checked yet. */
 export type Args = Readonly<Record<string, unknown>>
@@ -21,7 +21,7 @@ export type Args = Readonly<Record<string, unknown>>
 /** The parts of this server that actions work with. */
 export interface ConsoleParts {
   /** What has gone wrong on this server lately. `events` are the newest warnings and errors of its log. */
-  health(): Troubles & { seconds: number; events: readonly EventEntry[]; outsideCluster: boolean }
+  health(): ProblemCounts & { seconds: number; events: readonly EventEntry[]; outsideCluster: boolean }
   readonly host: RoomHost
   /** Only on a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
@@ -56,7 +56,7 @@ export interface RoomContext extends ActionContext {
  * The operator reads the text of a `NetError` that it throws.
  */
 export type Action = {
-  readonly needs: Right
+  readonly needs: Permission
   /** The action writes its own entry into the record, as those of `accounts` do. */
   readonly isRecorded?: true
 } & (

@@ -1,8 +1,8 @@
 /** The tokens that open the console, and the operator that each stands for. No error here shows a token. */
 import { createHash } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import { LEAST_TOKEN_LENGTH } from '../private-route.ts'
-import type { Right } from './action.ts'
+import { MIN_TOKEN_LENGTH } from '../protected-route.ts'
+import type { Permission } from './action.ts'
 
 interface NamedToken {
   /** Stands in the record of actions: up to 40 letters, digits and `._@-`. */
@@ -25,7 +25,7 @@ export interface ConsoleOptions {
 
 export interface Operator {
   readonly name: string
-  readonly rights: readonly Right[]
+  readonly rights: readonly Permission[]
   /** Other shards check it again. */
   readonly token: string
 }
@@ -60,10 +60,10 @@ export class ConsoleTokens {
     const { name, token } = operator
     if (typeof name !== 'string' || !/^[\p{L}\p{N}._@-]{1,40}$/u.test(name))
       refuse(`${entry} has no usable name.`, 'Name its owner with up to 40 letters, digits and ._@-.')
-    if (typeof token !== 'string' || !/^[!-~]+$/.test(token) || token.length < LEAST_TOKEN_LENGTH)
+    if (typeof token !== 'string' || !/^[!-~]+$/.test(token) || token.length < MIN_TOKEN_LENGTH)
       refuse(
         `${entry} has no usable token.`,
-        `Use at least ${LEAST_TOKEN_LENGTH} random ASCII characters without spaces, such as those of "openssl rand -hex 16".`,
+        `Use at least ${MIN_TOKEN_LENGTH} random ASCII characters without spaces, such as those of "openssl rand -hex 16".`,
       )
     if (this.operatorOf(token) !== undefined)
       refuse(`${entry} has the token of an earlier entry.`, 'Give each its own. A token that changes can also read.')

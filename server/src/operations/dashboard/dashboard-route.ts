@@ -9,11 +9,11 @@ import { fileURLToPath } from 'node:url'
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { HttpRoute } from '../../connections/http-route.ts'
 import { VERSION } from '../../platform/version.ts'
-import { answerPlainly } from '../private-route.ts'
+import { answerPlainly } from '../protected-route.ts'
 import { type ActionRunner, argsOf, boundedJson } from './action-runner.ts'
-import { type ConsoleDoor, refuseOtherSites } from './console-door.ts'
+import { type ConsoleAuth, refuseOtherSites } from './console-auth.ts'
 import type { DashboardState } from './dashboard-state.ts'
-import { withoutSecrets } from './without-secrets.ts'
+import { redactSecrets } from './redact-secrets.ts'
 
 const STATE_PATH = '/dashboard/state.json'
 const ACTIONS_PATH = '/dashboard/api/'
@@ -66,7 +66,7 @@ export interface ConsoleSource {
   state(): DashboardState | undefined
 }
 
-export function dashboardRoute(door: ConsoleDoor, source: ConsoleSource): HttpRoute {
+export function dashboardRoute(door: ConsoleAuth, source: ConsoleSource): HttpRoute {
   const labelKey = randomBytes(32)
   let files: ReadonlyMap<string, PageFile> | undefined
 
@@ -98,7 +98,7 @@ export function dashboardRoute(door: ConsoleDoor, source: ConsoleSource): HttpRo
       const text = 'This shard is not in the cluster at the moment. Try again in a few seconds.'
       return answerPlainly(request, response, 503, text)
     }
-    sendJson(response, 200, isOperator || door.tables?.needsToken ? state : withoutSecrets(state, labelKey))
+    sendJson(response, 200, isOperator || door.tables?.needsToken ? state : redactSecrets(state, labelKey))
   }
 
   function serve(request: IncomingMessage, response: ServerResponse, path: string): void {
@@ -125,7 +125,7 @@ export function dashboardRoute(door: ConsoleDoor, source: ConsoleSource): HttpRo
   }
 }
 
-function stranger({ hasOperators }: ConsoleDoor): NetError {
+function stranger({ hasOperators }: ConsoleAuth): NetError {
   const remedy = hasOperators
     ? 'Enter one of --console-read-tokens or --console-change-tokens.'
     : 'To see rooms and players, start the server with --console-change-tokens NAME:TOKEN.'

@@ -50,10 +50,10 @@ export interface RoomEntry {
 }
 
 /** A room that moved from one shard to another. */
-export interface JourneyEntry {
+export interface MigrationEntry {
   readonly atMs: number
   readonly room: string
-  /** `move`: a planned move. `failover`: the shard that ran the room died. `lost`: no shard could continue the room. */
+  /** `move`: a planned migration. `failover`: the shard that ran the room died. `lost`: no shard could continue the room. */
   readonly kind: 'move' | 'failover' | 'lost'
   /** Name of the shard that ran the room before. */
   readonly from: string
@@ -74,7 +74,7 @@ export interface DashboardState {
   readonly roomCount: number
   readonly samples: readonly Sample[]
   readonly views: readonly MembershipEntry[]
-  readonly journeys: readonly JourneyEntry[]
+  readonly journeys: readonly MigrationEntry[]
   readonly hosting: HostingCounts
   readonly events: readonly EventEntry[]
   /** True if the shard has no token. Ids of private rooms and texts of events are then left out. */

@@ -1,20 +1,20 @@
 /** The console of one server: collects figures over time, and serves the page and its actions. */
 
-import { isPrivate } from '../../cluster/lobby/filters.ts'
+import { isPrivate } from '../../cluster/lobby/room-filters.ts'
 import type { HttpRoute } from '../../connections/http-route.ts'
-import { keepPast } from '../../features/console/room-past.ts'
+import { keepPast } from '../../features/console/room-replay.ts'
 import type { LineCounts } from '../../log/line-counts.ts'
 import type { Log } from '../../log/log-line.ts'
+import { shardSummaryOf } from '../../shard/cluster-admin.ts'
 import type { ClusterServer } from '../../shard/cluster-server.ts'
-import { glanceAt } from '../../shard/operator.ts'
 import type { ServerCluster } from '../../shard/options.ts'
 import type { ConsoleParts } from './action.ts'
 import { ActionRunner } from './action-runner.ts'
-import { ConsoleDoor, type DoorOptions } from './console-door.ts'
-import { DashboardMemory } from './dashboard-memory.ts'
+import { ConsoleAuth, type ConsoleAuthOptions } from './console-auth.ts'
+import { DashboardHistory } from './dashboard-history.ts'
 import { dashboardRoute } from './dashboard-route.ts'
 import type { DashboardState, RoomEntry } from './dashboard-state.ts'
-import { LastMinute, NOTE_EVERY_MS } from './last-minute.ts'
+import { LastMinuteCounters, NOTE_EVERY_MS } from './last-minute-counters.ts'
 
 export interface DashboardSource extends Omit<ConsoleParts, 'health'> {
   readonly url: () => string
@@ -32,15 +32,15 @@ export class Dashboard {
   readonly log: Log
   /** Undefined unless all rooms keep their past. */
   readonly keepPast: typeof keepPast | undefined
-  readonly #door: ConsoleDoor
+  readonly #door: ConsoleAuth
   /** False if nobody can get in. `/dashboard` is then left to the game. */
   readonly #isOn: boolean
-  readonly #memory = new DashboardMemory()
+  readonly #memory = new DashboardHistory()
   readonly #timers: NodeJS.Timeout[] = []
 
   /** Throws BAD_ARGUMENT for a token that cannot be used. */
-  constructor(options: DoorOptions, log: Log) {
-    this.#door = new ConsoleDoor(options, (line) => this.log(line))
+  constructor(options: ConsoleAuthOptions, log: Log) {
+    this.#door = new ConsoleAuth(options, (line) => this.log(line))
     this.#isOn = this.#door.hasOperators || this.#door.tables !== undefined
     this.log = this.#isOn ? this.#memory.listening(log, Date.now) : log
     const { past = options.isUnderDev === true } = options.console ?? {}
@@ -52,11 +52,11 @@ export class Dashboard {
   /** Begins to collect figures, and to answer other shards. Returns the route of the console. */
   open(source: DashboardSource): HttpRoute {
     const { host, lines, shard } = source
-    const minute = new LastMinute(() => ({ ...host.counts.play, errors: lines.error }), performance.now())
+    const minute = new LastMinuteCounters(() => ({ ...host.counts.play, errors: lines.error }), performance.now())
     const health = () => ({
       ...minute.read(performance.now()),
       events: this.#memory.events.filter(({ level }) => level !== 'info'),
-      outsideCluster: shard !== undefined && !glanceAt(shard.operator).hasLease,
+      outsideCluster: shard !== undefined && !shardSummaryOf(shard.operator).hasLease,
     })
     const runner = async () =>
       new ActionRunner((await import('./action-table.ts')).ACTIONS, { ...source, health }, shard)
@@ -86,7 +86,7 @@ export class Dashboard {
       if (status !== undefined) this.#memory.sample(Date.now(), statsOf(source), status)
     })
     this.#repeat(FOLLOW_MS, () => {
-      const { membership } = glanceAt(cluster)
+      const { membership } = shardSummaryOf(cluster)
       const { lobby } = cluster
       if (membership !== undefined && lobby !== undefined) this.#memory.journeys.follow(Date.now(), lobby, membership)
     })

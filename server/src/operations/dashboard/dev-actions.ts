@@ -1,6 +1,6 @@
 /** What an author does to a room under `tickmesh dev`: pause it, step it, change a field, add a bot, drop a link. */
 import { NetError, toPlain } from '@tickmesh/shared'
-import { Pause } from '../../features/console/pause.ts'
+import { DebugPause } from '../../features/console/debug-pause.ts'
 import { misfitOf } from '../../features/saves/field-values.ts'
 import type { Action, Actions, Args, RoomContext } from './action.ts'
 import { playerOf, refuseUnlessSteady } from './operator-actions.ts'
@@ -29,8 +29,8 @@ function underDev(run: (args: Args, context: RoomContext) => unknown): Action {
   }
 }
 
-function pauseOf({ room, log }: RoomContext): Pause {
-  if (room.match.tick > 0) return Pause.of(room, log)
+function pauseOf({ room, log }: RoomContext): DebugPause {
+  if (room.match.tick > 0) return DebugPause.of(room, log)
   throw new NetError('NOT_READY', `the room "${room.id}" has run no tick yet.`, 'Try again in a second.')
 }
 

@@ -58,10 +58,10 @@ export const OPERATOR_ACTIONS: Actions = {
   },
 }
 
-/** What is done to a room between its last tick here and its move would be lost. */
+/** What is done to a room between its last tick here and its migration would be lost. */
 export function refuseUnlessSteady({ id, time, lifecycle, news, end }: ServerRoom): void {
   if (end.reason !== undefined) throw new NetError('BAD_STATE', `the room "${id}" is closing already.`)
-  if ((time.state === 'running' || lifecycle.pause !== undefined) && !news.isMoving) return
+  if ((time.state === 'running' || lifecycle.pause !== undefined) && !news.isMigrating) return
   throw new NetError('NOT_READY', `the room "${id}" is moving, or waits for its shard.`, 'Try again in a second.')
 }
 

@@ -1,12 +1,12 @@
 /**
- * The console's actions for accounts, bans, leaderboards and the record. Actions that only read give null without a
+ * The console's actions for accounts, bans, leaderboards and the audit log. Actions that only read give null without a
  * database.
  */
 import { NetError } from '@tickmesh/shared'
-import { checked, readBans, readRecord } from '../../database/account-parts.ts'
+import { checked, readAuditLog, readBans } from '../../database/account-context.ts'
 import type { Accounts } from '../../database/accounts.ts'
 import type { CharacterChange } from '../../features/saves/character-changes.ts'
-import { roomsOfAccount } from '../../host/rooms-of.ts'
+import { roomsOfAccount } from '../../host/list-rooms.ts'
 import type { BanOptions } from '../../store/stored-bans.ts'
 import type { Action, Actions, Args, ShardAnswer } from './action.ts'
 
@@ -107,5 +107,5 @@ export const PLAYER_ACTIONS: Actions = {
   'board.newSeason': recorded((accounts, args) =>
     accounts.newSeason(boardOf(args), { countsGain: args.countsGain === true, season: Number(args.season) }),
   ),
-  record: { needs: 'read', run: (args, { record: { database } }) => database && readRecord(database, args) },
+  record: { needs: 'read', run: (args, { record: { database } }) => database && readAuditLog(database, args) },
 }

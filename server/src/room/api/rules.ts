@@ -13,7 +13,7 @@ import {
   type UntypedUpgrade,
 } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../../interest/interest-api.ts'
-import type { SavedFieldNames, SavesHead } from '../state/run-state.ts'
+import type { SavedFieldNames, SavesHead } from '../state/save-session-state.ts'
 import type { EffectRules } from './effect-api.ts'
 import { MATCH_ID } from './reserved-names.ts'
 import type { Rules, Suspicion } from './rules-api.ts'
@@ -88,11 +88,11 @@ function checkWatchedPast(
   { id, watch, worldInts, tickRate }: CompiledGame,
   refuse: (problem: string, remedy: string) => Error,
 ): void {
-  const mostMs = Math.floor((MAX_WATCHED_BYTES / 4 / worldInts / tickRate) * 1000)
-  if (watch !== undefined && watch.maxMsAgo > mostMs)
+  const maxMs = Math.floor((MAX_WATCHED_BYTES / 4 / worldInts / tickRate) * 1000)
+  if (watch !== undefined && watch.maxMsAgo > maxMs)
     throw refuse(
       `${id} would keep more than ${MAX_WATCHED_BYTES} bytes of its past in each room, for watchable({ maxMsAgo: ${watch.maxMsAgo} }).`,
-      `Lower maxMsAgo to ${mostMs}, or lower \`max\` of the entity types.`,
+      `Lower maxMsAgo to ${maxMs}, or lower \`max\` of the entity types.`,
     )
 }
 
@@ -127,7 +127,7 @@ export function needsDatabase(
   return Boolean(rules.character ?? rules.savedFields ?? rules.lasting)
 }
 
-export function isLasting({ lasting }: Pick<UntypedRules, 'lasting'>, room: string): boolean {
+export function isPersistent({ lasting }: Pick<UntypedRules, 'lasting'>, room: string): boolean {
   // No player can enter a ranked room after its match, so its world would only fill the database.
   if (MATCH_ID.test(room)) return false
   return Boolean(typeof lasting === 'function' ? lasting(room) : lasting)
@@ -138,7 +138,7 @@ export function savesProblem(
   rules: Pick<UntypedRules, 'character' | 'lasting'>,
   { character, world }: SavesHead = {},
 ): string | undefined {
-  if (world !== undefined && !isLasting(rules, world)) return 'its world lasts, but not by these rules'
+  if (world !== undefined && !isPersistent(rules, world)) return 'its world lasts, but not by these rules'
   if (character === undefined) return undefined
   const { name = 'main', migrations = [] } = rules.character?.definition ?? { name: '' }
   if (name !== character.name) return `it saves the character "${character.name}", which these rules do not have`

@@ -1,4 +1,4 @@
-/** What `onSuspicion` can report. inputs/plausibility.ts counts them by their index. */
+/** What `onSuspicion` can report. inputs/suspicion-counters.ts counts them by their index. */
 export const SUSPICION_KINDS = [
   'stamp-clamped',
   'press-refused',

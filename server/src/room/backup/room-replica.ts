@@ -8,30 +8,30 @@
 
 import { NetError } from '@tickmesh/shared'
 import {
-  atOnce,
   type CompiledGame,
+  type IncrementalWork,
   maxSnapshots,
   PHYSICS_REVISION,
   Replica,
+  runToCompletion,
   useLevel,
-  type Work,
 } from '@tickmesh/shared/internal'
-import { readLevel } from '../match/level-work.ts'
+import { readLevel } from '../match/level-packing.ts'
 import type { Keyframe, StandbyReplica, TickRecord } from '../match/standby-stream.ts'
-import type { ConversionReport, Note } from '../state/room-part.ts'
-import { type StandbyHead, unpackHead } from './keyframe-head.ts'
-import { Ledger } from './ledger.ts'
-import { unpackNotes } from './pack-notes.ts'
+import type { ConversionReport, StateNote } from '../state/state-owner.ts'
+import { type StandbyHead, unpackHead } from './keyframe-header.ts'
+import { ReplicaStates } from './replica-states.ts'
+import { unpackNotes } from './state-note-codec.ts'
 
 interface Waiting {
   readonly tick: number
   readonly journal: Uint8Array
-  readonly notes: readonly Note[]
+  readonly notes: readonly StateNote[]
   readonly bytes: number
 }
 
 interface ReplicaParts {
-  readonly ledger?: Ledger
+  readonly ledger?: ReplicaStates
   /** The match and its level, in place of those in the keyframe. */
   readonly match?: Replica
   /** If true, the constructor leaves the world and the level to `reading`. */
@@ -47,19 +47,19 @@ export class RoomReplica implements StandbyReplica {
   /** The match at the newest replayed tick. */
   readonly match: Replica
   /** The room's players, timers, effects and so on, at the newest replayed tick. */
-  readonly ledger: Ledger
+  readonly ledger: ReplicaStates
   /** The first tick whose result differed from the owner's. Undefined: none did. */
   diverged: number | undefined
   /** True if a tick could not be read or computed. No room can be restored from this copy then. */
   isDamaged = false
-  /** True if the copy was converted from another version of the game. The players' pages must reload then. */
+  /** True if the copy was converted from another version of the game. The players' clients must reload then. */
   isUpgraded = false
   /** Only if `isUpgraded`. */
   conversion: ConversionReport | undefined
-  /** If the room rests after the newest tick that has arrived: the next tick that is sure to run. */
+  /** If the room is idle after the newest tick that has arrived: the next tick that is sure to run. */
   restsUntil: number | undefined
   /** Reads the keyframe's world and level. Until it is done, it counts as a waiting tick, and `replay` does its steps, too. */
-  readonly reading: Work
+  readonly reading: IncrementalWork
   private isRead = false
   private readonly hasLevel: boolean
   private readonly clock: { nowMs(): number }
@@ -84,15 +84,15 @@ export class RoomReplica implements StandbyReplica {
     this.hasLevel = keyframe.level !== undefined
     this.reading = this.read(keyframe)
     this.isRead = parts.match !== undefined
-    if (!this.isRead && parts.readsLater !== true) atOnce(this.reading)
-    this.ledger = parts.ledger ?? new Ledger()
+    if (!this.isRead && parts.readsLater !== true) runToCompletion(this.reading)
+    this.ledger = parts.ledger ?? new ReplicaStates()
     const notes = unpackNotes(keyframe.session)
     if (notes === undefined || !this.ledger.apply(notes)) throw malformed('the list of players in a keyframe')
     this.newest = keyframe.tick
     this.restsUntil = head.restsUntil
   }
 
-  private *read({ tick, journal, level: bytes }: Keyframe): Work {
+  private *read({ tick, journal, level: bytes }: Keyframe): IncrementalWork {
     const { game, match } = this
     try {
       yield* match.loadInSteps(journal)
@@ -141,7 +141,7 @@ export class RoomReplica implements StandbyReplica {
   }
 
   /**
-   * If the room rests, skips the ticks that were due before `clusterMs`, as its owner would on waking. Stops before the
+   * If the room is idle, skips the ticks that were due before `clusterMs`, as its owner would on waking. Stops before the
    * next tick that is sure to run. Call this only when no ticks wait, to continue the room.
    */
   skipRest(clusterMs: number): void {
@@ -222,7 +222,7 @@ export class RoomReplica implements StandbyReplica {
   }
 }
 
-const NO_NOTES: readonly Note[] = []
+const NO_NOTES: readonly StateNote[] = []
 
 function malformed(what: string): NetError {
   return new NetError(

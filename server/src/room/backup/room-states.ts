@@ -1,18 +1,18 @@
 /** All states of a room. A new room adopts them in this order, so a part may use those above it. */
 import { EFFECTS } from '../effects/effects-state.ts'
-import { CLOSING } from '../lifecycle/closing.ts'
+import { CLOSING } from '../lifecycle/closing-state.ts'
 import { LISTING, RANDOM } from '../match/match-states.ts'
-import { ANNOUNCEMENT } from '../output/announcement.ts'
-import { IDLE_TIMES } from '../players/kept-idle-times.ts'
+import { ANNOUNCEMENT } from '../output/admin-announcement.ts'
+import { IDLE_TIMES } from '../players/idle-time-state.ts'
 import { TEAMS } from '../players/player-team.ts'
-import { SESSIONS } from '../players/sessions.ts'
+import { SESSIONS } from '../players/session-state.ts'
 import { TIMERS } from '../rules/tick-timers.ts'
-import { DEPARTURES, DUE_TRAVELS } from '../seats/departures.ts'
-import { RESERVATIONS } from '../seats/kept-reservations.ts'
-import { ASIDE } from '../state/aside-state.ts'
-import type { RoomState } from '../state/room-part.ts'
-import { RUN, SAVED_ROWS } from '../state/run-state.ts'
-import { WATCHES } from '../state/watch-state.ts'
+import { RESERVATIONS } from '../seats/reservations-state.ts'
+import { DEPARTURES, DUE_TRAVELS } from '../seats/travelling-players.ts'
+import { WATCHES } from '../state/kill-cam-state.ts'
+import { RUN, SAVED_ROWS } from '../state/save-session-state.ts'
+import { ASIDE } from '../state/set-aside-state.ts'
+import type { RoomState } from '../state/state-owner.ts'
 
 export const ROOM_STATES = {
   LISTING,

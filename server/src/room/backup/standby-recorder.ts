@@ -6,18 +6,18 @@ import type { Features } from '../extension/features.ts'
 import type { Stepper } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream } from '../match/standby-stream.ts'
-import { groupTicksOf } from '../output/tick-groups.ts'
-import type { Note } from '../state/room-part.ts'
-import type { RoomParts } from '../state/room-parts.ts'
-import { headOf, packHead } from './keyframe-head.ts'
-import { type NotedParts, NoteTaker } from './note-taker.ts'
-import { packNotes } from './pack-notes.ts'
+import { batchTicksOf } from '../output/tick-batching.ts'
+import type { StateNote } from '../state/state-owner.ts'
+import type { StateRegistry } from '../state/state-registry.ts'
+import { ChangeTracker, type TrackedParts } from './change-tracker.ts'
+import { headOf, packHead } from './keyframe-header.ts'
 import { STATE_OF_KIND } from './room-states.ts'
+import { packNotes } from './state-note-codec.ts'
 
-export interface CopiedParts extends NotedParts {
+export interface CopiedParts extends TrackedParts {
   readonly options: RoomOptions
   readonly hooks: { readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'> }
-  readonly kept: RoomParts
+  readonly kept: StateRegistry
   readonly features: Features
 }
 
@@ -38,23 +38,23 @@ export class StandbyRecorder implements Stepper {
   private readonly standbyStream: StandbyStream
   private readonly inner: Stepper
   private readonly stream: JournalStream
-  private readonly taker: NoteTaker
-  private readonly notes: Note[] = []
+  private readonly taker: ChangeTracker
+  private readonly notes: StateNote[] = []
   private head: PackedHead | undefined
   private level: object | undefined
-  /** While the room rests: the next tick that is sure to run. */
+  /** While the room is idle: the next tick that is sure to run. */
   private restsUntil: number | undefined
   /** Each copy begins with a keyframe. Until the first one was taken, records have no reader, and stay empty. */
   private isCopied: boolean
 
-  /** `before` has made the copies so far, of a lasting room that had no world yet. */
+  /** `before` has made the copies so far, of a persistent room that had no world yet. */
   constructor(parts: CopiedParts, standbyStream: StandbyStream, before?: StandbyRecorder) {
     const { match, kept } = parts
     this.parts = parts
     this.standbyStream = standbyStream
     this.inner = match.stepper
     this.stream = new JournalStream(match.sim, match.history)
-    this.taker = new NoteTaker(parts)
+    this.taker = new ChangeTracker(parts)
     this.isCopied = before?.isCopied === true
     this.level = before === undefined ? match.sim.world.level : {}
     // The first keyframe has all that has happened so far.
@@ -86,17 +86,17 @@ export class StandbyRecorder implements Stepper {
     this.level = level
   }
 
-  /** Whether a tick has no snapshot, and nothing else for players or effects. The wait is as short as in a group of ticks. */
+  /** Whether a tick has no snapshot, and nothing else for players or effects. The wait is as short as in a batch of ticks. */
   private mayWait(tick: number): boolean {
     const { match, hooks, seats, time } = this.parts
-    if (tick % groupTicksOf(match.game) === 0 || this.restsUntil !== undefined) return false
+    if (tick % batchTicksOf(match.game) === 0 || this.restsUntil !== undefined) return false
     if (this.taker.notes.length > 0) return false
     for (let i = 0; i < this.notes.length; i++) if (!STATE_OF_KIND.get(this.notes[i]?.[0] ?? '')?.mayWait) return false
     // With lossy datagrams or interest management, any single tick may have snapshots.
-    if (tick % time.groupTicks !== 0) return true
+    if (tick % time.batchTicks !== 0) return true
     for (let i = 0; i < seats.players.length; i++) {
       const player = seats.players[i]
-      if (player?.connection.link.ordered === false && player.snapshots.path.lossy) return false
+      if (player?.connection.link.ordered === false && player.snapshots.quality.lossy) return false
     }
     return hooks.rules.interest === undefined
   }

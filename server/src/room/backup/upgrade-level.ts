@@ -3,12 +3,12 @@
 import {
   type CompiledGame,
   callConvert,
+  type IncrementalWork,
   type PackedLevel,
   type UntypedUpgrade,
   UpgradeRefusal,
-  type Work,
 } from '@tickmesh/shared/internal'
-import { packTaken, readLevel, takeLevel } from '../match/level-work.ts'
+import { packTaken, readLevel, takeLevel } from '../match/level-packing.ts'
 
 /** `bytes`: the packed level of the other version, if that version has a level. Throws UpgradeRefusal. */
 export function* upgradeLevel(
@@ -16,7 +16,7 @@ export function* upgradeLevel(
   build: string,
   to: CompiledGame,
   { level: convert }: UntypedUpgrade,
-): Work<PackedLevel | undefined> {
+): IncrementalWork<PackedLevel | undefined> {
   const declared = to.level
   if (declared === undefined) return undefined
   let data = bytes && (yield* readLevel(declared, bytes))?.data

@@ -4,35 +4,35 @@
  */
 
 import {
-  atOnce,
   type CompiledGame,
-  Conversion,
-  describedGame,
   describeGame,
   type GameDescription,
+  gameFromDescription,
+  type IncrementalWork,
+  KeyframeEncoder,
   PHYSICS_REVISION,
-  packValuesBack,
+  packDowngrade,
   type RenamedFrom,
   Replica,
   revisionNote,
+  runToCompletion,
+  SchemaConversion,
   UpgradeRefusal,
   upgradeMatch,
   useLevel,
-  versionsFit,
+  versionsCompatible,
   versionText,
-  type Work,
-  WorldPacker,
 } from '@tickmesh/shared/internal'
 import { HAS_SHARDS } from '#shards'
 import { functionsOf, savesProblem, type UntypedRules } from '../api/rules.ts'
 import { AttributeSet } from '../match/attribute-set.ts'
 import type { Keyframe, TickRecord } from '../match/standby-stream.ts'
-import { forgetSaid, SESSIONS } from '../players/sessions.ts'
-import { packHead, unpackHead } from './keyframe-head.ts'
-import { packNotes } from './pack-notes.ts'
+import { forgetSaid, SESSIONS } from '../players/session-state.ts'
+import { packHead, unpackHead } from './keyframe-header.ts'
 import { RoomReplica } from './room-replica.ts'
-import { asideOf, keepAside, MAX_WORLD_BYTES, tooLarge, upgradeCalls, worldNotesOf } from './upgrade-ledger.ts'
+import { packNotes } from './state-note-codec.ts'
 import { upgradeLevel } from './upgrade-level.ts'
+import { asideOf, keepAside, MAX_WORLD_BYTES, tooLarge, upgradeCalls, worldNotesOf } from './upgrade-states.ts'
 
 /** The version to which a room moves on. */
 export interface NextVersion {
@@ -52,7 +52,7 @@ export interface NextVersion {
 
 /** The part that saved characters play in an upgrade. */
 interface CharacterUpgrade {
-  addTo(conversion: Conversion): this
+  addTo(conversion: SchemaConversion): this
   checkCopies(converted: Replica): this
   keep(ledger: RoomReplica['ledger']): void
 }
@@ -98,7 +98,7 @@ export function allowsUpgrade({ game, rules }: Pick<NextVersion, 'game' | 'rules
 
 export function upgraderOf(next: NextVersion): Upgrader {
   return {
-    withWayBack: (keyframe) => (HAS_SHARDS ? atOnce(addWayBack(next, keyframe)) : keyframe),
+    withWayBack: (keyframe) => (HAS_SHARDS ? runToCompletion(addWayBack(next, keyframe)) : keyframe),
     isAllowed: allowsUpgrade(next),
     isNeeded: (keyframe) => needsUpgrade(next.game, keyframe),
     upgrade(keyframe, records = []) {
@@ -108,19 +108,20 @@ export function upgraderOf(next: NextVersion): Upgrader {
   }
 }
 
-export function* addWayBack({ game, rules }: NextVersion, keyframe: Keyframe): Work<MovingRoom> {
+export function* addWayBack({ game, rules }: NextVersion, keyframe: Keyframe): IncrementalWork<MovingRoom> {
   const { back } = functionsOf(rules)
   if (!back) return keyframe
   const { match, reading } = new RoomReplica(game, keyframe, NO_CLOCK, { readsLater: true })
   yield* reading
-  return { ...keyframe, back: packValuesBack(match, back) }
+  return { ...keyframe, back: packDowngrade(match, back) }
 }
 
 /** False if the keyframe does not describe its game, as in files of earlier releases of Tickmesh. */
 function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
   const from = unpackHead(keyframe.about)?.definition
   return (
-    from !== undefined && !versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
+    from !== undefined &&
+    !versionsCompatible(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
   )
 }
 
@@ -153,9 +154,9 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
   // After a crash, the last ticks must be computed again. With the same schema, the new steps can do that.
   const usesNewSteps = records.length > 0 && from.schema === next.game.schemaHash
   const level =
-    usesNewSteps && atOnce(upgradeLevel(keyframe.level, from.build, next.game, functionsOf(next.rules)))?.bytes
+    usesNewSteps && runToCompletion(upgradeLevel(keyframe.level, from.build, next.game, functionsOf(next.rules)))?.bytes
   const old = new RoomReplica(
-    usesNewSteps ? next.game : describedGame(from),
+    usesNewSteps ? next.game : gameFromDescription(from),
     { ...keyframe, ...(level && { level }) },
     NO_CLOCK,
   )
@@ -165,7 +166,7 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
     if (old.isDamaged || (old.diverged !== undefined && !usesNewSteps))
       throw new UpgradeRefusal(`its ticks from ${old.diverged} on can only be computed with the code of its version`)
   }
-  return Object.assign(atOnce(upgradeReplica(next, origin, old)), { divergedBeforeUpgrade: old.diverged })
+  return Object.assign(runToCompletion(upgradeReplica(next, origin, old)), { divergedBeforeUpgrade: old.diverged })
 }
 
 /** Converts a match that is in memory. The result takes over the ledger of `old`. Throws UpgradeRefusal. */
@@ -173,16 +174,16 @@ export function* upgradeReplica(
   next: NextVersion,
   origin: Origin,
   old: Pick<RoomReplica, 'head' | 'match' | 'ledger'> & { readonly restsUntil?: number | undefined },
-): Work<RoomReplica> {
+): IncrementalWork<RoomReplica> {
   const { game, rules } = next
   const { from, back, isSaved = false, tick = old.match.tick } = origin
   if (!(isSaved || allowsUpgrade(next))) throw new UpgradeRefusal(NO_UPGRADE)
   const { ledger } = old
   const own = functionsOf(rules)
   const isCurrent = isSaved && isSameVersion(from, game)
-  // Before its first tick, a room may have no level yet, and a lasting room has no world. `onCreate` then runs again.
+  // Before its first tick, a room may have no level yet, and a persistent room has no world. `onCreate` then runs again.
   const aside = tick > 0 && (isSaved || old.head.saves?.world !== undefined) ? asideOf(ledger) : undefined
-  const conversion = new Conversion({
+  const conversion = new SchemaConversion({
     from,
     to: game,
     own,
@@ -218,11 +219,11 @@ export function* upgradeReplica(
     restsUntil: _restsUntil,
     ...head
   } = old.head
-  // All pages reload after an upgrade, so the room can change to the newest physics.
+  // All clients reload after an upgrade, so the room can change to the newest physics.
   const physics = revisionNote({ game, physicsRevision: PHYSICS_REVISION })
   const about = packHead({ ...head, ...physics, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
   if (conversion.lasts && conversion.hasChanged) {
-    const journal = yield* new WorldPacker(match.sim).capture(match.book.attributes)
+    const journal = yield* new KeyframeEncoder(match.sim).capture(match.book.attributes)
     const bytes = about.length + journal.length + packNotes(worldNotesOf(ledger)).length + (level?.length ?? 0)
     if (bytes > MAX_WORLD_BYTES) throw tooLarge(`it would have ${bytes} bytes`, MAX_WORLD_BYTES, conversion)
   }
@@ -239,13 +240,15 @@ export function* upgradeReplica(
 /** Attributes are no part of the schema. */
 function isSameVersion(from: GameDescription, game: CompiledGame): boolean {
   const [before, now] = [from, describeGame(game)].map((of) => `${of.roomAttributes.map((one) => one.name + one.kind)}`)
-  return before === now && versionsFit(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
+  return (
+    before === now && versionsCompatible(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
+  )
 }
 
-/** Messages are packed with their number and fields. So new pages can read them if messages were at most appended. */
+/** Messages are packed with their number and fields. So new clients can read them if messages were at most appended. */
 function readsOldMessages(from: GameDescription, to: GameDescription): boolean {
   const hasRequests = ({ toServer }: GameDescription) => toServer.some(({ answerHash }) => answerHash !== undefined)
-  // A page ignores the answers to the requests of another page, but only if its game has requests.
+  // A client ignores the answers to the requests of another client, but only if its game has requests.
   if (hasRequests(from) && !hasRequests(to)) return false
   return from.toClient.every(({ name, hash }, at) => to.toClient[at]?.name === name && to.toClient[at]?.hash === hash)
 }

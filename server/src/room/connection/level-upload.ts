@@ -1,15 +1,15 @@
 /**
- * Sends a room's level over one connection, before its first frame. Only a part is on its way at a time, so a large level
+ * Sends a room's level over one connection, before its first snapshot. Only a part is on its way at a time, so a large level
  * never fills the connection's buffer.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import {
+  FragmentSendWindow,
   LEVEL_ACK_BYTES,
+  LEVEL_FRAGMENT_BYTES,
   LEVEL_HEAD_BYTES,
   LEVEL_PIECE,
-  LEVEL_PIECE_BYTES,
   type PackedLevel,
-  PieceWindow,
 } from '@tickmesh/shared/internal'
 
 /** The part of a `PlayerConnection` that is needed here. */
@@ -19,11 +19,11 @@ interface Connection {
 }
 
 export class LevelUpload {
-  /** True once frames may follow. */
+  /** True once snapshots may follow. */
   isDone = false
   /** What the client's hello says that it has. Undefined once this was compared with the level. */
   private held: readonly [hash: number, have: number] | undefined
-  private readonly window = new PieceWindow(LEVEL_PIECE_BYTES, 4 * LEVEL_ACK_BYTES)
+  private readonly window = new FragmentSendWindow(LEVEL_FRAGMENT_BYTES, 4 * LEVEL_ACK_BYTES)
   /** When the client last confirmed more; NaN if that was since the last `send`. */
   private progressMs = Number.NaN
 
@@ -39,12 +39,12 @@ export class LevelUpload {
     const { window } = this
     if (this.held !== undefined) {
       const [heldHash, have] = this.held
-      if (heldHash === hash) window.confirm(have >= bytes.length ? bytes.length : have - (have % LEVEL_PIECE_BYTES))
+      if (heldHash === hash) window.confirm(have >= bytes.length ? bytes.length : have - (have % LEVEL_FRAGMENT_BYTES))
       this.held = undefined
     }
     if (Number.isNaN(this.progressMs)) this.progressMs = ranMs
     while (window.isOpen(bytes.length)) connection.sendNow(pieceOf(bytes, hash, window.take(bytes.length), window.sent))
-    // A frame behind many pieces would be old when it arrives.
+    // A snapshot behind many pieces would be old when it arrives.
     this.isDone = bytes.length - window.confirmed < LEVEL_ACK_BYTES
     if (this.isDone || ranMs - this.progressMs <= stuckMs) return
     const message = `The client received less than ${LEVEL_ACK_BYTES} bytes of the level in ${stuckMs} ms. It reconnects by itself.`

@@ -79,7 +79,7 @@ export class NetworkQuality {
   private recentAt = 0
   /** Which of the latest input messages have arrived: bit 0 is the newest, bit 1 the one before it. */
   private arrived = ALL_ARRIVED
-  private readonly slotLeastMs = new Float64Array(SLOTS).fill(Number.POSITIVE_INFINITY)
+  private readonly slotMinMs = new Float64Array(SLOTS).fill(Number.POSITIVE_INFINITY)
   private slot = 0
   private slotEndMs = 0
   private changedMs = Number.NEGATIVE_INFINITY
@@ -112,9 +112,9 @@ export class NetworkQuality {
     this.recentAt = (this.recentAt + 1) % RECENT
     if (nowMs >= this.slotEndMs) {
       this.slot = (this.slot + 1) % SLOTS
-      this.slotLeastMs[this.slot] = rttMs
+      this.slotMinMs[this.slot] = rttMs
       this.slotEndMs = nowMs + SLOT_MS
-    } else if (rttMs < (this.slotLeastMs[this.slot] ?? 0)) this.slotLeastMs[this.slot] = rttMs
+    } else if (rttMs < (this.slotMinMs[this.slot] ?? 0)) this.slotMinMs[this.slot] = rttMs
     this.judgeQueue()
   }
 
@@ -126,8 +126,8 @@ export class NetworkQuality {
 
   /** Estimates how long packets wait in a queue, in ms. */
   get queueMs(): number {
-    const recent = least(this.recentMs)
-    return recent === Number.POSITIVE_INFINITY ? 0 : recent - Math.min(recent, least(this.slotLeastMs))
+    const recent = min(this.recentMs)
+    return recent === Number.POSITIVE_INFINITY ? 0 : recent - Math.min(recent, min(this.slotMinMs))
   }
 
   private judgeQueue(): void {
@@ -163,8 +163,8 @@ export class NetworkQuality {
 
   /** Takes the latest round trips as the new normal, because the route through the network has become longer. */
   private startAfresh(nowMs: number): void {
-    this.slotLeastMs.fill(Number.POSITIVE_INFINITY)
-    this.slotLeastMs[this.slot] = least(this.recentMs)
+    this.slotMinMs.fill(Number.POSITIVE_INFINITY)
+    this.slotMinMs[this.slot] = min(this.recentMs)
     this.congestedSinceMs = Number.NaN
     this.setThinning(0, nowMs)
   }
@@ -181,7 +181,7 @@ export class NetworkQuality {
     if (nowMs - this.inputMs > STALL_MS) this.stallEndMs = nowMs
     this.inputMs = nowMs
     if (nowMs < this.stallEndMs + REORDER_MS) this.arrived = ALL_ARRIVED
-    // After a longer gap, measure nothing: the connection was interrupted, or the page was in the background.
+    // After a longer gap, measure nothing: the connection was interrupted, or the client was in the background.
     if (advance <= MAX_IN_A_ROW) {
       for (let n = 0; n < advance; n++) {
         const lost = ((this.arrived >>> (OVERTAKEN_MESSAGES - n)) & 1) === 0
@@ -194,7 +194,7 @@ export class NetworkQuality {
   }
 
   /** The gap of an idle period is neither a loss nor a stall, so the losses just before it still count. */
-  onInputAfterRest(nowMs: number): void {
+  onInputAfterIdle(nowMs: number): void {
     this.inputMs = nowMs
     this.onInputMessage(nowMs, 1)
   }
@@ -242,7 +242,7 @@ export class NetworkQuality {
   }
 }
 
-function least(values: Float64Array): number {
+function min(values: Float64Array): number {
   let smallest = Number.POSITIVE_INFINITY
   for (let i = 0; i < values.length; i++) {
     const value = values[i] ?? 0

@@ -41,8 +41,8 @@ export class OutputCommit {
   private readonly stream: StandbyStream
   private readonly receivers: readonly Receiver[]
   private ended = false
-  /** The newest rest skipped the ticks after `restedAfter`, up to and including `skippedTo`. */
-  private restedAfter = 0
+  /** The newest idle period skipped the ticks after `idleAfter`, up to and including `skippedTo`. */
+  private idleAfter = 0
   private skippedTo = 0
 
   constructor(stream: StandbyStream, receivers: readonly Receiver[]) {
@@ -50,10 +50,10 @@ export class OutputCommit {
     this.receivers = receivers
   }
 
-  /** The newest tick that all standbys have. With the last tick before a rest, they know all skipped ones, too. */
+  /** The newest tick that all standbys have. With the last tick before an idle period, they know all skipped ones, too. */
   get committedTick(): number {
     const { heldTick } = this.stream
-    return heldTick >= this.restedAfter ? Math.max(heldTick, this.skippedTo) : heldTick
+    return heldTick >= this.idleAfter ? Math.max(heldTick, this.skippedTo) : heldTick
   }
 
   /** True if new output has to wait until all standbys have the current tick. */
@@ -72,9 +72,9 @@ export class OutputCommit {
     this.inTick = false
   }
 
-  /** Call this between two ticks when a rest has left out the ticks up to `tick`. */
+  /** Call this between two ticks when an idle period has left out the ticks up to `tick`. */
   skipTo(tick: number): void {
-    this.restedAfter = this.openTick - 1
+    this.idleAfter = this.openTick - 1
     this.skippedTo = tick
   }
 
@@ -85,21 +85,21 @@ export class OutputCommit {
   }
 
   /** Sends what waits, or drops it if this shard may not speak for the room. Later output is sent at once. */
-  close(maySpeak: boolean): void {
+  close(maySend: boolean): void {
     this.ended = true
     this.inTick = false
     for (const { connection } of this.receivers)
-      maySpeak ? connection.outbox?.release(Number.POSITIVE_INFINITY) : connection.outbox?.drop()
+      maySend ? connection.outbox?.release(Number.POSITIVE_INFINITY) : connection.outbox?.drop()
   }
 
   added(bytes: number): void {
     this.waitingBytes += bytes
     if (this.waitingBytes <= MAX_WAITING_BYTES) return
-    let most: Receiver['connection'] | undefined
+    let max: Receiver['connection'] | undefined
     for (const { connection } of this.receivers)
-      if ((connection.outbox?.bytes ?? 0) > (most?.outbox?.bytes ?? 0)) most = connection
-    most?.outbox?.drop()
-    most?.end(TOO_SLOW, true)
+      if ((connection.outbox?.bytes ?? 0) > (max?.outbox?.bytes ?? 0)) max = connection
+    max?.outbox?.drop()
+    max?.end(TOO_SLOW, true)
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * The way to one client. It sends in the right order: the welcome first, and in a room with standbys nothing before they
+ * The connection to one client. It sends in the right order: the welcome first, and in a room with standbys nothing before they
  * have the tick that it belongs to. The game's messages are numbered: those that may have been lost with a connection
  * are sent again over the next connection.
  */
@@ -7,9 +7,9 @@
 import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
 import { cutText, type Link, packControl, SERVER_CONTROL_LIMITS, type Travel } from '@tickmesh/shared/internal'
 import type { LevelUpload } from './level-upload.ts'
-import { MessageLog } from './message-log.ts'
 import { Outbox, type OutputCommit } from './output-commit.ts'
 import { QueuedMessages } from './queued-messages.ts'
+import { ResendBuffer } from './resend-buffer.ts'
 
 export interface ConnectionOptions {
   readonly clock: { nowMs(): number }
@@ -19,7 +19,7 @@ export interface ConnectionOptions {
   readonly maxSilenceMs?: number | undefined
 }
 
-interface Client {
+interface ClientCapabilities {
   /** The client would like to send only the inputs that change. */
   holdsInputs?: boolean
   /** The client's press counters begin with those of its seat. */
@@ -34,7 +34,7 @@ interface Client {
   /** The client can send the inputs of several ticks at once. */
   takesGroups?: boolean
   /** The server has told the client to send the inputs of this many ticks at once. */
-  groupTicks?: number
+  batchTicks?: number
   /** The client can show the screen of another player. */
   takesWatch?: boolean
   /** The client draws riders of mesh platforms and joined bodies with what carries them. Direct bots do not. */
@@ -51,7 +51,7 @@ interface Client {
 }
 
 /** After these codes, a player may return to its seat: the connection was lost by accident. */
-export const MAY_COME_BACK: ReadonlySet<NetErrorCode> = new Set(['CONNECTION_LOST', 'TIMED_OUT', 'TOO_SLOW'])
+export const RECONNECTABLE_CODES: ReadonlySet<NetErrorCode> = new Set(['CONNECTION_LOST', 'TIMED_OUT', 'TOO_SLOW'])
 
 /** Stands in for the connection of a player who has none. It ignores everything. */
 export const NO_LINK: Link = { ordered: true, bufferedBytes: 0, attach: () => {}, send: () => {}, close: () => {} }
@@ -89,7 +89,7 @@ export class PlayerConnection {
   link: Link
   /** False while the player has no connection. Nothing is sent then. */
   isOpen = true
-  /** What has become of the welcome. Other messages wait until it is `queued`, and frames until it is `sent`. */
+  /** What has become of the welcome. Other messages wait until it is `queued`, and snapshots until it is `sent`. */
   welcome: 'missing' | 'queued' | 'sent' = 'missing'
   /** Why the connection has ended, or will end after this tick. */
   endReason: CloseReason | undefined
@@ -97,9 +97,9 @@ export class PlayerConnection {
    * `countsWarnings`: it counts warnings among the game's messages. `hasOtherPage`: its page is not the one that this
    * server serves, but most often an earlier version. `takesPriors`: it can use the priors that the server learns.
    * `level`: sends it the room's level, if the game has one.
-   * `takesPieces`: it can join frames that come in pieces. `takesRests`: it can rest.
+   * `takesPieces`: it can join snapshots that come in fragments. `takesRests`: it can go idle.
    */
-  client: Client = {
+  client: ClientCapabilities = {
     countsWarnings: false,
     hasOtherPage: false,
     takesPriors: false,
@@ -109,14 +109,14 @@ export class PlayerConnection {
   bytesSent = 0
   readonly outbox: Outbox | undefined
   /** The game's messages to this player: how many there were, and the newest ones. */
-  readonly messages: MessageLog
+  readonly messages: ResendBuffer
   private readonly queued = new QueuedMessages()
   private readonly clock: { nowMs(): number }
 
   constructor(link: Link, { clock, commit, maxSilenceMs = MAX_SILENCE_MS }: ConnectionOptions) {
     this.link = link
     this.clock = clock
-    this.messages = new MessageLog(maxSilenceMs)
+    this.messages = new ResendBuffer(maxSilenceMs)
     if (commit === undefined) return
     this.outbox = new Outbox(commit, {
       transmit: (bytes) => this.transmit(bytes),
@@ -132,7 +132,7 @@ export class PlayerConnection {
     return !this.isOpen || this.endReason !== undefined
   }
 
-  /** True if the client gets frames and changes. */
+  /** True if the client gets snapshots and changes. */
   get isWelcomed(): boolean {
     return this.isOpen && this.welcome === 'sent'
   }
@@ -199,7 +199,7 @@ export class PlayerConnection {
    * Sends the welcome and `more`, then what the client has missed. `heard`: how many of the game's messages it has.
    * `isAtOnce`: the welcome does not wait for the standbys.
    */
-  greet(welcome: Uint8Array, more: readonly Uint8Array[], heard?: number, isAtOnce = false): void {
+  sendWelcome(welcome: Uint8Array, more: readonly Uint8Array[], heard?: number, isAtOnce = false): void {
     this.welcome = 'queued'
     if (this.outbox?.isWaiting === true && !isAtOnce) this.outbox.add(welcome, true)
     else {
@@ -218,8 +218,8 @@ export class PlayerConnection {
   end(reason: CloseReason, isOfLink = false): void {
     if (!this.isOpen) {
       // A player that has only lost its connection can still be removed for good, for example by a kick.
-      const mayComeBack = this.endReason === undefined || MAY_COME_BACK.has(this.endReason.code)
-      if (mayComeBack && !MAY_COME_BACK.has(reason.code)) this.endReason = reason
+      const mayReconnect = this.endReason === undefined || RECONNECTABLE_CODES.has(this.endReason.code)
+      if (mayReconnect && !RECONNECTABLE_CODES.has(reason.code)) this.endReason = reason
       return
     }
     this.isOpen = false

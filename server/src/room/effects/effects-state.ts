@@ -1,8 +1,8 @@
 /** What the copies of a room know of its effects. */
 import { optional } from '@tickmesh/shared/internal'
 import { RATE_EFFECT } from '../api/reserved-names.ts'
-import { ANY_DATA, COUNT, NAME } from '../state/note-values.ts'
-import { table } from '../state/table.ts'
+import { ANY_DATA, COUNT, NAME } from '../state/note-validators.ts'
+import { table } from '../state/replicated-table.ts'
 
 /** An effect that is not done yet, as standbys know it. */
 export interface PendingEffect {
@@ -20,7 +20,7 @@ export const EFFECTS = table<PendingEffect>({
   off: 'effect-done',
   lasts: 'world',
   fields: { id: NAME, tick: COUNT, name: NAME, data: ANY_DATA, key: optional(NAME) },
-  most: 4_096,
+  max: 4_096,
   refusal(effects, { rules }) {
     const name = effects.find(({ name }) => rules.effects?.[name] === undefined && name !== RATE_EFFECT)?.name
     return name && `the effect "${name}" is not done, but there is no rules.effects.${name} any more`

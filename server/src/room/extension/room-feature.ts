@@ -6,7 +6,7 @@ import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { RatedTeams } from '../players/player-team.ts'
 import type { PlayerWatches } from '../players/rules-player.ts'
-import type { SavesHead } from '../state/run-state.ts'
+import type { SavesHead } from '../state/save-session-state.ts'
 
 /** The phases of a tick, in their order. Their handlers must not allocate. */
 interface TickEvents {
@@ -46,7 +46,7 @@ interface MatchEvents {
   notified(notice: object, tickZeroMs?: number): void
 }
 
-interface LifeEvents {
+interface LifecycleEvents {
   /** The room has taken over a copy of a match, which goes on after `tick`. */
   continued(tick: number): void
   /** A persistent room has loaded its world, or has learnt that it is new. */
@@ -65,9 +65,9 @@ interface LifeEvents {
   ended(how: 'closed' | 'abandoned', reason: CloseReason): void
 }
 
-export interface RoomEvents extends TickEvents, PlayerEvents, MatchEvents, LifeEvents {}
+export interface RoomEvents extends TickEvents, PlayerEvents, MatchEvents, LifecycleEvents {}
 
-/** A feature implements only what it needs. A state that must survive a migration is a `RoomPart`. */
+/** A feature implements only what it needs. A state that must survive a migration is a `StateOwner`. */
 export interface RoomFeature extends Partial<RoomEvents> {
   /** Why the room must not go idle now. */
   readonly busyBecause?: string | undefined

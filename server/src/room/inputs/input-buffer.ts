@@ -1,7 +1,7 @@
 /**
  * Stores the inputs of one player, and decides which of them each tick uses. Every input belongs to one tick. If a tick
  * has no input, the last held buttons and directions are repeated for a short time. So inputs never queue up, and no
- * client can play faster than the others. While an input holds (held-input.ts), a tick without one lacks nothing.
+ * client can play faster than the others. While an input holds (input-hold-duration.ts), a tick without one lacks nothing.
  *
  * Each input says how often each button was pressed so far. So a press that arrives late is still applied once, in a
  * later tick, with the held inputs and the view stamp of its own. It is refused if it is too old.
@@ -9,7 +9,6 @@
 
 import {
   type CompiledGame,
-  hasOwnLevels,
   holdTicks,
   type InputMessageHead,
   InputRing,
@@ -17,12 +16,13 @@ import {
   type Simulation,
   STAMP_INTS,
   TICK_STAMP,
+  usesOwnHeldInputs,
 } from '@tickmesh/shared/internal'
-import { groupEndOf } from '../../tick/group-end.ts'
+import { batchEndOf } from '../../tick/batch-end.ts'
 import { seatInput } from '../match/seat-columns.ts'
-import { forgetInputs } from './forget-inputs.ts'
-import { type Plausibility, PRESS_REFUSED, PRESS_TOO_FAST, STAMP_CLAMPED } from './plausibility.ts'
-import type { ViewStamps, ViewTiming } from './view-stamp.ts'
+import { dropInputsFrom } from './drop-inputs.ts'
+import type { ViewStampValidator, ViewTiming } from './lag-compensation.ts'
+import { PRESS_REFUSED, PRESS_TOO_FAST, STAMP_CLAMPED, type SuspicionCounters } from './suspicion-counters.ts'
 
 export interface InputBufferOptions {
   /** Presses that arrive more than this many ms late are refused. */
@@ -47,9 +47,9 @@ const FIRST_WEIGHT = 0.2
 const HELD_UP_MS = -50
 
 /** What another shard needs besides the inputs. All numbers are integers, except `usualMarginMs`. */
-export interface InputStanding {
-  readonly levelsTick: number
-  readonly lateLevelTick: number
+export interface InputBufferState {
+  readonly heldInputTick: number
+  readonly lateHeldInputTick: number
   readonly neutral: boolean
   readonly pressTick: number
   readonly hasLatePresses: boolean
@@ -64,8 +64,8 @@ export class InputBuffer {
   readonly ring: InputRing
   /** How early the newest input of the last message arrived, in ms. Negative: it was late. */
   marginMs = 0
-  /** What the next frame reports: the smallest `marginMs`, or NaN if none was measured; late inputs; refused presses. */
-  readonly sinceFrame = { leastMarginMs: Number.NaN, late: 0, refused: 0 }
+  /** What the next snapshot reports: the smallest `marginMs`, or NaN if none was measured; late inputs; refused presses. */
+  readonly sinceSnapshot = { minMarginMs: Number.NaN, late: 0, refused: 0 }
   /** How early the player's inputs usually arrive, in ms. Negative: they are late. */
   usualMarginMs = 0
   readonly late = {
@@ -77,53 +77,57 @@ export class InputBuffer {
   /** Which of the latest 32 ticks had their input in time. Bit 0 is the newest tick. */
   usedMask = 0
   /** Up to this tick, the client leaves out unchanged inputs. */
-  heldTick = -1
+  unchangedUntilTick = -1
   private readonly game: CompiledGame
-  private readonly plausibility: Plausibility
+  private readonly suspicionCounters: SuspicionCounters
   private readonly tickMs: number
   private readonly maxRewindTicks: number
   private readonly repeatTicks: number
   private readonly newPaceTicks: number
-  /** The newest tick that has run. */
-  private computed: number
+  private simulatedTick: number
   private viewedTick = -1
   /** The player's held buttons and directions come from the input of this tick. -1: there was no input yet. */
-  private levelsTick = -1
+  private heldInputTick = -1
   /** The newest tick whose input came too late. The next tick without an input uses its buttons. */
-  private lateLevelTick = -1
+  private lateHeldInputTick = -1
   /** True while held buttons and directions are neutral because inputs are missing. */
   neutral = true
-  /** Up to this tick, no inputs are expected, because the player rests. What it holds stays held. */
-  restEndTick = -1
+  /** Up to this tick, no inputs are expected, because the player is idle. What it holds stays held. */
+  idleEndTick = -1
   /** All presses up to this tick were applied or refused; -1: none yet. */
   private pressTick = -1
   private hasLatePresses = false
   private samples = 0
   /** Ticks whose presses were not applied yet, oldest first. */
-  private readonly waiting: Int32Array
+  private readonly pendingPressTicks: Int32Array
   /** For each button: how many presses were applied or refused. */
   readonly counters: Int32Array
 
-  constructor(game: CompiledGame, computedTick: number, options: InputBufferOptions, plausibility: Plausibility) {
+  constructor(
+    game: CompiledGame,
+    computedTick: number,
+    options: InputBufferOptions,
+    suspicionCounters: SuspicionCounters,
+  ) {
     this.game = game
-    this.plausibility = plausibility
+    this.suspicionCounters = suspicionCounters
     this.tickMs = 1000 / game.tickRate
     this.maxRewindTicks = Math.floor((options.maxRewindMs * game.tickRate) / 1000)
     this.repeatTicks = Math.floor(REPEAT_MS / this.tickMs)
     this.newPaceTicks = NEW_PACE_MS / this.tickMs
     // Enough space for inputs that arrive up to one second early or `maxRewindMs` late.
     this.ring = new InputRing(game, 2 ** Math.ceil(Math.log2(game.tickRate + this.maxRewindTicks + 16)))
-    this.waiting = new Int32Array(this.ring.capacity)
+    this.pendingPressTicks = new Int32Array(this.ring.capacity)
     this.counters = new Int32Array(game.presses.length)
-    this.computed = computedTick
+    this.simulatedTick = computedTick
   }
 
   /** Drops inputs for future ticks: a reloaded page does not know them, and other clients send them again. */
   newLink(): void {
-    this.restEndTick = -1
+    this.idleEndTick = -1
     this.ring.baseCounters.set(this.counters)
-    this.heldTick = Math.min(this.heldTick, this.computed)
-    forgetInputs(this.ring, this.computed + 1)
+    this.unchangedUntilTick = Math.min(this.unchangedUntilTick, this.simulatedTick)
+    dropInputsFrom(this.ring, this.simulatedTick + 1)
     if (this.ring.newestTick < 0) this.allowEarlier()
   }
 
@@ -137,93 +141,94 @@ export class InputBuffer {
       )
   }
 
-  /** Continues after another shard. `row` has the levels and press totals of the last tick on that shard. */
+  /** Continues after another shard. `row` has the held inputs and press totals of the last tick on that shard. */
   restore(row: Int32Array): void {
     const { levels, presses } = this.ring
     this.counters.set(row.subarray(levels, levels + presses))
     this.allowEarlier()
-    this.levelsTick = this.computed
+    this.heldInputTick = this.simulatedTick
     this.neutral = false
   }
 
   get oldestOpenTick(): number {
-    const { computed, lateLevelTick, levelsTick, hasLatePresses, pressTick } = this
-    const late = lateLevelTick > levelsTick ? lateLevelTick : computed
-    return Math.max(0, Math.min(computed - REPEATED_TICKS, late, hasLatePresses ? pressTick + 1 : computed))
+    const { simulatedTick, lateHeldInputTick, heldInputTick, hasLatePresses, pressTick } = this
+    const late = lateHeldInputTick > heldInputTick ? lateHeldInputTick : simulatedTick
+    return Math.max(0, Math.min(simulatedTick - REPEATED_TICKS, late, hasLatePresses ? pressTick + 1 : simulatedTick))
   }
 
   /** True if the ticks after `tick` would change nothing for this player, unless more inputs come. */
-  isUsedUp(tick: number): boolean {
-    return this.ring.newestTick <= tick && !this.hasLatePresses && (this.neutral || tick < this.restEndTick)
+  isDrained(tick: number): boolean {
+    return this.ring.newestTick <= tick && !this.hasLatePresses && (this.neutral || tick < this.idleEndTick)
   }
 
-  /** Call this with the number of ticks that a rest has left out. */
+  /** Call this with the number of ticks that an idle period has left out. */
   skip(ticks: number): void {
-    this.computed += ticks
+    this.simulatedTick += ticks
   }
 
-  get standing(): InputStanding {
-    const { lateLevelTick, neutral, pressTick, hasLatePresses, samples, usualMarginMs } = this
+  get state(): InputBufferState {
+    const { lateHeldInputTick, neutral, pressTick, hasLatePresses, samples, usualMarginMs } = this
     // The next shard does not learn that an input holds, so it counts the time of a missing input from now.
-    const heldTick = lateLevelTick > this.levelsTick ? -1 : Math.min(this.heldTick, this.computed)
-    const levelsTick = Math.max(this.levelsTick, heldTick)
-    return { levelsTick, lateLevelTick, neutral, pressTick, hasLatePresses, samples, usualMarginMs }
+    const unchangedUntilTick =
+      lateHeldInputTick > this.heldInputTick ? -1 : Math.min(this.unchangedUntilTick, this.simulatedTick)
+    const heldInputTick = Math.max(this.heldInputTick, unchangedUntilTick)
+    return { heldInputTick, lateHeldInputTick, neutral, pressTick, hasLatePresses, samples, usualMarginMs }
   }
 
-  set standing(standing: InputStanding) {
-    Object.assign(this, standing)
+  set state(state: InputBufferState) {
+    Object.assign(this, state)
   }
 
   /**
    * Measures how early inputs come, and counts late ones. Call this once they are in `ring`, and `marginMs` is set. The
-   * room runs `groupTicks` ticks at once.
+   * room runs `batchTicks` ticks at once.
    */
-  arrived(head: InputMessageHead, newestBefore: number, groupTicks = 1): void {
+  onReceived(head: InputMessageHead, newestBefore: number, batchTicks = 1): void {
     const { newestTick, newMask } = head
-    const coveredTick = Math.max(newestBefore, this.heldTick)
-    const hasGap = newestTick - coveredTick > this.newPaceTicks && newestBefore > this.restEndTick
+    const coveredTick = Math.max(newestBefore, this.unchangedUntilTick)
+    const hasGap = newestTick - coveredTick > this.newPaceTicks && newestBefore > this.idleEndTick
     if (newestBefore >= 0 && hasGap) this.samples = 0
     for (let age = head.count - 1; age >= 0; age--) {
       if (((newMask >>> age) & 1) === 0) continue
       const tick = newestTick - age
-      const isLate = tick <= this.computed
+      const isLate = tick <= this.simulatedTick
       if (isLate && !head.holds && this.wasHeld(tick)) continue
-      if (isLate) this.noteLate(tick)
-      if (this.plausibility.followsStall) continue
-      // The inputs of a group that come in one message are needed only when the last of them is.
-      const waitedTicks = Math.min(age, groupEndOf(tick, groupTicks) - tick)
+      if (isLate) this.recordLateInput(tick)
+      if (this.suspicionCounters.followsStall) continue
+      // The inputs of a batch that come in one message are needed only when the last of them is.
+      const waitedTicks = Math.min(age, batchEndOf(tick, batchTicks) - tick)
       const earlyMs = this.marginMs - (age - waitedTicks) * this.tickMs
       // A server that is behind schedule may read an input after its tick was due, but still in time. That says nothing
       // about the path. If it were reported, the client would lengthen its lead for the server's lateness.
-      if ((isLate || earlyMs >= 0) && !(earlyMs >= this.sinceFrame.leastMarginMs))
-        this.sinceFrame.leastMarginMs = earlyMs
-      if (age === 0) this.followMargin(Math.max(1, Math.min(newestTick, coveredTick + groupTicks) - newestBefore))
+      if ((isLate || earlyMs >= 0) && !(earlyMs >= this.sinceSnapshot.minMarginMs))
+        this.sinceSnapshot.minMarginMs = earlyMs
+      if (age === 0) this.smoothMargin(Math.max(1, Math.min(newestTick, coveredTick + batchTicks) - newestBefore))
     }
     if (newestTick <= newestBefore) return
     const ticks = head.holds ? holdTicks(this.game, this.ring, this.ring.find(newestTick)) : 0
-    this.heldTick = ticks > 0 ? newestTick + ticks - 1 : Math.min(this.heldTick, newestTick)
+    this.unchangedUntilTick = ticks > 0 ? newestTick + ticks - 1 : Math.min(this.unchangedUntilTick, newestTick)
   }
 
   /** True if `tick` has run with the same input. On a new link, a client also sends the inputs that it had left out. */
   private wasHeld(tick: number): boolean {
-    const age = this.computed - tick
+    const age = this.simulatedTick - tick
     const wasUsed = age < 32 && ((this.usedMask >>> age) & 1) === 1
-    return wasUsed && (tick < this.levelsTick || isSameInput(this.ring, tick, this.levelsTick))
+    return wasUsed && (tick < this.heldInputTick || isSameInput(this.ring, tick, this.heldInputTick))
   }
 
-  private noteLate(tick: number): void {
+  private recordLateInput(tick: number): void {
     // The ticks since then have run with an earlier input that seemed to hold.
-    const wrongTicks = Math.min(32, this.computed - tick + 1)
-    if (tick > this.levelsTick) this.usedMask = wrongTicks === 32 ? 0 : (this.usedMask >>> wrongTicks) << wrongTicks
+    const wrongTicks = Math.min(32, this.simulatedTick - tick + 1)
+    if (tick > this.heldInputTick) this.usedMask = wrongTicks === 32 ? 0 : (this.usedMask >>> wrongTicks) << wrongTicks
     this.late.inputs++
-    if (!isSameInput(this.ring, tick, Math.min(tick - 1, this.levelsTick))) this.late.corrections++
-    this.sinceFrame.late++
-    if (tick > this.lateLevelTick) this.lateLevelTick = tick
+    if (!isSameInput(this.ring, tick, Math.min(tick - 1, this.heldInputTick))) this.late.corrections++
+    this.sinceSnapshot.late++
+    if (tick > this.lateHeldInputTick) this.lateHeldInputTick = tick
     if (tick > this.pressTick) this.hasLatePresses = true
   }
 
   /** `ticks`: for how many ticks this measurement stands. */
-  private followMargin(ticks: number): void {
+  private smoothMargin(ticks: number): void {
     const { marginMs } = this
     const off = marginMs - this.usualMarginMs
     if (this.samples === 0) this.usualMarginMs = marginMs
@@ -238,21 +243,21 @@ export class InputBuffer {
   }
 
   /** Returns the tick of the input by whose view this tick is judged: `tick`, or that of a late press. */
-  resolve(tick: number, seat: number, sim: Simulation, stamps: ViewStamps, timing: ViewTiming): number {
-    this.computed = this.viewedTick = tick
+  resolve(tick: number, seat: number, sim: Simulation, stamps: ViewStampValidator, timing: ViewTiming): number {
+    this.simulatedTick = this.viewedTick = tick
     const slot = this.ring.find(tick)
     let possible = true
     if (slot >= 0) {
       sim.setLevels(seat, this.ring.rows, this.ring.rowOffset(slot))
-      this.levelsTick = tick
+      this.heldInputTick = tick
       this.neutral = false
       possible = this.resolveStamp(slot, TICK_STAMP, tick, false, stamps, timing)
     } else {
-      this.useLevels(tick, seat, sim, stamps, timing)
+      this.repeatHeldInputs(tick, seat, sim, stamps, timing)
       if (this.neutral) stamps.showPresent()
-      else stamps.continueFrom(tick)
+      else stamps.extrapolateTo(tick)
     }
-    const isHeld = (tick <= this.heldTick || tick <= this.restEndTick) && !this.neutral
+    const isHeld = (tick <= this.unchangedUntilTick || tick <= this.idleEndTick) && !this.neutral
     this.usedMask = (this.usedMask << 1) | (slot >= 0 || isHeld ? 1 : 0)
     this.setStamp(seat, sim, stamps)
     if (this.counters.length > 0) this.resolvePresses(tick, slot, seat, sim, stamps, timing, possible)
@@ -261,26 +266,33 @@ export class InputBuffer {
   }
 
   /** With `predict: 'all'`, screens show everything in the present, so shots are judged by the present as well. */
-  private setStamp(seat: number, sim: Simulation, { older, newer, fraction }: ViewStamps): void {
+  private setStamp(seat: number, sim: Simulation, { older, newer, fraction }: ViewStampValidator): void {
     if (sim.game.predict === 'all') sim.inputs.setStamp(seat, -1, -1, 0)
     else sim.inputs.setStamp(seat, older, newer, fraction)
   }
 
-  private useLevels(tick: number, seat: number, sim: Simulation, stamps: ViewStamps, timing: ViewTiming): void {
-    if (this.lateLevelTick > this.levelsTick) {
-      const slot = this.ring.find(this.lateLevelTick)
+  private repeatHeldInputs(
+    tick: number,
+    seat: number,
+    sim: Simulation,
+    stamps: ViewStampValidator,
+    timing: ViewTiming,
+  ): void {
+    if (this.lateHeldInputTick > this.heldInputTick) {
+      const slot = this.ring.find(this.lateHeldInputTick)
       if (slot >= 0) {
         sim.setLevels(seat, this.ring.rows, this.ring.rowOffset(slot))
-        this.levelsTick = this.lateLevelTick
+        this.heldInputTick = this.lateHeldInputTick
         this.neutral = false
         // The client computes the view stamps of the ticks that it leaves out from the stamp of this late input.
-        if (tick <= this.heldTick) this.resolveStamp(slot, TICK_STAMP, this.levelsTick, false, stamps, timing)
+        if (tick <= this.unchangedUntilTick)
+          this.resolveStamp(slot, TICK_STAMP, this.heldInputTick, false, stamps, timing)
       }
     }
     if (
       !this.neutral &&
-      tick > this.restEndTick &&
-      tick - Math.max(this.levelsTick, this.heldTick) > this.repeatTicks
+      tick > this.idleEndTick &&
+      tick - Math.max(this.heldInputTick, this.unchangedUntilTick) > this.repeatTicks
     ) {
       sim.setNeutral(seat)
       this.neutral = true
@@ -292,58 +304,62 @@ export class InputBuffer {
     slot: number,
     seat: number,
     sim: Simulation,
-    stamps: ViewStamps,
+    stamps: ViewStampValidator,
     timing: ViewTiming,
     tickPossible: boolean,
   ): void {
-    const count = this.hasLatePresses ? this.gather(tick) : slot >= 0 && this.isFresh(slot) ? this.gatherOne(tick) : 0
+    const count = this.hasLatePresses
+      ? this.collectPendingPresses(tick)
+      : slot >= 0 && this.hasNewPresses(slot)
+        ? this.collectOnePress(tick)
+        : 0
     if (!this.hasLatePresses && slot >= 0 && count === 0) this.pressTick = tick
     if (count === 0) return
     let done = this.refuseOld(tick, count, seat, sim)
     if (done === count) return
     // Apply the presses of only one input per tick. So each press can be judged by what the player saw when it pressed.
     done++
-    const pressTick = this.waiting[done - 1] ?? tick
+    const pressTick = this.pendingPressTicks[done - 1] ?? tick
     const pressSlot = this.ring.find(pressTick)
     this.hasLatePresses = done < count
     this.pressTick = pressTick
     if (pressSlot < 0) return
     const which = this.stampOfPress(pressSlot)
     if (this.tooMany(pressSlot)) {
-      this.plausibility.note(PRESS_TOO_FAST, 1, MAX_PRESSES_AT_ONCE)
+      this.suspicionCounters.note(PRESS_TOO_FAST, 1, MAX_PRESSES_AT_ONCE)
       this.refuse(pressSlot, seat, sim, true)
       return
     }
     sim.applyPresses(seat, this.ring.rows, this.ring.rowOffset(pressSlot), false, this.ring.pressLog)
-    if (pressTick < tick && hasOwnLevels(this.ring, pressSlot, this.ring.stampOffset(pressSlot, which)))
-      this.useEarlierLevels(pressTick, seat, sim)
-    if (this.ring.pressLog === undefined) this.keepCounters(pressSlot, true)
-    else this.keepApplied(pressSlot, seat, sim)
+    if (pressTick < tick && usesOwnHeldInputs(this.ring, pressSlot, this.ring.stampOffset(pressSlot, which)))
+      this.useEarlierHeldInputs(pressTick, seat, sim)
+    if (this.ring.pressLog === undefined) this.updateCounters(pressSlot, true)
+    else this.updateAppliedCounters(pressSlot, seat, sim)
     // If an input's presses take several ticks, they must not all get the same random numbers.
-    sim.inputs.lateTicks[seat] = this.isFresh(pressSlot) ? 0 : tick - pressTick
+    sim.inputs.lateTicks[seat] = this.hasNewPresses(pressSlot) ? 0 : tick - pressTick
     this.viewedTick = pressTick
     // For the input of this tick, `resolve` has already checked which moment of the match the screen showed.
-    if (pressTick === tick && which === TICK_STAMP) return this.plausibility.stampOfPress(tickPossible)
+    if (pressTick === tick && which === TICK_STAMP) return this.suspicionCounters.stampOfPress(tickPossible)
     const possible = this.resolveStamp(pressSlot, which, pressTick, true, stamps, timing)
     this.setStamp(seat, sim, stamps)
-    this.plausibility.stampOfPress(possible)
+    this.suspicionCounters.stampOfPress(possible)
   }
 
-  /** Uses the held inputs of `tick` for one tick. If the next has no input, `useLevels` brings back the newer ones. */
-  private useEarlierLevels(tick: number, seat: number, sim: Simulation): void {
+  /** Uses the held inputs of `tick` for one tick. If the next has no input, `repeatHeldInputs` brings back the newer ones. */
+  private useEarlierHeldInputs(tick: number, seat: number, sim: Simulation): void {
     sim.setLevels(seat, this.ring.rows, this.ring.rowOffset(this.ring.find(tick)))
-    this.lateLevelTick = Math.max(this.lateLevelTick, this.levelsTick)
-    this.levelsTick = tick
+    this.lateHeldInputTick = Math.max(this.lateHeldInputTick, this.heldInputTick)
+    this.heldInputTick = tick
     this.neutral = false
   }
 
-  /** Refuses the presses at the beginning of `waiting` that are too old, unless the server was late. Returns their number. */
+  /** Refuses the presses at the beginning of `pendingPressTicks` that are too old, unless the server was late. Returns their number. */
   private refuseOld(tick: number, count: number, seat: number, sim: Simulation): number {
-    if (this.plausibility.excusedTicks > 0) return 0
+    if (this.suspicionCounters.excusedTicks > 0) return 0
     let old = 0
-    while (old < count && tick - (this.waiting[old] ?? 0) > this.maxRewindTicks) old++
+    while (old < count && tick - (this.pendingPressTicks[old] ?? 0) > this.maxRewindTicks) old++
     if (old === 0) return 0
-    const last = this.waiting[old - 1] ?? 0
+    const last = this.pendingPressTicks[old - 1] ?? 0
     const slot = this.ring.find(last)
     this.pressTick = last
     this.hasLatePresses = old < count
@@ -351,8 +367,8 @@ export class InputBuffer {
     return old
   }
 
-  /** Fills `waiting` with the ticks up to `tick` whose presses were not applied yet, and returns their number. */
-  private gather(tick: number): number {
+  /** Fills `pendingPressTicks` with the ticks up to `tick` whose presses were not applied yet, and returns their number. */
+  private collectPendingPresses(tick: number): number {
     const { ring, counters } = this
     const { levels } = ring
     let count = 0
@@ -369,7 +385,7 @@ export class InputBuffer {
         if ((ring.rows[row + i] ?? 0) > known) fresh = true
       }
       if (!fresh) continue
-      this.waiting[count++] = at
+      this.pendingPressTicks[count++] = at
       before = row
     }
     if (count === 0) {
@@ -379,12 +395,12 @@ export class InputBuffer {
     return count
   }
 
-  private gatherOne(tick: number): number {
-    this.waiting[0] = tick
+  private collectOnePress(tick: number): number {
+    this.pendingPressTicks[0] = tick
     return 1
   }
 
-  private isFresh(slot: number): boolean {
+  private hasNewPresses(slot: number): boolean {
     const row = this.ring.rowOffset(slot) + this.ring.levels
     for (let i = 0; i < this.counters.length; i++) {
       if ((this.ring.rows[row + i] ?? 0) > (this.counters[i] ?? 0)) return true
@@ -395,8 +411,8 @@ export class InputBuffer {
   private tooMany(slot: number): boolean {
     const row = this.ring.rowOffset(slot) + this.ring.levels
     for (let i = 0; i < this.counters.length; i++) {
-      const most = MAX_PRESSES_AT_ONCE * (this.game.presses[i]?.perTick ?? 1)
-      if ((this.ring.rows[row + i] ?? 0) - (this.counters[i] ?? 0) > most) return true
+      const max = MAX_PRESSES_AT_ONCE * (this.game.presses[i]?.perTick ?? 1)
+      if ((this.ring.rows[row + i] ?? 0) - (this.counters[i] ?? 0) > max) return true
     }
     return false
   }
@@ -406,46 +422,46 @@ export class InputBuffer {
    */
   private refuse(slot: number, seat: number, sim: Simulation, tooMany: boolean): void {
     const refused = sim.applyPresses(seat, this.ring.rows, this.ring.rowOffset(slot), true)
-    this.keepCounters(slot, false)
+    this.updateCounters(slot, false)
     this.countRefused(refused, tooMany)
   }
 
   /**
-   * Like `keepCounters`, for a game whose presses have values. The simulation applies only so many of them in a tick,
+   * Like `updateCounters`, for a game whose presses have values. The simulation applies only so many of them in a tick,
    * so the input may have more for the next tick. It has skipped presses whose values never came.
    */
-  private keepApplied(slot: number, seat: number, { game, world, inputs }: Simulation): void {
-    const { counters, plausibility } = this
+  private updateAppliedCounters(slot: number, seat: number, { game, world, inputs }: Simulation): void {
+    const { counters, suspicionCounters } = this
     for (let i = 0; i < counters.length; i++) {
       const growth = seatInput(game, world.ints, seat, this.ring.levels + i) - (counters[i] ?? 0)
       if (growth <= 0) continue
       const applied = inputs.pressed[seat * counters.length + i] ?? 0
       counters[i] = (counters[i] ?? 0) + growth
-      plausibility.weigh(PRESS_REFUSED, growth)
+      suspicionCounters.weigh(PRESS_REFUSED, growth)
       // With `perTick`, the game has said that this press is faster than a hand.
-      if (applied > 0 && game.presses[i]?.perTick === undefined) plausibility.pressed(i, applied, this.pressTick)
+      if (applied > 0 && game.presses[i]?.perTick === undefined) suspicionCounters.pressed(i, applied, this.pressTick)
       this.countRefused(growth - applied, false)
     }
-    if (!this.isFresh(slot)) return
+    if (!this.hasNewPresses(slot)) return
     this.pressTick--
     this.hasLatePresses = true
   }
 
   private countRefused(refused: number, tooMany: boolean): void {
     this.refusedPresses += refused
-    this.sinceFrame.refused += refused
-    if (refused > 0) this.plausibility.note(PRESS_REFUSED, refused, tooMany ? refused : 0)
+    this.sinceSnapshot.refused += refused
+    if (refused > 0) this.suspicionCounters.note(PRESS_REFUSED, refused, tooMany ? refused : 0)
   }
 
-  private keepCounters(slot: number, applied: boolean): void {
+  private updateCounters(slot: number, applied: boolean): void {
     const row = this.ring.rowOffset(slot) + this.ring.levels
     for (let i = 0; i < this.counters.length; i++) {
       const counter = this.ring.rows[row + i] ?? 0
       const growth = counter - (this.counters[i] ?? 0)
       if (growth <= 0) continue
       this.counters[i] = counter
-      this.plausibility.weigh(PRESS_REFUSED, growth)
-      if (applied) this.plausibility.pressed(i, growth, this.pressTick)
+      this.suspicionCounters.weigh(PRESS_REFUSED, growth)
+      if (applied) this.suspicionCounters.pressed(i, growth, this.pressTick)
     }
   }
 
@@ -466,25 +482,25 @@ export class InputBuffer {
     which: number,
     tick: number,
     ofPress: boolean,
-    stamps: ViewStamps,
+    stamps: ViewStampValidator,
     timing: ViewTiming,
   ): boolean {
     const at = slot * this.ring.stampWidth + which * STAMP_INTS
     const values = this.ring.stamps
     const older = values[at] ?? -1
-    const believed = stamps.resolve(older, values[at + 1] ?? -1, values[at + 2] ?? 0, tick, ofPress, timing)
-    if (older >= 0) this.plausibility.stamps++
-    if (believed) return true
+    const accepted = stamps.resolve(older, values[at + 1] ?? -1, values[at + 2] ?? 0, tick, ofPress, timing)
+    if (older >= 0) this.suspicionCounters.stamps++
+    if (accepted) return true
     // A new connection is not measured well yet, so a wrong view stamp is not suspicious.
     const beyondMs = this.samples < FIRST_SAMPLES ? 0 : stamps.beyondMs
-    this.plausibility.note(STAMP_CLAMPED, 1, beyondMs)
+    this.suspicionCounters.note(STAMP_CLAMPED, 1, beyondMs)
     return beyondMs === 0
   }
 
-  /** Resets the values that each frame reports to the client. Call this after a frame was sent. */
-  frameSent(): void {
-    this.sinceFrame.leastMarginMs = Number.NaN
-    this.sinceFrame.late = 0
-    this.sinceFrame.refused = 0
+  /** Resets the values that each snapshot reports to the client. Call this after a snapshot was sent. */
+  snapshotSent(): void {
+    this.sinceSnapshot.minMarginMs = Number.NaN
+    this.sinceSnapshot.late = 0
+    this.sinceSnapshot.refused = 0
   }
 }

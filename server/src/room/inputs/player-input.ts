@@ -7,46 +7,52 @@ import {
   THROTTLED_TICKS,
 } from '@tickmesh/shared/internal'
 import type { ClientSnapshots } from '../connection/client-snapshots.ts'
-import type { WireTools } from '../connection/wire-tools.ts'
-import type { ViewWindow } from '../match/match.ts'
-import type { DirectInput } from './direct-input.ts'
-import { IdleTime } from './idle-time.ts'
+import type { GameCodecs } from '../connection/game-codecs.ts'
+import type { RewindWindow } from '../match/match.ts'
+import { AfkTimer } from './afk-timer.ts'
+import type { DirectBotInput } from './direct-bot-input.ts'
 import { InputBuffer, type InputBufferOptions } from './input-buffer.ts'
-import { ACK_IMPOSSIBLE, DELAY_TOO_LONG, INPUT_CONTRADICTS, INPUT_IGNORED, Plausibility } from './plausibility.ts'
-import { MAX_TRUSTED_JITTER_MS, ViewStamps, type ViewTiming } from './view-stamp.ts'
+import { MAX_TRUSTED_JITTER_MS, ViewStampValidator, type ViewTiming } from './lag-compensation.ts'
+import {
+  ACK_IMPOSSIBLE,
+  DELAY_TOO_LONG,
+  INPUT_CONTRADICTS,
+  INPUT_IGNORED,
+  SuspicionCounters,
+} from './suspicion-counters.ts'
 
 export interface PlayerInputOptions extends InputBufferOptions {
   /** The newest tick that has run. */
   readonly tick: number
-  readonly window: ViewWindow
+  readonly window: RewindWindow
 }
 
-/** The longest wait of an input that a frame can report. A rest can last longer, and then the frame reports none. */
+/** The longest wait of an input that a snapshot can report. An idle period can last longer, and then the snapshot reports none. */
 const MAX_HOLD_MS = 4_000
 
 /** Above this tick rate, clients never repeat a message. The server then cannot tell stalled snapshots from lost ones. */
 const MAX_REPEATING_RATE = 125
 
 interface Schedule {
-  readonly groupTicks: number
+  readonly batchTicks: number
   dueMs(tick: number): number
 }
 
 export class PlayerInput {
   readonly buffer: InputBuffer
-  readonly idle: IdleTime
-  readonly plausibility: Plausibility
+  readonly idle: AfkTimer
+  readonly plausibility: SuspicionCounters
   /** Which moment of the match the player's screen showed at each input. */
-  readonly stamps: ViewStamps
+  readonly stamps: ViewStampValidator
   readonly timing: ViewTiming = { lagMs: 0, marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
   /** When the message has arrived. Set this before `receive`: as an argument, a fraction would allocate memory. */
   receivedAtMs = 0
   /** True once the player has sent a usable input, or has acknowledged a snapshot by a ping. */
   hasPlayed = false
-  /** True if the page has confirmed a pause, and so has sent its last input. */
+  /** True if the client has confirmed a pause, and so has sent its last input. */
   hasStopped = false
   /** Set for a server bot, whose inputs bypass the buffer. */
-  direct: DirectInput | undefined = undefined
+  direct: DirectBotInput | undefined = undefined
   private readonly snapshots: ClientSnapshots
   /** The newest tick in the client's last input message; -1: none. */
   private receivedTick = -1
@@ -61,21 +67,21 @@ export class PlayerInput {
     this.snapshots = snapshots
     this.neverRepeats = game.tickRate > MAX_REPEATING_RATE
     this.receivedAtMs = nowMs
-    this.plausibility = new Plausibility(game.tickRate, game.presses.length)
+    this.plausibility = new SuspicionCounters(game.tickRate, game.presses.length)
     this.buffer = new InputBuffer(game, options.tick, options, this.plausibility)
-    this.idle = new IdleTime(game)
-    this.stamps = new ViewStamps(snapshots.sent, options.window, 1000 / game.tickRate, 1000 / game.snapshotRate)
+    this.idle = new AfkTimer(game)
+    this.stamps = new ViewStampValidator(snapshots.sent, options.window, 1000 / game.tickRate, 1000 / game.snapshotRate)
   }
 
   /** For how many ticks the client may send nothing, because its input holds. Its acknowledgements wait as long. */
   get quietTicks(): number {
-    const { heldTick, ring } = this.buffer
-    return ring.newestTick < 0 ? 0 : Math.max(0, heldTick - ring.newestTick)
+    const { unchangedUntilTick, ring } = this.buffer
+    return ring.newestTick < 0 ? 0 : Math.max(0, unchangedUntilTick - ring.newestTick)
   }
 
-  /** Call this when the player has a new connection. With `goesOn`, its client still has its inputs for later ticks. */
-  newLink(nowMs: number, goesOn: boolean): void {
-    if (!goesOn) {
+  /** Call this when the player has a new connection. With `keepsInputs`, its client still has its inputs for later ticks. */
+  newLink(nowMs: number, keepsInputs: boolean): void {
+    if (!keepsInputs) {
       this.buffer.newLink()
       this.timing.lagMs = 0
     }
@@ -85,7 +91,7 @@ export class PlayerInput {
   }
 
   /** Reads an input message. `tick` is the newest that has run. Returns false if the message is malformed. */
-  receive(bytes: Uint8Array, tools: WireTools, tick: number, schedule: Schedule, ordered: boolean): boolean {
+  receive(bytes: Uint8Array, tools: GameCodecs, tick: number, schedule: Schedule, ordered: boolean): boolean {
     const { buffer } = this
     const { ring } = buffer
     const { inputHead: head } = tools
@@ -98,32 +104,32 @@ export class PlayerInput {
       return true
     }
     this.hasPlayed = true
-    const { ackTick, trip } = this.snapshots
-    if (ackTick >= 0 && head.ackTick === ackTick) this.stamps.followLag(head, this.timing, trip)
-    if (!ordered) this.measureLoss(head, newestBefore, schedule.groupTicks)
+    const { ackTick, rtt } = this.snapshots
+    if (ackTick >= 0 && head.ackTick === ackTick) this.stamps.updateViewLag(head, this.timing, rtt)
+    if (!ordered) this.measureLoss(head, newestBefore, schedule.batchTicks)
     buffer.marginMs = schedule.dueMs(head.newestTick) - this.receivedAtMs
     // A datagram with a change can get lost, so no input holds on such a link.
     if (!ordered) head.holds = false
-    buffer.arrived(head, newestBefore, schedule.groupTicks)
+    buffer.onReceived(head, newestBefore, schedule.batchTicks)
     return true
   }
 
-  /** A client sends one message for each group of ticks. */
-  private measureLoss({ newestTick, newMask }: InputMessageHead, newestBefore: number, groupTicks: number): void {
-    const advance = Math.floor(newestTick / groupTicks) - Math.floor(newestBefore / groupTicks)
+  /** A client sends one message for each batch of ticks. */
+  private measureLoss({ newestTick, newMask }: InputMessageHead, newestBefore: number, batchTicks: number): void {
+    const advance = Math.floor(newestTick / batchTicks) - Math.floor(newestBefore / batchTicks)
     const ticks = newestTick - newestBefore
     // A datagram repeats the inputs of lost ones. If it lacks some, the client has skipped those ticks, or has been cut off.
     const isWhole = ticks < 31 && (~newMask & ((1 << ticks) - 1)) === 0
-    const mayThrottle = groupTicks === 1 && newestTick % THROTTLED_TICKS === 0
+    const mayThrottle = batchTicks === 1 && newestTick % THROTTLED_TICKS === 0
     this.isThrottled = mayThrottle && (this.isThrottled || ticks === THROTTLED_TICKS)
     const isIntended = newestBefore < 0 || !isWhole || this.isThrottled
-    if (advance > 1 && this.isAfterRest(newestBefore)) this.snapshots.path.onInputAfterRest(this.receivedAtMs)
-    else this.snapshots.path.onInputMessage(this.receivedAtMs, advance, !isIntended)
-    if (this.neverRepeats) this.snapshots.path.onRepeat(this.receivedAtMs)
+    if (advance > 1 && this.isAfterIdle(newestBefore)) this.snapshots.quality.onInputAfterIdle(this.receivedAtMs)
+    else this.snapshots.quality.onInputMessage(this.receivedAtMs, advance, !isIntended)
+    if (this.neverRepeats) this.snapshots.quality.onRepeat(this.receivedAtMs)
   }
 
-  private isAfterRest(inputTick: number): boolean {
-    return this.snapshots.rest.tick >= 0 || inputTick <= this.snapshots.rest.wokenTick
+  private isAfterIdle(inputTick: number): boolean {
+    return this.snapshots.idle.tick >= 0 || inputTick <= this.snapshots.idle.wokenTick
   }
 
   /** Learns about the connection and the client's screen from the first fields of an input message. */
@@ -138,15 +144,15 @@ export class PlayerInput {
       this.isReported = false
     } else if (head.ackHoldMs > 0 || head.ackTick === snapshots.ackTick) {
       // Otherwise the copy only acknowledges a snapshot, because the client has no new input.
-      snapshots.path.onRepeat(this.receivedAtMs)
+      snapshots.quality.onRepeat(this.receivedAtMs)
     }
     const invented = snapshots.acknowledge(head, this, ordered)
     if (invented > 0) plausibility.note(ACK_IMPOSSIBLE, 1, invented)
-    const { meanMs, jitterMs } = snapshots.trip
+    const { meanMs, jitterMs } = snapshots.rtt
     timing.rttMs = meanMs
     timing.jitterMs = Math.min(jitterMs, MAX_TRUSTED_JITTER_MS)
     timing.delayMs = head.interpolationDelayMs
-    const delayOverMs = this.stamps.boundDelay(timing)
+    const delayOverMs = this.stamps.clampDelay(timing)
     // On a slow connection, the client rightly shows other players with a long delay. So do not judge this delay before
     // a round trip was measured.
     if (delayOverMs > 0 && snapshots.ackTick >= 0) plausibility.note(DELAY_TOO_LONG, 1, delayOverMs)
@@ -166,25 +172,25 @@ export class PlayerInput {
     return inputTick
   }
 
-  /** Call this with the number of ticks that a rest has left out. */
+  /** Call this with the number of ticks that an idle period has left out. */
   skip(ticks: number): void {
     this.buffer.skip(ticks)
     this.idle.skip(ticks)
   }
 
-  /** Tells the client in the head of a frame what has become of its inputs since the last frame. */
+  /** Tells the client in the head of a snapshot what has become of its inputs since the last snapshot. */
   report(head: FrameHead, nowMs: number): void {
     const { buffer } = this
     head.newestInputTick = buffer.ring.newestTick
     head.usedMask = buffer.usedMask
-    head.marginMs = buffer.sinceFrame.leastMarginMs
-    head.lateInputs = buffer.sinceFrame.late
-    head.refusedPresses = buffer.sinceFrame.refused
+    head.marginMs = buffer.sinceSnapshot.minMarginMs
+    head.lateInputs = buffer.sinceSnapshot.late
+    head.refusedPresses = buffer.sinceSnapshot.refused
     // The lowest 8 bits of the newest received tick, from which the client computes its round trip; -1: no news.
     head.echo = this.isReported ? -1 : this.receivedTick & 255
     head.holdMs = nowMs - this.firstReceivedAtMs
     if (head.holdMs > MAX_HOLD_MS) head.echo = -1
     this.isReported = true
-    buffer.frameSent()
+    buffer.snapshotSent()
   }
 }

@@ -2,31 +2,31 @@
  * Decides whether a room's ticks run. They wait
  *
  * - while an `async` `onCreate` or `onRestore` runs, but not for long: then the room closes,
- * - while the room rests, which idle/room-rest.ts decides,
- * - while the room is stopped for a move to another shard,
+ * - while the room is idle, which idle/idle-controller.ts decides,
+ * - while the room is stopped for a migration to another shard,
  * - while the author has paused the room in the console,
- * - after a takeover or a failed move, for a short time, until the players have connected again.
+ * - after a takeover or a failed migration, for a short time, until the players have connected again.
  *
- * After a failed move, the room has a new epoch. Clients learn it only when they connect, so all connections are closed,
+ * After a failed migration, the room has a new epoch. Clients learn it only when they connect, so all connections are closed,
  * and clients connect again at once.
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type EpochTriple, hashTick } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/call-guarded.ts'
 import type { Features } from '../extension/features.ts'
-import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
+import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTime } from '../match/room-time.ts'
-import type { RoomNews } from '../output/room-news.ts'
+import type { RoomNotifier } from '../output/room-notifier.ts'
 import type { RoomOutput } from '../output/room-output.ts'
-import { packHandoffInputs } from '../players/handoff-inputs.ts'
-import { LastInputs } from '../players/last-inputs.ts'
+import { packMigrationInputs } from '../players/migration-inputs.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import { UpgradeInputBarrier } from '../players/upgrade-input-barrier.ts'
 import type { Hooks } from '../rules/hooks.ts'
 import type { Seats } from '../seats/seats.ts'
 
-/** The state of a room at the moment when it was stopped for a move. */
+/** The state of a room at the moment when it was stopped for a migration. */
 export interface StoppedRoom {
   readonly tick: number
   /** Hash of the match at this tick. The next shard compares it with its own copy. */
@@ -40,9 +40,9 @@ export interface LifecycleParts {
   readonly time: RoomTime
   readonly hooks: Hooks
   readonly seats: Seats
-  readonly arrived: ArrivedInputs
+  readonly arrived: InputPacketQueue
   readonly output: RoomOutput
-  readonly news: RoomNews
+  readonly news: RoomNotifier
   readonly features: Features
   readonly rest: { readonly isOn: boolean; readonly awakeBecause: string; wakeAll(): void }
 }
@@ -64,19 +64,19 @@ const RUN_MS = 1
 /** While the room's ticks are late, look again after this many ms for a good moment to stop it. */
 const LATE_MS = 2
 
-/** While the room waits for its pages to stop, it looks again after this many ms. */
-const LOOK_MS = 10
+/** While the room waits for its clients to stop, it looks again after this many ms. */
+const POLL_MS = 10
 
 const UPGRADING = 'The match is paused, because it moves on to a new version.'
 const USUAL = 'This is normal after a move or a takeover'
-const MOVING: CloseReason = { code: 'NOT_READY', message: 'the room is moving to another server. Try again.' }
+const MIGRATING: CloseReason = { code: 'NOT_READY', message: 'the room is moving to another server. Try again.' }
 const RENEWED: CloseReason = {
   code: 'STALE_EPOCH',
   message: 'The room continues under a new epoch. The client reconnects by itself.',
 }
 
 export class Lifecycle {
-  /** Set while the author has paused the room in the console. A move ends that pause. */
+  /** Set while the author has paused the room in the console. A migration ends that pause. */
   pause: { endTick(): void; refuseNewcomer(): never; end(): void } | undefined
   /** Whether the match began in another process. */
   hasResumed = false
@@ -85,8 +85,8 @@ export class Lifecycle {
   private preparation: Preparation | undefined
   /** True until the first tick of a room that another shard ran before. `onRestore` runs then. */
   private isRestored = false
-  /** Set while pages are paused for an upgrade. */
-  private lastInputs: LastInputs | undefined
+  /** Set while clients are paused for an upgrade. */
+  private upgradeInputBarrier: UpgradeInputBarrier | undefined
 
   constructor(parts: LifecycleParts, options: RoomOptions) {
     this.parts = parts
@@ -101,7 +101,7 @@ export class Lifecycle {
   get calls(): { readonly running: number; readonly awaited: number } {
     const { hooks, seats } = this.parts
     const isPreparing = this.preparation?.state === 'running'
-    return { running: hooks.calls.running, awaited: seats.awaitedJoins.pending + (isPreparing ? 1 : 0) }
+    return { running: hooks.calls.running, awaited: seats.pendingJoins.pending + (isPreparing ? 1 : 0) }
   }
 
   /** True while `onCreate` is not done, and has not set the number of seats yet. */
@@ -114,7 +114,7 @@ export class Lifecycle {
   create(): void {
     const { hooks } = this.parts
     const onCreate = () => hooks.rules.onCreate?.(hooks.room)
-    // A lasting room knows only at its first tick whether it is new.
+    // A persistent room knows only at its first tick whether it is new.
     if (this.parts.features.services.saves?.isWaking === true) this.isRestored = true
     else this.prepare(hooks.asRoom(onCreate), 'onCreate')
   }
@@ -180,7 +180,7 @@ export class Lifecycle {
   }
 
   /**
-   * Returns the best time to stop the room for a move: right after a snapshot, so that the next shard has the most time
+   * Returns the best time to stop the room for a migration: right after a snapshot, so that the next shard has the most time
    * until the next one. While ticks are late, it is not known: call this again at the returned time.
    */
   bestStopMs(nowMs: number): number {
@@ -194,63 +194,63 @@ export class Lifecycle {
     return nextMs > nowMs ? nextMs : nowMs + LATE_MS
   }
 
-  /** Returns whether a planned move has to wait for `async` functions of the rules, but at most for `maxMs` in all. */
+  /** Returns whether a planned migration has to wait for `async` functions of the rules, but at most for `maxMs` in all. */
   awaitsCalls(nowMs: number, maxMs?: number): boolean {
-    return this.parts.hooks.calls.delayMove(nowMs, maxMs)
+    return this.parts.hooks.calls.delayMigration(nowMs, maxMs)
   }
 
   /**
-   * Prepares an upgrade. Reloaded pages cannot send their inputs again, so the room pauses the pages, waits for the inputs
+   * Prepares an upgrade. Reloaded clients cannot send their inputs again, so the room pauses the clients, waits for the inputs
    * that are under way, and uses them up. Returns `nowMs` when that is done, or else when to call this again.
    */
   closeInputs(nowMs: number): number {
     const { match, time, seats, arrived, news, hooks } = this.parts
     this.pause?.end()
     this.parts.rest.wakeAll()
-    if (this.lastInputs === undefined) {
-      this.lastInputs = new LastInputs(seats.players, nowMs)
-      news.pausePages(UPGRADING)
+    if (this.upgradeInputBarrier === undefined) {
+      this.upgradeInputBarrier = new UpgradeInputBarrier(seats.players, nowMs)
+      news.pauseClients(UPGRADING)
     }
-    if (!time.areInputsClosed && !this.lastInputs.haveArrived(seats.players, nowMs)) return nowMs + LOOK_MS
-    arrived.read()
+    if (!time.areInputsClosed && !this.upgradeInputBarrier.haveArrived(seats.players, nowMs)) return nowMs + POLL_MS
+    arrived.drain()
     time.areInputsClosed = true
     const isOpen = ({ input: { buffer }, messages }: ServerPlayer) =>
       buffer.ring.newestTick > match.tick ||
-      buffer.standing.hasLatePresses ||
+      buffer.state.hasLatePresses ||
       (messages.waiting > 0 && !hooks.calls.areAwaited)
     return seats.players.some(isOpen) ? Math.max(time.dueMs(match.tick + 1) + RUN_MS, nowMs + LATE_MS) : nowMs
   }
 
-  /** Takes inputs and messages again, because the move or the upgrade was called off. */
+  /** Takes inputs and messages again, because the migration or the upgrade was called off. */
   openInputs(): void {
     this.parts.hooks.calls.stopWaiting()
-    if (this.lastInputs !== undefined) this.parts.news.resumePages()
-    this.lastInputs = undefined
+    if (this.upgradeInputBarrier !== undefined) this.parts.news.resumeClients()
+    this.upgradeInputBarrier = undefined
     this.parts.time.areInputsClosed = false
   }
 
-  /** Stops the room for a planned move. Call this between two ticks. If the move fails, call `stay`. */
+  /** Stops the room for a planned migration. Call this between two ticks. If the migration fails, call `stay`. */
   stop(): StoppedRoom {
     const { match, time, seats, output } = this.parts
     this.pause?.end()
     this.parts.rest.wakeAll()
-    seats.returning.cancel()
+    seats.reconnecting.cancel()
     this.parts.arrived.close()
     time.handle.pause()
     output.stop()
-    seats.refuseJoining(MOVING)
-    const late = packHandoffInputs(seats.players)
+    seats.refuseJoining(MIGRATING)
+    const late = packMigrationInputs(seats.players)
     // Inputs that arrive from now on are not in `late`. Clients send them again, here or to the next shard.
     time.state = 'stopped'
     return { tick: match.tick, hash: hashTick(match.sim, match.tick), late }
   }
 
-  /** Continues the room on this shard under a new epoch, because its move has failed. */
+  /** Continues the room on this shard under a new epoch, because its migration has failed. */
   stay(epoch: EpochTriple): void {
     const { match, time, seats, output, news } = this.parts
     if (time.state !== 'stopped' || match.isOver) return
     this.options.epoch = epoch
-    news.staysHere()
+    news.migrationFailed()
     this.openInputs()
     output.renew(epoch, RENEWED)
     seats.redial(RENEWED)
@@ -271,8 +271,8 @@ export class Lifecycle {
     const { time, seats } = this.parts
     time.state = 'waiting'
     // Clients learn the schedule from the welcome, which they get during the wait. So postpone it now.
-    if (seats.returning.missing.size > 0) time.handle.shift()
-    seats.returning.wait(this.options.timer, () => this.goOn(true), waitMs)
+    if (seats.reconnecting.missing.size > 0) time.handle.shift()
+    seats.reconnecting.wait(this.options.timer, () => this.goOn(true), waitMs)
   }
 
   /** Lets ticks run. Without `postpones`, the room catches up with its schedule. */
@@ -281,7 +281,7 @@ export class Lifecycle {
     if (match.isOver || time.state === 'stopped') return
     time.state = 'running'
     const skipped = time.handle.open(postpones)
-    seats.endReturn()
+    seats.endReconnectWait()
     if (skipped > 0) this.postponed(skipped, `its players. ${USUAL}`)
   }
 
@@ -295,7 +295,7 @@ export class Lifecycle {
 
   cancel(): void {
     this.parts.hooks.calls.stopWaiting()
-    this.parts.seats.returning.cancel()
+    this.parts.seats.reconnecting.cancel()
     this.preparation?.cancelLimit?.()
     this.preparation = undefined
   }

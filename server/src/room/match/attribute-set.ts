@@ -113,7 +113,7 @@ function sizeOf(place: string, attribute: Values): number {
 }
 
 function fullness(sizes: ReadonlyMap<string, number>, bytes: number, maxBytes: number): string {
-  const [name, size] = [...sizes].reduce((most, one) => (one[1] > most[1] ? one : most), ['', 0])
+  const [name, size] = [...sizes].reduce((max, one) => (one[1] > max[1] ? one : max), ['', 0])
   return `they take ${bytes} of ${maxBytes} bytes, and the largest, "${name}", takes ${size}.`
 }
 

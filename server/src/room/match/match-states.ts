@@ -2,9 +2,9 @@
 import type { RandomState } from '@tickmesh/shared'
 import { is, isPlainObject, optional } from '@tickmesh/shared/internal'
 import type { KeptListing } from '../api/room-listing.ts'
-import { WORD } from '../state/note-values.ts'
-import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
-import { table } from '../state/table.ts'
+import { WORD } from '../state/note-validators.ts'
+import { table } from '../state/replicated-table.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/state-owner.ts'
 import type { Match } from './match.ts'
 
 /** How the lobby shows the room. */
@@ -13,10 +13,10 @@ export const LISTING = table<{ listing?: KeptListing | undefined }>({
   lasts: 'world',
   isEarly: true,
   fields: { listing: optional(is((value): value is KeptListing => isPlainObject(value))) },
-  most: 1,
+  max: 1,
 })
 
-export class KeptLobbyEntry implements RoomPart {
+export class LobbyListingState implements StateOwner {
   readonly state = LISTING
   readonly #match: Match
   #noted: KeptListing | undefined
@@ -33,13 +33,13 @@ export class KeptLobbyEntry implements RoomPart {
     return this.#revision
   }
 
-  note(notes: Note[], which: 'all' | 'changes'): void {
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
     const { listing } = this.#match
     if (which === 'all' || listing !== this.#noted) notes.push(LISTING.noteOf({ listing }))
     if (which === 'changes') this.#noted = listing
   }
 
-  adopt({ ledger }: Arrival): void {
+  adopt({ ledger }: ResumeContext): void {
     for (const { listing } of ledger.rowsOf(LISTING)) this.#match.listing = listing
   }
 }
@@ -50,10 +50,10 @@ export const RANDOM = table<Record<'a' | 'b' | 'c' | 'd', number>>({
   lasts: 'session',
   mayWait: true,
   fields: { a: WORD, b: WORD, c: WORD, d: WORD },
-  most: 1,
+  max: 1,
 })
 
-export class KeptRandom implements RoomPart {
+export class RandomGeneratorState implements StateOwner {
   readonly state = RANDOM
   readonly #random: Match['random']
   #noted: RandomState | undefined
@@ -62,14 +62,14 @@ export class KeptRandom implements RoomPart {
     this.#random = random
   }
 
-  note(notes: Note[], which: 'all' | 'changes'): void {
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
     if (which === 'changes' && this.#noted !== undefined && this.#random.isAt(this.#noted)) return
     const now = this.#random.state()
     notes.push(['random', ...now])
     if (which === 'changes') this.#noted = now
   }
 
-  adopt({ ledger }: Arrival): void {
+  adopt({ ledger }: ResumeContext): void {
     for (const { a, b, c, d } of ledger.rowsOf(RANDOM)) this.#random.restore([a, b, c, d])
   }
 }

@@ -3,21 +3,21 @@ import { NetError, SeededRandom } from '@tickmesh/shared'
 import {
   type CompiledGame,
   DeterminismGuard,
-  LazyPast,
+  LazyLagCompensation,
   Simulation,
   SnapshotRing,
   SyncTest,
 } from '@tickmesh/shared/internal'
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
-import { DrawnNumbers } from './drawn-numbers.ts'
-import { OriginCheck } from './origin-check.ts'
+import { RandomDrawHistory } from './random-draw-history.ts'
 import type { RoomOptions } from './room-options.ts'
+import { ShotOriginValidator } from './shot-origin-validator.ts'
 
 const MAX_BLOCK_BYTES = 256 * 1024 * 1024
 
 /** Limits for what the server believes that players saw. The room updates them in each tick. */
-export interface ViewWindow {
+export interface RewindWindow {
   /** The oldest moment to which the server may go back to judge a shot, in ticks. */
   oldestView: number
   /** A client that claims to see a snapshot from before this tick is not believed. */
@@ -33,10 +33,10 @@ export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
   readonly history: SnapshotRing
-  readonly origins: OriginCheck
+  readonly origins: ShotOriginValidator
   readonly random: SeededRandom
   readonly attributes: AttributeSet
-  readonly window: ViewWindow = { oldestView: 0, oldestKept: 0 }
+  readonly window: RewindWindow = { oldestView: 0, oldestKept: 0 }
   /** What all shards need to compute the same random numbers. Clients know only `publicSeed`. */
   readonly seeds: { readonly secretSeed: number; readonly publicSeed: number }
   /** Each change replaces the whole object. */
@@ -53,7 +53,7 @@ export class Match {
   private readonly maxRewindTicks: number
   private readonly keptTicks: number
   /** Made when a step first calls `ctx.seenBy`. */
-  private past: LazyPast | undefined
+  private past: LazyLagCompensation | undefined
 
   /** `staleTicks`: how long a client with interest management may have outdated entities. */
   constructor(game: CompiledGame, options: RoomOptions, staleTicks: number) {
@@ -70,17 +70,17 @@ export class Match {
     this.sim.context.past = {
       forget: () => this.past?.forget(),
       seenBy: (owner, views) => {
-        this.past ??= new LazyPast(this.sim, this.history)
+        this.past ??= new LazyLagCompensation(this.sim, this.history)
         return this.past.seenBy(owner, views)
       },
     }
     this.sim.publicSeed = publicSeed
     this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
-    if (game.presses.length > 0) this.sim.context.drawn = new DrawnNumbers(this.sim, this.keptTicks)
+    if (game.presses.length > 0) this.sim.context.drawn = new RandomDrawHistory(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
-    this.origins = new OriginCheck(this)
+    this.origins = new ShotOriginValidator(this)
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')
     this.listing = firstListing(created)
@@ -119,7 +119,7 @@ export class Match {
 
   /**
    * Makes the newest snapshot that of all ticks up to `tick`, which were left out because they change nothing.
-   * The inputs of a resting player may name any of these ticks. Without players, only the last tick is stored.
+   * The inputs of an idle player may name any of these ticks. Without players, only the last tick is stored.
    */
   skipTo(tick: number, hasViewers: boolean): void {
     const { history } = this

@@ -1,7 +1,7 @@
 /** How the rules set and read their room's level. */
 import { NetError } from '@tickmesh/shared'
 import { useLevel } from '@tickmesh/shared/internal'
-import { takeLevel } from './level-work.ts'
+import { takeLevel } from './level-packing.ts'
 import type { Match } from './match.ts'
 
 export function setLevel({ game, sim, tick }: Match, data: unknown): void {

@@ -1,9 +1,9 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
-import type { LongWork } from '../../tick/long-work.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
-import type { Caller } from '../api/late-call.ts'
+import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
+import type { Caller } from '../api/late-call-guard.ts'
 import type { StandbyStream } from './standby-stream.ts'
 
 export interface RoomOptions {
@@ -19,27 +19,27 @@ export interface RoomOptions {
   readonly maxRewindMs: number
   /** A client that acknowledges no snapshot for this long is disconnected. */
   readonly stuckMs: number
-  /** How many frames with the whole snapshot one client gets per second at most. */
+  /** How many packets with the whole snapshot one client gets per second at most. */
   readonly fullFramesPerSecond: number
   /** How long a client may be silent, in ms; 15,000 by default. */
   readonly maxSilenceMs?: number
   /** How many game messages a client may send before the server confirms them. */
   readonly messagesAhead: number
-  /** Whether a busy room may run its ticks in groups, unless its rules say otherwise. */
+  /** Whether a busy room may run its ticks in batches, unless its rules say otherwise. */
   readonly groupsTicks?: boolean
   readonly log: Log
   /** Tells late calls of `async` functions from others. Undefined where that is not possible, as in browsers. */
   readonly caller?: Caller | undefined
   readonly clock: { nowMs(): number }
   /** Packs and reads large worlds and levels between the ticks of all rooms. */
-  readonly longWork: LongWork
+  readonly longWork: TimeSlicedJobs
   /** An empty room ends after this time. */
   readonly idleMs: number
   /** How long a player keeps its seat after its connection is lost; 0: it leaves at once. */
   readonly graceMs: number
   /** Set if the match survives a restart: how long clients wait for the next server. */
   readonly restartMs?: number | undefined
-  /** In a cluster: the number of the room's owner. It also grows if a move fails and the room stays here. */
+  /** In a cluster: the number of the room's owner. It also grows if a migration fails and the room stays here. */
   epoch?: EpochTriple | undefined
   /**
    * Plain data that the client gave when it created the room in the lobby. A persistent room wakes with its saved data.

@@ -1,30 +1,30 @@
 /** When a room's ticks are due, and whether they run. */
-import { groupEndOf } from '../../tick/group-end.ts'
+import { batchEndOf } from '../../tick/batch-end.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import type { RoomOptions } from './room-options.ts'
-import { RoomPace } from './room-pace.ts'
+import { TickLoadMonitor } from './tick-load-monitor.ts'
 
 export class RoomTime {
   readonly handle: TickHandle
   /** How long ticks take, and how late they start. */
-  readonly pace: RoomPace
+  readonly pace: TickLoadMonitor
   /**
    * - running
    * - paused: this shard has lost its lease, the permission to run rooms; or the author has paused the room
    * - stopped: the room is about to move to another shard
-   * - waiting: after a move or a takeover, for the players to connect again
+   * - waiting: after a migration or a takeover, for the players to connect again
    */
   state: 'running' | 'paused' | 'stopped' | 'waiting' = 'running'
   /** True shortly before the room stops for an upgrade. Inputs that arrive are ignored, as if they were lost. */
   areInputsClosed = false
-  /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickGroups`. */
-  groupTicks = 1
+  /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickBatching`. */
+  batchTicks = 1
   private readonly options: RoomOptions
 
   constructor(handle: TickHandle, options: RoomOptions) {
     this.handle = handle
     this.options = options
-    this.pace = new RoomPace(options.id, 1000 / handle.rate, options.log)
+    this.pace = new TickLoadMonitor(options.id, 1000 / handle.rate, options.log)
   }
 
   nowMs(): number {
@@ -52,25 +52,25 @@ export class RoomTime {
     return this.handle.dueMs(tick)
   }
 
-  group(ticks: number): void {
-    this.groupTicks = ticks
-    this.handle.group(ticks)
+  batch(ticks: number): void {
+    this.batchTicks = ticks
+    this.handle.batch(ticks)
   }
 
-  /** How long `tick` waits for the last tick of its group. */
-  groupWaitMs(tick: number): number {
-    return this.dueMs(groupEndOf(tick, this.groupTicks)) - this.dueMs(tick)
+  /** How long `tick` waits for the last tick of its batch. */
+  batchWaitMs(tick: number): number {
+    return this.dueMs(batchEndOf(tick, this.batchTicks)) - this.dueMs(tick)
   }
 
   /**
    * Returns the first tick that may apply a message, join or leave that arrives now. `tick` is the newest that has run.
-   * Without groups it returns 0, which means the next tick. The ticks of a group run late, so this skips those that were
+   * Without batches it returns 0, which means the next tick. The ticks of a batch run late, so this skips those that were
    * due already. Otherwise a message would overtake earlier inputs.
    */
   tickOfArrival(tick: number): number {
     const { handle } = this
-    if (this.groupTicks === 1) return 0
-    const lastTick = groupEndOf(tick + 1, this.groupTicks)
+    if (this.batchTicks === 1) return 0
+    const lastTick = batchEndOf(tick + 1, this.batchTicks)
     let next = tick + 1
     while (next < lastTick && handle.dueMs(next) < this.nowMs()) next++
     return next

@@ -1,6 +1,6 @@
 /** What a room sends to its standbys, so that they can continue it. Types only. */
 
-/** Everything that went into one tick, or all ticks that a resting room has skipped. The byte arrays are not changed later, so the receiver may keep them. */
+/** Everything that went into one tick, or all ticks that an idle room has skipped. The byte arrays are not changed later, so the receiver may keep them. */
 export interface TickRecord {
   readonly tick: number
   /** What happened in the simulation, as returned by `JournalStream.tick`. */
@@ -9,9 +9,9 @@ export interface TickRecord {
   readonly session: Uint8Array
   /** True if the room got its level, or its saved world, just before this tick. Earlier keyframes lack it, so a new one must replace them. */
   readonly hasNewLevel?: boolean
-  /** Only in the record of a rest: how many ticks it stands for. `tick` is the last of them. */
+  /** Only in the record of an idle period: how many ticks it stands for. `tick` is the last of them. */
   readonly stillTicks?: number | undefined
-  /** Only if the room rests after this record: the next tick that is sure to run. */
+  /** Only if the room is idle after this record: the next tick that is sure to run. */
   readonly restsUntil?: number | undefined
   /** True if no output waits for this tick. It may then share a message, and its acknowledgement, with the next one. */
   readonly mayWait?: boolean
@@ -48,7 +48,7 @@ export interface StandbyStream {
   readonly heldTick: number
   /** The addresses at which clients can reach the standbys, best first. Each change replaces the whole list. */
   readonly urls: readonly string[]
-  /** True if all standbys can follow a room that rests. */
+  /** True if all standbys can follow a room that is idle. */
   readonly mayRest?: boolean
   append(record: TickRecord): void
   /**

@@ -13,10 +13,10 @@ import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTime } from '../match/room-time.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Hooks } from '../rules/hooks.ts'
-import { Answers, type Changes } from './answers.ts'
+import { type Changes, RpcResponder } from './rpc-responder.ts'
 
 /** What the connection of a player may do: how many of its messages may wait, and how fast they are applied. */
-export interface MessageAllowance {
+export interface MessageQuota {
   readonly maxMessages: number
   readonly maxBytes: number
   /** Counts a message that waits. Returns false if the server has no memory for it at the moment. */
@@ -32,15 +32,15 @@ interface WaitingMessage {
   readonly index: number
   readonly values: Readonly<Record<string, unknown>>
   readonly byteLength: number
-  readonly allowance: MessageAllowance
+  readonly allowance: MessageQuota
   /** No earlier tick applies it. */
   readonly tick: number
 }
 
 /** A player has at most about this many messages applied per second, so that they never take much of a tick. */
-const MOST_PER_SECOND = 4_096
+const MAX_PER_SECOND = 4_096
 /** All players with a backlog together get at most this many times as much as one of them. */
-const MOST_BACKLOGS_AT_ONCE = 4
+const MAX_BACKLOGS_AT_ONCE = 4
 const NO_MEMORY: CloseReason = {
   code: 'TOO_SLOW',
   message: 'The server has too many messages to apply. The client reconnects and sends the rest again.',
@@ -56,10 +56,10 @@ export class MessageInbox {
   applied = 0
   private readonly match: Match
   private readonly hooks: Hooks
-  private readonly answers: Answers
+  private readonly rpcResponder: RpcResponder
   private readonly time: RoomTime
   private readonly options: RoomOptions
-  private readonly mostPerTick: number
+  private readonly maxPerTick: number
   private messages: WaitingMessage[] = []
   /** What later ticks apply, for each player who sent more than one tick should apply. */
   private readonly backlogs = new Map<ServerPlayer, WaitingMessage[]>()
@@ -71,12 +71,12 @@ export class MessageInbox {
   private readonly isAsync: boolean[] = []
 
   constructor(match: Match, hooks: Hooks, time: RoomTime, changes: Changes, options: RoomOptions) {
-    this.answers = new Answers(match, hooks, changes)
+    this.rpcResponder = new RpcResponder(match, hooks, changes)
     this.match = match
     this.hooks = hooks
     this.time = time
     this.options = options
-    this.mostPerTick = Math.ceil(MOST_PER_SECOND / match.game.tickRate)
+    this.maxPerTick = Math.ceil(MAX_PER_SECOND / match.game.tickRate)
   }
 
   /**
@@ -89,7 +89,7 @@ export class MessageInbox {
     index: number,
     values: Readonly<Record<string, unknown>>,
     byteLength: number,
-    allowance: MessageAllowance,
+    allowance: MessageQuota,
   ): boolean {
     const { messages } = player
     if (messages.areDropped || this.match.isOver) return true
@@ -105,7 +105,7 @@ export class MessageInbox {
     const message = { player, index, values, byteLength, allowance, tick: this.time.tickOfArrival(this.match.tick) }
     const backlog = this.backlogs.get(player)
     if (backlog !== undefined) backlog.push(message)
-    else if (messages.due < this.mostPerTick && allowance.apply(byteLength, this.time.nowMs())) this.plan(message)
+    else if (messages.due < this.maxPerTick && allowance.apply(byteLength, this.time.nowMs())) this.plan(message)
     else this.backlogs.set(player, [message])
     return true
   }
@@ -127,7 +127,7 @@ export class MessageInbox {
   }
 
   /**
-   * While a move waits for `async` functions, messages that may start more stay in the queue, and so do later ones of
+   * While a migration waits for `async` functions, messages that may start more stay in the queue, and so do later ones of
    * their senders. Clients send them again to the next shard. Returns the others.
    */
   private holdAsync(due: readonly WaitingMessage[]): WaitingMessage[] {
@@ -177,13 +177,13 @@ export class MessageInbox {
 
   /** Chooses what the next tick applies of messages that had to wait. */
   private planBacklogs(): void {
-    const { backlogs, mostPerTick } = this
+    const { backlogs, maxPerTick } = this
     const nowMs = this.time.nowMs()
-    const most = Math.max(1, Math.min(mostPerTick, Math.floor((mostPerTick * MOST_BACKLOGS_AT_ONCE) / backlogs.size)))
+    const max = Math.max(1, Math.min(maxPerTick, Math.floor((maxPerTick * MAX_BACKLOGS_AT_ONCE) / backlogs.size)))
     for (const [player, backlog] of backlogs) {
       let count = 0
       for (const message of backlog) {
-        if (count >= most || !message.allowance.apply(message.byteLength, nowMs)) break
+        if (count >= max || !message.allowance.apply(message.byteLength, nowMs)) break
         this.plan(message)
         count++
       }
@@ -217,7 +217,7 @@ export class MessageInbox {
     const name = declared?.name ?? ''
     hooks.tap?.('from', player.seat, name, values)
     const request = requestOf(declared)
-    if (request !== undefined) return this.answers.handle(player, name, request, values)
+    if (request !== undefined) return this.rpcResponder.handle(player, name, request, values)
     const handle = rules.messages?.[name]
     if (!handle) return this.warnOfUnhandled(name)
     const before = hooks.enter(player)

@@ -2,7 +2,7 @@
  * Sends a room's output at the end of each tick: changed attributes and snapshots. In a room
  * with standbys, the output waits until they have the tick.
  *
- * Frames wait at most until the next tick is due. If they are sent before the standbys have the tick, they are marked
+ * Snapshots wait at most until the next tick is due. If they are sent before the standbys have the tick, they are marked
  * as provisional.
  */
 import type { CloseReason } from '@tickmesh/shared'
@@ -15,13 +15,13 @@ import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTime } from '../match/room-time.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Replication } from '../snapshots/replication.ts'
-import type { RoomNews } from './room-news.ts'
+import type { RoomNotifier } from './room-notifier.ts'
 
 export interface OutputParts {
   readonly match: Match
   readonly time: RoomTime
   readonly players: readonly ServerPlayer[]
-  readonly news: RoomNews
+  readonly news: RoomNotifier
   readonly replication: Replication
   readonly features: Features
   /** Undefined in a room without standbys. */
@@ -31,26 +31,26 @@ export interface OutputParts {
 }
 
 /** How often clients learn how many of their messages were handled. They learn it sooner if they may wait for it. */
-const GOT_MS = 250
+const MESSAGE_ACK_MS = 250
 /** A client waits for confirmations before it sends more. So after this much, it gets a confirmation at once. */
 const CONFIRMED_COST = 4_096
 const NO_TICK = -1
-/** If the standbys are more than this many ticks behind, frames do not wait for them at all. */
-const SOON_HELD_TICKS = 8
+/** If the standbys are more than this many ticks behind, snapshots do not wait for them at all. */
+const MAX_STANDBY_LAG_TICKS = 8
 
 export class RoomOutput {
   private readonly parts: OutputParts
   private readonly mayAct: () => boolean
   private readonly timer: RoomOptions['timer']
-  /** Set while frames wait for the standbys, and the next tick will run later than it is due. */
+  /** Set while snapshots wait for the standbys, and the next tick will run later than it is due. */
   private cancelFlush: (() => void) | undefined
   private readonly flushLate = (): void => {
     this.cancelFlush = undefined
     if (!this.parts.match.isOver) this.flush()
   }
-  private readonly gotTicks: number
-  /** The tick whose frames were not sent yet; NO_TICK: there is none. */
-  private frameTick = NO_TICK
+  private readonly messageAckTicks: number
+  /** The tick whose snapshots were not sent yet; NO_TICK: there is none. */
+  private pendingSnapshotTick = NO_TICK
   /** The newest tick that has run. */
   private tick = 0
   private isOver = false
@@ -61,7 +61,7 @@ export class RoomOutput {
     this.timer = timer
     this.parts = parts
     this.mayAct = mayAct
-    this.gotTicks = Math.max(1, Math.round((GOT_MS * parts.match.game.tickRate) / 1000))
+    this.messageAckTicks = Math.max(1, Math.round((MESSAGE_ACK_MS * parts.match.game.tickRate) / 1000))
   }
 
   /** Call this for a restored room that continues after `tick`. */
@@ -70,42 +70,43 @@ export class RoomOutput {
     this.parts.commit?.end(tick)
   }
 
-  /** Call this between two ticks when a rest has left out the ticks up to `tick`. */
+  /** Call this between two ticks when an idle period has left out the ticks up to `tick`. */
   skipTo(tick: number): void {
     this.parts.commit?.skipTo(tick)
     this.startAfter(tick)
   }
 
-  /** Call this when the room stops for a move. The next shard sends only snapshots of later ticks. */
+  /** Call this when the room stops for a migration. The next shard sends only snapshots of later ticks. */
   stop(): void {
     this.flush()
-    this.sendAway()
+    this.disconnectDismissed()
     this.parts.features.emit('stopped')
   }
 
-  /** Marks all later frames with this epoch. */
+  /** Marks all later snapshots with this epoch. */
   renew(epoch: EpochTriple, reason: CloseReason): void {
     this.parts.replication.retag(epoch)
     this.parts.features.emit('stayed', epoch, reason)
   }
 
-  /** Call this before each tick. Sends the frames of the previous one, even if the standbys do not have it yet. */
+  /** Call this before each tick. Sends the snapshots of the previous one, even if the standbys do not have it yet. */
   beginTick(tick: number): void {
     this.flush()
     this.parts.commit?.begin(tick)
   }
 
-  /** Sends the waiting frames now, because the next tick begins, or because no more ticks run here. */
+  /** Sends the waiting snapshots now, because the next tick begins, or because no more ticks run here. */
   private flush(): void {
     if (this.mayAct()) {
       this.release()
-      if (this.frameTick !== NO_TICK) this.sendFrames(this.frameTick, this.frameTick - this.committedTick)
+      if (this.pendingSnapshotTick !== NO_TICK)
+        this.sendSnapshots(this.pendingSnapshotTick, this.pendingSnapshotTick - this.committedTick)
     }
-    this.forgetFrames()
+    this.clearPendingSnapshot()
   }
 
-  private forgetFrames(): void {
-    this.frameTick = NO_TICK
+  private clearPendingSnapshot(): void {
+    this.pendingSnapshotTick = NO_TICK
     this.cancelFlush?.()
     this.cancelFlush = undefined
   }
@@ -124,7 +125,7 @@ export class RoomOutput {
   }
 
   /** Sends the removed players their last snapshot, and closes their connections. */
-  private sendAway(): void {
+  private disconnectDismissed(): void {
     // If a player has left by itself, its connection is closed already.
     const connected = this.dismissed.splice(0).filter(({ player }) => player.connection.isOpen)
     if (connected.length === 0) return
@@ -135,18 +136,18 @@ export class RoomOutput {
   private sendLast(players: readonly ServerPlayer[]): void {
     const { replication, time } = this.parts
     const { tick } = this
-    replication.behind = Math.max(0, tick - this.committedTick)
+    replication.uncommittedTicks = Math.max(0, tick - this.committedTick)
     replication.sendLast(players, tick, time.nowMs(), time.dueMs(tick))
   }
 
   /** Call this before the connections close. Sends everything that waits, and the last snapshot. */
   finish(): void {
-    const speaks = this.mayAct()
+    const maySend = this.mayAct()
     this.isOver = true
-    this.parts.commit?.close(speaks)
-    this.forgetFrames()
-    this.sendAway()
-    if (speaks) this.sendLast(this.parts.players)
+    this.parts.commit?.close(maySend)
+    this.clearPendingSnapshot()
+    this.disconnectDismissed()
+    if (maySend) this.sendLast(this.parts.players)
   }
 
   /** Call this after each tick, once the tick is in the history and was sent to the standbys. */
@@ -154,22 +155,22 @@ export class RoomOutput {
     const { news, features, commit, time } = this.parts
     this.tick = tick
     // If this shard has lost its lease during this tick, it sends nothing now.
-    const speaks = this.mayAct()
-    if (speaks) {
-      this.sendBrief(tick - 1)
+    const maySend = this.mayAct()
+    if (maySend) {
+      this.sendShortLived(tick - 1)
       news.changes.tellAll()
-      this.sendApplied(tick % this.gotTicks === 0)
-      if (this.dismissed.length > 0) this.sendAway()
+      this.sendMessageAcks(tick % this.messageAckTicks === 0)
+      if (this.dismissed.length > 0) this.disconnectDismissed()
     }
     features.emit('sealed', tick)
     commit?.end(tick)
-    this.frameTick = tick
-    if (commit !== undefined || !speaks) this.parts.replication.prepare(tick)
-    if (!speaks) return
+    this.pendingSnapshotTick = tick
+    if (commit !== undefined || !maySend) this.parts.replication.prepare(tick)
+    if (!maySend) return
     this.release()
-    if (this.frameTick === NO_TICK) return
-    if (tick - this.committedTick > SOON_HELD_TICKS) this.flush()
-    else if (time.groupTicks > 1 && tick % time.groupTicks === 0)
+    if (this.pendingSnapshotTick === NO_TICK) return
+    if (tick - this.committedTick > MAX_STANDBY_LAG_TICKS) this.flush()
+    else if (time.batchTicks > 1 && tick % time.batchTicks === 0)
       this.cancelFlush = this.timer?.wakeAt(time.dueMs(tick + 1), this.flushLate)
   }
 
@@ -186,49 +187,49 @@ export class RoomOutput {
   private release(): void {
     this.parts.commit?.release()
     const { committedTick } = this
-    if (this.frameTick !== NO_TICK && this.frameTick <= committedTick) {
-      this.sendFrames(this.frameTick, 0)
-      this.forgetFrames()
+    if (this.pendingSnapshotTick !== NO_TICK && this.pendingSnapshotTick <= committedTick) {
+      this.sendSnapshots(this.pendingSnapshotTick, 0)
+      this.clearPendingSnapshot()
     }
     this.parts.features.emit('published', committedTick < this.tick ? committedTick : this.tick)
   }
 
   /** Sends an extra snapshot for entities that live only between two usual ones. An overloaded room sends none. */
-  private sendBrief(tick: number): void {
+  private sendShortLived(tick: number): void {
     const { replication, players, time } = this.parts
     if (time.pace.governor.level > 0) return
-    replication.behind = this.parts.commit === undefined ? 0 : Math.max(0, tick - this.committedTick)
-    replication.sendBrief(players, tick, time.nowMs(), time.dueMs(tick))
+    replication.uncommittedTicks = this.parts.commit === undefined ? 0 : Math.max(0, tick - this.committedTick)
+    replication.sendShortLived(players, tick, time.nowMs(), time.dueMs(tick))
   }
 
-  private sendFrames(tick: number, behind: number): void {
+  private sendSnapshots(tick: number, behind: number): void {
     // `finish` sends the last one.
     const { match, replication, players, time, end } = this.parts
     const { governor } = time.pace
     if (end.reason !== undefined) return
     const { ticksPerSnapshot } = match.game
-    // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, a frame would have to contain the whole world.
+    // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, a packet would have to contain the whole world.
     const divisor = Math.min(governor.snapshotDivisor, Math.floor(MAX_WINDOW_TICKS / ticksPerSnapshot))
     const everyTicks = ticksPerSnapshot * divisor
     const { level } = governor
-    replication.groupTicks = time.groupTicks
+    replication.batchTicks = time.batchTicks
     if (replication.isDue(tick, everyTicks, level)) {
-      replication.behind = behind
+      replication.uncommittedTicks = behind
       replication.send(players, tick, time.nowMs(), time.dueMs(tick), level, everyTicks)
     }
     this.parts.features.emit('sent', tick, level > 0 ? everyTicks : 1)
   }
 
   /** Tells clients how many of their messages were handled, so that they need not keep these messages any longer. */
-  private sendApplied(isDue: boolean): void {
+  private sendMessageAcks(isDue: boolean): void {
     const { players } = this.parts
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
       if (player === undefined || !player.connection.isOpen) continue
       const { messages, connection } = player
       if (messages.applied === messages.reported) continue
-      // While a player rests, the room may rest, too. Whether it does must not show.
-      if (!isDue && player.snapshots.rest.tick < 0 && messages.unconfirmed < CONFIRMED_COST) continue
+      // While a player is idle, the room may go idle, too. Whether it does must not show.
+      if (!isDue && player.snapshots.idle.tick < 0 && messages.unconfirmed < CONFIRMED_COST) continue
       messages.unconfirmed = 0
       const { applied, inherited, reported } = messages
       messages.reported = applied

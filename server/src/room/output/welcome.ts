@@ -1,7 +1,7 @@
 /** Builds the welcome, the first message that a client gets from its room. */
 import { type PlainObject, revisionNote, type WelcomeMessage, type World } from '@tickmesh/shared/internal'
-import { madeWith } from '../api/made-with.ts'
-import { offersInputs } from '../connection/asked-inputs.ts'
+import { creationOptions } from '../api/creation-options.ts'
+import { offersInputs } from '../connection/remote-input-sender.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 
@@ -24,7 +24,7 @@ export function welcomeOf(
 ): Omit<WelcomeMessage, 'players'> {
   const { tickRate, maxPlayers } = world.game
   const { messagesAhead: ahead, epoch, publicSeed: seed, maxRewindMs, restartMs } = options
-  const created = seat === 0 ? undefined : madeWith(options.created)
+  const created = seat === 0 ? undefined : creationOptions(options.created)
   return {
     t: 'welcome',
     seat,

@@ -1,6 +1,6 @@
 /**
  * Tells clients who has joined, who has left, who has lost the connection, and which attributes have changed. They get
- * this after each tick, or before the next message to them: when a page handles a message, it finds the attributes and
+ * this after each tick, or before the next message to them: when a client handles a message, it finds the attributes and
  * players that the game's server code had when it sent the message.
  */
 

@@ -5,10 +5,10 @@
 import { NetError } from '@tickmesh/shared'
 import { is, MAX_TEAM, type World } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
-import type { Stay } from '../api/late-call.ts'
-import { isName, isSeat } from '../state/note-values.ts'
-import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
-import { KeptRows, table } from '../state/table.ts'
+import type { Stay } from '../api/late-call-guard.ts'
+import { isName, isSeat } from '../state/note-validators.ts'
+import { ReplicatedTable, table } from '../state/replicated-table.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/state-owner.ts'
 
 /** The roster of a ranked match. */
 export interface RatedTeams {
@@ -40,16 +40,16 @@ export const TEAMS = table<{ readonly seat: number; readonly team: number | stri
   kind: 'team',
   lasts: 'session',
   fields: { seat: is(isSeat), team: is(isSimple) },
-  most: 1_000,
+  max: 1_000,
   refusal(rows, { game }) {
     const odd = game.teams && rows.find(({ team }) => !isTeam(team))
     return odd && `player.team is ${JSON.stringify(odd.team)}, but a game with teamOnly needs a whole number there`
   },
 })
 
-export class PlayerTeams implements RoomPart {
+export class PlayerTeams implements StateOwner {
   readonly state = TEAMS
-  readonly #kept = new KeptRows(TEAMS)
+  readonly #kept = new ReplicatedTable(TEAMS)
   readonly #players: readonly TeamMember[]
   /** By player and not by seat, because an `async` `onLeave` may ask when the seat has its next player. */
   readonly #teams = new WeakMap<TeamMember, number>()
@@ -79,12 +79,12 @@ export class PlayerTeams implements RoomPart {
     this.#put(player, this.#ranked()?.teamOf(player.who.identity) ?? 0)
   }
 
-  note(notes: Note[], which: 'all' | 'changes'): void {
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
     this.#kept.note(notes, which)
   }
 
   /** Shards up to b2cfbdd0 do not note teams. The world's column or the roster has them then. */
-  adopt({ ledger }: Arrival): void {
+  adopt({ ledger }: ResumeContext): void {
     const { game, ints } = this.#world
     for (const player of this.#players) {
       const noted = ledger.of(TEAMS).get(player.seat)?.team as number | undefined

@@ -4,7 +4,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame, Link } from '@tickmesh/shared/internal'
-import type { LateCalls, Stay } from '../api/late-call.ts'
+import type { LateCallGuard, Stay } from '../api/late-call-guard.ts'
 import type { Player } from '../api/rules-api.ts'
 import { ClientSnapshots } from '../connection/client-snapshots.ts'
 import { type ConnectionOptions, PlayerConnection } from '../connection/player-connection.ts'
@@ -14,11 +14,11 @@ import { AttributeSet } from '../match/attribute-set.ts'
 import type { PlayerTeams } from './player-team.ts'
 import type { Newcomer, Reservation } from './resume-token.ts'
 import { type PlayerWatches, RulesPlayer } from './rules-player.ts'
-import type { KeptSession } from './sessions.ts'
+import type { ReplicatedSession } from './session-state.ts'
 
 export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
   /** Undefined for spectators. */
-  readonly lateCalls?: LateCalls
+  readonly lateCalls?: LateCallGuard
   /** Undefined for spectators. */
   readonly teams?: PlayerTeams
   /** Undefined for spectators, and unless the game is `watchable`. */
@@ -51,10 +51,10 @@ export class ServerPlayer {
   hasSat = false
   /**
    * True from the loss of the connection until the player is back. It stays true if the grace time runs out. It is false
-   * while the room waits for the player after a move or a takeover, although the player has no connection then.
+   * while the room waits for the player after a migration or a takeover, although the player has no connection then.
    */
   away = false
-  /** For how many ticks the player has been away. `Absences` sets it. */
+  /** For how many ticks the player has been away. `DisconnectedPlayers` sets it. */
   awayTicks = 0
   /** The first tick that may carry out the player's pending join or leave. See `RoomTime.tickOfArrival`. */
   changeTick = 0
@@ -82,7 +82,7 @@ export class ServerPlayer {
   }
 
   /** Restores what another shard knew about this player. The client connects later. */
-  restore({ played, heard, said, saidCount }: KeptSession, nowMs: number): void {
+  restore({ played, heard, said, saidCount }: ReplicatedSession, nowMs: number): void {
     this.seated = true
     this.hasSat = true
     this.known.isListed = true

@@ -1,10 +1,11 @@
 /** The `player` object that the game's server code gets. */
 import { NetError } from '@tickmesh/shared'
 import { FULL_TEXTS, nameHabits, type PlainObject, printAsPlain } from '@tickmesh/shared/internal'
-import type { Stay } from '../api/late-call.ts'
+import type { Stay } from '../api/late-call-guard.ts'
 import type { Player, PlayerStats, WatchOptions } from '../api/rules-api.ts'
 import type { ClientSnapshots } from '../connection/client-snapshots.ts'
 import type { PlayerConnection } from '../connection/player-connection.ts'
+import type { PlayerInput } from '../inputs/player-input.ts'
 import {
   ACK_IMPOSSIBLE,
   DELAY_TOO_LONG,
@@ -12,8 +13,7 @@ import {
   INPUT_IGNORED,
   PRESS_TOO_FAST,
   STAMP_CLAMPED,
-} from '../inputs/plausibility.ts'
-import type { PlayerInput } from '../inputs/player-input.ts'
+} from '../inputs/suspicion-counters.ts'
 import type { AttributeSet } from '../match/attribute-set.ts'
 import type { PlayerTeams } from './player-team.ts'
 import type { Newcomer } from './resume-token.ts'
@@ -139,8 +139,8 @@ export class RulesPlayer implements Player {
     const { totals } = input.plausibility
     const seconds = Math.max(1, (this.#clock.nowMs() - this.#joinedAtMs) / 1000)
     return {
-      rttMs: snapshots.trip.meanMs,
-      jitterMs: snapshots.trip.jitterMs,
+      rttMs: snapshots.rtt.meanMs,
+      jitterMs: snapshots.rtt.jitterMs,
       marginMs: input.buffer.usualMarginMs,
       lateInputs: input.buffer.late.inputs,
       ignoredInputs: totals[INPUT_IGNORED] ?? 0,

@@ -4,32 +4,32 @@
  */
 import { isThenable } from '../../log/call-guarded.ts'
 import { failureLine } from '../../log/failure-line.ts'
-import { LateCallError, LateCalls, type Stay } from '../api/late-call.ts'
+import { LateCallError, LateCallGuard, type Stay } from '../api/late-call-guard.ts'
 import type { UntypedRules } from '../api/rules.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import type { GameChecks } from './game-checks.ts'
-import { RunningCalls } from './running-calls.ts'
+import { PendingAsyncHooks } from './pending-async-hooks.ts'
+import type { RulesDiagnostics } from './rules-diagnostics.ts'
 
 export class Hooks {
   readonly rules: UntypedRules
   room: object = {}
-  readonly checks: GameChecks
-  readonly lateCalls: LateCalls
+  readonly checks: RulesDiagnostics
+  readonly lateCalls: LateCallGuard
   /** True once another shard runs the room. */
   isElsewhere = false
-  readonly calls = new RunningCalls()
+  readonly calls = new PendingAsyncHooks()
   /** Tells one call of the rules from the next. It wraps around, and so stays a small integer. */
   callId = 0
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
 
-  constructor(rules: UntypedRules, checks: GameChecks, options: RoomOptions) {
+  constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions) {
     this.rules = rules
     this.checks = checks
     this.options = options
-    this.lateCalls = new LateCalls(options)
+    this.lateCalls = new LateCallGuard(options)
   }
 
   nextCall(): void {

@@ -9,9 +9,9 @@ import { isThenable } from '../../log/call-guarded.ts'
 import { LimitError } from '../api/limit-error.ts'
 import type { Timer } from '../api/rules-api.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import { ANY_DATA, COUNT, NAME } from '../state/note-values.ts'
-import type { Arrival, Note, RoomPart } from '../state/room-part.ts'
-import { KeptRows, table } from '../state/table.ts'
+import { ANY_DATA, COUNT, NAME } from '../state/note-validators.ts'
+import { ReplicatedTable, table } from '../state/replicated-table.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/state-owner.ts'
 import type { Hooks } from './hooks.ts'
 
 /** A timer that runs a function of `rules.timers`. */
@@ -58,19 +58,19 @@ export const TIMERS = table<NamedTimer>({
   kind: 'timer',
   lasts: 'world',
   fields: { id: COUNT, dueTick: COUNT, everyTicks: COUNT, name: NAME, data: ANY_DATA },
-  most: MAX_TIMERS,
+  max: MAX_TIMERS,
   refusal(timers, { rules }) {
     const name = timers.find(({ name }) => rules.timers?.[name] === undefined)?.name
     return name && `the timer "${name}" runs, but there is no rules.timers.${name} any more`
   },
 })
 
-export class TickTimers implements RoomPart {
+export class TickTimers implements StateOwner {
   readonly state = TIMERS
   observer: CallbackObserver | undefined = undefined
   /** All timers, sorted by when they are due. The next timer is at the end. */
   private readonly waiting: Waiting[] = []
-  private readonly named = new KeptRows<NamedTimer, Waiting>(TIMERS)
+  private readonly named = new ReplicatedTable<NamedTimer, Waiting>(TIMERS)
   private readonly tickRate: number
   private readonly hooks: Hooks
   private readonly room: { wake(): void }
@@ -91,9 +91,9 @@ export class TickTimers implements RoomPart {
     return this.waiting.at(-1)?.dueTick
   }
 
-  /** How many timers wait, and the `most` that are due first. */
-  upcoming(most: number): { count: number; next: NamedTimer[] } {
-    const next = this.waiting.slice(-most).map((timer) => ({ ...timer, name: timer.name || `${timer.run}` }))
+  /** How many timers wait, and the `max` that are due first. */
+  upcoming(max: number): { count: number; next: NamedTimer[] } {
+    const next = this.waiting.slice(-max).map((timer) => ({ ...timer, name: timer.name || `${timer.run}` }))
     return { count: this.waiting.length, next: next.reverse() }
   }
 
@@ -127,13 +127,13 @@ export class TickTimers implements RoomPart {
   }
 
   /** Copies keep the timers in the order of their notes, which must be that in which they run. */
-  note(notes: Note[], which: 'all' | 'changes'): void {
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
     if (which === 'changes') return this.named.note(notes, which)
     for (const timer of this.waiting.toReversed()) if (timer.id !== 0) notes.push(TIMERS.noteOf(timer))
   }
 
   /** Overdue timers run in the next tick. */
-  adopt({ ledger }: Arrival): void {
+  adopt({ ledger }: ResumeContext): void {
     for (const timer of ledger.rowsOf(TIMERS)) this.startNamed(timer)
     this.options.adoptedTimers?.set(this.options.id, this)
   }
@@ -215,7 +215,7 @@ export class TickTimers implements RoomPart {
     this.observer?.ended(timer)
   }
 
-  /** Rules may keep a `Timer` in a variable, while the match goes on in a new room of this process. */
+  /** Rules may keep a `Timer` in a variable, while the match resumes in a new room of this process. */
   private cancelInNextRoom({ id, name }: Waiting): void {
     if (id === 0) return
     const { id: room, adoptedTimers, log } = this.options

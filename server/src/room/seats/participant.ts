@@ -3,15 +3,15 @@
  * new participant, and the old one has no effect any more.
  */
 import type { CloseReason } from '@tickmesh/shared'
-import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
-import type { MessageAllowance } from '../messages/message-inbox.ts'
+import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
+import type { MessageQuota } from '../messages/message-inbox.ts'
 import type { ServerPlayer } from '../players/player.ts'
 
 export interface Participant {
   readonly player: ServerPlayer
   readonly roomId: string
   /** Keeps input messages until the room's next tick. Undefined for spectators, whose messages are read at once. */
-  readonly arrived?: ArrivedInputs
+  readonly arrived?: InputPacketQueue
   /** True if messages over this connection are ignored, because the player has left or has another connection. */
   readonly ended: boolean
   /** Call this when a message shows that the client has received its welcome. */
@@ -25,11 +25,11 @@ export interface Participant {
     index: number,
     values: Readonly<Record<string, unknown>>,
     byteLength: number,
-    allowance: MessageAllowance,
+    allowance: MessageQuota,
   ): boolean
   /** The time by which clients set their clock, in ms. In a cluster it is the same on all shards. */
   serverMs(): number
-  /** Ends the player's rest. Undefined for spectators, who never rest. */
+  /** Ends the player's idle period. Undefined for spectators, who never go idle. */
   wake?(): void
   /** Handles a `held` message. Undefined for spectators, who predict nothing. */
   askForInputs?(inputs: number): void

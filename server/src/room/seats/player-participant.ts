@@ -3,15 +3,15 @@
  * effect on the player any more, not even when it ends.
  */
 import type { CloseReason } from '@tickmesh/shared'
-import { AskedInputs, offersInputs } from '../connection/asked-inputs.ts'
 import { acknowledgeByPing } from '../connection/client-snapshots.ts'
-import type { WireTools } from '../connection/wire-tools.ts'
-import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
+import type { GameCodecs } from '../connection/game-codecs.ts'
+import { offersInputs, RemoteInputSender } from '../connection/remote-input-sender.ts'
+import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomTime } from '../match/room-time.ts'
-import type { MessageAllowance, MessageInbox } from '../messages/message-inbox.ts'
+import type { MessageInbox, MessageQuota } from '../messages/message-inbox.ts'
+import { endIdle } from '../players/idle-player.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { endRest } from '../players/resting-player.ts'
 import type { Replication } from '../snapshots/replication.ts'
 import type { Participant } from './participant.ts'
 import type { Seats } from './seats.ts'
@@ -20,10 +20,10 @@ export interface SeatParts {
   readonly match: Match
   readonly time: RoomTime
   readonly seats: Seats
-  readonly arrived: ArrivedInputs
+  readonly arrived: InputPacketQueue
   readonly inbox: MessageInbox
   readonly replication: Replication
-  readonly tools: WireTools
+  readonly tools: GameCodecs
 }
 
 export class PlayerParticipant implements Participant {
@@ -31,22 +31,22 @@ export class PlayerParticipant implements Participant {
   readonly roomId: string
   private readonly parts: SeatParts
   private readonly link: ServerPlayer['connection']['link']
-  private readonly isInAdvance: boolean
+  private readonly isPreconnected: boolean
   /** What the client had acknowledged on its earlier connection, if that still counts; otherwise -1. */
   private readonly earlierAckTick: number
-  private isKnownToHear = false
+  private isWelcomeConfirmed = false
 
-  /** `isInAdvance`: the client sends inputs before it has a welcome, as in a migration or a switch of transports. */
-  constructor(parts: SeatParts, player: ServerPlayer, roomId: string, isInAdvance: boolean) {
+  /** `isPreconnected`: the client sends inputs before it has a welcome, as in a migration or a switch of transports. */
+  constructor(parts: SeatParts, player: ServerPlayer, roomId: string, isPreconnected: boolean) {
     this.parts = parts
     this.player = player
-    this.isInAdvance = isInAdvance
+    this.isPreconnected = isPreconnected
     this.earlierAckTick = player.snapshots.ackTick
     this.link = player.connection.link
     this.roomId = roomId
   }
 
-  get arrived(): ArrivedInputs {
+  get arrived(): InputPacketQueue {
     return this.parts.arrived
   }
 
@@ -57,10 +57,10 @@ export class PlayerParticipant implements Participant {
 
   welcomeReceived(): void {
     const { connection, snapshots, who } = this.player
-    if (this.isKnownToHear || connection.welcome !== 'sent') return
-    // An input proves that the client has the welcome. But a client that connected in advance must acknowledge a frame.
-    if (this.isInAdvance && snapshots.ackTick <= this.earlierAckTick) return
-    this.isKnownToHear = true
+    if (this.isWelcomeConfirmed || connection.welcome !== 'sent') return
+    // An input proves that the client has the welcome. But a client that connected in advance must acknowledge a snapshot.
+    if (this.isPreconnected && snapshots.ackTick <= this.earlierAckTick) return
+    this.isWelcomeConfirmed = true
     who.pass?.secretArrived()
   }
 
@@ -71,10 +71,10 @@ export class PlayerParticipant implements Participant {
     if (!player.seated || match.isOver || time.areInputsClosed) return true
     time.handle.wake()
     if (!player.input.receive(bytes, tools, match.tick, time, this.link.ordered)) return false
-    if (player.snapshots.ackTick < 0) replication.buildOn(player, tools.inputHead.ackTick, !this.isInAdvance)
+    if (player.snapshots.ackTick < 0) replication.adoptBaseline(player, tools.inputHead.ackTick, !this.isPreconnected)
     replication.readHead(player, tools.inputHead)
     if (player.input.hasPlayed) seats.hasPlayed = true
-    seats.returning.spoke(player)
+    seats.reconnecting.inputReceived(player)
     return true
   }
 
@@ -89,7 +89,7 @@ export class PlayerParticipant implements Participant {
     index: number,
     values: Readonly<Record<string, unknown>>,
     byteLength: number,
-    allowance: MessageAllowance,
+    allowance: MessageQuota,
   ): boolean {
     this.player.stay.wakeRoom?.()
     return this.parts.inbox.receive(this.player, index, values, byteLength, allowance)
@@ -102,14 +102,14 @@ export class PlayerParticipant implements Participant {
 
   wake(): void {
     this.player.stay.wakeRoom?.()
-    endRest(this.player, this.parts.match)
+    endIdle(this.player, this.parts.match)
   }
 
   askForInputs(inputs: number): void {
     const { game } = this.parts.match
     if (this.ended || !offersInputs(game)) return
-    this.player.snapshots.asked = new AskedInputs(game, this.player.seat, inputs)
-    // The client uses the inputs with its next frame.
+    this.player.snapshots.remoteInputs = new RemoteInputSender(game, this.player.seat, inputs)
+    // The client uses the inputs with its next snapshot.
     this.wake()
   }
 

@@ -1,20 +1,20 @@
 /** Adds up a room's counters since it was created, including those of players who have left. */
-import type { PlayCounts } from '../../log/play-counts.ts'
+import type { GameplayCounters } from '../../log/gameplay-counters.ts'
 import type { Player, RoomStats } from '../api/rules-api.ts'
 
-type InputCounts = Pick<PlayCounts, 'lateInputs' | 'ignoredInputs' | 'refusedPresses' | 'clampedStamps'>
+type InputCounts = Pick<GameplayCounters, 'lateInputs' | 'ignoredInputs' | 'refusedPresses' | 'clampedStamps'>
 
 interface CountedPlayer {
   readonly forRules: Player
   readonly input: { readonly buffer: { readonly late: { readonly corrections: number } } }
 }
 
-export function addPlayer(sum: PlayCounts, { forRules, input }: CountedPlayer): void {
+export function addPlayer(sum: GameplayCounters, { forRules, input }: CountedPlayer): void {
   addInputs(sum, forRules.stats)
   sum.corrections += input.buffer.late.corrections
 }
 
-function addInputs(sum: PlayCounts, stats: InputCounts): void {
+function addInputs(sum: GameplayCounters, stats: InputCounts): void {
   sum.lateInputs += stats.lateInputs
   sum.ignoredInputs += stats.ignoredInputs
   sum.refusedPresses += stats.refusedPresses
@@ -23,8 +23,8 @@ function addInputs(sum: PlayCounts, stats: InputCounts): void {
 
 /** `past` are the counters of players who have left. Metrics call this for every room, so it makes no objects. */
 export function addRoom(
-  sum: PlayCounts,
-  { past, players }: { readonly past: PlayCounts; readonly players: readonly CountedPlayer[] },
+  sum: GameplayCounters,
+  { past, players }: { readonly past: GameplayCounters; readonly players: readonly CountedPlayer[] },
   stats: RoomStats,
 ): void {
   addInputs(sum, past)

@@ -7,28 +7,28 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/call-guarded.ts'
 import { turnedAway } from '../../log/failure-line.ts'
-import { noPlayCounts } from '../../log/play-counts.ts'
+import { zeroGameplayCounters } from '../../log/gameplay-counters.ts'
 import type { Player } from '../api/rules-api.ts'
 import type { OutputCommit } from '../connection/output-commit.ts'
-import { MAY_COME_BACK, NO_LINK, packToClient } from '../connection/player-connection.ts'
+import { NO_LINK, packToClient, RECONNECTABLE_CODES } from '../connection/player-connection.ts'
 import type { Features } from '../extension/features.ts'
-import type { ArrivedInputs } from '../inputs/arrived-inputs.ts'
+import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTime } from '../match/room-time.ts'
 import { continuePresses, releaseEntities, setPresent } from '../match/seat-columns.ts'
 import type { MessageInbox } from '../messages/message-inbox.ts'
-import type { RoomNews } from '../output/room-news.ts'
+import type { RoomNotifier } from '../output/room-notifier.ts'
 import { ServerPlayer } from '../players/player.ts'
 import type { PlayerTeams } from '../players/player-team.ts'
 import type { Newcomer } from '../players/resume-token.ts'
-import type { KeptSession } from '../players/sessions.ts'
+import type { ReplicatedSession } from '../players/session-state.ts'
 import type { Hooks } from '../rules/hooks.ts'
-import { type Absence, Absences } from './absences.ts'
-import { AwaitedJoins } from './awaited-joins.ts'
-import { FreeSeats, noSeat } from './free-seats.ts'
-import { ReturningPlayers } from './returning-players.ts'
+import { DisconnectedPlayers, type Disconnection } from './disconnected-players.ts'
+import { PendingJoins } from './pending-joins.ts'
+import { ReconnectingPlayers } from './reconnecting-players.ts'
 import { addPlayer } from './room-counts.ts'
+import { noSeat, SeatAllocator } from './seat-allocator.ts'
 
 /**
  * If a player who has never sent an input or an acknowledgement loses its connection, its seat is kept only this long, unless the player came
@@ -40,16 +40,16 @@ export const UNPLAYED_MS = 1_000
 /** After a restart, a player has at least this long to come back, even without a grace period. */
 const AFTER_RESTART_MS = 15_000
 
-/** If a room is postponed by this much, presses have piled up in the pages. */
+/** If a room is postponed by this much, presses have piled up in the clients. */
 const STALL_MS = 200
 
 export interface SeatsParts {
   readonly match: Match
   readonly time: RoomTime
   readonly hooks: Hooks
-  readonly arrived: ArrivedInputs
+  readonly arrived: InputPacketQueue
   readonly inbox: MessageInbox
-  readonly news: RoomNews
+  readonly news: RoomNotifier
   readonly teams: PlayerTeams
   readonly features: Features
   /** Undefined in a room without standbys. */
@@ -61,13 +61,13 @@ export class Seats {
   readonly players: ServerPlayer[]
   /** The players that the game's server code can see, by seat. */
   readonly seated = new Map<number, Player>()
-  readonly free: FreeSeats
-  readonly absences: Absences
-  readonly returning = new ReturningPlayers()
+  readonly free: SeatAllocator
+  readonly disconnected: DisconnectedPlayers
+  readonly reconnecting = new ReconnectingPlayers()
   /** Players whose `async` `onJoin` still runs. */
-  readonly awaitedJoins: AwaitedJoins
+  readonly pendingJoins: PendingJoins
   /** Statistics of all players who have left, added up. */
-  readonly past = noPlayCounts()
+  readonly past = zeroGameplayCounters()
   /** True once any player has sent a usable input. */
   hasPlayed = false
   private readonly parts: SeatsParts
@@ -85,17 +85,17 @@ export class Seats {
     this.players = players
     this.parts = parts
     this.options = options
-    this.awaitedJoins = new AwaitedJoins(hooks, {
+    this.pendingJoins = new PendingJoins(hooks, {
       accept: (player) => this.accept(player),
       refuse: (player, error) => this.refuse(player, error),
     })
-    this.absences = new Absences(hooks, options.clock)
-    this.free = new FreeSeats(match, players, options.clock, hooks.lateCalls)
+    this.disconnected = new DisconnectedPlayers(hooks, options.clock)
+    this.free = new SeatAllocator(match, players, options.clock, hooks.lateCalls)
   }
 
   /** Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if all seats are taken. */
   admit(link: Link, newcomer: Newcomer): ServerPlayer | undefined {
-    this.parts.time.handle.rouse()
+    this.parts.time.handle.markActive()
     const reserved = this.free.reservedFor(newcomer)
     const seat = reserved?.seat ?? this.free.freeSeat(newcomer.wantedSeat)
     if (seat === 0) return undefined
@@ -137,21 +137,21 @@ export class Seats {
     const { connection, who } = player
     const why = connection.endReason ?? reason
     player.stay.wakeRoom?.()
-    player.snapshots.rest.tick = -1
-    player.input.buffer.restEndTick = -1
+    player.snapshots.idle.tick = -1
+    player.input.buffer.idleEndTick = -1
     connection.detach()
     if (player.leaveReason !== undefined || player.away || this.parts.match.isOver) return
     // The player's client connects to the room's new shard. A client that was still joining has to join again.
     if (this.parts.time.state === 'stopped' && player.seated) return
     const isLate = reason === NOT_BACK && this.options.isRestarted === true
     const graceMs = Math.max(this.options.graceMs, isLate ? AFTER_RESTART_MS : 0)
-    if (!player.seated || who.isBot === true || graceMs === 0 || !MAY_COME_BACK.has(why.code))
+    if (!player.seated || who.isBot === true || graceMs === 0 || !RECONNECTABLE_CODES.has(why.code))
       return this.leaveNextTick(player, why)
     who.pass?.away(true)
     connection.endReason = undefined
     const isKnown = isByServer || player.input.hasPlayed || who.ticketId !== undefined
     const keptMs = isKnown ? graceMs : Math.min(graceMs, UNPLAYED_MS)
-    this.absences.begin(player, why, keptMs, this.parts.match.tick + 1)
+    this.disconnected.begin(player, why, keptMs, this.parts.match.tick + 1)
   }
 
   private leaveNextTick(player: ServerPlayer, reason: CloseReason): void {
@@ -168,10 +168,10 @@ export class Seats {
   /** Returns whether a client with the right resume token may continue as this player. */
   mayResume(player: ServerPlayer): boolean {
     // Inputs that came over the old connection still count, and a malformed one costs the seat.
-    this.parts.arrived.read()
+    this.parts.arrived.drain()
     const { seated, leaveReason } = player
     const { endReason } = player.connection
-    const isEnding = endReason !== undefined && !MAY_COME_BACK.has(endReason.code)
+    const isEnding = endReason !== undefined && !RECONNECTABLE_CODES.has(endReason.code)
     return seated && leaveReason === undefined && !isEnding && !this.parts.match.isOver
   }
 
@@ -182,19 +182,19 @@ export class Seats {
   resume(player: ServerPlayer, link: Link, heard?: number, goesOn = false): void {
     const { time, match, news } = this.parts
     const { connection, who } = player
-    time.handle.rouse()
-    const wasMissing = this.returning.missing.delete(player)
+    time.handle.markActive()
+    const wasMissing = this.reconnecting.missing.delete(player)
     if (wasMissing || player.away) {
       who.pass?.away(false)
-      this.absences.end(player)
+      this.disconnected.end(player)
     } else {
-      this.absences.lostLink(player, connection.endReason ?? REPLACED)
+      this.disconnected.lostLink(player, connection.endReason ?? REPLACED)
       connection.end(REPLACED)
     }
     if (goesOn) connection.messages.assumeSentArrived()
     player.reconnect(link, match.tick, time.nowMs(), goesOn)
-    news.greet(player, match.tick + 1, { heard, keepsToken: wasMissing })
-    if (wasMissing) this.returning.connected(player)
+    news.sendWelcome(player, match.tick + 1, { heard, keepsToken: wasMissing })
+    if (wasMissing) this.reconnecting.connected(player)
   }
 
   /**
@@ -202,15 +202,15 @@ export class Seats {
    * player was connected to the other shard, and should soon connect to this shard. Bots ran in the other shard's process
    * and cannot come, so they leave. But after a restart, the bots of this process take their seats.
    */
-  restore(seat: number, who: Newcomer, of: KeptSession, absence: Absence | undefined): ServerPlayer {
+  restore(seat: number, who: Newcomer, of: ReplicatedSession, absence: Disconnection | undefined): ServerPlayer {
     const player = this.add(seat, who, NO_LINK)
     player.restore(of, this.parts.time.nowMs())
     this.hasPlayed ||= of.played
     this.seated.set(seat, player.forRules)
     const isReplaced = who.botIndex !== undefined && this.options.isRestarted === true
     if (who.isBot === true && !isReplaced) this.leaveNextTick(player, BOT_GONE)
-    else if (absence === undefined) this.returning.missing.add(player)
-    else this.absences.restore(player, absence)
+    else if (absence === undefined) this.reconnecting.missing.add(player)
+    else this.disconnected.restore(player, absence)
     return player
   }
 
@@ -223,7 +223,7 @@ export class Seats {
       const { isOpen } = connection
       const link = connection.detach()
       if (who.isBot === true) this.leaveNextTick(player, BOT_GONE)
-      else this.returning.missing.add(player)
+      else this.reconnecting.missing.add(player)
       if (isOpen) link.send('reliable', bye)
       // A player who was removed may still be connected, because that waited for the standbys.
       link.close(reason)
@@ -231,13 +231,13 @@ export class Seats {
   }
 
   refuseJoining(reason: CloseReason): void {
-    for (const { connection } of [...this.joining, ...this.awaitedJoins.players]) connection.end(reason)
+    for (const { connection } of [...this.joining, ...this.pendingJoins.players]) connection.end(reason)
   }
 
-  /** Players who are not back after a move or a takeover count as away from now on. */
-  endReturn(): void {
+  /** Players who are not back after a migration or a takeover count as away from now on. */
+  endReconnectWait(): void {
     this.excuseLostTime()
-    for (const player of this.returning.takeMissing())
+    for (const player of this.reconnecting.takeMissing())
       this.leave(player, player.who.isBot === true ? BOT_GONE : NOT_BACK, true)
   }
 
@@ -246,7 +246,7 @@ export class Seats {
     const { skippedTicks, rate } = this.parts.time.handle
     const lostMs = ((skippedTicks - this.excusedTicks) * 1000) / rate
     this.excusedTicks = skippedTicks
-    if (this.absences.count > 0) this.absences.prolong(lostMs)
+    if (this.disconnected.count > 0) this.disconnected.extendGrace(lostMs)
     this.lateMs += lostMs
     if (this.lateMs < STALL_MS) return
     this.lateMs = 0
@@ -264,17 +264,17 @@ export class Seats {
    */
   reportConnections(): void {
     if (this.parts.time.handle.skippedTicks !== this.excusedTicks) this.excuseLostTime()
-    if (this.absences.count > 0) {
-      this.absences.countUpTo(this.parts.match.tick)
-      for (const [player, reason] of this.absences.takeExpired()) this.leaveNextTick(player, reason)
+    if (this.disconnected.count > 0) {
+      this.disconnected.updateAwayTicks(this.parts.match.tick)
+      for (const [player, reason] of this.disconnected.takeExpired()) this.leaveNextTick(player, reason)
     }
-    this.absences.report()
+    this.disconnected.report()
   }
 
   /** Removes the players who leave, and then lets new ones in. So `onLeave` runs before `onJoin` in a tick. */
   enterAndLeave(): void {
     while (this.isDue(this.leaving)) this.remove(this.leaving.shift())
-    if (this.awaitedJoins.size > 0) this.awaitedJoins.settle(this.ranMs)
+    if (this.pendingJoins.size > 0) this.pendingJoins.settle(this.ranMs)
     for (let at = 0; this.isDue(this.joining, at); ) {
       // A player who has to wait, as for its saved character, does not hold up those behind it.
       if (this.isLoading(this.joining[at])) at++
@@ -307,7 +307,7 @@ export class Seats {
       const result = hooks.rules.onJoin?.(hooks.room, player.forRules)
       if (isThenable(result)) {
         this.hideFromRules(player)
-        return this.awaitedJoins.add(player, result, this.ranMs)
+        return this.pendingJoins.add(player, result, this.ranMs)
       }
     } catch (error) {
       return this.refuse(player, error)
@@ -341,7 +341,7 @@ export class Seats {
     if (reservation !== undefined && this.free.reservations.get(seat) === reservation)
       this.free.reservations.delete(seat)
     this.parts.news.changes.joined(player)
-    this.parts.news.greet(player, this.parts.match.tick)
+    this.parts.news.sendWelcome(player, this.parts.match.tick)
     this.parts.features.emit('joined', player)
   }
 
@@ -349,8 +349,8 @@ export class Seats {
   private showToRules(player: ServerPlayer): void {
     player.seated = true
     player.snapshots.firstTick = this.parts.match.tick
-    player.snapshots.lastFrameTick = this.parts.match.tick - 1
-    player.snapshots.lastFrameAtMs = this.parts.time.nowMs()
+    player.snapshots.lastSentTick = this.parts.match.tick - 1
+    player.snapshots.lastSentAtMs = this.parts.time.nowMs()
     this.seated.set(player.seat, player.forRules)
   }
 
@@ -363,7 +363,7 @@ export class Seats {
   private remove(player: ServerPlayer | undefined): void {
     if (player === undefined) return
     const { seated, leaveReason, who } = player
-    const wasJoining = this.awaitedJoins.remove(player)
+    const wasJoining = this.pendingJoins.remove(player)
     const reason = leaveReason ?? { code: 'CONNECTION_LOST', message: 'The connection ended.' }
     this.parts.features.emit('beforeLeave', reason)
     this.parts.inbox.finish(player)
@@ -373,7 +373,7 @@ export class Seats {
     this.free.leftBy(player)
     addPlayer(this.past, player)
     this.players.splice(this.players.indexOf(player), 1)
-    this.absences.forget(player)
+    this.disconnected.forget(player)
     who.pass?.gone(player.hasSat)
     if (seated || wasJoining) this.emptySeat(player)
     this.parts.features.emit('left', player)
@@ -391,7 +391,7 @@ export class Seats {
     setPresent(match.sim, player.seat, false)
   }
 
-  /** Closes all connections, because the room is lost or moved. After a move, clients know where to go. */
+  /** Closes all connections, because the room is lost or moved. After a migration, clients know where to go. */
   abandon(reason: CloseReason): void {
     const bye = reason.code === 'MOVED' ? undefined : packToClient({ t: 'bye', ...reason })
     for (const player of this.players) {
@@ -423,10 +423,10 @@ export class Seats {
   }
 
   private forgetAll(): void {
-    for (const player of this.players) this.absences.forget(player)
+    for (const player of this.players) this.disconnected.forget(player)
     for (const player of this.players) this.parts.features.emit('left', player)
     this.players.length = 0
-    this.returning.takeMissing()
+    this.reconnecting.takeMissing()
     this.free.reservations.clear()
     this.seated.clear()
   }

@@ -1,8 +1,8 @@
 /**
- * Encodes the snapshots of a room for its clients, and sends them. A frame contains only what has changed since an
+ * Encodes the snapshots of a room for its clients, and sends them. A packet contains only what has changed since an
  * earlier snapshot, its baseline.
  *
- * The middle part of a frame is the longest. Clients that have the same baseline and see the same entities share it.
+ * The middle part of a packet is the longest. Clients that have the same baseline and see the same entities share it.
  * The parts before and after it are written for each client. Spectators (seat 0) do not get the last part.
  */
 import {
@@ -20,22 +20,22 @@ import {
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
-import type { AskedInputs } from '../connection/asked-inputs.ts'
-import { FULL, NO_FRAME } from '../connection/client-snapshots.ts'
-import { BODY_AT, type FrameMemory } from '../connection/frame-memory.ts'
-import { FramePieces, type PiecedFrame } from '../connection/frame-pieces.ts'
-import type { PriorLearner } from '../connection/prior-learner.ts'
-import type { WireTools } from '../connection/wire-tools.ts'
+import { FULL, NO_SNAPSHOT } from '../connection/client-snapshots.ts'
+import type { CompressionPriorLearner } from '../connection/compression-prior-learner.ts'
+import { type FragmentedPacket, FragmentSender } from '../connection/fragment-sender.ts'
+import type { GameCodecs } from '../connection/game-codecs.ts'
+import { BODY_AT, type PacketBuffer } from '../connection/packet-buffer.ts'
+import type { RemoteInputSender } from '../connection/remote-input-sender.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { BriefEntities } from './brief-entities.ts'
-import { FrameBatch } from './frame-batch.ts'
-import { FrameBody, type ReplicationSources } from './frame-body.ts'
-import { FramePlan } from './frame-plan.ts'
-import { differInPublic, hasSecrets } from './public-part.ts'
+import { BaselineSelector } from './baseline-selector.ts'
+import { EncoderInput, type ReplicationSources } from './encoder-input.ts'
+import { PacketBatch } from './packet-batch.ts'
+import { differInPublic, hasSecrets } from './public-state.ts'
+import { ShortLivedEntities } from './short-lived-entities.ts'
 
 /** Called when a client reports that it computes the movement of some entities differently than the server. */
-export type SuspectListener = (type: string, player: ServerPlayer, wholeRoom: boolean) => void
+export type MotionMismatchListener = (type: string, player: ServerPlayer, wholeRoom: boolean) => void
 
 export interface ReplicationCounts {
   framesSent: number
@@ -45,71 +45,71 @@ export interface ReplicationCounts {
 }
 
 /** A client whose connection loses packets gets snapshots at most this many times as often as usual. */
-const MOST_EXTRA = 3
+const MAX_EXTRA = 3
 /** If this many clients compute an entity type's movement wrongly, snapshots carry that movement for all clients. */
 const SUSPECTS_FOR_ROOM = 3
-/** A client that needs a full frame at the end still gets the events of this many ticks. */
+/** A client that needs a full snapshot at the end still gets the events of this many ticks. */
 const LAST_TICKS = 2
-/** A larger full frame goes in pieces. In one message, it would keep a slow link silent for too long. */
+/** A larger full snapshot goes in fragments. In one message, it would keep a slow link silent for too long. */
 const LARGE_FULL_BYTES = 32_768
-/** The same for other frames. It is higher, because a game may send such frames all the time over fast links. */
+/** The same for other packets. It is higher, because a game may send such packets all the time over fast links. */
 const LARGE_BYTES = 131_072
-/** After a rest, this many frames of a client differ from those of a client that a secret has kept awake. */
-const WAKING_FRAMES = 3
+/** After an idle period, this many packets of a client differ from those of a client that a secret has kept awake. */
+const WAKING_SNAPSHOTS = 3
 
 export class Replication {
   readonly counts: ReplicationCounts = { framesSent: 0, framesSkipped: 0, bytesSent: 0, bodiesEncoded: 0 }
   private readonly game: CompiledGame
   private readonly encoder: SnapshotEncoder
-  private readonly memory: FrameMemory
+  private readonly memory: PacketBuffer
   private readonly history: SnapshotSource
   private readonly world: ReplicationSources['world']
   private readonly stuckMs: number
   private readonly interest: Interest | undefined
-  /** Used only with interest management: collects the frames of a tick and sends them together. */
-  private readonly batch: FrameBatch | undefined
-  private readonly plan: FramePlan
+  /** Used only with interest management: collects the packets of a tick and sends them together. */
+  private readonly batch: PacketBatch | undefined
+  private readonly baselines: BaselineSelector
   /** Not used with interest management: a prior would tell a client about the entities that are hidden from it. */
-  private readonly learner: PriorLearner | undefined
+  private readonly learner: CompressionPriorLearner | undefined
   /**
-   * In a game with secrets: for how many frames in a row the public world has changed. Only then does the learner see
-   * them, because frames in a still world go only to the players whose secrets change.
+   * In a game with secrets: for how many packets in a row the public world has changed. Only then does the learner see
+   * them, because packets in a still world go only to the players whose secrets change.
    */
-  private movingFrames: number | undefined
-  private readonly onPlainType: SuspectListener
-  private readonly body: FrameBody
-  /** Empty, except during `sendBrief`. */
-  private readonly brief: BriefEntities
+  private changingSnapshots: number | undefined
+  private readonly onMotionMismatch: MotionMismatchListener
+  private readonly body: EncoderInput
+  /** Empty, except during `sendShortLived`. */
+  private readonly shortLived: ShortLivedEntities
   private readonly head = createFrameHead()
-  /** Marks each frame, so that clients ignore those of earlier owners. Negative: there is no cluster. */
+  /** Marks each packet, so that clients ignore those of earlier owners. Negative: there is no cluster. */
   private tag: number
   private readonly extraTicks: number
   /** For each entity type: 1 if snapshots send all movement. 0 if clients compute regular movement themselves. */
   private readonly plainTypes: Uint8Array
   /** For each entity type: how many clients compute the movement of such entities differently than the server. */
-  private readonly suspects: Uint16Array
+  private readonly motionMismatches: Uint16Array
   /** How many ticks the standbys are behind. If this shard died now, the room would continue without these ticks. */
-  behind = 0
-  /** How many ticks the room runs at once. Only the last of them has frames for players. */
-  groupTicks = 1
+  uncommittedTicks = 0
+  /** How many ticks the room runs at once. Only the last of them has packets for players. */
+  batchTicks = 1
   /** How far the clients of the next `send` are behind the match. Only spectators are. */
   delayMs = 0
-  /** Gets each frame after it was sent, while a console waits for a frame. `body` is valid only during the call. */
-  tap: ((player: ServerPlayer, body: FrameBody, bytes: number) => void) | undefined = undefined
-  /** A copy of the body that was encoded last, for all clients that get it in pieces. */
+  /** Gets each packet after it was sent, while a console waits for a packet. `body` is valid only during the call. */
+  tap: ((player: ServerPlayer, body: EncoderInput, bytes: number) => void) | undefined = undefined
+  /** A copy of the body that was encoded last, for all clients that get it in fragments. */
   private keptBody: Uint8Array | undefined
-  private someLosePackets = false
-  /** True while the last frames are sent, after which the connections close. */
+  private hasLossyClients = false
+  /** True while the last packets are sent, after which the connections close. */
   private isLast = false
   /** The tick for which `interest` was prepared. */
   private begunTick = -1
 
   constructor(
     game: CompiledGame,
-    tools: WireTools,
+    tools: GameCodecs,
     sources: ReplicationSources,
     options: Pick<RoomOptions, 'stuckMs' | 'fullFramesPerSecond' | 'epoch'>,
-    onPlainType: SuspectListener,
+    onMotionMismatch: MotionMismatchListener,
   ) {
     this.game = game
     this.encoder = tools.encoder
@@ -118,36 +118,36 @@ export class Replication {
     this.world = sources.world
     this.stuckMs = options.stuckMs
     this.interest = sources.interest
-    if (sources.interest !== undefined) this.batch = new FrameBatch(this.memory, game.maxPlayers)
-    this.plan = new FramePlan(game, sources.history, options)
+    if (sources.interest !== undefined) this.batch = new PacketBatch(this.memory, game.maxPlayers)
+    this.baselines = new BaselineSelector(game, sources.history, options)
     this.learner = sources.interest === undefined ? tools.learner : undefined
-    if (this.learner !== undefined && hasSecrets(game)) this.movingFrames = 0
-    this.onPlainType = onPlainType
+    if (this.learner !== undefined && hasSecrets(game)) this.changingSnapshots = 0
+    this.onMotionMismatch = onMotionMismatch
     this.tag = epochTag(options.epoch)
     this.plainTypes = sources.interest?.plainTypes ?? new Uint8Array(game.entities.length)
-    this.suspects = new Uint16Array(game.entities.length)
-    this.brief = new BriefEntities(game)
-    this.body = new FrameBody(sources, this.plainTypes)
-    this.extraTicks = Math.ceil(game.ticksPerSnapshot / MOST_EXTRA)
+    this.motionMismatches = new Uint16Array(game.entities.length)
+    this.shortLived = new ShortLivedEntities(game)
+    this.body = new EncoderInput(sources, this.plainTypes)
+    this.extraTicks = Math.ceil(game.ticksPerSnapshot / MAX_EXTRA)
   }
 
-  /** Marks all later frames with this epoch, so that clients can tell them from those of an earlier owner. */
+  /** Marks all later packets with this epoch, so that clients can tell them from those of an earlier owner. */
   retag(epoch: EpochTriple | undefined): void {
     this.tag = epochTag(epoch)
   }
 
   /** Returns whether any client gets a snapshot of this tick. Usually there is one every `everyTicks` ticks. */
   isDue(tick: number, everyTicks: number, overload: number): boolean {
-    if (tick % this.groupTicks !== 0) return false
-    // With interest management, each client needs its own encoding. So they are spread over all ticks, or groups.
+    if (tick % this.batchTicks !== 0) return false
+    // With interest management, each client needs its own encoding. So they are spread over all ticks, or batches.
     if (this.interest !== undefined || tick % everyTicks === 0) return true
     // Clients whose connection loses packets get extra snapshots between the usual ones, if the server has time.
-    return overload === 0 && this.someLosePackets && tick % this.extraTicks === 0
+    return overload === 0 && this.hasLossyClients && tick % this.extraTicks === 0
   }
 
   /**
    * Interest management finds entities in the world itself, which `async` rules may change between two ticks. So call this
-   * at the end of a tick whose frames may be sent later.
+   * at the end of a tick whose packets may be sent later.
    */
   prepare(tick: number): void {
     if (this.interest === undefined || this.begunTick === tick) return
@@ -160,28 +160,29 @@ export class Replication {
    * Call this at the end of the tick after `tick`, before its `prepare`. If it has ended an entity that a client has never
    * got, sends this client the snapshot of `tick`, too. That comes in time, because screens show others in the past.
    */
-  sendBrief(players: readonly ServerPlayer[], tick: number, nowMs: number, dueMs: number): void {
-    const { brief, history, interest } = this
+  sendShortLived(players: readonly ServerPlayer[], tick: number, nowMs: number, dueMs: number): void {
+    const { shortLived, history, interest } = this
     const every = this.game.ticksPerSnapshot
-    if (tick % every === 0 && (interest === undefined || this.groupTicks === every)) return
+    if (tick % every === 0 && (interest === undefined || this.batchTicks === every)) return
     const earlier = history.find(tick - every + 1)
     const last = history.find(tick)
     const next = history.find(tick + 1)
     if (earlier === undefined || last === undefined || next === undefined) return
-    brief.find(earlier, last, next)
-    if (brief.count === 0) return
-    interest?.beginEarlier(tick, last, brief)
+    shortLived.find(earlier, last, next)
+    if (shortLived.count === 0) return
+    interest?.beginEarlier(tick, last, shortLived)
     this.begunTick = tick
     this.send(players, tick, nowMs, dueMs, 0, every)
-    brief.count = 0
+    shortLived.count = 0
   }
 
-  private missesBrief({ seat, snapshots }: ServerPlayer, tick: number): boolean {
-    const { brief, interest } = this
-    const { lastFrameTick, wantsFull, rest } = snapshots
-    const had = wantsFull || rest.linkTick >= tick ? undefined : this.history.find(lastFrameTick)
-    for (let n = 0; had !== undefined && n < brief.count; n++)
-      if (!brief.isIn(had, n) && (interest?.sees(seat, brief.types[n] ?? 0, brief.rows[n] ?? 0) ?? true)) return true
+  private missesShortLived({ seat, snapshots }: ServerPlayer, tick: number): boolean {
+    const { shortLived, interest } = this
+    const { lastSentTick, wantsFull, idle } = snapshots
+    const had = wantsFull || idle.linkTick >= tick ? undefined : this.history.find(lastSentTick)
+    for (let n = 0; had !== undefined && n < shortLived.count; n++)
+      if (!shortLived.isIn(had, n) && (interest?.sees(seat, shortLived.types[n] ?? 0, shortLived.rows[n] ?? 0) ?? true))
+        return true
     return false
   }
 
@@ -197,31 +198,33 @@ export class Replication {
     const current = this.history.find(tick)
     if (current === undefined) return
     const extra = overload === 0 && tick % this.extraTicks === 0
-    const spread = this.interest === undefined ? 0 : this.groupTicks
+    const spread = this.interest === undefined ? 0 : this.batchTicks
     const prior = this.learner?.priorAt(dueMs, this.delayMs)
-    if (this.movingFrames !== undefined && tick % everyTicks === 0) {
+    if (this.changingSnapshots !== undefined && tick % everyTicks === 0) {
       const moves = differInPublic(this.game, this.history.find(tick - everyTicks) ?? current, current)
-      this.movingFrames = moves ? this.movingFrames + 1 : 0
+      this.changingSnapshots = moves ? this.changingSnapshots + 1 : 0
     }
-    this.plan.begin()
-    this.someLosePackets = false
+    this.baselines.begin()
+    this.hasLossyClients = false
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
       // A bot reads the room's history. It needs a turn only so that interest management finds what it sees.
       if (player === undefined || (player.input.direct !== undefined && this.interest === undefined)) continue
       const { snapshots, connection } = player
-      if (snapshots.pieces !== undefined) this.sendPieces(player, nowMs)
-      if (!connection.link.ordered && snapshots.path.lossy) this.someLosePackets = true
+      if (snapshots.fragments !== undefined) this.sendFragments(player, nowMs)
+      if (!connection.link.ordered && snapshots.quality.lossy) this.hasLossyClients = true
       const isDue =
-        this.brief.count > 0
-          ? this.missesBrief(player, tick)
-          : (tick + player.seat * spread) % everyTicks === 0 || (extra && this.plan.wantsExtra(player, nowMs))
+        this.shortLived.count > 0
+          ? this.missesShortLived(player, tick)
+          : (tick + player.seat * spread) % everyTicks === 0 || (extra && this.baselines.wantsExtra(player, nowMs))
       const skipped = snapshots.framesSkipped
-      if (connection.client.level?.isDone === false && !this.sendLevel(player, tick)) snapshots.nextBaseline = NO_FRAME
-      else if (this.isLast) snapshots.nextBaseline = this.plan.lastBaselineOf(player, tick)
-      else snapshots.nextBaseline = isDue ? this.plan.baselineOf(player, tick, nowMs) : NO_FRAME
-      snapshots.nextEarlier = this.plan.earlierOf(player, tick)
-      if (snapshots.nextBaseline !== NO_FRAME) snapshots.prior.update(prior, connection, snapshots.ackTick, tick, nowMs)
+      if (connection.client.level?.isDone === false && !this.sendLevel(player, tick))
+        snapshots.nextBaseline = NO_SNAPSHOT
+      else if (this.isLast) snapshots.nextBaseline = this.baselines.lastBaselineOf(player, tick)
+      else snapshots.nextBaseline = isDue ? this.baselines.baselineOf(player, tick, nowMs) : NO_SNAPSHOT
+      snapshots.nextEarlier = this.baselines.earlierOf(player, tick)
+      if (snapshots.nextBaseline !== NO_SNAPSHOT)
+        snapshots.prior.update(prior, connection, snapshots.ackTick, tick, nowMs)
       this.counts.framesSkipped += snapshots.framesSkipped - skipped
     }
     this.head.overload = overload
@@ -230,14 +233,15 @@ export class Replication {
     this.body.level = this.world.level
     this.body.physicsRevision = this.world.physicsRevision
     this.body.tick = tick
-    if (this.interest !== undefined) return this.sendOwnParts(players, this.interest, nowMs)
+    if (this.interest !== undefined) return this.sendFilteredSnapshots(players, this.interest, nowMs)
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (player !== undefined && player.snapshots.nextBaseline !== NO_FRAME) this.sendShared(players, i, player, nowMs)
+      if (player !== undefined && player.snapshots.nextBaseline !== NO_SNAPSHOT)
+        this.sendShared(players, i, player, nowMs)
     }
   }
 
-  /** Sends a client the next pieces of the level. Returns true if frames may follow. */
+  /** Sends a client the next pieces of the level. Returns true if packets may follow. */
   private sendLevel({ seated, connection }: ServerPlayer, tick: number): boolean {
     const level = packedLevelOf(this.world)
     if (level !== undefined && seated && connection.isWelcomed)
@@ -248,31 +252,33 @@ export class Replication {
   /** Sends connections that close now their last snapshot, reliably, because no later one can replace it. */
   sendLast(players: readonly ServerPlayer[], tick: number, nowMs: number, dueMs: number): void {
     this.isLast = true
-    // A full frame contains no events. So clients that need one get an earlier one, and then what has changed since.
+    // A full snapshot contains no events. So clients that need one get an earlier one, and then what has changed since.
     const lost =
-      this.interest === undefined ? players.filter((player) => this.plan.lastBaselineOf(player, tick) === FULL) : []
+      this.interest === undefined
+        ? players.filter((player) => this.baselines.lastBaselineOf(player, tick) === FULL)
+        : []
     const earlierMs = (LAST_TICKS * 1000) / this.game.tickRate
     if (lost.length > 0) this.send(lost, tick - LAST_TICKS, nowMs, dueMs - earlierMs, 0)
     this.send(players, tick, nowMs, dueMs, 0)
     this.isLast = false
   }
 
-  private sendOwnParts(players: readonly ServerPlayer[], interest: Interest, nowMs: number): void {
+  private sendFilteredSnapshots(players: readonly ServerPlayer[], interest: Interest, nowMs: number): void {
     const { tick } = this.body
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (player !== undefined && player.snapshots.nextBaseline !== NO_FRAME) interest.prefetch(player.seat)
+      if (player !== undefined && player.snapshots.nextBaseline !== NO_SNAPSHOT) interest.prefetch(player.seat)
     }
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (player === undefined || player.snapshots.nextBaseline === NO_FRAME) continue
+      if (player === undefined || player.snapshots.nextBaseline === NO_SNAPSHOT) continue
       this.prepare(tick)
-      this.sendOwnPart(player, interest, nowMs)
+      this.sendFilteredSnapshot(player, interest, nowMs)
     }
     this.batch?.flush()
   }
 
-  private sendOwnPart(player: ServerPlayer, interest: Interest, nowMs: number): void {
+  private sendFilteredSnapshot(player: ServerPlayer, interest: Interest, nowMs: number): void {
     const { body } = this
     const { snapshots, connection } = player
     const { nextBaseline: baselineTick, plainTypes: own } = snapshots
@@ -281,9 +287,9 @@ export class Replication {
     const isBot = player.input.direct !== undefined
     const exact = isBot || (own !== undefined && !equalTypes(own, this.plainTypes))
     body.earlier = interest.fill(viewer, baselineTick, nowMs, exact, snapshots.nextEarlier)
-    snapshots.nextBaseline = NO_FRAME
+    snapshots.nextBaseline = NO_SNAPSHOT
     if (isBot) {
-      snapshots.frameSent(body.tick, nowMs, baselineTick)
+      snapshots.snapshotSent(body.tick, nowMs, baselineTick)
       snapshots.ackTick = body.tick
       return interest.sent(viewer, 0)
     }
@@ -297,7 +303,7 @@ export class Replication {
       end = this.writeBody()
       if (own === undefined) interest.bodies.keep(this.memory.bytes, BODY_AT, end)
     }
-    this.sendFrame(player, baselineTick, end, nowMs)
+    this.sendPacket(player, baselineTick, end, nowMs)
     this.keptBody = undefined
     interest.sent(viewer, connection.bytesSent - bytesSent)
   }
@@ -312,7 +318,8 @@ export class Replication {
     body.baselineTick = baselineTick === FULL ? body.tick : baselineTick
     body.plainTypes = plainTypes
     const prior = model.snapshots.prior.entries
-    const mayTeach = this.head.overload === 0 && (this.movingFrames === undefined || this.movingFrames > WAKING_FRAMES)
+    const mayTeach =
+      this.head.overload === 0 && (this.changingSnapshots === undefined || this.changingSnapshots > WAKING_SNAPSHOTS)
     if (mayTeach && model.connection.client.takesPriors) this.learner?.see(body, nowMs)
     const end = this.writeBody(prior)
     for (let i = first; i < players.length; i++) {
@@ -322,13 +329,13 @@ export class Replication {
       if (snapshots.nextBaseline !== baselineTick || snapshots.nextEarlier !== earlierTick) continue
       if (snapshots.prior.entries !== prior || !equalTypes(snapshots.plainTypes ?? this.plainTypes, plainTypes))
         continue
-      snapshots.nextBaseline = NO_FRAME
-      this.sendFrame(player, baselineTick, end, nowMs)
+      snapshots.nextBaseline = NO_SNAPSHOT
+      this.sendPacket(player, baselineTick, end, nowMs)
     }
     this.keptBody = undefined
   }
 
-  /** Encodes the part of the frame that clients can share. Returns the offset at which it ends. */
+  /** Encodes the part of the packet that clients can share. Returns the offset at which it ends. */
   private writeBody(prior?: Uint8Array): number {
     this.counts.bodiesEncoded++
     for (;;) {
@@ -347,29 +354,29 @@ export class Replication {
     }
   }
 
-  private sendFrame(player: ServerPlayer, baselineTick: number, bodyEnd: number, nowMs: number): void {
+  private sendPacket(player: ServerPlayer, baselineTick: number, bodyEnd: number, nowMs: number): void {
     const { memory, body } = this
-    if (player.snapshots.asked !== undefined) this.sendAsked(player, player.snapshots.asked)
+    if (player.snapshots.remoteInputs !== undefined) this.sendRemoteInputs(player, player.snapshots.remoteInputs)
     const end = player.seat === 0 ? bodyEnd : this.writeTail(player.seat, bodyEnd)
     const headBytes = this.writeHead(player, baselineTick, end > bodyEnd ? bodyEnd - BODY_AT : -1, nowMs)
     const start = BODY_AT - headBytes
     for (let i = 0; i < headBytes; i++) memory.bytes[start + i] = memory.head[i] ?? 0
     const lane = baselineTick === FULL || this.isLast ? 'reliable' : 'datagram'
     const isLarge = end - start > (baselineTick === FULL ? LARGE_FULL_BYTES : LARGE_BYTES)
-    if (player.snapshots.pieces?.isInUse === true || (isLarge && player.connection.client.takesPieces)) {
+    if (player.snapshots.fragments?.isInUse === true || (isLarge && player.connection.client.takesPieces)) {
       this.keptBody ??= memory.bytes.slice(BODY_AT, bodyEnd)
       const parts = [memory.bytes.slice(start, BODY_AT), this.keptBody, memory.bytes.slice(bodyEnd, end)]
-      this.addPieces(player, { tick: body.tick, parts, isLarge, madeMs: nowMs })
+      this.addFragments(player, { tick: body.tick, parts, isLarge, madeMs: nowMs })
     } else if (this.batch?.take(player, lane, start, end) !== true)
       player.connection.link.send(lane, memory.view(start, end))
-    player.snapshots.frameSent(body.tick, nowMs, baselineTick)
+    player.snapshots.snapshotSent(body.tick, nowMs, baselineTick)
     player.connection.bytesSent += end - start
     this.counts.framesSent++
     this.counts.bytesSent += end - start
     this.tap?.(player, body, end - start)
   }
 
-  private sendAsked({ connection }: ServerPlayer, asked: AskedInputs): void {
+  private sendRemoteInputs({ connection }: ServerPlayer, asked: RemoteInputSender): void {
     // With interest management, `body.current` lacks these inputs.
     const snapshot = this.history.find(this.body.tick)
     const bytes = snapshot === undefined ? 0 : asked.send(connection.link, snapshot, this.body.part?.since)
@@ -377,79 +384,79 @@ export class Replication {
     this.counts.bytesSent += bytes
   }
 
-  private addPieces(player: ServerPlayer, frame: PiecedFrame): void {
+  private addFragments(player: ServerPlayer, packet: FragmentedPacket): void {
     const { snapshots } = player
-    snapshots.pieces ??= new FramePieces()
-    snapshots.pieces.add(frame)
-    this.sendPieces(player, frame.madeMs)
+    snapshots.fragments ??= new FragmentSender()
+    snapshots.fragments.add(packet)
+    this.sendFragments(player, packet.madeMs)
   }
 
-  private sendPieces({ snapshots, connection }: ServerPlayer, nowMs: number): void {
-    if (connection.isOpen) snapshots.pieces?.send(connection.link, nowMs, this.isLast)
-    else snapshots.pieces = undefined
+  private sendFragments({ snapshots, connection }: ServerPlayer, nowMs: number): void {
+    if (connection.isOpen) snapshots.fragments?.send(connection.link, nowMs, this.isLast)
+    else snapshots.fragments = undefined
   }
 
-  /** Writes the beginning of a frame, which is different for each client. Returns how many bytes it takes. */
+  /** Writes the beginning of a packet, which is different for each client. Returns how many bytes it takes. */
   private writeHead(player: ServerPlayer, baselineTick: number, bodyBytes: number, nowMs: number): number {
     const { head, memory } = this
     head.tick = this.body.tick
     head.baselineTick = baselineTick
-    head.usedCount = this.body.tick - player.snapshots.lastFrameTick
+    head.usedCount = this.body.tick - player.snapshots.lastSentTick
     player.input.report(head, nowMs)
-    // The inputs have been used up to the tick after this frame's.
-    if (this.brief.count > 0) head.usedMask >>>= 1
-    // A frame that waits behind others would tell the client a wrong round trip.
-    if (player.snapshots.pieces?.isThrough === false) head.echo = -1
+    // The inputs have been used up to the tick after this packet's.
+    if (this.shortLived.count > 0) head.usedMask >>>= 1
+    // A packet that waits behind others would tell the client a wrong round trip.
+    if (player.snapshots.fragments?.isThrough === false) head.echo = -1
     head.bodyBytes = bodyBytes
     head.prior = player.snapshots.prior.announced
     const writer = memory.writer.start(memory.head)
-    const isProvisional = this.behind > 0 && this.tag >= 0
+    const isProvisional = this.uncommittedTicks > 0 && this.tag >= 0
     writer.u8(isProvisional ? PROVISIONAL_SNAPSHOT : this.tag < 0 ? SNAPSHOT : TAGGED_SNAPSHOT)
     if (this.tag >= 0) writer.u8(this.tag)
-    if (isProvisional) writer.u8(this.behind < 255 ? this.behind : 255)
+    if (isProvisional) writer.u8(this.uncommittedTicks < 255 ? this.uncommittedTicks : 255)
     encodeFrameHead(writer, head, this.game.ticksPerSnapshot)
     return writer.position
   }
 
-  /** Call this when a client reports that it cannot decode frames without a new full frame. */
+  /** Call this when a client reports that it cannot decode packets without a new full snapshot. */
   requestFull(player: ServerPlayer, nowMs: number): void {
-    this.plan.requestFull(player, nowMs)
+    this.baselines.requestFull(player, nowMs)
   }
 
   /**
-   * Lets the first frame on a new connection build on a snapshot that the client has from the room's earlier owner. A
-   * full frame would lack the events since then. `hasWelcome` is false for inputs that were sent in advance.
+   * Lets the first packet on a new connection build on a snapshot that the client has from the room's earlier owner. A
+   * full snapshot would lack the events since then. `hasWelcome` is false for inputs that were sent in advance.
    */
-  buildOn({ snapshots }: ServerPlayer, ackTick: number, hasWelcome: boolean): void {
-    const { rest, firstTick, sent } = snapshots
+  adoptBaseline({ snapshots }: ServerPlayer, ackTick: number, hasWelcome: boolean): void {
+    const { idle, firstTick, sent } = snapshots
     // With interest management, only the earlier owner knew what the client has.
-    if (sent.newest > rest.linkTick || this.interest !== undefined) return
+    if (sent.newest > idle.linkTick || this.interest !== undefined) return
     if (ackTick < firstTick || !sent.has(ackTick)) return
     if (hasWelcome) snapshots.ackTick = ackTick
-    snapshots.lastFrameTick = ackTick
+    snapshots.lastSentTick = ackTick
     snapshots.wantsFull = false
   }
 
   /**
-   * Learns from an input message whether the client needs a full frame, and which entity types it computes differently
+   * Learns from an input message whether the client needs a full snapshot, and which entity types it computes differently
    * than the server: `suspectTypes` has one bit for each.
    */
   readHead(player: ServerPlayer, { needsFull, suspectTypes: bits }: InputMessageHead): void {
     const { snapshots, input } = player
-    if (needsFull) this.plan.requestFull(player, input.receivedAtMs)
-    for (let type = 0; type < this.suspects.length; type++) {
+    if (needsFull) this.baselines.requestFull(player, input.receivedAtMs)
+    for (let type = 0; type < this.motionMismatches.length; type++) {
       if ((((bits[type >> 3] ?? 0) >> (type & 7)) & 1) === 0) continue
       snapshots.plainTypes ??= this.plainTypes.slice()
       if (snapshots.plainTypes[type] === 1) continue
       snapshots.plainTypes[type] = 1
-      const count = (this.suspects[type] ?? 0) + 1
-      this.suspects[type] = count
+      const count = (this.motionMismatches[type] ?? 0) + 1
+      this.motionMismatches[type] = count
       const wholeRoom = count >= SUSPECTS_FOR_ROOM
       if (wholeRoom) {
         this.plainTypes[type] = 1
-        this.interest?.goPlain(type)
+        this.interest?.disableDeadReckoning(type)
       }
-      this.onPlainType(this.game.entities[type]?.name ?? '', player, wholeRoom)
+      this.onMotionMismatch(this.game.entities[type]?.name ?? '', player, wholeRoom)
     }
   }
 }

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
-import { parseClockMessage } from '../../../src/cluster/clock-sync/clock-message.ts'
+import { parseClockMessage } from '../../../src/cluster/clock-sync/clock-sync-messages.ts'
 import { ClusterClock } from '../../../src/cluster/clock-sync/cluster-clock.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 

@@ -5,7 +5,7 @@ import { SimulatedProcess } from '../../../../shared/test/network/simulated-proc
 import type { ClusterAddress } from '../../../src/cluster/core/shard-id.ts'
 import { Swim } from '../../../src/cluster/gossip/swim.ts'
 import type { GossipMember, SwimOptions } from '../../../src/cluster/gossip/swim-api.ts'
-import { ALL_OF_LIFEGUARD, LAN_TIMES } from '../../../src/cluster/gossip/swim-times.ts'
+import { ALL_OF_LIFEGUARD, LAN_TIMES } from '../../../src/cluster/gossip/swim-timing.ts'
 
 export interface Change {
   readonly atMs: number

@@ -4,9 +4,9 @@ import { describe, expect, it } from 'vitest'
 import { BroadcastQueue } from '../../../src/cluster/gossip/broadcast-queue.ts'
 import { MAX_MEMBERS } from '../../../src/cluster/gossip/member-table.ts'
 import { type Message, type NodeState, OUR_VERSIONS } from '../../../src/cluster/gossip/messages.ts'
-import { Packets } from '../../../src/cluster/gossip/packets.ts'
+import { PacketCodec } from '../../../src/cluster/gossip/packet-codec.ts'
 import { encodeLeaveIntent } from '../../../src/cluster/gossip/serf.ts'
-import { Streams } from '../../../src/cluster/gossip/streams.ts'
+import { StreamCodec } from '../../../src/cluster/gossip/stream-codec.ts'
 import type { Swim } from '../../../src/cluster/gossip/swim.ts'
 import {
   expectedConfirmations,
@@ -15,12 +15,12 @@ import {
   suspicionMinMs,
   suspicionTimeoutMs,
 } from '../../../src/cluster/gossip/swim-scaling.ts'
-import { LAN_TIMES } from '../../../src/cluster/gossip/swim-times.ts'
+import { LAN_TIMES } from '../../../src/cluster/gossip/swim-timing.ts'
 import { encodeTags } from '../../../src/cluster/gossip/tags.ts'
 import { addressOf, SwimNetwork, stateOf } from './swim-network.ts'
 
-const packets = new Packets()
-const streams = new Streams()
+const packets = new PacketCodec()
+const streams = new StreamCodec()
 const versions = Uint8Array.from(OUR_VERSIONS)
 const endpointOf = (index: number) => ({ ip: Uint8Array.from([10, 0, index >> 8, index & 255]), port: 7946 })
 const metaOf = (cluster?: string) => encodeTags(cluster === undefined ? { role: 'agent' } : { role: 'x', cluster })

@@ -2,13 +2,13 @@
  * Gossip in virtual time: how members join, die, leave and refute suspicions, and what the Lifeguard extensions add.
  */
 import { describe, expect, it } from 'vitest'
-import { Packets } from '../../../src/cluster/gossip/packets.ts'
+import { PacketCodec } from '../../../src/cluster/gossip/packet-codec.ts'
 import { decodeSerfMessage } from '../../../src/cluster/gossip/serf.ts'
 import type { Swim } from '../../../src/cluster/gossip/swim.ts'
-import { ALL_OF_LIFEGUARD, GAME_TIMES, LAN_TIMES } from '../../../src/cluster/gossip/swim-times.ts'
+import { ALL_OF_LIFEGUARD, GAME_TIMES, LAN_TIMES } from '../../../src/cluster/gossip/swim-timing.ts'
 import { addressOf, type Sent, SwimNetwork, stateOf } from './swim-network.ts'
 
-const reader = new Packets()
+const reader = new PacketCodec()
 const messagesOf = ({ packet }: Sent) => reader.read(packet, () => {})
 const statesOf = (swims: readonly Swim[], name: string) => [...new Set(swims.map((swim) => stateOf(swim, name)))]
 const selfOf = (swim: Swim, name: string) => swim.members.get(name)

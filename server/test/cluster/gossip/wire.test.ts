@@ -3,14 +3,14 @@ import { expect, test } from 'vitest'
 import { formatAddress, isReachable, joinAddress, parseAddress } from '../../../src/cluster/gossip/addresses.ts'
 import { decodeLzw } from '../../../src/cluster/gossip/lzw.ts'
 import type { Alive, Message, NodeState } from '../../../src/cluster/gossip/messages.ts'
-import { writeLegacy } from '../../../src/cluster/gossip/msgpack-serf.ts'
-import { Packets } from '../../../src/cluster/gossip/packets.ts'
+import { writeSerfMsgpack } from '../../../src/cluster/gossip/msgpack-serf.ts'
+import { PacketCodec } from '../../../src/cluster/gossip/packet-codec.ts'
 import { decodeSerfMessage, decodeSerfState, encodeLeaveIntent } from '../../../src/cluster/gossip/serf.ts'
-import { Streams } from '../../../src/cluster/gossip/streams.ts'
+import { StreamCodec } from '../../../src/cluster/gossip/stream-codec.ts'
 import { decodeTags, encodeTags } from '../../../src/cluster/gossip/tags.ts'
 import { golden } from './golden-vectors.ts'
 
-const packets = new Packets()
+const packets = new PacketCodec()
 const versions = Uint8Array.of(1, 5, 2, 2, 5, 5)
 const ip = Uint8Array.of(10, 0, 0, 4)
 const alive: Alive = {
@@ -29,9 +29,9 @@ function read(packet: Uint8Array): { messages: readonly Message[]; refused: stri
   return { messages, refused }
 }
 
-function map(type: number, value: Parameters<typeof writeLegacy>[1]): Uint8Array {
+function map(type: number, value: Parameters<typeof writeSerfMsgpack>[1]): Uint8Array {
   const out = [type]
-  writeLegacy(out, value)
+  writeSerfMsgpack(out, value)
   return Uint8Array.from(out)
 }
 
@@ -108,7 +108,7 @@ test('decompresses a packet of a real Serf agent', () => {
 test.each(['pushpull_reply_uncompressed', 'encrypted_tcp_plain'])(
   'decodes the push/pull message %s of a real Serf agent, and encodes it to the same bytes',
   (name) => {
-    const streams = new Streams()
+    const streams = new StreamCodec()
     const bytes = golden(name)
     const whole = streams.read(bytes)
     if (whole.kind !== 'message') throw new Error(whole.kind)
@@ -211,7 +211,7 @@ test('reads at most 255 messages and four nested wrappers from a packet', () => 
 
 test('drops invalid members from a push/pull message, and keeps the others', () => {
   const good: NodeState = { ...alive, name: 'good', state: 'alive' }
-  const streams = new Streams({ maxNodes: 10, maxBytes: 4096 })
+  const streams = new StreamCodec({ maxNodes: 10, maxBytes: 4096 })
   const poisoned = { ...good, name: 'bad', versions: Uint8Array.of(1, 5, 2, 0, 0, 0) }
   const bytes = streams.encode({
     kind: 'pushPull',
@@ -228,7 +228,7 @@ test('drops invalid members from a push/pull message, and keeps the others', () 
 })
 
 test('refuses a stream that announces too much data, before the data arrives', () => {
-  const streams = new Streams({ maxNodes: 10, maxBytes: 4096 })
+  const streams = new StreamCodec({ maxNodes: 10, maxBytes: 4096 })
   expect(streams.read(map(6, { Nodes: 11, UserStateLen: 0, Join: true }))).toEqual({ kind: 'refused', reason: 'count' })
   expect(streams.read(map(6, { Nodes: 0, UserStateLen: 5000 }))).toEqual({ kind: 'refused', reason: 'size' })
   expect(streams.read(map(8, { UserMsgLen: 5000 }))).toEqual({ kind: 'refused', reason: 'size' })
@@ -239,7 +239,7 @@ test('refuses a stream that announces too much data, before the data arrives', (
 
 test('random and damaged bytes never make a decoder throw or exceed the message limit', { tags: ['long'] }, () => {
   const names = ['compound_ping_plus_alive', 'crc_wrapped_alive', 'compressed_compound_ack_plus_alive', 'alive']
-  const streams = new Streams()
+  const streams = new StreamCodec()
   const damaged = fc
     .tuple(
       fc.constantFrom(...names, 'pushpull_reply_uncompressed'),

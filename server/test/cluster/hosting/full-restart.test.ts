@@ -1,5 +1,5 @@
 /** Tests that matches come back after a restart of all shards, however long it takes to compute their ticks again. */
-import { atOnce } from '@tickmesh/shared/internal'
+import { runToCompletion } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import type { KeptHost } from '../../../src/cluster/hosting/api.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
@@ -63,7 +63,7 @@ it('a match that cannot continue from memory continues from its journal', () => 
   store.put('main', SAVED)
   const unreadable = { ...SAVED.keyframe, journal: new Uint8Array() }
   rooms.put({ id: 'main', epoch: { generation: 1, view: 3, k: 1 }, journal: { keyframe: unreadable, records: [] } })
-  expect(atOnce(rooms.replay('main'))?.replayed).toBe(SAVED.records.at(-1)?.tick)
+  expect(runToCompletion(rooms.replay('main'))?.replayed).toBe(SAVED.records.at(-1)?.tick)
   expect(notes).toEqual([])
 })
 

@@ -4,7 +4,7 @@ import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { ShardEntries } from '../../../src/cluster/lobby/crdt/shard-entries.ts'
 import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { LOBBY_RULES } from '../../../src/cluster/lobby/lobby-rules.ts'
-import { BestRooms } from '../../../src/lobby/best-rooms.ts'
+import { TopRooms } from '../../../src/lobby/top-rooms.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
 
 const ROOMS = rounds(20_000, 200_000)
@@ -15,7 +15,7 @@ describe('the limits of a lobby', () => {
     for (const index of [1, 2, 3]) net.add(index)
     net.install(membershipOf(1, [1, 2, 3].map(lifeOf)))
     net.run(20)
-    let most = 0
+    let max = 0
     for (let round = 0; round < 10; round++) {
       for (let i = 0; i < 2_000; i++) {
         const id = `${round}-${i}`
@@ -25,7 +25,7 @@ describe('the limits of a lobby', () => {
       }
       if (round % 2 === 1) {
         net.run(1_200)
-        most = Math.max(most, net.lobby(2).status().tombstones)
+        max = Math.max(max, net.lobby(2).status().tombstones)
       }
     }
     net.run(2_000)
@@ -115,7 +115,7 @@ describe('the list of rooms', () => {
       lobby.put(roomOf(`room-${i}`, i, { mode: i % 2 === 0 ? 'duel' : 'team', code: `AB${i}` }))
     const version = lobby.version
     const listRooms = (filter: LobbyFilter) => {
-      const best = new BestRooms(filter)
+      const best = new TopRooms(filter)
       best.readAll(lobby.rooms(), () => true)
       return best.shown
     }

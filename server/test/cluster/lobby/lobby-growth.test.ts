@@ -1,10 +1,10 @@
 /** What the lobby's replication costs in a large cluster. With pushes to 3 members at a time, 13 shards are large. */
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { AllShardEntries } from '../../../src/cluster/lobby/crdt/all-shard-entries.ts'
+import { CrdtState } from '../../../src/cluster/lobby/crdt/crdt-state.ts'
 import { DotStore } from '../../../src/cluster/lobby/crdt/dot-store.ts'
-import { HashTree } from '../../../src/cluster/lobby/crdt/merkle.ts'
-import { SharedState } from '../../../src/cluster/lobby/crdt/shared-state.ts'
+import { MerkleTree } from '../../../src/cluster/lobby/crdt/merkle-tree.ts'
+import { ReplicatedShardEntries } from '../../../src/cluster/lobby/crdt/replicated-shard-entries.ts'
 import type { LobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits } from '../../../src/cluster/lobby/lobby-rules.ts'
 import { Parties } from '../../../src/cluster/lobby/parties.ts'
@@ -88,7 +88,10 @@ describe('a shard of a large cluster', () => {
 
   it('reads no entries of other shards when a room changes, and keeps the counts of each shard', () => {
     const net = started()
-    const reads = [vi.spyOn(AllShardEntries.prototype, 'shards'), vi.spyOn(AllShardEntries.prototype, 'of')]
+    const reads = [
+      vi.spyOn(ReplicatedShardEntries.prototype, 'shards'),
+      vi.spyOn(ReplicatedShardEntries.prototype, 'of'),
+    ]
     net.lobby(1).put(roomOf('room-1', 3))
     const count = reads.reduce((sum, read) => sum + read.mock.calls.length, 0)
     vi.restoreAllMocks()
@@ -178,22 +181,22 @@ describe('a large shared state', () => {
       if (message.type === 'whole' && from === lifeOf(1)) parts++
       return message
     }
-    const most = { adds: 0, parts: 0 }
+    const max = { adds: 0, parts: 0 }
     net.run(300, () => {
-      most.adds = Math.max(most.adds, adds.mock.calls.length)
-      most.parts = Math.max(most.parts, parts)
+      max.adds = Math.max(max.adds, adds.mock.calls.length)
+      max.parts = Math.max(max.parts, parts)
       adds.mockClear()
       parts = 0
     })
     adds.mockRestore()
-    expect(most).toEqual({ adds: 256, parts: 2 })
+    expect(max).toEqual({ adds: 256, parts: 2 })
     expect(lobby.parties.of('player-900')).toBeDefined()
     expectEqual(net)
   })
 
   it('does not bring back an entry that is deleted while the state is being merged', () => {
     const stateOf = (index: number) =>
-      new SharedState({
+      new CrdtState({
         shardId: lifeOf(index),
         hash: testHash,
         clusterNowMs: () => 1,
@@ -224,7 +227,7 @@ describe('parties', () => {
     const step = fc.tuple(fc.nat(11), fc.option(fc.tuple(fc.constantFrom('A', 'B', 'C'), value)), fc.boolean())
     fc.assert(
       fc.property(fc.array(step, { minLength: 10, maxLength: 40 }), (steps) => {
-        const store = new DotStore('parties', new HashTree(testHash))
+        const store = new DotStore('parties', new MerkleTree(testHash))
         const followed = partiesOf(store)
         for (const [counter, added, looks] of steps) {
           if (added === null) store.remove({ life: lifeOf(1), counter })
@@ -246,7 +249,7 @@ describe('parties', () => {
   })
 
   it('read only the party that has changed', () => {
-    const store = new DotStore('parties', new HashTree(testHash))
+    const store = new DotStore('parties', new MerkleTree(testHash))
     const parties = partiesOf(store)
     for (const n of upTo(500)) store.add(entry(n, `party-${n}`, [`player-${n}`]))
     const other = parties.party('party-2')

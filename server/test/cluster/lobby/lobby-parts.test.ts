@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Bans } from '../../../src/cluster/lobby/bans.ts'
+import { CrdtState } from '../../../src/cluster/lobby/crdt/crdt-state.ts'
 import type { OperationBody } from '../../../src/cluster/lobby/crdt/operation.ts'
-import { SharedState } from '../../../src/cluster/lobby/crdt/shared-state.ts'
 import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/cluster/lobby/lobby-rules.ts'
 import { Parties } from '../../../src/cluster/lobby/parties.ts'
@@ -11,7 +11,7 @@ import { lifeOf, testHash } from './lobby-net.ts'
 const options = { shardId: lifeOf(1), hash: testHash, limits: LOBBY_LIMITS, rules: LOBBY_RULES }
 
 function stateWithSend() {
-  const state = new SharedState({ ...options, clusterNowMs: () => 1_000 })
+  const state = new CrdtState({ ...options, clusterNowMs: () => 1_000 })
   return { ...state.stores, send: (body: OperationBody) => state.write(body) }
 }
 

@@ -1,9 +1,9 @@
 import type { ListedRoom } from '../../../src/cluster/lobby/lobby-api.ts'
-import type { CallsMessage } from '../../../src/cluster/matchmaking/call-messages.ts'
-import type { Seeker } from '../../../src/cluster/matchmaking/criteria.ts'
+import type { MatchCriteria } from '../../../src/cluster/matchmaking/criteria.ts'
 import { Matchmaker, SEATS } from '../../../src/cluster/matchmaking/matchmaker.ts'
 import type { RoomList } from '../../../src/cluster/matchmaking/open-rooms.ts'
-import { type Answer, PeerCalls } from '../../../src/cluster/matchmaking/peer-calls.ts'
+import { type Answer, PeerRpc } from '../../../src/cluster/matchmaking/peer-rpc.ts'
+import type { RpcMessage } from '../../../src/cluster/matchmaking/rpc-messages.ts'
 
 export const [A, B] = ['aaaaaaaaaaaaaaaa', 'bbbbbbbbbbbbbbbb']
 export const SEATS_IN_ROOM = 4
@@ -11,7 +11,7 @@ export const SEATS_IN_ROOM = 4
 interface Sent {
   readonly from: string
   readonly to: string
-  readonly message: CallsMessage
+  readonly message: RpcMessage
 }
 
 /**
@@ -21,7 +21,7 @@ interface Sent {
 export class Rig {
   nowMs = 0
   readonly network: Sent[] = []
-  readonly calls = new Map<string, PeerCalls>()
+  readonly calls = new Map<string, PeerRpc>()
   readonly listed = new Map<string, ListedRoom>()
   /** For each room, how many seats are taken according to its owner. */
   readonly rooms = new Map<string, number>()
@@ -58,7 +58,7 @@ export class Rig {
 
   private addShard(shardId: string): void {
     let seed = 1
-    const calls = new PeerCalls(
+    const calls = new PeerRpc(
       { shardId, random: () => seed++ },
       { send: (to, message) => this.network.push({ from: shardId, to, message }) },
     )
@@ -138,7 +138,7 @@ export class Rig {
     }
   }
 
-  seek(shardId: string, seeker: Partial<Seeker> = {}): Answer[] {
+  seek(shardId: string, seeker: Partial<MatchCriteria> = {}): Answer[] {
     const answers: Answer[] = []
     const whole = {
       players: [{ id: 'p', identity: undefined }],
@@ -155,5 +155,5 @@ export class Rig {
 export const roomOf = ([answer]: readonly Answer[]): unknown =>
   answer?.ok === true ? (answer.body as { readonly room: string }).room : answer?.code
 
-export const party = (count: number): Seeker['players'] =>
+export const party = (count: number): MatchCriteria['players'] =>
   Array.from({ length: count }, (_, at) => ({ id: `p${at}`, identity: undefined }))

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { parseCallsMessage } from '../../../src/cluster/matchmaking/call-messages.ts'
 import { SEATS } from '../../../src/cluster/matchmaking/matchmaker.ts'
-import type { Answer } from '../../../src/cluster/matchmaking/peer-calls.ts'
+import type { Answer } from '../../../src/cluster/matchmaking/peer-rpc.ts'
+import { parseRpcMessage } from '../../../src/cluster/matchmaking/rpc-messages.ts'
 import { A, B, party, Rig, roomOf, SEATS_IN_ROOM } from './match-rig.ts'
 
 describe('the matchmaker', () => {
@@ -179,6 +179,6 @@ describe('the matchmaker', () => {
       { k: 'call', id: 1, method: 'm'.repeat(99) },
       { k: 'reply', id: 1.5 },
     ])
-      expect(parseCallsMessage(value)).toBeUndefined()
+      expect(parseRpcMessage(value)).toBeUndefined()
   })
 })

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { ListedRoom } from '../../../src/cluster/lobby/lobby-api.ts'
-import { type Seeker, suitability } from '../../../src/cluster/matchmaking/criteria.ts'
+import { type MatchCriteria, suitability } from '../../../src/cluster/matchmaking/criteria.ts'
 import { RoomIndex } from '../../../src/cluster/matchmaking/room-index.ts'
 import { party } from './match-rig.ts'
 
 const EMPTY = { owner: 'new', url: '', epoch: { generation: 1, view: 1, k: 1 }, state: 'open', players: 0 } as const
-const ANYONE: Seeker = { players: party(1), attributes: {}, skill: undefined, skillRange: 300 }
+const ANYONE: MatchCriteria = { players: party(1), attributes: {}, skill: undefined, skillRange: 300 }
 const ID = fc.nat(25).map((n) => `room-${n}`)
 const SKILL = fc.nat(6).map((n) => 100 * n)
 const WANTED = { mode: fc.constantFrom('duel', 1, '1'), region: fc.constantFrom('eu', 'us') }
@@ -23,7 +23,7 @@ const ROOM: fc.Arbitrary<ListedRoom> = fc
     ),
   })
   .map((room) => ({ ...EMPTY, ...room }))
-const SEEKER: fc.Arbitrary<Seeker> = fc.record({
+const SEEKER: fc.Arbitrary<MatchCriteria> = fc.record({
   players: fc.constantFrom(party(1), party(2)),
   attributes: fc.oneof(fc.constant({}), fc.record(WANTED, { requiredKeys: [] })),
   skill: fc.option(fc.oneof(SKILL, fc.constant(250)), { nil: undefined }),
@@ -32,7 +32,7 @@ const SEEKER: fc.Arbitrary<Seeker> = fc.record({
 })
 
 /** The documented choice, by reading every room. */
-function bestOf(rooms: Iterable<ListedRoom>, seeker: Seeker, except: readonly string[]): string | undefined {
+function bestOf(rooms: Iterable<ListedRoom>, seeker: MatchCriteria, except: readonly string[]): string | undefined {
   const score = (room: ListedRoom) => suitability(room, seeker) ?? -1
   return [...rooms]
     .filter((room) => room.state === 'open' && room.attributes.private !== true && !except.includes(room.id))

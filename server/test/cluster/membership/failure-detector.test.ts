@@ -1,25 +1,29 @@
 import { expect, it } from 'vitest'
 import { FailureDetector } from '../../../src/cluster/membership/failure-detector.ts'
+import { LatenessTracker } from '../../../src/cluster/membership/lateness-tracker.ts'
 import type { Membership } from '../../../src/cluster/membership/membership.ts'
-import { Slowness } from '../../../src/cluster/membership/slowness.ts'
 
 const MEMBERS = ['aa', 'bb'].map((life) => ({ life })) as unknown as Membership['members']
 
 it('a member that has no lease for two seconds is new evidence, which makes voters tell each other at once', () => {
-  const detector = new FailureDetector('aa', { evidenceMs: 2_000, askEveryMs: 100 }, new Slowness('aa'))
-  detector.follow({ cluster: 'c', generation: 1, number: 1, members: MEMBERS, voters: ['aa', 'bb'] }, 0)
+  const detector = new FailureDetector('aa', { evidenceMs: 2_000, askEveryMs: 100 }, new LatenessTracker('aa'))
+  detector.setMembership({ cluster: 'c', generation: 1, number: 1, members: MEMBERS, voters: ['aa', 'bb'] }, 0)
   const ask = (seq: number, leaselessMs: number) => {
     const view = { generation: 1, number: 1 }
-    detector.asked('bb', { kind: 'ask', view, seq, gotSeq: seq - 1, leaselessMs }, seq * 100)
-    detector.passed(100, true)
+    detector.onLeaseRequest('bb', { kind: 'ask', view, seq, gotSeq: seq - 1, leaselessMs }, seq * 100)
+    detector.advance(100, true)
   }
   let seq = 0
   for (; seq < 30; seq++) ask(seq, 0)
   const { version } = detector
   for (let leaselessMs = 0; leaselessMs < 2_000; leaselessMs += 100) ask(seq++, leaselessMs)
-  expect([detector.of('bb'), detector.version]).toEqual([undefined, version])
+  expect([detector.evidenceAgainst('bb'), detector.version]).toEqual([undefined, version])
   for (let times = 0; times < 5; times++) ask(seq++, 2_000 + 100 * times)
-  expect([detector.of('bb'), detector.backs(), detector.version]).toEqual(['leaseless', ['bb'], version + 1])
+  expect([detector.evidenceAgainst('bb'), detector.suspects(), detector.version]).toEqual([
+    'leaseless',
+    ['bb'],
+    version + 1,
+  ])
   ask(seq, 0)
-  expect(detector.of('bb')).toBeUndefined()
+  expect(detector.evidenceAgainst('bb')).toBeUndefined()
 })

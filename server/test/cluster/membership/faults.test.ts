@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
-import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/rules.ts'
+import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
 import { type Machine, Rig } from './rig.ts'
 
 /** Causes random faults on a few machines. When the faults end, all shards must get leases again. */

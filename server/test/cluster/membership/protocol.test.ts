@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { chosenRows } from '../../../../scripts/rigs/rounds.ts'
 import { MembershipHistory } from '../../../src/cluster/consensus/history.ts'
 import { chooseVoters } from '../../../src/cluster/membership/choose-voters.ts'
+import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
 import { compareMemberships } from '../../../src/cluster/membership/membership.ts'
-import { type ChainMessage, parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
-import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/rules.ts'
+import { type HistoryMessage, parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
 import { rememberedQuorums } from '../../../src/cluster/membership/saved-membership.ts'
 import { type Machine, Rig } from './rig.ts'
 
@@ -280,7 +280,7 @@ describe('the membership history', () => {
   })
 
   it('sends up to 64 changes to a shard that is behind, or the whole membership if it lacks more', () => {
-    const sent: ChainMessage[] = []
+    const sent: HistoryMessage[] = []
     const chain = new MembershipHistory((_, message) => sent.push(message))
     chain.start({ cluster: 'c', generation: 1, number: 1, members: [member(1)], voters: [member(1).life] }, [])
     for (let i = 2; i <= 80; i++)

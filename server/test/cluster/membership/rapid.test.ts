@@ -85,7 +85,7 @@ describe(`${SIZE} members and 7 voters`, () => {
     const { rig, machines, faulty } = members(SIZE, 3, 8)
     const bad = new Set(faulty)
     rig.loss = (from, to) => (bad.has(to) || bad.has(from) ? 0.8 : undefined)
-    rig.until(() => leastMembers(machines, bad) === SIZE - faulty.length, 200_000)
+    rig.until(() => minMembers(machines, bad) === SIZE - faulty.length, 200_000)
     rig.run(5_000)
     expectOnlyTheseGone(machines, faulty)
   })
@@ -100,13 +100,13 @@ describe('50 members and 7 voters', () => {
       const { rig, machines, faulty } = members(50, 4, 1)
       const bad = new Set(faulty)
       rig.loss = (from, to) => (bad.has(ofSender ? from : to) ? 0.8 : undefined)
-      rig.until(() => leastMembers(machines, bad) === 50 - faulty.length, 1_000_000)
+      rig.until(() => minMembers(machines, bad) === 50 - faulty.length, 1_000_000)
       rig.run(5_000)
       expectOnlyTheseGone(machines, faulty)
     })
   }
 })
 
-function leastMembers(machines: readonly Machine[], bad: ReadonlySet<Machine>): number {
+function minMembers(machines: readonly Machine[], bad: ReadonlySet<Machine>): number {
   return machines.find((machine) => !bad.has(machine))?.membership.view?.members.length ?? 0
 }

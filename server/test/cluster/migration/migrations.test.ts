@@ -2,9 +2,9 @@ import fc from 'fast-check'
 import { describe, expect, it, test } from 'vitest'
 import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
-import type { MigrationCallbacks, MoveOutcome, MoveParts } from '../../../src/cluster/migration/migrate-api.ts'
+import type { MigrationCallbacks, MoveOutcome, MoveParts } from '../../../src/cluster/migration/migration-api.ts'
+import { type MigrationMessage, parseMigrationMessage } from '../../../src/cluster/migration/migration-messages.ts'
 import { Migrations } from '../../../src/cluster/migration/migrations.ts'
-import { type MoveMessage, parseMoveMessage } from '../../../src/cluster/migration/move-messages.ts'
 import type { CopiedRoom } from '../../../src/cluster/standby/standby-api.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 
@@ -24,9 +24,9 @@ class MoveRig {
   readonly taken = new Map<string, RoomEpoch>()
   readonly target: Migrations
   readonly owner: Migrations
-  mostAtOnce = 0
+  maxAtOnce = 0
   #k = 100
-  readonly #letters: { readonly to: ShardId; readonly message: MoveMessage }[] = []
+  readonly #letters: { readonly to: ShardId; readonly message: MigrationMessage }[] = []
 
   constructor(rooms: readonly string[] = ['r']) {
     for (const [at, room] of rooms.entries()) this.owned.set(room, epochOf(at + 1))
@@ -44,7 +44,7 @@ class MoveRig {
         shard.receive(from, message, this.nowMs)
       }
       for (const shard of [this.owner, this.target]) if (shard.nextMs <= this.nowMs) shard.tick(this.nowMs)
-      this.mostAtOnce = Math.max(this.mostAtOnce, this.owner.moving.size)
+      this.maxAtOnce = Math.max(this.maxAtOnce, this.owner.moving.size)
     }
   }
 
@@ -89,9 +89,9 @@ class MoveRig {
         runs: (id, epoch) => owned.set(id, epoch),
       },
     }
-    const send = (to: ShardId, message: MoveMessage) => {
+    const send = (to: ShardId, message: MigrationMessage) => {
       if (this.broken.has('link')) return
-      const parsed = parseMoveMessage(structuredClone(message))
+      const parsed = parseMigrationMessage(structuredClone(message))
       if (parsed === undefined)
         throw new Error(`the parser refuses a message that the protocol sent: ${JSON.stringify(message)}`)
       this.#letters.push({ to, message: parsed })
@@ -193,7 +193,7 @@ describe('a move', () => {
     const rig = new MoveRig(['a', 'b', 'c', 'd', 'e'])
     rig.run(1_000)
     expect(rig.outcomes).toEqual(['moved', 'moved', 'moved', 'moved', 'moved'])
-    expect(rig.mostAtOnce).toBe(2)
+    expect(rig.maxAtOnce).toBe(2)
   })
 
   it('can be aborted until the room has been stopped', () => {
@@ -213,7 +213,7 @@ describe('a move', () => {
 test('the parser returns a valid move message or nothing', () => {
   const room = { room: 'r', next: epochOf(2) }
   const view = { generation: 1, number: 1 }
-  const known: readonly MoveMessage[] = [
+  const known: readonly MigrationMessage[] = [
     { view, t: 'prepare', ...room, epoch: epochOf(1) },
     { view, t: 'arrived', ...room, players: 3 },
     { view, t: 'off', ...room },
@@ -224,17 +224,17 @@ test('the parser returns a valid move message or nothing', () => {
   ]
   const values = fc.anything({ withTypedArray: true })
   for (const message of known) {
-    expect(parseMoveMessage(message)).toEqual(message)
+    expect(parseMigrationMessage(message)).toEqual(message)
     for (const field of Object.keys(message))
       fc.assert(
         fc.property(values, (value) => {
-          const parsed = parseMoveMessage({ ...message, [field]: value })
-          if (parsed !== undefined) expect(parseMoveMessage(parsed)).toEqual(parsed)
+          const parsed = parseMigrationMessage({ ...message, [field]: value })
+          if (parsed !== undefined) expect(parseMigrationMessage(parsed)).toEqual(parsed)
         }),
         { numRuns: 30 },
       )
   }
-  expect(numbers(3).map((k) => parseMoveMessage({ ...known[3], tick: -k - 1 }))).toEqual([
+  expect(numbers(3).map((k) => parseMigrationMessage({ ...known[3], tick: -k - 1 }))).toEqual([
     undefined,
     undefined,
     undefined,

@@ -4,7 +4,7 @@ import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { Membership } from '../../../src/cluster/membership/membership.ts'
 import { MovePlanner, type Plan } from '../../../src/cluster/migration/move-planner.ts'
-import { STRAINED_LOAD } from '../../../src/tick/strained-load.ts'
+import { STRAINED_LOAD } from '../../../src/tick/reported-load.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 
 /** A shard with this many rooms is full. */

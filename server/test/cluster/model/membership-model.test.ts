@@ -5,7 +5,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
-import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/rules.ts'
+import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
 import { explore, type Model } from './explore.ts'
 import { type Mistake, type ViewCase, ViewModel } from './membership-model.ts'
 

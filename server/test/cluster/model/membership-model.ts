@@ -20,8 +20,8 @@
  */
 
 import type { MembershipId } from '../../../src/cluster/core/membership-id.ts'
+import type { LeaseTimes, MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
 import { majorityOf } from '../../../src/cluster/membership/membership.ts'
-import type { LeaseTimes, MembershipRules } from '../../../src/cluster/membership/rules.ts'
 import type { Model } from './explore.ts'
 import { epochOf, type Layout, type LeaseMessage, layoutOf, packMessage, unpackMessage, WORDS } from './layout.ts'
 

@@ -1,8 +1,8 @@
 import { createCipheriv } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { checkClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
-import { DatagramSeal } from '../../../src/cluster/net/datagram-seal.ts'
-import { FrameGatherer } from '../../../src/cluster/net/frame-gatherer.ts'
+import { DatagramCipher } from '../../../src/cluster/net/datagram-cipher.ts'
+import { FrameDecoder } from '../../../src/cluster/net/frame-decoder.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import { packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
 import { ReplayWindow } from '../../../src/cluster/net/replay-window.ts'
@@ -52,7 +52,7 @@ test('decrypts version 0 of the format, which is padded', () => {
 
 test('keys can be changed while both sides run, and a removed key decrypts nothing', () => {
   const [a, b] = [new Keyring('c', [one]), new Keyring('c', [one])]
-  const [from, to] = [new DatagramSeal(a), new DatagramSeal(b)]
+  const [from, to] = [new DatagramCipher(a), new DatagramCipher(b)]
   expect(to.open(from.seal(text))).toEqual(text)
   a.add(two)
   expect(to.open(from.seal(text))).toEqual(text)
@@ -62,7 +62,7 @@ test('keys can be changed while both sides run, and a removed key decrypts nothi
   a.use(two)
   expect(to.open(from.seal(text))).toEqual(text)
   const old = new Keyring('c', [one])
-  const late = new DatagramSeal(old)
+  const late = new DatagramCipher(old)
   expect(to.open(late.seal(text))).toEqual(text)
   expect(b.openPacket(old.sealPacket(text))).toEqual(text)
   b.remove(one)
@@ -75,15 +75,15 @@ test('keys can be changed while both sides run, and a removed key decrypts nothi
 })
 
 test('a datagram is accepted only once, and never by another cluster with the same key', () => {
-  const from = new DatagramSeal(new Keyring('c', [one]))
-  const to = new DatagramSeal(new Keyring('c', [one]))
+  const from = new DatagramCipher(new Keyring('c', [one]))
+  const to = new DatagramCipher(new Keyring('c', [one]))
   const first = from.seal(text)
   expect(to.open(first)).toEqual(text)
   expect(to.open(first)).toBe('replayed')
   const late = from.seal(text)
   expect(to.open(from.seal(text))).toEqual(text)
   expect(to.open(late)).toEqual(text)
-  expect(new DatagramSeal(new Keyring('other', [one])).open(from.seal(text))).toBe('undecryptable')
+  expect(new DatagramCipher(new Keyring('other', [one])).open(from.seal(text))).toBe('undecryptable')
   for (let at = 0; at < late.length; at++) {
     const changed = Buffer.from(from.seal(text))
     changed[at] = (changed[at] ?? 0) ^ 1
@@ -131,13 +131,13 @@ test('frames arrive whole, however the stream is cut, and a frame that is too lo
     }),
   )
   for (const size of [1, 2, 3, 7, 4096, 10_000]) {
-    const gatherer = new FrameGatherer()
+    const gatherer = new FrameDecoder()
     const came: Buffer[] = []
     for (let at = 0; at < stream.length; at += size)
       expect(gatherer.take(stream.subarray(at, at + size), (frame) => came.push(Buffer.from(frame)))).toBe(true)
     expect(came).toEqual(frames)
   }
-  expect(new FrameGatherer().take(Buffer.of(1, 0, 0, 0), () => {})).toBe(false)
+  expect(new FrameDecoder().take(Buffer.of(1, 0, 0, 0), () => {})).toBe(false)
 })
 
 test('without a key only loopback addresses are allowed, and the error says how to create a key', () => {
@@ -174,8 +174,8 @@ test('invented senders cause at most 1,000 key derivations a second, and known s
   let derived = 0
   const derive = ring.derive.bind(ring)
   let nowMs = 0
-  const [known, late] = [new DatagramSeal(new Keyring('c', [one])), new DatagramSeal(new Keyring('c', [one]))]
-  const seal = new DatagramSeal(ring, () => nowMs)
+  const [known, late] = [new DatagramCipher(new Keyring('c', [one])), new DatagramCipher(new Keyring('c', [one]))]
+  const seal = new DatagramCipher(ring, () => nowMs)
   expect(seal.open(known.seal(text))).toEqual(text)
   ring.derive = (...asked) => {
     derived++

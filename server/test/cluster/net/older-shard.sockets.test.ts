@@ -4,7 +4,7 @@ import { createLinkPair, decodeControl, type HelloMessage, VirtualScheduler } fr
 import { expect, it } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { ClientProxy } from '../../../src/cluster/net/client-proxy.ts'
-import { PlayerStreams } from '../../../src/cluster/net/player-streams.ts'
+import { ProxyDialer } from '../../../src/cluster/net/proxy-dialer.ts'
 import { closing, openPeer } from './port-rig.ts'
 
 it('a player whose room runs on a shard of an earlier release is passed on to its URL', async () => {
@@ -14,7 +14,7 @@ it('a player whose room runs on a shard of an earlier release is passed on to it
   const [, link] = createLinkPair(new VirtualScheduler(), {}, {})
   const hello: HelloMessage = { t: 'hello', protocol: 4, game: 'walkers', schema: 1, room: 'den' }
   const url = `ws://127.0.0.1:${(players.address() as AddressInfo).port}/tickmesh`
-  const streams = new PlayerStreams(older.keyring)
+  const streams = new ProxyDialer(older.keyring)
   const place = { room: 'den', url, shard: '0000000000000001', epoch: [1, 1, 1] } as const
   const proxy = new ClientProxy(hello, link, place, { voucher: () => '', reach: () => streams.open(older.address) })
   const [socket] = await once(players, 'connection')

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { RestartJournals } from '../../../src/journal/restart-journals.ts'
-import { packHead } from '../../../src/room/backup/keyframe-head.ts'
+import { packHead } from '../../../src/room/backup/keyframe-header.ts'
 
 /** The error code with which each function fails. */
 const faults = vi.hoisted(() => new Map<string, string>())

@@ -8,15 +8,15 @@ import { eventually } from '../../../../scripts/rigs/eventually.ts'
 import { freePort } from '../../../../scripts/rigs/free-ports.ts'
 import { SOURCE_FLAGS } from '../../../../scripts/rigs/source-flags.ts'
 import { NO_HOSTING } from '../../../src/cluster/hosting/api.ts'
-import { EarlierShards } from '../../../src/cluster/membership/earlier-shards.ts'
+import { PreRestartShards } from '../../../src/cluster/membership/pre-restart-shards.ts'
 import { type ClusterOptions, checkClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import type { ClusterStatus } from '../../../src/cluster/node/cluster-node-api.ts'
 import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import { ClusterAdmin } from '../../../src/shard/cluster-admin.ts'
 import { ClusterRuntime, type RuntimeCounts, type RuntimeEvents } from '../../../src/shard/cluster-runtime.ts'
-import { ClusterOperator } from '../../../src/shard/operator.ts'
 import { RoomFinder } from '../../../src/shard/room-finder.ts'
-import { NO_MOVES } from '../node/no-moves.ts'
+import { NO_MOVES } from '../node/no-migrations.ts'
 
 const run = promisify(execFile)
 
@@ -92,12 +92,12 @@ export class SerfAgent {
 export class TestShard {
   readonly runtime: ClusterRuntime
   readonly #finder: RoomFinder
-  readonly #operator: ClusterOperator
+  readonly #operator: ClusterAdmin
 
   constructor(runtime: ClusterRuntime, finder: RoomFinder, keyring: Keyring) {
     this.runtime = runtime
     this.#finder = finder
-    this.#operator = new ClusterOperator({ runtime: () => runtime, finder, keyring, hosting: () => NO_HOSTING })
+    this.#operator = new ClusterAdmin({ runtime: () => runtime, finder, keyring, hosting: () => NO_HOSTING })
   }
 
   get address(): string {
@@ -137,7 +137,7 @@ export async function startShard(
   const { breaks = () => false, ...heard } = events
   const checked = checkClusterOptions({ cluster: 'serf-test', port: 0, found: 'alone', ...options })
   const keyring = new Keyring(checked.cluster, checked.keys)
-  const earlier = new EarlierShards()
+  const earlier = new PreRestartShards()
   let runtime: ClusterRuntime | undefined
   const finder = new RoomFinder(() => runtime, earlier)
   const load = (): number => {

@@ -9,7 +9,7 @@ import { endingsInBackground } from '../../../../scripts/rigs/in-background.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import { SignedAddresses } from '../../../src/cluster/net/signed-address.ts'
 import { serve } from '../../../src/index.ts'
-import { VOUCHER_HEADER } from '../../../src/transport/front.ts'
+import { VOUCHER_HEADER } from '../../../src/transport/listener.ts'
 import { walkerRules, walkers } from '../../test-game.ts'
 import { skipWithout } from '../../transport/native-uws.ts'
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import { SignedAddresses } from '../../../src/cluster/net/signed-address.ts'
-import { ConnectionGuard, type Visit } from '../../../src/connections/connection-guard.ts'
+import { ConnectionGuard, type RequestSource } from '../../../src/connections/connection-guard.ts'
 import { DEFAULT_LIMITS } from '../../../src/connections/limits.ts'
 
 const KEYS = [7, 8].map((byte) => Buffer.alloc(32, byte).toString('base64'))
-const visit: Visit = { peer: '10.0.0.9', forwardedFor: undefined, origin: undefined, host: undefined }
+const visit: RequestSource = { peer: '10.0.0.9', forwardedFor: undefined, origin: undefined, host: undefined }
 
 function vouchers(keys: readonly string[], cluster = 'test', clock = { ms: 1_000_000 }) {
   return { clock, made: new SignedAddresses(new Keyring(cluster, keys), () => clock.ms) }

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
-import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
+import { LEASE_TIMES } from '../../../src/cluster/membership/default-timeouts.ts'
 import { type Death, dies, runnersOf, runningRoom } from './owner-dies.ts'
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8].slice(0, rounds(3, 8))

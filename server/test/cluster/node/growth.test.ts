@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { memberOf, oldestOf } from '../../../src/cluster/membership/membership.ts'
 import { Ownership } from '../../../src/cluster/ownership/ownership.ts'
-import { RoomJourneys } from '../../../src/operations/dashboard/room-journeys.ts'
+import { MigrationHistory } from '../../../src/operations/dashboard/migration-history.ts'
 import { hash, lifeOf, membershipOf, memberOf as newMember, numbers } from '../ownership/test-membership.ts'
 import { NodesRig } from './nodes-rig.ts'
 
@@ -104,7 +104,7 @@ describe('a shard of a large cluster', () => {
 
   it('reads only the rooms that have changed to show the console which have moved', () => {
     const { lobby, view = membershipOf([]) } = rig.at(1).node
-    const journeys = new RoomJourneys()
+    const journeys = new MigrationHistory()
     journeys.follow(1, lobby, view)
     rig.at(2).call((node) => node.lobby.put({ ...listed('room-3'), epoch: { ...EPOCH, k: 2 } }))
     rig.run(500)

@@ -3,14 +3,14 @@ import { type NetworkOptions, SimulatedNetwork } from '../../../../shared/test/n
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import { drawShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { SavedMembership } from '../../../src/cluster/membership/api.ts'
+import { LEASE_TIMES } from '../../../src/cluster/membership/default-timeouts.ts'
+import { MEMBERSHIP_RULES } from '../../../src/cluster/membership/lease-rules.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
-import { MEMBERSHIP_RULES } from '../../../src/cluster/membership/rules.ts'
-import { LEASE_TIMES } from '../../../src/cluster/membership/times.ts'
 import { ClusterNode } from '../../../src/cluster/node/cluster-node.ts'
 import type { ClusterNodeHost, ClusterNodeOptions, PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'
 import type { CopyClaim } from '../../../src/cluster/ownership/api.ts'
 import { hash } from '../ownership/test-membership.ts'
-import { NO_MOVES } from './no-moves.ts'
+import { NO_MOVES } from './no-migrations.ts'
 
 const addressOf = (index: number) => `10.0.0.${index + 1}:7946`
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
-import { STRAINED_LOAD } from '../../../src/tick/strained-load.ts'
+import { STRAINED_LOAD } from '../../../src/tick/reported-load.ts'
 import { idsWith, idWith } from './ids-with.ts'
 import { BAD, Rig } from './rooms-rig.ts'
 import { lifeOf, numbers } from './test-membership.ts'

@@ -2,7 +2,7 @@ import { SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { makeRing } from '../../../src/cluster/ownership/hash-ring.ts'
 import { drawPlacedId, drawRoomId, pickOwner } from '../../../src/cluster/ownership/placement.ts'
-import { STRAINED_LOAD } from '../../../src/tick/strained-load.ts'
+import { STRAINED_LOAD } from '../../../src/tick/reported-load.ts'
 import { hash, lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'
 
 const source = (seed: number) => {

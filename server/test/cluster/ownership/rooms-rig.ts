@@ -11,7 +11,7 @@ import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/clu
 import type { CopyClaim, CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { parseRoomMessage, type RoomMessage } from '../../../src/cluster/ownership/messages.ts'
 import { Ownership } from '../../../src/cluster/ownership/ownership.ts'
-import { ROOM_RULES, type RoomRules } from '../../../src/cluster/ownership/rules.ts'
+import { ROOM_RULES, type RoomRules } from '../../../src/cluster/ownership/ownership-rules.ts'
 import { hash, lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'
 
 export const FAIR: Weather = { delayMs: 1, spreadMs: 4 }

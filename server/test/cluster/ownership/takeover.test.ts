@@ -1,6 +1,6 @@
 /** Tests what happens to rooms whose owner was removed: which shard continues them, and when they are lost. */
 import { describe, expect, it } from 'vitest'
-import type { RoomRules } from '../../../src/cluster/ownership/rules.ts'
+import type { RoomRules } from '../../../src/cluster/ownership/ownership-rules.ts'
 import { idWith } from './ids-with.ts'
 import { BAD, FAIR, Rig } from './rooms-rig.ts'
 import { lifeOf, numbers } from './test-membership.ts'

@@ -1,6 +1,6 @@
 /** Tests what a room's owner sends to one standby, without rooms or other shards. */
 import { describe, expect, it } from 'vitest'
-import { RecordLog } from '../../../src/cluster/standby/record-log.ts'
+import { ReplicationLog } from '../../../src/cluster/standby/replication-log.ts'
 import type { StandbyContext } from '../../../src/cluster/standby/standby-context.ts'
 import { CHUNK_BYTES, type StandbyMessage } from '../../../src/cluster/standby/standby-messages.ts'
 import { STANDBY_RULES } from '../../../src/cluster/standby/standby-rules.ts'
@@ -10,7 +10,7 @@ const EPOCH = { generation: 1, view: 1, k: 1 }
 const OF_STREAM = { room: 'r', epoch: EPOCH, line: 1 }
 
 function standbyOf(keyframeBytes: number) {
-  const log = new RecordLog(4)
+  const log = new ReplicationLog(4)
   const sent: StandbyMessage[] = []
   const context: StandbyContext = {
     options: { life: 'aa', build: 'b', holders: 1, mode: 'inputs', candidates: () => [] },
@@ -56,7 +56,7 @@ describe('a standby', () => {
     const { standby, got, news } = standbyOf(2 * CHUNK_BYTES)
     got(2 * CHUNK_BYTES)
     news()
-    standby.look(1_000)
+    standby.poll(1_000)
     expect(news()).toEqual(['chunk at 1'])
   })
 
@@ -66,7 +66,7 @@ describe('a standby', () => {
 
   it('is stuck if its first copy makes no progress for three seconds', () => {
     const { standby } = standbyOf(1)
-    expect([standby.look(3_000), standby.look(3_001)]).toEqual([true, false])
+    expect([standby.poll(3_000), standby.poll(3_001)]).toEqual([true, false])
   })
 
   it('takes a place among the keyframes that are sent to its shard until it has the keyframe', () => {

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { openConsul } from '../../../src/cluster/net/tie-breakers/consul-authority.ts'
 import { patient, write } from './conformance.ts'
-import { answerAsConsul } from './consul-stand-in.ts'
 import { describeConsul } from './consul-suite.ts'
+import { answerAsConsul } from './fake-consul.ts'
+import { type Reply, startStandIn } from './fake-store.ts'
 import { TOKENS } from './https-store.ts'
-import { type Reply, startStandIn } from './stand-in.ts'
 
 describeConsul('a stand-in for Consul', () => startStandIn(answerAsConsul))
 

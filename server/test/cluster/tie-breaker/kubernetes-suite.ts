@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest'
 import { openKubernetes } from '../../../src/cluster/net/tie-breakers/kubernetes-authority.ts'
 import { patient, write } from './conformance.ts'
+import type { Lease } from './fake-kubernetes.ts'
 import { asAdmin, type HttpsStore, TOKENS } from './https-store.ts'
 import { closedAfterTest, describeHttpsAuthority, shareStore } from './https-store-suite.ts'
-import type { Lease } from './kubernetes-stand-in.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/games/leases'
 

@@ -2,10 +2,10 @@ import { networkInterfaces } from 'node:os'
 import { expect, it, onTestFinished } from 'vitest'
 import { openKubernetes } from '../../../src/cluster/net/tie-breakers/kubernetes-authority.ts'
 import { patient, write } from './conformance.ts'
+import { answerAsKubernetes } from './fake-kubernetes.ts'
+import { type Reply, startStandIn } from './fake-store.ts'
 import { TOKENS } from './https-store.ts'
-import { answerAsKubernetes } from './kubernetes-stand-in.ts'
 import { describeKubernetes } from './kubernetes-suite.ts'
-import { type Reply, startStandIn } from './stand-in.ts'
 
 const HAS_IPV6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === '::1'))
 

@@ -4,20 +4,24 @@ import { NetError } from '@tickmesh/shared'
 import { encodeControl } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-head.ts'
-import { Ledger } from '../../../src/room/backup/ledger.ts'
-import { packNotes, unpackNotes } from '../../../src/room/backup/pack-notes.ts'
+import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
+import { ReplicaStates } from '../../../src/room/backup/replica-states.ts'
 import { RoomReplica } from '../../../src/room/backup/room-replica.ts'
 import { ALL_STATES } from '../../../src/room/backup/room-states.ts'
-import { MAX_HANDOFF_BYTES, packHandoffInputs, unpackHandoffInputs } from '../../../src/room/players/handoff-inputs.ts'
-import { SESSIONS } from '../../../src/room/players/sessions.ts'
-import type { Note } from '../../../src/room/state/room-part.ts'
+import { packNotes, unpackNotes } from '../../../src/room/backup/state-note-codec.ts'
+import {
+  MAX_HANDOFF_BYTES,
+  packMigrationInputs,
+  unpackMigrationInputs,
+} from '../../../src/room/players/migration-inputs.ts'
+import { SESSIONS } from '../../../src/room/players/session-state.ts'
+import type { StateNote } from '../../../src/room/state/state-owner.ts'
 import { makeWalkers } from '../../test-game.ts'
 import { LOST, protectedRoom } from './standby-rig.ts'
 
 const game = makeWalkers()
 const clock = { nowMs: () => 0 }
-const rowsOf = (ledger: Ledger) => ALL_STATES.map((state) => ledger.of(state))
+const rowsOf = (replicaStates: ReplicaStates) => ALL_STATES.map((state) => replicaStates.of(state))
 
 /** Plays a short match that contains everything that standbys must know about the players' sessions. */
 function match() {
@@ -110,7 +114,7 @@ describe('the ledger', () => {
   const count = fc.integer({ min: 0, max: 9 })
   const hash = fc.option(fc.uint8Array({ minLength: 32, maxLength: 32 }))
   const id = fc.constantFrom('a', 'b')
-  const note: fc.Arbitrary<Note> = fc.oneof(
+  const note: fc.Arbitrary<StateNote> = fc.oneof(
     fc.tuple(fc.constant('who' as const), seat, fc.record({ id })),
     fc.tuple(fc.constant('gone' as const), seat),
     fc.tuple(fc.constant('secrets' as const), seat, hash, hash),
@@ -130,7 +134,7 @@ describe('the ledger', () => {
   it('gets the same state from packed notes, also if each comes twice', () => {
     fc.assert(
       fc.property(fc.array(note, { maxLength: 60 }), (notes) => {
-        const [ledger, again] = [new Ledger(), new Ledger()]
+        const [ledger, again] = [new ReplicaStates(), new ReplicaStates()]
         expect(ledger.apply(notes)).toBe(true)
         expect(again.apply(unpackNotes(packNotes(notes.flatMap((one) => [one, one]))) ?? [])).toBe(true)
         expect(rowsOf(again)).toEqual(rowsOf(ledger))
@@ -150,9 +154,9 @@ describe('the ledger', () => {
   })
 
   it('refuses more than 10,000 timers', () => {
-    const ledger = new Ledger()
-    const timers = Array.from({ length: 10_001 }, (_, n): Note => ['timer', n, 5, 0, 'ring', null])
-    expect(ledger.apply(timers)).toBe(false)
+    const replicaStates = new ReplicaStates()
+    const timers = Array.from({ length: 10_001 }, (_, n): StateNote => ['timer', n, 5, 0, 'ring', null])
+    expect(replicaStates.apply(timers)).toBe(false)
   })
 })
 
@@ -165,7 +169,7 @@ describe('the inputs in a handoff', () => {
     if (player === undefined) throw new Error('there is no player in the room')
     expect(player.input.buffer.ring.find(core.match.tick - 60)).toBeGreaterThanOrEqual(0)
     const many = Array.from({ length: 1_000 }, () => player)
-    const bytes = packHandoffInputs(many)
+    const bytes = packMigrationInputs(many)
     expect(bytes.length).toBeLessThanOrEqual(MAX_HANDOFF_BYTES)
     expect(bytes.length).toBeGreaterThan(200_000)
   })
@@ -177,14 +181,14 @@ describe('the inputs in a handoff', () => {
       client.input(server.nextTick(client) + n, [n * 3], [n % 2], [core.match.tick, core.match.tick, 0])
     server.run(0.01)
     const bytes = core.lifecycle.stop().late
-    const late = unpackHandoffInputs(bytes, game)
+    const late = unpackMigrationInputs(bytes, game)
     expect(late?.map((player) => player.seat)).toEqual([1, 3])
     expect(late?.[1]?.ticks.length).toBeGreaterThanOrEqual(8)
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const broken = bytes.slice()
         broken[at] = (broken[at] ?? 0) ^ flip
-        const read = unpackHandoffInputs(broken, game)
+        const read = unpackMigrationInputs(broken, game)
         for (const { seat, rows, ticks } of read ?? []) {
           expect(seat).toBeLessThanOrEqual(4)
           expect(rows).toHaveLength(ticks.length * game.inputWidth)
@@ -200,7 +204,7 @@ describe('the inputs in a handoff', () => {
         } catch {
           return
         }
-        unpackHandoffInputs(packed, game)
+        unpackMigrationInputs(packed, game)
       }),
     )
   })

@@ -2,13 +2,13 @@
 import { Replica } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-head.ts'
-import { packNotes, unpackNotes } from '../../../src/room/backup/pack-notes.ts'
-import type { Note } from '../../../src/room/state/room-part.ts'
+import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
+import { packNotes, unpackNotes } from '../../../src/room/backup/state-note-codec.ts'
+import type { StateNote } from '../../../src/room/state/state-owner.ts'
 import { LOST, protectedRoom } from './standby-rig.ts'
 
-const kinds = (notes: readonly Note[]): string[] => notes.map(([kind]) => kind)
-const of = (notes: readonly Note[], wanted: string): Note[] => notes.filter(([kind]) => kind === wanted)
+const kinds = (notes: readonly StateNote[]): string[] => notes.map(([kind]) => kind)
+const of = (notes: readonly StateNote[], wanted: string): StateNote[] => notes.filter(([kind]) => kind === wanted)
 
 describe('records', () => {
   it('are empty until the first keyframe, and from then on a standby computes the same match from them', () => {
@@ -132,7 +132,7 @@ describe('records', () => {
 
 describe('session notes', () => {
   const hash = new Uint8Array(32).fill(7)
-  const notes: Note[] = [
+  const notes: StateNote[] = [
     ['who', 1, { id: 'a', identity: { name: 'Ada' }, options: { n: [1] }, ticketId: 't' }],
     ['gone', 2],
     ['secrets', 1, null, hash],

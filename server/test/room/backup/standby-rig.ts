@@ -3,9 +3,9 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { HostOptions } from '../../../src/advanced.ts'
 import type { ServerRoom } from '../../../src/features/server-room.ts'
 import type { Rules } from '../../../src/index.ts'
-import { unpackNotes } from '../../../src/room/backup/pack-notes.ts'
+import { unpackNotes } from '../../../src/room/backup/state-note-codec.ts'
 import type { StandbyMode, StandbyStream, TickRecord } from '../../../src/room/match/standby-stream.ts'
-import type { Note } from '../../../src/room/state/room-part.ts'
+import type { StateNote } from '../../../src/room/state/state-owner.ts'
 import { type RawClient, TestServer } from '../../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules } from '../../test-game.ts'
 
@@ -23,7 +23,7 @@ export class FakeStream implements StandbyStream {
     this.records.push(record)
   }
 
-  notes(from = 0): Note[] {
+  notes(from = 0): StateNote[] {
     return this.records.slice(from).flatMap(({ session }) => unpackNotes(session) ?? [])
   }
 }

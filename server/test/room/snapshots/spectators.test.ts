@@ -297,9 +297,9 @@ describe('a spectator that', () => {
     const player = server.join()
     const seed = player.welcome?.seed
     play(server, [player], [], 200)
-    const most = Number.MAX_SAFE_INTEGER
-    const watchers = [-most, -1, 3, most].flatMap((n) =>
-      [0, most].map((heard) => {
+    const max = Number.MAX_SAFE_INTEGER
+    const watchers = [-max, -1, 3, max].flatMap((n) =>
+      [0, max].map((heard) => {
         const watcher = server.connect()
         watcher.hello({ room: 'main', spectate: 100, watched: [seed, 0, n, n], heard })
         return watcher
@@ -373,14 +373,14 @@ describe('the log of broadcasts', () => {
   ])(
     'forgets the oldest entries when there are too many %s, but keeps the changes that they made',
     { tags: ['long'] },
-    (_what, most, message) => {
+    (_what, max, message) => {
       const log = new BroadcastLog({ n: -1 })
-      for (let n = 0; n < most * 3; n++) log.add(n, message, { room: { set: { n } }, players: [] })
-      expect(log.first).toBe(most * 2)
+      for (let n = 0; n < max * 3; n++) log.add(n, message, { room: { set: { n } }, players: [] })
+      expect(log.first).toBe(max * 2)
       expect(log.at(log.first - 1, 1e9)).toBeUndefined()
       expect(log.at(log.first, 1e9)).toBe(message)
-      expect(log.stateAt(0).state.room).toEqual({ n: most * 2 - 1 })
-      expect(log.stateAt(1e9).state.room).toEqual({ n: most * 3 - 1 })
+      expect(log.stateAt(0).state.room).toEqual({ n: max * 2 - 1 })
+      expect(log.stateAt(1e9).state.room).toEqual({ n: max * 3 - 1 })
     },
   )
 

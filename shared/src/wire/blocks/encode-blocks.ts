@@ -1,28 +1,28 @@
 /** Encodes blocks for snapshots and journals. Only servers load this file. Section 19 of PROTOCOL.md has the format. */
 
 import type { Block, BlockColumn } from '../../blocks/block.ts'
-import { BLOCK_MODELS } from '../../blocks/block-models.ts'
+import { BLOCK_MODELS } from '../../blocks/block-bit-models.ts'
+import type { BlockFieldRegistry } from '../../blocks/block-field-registry.ts'
 import type { BlockStore } from '../../blocks/block-store.ts'
-import type { GameBlocks } from '../../blocks/game-blocks.ts'
 import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { RangeEncoder } from '../../bytes/range-coder.ts'
 import { encodeResidual } from '../../bytes/residual-coder.ts'
-import type { BodyInput } from '../snapshots/body-input.ts'
-import { ChunkType, PACKED_LENGTH_BITS } from './chunk-type.ts'
+import type { BodyInput } from '../snapshots/encoder-input.ts'
 import { encodeChanges } from './encode-chunk.ts'
 import { encodeList } from './encode-list.ts'
+import { GridChunkType, PACKED_LENGTH_BITS } from './grid-chunk-type.ts'
 
 /**
  * A whole chunk of at least this many bytes is encoded once for all clients and keyframes. A smaller one is encoded in
- * each frame, where it profits from what the bit models have learned from the chunks before it.
+ * each snapshot, where it profits from what the bit models have learned from the chunks before it.
  */
-const LEAST_PACKED_BYTES = 96
+const MIN_PACKED_BYTES = 96
 
 /** Encodes how `next` differs from `old`. They must differ. */
 export function encodeBlock(sink: BitSink, models: ModelTable, base: number, old: Block, next: Block): void {
-  if (!(next.type instanceof ChunkType)) return encodeList(sink, models, base, old, next)
+  if (!(next.type instanceof GridChunkType)) return encodeList(sink, models, base, old, next)
   const length = old.handle === 0 ? packWhole(next) : 0
-  const isPacked = length >= LEAST_PACKED_BYTES && length < 1 << PACKED_LENGTH_BITS
+  const isPacked = length >= MIN_PACKED_BYTES && length < 1 << PACKED_LENGTH_BITS
   sink.encodeBit(models, base + BLOCK_MODELS.isPacked, isPacked ? 1 : 0)
   if (!isPacked) return encodeChanges(sink, models, base, old, next)
   sink.encodeDirect(length, PACKED_LENGTH_BITS)
@@ -34,7 +34,7 @@ export function encodePublicBlocks(
   sink: BitSink,
   models: ModelTable,
   base: number,
-  { columns }: GameBlocks,
+  { columns }: BlockFieldRegistry,
   store: BlockStore,
   { baseline, current, part }: BodyInput,
 ): void {
@@ -61,7 +61,7 @@ export function encodePublicBlocks(
 }
 
 /** Encodes a difference on its own, with fresh bit models. */
-class Packer {
+class BlockDeltaEncoder {
   bytes = new Uint8Array(4_096)
   readonly #encoder = new RangeEncoder()
   readonly #start = Uint32Array.from(BLOCK_MODELS.words)
@@ -74,7 +74,7 @@ class Packer {
     for (;;) {
       models.set(this.#start)
       encoder.start(this.bytes)
-      if (next.type instanceof ChunkType) {
+      if (next.type instanceof GridChunkType) {
         encoder.encodeBit(models, BLOCK_MODELS.isPacked, 0)
         encodeChanges(encoder, models, 0, old, next)
       } else encodeList(encoder, models, 0, old, next)
@@ -86,13 +86,13 @@ class Packer {
 }
 
 /** The packer remembers nothing between two calls, so all rooms share it. */
-export const packer = /* @__PURE__ */ new Packer()
+export const blockDeltaEncoder = /* @__PURE__ */ new BlockDeltaEncoder()
 
 /** Makes sure that `block.packed` has the block's difference from the initial contents. Returns its length. */
 export function packWhole(block: Block): number {
   if (block.packedLength >= 0 || block.type === undefined) return block.packedLength
-  const length = packer.pack(block.type.blank, block)
-  keepPacked(block, packer.bytes, length)
+  const length = blockDeltaEncoder.pack(block.type.blank, block)
+  keepPacked(block, blockDeltaEncoder.bytes, length)
   return length
 }
 
@@ -108,7 +108,7 @@ export function bytesBetween(old: Block, next: Block): number {
   if (old === next) return 0
   if (old.handle === 0) return packWhole(next)
   // All stores share the initial contents, so that block cannot remember a handle.
-  if (next.handle === 0 || next.costFrom !== old.handle) next.cost = packer.pack(old, next)
+  if (next.handle === 0 || next.costFrom !== old.handle) next.cost = blockDeltaEncoder.pack(old, next)
   next.costFrom = old.handle
   return next.cost
 }

@@ -4,11 +4,11 @@
  */
 
 import type { Block } from '../../blocks/block.ts'
-import { BLOCK_MODELS } from '../../blocks/block-models.ts'
+import { BLOCK_MODELS } from '../../blocks/block-bit-models.ts'
 import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { encodeResidual } from '../../bytes/residual-coder.ts'
-import { UNCHANGED } from './cell-guesses.ts'
-import type { ChunkType } from './chunk-type.ts'
+import { UNCHANGED } from './cell-predictor.ts'
+import type { GridChunkType } from './grid-chunk-type.ts'
 
 /** So few changed cells are never smaller as a picture. */
 const FEW_CELLS = 4
@@ -21,7 +21,7 @@ const changed = new Uint16Array(64 * 64)
 
 /** The two chunks must differ. */
 export function encodeChanges(sink: BitSink, models: ModelTable, base: number, old: Block, next: Block): void {
-  const type = next.type as ChunkType
+  const type = next.type as GridChunkType
   const count = findChanges(type, old.words, next.words)
   const isPicture = count > FEW_CELLS && drawPicture(type, next.words, count) * MISS_BITS < count * CELL_BITS
   type.guesses.last = UNCHANGED
@@ -37,7 +37,7 @@ export function encodeChanges(sink: BitSink, models: ModelTable, base: number, o
 }
 
 /** Fills `changed`, and returns how many cells have changed. */
-function findChanges(type: ChunkType, old: Int32Array, next: Int32Array): number {
+function findChanges(type: GridChunkType, old: Int32Array, next: Int32Array): number {
   const { wordShift } = type
   const words = type.blank.length
   let count = 0
@@ -50,7 +50,7 @@ function findChanges(type: ChunkType, old: Int32Array, next: Int32Array): number
 }
 
 /** Fills the picture of the changes, and returns how many of its cells are predicted wrongly. */
-function drawPicture(type: ChunkType, next: Int32Array, count: number): number {
+function drawPicture(type: GridChunkType, next: Int32Array, count: number): number {
   const { guesses } = type
   const { changes } = guesses
   changes.fill(UNCHANGED)
@@ -60,7 +60,7 @@ function drawPicture(type: ChunkType, next: Int32Array, count: number): number {
   return misses
 }
 
-function encodePicture(sink: BitSink, models: ModelTable, base: number, type: ChunkType): void {
+function encodePicture(sink: BitSink, models: ModelTable, base: number, type: GridChunkType): void {
   const { guesses } = type
   const { changes } = guesses
   let last = -1
@@ -74,7 +74,7 @@ function encodePicture(sink: BitSink, models: ModelTable, base: number, type: Ch
   encodeResidual(sink, models, base + BLOCK_MODELS.missGap, 0)
 }
 
-function encodeValue(sink: BitSink, models: ModelTable, first: number, type: ChunkType, value: number): void {
+function encodeValue(sink: BitSink, models: ModelTable, first: number, type: GridChunkType, value: number): void {
   const { guesses } = type
   for (let n = 0; n < guesses.count; n++) {
     const isRight = guesses.values[n] === value

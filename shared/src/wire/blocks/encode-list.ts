@@ -4,11 +4,11 @@
  */
 
 import type { Block } from '../../blocks/block.ts'
-import { BLOCK_MODELS } from '../../blocks/block-models.ts'
+import { BLOCK_MODELS } from '../../blocks/block-bit-models.ts'
 import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { encodeNonZero, encodeResidual } from '../../bytes/residual-coder.ts'
+import { encodeValue, residualOf } from '../snapshots/field-residuals.ts'
 import { bitsFor, type ValuePlan } from '../snapshots/snapshot-layout.ts'
-import { encodeValue, residualOf } from '../snapshots/snapshot-values.ts'
 import { type ListType, partModels } from './list-type.ts'
 
 /** A jump must lead to this many equal items, or it would often cost more than a new item. */
@@ -23,9 +23,9 @@ export function encodeList(sink: BitSink, models: ModelTable, base: number, old:
   encodeResidual(sink, models, base + BLOCK_MODELS.length, count - known)
   let searches = FULL_SEARCHES
   for (let index = 0, from = 0; index < count; index++) {
-    const most = Math.min(count - index, known - from)
-    const run = equalItems(old, from, next, index, most)
-    encodeRun(sink, models, base, run, most)
+    const max = Math.min(count - index, known - from)
+    const run = equalItems(old, from, next, index, max)
+    encodeRun(sink, models, base, run, max)
     index += run
     from += run
     if (index === count) return
@@ -41,19 +41,19 @@ export function encodeList(sink: BitSink, models: ModelTable, base: number, old:
   }
 }
 
-function encodeRun(sink: BitSink, models: ModelTable, base: number, run: number, most: number): void {
-  if (most === 0) return
-  sink.encodeBit(models, base + BLOCK_MODELS.runEnds, run < most ? 1 : 0)
-  if (run === most) return
+function encodeRun(sink: BitSink, models: ModelTable, base: number, run: number, max: number): void {
+  if (max === 0) return
+  sink.encodeBit(models, base + BLOCK_MODELS.runEnds, run < max ? 1 : 0)
+  if (run === max) return
   sink.encodeBit(models, base + BLOCK_MODELS.runBegins, run > 0 ? 1 : 0)
-  if (run > 0) sink.encodeDirect(run, bitsFor(most))
+  if (run > 0) sink.encodeDirect(run, bitsFor(max))
 }
 
-/** How many of the next `most` items are equal in both lists. */
-function equalItems(old: Block, from: number, next: Block, index: number, most: number): number {
+/** How many of the next `max` items are equal in both lists. */
+function equalItems(old: Block, from: number, next: Block, index: number, max: number): number {
   const { width } = next.type as ListType
   let words = 0
-  while (words < most * width && old.words[from * width + words] === next.words[index * width + words]) words++
+  while (words < max * width && old.words[from * width + words] === next.words[index * width + words]) words++
   return (words - (words % width)) / width
 }
 

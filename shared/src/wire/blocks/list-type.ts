@@ -1,16 +1,16 @@
 /** Blocks that are a row of items: lists, records (one item), and texts (an item for each UTF-16 code unit). */
 
 import { type Block, type BlockColumn, blankBlock, NO_WORDS } from '../../blocks/block.ts'
-import { BLOCK_MODELS, PART_MODELS } from '../../blocks/block-models.ts'
-import { GameBlocks, READ_AHEAD } from '../../blocks/game-blocks.ts'
+import { BLOCK_MODELS, PART_MODELS } from '../../blocks/block-bit-models.ts'
+import { BlockFieldRegistry, READ_AHEAD } from '../../blocks/block-field-registry.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
 import type { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeNonZero, decodeResidual } from '../../bytes/residual-coder.ts'
-import type { BlockPlace, FieldBlocks } from '../../fields/field-blocks.ts'
+import type { BlockFieldHooks, BlockPlace } from '../../fields/block-field-hooks.ts'
 import type { PartMaker } from '../../fields/row-view.ts'
+import { decodeValue, inRange } from '../snapshots/field-residuals.ts'
 import { bitsFor, type ValuePlan, valuePlan } from '../snapshots/snapshot-layout.ts'
-import { decodeValue, inRange } from '../snapshots/snapshot-values.ts'
-import { ItemFormat, type ItemPart } from './item-format.ts'
+import { type ItemPart, ListItemCodec } from './list-item-codec.ts'
 
 export interface ListColumn extends BlockPlace {
   readonly type: ListType
@@ -21,25 +21,25 @@ type Define = (proto: object, name: string, column: ListColumn, makers: PartMake
 /** What a number takes on the wire beside the bits of its range, at most. */
 const EXTRA_BITS = 6
 
-export class ListType implements FieldBlocks {
+export class ListType implements BlockFieldHooks {
   readonly blank: Block
-  readonly items: ItemFormat
+  readonly items: ListItemCodec
   /** How many words an item has. */
   readonly width: number
-  /** A block has `least` to `max` items. */
-  readonly least: number
+  /** A block has `min` to `max` items. */
+  readonly min: number
   readonly max: number
   readonly #define: Define
   #plans: readonly ValuePlan[] | undefined
 
-  /** `least` is 1 for a record, and otherwise 0. */
-  constructor(parts: readonly ItemPart[], least: number, max: number, define: Define) {
-    this.items = new ItemFormat(parts)
+  /** `min` is 1 for a record, and otherwise 0. */
+  constructor(parts: readonly ItemPart[], min: number, max: number, define: Define) {
+    this.items = new ListItemCodec(parts)
     this.width = parts.length
-    this.least = least
+    this.min = min
     this.max = max
     this.#define = define
-    this.blank = blankBlock(this, least === 0 ? NO_WORDS : this.items.initial)
+    this.blank = blankBlock(this, min === 0 ? NO_WORDS : this.items.initial)
   }
 
   /** Made late, because the parts of a list in a message need not be numbers. */
@@ -61,13 +61,13 @@ export class ListType implements FieldBlocks {
     this.#define(proto, name, { place, offset, type: this }, makers)
   }
 
-  compile(columns: readonly BlockColumn[]): GameBlocks {
-    return new GameBlocks(columns)
+  compile(columns: readonly BlockColumn[]): BlockFieldRegistry {
+    return new BlockFieldRegistry(columns)
   }
 
   decodeLength(decoder: RangeDecoder, models: ModelTable, base: number, old: Block): number {
     const count = old.length / this.width + decodeResidual(decoder, models, base + BLOCK_MODELS.length)
-    return count >= this.least && count <= this.max ? count * this.width : -1
+    return count >= this.min && count <= this.max ? count * this.width : -1
   }
 
   /** The reverse of `encodeList`. `from` is the index of the old item that is expected next. */
@@ -119,12 +119,12 @@ export function partModels(part: number): number {
   return BLOCK_MODELS.parts[Math.min(part, PART_MODELS - 1)] ?? 0
 }
 
-/** Reads how many of the next `most` items are as before. -1: the data is invalid. */
-function decodeRun(decoder: RangeDecoder, models: ModelTable, base: number, most: number): number {
-  if (most === 0 || decoder.decodeBit(models, base + BLOCK_MODELS.runEnds) === 0) return most
+/** Reads how many of the next `max` items are as before. -1: the data is invalid. */
+function decodeRun(decoder: RangeDecoder, models: ModelTable, base: number, max: number): number {
+  if (max === 0 || decoder.decodeBit(models, base + BLOCK_MODELS.runEnds) === 0) return max
   if (decoder.decodeBit(models, base + BLOCK_MODELS.runBegins) === 0) return 0
-  const run = decoder.decodeDirect(bitsFor(most))
-  return run < most ? run : -1
+  const run = decoder.decodeDirect(bitsFor(max))
+  return run < max ? run : -1
 }
 
 function copyItems(from: Block, at: number, to: Block, into: number, words: number): void {

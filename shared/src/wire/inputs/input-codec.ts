@@ -5,12 +5,12 @@
 
 import { BitReader } from '../../bytes/bit-reader.ts'
 import type { ByteReader } from '../../bytes/byte-reader.ts'
-import type { CompiledGame } from '../../game/compiled.ts'
+import type { CompiledGame } from '../../game/compiled-game.ts'
 import { InputEncoder, LONG_GROWTH } from './input-encoder.ts'
-import { copyInputHead, createInputHead, type InputMessageHead, MAX_RECORDS, readInputHead } from './input-head.ts'
+import { copyInputHead, createInputHead, type InputMessageHead, MAX_RECORDS, readInputHead } from './input-header.ts'
 import { type InputRing, STAMP_INTS, TICK_STAMP } from './input-ring.ts'
-import { readOrigins } from './origin-codec.ts'
 import { PressValuesReader } from './press-values-reader.ts'
+import { readOrigins } from './shot-origin-codec.ts'
 import { ViewStampReader } from './view-stamp-codec.ts'
 
 /**
@@ -100,7 +100,7 @@ export class InputCodec extends InputEncoder {
 
   private readRecord(ring: InputRing, tick: number, record: number, before: number, wide: boolean): boolean {
     const row = record * this.width
-    if (!this.readLevels(row, before < 0 ? -1 : before * this.width)) return false
+    if (!this.readHeldInputs(row, before < 0 ? -1 : before * this.width)) return false
     const stamp = record * this.stampWidth
     if (!this.stampsIn.read(this.bitsIn, this.stamps, stamp)) return false
     for (let i = 0; i < this.presses; i++) {
@@ -123,7 +123,7 @@ export class InputCodec extends InputEncoder {
     return true
   }
 
-  private readLevels(row: number, last: number): boolean {
+  private readHeldInputs(row: number, last: number): boolean {
     const bits = this.bitsIn
     for (let i = 0; i < this.levels; i++) {
       const width = this.bitWidth[i] ?? 0

@@ -7,8 +7,8 @@ import { FULL_TEXTS } from '#texts'
 import { BitWriter } from '../../bytes/bit-writer.ts'
 import type { ByteWriter } from '../../bytes/byte-writer.ts'
 import { assert } from '../../errors/error.ts'
-import type { CompiledGame, CompiledLevel } from '../../game/compiled.ts'
-import { type InputMessageHead, MAX_RECORDS, sendsAck, writeInputHead } from './input-head.ts'
+import type { CompiledGame, CompiledLevel } from '../../game/compiled-game.ts'
+import { type InputMessageHead, MAX_RECORDS, sendsAck, writeInputHead } from './input-header.ts'
 import { type InputRing, TICK_STAMP } from './input-ring.ts'
 import { ViewStampWriter } from './view-stamp-codec.ts'
 
@@ -17,12 +17,12 @@ const MAX_PRESS_GROWTH = 127
 export const LONG_GROWTH = 8
 
 export class InputEncoder {
-  readonly #levels: readonly CompiledLevel[]
+  readonly #heldInputs: readonly CompiledLevel[]
   readonly #bitsOut = new BitWriter()
   readonly #stampsOut: ViewStampWriter
 
   constructor(game: CompiledGame) {
-    this.#levels = game.levels
+    this.#heldInputs = game.levels
     this.#stampsOut = new ViewStampWriter(game)
   }
 
@@ -43,7 +43,7 @@ export class InputEncoder {
       const slot = ring.find(tick)
       if (tick < newestTick) bits.write(slot < 0 ? 0 : 1, 1)
       if (slot < 0) continue
-      this.#writeLevels(ring, slot, before)
+      this.#writeHeldInputs(ring, slot, before)
       this.#stampsOut.write(bits, ring.stamps, ring.stampOffset(slot, TICK_STAMP))
       if (before < 0) this.#writeFirstPresses(ring, slot, head.wideCounters ? 16 : 8)
       else this.#writePresses(ring, slot, before)
@@ -55,10 +55,10 @@ export class InputEncoder {
   }
 
   /** The first tick in a message is compared with the initial values, and each later tick with the one before it. */
-  #writeLevels(ring: InputRing, slot: number, before: number): void {
+  #writeHeldInputs(ring: InputRing, slot: number, before: number): void {
     const bits = this.#bitsOut
     for (let i = 0; i < ring.levels; i++) {
-      const { rawMin, rawMax, initial } = (this.#levels[i] as CompiledLevel).field
+      const { rawMin, rawMax, initial } = (this.#heldInputs[i] as CompiledLevel).field
       const raw = ring.rows[ring.rowOffset(slot) + i] ?? 0
       assert(raw >= rawMin && raw <= rawMax, FULL_TEXTS && "an input's raw value must be within its field's range")
       const width = 32 - Math.clz32(rawMax - rawMin)

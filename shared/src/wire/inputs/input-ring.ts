@@ -4,9 +4,9 @@
  */
 import { FULL_TEXTS } from '#texts'
 import { assert } from '../../errors/error.ts'
-import type { CompiledGame } from '../../game/compiled.ts'
+import type { CompiledGame } from '../../game/compiled-game.ts'
 import type { PressLog } from '../../presses/compiled-press.ts'
-import type { Origin } from '../../sim/lag-compensation/origin.ts'
+import type { ShotOrigin } from '../../sim/lag-compensation/shot-origin.ts'
 
 /**
  * A view stamp says which moment the player's screen showed, in three integers: [older tick, newer tick, fraction].
@@ -36,7 +36,7 @@ export class InputRing {
   readonly rows: Int32Array
   readonly stamps: Int32Array
   /** For each place in the ring, where the screen drew the player. Only inputs that may shoot have that. */
-  readonly origins: (Origin | undefined)[]
+  readonly origins: (ShotOrigin | undefined)[]
   newestTick = -1
   /** The press counters of the first stored tick are at least this high. 0 for a new player. */
   readonly baseCounters: Int32Array

@@ -10,7 +10,7 @@ const RUN_TICKS = 4
  * A press that repeats in each tick gets the newest held inputs instead. Such presses never catch up, because a tick applies
  * those of only one input. So the player would steer with a delay until they end.
  */
-export function hasOwnLevels(ring: InputRing, slot: number, stampAt: number): boolean {
+export function usesOwnHeldInputs(ring: InputRing, slot: number, stampAt: number): boolean {
   for (let back = 1; back < RUN_TICKS; back++) {
     const earlier = ring.find((ring.ticks[slot] ?? 0) - back)
     // Only an input with this press has a view stamp for it.

@@ -1,7 +1,7 @@
 /** Reads what `writePressValues` wrote, and keeps it until the whole message was checked. Allocates nothing. */
 
 import type { BitReader } from '../../bytes/bit-reader.ts'
-import type { CompiledGame, CompiledPress } from '../../game/compiled.ts'
+import type { CompiledGame, CompiledPress } from '../../game/compiled-game.ts'
 import type { PressLog } from '../../presses/compiled-press.ts'
 import { bitsOfValue, countBitsOf } from '../../presses/press-values-writer.ts'
 

@@ -5,7 +5,7 @@
 
 import type { BitReader } from '../../bytes/bit-reader.ts'
 import type { BitWriter } from '../../bytes/bit-writer.ts'
-import type { CompiledGame } from '../../game/compiled.ts'
+import type { CompiledGame } from '../../game/compiled-game.ts'
 import { STAMP_INTS } from './input-ring.ts'
 
 /**

@@ -5,7 +5,7 @@
  */
 
 import { NetError } from '../../errors/error.ts'
-import type { Plain } from '../../game/shape.ts'
+import type { Plain } from '../../game/inferred-types.ts'
 import { hasOwn } from '../../platform/has-own.ts'
 import { assertPlain } from './assert-plain.ts'
 import {

@@ -5,9 +5,9 @@
 import { check, pack, unpack } from '#msgpack'
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../../errors/error.ts'
-import { mistake } from '../../errors/mistake.ts'
-import { CONTROL_LIMITS, type ControlLimits, type Decoded } from './msgpack-scan.ts'
-import { findUnsendable } from './unsendable.ts'
+import { usageError } from '../../errors/usage-error.ts'
+import { findUnserializable } from './find-unserializable.ts'
+import { CONTROL_LIMITS, type ControlLimits, type Decoded } from './msgpack-validator.ts'
 
 export type { Decoded }
 
@@ -30,8 +30,8 @@ export function encodeControl(value: unknown, limits: ControlLimits = CONTROL_LI
 }
 
 function unsendable(value: unknown, problem: string): NetError {
-  if (!FULL_TEXTS) return mistake('BAD_ARGUMENT', 'a value of the message', false)
-  const found = findUnsendable(value)
+  if (!FULL_TEXTS) return usageError('BAD_ARGUMENT', 'a value of the message', false)
+  const found = findUnserializable(value)
   if (found !== undefined) {
     const place = found.place.replace(/^\./, '') || 'the message'
     return new NetError('BAD_ARGUMENT', `${place} ${found.problem}, which cannot be sent.`, found.remedy)

@@ -54,7 +54,7 @@ export interface HelloMessage {
   readonly maySwitch?: boolean
   /** With `resume`: the client's connection works, and this one replaces it. Inputs follow before the welcome. */
   readonly switches?: boolean
-  /** True if the client's press counters begin with those of its seat in the first frame, and not at 0. */
+  /** True if the client's press counters begin with those of its seat in the first snapshot, and not at 0. */
   readonly countsOn?: boolean
   /** True if the client counts warnings in `heard`, too. The server then sends those again that were lost. */
   readonly countsWarnings?: boolean
@@ -69,11 +69,11 @@ export interface HelloMessage {
   readonly build?: string
   /** The `created` of an earlier welcome. Used only if the server has to create the room. */
   readonly created?: PlainObject
-  /** True if the client can join frames that come in pieces. */
+  /** True if the client can join snapshots that come in pieces. */
   readonly takesPieces?: boolean
   /** True if the client would like to send only the inputs that change. */
   readonly holdsInputs?: boolean
-  /** True if the client can rest while the world is still. */
+  /** True if the client can go idle while the world is still. */
   readonly takesRests?: boolean
   /** True if the client understands `group` messages. */
   readonly takesGroups?: boolean
@@ -87,8 +87,8 @@ export interface HelloMessage {
   readonly level?: readonly [hash: number, have: number]
 }
 
-/** Confirms a piece of a frame that has asked for it. */
-export interface TookMessage {
+/** Confirms a piece of a snapshot that has asked for it. */
+export interface FragmentAckMessage {
   readonly t: 'took'
 }
 
@@ -99,7 +99,7 @@ export interface LevelMessage {
 }
 
 /** Asks for inputs of other players that snapshots lack. `inputs` has one bit for each held input of the game. */
-export interface HeldMessage {
+export interface RemoteInputsRequest {
   readonly t: 'held'
   readonly inputs: number
 }
@@ -108,8 +108,8 @@ export interface LeaveMessage {
   readonly t: 'leave'
 }
 
-/** Asks for a full frame, because the client cannot decode anything else. */
-export interface FullMessage {
+/** Asks for a full snapshot, because the client cannot decode anything else. */
+export interface FullSnapshotRequest {
   readonly t: 'full'
 }
 
@@ -226,7 +226,7 @@ export interface WelcomeMessage {
 }
 
 /** Tells the client that its first `heard` messages were applied for good, so it never has to send them again. */
-export interface GotMessage {
+export interface AckMessage {
   readonly t: 'got'
   readonly heard: number
   /** Earlier shards have applied this many of them. Requests among these that have no answer by now never get one. */
@@ -246,7 +246,7 @@ export interface StandbyMessage {
  * The room is about to move to the server at `url`. The client should connect there in advance, with `prepare` in its
  * hello. If `url` is empty, the room does not move after all.
  */
-export interface MovingMessage {
+export interface MigratingMessage {
   readonly t: 'moving'
   readonly url: string
 }
@@ -267,7 +267,7 @@ export interface MovedMessage {
   readonly epoch?: EpochTriple
 }
 
-/** A prior that the server has learned (see learned-prior.ts). The head of a frame says when it starts to use it. */
+/** A prior that the server has learned (see learned-prior.ts). The head of a snapshot says when it starts to use it. */
 export interface PriorMessage {
   readonly t: 'prior'
   readonly entries: Uint8Array
@@ -277,12 +277,12 @@ export interface PriorMessage {
  * The room runs this many ticks at once, when a tick that is a multiple of `ticks` is due. So the client may keep its
  * inputs until it has made the one for such a tick. With 1, and on each new connection, it sends them at once.
  */
-export interface GroupMessage {
+export interface TickBatchMessage {
   readonly t: 'group'
   readonly ticks: number
 }
 
-/** Where the rules have sent a player. It comes with the code KICKED, which older pages know. Parsers return TRAVEL. */
+/** Where the rules have sent a player. It comes with the code KICKED, which older clients know. Parsers return TRAVEL. */
 export interface Travel {
   readonly game: string
   readonly room: string
@@ -342,7 +342,7 @@ export interface NoticeMessage {
    * `timeline`: the server has stalled for at most this long while the player was idle.
    */
   readonly ms?: number
-  /** Only for the kind `stopping`: other servers run a new version of the game, which the page gets by a reload. */
+  /** Only for the kind `stopping`: other servers run a new version of the game, which the client gets by a reload. */
   readonly newVersion?: boolean
   /** Only for the kind `paused`: the client answers with `stopped`. */
   readonly confirm?: boolean
@@ -355,8 +355,8 @@ export interface NoticeMessage {
   readonly counted?: boolean
 }
 
-/** The server sends no frame after that of `tick`, until the world changes or the client sends `wake`. */
-export interface RestMessage {
+/** The server sends no snapshot after that of `tick`, until the world changes or the client sends `wake`. */
+export interface IdleMessage {
   readonly t: 'rest'
   readonly tick: number
 }
@@ -376,12 +376,12 @@ export type ClientMessage =
   | HelloMessage
   | LeaveMessage
   | TypedMessage
-  | FullMessage
+  | FullSnapshotRequest
   | StoppedMessage
   | PingMessage
   | LevelMessage
-  | HeldMessage
-  | TookMessage
+  | RemoteInputsRequest
+  | FragmentAckMessage
 export type ServerMessage =
   | WelcomeMessage
   | GuestMessage
@@ -392,10 +392,10 @@ export type ServerMessage =
   | ByeMessage
   | NoticeMessage
   | PongMessage
-  | GotMessage
+  | AckMessage
   | StandbyMessage
-  | MovingMessage
+  | MigratingMessage
   | ReadyMessage
   | PriorMessage
-  | RestMessage
-  | GroupMessage
+  | IdleMessage
+  | TickBatchMessage

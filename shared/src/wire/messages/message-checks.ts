@@ -29,8 +29,8 @@ export function parseJson(text: string): unknown {
   }
 }
 
-export function isWhole(value: unknown, least: number, most: number): value is number {
-  return Number.isInteger(value) && Number(value) >= least && Number(value) <= most
+export function isWhole(value: unknown, min: number, max: number): value is number {
+  return Number.isInteger(value) && Number(value) >= min && Number(value) <= max
 }
 
 export function isCount(value: unknown): value is number {
@@ -41,9 +41,9 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** `most` is the greatest length in UTF-16 code units. */
-export function isText(value: unknown, most: number): value is string {
-  return typeof value === 'string' && value.length <= most
+/** `max` is the greatest length in UTF-16 code units. */
+export function isText(value: unknown, max: number): value is string {
+  return typeof value === 'string' && value.length <= max
 }
 
 /** Returns a copy without the properties that are undefined. */
@@ -63,13 +63,13 @@ export type Checks<Message> = {
 }
 
 export const whole =
-  (least: number, most: number): Check<number> =>
+  (min: number, max: number): Check<number> =>
   (value) =>
-    isWhole(value, least, most)
+    isWhole(value, min, max)
 export const text =
-  (most: number): Check<string> =>
+  (max: number): Check<string> =>
   (value) =>
-    isText(value, most)
+    isText(value, max)
 export const optional =
   <Value>(check: Check<Value>): Check<Value | undefined> =>
   (value): value is Value | undefined =>

@@ -2,10 +2,10 @@
 
 import { advise } from '#check-options'
 import { FULL_TEXTS } from '#texts'
-import { mistake } from '../../errors/mistake.ts'
+import { usageError } from '../../errors/usage-error.ts'
 import type { AnyField } from '../../fields/field.ts'
 import { fromRaw, toRaw } from '../../fields/quantize.ts'
-import type { CompiledMessage } from '../../game/compiled.ts'
+import type { CompiledMessage } from '../../game/compiled-game.ts'
 import type { MessageField } from '../../game/message-field.ts'
 import { hasOwn } from '../../platform/has-own.ts'
 import { isObject } from './plain-data.ts'
@@ -29,14 +29,15 @@ function checkIsRecord(name: string, fields: NamedFields, record: unknown): void
   const where = `message ${name}`
   const problem = `${where} takes an object, but got ${record === null ? 'null' : Array.isArray(record) ? 'a list' : `a ${typeof record}`}.`
   const remedy = names.length === 0 ? 'It has no fields, so pass no value.' : `Pass { ${names.join(', ')} }.`
-  if (record === null || Object.keys(Object(record)).length > 0) throw mistake('BAD_ARGUMENT', where, [problem, remedy])
+  if (record === null || Object.keys(Object(record)).length > 0)
+    throw usageError('BAD_ARGUMENT', where, [problem, remedy])
   if (names.length > 0) advise({ code: 'UNKNOWN_OPTION', where, problem, remedy })
 }
 
 export function encodeFields(fields: NamedFields, record: Values, place: string): unknown[] {
   for (const name of Object.keys(record)) {
     if (record[name] === undefined || fields.some((field) => field.name === name)) continue
-    throw mistake(
+    throw usageError(
       'BAD_ARGUMENT',
       `${place}.${name}`,
       FULL_TEXTS && [
@@ -57,7 +58,7 @@ export function encodeValue(field: MessageField, value: unknown, place: string):
 function encodeNumber(field: AnyField, value: unknown, place: string): number {
   if (value === undefined) return field.initial
   if (!hasTypeOf(field, value)) {
-    throw mistake(
+    throw usageError(
       'OUT_OF_RANGE',
       place,
       FULL_TEXTS && [

@@ -4,7 +4,7 @@
 export const CONTROL = 1
 /** From client to server: the inputs of some ticks. */
 export const INPUT = 2
-/** From server to client: a frame with a snapshot. */
+/** From server to client: a snapshot with a snapshot. */
 export const SNAPSHOT = 3
 /** Like SNAPSHOT, but for a room in a cluster: the next byte identifies the server that runs the room. */
 export const TAGGED_SNAPSHOT = 4
@@ -15,12 +15,12 @@ export const TAGGED_SNAPSHOT = 4
 export const PROVISIONAL_SNAPSHOT = 5
 /** From server to client, only in a game with a level: a piece of the room's level. */
 export const LEVEL_PIECE = 7
-/** From server to client, only if its hello said `takesPieces`: a piece of a large frame. */
-export const FRAME_PIECE = 8
-/** From server to client, only while the client rests: the link works. A second byte asks for a ping. */
+/** From server to client, only if its hello said `takesPieces`: a piece of a large snapshot. */
+export const SNAPSHOT_FRAGMENT = 8
+/** From server to client, only while the client is idle: the link works. A second byte asks for a ping. */
 export const BEAT = 9
-/** From server to client, only if its hello said `takesWatch`: a piece of a frame with another player's screen. */
-export const WATCH_PIECE = 10
+/** From server to client, only if its hello said `takesWatch`: a piece of a snapshot with another player's screen. */
+export const KILL_CAM_FRAGMENT = 10
 /** From server to client, only after its `held`: changes of the inputs that other players hold. */
 export const HELD_INPUTS = 12
 

@@ -3,9 +3,9 @@
  * light; Node gets `msgpack-node.ts`. Both must give the same bytes and values, and refuse the same messages.
  */
 import { FULL_TEXTS } from '#texts'
-import type { ControlLimits, Decoded, Refusal } from './msgpack-scan.ts'
+import type { ControlLimits, Decoded, Refusal } from './msgpack-validator.ts'
 import { FORBIDDEN_KEYS, fieldsOf } from './plain-data.ts'
-import { wellFormed } from './well-formed.ts'
+import { wellFormed } from './well-formed-unicode.ts'
 
 /** Half of an emoji, as a careless peer writes it. Both codecs read it as U+FFFD. */
 const HALF_EMOJI = /%ed%[ab].%[89ab]./g
@@ -26,7 +26,7 @@ export function check(bytes: Uint8Array, limits: ControlLimits): Refusal | undef
 /** Never throws: the result says whether the bytes are valid. */
 export function unpack(bytes: Uint8Array, limits: ControlLimits): Decoded {
   try {
-    return { ok: true, value: new Reader(bytes, limits).whole() }
+    return { ok: true, value: new MsgpackReader(bytes, limits).whole() }
   } catch (error) {
     return error as Refusal
   }
@@ -102,7 +102,7 @@ function refuse(problem: string | false, code: Refusal['code'] = 'MALFORMED'): n
   throw refusal
 }
 
-class Reader {
+class MsgpackReader {
   #at = 0
   #elements = 0
   readonly #bytes: Uint8Array

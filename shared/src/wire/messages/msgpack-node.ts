@@ -6,8 +6,8 @@
  * Servers do not use the small codec of browsers, because msgpackr is faster, and many more programs have tried it.
  */
 import { Packr, Unpackr } from 'msgpackr'
-import { type ControlLimits, type Decoded, type Refusal, scanMsgpack } from './msgpack-scan.ts'
-import { isSendable, plainCopy } from './unsendable.ts'
+import { isSerializable, plainCopy } from './find-unserializable.ts'
+import { type ControlLimits, type Decoded, type Refusal, validateMsgpack } from './msgpack-validator.ts'
 
 // Keep the record extension of msgpackr off. It needs `new Function`, and lets a peer define structures that stay in
 // memory after its message.
@@ -19,12 +19,12 @@ const scratch = new Uint8Array(2048)
 
 /** Encodes plain data. For any other value it throws, or returns bytes that `check` refuses. */
 export function pack(value: unknown): Uint8Array {
-  return new Uint8Array(packr.pack(isSendable(value) ? value : plainCopy(value)))
+  return new Uint8Array(packr.pack(isSerializable(value) ? value : plainCopy(value)))
 }
 
-/** Returns the reason why `unpack` would refuse the bytes, or undefined. Mends strings in them: see `scanMsgpack`. */
+/** Returns the reason why `unpack` would refuse the bytes, or undefined. Mends strings in them: see `validateMsgpack`. */
 export function check(bytes: Uint8Array, limits: ControlLimits): Refusal | undefined {
-  return scanMsgpack(bytes, limits)
+  return validateMsgpack(bytes, limits)
 }
 
 /** Never throws: the result says whether the bytes are valid. */
@@ -32,7 +32,7 @@ export function unpack(bytes: Uint8Array, limits: ControlLimits): Decoded {
   // Work on a copy, because the scan mends strings, and msgpackr attaches a DataView to the bytes that it reads.
   const copy = bytes.length > scratch.length ? new Uint8Array(bytes.length) : scratch
   copy.set(bytes)
-  const refusal = scanMsgpack(copy.subarray(0, bytes.length), limits)
+  const refusal = validateMsgpack(copy.subarray(0, bytes.length), limits)
   if (refusal !== undefined) return refusal
   try {
     const value: unknown = unpackr.unpack(copy, { end: bytes.length })

@@ -1,6 +1,6 @@
 import { encodeControl } from './control-codec.ts'
 import { CONTROL } from './message-kind.ts'
-import { CONTROL_LIMITS, type ControlLimits } from './msgpack-scan.ts'
+import { CONTROL_LIMITS, type ControlLimits } from './msgpack-validator.ts'
 
 /** Throws BAD_ARGUMENT or TOO_LARGE if the peer would refuse the message under these limits. */
 export function packControl(message: object, limits: ControlLimits = CONTROL_LIMITS): Uint8Array {

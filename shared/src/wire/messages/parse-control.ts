@@ -42,7 +42,7 @@ import { isEpochTriple } from './room-epoch.ts'
 
 export const MAX_SPECTATOR_DELAY_MS = 120_000
 /** The inputs of a group fit into one message. */
-export const MAX_GROUP_TICKS = 12
+export const MAX_BATCH_TICKS = 12
 /** On a congested uplink, a client sends datagrams only for the multiples of this many ticks. */
 export const THROTTLED_TICKS = 3
 
@@ -107,8 +107,8 @@ export function parseServerMessage(value: unknown): Parsed<ServerMessage> {
   return accept({ ...message, code: message.to ? 'TRAVEL' : isErrorCode(message.code) ? message.code : 'INTERNAL' })
 }
 
-function isList(value: unknown, most: number): value is unknown[] {
-  return Array.isArray(value) && value.length <= most
+function isList(value: unknown, max: number): value is unknown[] {
+  return Array.isArray(value) && value.length <= max
 }
 
 function isMs(value: unknown): value is number {
@@ -132,7 +132,7 @@ type Demand = readonly [check: Check<unknown>, what: string]
 function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Demand>> {
   const flag: Demand = [optional(isBoolean), 'a boolean']
   const object: Demand = [optional(isPlainObject), 'a plain object']
-  const textOf = (most: number): Demand => [optional(text(most)), `a string of up to ${most} characters`]
+  const textOf = (max: number): Demand => [optional(text(max)), `a string of up to ${max} characters`]
   return {
     protocol: [whole(0, 0xffff), 'a whole number from 0 to 65535'],
     game: [isGameId, '1 to 40 of a-z, 0-9 and "-", and not begin with "-"'],
@@ -292,7 +292,7 @@ const FROM_SERVER: { readonly [Message in Checked as Message['t']]: Checks<Messa
     entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
   },
   rest: { tick: whole(0, MAX_TICK) },
-  group: { ticks: whole(1, MAX_GROUP_TICKS) },
+  group: { ticks: whole(1, MAX_BATCH_TICKS) },
   guest: { secret: isResume },
   ready: {},
 }

@@ -4,9 +4,9 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import type { Plain } from '../../game/shape.ts'
+import type { Plain } from '../../game/inferred-types.ts'
 import { hasOwn } from '../../platform/has-own.ts'
-import { wellFormed } from './well-formed.ts'
+import { wellFormed } from './well-formed-unicode.ts'
 
 export type PlainObject = { [key: string]: Plain }
 

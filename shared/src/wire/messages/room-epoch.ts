@@ -3,7 +3,7 @@
  * and clients ignore messages from an owner with a lower epoch. An epoch consists of three numbers; the first one that
  * differs decides which epoch is higher. Rooms on a single server have no epoch.
  *
- * A frame has only one byte of the epoch's hash, because the whole epoch would be up to a tenth of all traffic. Leases
+ * A snapshot has only one byte of the epoch's hash, because the whole epoch would be up to a tenth of all traffic. Leases
  * and the welcome are enough while everything works. The byte catches most other faults, such as a proxy that joins two
  * different connections.
  */

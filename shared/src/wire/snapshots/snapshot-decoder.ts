@@ -1,6 +1,6 @@
 /**
  * Decodes snapshots on clients. It never throws, whatever the bytes are, and always ends after a limited time. If it
- * refuses a frame, the baseline stays valid, but the caller must discard `out` and the frame's events.
+ * refuses a snapshot, the baseline stays valid, but the caller must discard `out` and the snapshot's events.
  */
 
 import { FULL_TEXTS } from '#texts'
@@ -10,17 +10,20 @@ import { hashStep } from '../../bytes/hash.ts'
 import { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeNonZero, decodeResidual, decodeSymbol } from '../../bytes/residual-coder.ts'
 import { assert } from '../../errors/error.ts'
-import type { CompiledGame } from '../../game/compiled.ts'
-import { FLAG_ASLEEP, HEADER_COUNTS, HEADER_NEXT_ID, HEADER_SEED, HEADER_TICK } from '../../game/compiled.ts'
+import type { CompiledGame } from '../../game/compiled-game.ts'
+import { FLAG_ASLEEP, HEADER_COUNTS, HEADER_NEXT_ID, HEADER_SEED, HEADER_TICK } from '../../game/compiled-game.ts'
+import { copyWorld } from '../../world/copy-and-compare.ts'
+import { clearRows } from '../../world/entity-rows.ts'
 import type { EventLog } from '../../world/event-log.ts'
-import { copyWorld } from '../../world/live-rows.ts'
-import { clearRows } from '../../world/rows.ts'
 import { seatOfKey } from '../../world/spawn-key.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
-import { publicHash } from './snapshot-check.ts'
+import { DeltaPredictor } from './delta-predictor.ts'
+import { EntropyModels } from './entropy-models.ts'
+import { acceleratedPosition, applyResidual, decodeDifference, decodeValue, inRange } from './field-residuals.ts'
+import { HeldInputTimeline } from './held-input-timeline.ts'
+import { decodePrivateFields } from './private-state-codec.ts'
+import { publicHash } from './snapshot-checksum.ts'
 import { EventReader } from './snapshot-events.ts'
-import { Expectation } from './snapshot-expectation.ts'
-import { decodeKey } from './snapshot-keys.ts'
 import {
   ageClass,
   type FieldPlan,
@@ -30,29 +33,26 @@ import {
   TREND_BITS,
   type TypePlan,
 } from './snapshot-layout.ts'
-import { SnapshotModels } from './snapshot-models.ts'
-import { decodeLevels, decodePresence } from './snapshot-seats.ts'
-import { decodeTailFields } from './snapshot-tail.ts'
-import { HeldTimeline } from './snapshot-timeline.ts'
-import { TREND_MODES, Trend } from './snapshot-trend.ts'
-import { applyResidual, bentPosition, decodeDifference, decodeValue, inRange } from './snapshot-values.ts'
+import { decodeHeldInputs, decodePresence } from './snapshot-seats.ts'
+import { decodeKey } from './spawn-key-codec.ts'
+import { TREND_MODES, TrendPredictor } from './trend-predictor.ts'
 
 /**
  * - `malformed`: the data is damaged.
  * - `check-failed`: the client cannot decode the same world as the server. Either it does not have the snapshots that
  * the server used, or a `motion` function gives another result on this machine. The client must then ask for a full
- * frame, and tell the server which entity types have a 1 in `motionTypes`.
+ * snapshot, and tell the server which entity types have a 1 in `motionTypes`.
  */
 export type DecodeStatus = 'ok' | 'malformed' | 'check-failed'
 
 /** The decoder reads up to this many bytes ahead. If it needs more, the data ended too early. */
 const READ_AHEAD = 4
 
-/** What a decoder needs only while it decodes a frame. */
+/** What a decoder needs only while it decodes a snapshot. */
 interface Scratch {
   readonly table: ModelTable
-  readonly timeline: HeldTimeline
-  readonly expectation: Expectation
+  readonly timeline: HeldInputTimeline
+  readonly expectation: DeltaPredictor
 }
 
 /** The clients of one process, such as bots, share their scratch memory, so that it stays in the processor's cache. */
@@ -61,8 +61,8 @@ const scratches = new WeakMap<SnapshotLayout, Scratch>()
 function scratchFor(layout: SnapshotLayout): Scratch {
   const scratch = scratches.get(layout) ?? {
     table: new Uint32Array(layout.modelCount),
-    timeline: new HeldTimeline(layout),
-    expectation: new Expectation(layout),
+    timeline: new HeldInputTimeline(layout),
+    expectation: new DeltaPredictor(layout),
   }
   scratches.set(layout, scratch)
   return scratch
@@ -77,24 +77,24 @@ export class SnapshotDecoder {
   readonly blocks: BlockStore | undefined
   /**
    * 1 for each entity type whose movement was predicted in the last snapshot. After `check-failed`, the client reports
-   * these types to the server. Read it at once: the next frame of any decoder of this game overwrites it.
+   * these types to the server. Read it at once: the next snapshot of any decoder of this game overwrites it.
    */
   readonly motionTypes: Uint8Array
   readonly #layout: SnapshotLayout
-  readonly #models: SnapshotModels
+  readonly #models: EntropyModels
   readonly #table: ModelTable
   readonly #decoder = new RangeDecoder()
   /** Undefined if the game has no motion, and `#events` if it has no events. */
-  readonly #timeline: HeldTimeline | undefined
+  readonly #timeline: HeldInputTimeline | undefined
   readonly #events: EventReader | undefined
-  readonly #expectation: Expectation
+  readonly #deltaPredictor: DeltaPredictor
   /** The predicted public fields of the entities in the baseline. */
   readonly #predicted: Int32Array
   readonly #kept: Int32Array
   readonly #came: Int32Array
-  readonly #trend: Trend
+  readonly #trend: TrendPredictor
   /**
-   * Number of ticks from the `earlier` snapshot to the baseline (see `decodeBody`). 0 if this frame was encoded without
+   * Number of ticks from the `earlier` snapshot to the baseline (see `decodeBody`). 0 if this snapshot was encoded without
    * `earlier`.
    */
   #trendSpan = 0
@@ -107,17 +107,17 @@ export class SnapshotDecoder {
     this.#layout = layout
     this.blocks = game.blocks?.createStore()
     const shared = scratchFor(layout)
-    this.#models = new SnapshotModels(layout, shared.table)
+    this.#models = new EntropyModels(layout, shared.table)
     this.#table = this.#models.table
     if (layout.levels.length > 0 || layout.types.some(({ moves }) => moves)) this.#timeline = shared.timeline
-    this.#expectation = shared.expectation
-    this.#predicted = this.#expectation.ints
-    this.motionTypes = this.#expectation.byMotion
+    this.#deltaPredictor = shared.expectation
+    this.#predicted = this.#deltaPredictor.ints
+    this.motionTypes = this.#deltaPredictor.byMotion
     if (layout.events.length > 0) this.#events = new EventReader(layout)
-    const most = Math.max(0, ...layout.types.map(({ max }) => max))
-    this.#trend = new Trend(most)
-    this.#kept = new Int32Array(most)
-    this.#came = new Int32Array(most)
+    const max = Math.max(0, ...layout.types.map(({ max }) => max))
+    this.#trend = new TrendPredictor(max)
+    this.#kept = new Int32Array(max)
+    this.#came = new Int32Array(max)
   }
 
   /**
@@ -125,7 +125,7 @@ export class SnapshotDecoder {
    * values. The events after `baselineTick` up to `tick` are written to `events`.
    *
    * `earlier` is the snapshot that was the baseline when `baseline` was decoded. Leave it out if it is no longer
-   * stored. `prior` is the learned prior with which the server encoded the frame, if any.
+   * stored. `prior` is the learned prior with which the server encoded the snapshot, if any.
    */
   decodeBody(
     bytes: Uint8Array,
@@ -158,13 +158,13 @@ export class SnapshotDecoder {
     // Snapshots contain only the inputs that `motion` functions read.
     if (timeline !== undefined) {
       timeline.begin(baseline, out, baseline === undefined ? 1 : windowTicks)
-      if (!decodeLevels(decoder, table, age, layout, timeline, out)) return 'malformed'
+      if (!decodeHeldInputs(decoder, table, age, layout, timeline, out)) return 'malformed'
       timeline.show(timeline.steps - 1, out)
     }
     if (eventReader?.decode(decoder, table, age, events, baselineTick, tick) === false) return 'malformed'
     if (baseline !== undefined && timeline !== undefined) {
       for (let index = 0; index < layout.types.length; index++) this.#readPlain(index)
-      this.#expectation.advance(baseline, timeline, this.level, this.physicsRevision)
+      this.#deltaPredictor.advance(baseline, timeline, this.level, this.physicsRevision)
     } else if (baseline !== undefined) copyWorld(layout.game, baseline, this.#predicted)
     for (let index = 0; index < layout.types.length; index++) {
       const plan = layout.types[index]
@@ -196,7 +196,7 @@ export class SnapshotDecoder {
     out: Int32Array,
   ): DecodeStatus {
     this.#decoder.start(bytes, offset, length)
-    return decodeTailFields(this.#decoder, this.#models, this.#layout, seat, baseline, out, this.blocks)
+    return decodePrivateFields(this.#decoder, this.#models, this.#layout, seat, baseline, out, this.blocks)
   }
 
   #beginOut(baseline: Int32Array | undefined, tick: number, out: Int32Array): void {
@@ -217,7 +217,7 @@ export class SnapshotDecoder {
     }
   }
 
-  /** Reads whether `earlier` is needed to decode this frame. Returns false if it is needed, but missing or too old. */
+  /** Reads whether `earlier` is needed to decode this snapshot. Returns false if it is needed, but missing or too old. */
   #readTrends(age: number, baselineTick: number, earlier: Int32Array | undefined): boolean {
     this.#trendSpan = 0
     if (this.#decoder.decodeBit(this.#table, age + this.#layout.trends) === 0) return true
@@ -232,7 +232,7 @@ export class SnapshotDecoder {
     trend.begin(plan, baseline, earlier, this.#steps, this.#trendSpan)
     for (let i = 0; i < plan.fields.length; i++) {
       const field = plan.fields[i]
-      if (field === undefined || !Trend.has(field, this.motionTypes[plan.index] === 1)) continue
+      if (field === undefined || !TrendPredictor.has(field, this.motionTypes[plan.index] === 1)) continue
       const mode = decodeSymbol(this.#decoder, this.#table, age + field.trend, TREND_BITS)
       if (mode >= TREND_MODES) return false
       trend.applyAll(field, this.#predicted, mode)
@@ -421,7 +421,7 @@ export class SnapshotDecoder {
       if (speed !== before) {
         const start = baseline[field.offset + from] ?? 0
         const dt = 1 / this.#layout.game.tickRate
-        return bentPosition(field, velocity, start, before, speed, this.#steps, dt)
+        return acceleratedPosition(field, velocity, start, before, speed, this.#steps, dt)
       }
     }
     return this.#predicted[field.offset + from] ?? 0

@@ -10,10 +10,10 @@ import type { BlockStore } from '../../blocks/block-store.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
 import { RangeEncoder } from '../../bytes/range-coder.ts'
 import { NetError } from '../../errors/error.ts'
-import type { CompiledGame } from '../../game/compiled.ts'
-import type { BodyInput } from './body-input.ts'
+import type { CompiledGame } from '../../game/compiled-game.ts'
+import type { BodyInput } from './encoder-input.ts'
+import { encodePrivateFields, hasPrivateChanges } from './private-state-codec.ts'
 import { makeLayout, type SnapshotLayout } from './snapshot-layout.ts'
-import { encodeTailFields, hasNews } from './snapshot-tail.ts'
 import { SnapshotWriter } from './snapshot-writer.ts'
 
 const FIRST_CAPACITY = 16 * 1024
@@ -95,9 +95,9 @@ export class SnapshotEncoder {
     offset: number,
     blocks?: BlockStore,
   ): number {
-    if (!hasNews(this.layout, seat, baseline, current)) return offset
+    if (!hasPrivateChanges(this.layout, seat, baseline, current)) return offset
     this.range.start(into, offset)
-    encodeTailFields(this.range, this.writer.models, this.layout, seat, baseline, current, blocks)
+    encodePrivateFields(this.range, this.writer.models, this.layout, seat, baseline, current, blocks)
     const end = this.range.finish()
     return this.range.overflowed ? -1 : end
   }

@@ -5,9 +5,9 @@ import { hashStep } from '../../bytes/hash.ts'
 import type { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeResidual, decodeSymbol, encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, type EventLog } from '../../world/event-log.ts'
-import { decodeKey, encodeKey } from './snapshot-keys.ts'
+import { decodeValue, encodeValue, inRange } from './field-residuals.ts'
 import { MAX_EVENTS_PER_TICK, type SnapshotLayout } from './snapshot-layout.ts'
-import { decodeValue, encodeValue, inRange } from './snapshot-values.ts'
+import { decodeKey, encodeKey } from './spawn-key-codec.ts'
 
 /** Where the encoder finds events: a log of all of them, or only those that a client may know of. */
 export interface EventSource {

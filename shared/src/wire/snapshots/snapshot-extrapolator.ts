@@ -1,9 +1,9 @@
 /**
- * Computes what a client shows for entities that the server left out of its frames: they move on by their `motion`
+ * Computes what a client shows for entities that the server left out of its snapshots: they move on by their `motion`
  * functions, with the inputs that their owners held.
  */
-import { HEADER_COUNTS, SEAT_PRESENT } from '../../game/compiled.ts'
-import type { SnapshotSource } from '../../sim/lag-compensation/seen-world.ts'
+import { HEADER_COUNTS, SEAT_PRESENT } from '../../game/compiled-game.ts'
+import type { SnapshotSource } from '../../sim/lag-compensation/rewound-world.ts'
 import { World } from '../../world/world.ts'
 import { CODING_FLOAT, type SnapshotLayout, type TypePlan } from './snapshot-layout.ts'
 import { moveLinear, moveRows } from './snapshot-motion.ts'
@@ -57,7 +57,7 @@ export class Extrapolator {
     if (this.room !== undefined) this.scratch.physicsRevision = this.room.physicsRevision
     for (let tick = from + 1; tick <= to; tick++) {
       const world = held.find(tick)
-      if (world !== undefined) this.showLevels(world)
+      if (world !== undefined) this.showHeldInputs(world)
       for (let index = 0; index < types.length; index++) {
         const plan = types[index]
         if (plan !== undefined && moves[index] === 1 && plan.linear.length === 0) moveRows(plan, this.scratch, this.dt)
@@ -71,7 +71,7 @@ export class Extrapolator {
   }
 
   /** Sets the inputs that players held at the end of a tick. Empty seats get neutral inputs. */
-  private showLevels(world: Int32Array): void {
+  private showHeldInputs(world: Int32Array): void {
     const { levels, game } = this.layout
     const { ints } = this.scratch
     const present = game.seatBase + SEAT_PRESENT * game.seatRows

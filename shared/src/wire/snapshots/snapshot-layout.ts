@@ -7,14 +7,20 @@
  */
 import type { BlockType } from '../../blocks/block.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
-import { ContextList } from '../../bytes/snapshot-contexts.ts'
+import { EntropyContexts } from '../../bytes/entropy-contexts.ts'
 import type { AnyField } from '../../fields/field.ts'
 import { angleShift } from '../../fields/quantize.ts'
-import { COLUMN_FLAGS, COLUMN_ID, COLUMN_OWNER, type CompiledEntity, type CompiledGame } from '../../game/compiled.ts'
-import { levelOffset, pressOffset } from '../../world/input-view.ts'
+import {
+  COLUMN_FLAGS,
+  COLUMN_ID,
+  COLUMN_OWNER,
+  type CompiledEntity,
+  type CompiledGame,
+} from '../../game/compiled-game.ts'
+import { heldInputOffset, pressOffset } from '../../world/input-view.ts'
 
 /**
- * A baseline can be at most this many ticks older than the snapshot. If it is older, the caller must send a full frame.
+ * A baseline can be at most this many ticks older than the snapshot. If it is older, the caller must send a full snapshot.
  */
 export const MAX_WINDOW_TICKS = 64
 /**
@@ -54,7 +60,7 @@ export interface FieldPlan extends ValuePlan {
   readonly step: number
   /** Index in `TypePlan.fields` of the velocity that moves this position, or -1. */
   readonly velocity: number
-  /** Index of the first bit model for snapshot-trend.ts. -1 if that file does not handle this field. */
+  /** Index of the first bit model for trend-predictor.ts. -1 if that file does not handle this field. */
   readonly trend: number
   readonly fresh: number
   readonly moved: number
@@ -104,7 +110,7 @@ export interface TypePlan {
   readonly flagsMoved: number
 }
 
-export interface LevelPlan extends ValuePlan {
+export interface HeldInputPlan extends ValuePlan {
   /** Where the values of this input start in `World.ints`. There is one value for each seat. */
   readonly offset: number
   /** True if the input can go two ways from its neutral value, as a stick can. */
@@ -123,7 +129,7 @@ export interface EventPlan {
 export interface SnapshotLayout {
   readonly game: CompiledGame
   readonly types: readonly TypePlan[]
-  readonly levels: readonly LevelPlan[]
+  readonly levels: readonly HeldInputPlan[]
   /** Inputs that no `motion` function reads. They are not in snapshots, because other clients do not need them. */
   readonly hiddenLevels: readonly { readonly offset: number; readonly initial: number }[]
   readonly pressOffsets: readonly number[]
@@ -137,14 +143,14 @@ export interface SnapshotLayout {
   readonly eventTick: number
   readonly eventUnkeyed: number
   readonly eventKey: KeyPlan
-  /** The indexes from here to `trends` are relative: add the result of `SnapshotModels.beginBody`. */
+  /** The indexes from here to `trends` are relative: add the result of `EntropyModels.beginBody`. */
   readonly seatChanged: number
   readonly moreChanges: number
   /** For the tick in which an input changed, sent as a number of 1 to 6 bits. There is one entry for each length. */
   readonly changeTick: readonly number[]
   readonly moreEvents: number
   readonly trends: number
-  /** The next two indexes are relative: add `SnapshotModels.tailBase`. */
+  /** The next two indexes are relative: add `EntropyModels.tailBase`. */
   readonly tailAny: number
   readonly tailPresses: readonly number[]
   /** The first bit model for public blocks, and for private ones. The second is relative, as `tailAny` is. */
@@ -216,12 +222,12 @@ function steadyVelocity(type: CompiledEntity, place: number): number {
   return type.linear.some(({ position }) => position === first.velocity) ? -1 : first.velocity
 }
 
-function trendModels(field: AnyField, age: ContextList): number {
+function trendModels(field: AnyField, age: EntropyContexts): number {
   const coding = codingOf(field)
   return field.smooth && (coding === CODING_PLAIN || coding === CODING_WRAP) ? age.symbol(TREND_BITS) : -1
 }
 
-function keyPlan(shared: ContextList): KeyPlan {
+function keyPlan(shared: EntropyContexts): KeyPlan {
   return {
     keyed: shared.flag(0.3),
     gap: shared.residual(0.5),
@@ -250,7 +256,7 @@ function codingOrder(type: CompiledEntity): number[] {
   return order
 }
 
-function publicFields(type: CompiledEntity, shared: ContextList, age: ContextList): FieldPlan[] {
+function publicFields(type: CompiledEntity, shared: EntropyContexts, age: EntropyContexts): FieldPlan[] {
   const order = codingOrder(type).filter((place) => {
     const field = type.fields[place]?.field
     return field?.visibility === 'public' && !field.block
@@ -268,7 +274,10 @@ function publicFields(type: CompiledEntity, shared: ContextList, age: ContextLis
   })
 }
 
-function hiddenPlans(type: CompiledEntity, tail: ContextList): Pick<TypePlan, 'ownerFields' | 'teamFrom' | 'hidden'> {
+function hiddenPlans(
+  type: CompiledEntity,
+  tail: EntropyContexts,
+): Pick<TypePlan, 'ownerFields' | 'teamFrom' | 'hidden'> {
   const ofOwner = type.fields.filter(({ field }) => field.visibility === 'owner')
   const teamFrom = ofOwner.length
   ofOwner.push(...type.fields.filter(({ field }) => field.visibility === 'team'))
@@ -282,7 +291,12 @@ function hiddenPlans(type: CompiledEntity, tail: ContextList): Pick<TypePlan, 'o
   }
 }
 
-function typePlan(type: CompiledEntity, shared: ContextList, tail: ContextList, age: ContextList): TypePlan {
+function typePlan(
+  type: CompiledEntity,
+  shared: EntropyContexts,
+  tail: EntropyContexts,
+  age: EntropyContexts,
+): TypePlan {
   const fields = publicFields(type, shared, age)
   const planOf = (place: number) =>
     fields.find(({ offset }) => offset === type.fields[place]?.offset) as (typeof fields)[number]
@@ -316,11 +330,11 @@ function typePlan(type: CompiledEntity, shared: ContextList, tail: ContextList, 
   }
 }
 
-function levelPlans(game: CompiledGame, shared: ContextList, age: ContextList): LevelPlan[] {
+function heldInputPlans(game: CompiledGame, shared: EntropyContexts, age: EntropyContexts): HeldInputPlan[] {
   const levels = game.levels.filter((level) => level.shared)
   return levels.map(({ field, index }) => ({
     ...valuePlan(field),
-    offset: levelOffset(game, index),
+    offset: heldInputOffset(game, index),
     axis: codingOf(field) === CODING_PLAIN && field.rawMin < field.initial && field.initial < field.rawMax,
     changed: age.flags(4, 0.5),
     toNeutral: shared.flags(2, 0.5),
@@ -330,7 +344,7 @@ function levelPlans(game: CompiledGame, shared: ContextList, age: ContextList): 
   }))
 }
 
-function eventPlans(game: CompiledGame, shared: ContextList): EventPlan[] {
+function eventPlans(game: CompiledGame, shared: EntropyContexts): EventPlan[] {
   return game.events.map((event) => ({
     fields: event.fields.flatMap(({ field }, at): FieldPlan[] => {
       if (field.visibility !== 'public') return []
@@ -349,17 +363,17 @@ export function layoutOf(game: CompiledGame): SnapshotLayout {
 }
 
 export function makeLayout(game: CompiledGame): SnapshotLayout {
-  const shared = new ContextList()
-  const tail = new ContextList()
-  const age = new ContextList()
+  const shared = new EntropyContexts()
+  const tail = new EntropyContexts()
+  const age = new EntropyContexts()
   const hiddenLevels = game.levels.filter((level) => !level.shared)
   const eventBits = bitsFor(game.events.length)
   const plans = {
     game,
     types: game.entities.map((type) => typePlan(type, shared, tail, age)),
-    levels: levelPlans(game, shared, age),
+    levels: heldInputPlans(game, shared, age),
     hiddenLevels: hiddenLevels.map(({ field, index }) => ({
-      offset: levelOffset(game, index),
+      offset: heldInputOffset(game, index),
       initial: field.initial,
     })),
     pressOffsets: game.presses.map(({ index }) => pressOffset(game, index)),
@@ -384,7 +398,7 @@ export function makeLayout(game: CompiledGame): SnapshotLayout {
     tailBlocks: tail.length,
   }
   for (const list of [shared, tail]) list.words.push(...(game.blocks?.models ?? []))
-  const lists = [shared, tail, ...Array<ContextList>(AGE_CLASSES).fill(age)]
+  const lists = [shared, tail, ...Array<EntropyContexts>(AGE_CLASSES).fill(age)]
   const untrained = Uint32Array.from(lists.flatMap(({ words }) => words))
   return {
     ...plans,

@@ -1,9 +1,9 @@
 /** Moves entities by one tick, to predict the next snapshot. */
-import { FLAG_ASLEEP, HEADER_COUNTS } from '../../game/compiled.ts'
+import { FLAG_ASLEEP, HEADER_COUNTS } from '../../game/compiled-game.ts'
 import { running } from '../../game/physics.ts'
 import type { World } from '../../world/world.ts'
+import { linearTick } from './field-residuals.ts'
 import type { TypePlan } from './snapshot-layout.ts'
-import { linearTick } from './snapshot-values.ts'
 
 /**
  * Moves all entities of a type, except those that are asleep. If a `motion` function throws, the changes that it has

@@ -3,11 +3,11 @@
 import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import type { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeNonZero, decodeSymbol, encodeSymbol } from '../../bytes/residual-coder.ts'
-import { SEAT_PRESENT } from '../../game/compiled.ts'
-import type { BodyPart } from './body-input.ts'
-import { bitsFor, type LevelPlan, type SnapshotLayout } from './snapshot-layout.ts'
-import type { HeldTimeline } from './snapshot-timeline.ts'
-import { applyResidual, decodeDifference, encodeDifference, inRange, residualOf } from './snapshot-values.ts'
+import { SEAT_PRESENT } from '../../game/compiled-game.ts'
+import type { BodyPart } from './encoder-input.ts'
+import { applyResidual, decodeDifference, encodeDifference, inRange, residualOf } from './field-residuals.ts'
+import type { HeldInputTimeline } from './held-input-timeline.ts'
+import { bitsFor, type HeldInputPlan, type SnapshotLayout } from './snapshot-layout.ts'
 
 export function encodePresence(
   sink: BitSink,
@@ -54,12 +54,12 @@ export function decodePresence(
  * Encodes in which ticks players changed their inputs, and marks these players in `timeline.stirred`. Players that are
  * not on the stage of `part` count as unchanged.
  */
-export function encodeLevels(
+export function encodeHeldInputs(
   sink: BitSink,
   models: ModelTable,
   age: number,
   layout: SnapshotLayout,
-  timeline: HeldTimeline,
+  timeline: HeldInputTimeline,
   current: Int32Array,
   part?: BodyPart,
 ): void {
@@ -96,7 +96,7 @@ export function encodeLevels(
 }
 
 /** Returns the first step after `step` in which this seat changes a held input, or -1. */
-function nextChange({ levels }: SnapshotLayout, timeline: HeldTimeline, seat: number, step: number): number {
+function nextChange({ levels }: SnapshotLayout, timeline: HeldInputTimeline, seat: number, step: number): number {
   for (let next = step + 1; next < timeline.steps; next++) {
     for (let l = 0; l < levels.length; l++) {
       if (timeline.value(next, l, seat) !== timeline.value(next - 1, l, seat)) return next
@@ -105,13 +105,13 @@ function nextChange({ levels }: SnapshotLayout, timeline: HeldTimeline, seat: nu
   return -1
 }
 
-/** The reverse of `encodeLevels`: writes the inputs to `timeline`. Returns false if the data is invalid. */
-export function decodeLevels(
+/** The reverse of `encodeHeldInputs`: writes the inputs to `timeline`. Returns false if the data is invalid. */
+export function decodeHeldInputs(
   decoder: RangeDecoder,
   models: ModelTable,
   age: number,
   layout: SnapshotLayout,
-  timeline: HeldTimeline,
+  timeline: HeldInputTimeline,
   out: Int32Array,
 ): boolean {
   const { seatBase, seatRows } = layout.game
@@ -140,24 +140,24 @@ function encodeChange(
   models: ModelTable,
   age: number,
   layout: SnapshotLayout,
-  timeline: HeldTimeline,
+  timeline: HeldInputTimeline,
   seat: number,
   step: number,
 ): void {
   const { levels } = layout
   let earlier = 0
   for (let l = 0; l < levels.length; l++) {
-    const level = levels[l]
-    if (level === undefined) return
+    const heldInput = levels[l]
+    if (heldInput === undefined) return
     const before = timeline.value(step - 1, l, seat)
     const now = timeline.value(step, l, seat)
-    const context = age + level.changed + earlier * 2 + (before === level.initial ? 0 : 1)
+    const context = age + heldInput.changed + earlier * 2 + (before === heldInput.initial ? 0 : 1)
     // One bit for each input says whether it changed. At least one did, so if no earlier input changed, the last input
     // needs no bit.
     if (earlier === 1 || l < levels.length - 1) sink.encodeBit(models, context, before === now ? 0 : 1)
     if (before === now) continue
     earlier = 1
-    encodeLevel(sink, models, level, before, now)
+    encodeHeldInput(sink, models, heldInput, before, now)
   }
 }
 
@@ -166,20 +166,20 @@ function decodeChange(
   models: ModelTable,
   age: number,
   layout: SnapshotLayout,
-  timeline: HeldTimeline,
+  timeline: HeldInputTimeline,
   seat: number,
   step: number,
 ): boolean {
   const { levels } = layout
   let earlier = 0
   for (let l = 0; l < levels.length; l++) {
-    const level = levels[l]
-    if (level === undefined) return false
+    const heldInput = levels[l]
+    if (heldInput === undefined) return false
     const before = timeline.value(step - 1, l, seat)
-    const context = age + level.changed + earlier * 2 + (before === level.initial ? 0 : 1)
+    const context = age + heldInput.changed + earlier * 2 + (before === heldInput.initial ? 0 : 1)
     const changes = earlier === 1 || l < levels.length - 1 ? decoder.decodeBit(models, context) : 1
-    const now = changes === 1 ? decodeLevel(decoder, models, level, before) : before
-    if (!inRange(level, now)) return false
+    const now = changes === 1 ? decodeHeldInput(decoder, models, heldInput, before) : before
+    if (!inRange(heldInput, now)) return false
     earlier |= changes
     timeline.set(step, l, seat, now)
   }
@@ -187,34 +187,41 @@ function decodeChange(
 }
 
 /** Returns 0 for the neutral value, 1 above it, and 2 below. */
-function sideOf(level: LevelPlan, value: number): number {
-  if (value === level.initial) return 0
-  return value > level.initial ? 1 : 2
+function sideOf(heldInput: HeldInputPlan, value: number): number {
+  if (value === heldInput.initial) return 0
+  return value > heldInput.initial ? 1 : 2
 }
 
 /**
  * Encodes the new value of a held input. A direction that returns to neutral, or goes fully to one side, takes only a
  * few bits.
  */
-function encodeLevel(sink: BitSink, models: ModelTable, level: LevelPlan, before: number, now: number): void {
-  if (level.axis) {
-    const from = sideOf(level, before)
-    const to = sideOf(level, now)
-    if (from !== 0) sink.encodeBit(models, level.toNeutral + from - 1, to === 0 ? 1 : 0)
+function encodeHeldInput(
+  sink: BitSink,
+  models: ModelTable,
+  heldInput: HeldInputPlan,
+  before: number,
+  now: number,
+): void {
+  if (heldInput.axis) {
+    const from = sideOf(heldInput, before)
+    const to = sideOf(heldInput, now)
+    if (from !== 0) sink.encodeBit(models, heldInput.toNeutral + from - 1, to === 0 ? 1 : 0)
     if (to === 0) return
-    sink.encodeBit(models, level.side + from, to - 1)
-    const end = to === 1 ? level.rawMax : level.rawMin
-    if (before !== end) sink.encodeBit(models, level.inner + from, now === end ? 0 : 1)
+    sink.encodeBit(models, heldInput.side + from, to - 1)
+    const end = to === 1 ? heldInput.rawMax : heldInput.rawMin
+    if (before !== end) sink.encodeBit(models, heldInput.inner + from, now === end ? 0 : 1)
     if (now === end) return
   }
-  encodeDifference(sink, models, level, level.moved, residualOf(level, now, before))
+  encodeDifference(sink, models, heldInput, heldInput.moved, residualOf(heldInput, now, before))
 }
 
-function decodeLevel(decoder: RangeDecoder, models: ModelTable, level: LevelPlan, before: number): number {
-  if (!level.axis) return applyResidual(level, before, decodeDifference(decoder, models, level, level.moved))
-  const from = sideOf(level, before)
-  if (from !== 0 && decoder.decodeBit(models, level.toNeutral + from - 1) === 1) return level.initial
-  const end = decoder.decodeBit(models, level.side + from) === 0 ? level.rawMax : level.rawMin
-  if (before !== end && decoder.decodeBit(models, level.inner + from) === 0) return end
-  return applyResidual(level, before, decodeNonZero(decoder, models, level.moved))
+function decodeHeldInput(decoder: RangeDecoder, models: ModelTable, heldInput: HeldInputPlan, before: number): number {
+  if (!heldInput.axis)
+    return applyResidual(heldInput, before, decodeDifference(decoder, models, heldInput, heldInput.moved))
+  const from = sideOf(heldInput, before)
+  if (from !== 0 && decoder.decodeBit(models, heldInput.toNeutral + from - 1) === 1) return heldInput.initial
+  const end = decoder.decodeBit(models, heldInput.side + from) === 0 ? heldInput.rawMax : heldInput.rawMin
+  if (before !== end && decoder.decodeBit(models, heldInput.inner + from) === 0) return end
+  return applyResidual(heldInput, before, decodeNonZero(decoder, models, heldInput.moved))
 }

@@ -7,14 +7,18 @@ import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { hashStep } from '../../bytes/hash.ts'
 import { encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
 import { assert, NetError } from '../../errors/error.ts'
-import { HEADER_COUNTS, HEADER_SEED, HEADER_TICK } from '../../game/compiled.ts'
+import { HEADER_COUNTS, HEADER_SEED, HEADER_TICK } from '../../game/compiled-game.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
 import { encodePublicBlocks } from '../blocks/encode-blocks.ts'
-import type { BodyInput, BodyPart } from './body-input.ts'
-import { publicHash } from './snapshot-check.ts'
+import { beginVisibleInputs, collectAllInputs, collectVisibleInputs } from './collect-held-inputs.ts'
+import { DeltaPredictor } from './delta-predictor.ts'
+import type { BodyInput, BodyPart } from './encoder-input.ts'
+import { encodeFields, encodeMeta, encodeNewEntity, packFlags } from './entity-encoder.ts'
+import { EntropyModels } from './entropy-models.ts'
+import { acceleratedPosition, residualOf } from './field-residuals.ts'
+import { HeldInputTimeline } from './held-input-timeline.ts'
+import { publicHash } from './snapshot-checksum.ts'
 import { encodeEvents } from './snapshot-events.ts'
-import { Expectation } from './snapshot-expectation.ts'
-import { encodeKey } from './snapshot-keys.ts'
 import {
   ageClass,
   CODING_TOGGLE,
@@ -25,24 +29,20 @@ import {
   TREND_BITS,
   type TypePlan,
 } from './snapshot-layout.ts'
-import { SnapshotModels } from './snapshot-models.ts'
-import { encodeFields, encodeFresh, encodeMeta, packFlags } from './snapshot-rows.ts'
-import { encodeLevels, encodePresence } from './snapshot-seats.ts'
-import { beginStage, takeAll, takeStage } from './snapshot-stage.ts'
-import { HeldTimeline } from './snapshot-timeline.ts'
-import { TREND_MODES, Trend } from './snapshot-trend.ts'
-import { bentPosition, residualOf } from './snapshot-values.ts'
+import { encodeHeldInputs, encodePresence } from './snapshot-seats.ts'
+import { encodeKey } from './spawn-key-codec.ts'
+import { TREND_MODES, TrendPredictor } from './trend-predictor.ts'
 
 export class SnapshotWriter {
-  readonly models: SnapshotModels
+  readonly models: EntropyModels
   private readonly layout: SnapshotLayout
   private readonly table: ModelTable
-  private readonly timeline: HeldTimeline
-  private readonly expectation: Expectation
+  private readonly timeline: HeldInputTimeline
+  private readonly expectation: DeltaPredictor
   private expected: Int32Array
   /** For each entity of the type that is being encoded: its row in the baseline, or -1 if it is new. */
   private readonly source: Int32Array
-  private readonly trend: Trend
+  private readonly trend: TrendPredictor
   private trendSpan = 0
   /** The difference of each field from its prediction. It begins with a 0 for each field; the entities follow. */
   private readonly residuals: Int32Array
@@ -56,17 +56,17 @@ export class SnapshotWriter {
 
   constructor(layout: SnapshotLayout) {
     this.layout = layout
-    this.models = new SnapshotModels(layout)
+    this.models = new EntropyModels(layout)
     this.table = this.models.table
-    this.timeline = new HeldTimeline(layout)
-    this.expectation = new Expectation(layout)
+    this.timeline = new HeldInputTimeline(layout)
+    this.expectation = new DeltaPredictor(layout)
     this.expected = this.expectation.ints
-    const most = Math.max(0, ...layout.types.map(({ max }) => max))
-    this.source = new Int32Array(most)
-    this.compared = new Int32Array(most)
-    this.deviates = new Int32Array(most)
-    this.residuals = new Int32Array((most + 1) * Math.max(0, ...layout.types.map(({ fields }) => fields.length)))
-    this.trend = new Trend(most)
+    const max = Math.max(0, ...layout.types.map(({ max }) => max))
+    this.source = new Int32Array(max)
+    this.compared = new Int32Array(max)
+    this.deviates = new Int32Array(max)
+    this.residuals = new Int32Array((max + 1) * Math.max(0, ...layout.types.map(({ fields }) => fields.length)))
+    this.trend = new TrendPredictor(max)
   }
 
   /** Throws BAD_ARGUMENT if the baseline is too old, or is not older than the snapshot. */
@@ -100,7 +100,7 @@ export class SnapshotWriter {
     if (input.part?.hasSamePlayers === true) sink.encodeBit(table, layout.anyPresence, 0)
     else encodePresence(sink, table, layout, baseline, current)
     this.fillTimeline(input)
-    encodeLevels(sink, table, age, layout, timeline, current, input.part)
+    encodeHeldInputs(sink, table, age, layout, timeline, current, input.part)
     const eventHash = encodeEvents(sink, table, age, layout, input.events, baselineTick, tick)
     for (let index = 0; index < layout.types.length; index++) this.writePlain(sink, index, input)
     this.startHash = hashStep(eventHash, tick)
@@ -117,21 +117,21 @@ export class SnapshotWriter {
     let known = baseline
     for (let step = 0; step < steps - 1; step++) {
       known = input.heldAt(baselineTick + 1 + step) ?? known
-      if (known !== undefined) takeAll(timeline, this.layout, step, known, current)
+      if (known !== undefined) collectAllInputs(timeline, this.layout, step, known, current)
     }
-    takeAll(timeline, this.layout, steps - 1, current, current)
+    collectAllInputs(timeline, this.layout, steps - 1, current, current)
   }
 
   private fillPart(input: BodyInput, part: BodyPart, steps: number): void {
     const { timeline, layout } = this
     const { baseline, baselineTick, current, tick } = input
-    beginStage(timeline, layout, part, baseline, current, steps)
+    beginVisibleInputs(timeline, layout, part, baseline, current, steps)
     if (layout.levels.length === 0) return
     let memory = baseline
     for (let step = 0; step < steps; step++) {
       const at = step === steps - 1 ? tick : baselineTick + 1 + step
       memory = at === tick ? current : (input.heldAt(at) ?? memory)
-      if (memory !== undefined) takeStage(timeline, layout, part, step, at, memory, current)
+      if (memory !== undefined) collectVisibleInputs(timeline, layout, part, step, at, memory, current)
     }
   }
 
@@ -173,7 +173,7 @@ export class SnapshotWriter {
       if (from >= 0 && baseline !== undefined) {
         previousDiffers = this.writeRow(sink, age, plan, baseline, from, current, row, previousDiffers)
       } else {
-        encodeFresh(sink, this.table, plan, current, row, previousOwner)
+        encodeNewEntity(sink, this.table, plan, current, row, previousOwner)
         previousOwner = current[plan.owners + row] ?? 0
       }
     }
@@ -264,7 +264,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** Chooses and encodes for each field the kind of prediction that takes the fewest bits (see snapshot-trend.ts). */
+  /** Chooses and encodes for each field the kind of prediction that takes the fewest bits (see trend-predictor.ts). */
   private writeModes(sink: BitSink, age: number, plan: TypePlan, input: BodyInput, count: number): void {
     const { trend } = this
     const { baseline, earlier, current } = input
@@ -274,7 +274,7 @@ export class SnapshotWriter {
     const byMotion = this.expectation.byMotion[plan.index] === 1
     for (let i = 0; i < plan.fields.length; i++) {
       const field = plan.fields[i]
-      if (field === undefined || !Trend.has(field, byMotion)) continue
+      if (field === undefined || !TrendPredictor.has(field, byMotion)) continue
       let best = 0
       let bestBits = this.costOf(field, expectation, current, count, 0)
       for (let mode = 1; mode < TREND_MODES && bestBits > 0; mode++) {
@@ -374,7 +374,7 @@ export class SnapshotWriter {
       let expected = this.expected[field.offset + from] ?? 0
       if (speed !== before) {
         const start = baseline[field.offset + from] ?? 0
-        expected = bentPosition(field, velocity, start, before, speed, timeline.steps, dt)
+        expected = acceleratedPosition(field, velocity, start, before, speed, timeline.steps, dt)
       }
       const residual = residualOf(field, current[field.offset + row] ?? 0, expected)
       this.residuals[(row + 1) * plan.fields.length + i] = residual
@@ -383,11 +383,11 @@ export class SnapshotWriter {
   }
 }
 
-function checkWindow(windowTicks: number, least: number): void {
-  if (Number.isInteger(windowTicks) && windowTicks >= least && windowTicks <= MAX_WINDOW_TICKS) return
+function checkWindow(windowTicks: number, min: number): void {
+  if (Number.isInteger(windowTicks) && windowTicks >= min && windowTicks <= MAX_WINDOW_TICKS) return
   throw new NetError(
     'BAD_ARGUMENT',
-    `the baseline is ${windowTicks} ticks old, but ${least} to ${MAX_WINDOW_TICKS} are allowed.`,
+    `the baseline is ${windowTicks} ticks old, but ${min} to ${MAX_WINDOW_TICKS} are allowed.`,
     'Send a full frame: without a baseline, and with baselineTick = tick.',
   )
 }

@@ -9,13 +9,13 @@ import { defineGame } from '../../../src/definition/define-game.ts'
 import { ownerOnly } from '../../../src/definition/visibility.ts'
 import { angle, bool, entityRef, enumeration, float32, int } from '../../../src/fields/field.ts'
 import { press } from '../../../src/game/input.ts'
-import { describedGame } from '../../../src/upgrade/described-game.ts'
-import { describeGame, GAME_DESCRIPTION } from '../../../src/upgrade/description.ts'
+import { gameFromDescription } from '../../../src/upgrade/game-from-description.ts'
+import { describeGame, GAME_DESCRIPTION } from '../../../src/upgrade/schema-description.ts'
 import { InputCodec } from '../../../src/wire/inputs/input-codec.ts'
-import { createInputHead } from '../../../src/wire/inputs/input-head.ts'
+import { createInputHead } from '../../../src/wire/inputs/input-header.ts'
 import { InputRing } from '../../../src/wire/inputs/input-ring.ts'
-import { schemaText } from '../stranger-game.ts'
-import { writeInputs } from '../stranger-messages.ts'
+import { schemaText } from '../reference-game.ts'
+import { writeInputs } from '../reference-messages.ts'
 
 const game = defineGame({
   id: 'orders',
@@ -107,7 +107,7 @@ describe('a game whose presses have values', () => {
     expect(hashText(schemaText(game))).toBe(game.schemaHash)
     const description = describeGame(game)
     expect(GAME_DESCRIPTION(description)).toEqual(description)
-    expect(describedGame(description).presses).toEqual(game.presses)
+    expect(gameFromDescription(description).presses).toEqual(game.presses)
   })
 
   it.each([

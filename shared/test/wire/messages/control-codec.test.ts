@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
-import { CONTROL_LIMITS } from '../../../src/wire/messages/msgpack-scan.ts'
+import { CONTROL_LIMITS } from '../../../src/wire/messages/msgpack-validator.ts'
 import { seeded } from '../seeded.ts'
 
 const text = (value: string): number[] => [0xa0 + value.length, ...new TextEncoder().encode(value)]

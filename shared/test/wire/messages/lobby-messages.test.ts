@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
-import { parseLobbyServerMessage } from '../../../src/wire/messages/lobby-answers.ts'
 import {
   parseLobbyClientMessage,
   parseLobbyFilter,
   parseLobbyHello,
 } from '../../../src/wire/messages/lobby-messages.ts'
+import { parseLobbyServerMessage } from '../../../src/wire/messages/parse-lobby-server-message.ts'
 
 const hello = { t: 'lobby', protocol: 2, game: 'arena', schema: 7 }
 const room = { id: 'r', state: 'open', players: 1, maxPlayers: 4, attributes: { mode: 'ffa', ranked: true, skill: 3 } }

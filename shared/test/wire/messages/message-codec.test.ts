@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
-import type { CompiledMessage } from '../../../src/game/compiled.ts'
+import type { CompiledMessage } from '../../../src/game/compiled-game.ts'
 import { listenToAdvice } from '../../../src/options/check-options.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
 import { decodeMessage, encodeMessage } from '../../../src/wire/messages/message-codec.ts'

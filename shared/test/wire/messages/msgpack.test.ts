@@ -8,7 +8,7 @@ import {
   type ControlLimits,
   type Decoded,
   SERVER_CONTROL_LIMITS,
-} from '../../../src/wire/messages/msgpack-scan.ts'
+} from '../../../src/wire/messages/msgpack-validator.ts'
 import { seeded } from '../seeded.ts'
 
 const codecs = { full, small }

@@ -18,15 +18,15 @@ import {
   textField,
 } from '../../../src/authors.ts'
 import { hashText } from '../../../src/bytes/hash.ts'
-import type { CompiledMessage } from '../../../src/game/compiled.ts'
+import type { CompiledMessage } from '../../../src/game/compiled-game.ts'
 import { checkedSizeOf } from '../../../src/game/message-size.ts'
-import { WaitingRequests } from '../../../src/requests/waiting-requests.ts'
-import { describeGame, GAME_DESCRIPTION } from '../../../src/upgrade/description.ts'
+import { PendingRequests } from '../../../src/requests/pending-requests.ts'
+import { describeGame, GAME_DESCRIPTION } from '../../../src/upgrade/schema-description.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
 import { decodeMessage, encodeMessage } from '../../../src/wire/messages/message-codec.ts'
 import { packControl } from '../../../src/wire/messages/pack-control.ts'
-import { schemaText } from '../stranger-game.ts'
-import { fitsFields } from '../stranger-values.ts'
+import { schemaText } from '../reference-game.ts'
+import { fitsFields } from '../reference-values.ts'
 
 const gameWith = (messages: object) => defineGame({ id: 'g', input: {}, entities: {}, messages })
 const messageWith = (fields: object) => gameWith({ toServer: { m: fields } }).toServer[0] as CompiledMessage
@@ -128,7 +128,7 @@ test('a damaged answer never throws: its request gets values that fit, fails, or
         timeOut = run
         return () => {}
       }
-      const requests = new WaitingRequests(room, { now: () => 0, at, random: () => 0 })
+      const requests = new PendingRequests(room, { now: () => 0, at, random: () => 0 })
       const asked = requests.ask(answerCoding, 'draw', {})
       requests.answered(overTheWire([1, 5, 0, answerCoding.encode(given, '')], changes))
       timeOut()

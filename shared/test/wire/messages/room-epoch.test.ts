@@ -7,7 +7,7 @@ import {
   isStaleEpoch,
   NO_TAG,
 } from '../../../src/wire/messages/room-epoch.ts'
-import { tagOf } from '../stranger-messages.ts'
+import { tagOf } from '../reference-messages.ts'
 
 const part = fc.oneof(fc.nat(3), fc.nat({ max: Number.MAX_SAFE_INTEGER }))
 const epoch: fc.Arbitrary<EpochTriple> = fc.tuple(part, part, part)

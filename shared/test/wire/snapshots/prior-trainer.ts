@@ -9,7 +9,7 @@ import {
   levelProbability,
   makePrior,
   type Prior,
-} from '../../../src/wire/snapshots/prior.ts'
+} from '../../../src/wire/snapshots/compression-prior.ts'
 
 const MAX_MODELS = 65_536
 

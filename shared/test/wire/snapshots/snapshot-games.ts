@@ -6,7 +6,7 @@
 import { defineGame } from '../../../src/definition/define-game.ts'
 import { ownerOnly, serverOnly, teamOnly } from '../../../src/definition/visibility.ts'
 import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../../src/fields/field.ts'
-import type { CompiledGame } from '../../../src/game/compiled.ts'
+import type { CompiledGame } from '../../../src/game/compiled-game.ts'
 import { axis2, button, press, privateInput } from '../../../src/game/input.ts'
 import { linear } from '../../../src/game/motion.ts'
 

@@ -3,10 +3,10 @@
  * of `build()` as the game's `prior`.
  */
 import type { BlockStore } from '../../../src/blocks/block-store.ts'
-import type { CompiledGame } from '../../../src/game/compiled.ts'
-import type { BodyInput } from '../../../src/wire/snapshots/body-input.ts'
+import type { CompiledGame } from '../../../src/game/compiled-game.ts'
+import type { BodyInput } from '../../../src/wire/snapshots/encoder-input.ts'
+import { encodePrivateFields } from '../../../src/wire/snapshots/private-state-codec.ts'
 import { makeLayout, type SnapshotLayout } from '../../../src/wire/snapshots/snapshot-layout.ts'
-import { encodeTailFields } from '../../../src/wire/snapshots/snapshot-tail.ts'
 import { SnapshotWriter } from '../../../src/wire/snapshots/snapshot-writer.ts'
 import { PriorTrainer } from './prior-trainer.ts'
 
@@ -28,7 +28,7 @@ export class SnapshotTrainer {
   }
 
   tail(seat: number, baseline: Int32Array | undefined, current: Int32Array, blocks?: BlockStore): void {
-    encodeTailFields(this.trainer, this.writer.models, this.layout, seat, baseline, current, blocks)
+    encodePrivateFields(this.trainer, this.writer.models, this.layout, seat, baseline, current, blocks)
     this.trainer.endFrame()
   }
 

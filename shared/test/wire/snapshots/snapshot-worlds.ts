@@ -12,9 +12,9 @@ import {
   HEADER_SEED,
   HEADER_TICK,
   SEAT_LEVELS,
-} from '../../../src/game/compiled.ts'
+} from '../../../src/game/compiled-game.ts'
 import type { SeededRandom } from '../../../src/math/random.ts'
-import type { BodyInput } from '../../../src/wire/snapshots/body-input.ts'
+import type { BodyInput } from '../../../src/wire/snapshots/encoder-input.ts'
 import type { EventSource } from '../../../src/wire/snapshots/snapshot-events.ts'
 import { EVENT_FIELDS, EventLog } from '../../../src/world/event-log.ts'
 import { makeKey } from '../../../src/world/spawn-key.ts'

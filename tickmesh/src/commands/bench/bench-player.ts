@@ -2,12 +2,12 @@
 import type { JoinOptions, Room } from '@tickmesh/client'
 import { type InputSample, SeededRandom, type Shape } from '@tickmesh/shared/authors'
 import type { Scheduler } from '@tickmesh/shared/internal'
-import { BotHands } from '../../bots/bot-hands.ts'
+import { BotController } from '../../bots/bot-controller.ts'
 import type { BotPlayer, Bots } from '../../bots/define-bots.ts'
 import type { GameModule } from '../../project/game-module.ts'
 import { sendRandomMessages } from '../../testing/random-messages.ts'
 import { randomPlayer } from '../../testing/random-player.ts'
-import { gameErrors } from './answer-tasks.ts'
+import { gameErrors } from './game-worker.ts'
 
 /** What the author chose on the command line. */
 export interface PlayChoices {
@@ -71,7 +71,7 @@ export function benchPlayer({ game, bots }: GameModule, choices: PlayChoices, pl
   const { index, seed, scheduler } = place
   const random = new SeededRandom(seed)
   const setting = { scheduler, random: () => random.next(), report: gameErrors.add }
-  const hands = bots && !choices.isRandom ? new BotHands(game, thinking(bots, place), index, setting) : undefined
+  const hands = bots && !choices.isRandom ? new BotController(game, thinking(bots, place), index, setting) : undefined
   const sample = hands?.sample ?? (randomPlayer(game, seed) as () => InputSample<Shape['inputs']>)
   const { auth } = choices
   const options = hands?.options ?? { name: `Player ${index + 1}` }

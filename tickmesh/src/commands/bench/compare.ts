@@ -5,12 +5,12 @@
  */
 
 import { isRecord } from '@tickmesh/shared/internal'
-import { COST_FIGURES, GAME_FIGURES, networkName } from './grid/game-figures.ts'
+import { COST_FIGURES, GAME_FIGURES, networkName } from './grid/game-metrics.ts'
 import type { GameResult } from './grid/game-result.ts'
 import { LOAD_FIGURES, type LoadResult } from './load/load-result.ts'
 import { cellsOf, validated } from './read-result.ts'
 import { type CellCondition, conditionKey, conditionLabel } from './report-page/condition.ts'
-import type { Figure } from './report-page/figure.ts'
+import type { Figure } from './report-page/metric.ts'
 
 /**
  * Results over real sockets vary between runs. To be listed, a change in them must be this many times as large as
@@ -133,8 +133,8 @@ function changeOf<Cell>(
   old: number,
   now: number,
 ): Change | undefined {
-  const least = Math.max(figure.leastChange, figure.leastRatio * Math.abs(old)) * noise
-  const weight = Math.abs(now - old) / least
+  const min = Math.max(figure.minChange, figure.minRatio * Math.abs(old)) * noise
+  const weight = Math.abs(now - old) / min
   // Allows for rounding errors. Without this, a change that is exactly large enough might not be listed.
   if (weight < 1 - 1e-9) return undefined
   const { name, unit, digits } = figure

@@ -23,12 +23,12 @@ export class InputTrace {
   private newestTick = -1
   /** That input holds until just before this tick. If the client skips later ticks, their inputs are missing. */
   private holdEndTick = -1
-  private readonly sent: Reading
-  private readonly received: Reading
+  private readonly sent: InputPacketReader
+  private readonly received: InputPacketReader
 
   constructor(game: CompiledGame) {
-    this.sent = new Reading(game)
-    this.received = new Reading(game)
+    this.sent = new InputPacketReader(game)
+    this.received = new InputPacketReader(game)
   }
 
   onSend(bytes: Uint8Array, nowMs: number, nearTick: number): void {
@@ -52,7 +52,7 @@ export class InputTrace {
  * Decodes input messages. A message may repeat recent inputs, in case an earlier message was lost. This class finds the
  * inputs that are new.
  */
-class Reading {
+class InputPacketReader {
   private readonly game: CompiledGame
   private readonly codec: InputCodec
   private readonly ring: InputRing

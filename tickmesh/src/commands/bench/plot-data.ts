@@ -1,7 +1,7 @@
 /** Prepares measured values for the plots of the report. */
 
 import { round } from '../../testing/statistics.ts'
-import type { Condition } from '../../traces/conditions.ts'
+import type { Condition } from '../../traces/network-conditions.ts'
 
 /**
  * Counts values by size. The first bin starts at `fromMs`, and each bin is `binMs` wide. Smaller values are counted in
@@ -47,6 +47,6 @@ function histogram(values: readonly number[], binMs: number, fromMs: number, toM
 }
 
 /** JSON cannot store NaN. So unknown values become 0. */
-export function tidy(value: number): number {
+export function roundForJson(value: number): number {
   return Number.isFinite(value) ? round(value, 2) : 0
 }

@@ -1,9 +1,9 @@
 /** The child processes of a bench, whose functions the parent calls. */
 import { type ChildProcess, type ForkOptions, fork } from 'node:child_process'
-import { Calls, type Functions } from '../../processes/calls.ts'
+import { type Functions, ProcessRpc } from '../../processes/process-rpc.ts'
 import { ProjectError } from '../../project/project-error.ts'
 
-const MOST_LAST_WORDS = 2_000
+const MAX_LAST_WORDS = 2_000
 
 export interface WorkerOptions extends ForkOptions {
   readonly args?: readonly string[]
@@ -20,7 +20,7 @@ export class Worker<Theirs extends Functions<Theirs>> {
   /** The end of what a quiet process has written to stderr. */
   lastWords = ''
   protected readonly process: ChildProcess
-  readonly #calls: Calls<Theirs>
+  readonly #processRpc: ProcessRpc<Theirs>
   readonly #ended: Promise<never>
   readonly #patienceMs: number | undefined
 
@@ -32,9 +32,9 @@ export class Worker<Theirs extends Functions<Theirs>> {
     this.#patienceMs = patienceMs
     // If a message cannot be sent, the process has ended, and `#ended` says why.
     const send = (message: object) => child.send(message, () => {})
-    this.#calls = new Calls({ on: (event, listener) => child.on(event, listener), send }, {}, String)
+    this.#processRpc = new ProcessRpc({ on: (event, listener) => child.on(event, listener), send }, {}, String)
     child.stderr?.on('data', (chunk: Buffer) => {
-      this.lastWords = (this.lastWords + chunk.toString('utf8')).slice(-MOST_LAST_WORDS)
+      this.lastWords = (this.lastWords + chunk.toString('utf8')).slice(-MAX_LAST_WORDS)
     })
     process.setMaxListeners(process.getMaxListeners() + 1).once('exit', this.end)
     this.#ended = new Promise((_resolve, reject) => {
@@ -51,16 +51,18 @@ export class Worker<Theirs extends Functions<Theirs>> {
   /** Rejects with a `ProjectError` if the function throws, if the process ends first, or after `mostMs`. */
   ask<Name extends keyof Theirs & string>(
     name: Name,
-    ...[given, mostMs = this.#patienceMs]: Question<Theirs[Name]>
+    ...[given, maxMs = this.#patienceMs]: Question<Theirs[Name]>
   ): Promise<Awaited<ReturnType<Theirs[Name]>>> {
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_resolve, reject) => {
-      if (mostMs === undefined) return
-      const silence = `A process of the bench did not answer "${name}" within ${Math.round(mostMs / 1000)} s.`
+      if (maxMs === undefined) return
+      const silence = `A process of the bench did not answer "${name}" within ${Math.round(maxMs / 1000)} s.`
       const remedy = 'Look for an endless loop in the game, or try a less busy machine.'
-      timer = setTimeout(() => reject(new ProjectError(`${silence} ${remedy}`)), mostMs)
+      timer = setTimeout(() => reject(new ProjectError(`${silence} ${remedy}`)), maxMs)
     })
-    return Promise.race([this.#calls.ask(name, given as never), late, this.#ended]).finally(() => clearTimeout(timer))
+    return Promise.race([this.#processRpc.ask(name, given as never), late, this.#ended]).finally(() =>
+      clearTimeout(timer),
+    )
   }
 
   /** Kills the process, because a process in an endless loop would not follow a request. */

@@ -1,14 +1,14 @@
 /** Lists what differs between two versions of a game, and what each difference means for a running match. */
 import {
-  carriedShare,
+  convertibleShare,
   type EntityDescription,
   type FieldDescription,
   fieldText,
   type GameDescription,
   type GridDescription,
+  incompatibilityOf,
   isOtherKind,
   isSameField,
-  misfitOf,
   type NamedField,
   type RecordDescription,
 } from '@tickmesh/shared/internal'
@@ -122,7 +122,8 @@ function compareEntities(old: EntityDescription, next: EntityDescription, place:
 /** A match moves on unless a cell that was set would be lost. */
 function compareGrids(old: GridDescription, next: GridDescription, place: string): GameChange[] {
   const [before, now] = [old, next].map(({ width, height, cell }) => `grid(${width}, ${height}, ${fieldText(cell)})`)
-  const fitsAll = next.width >= old.width && next.height >= old.height && carriedShare(old.cell, next.cell) === 'all'
+  const fitsAll =
+    next.width >= old.width && next.height >= old.height && convertibleShare(old.cell, next.cell) === 'all'
   const fits = fitsAll ? 'all' : 'some'
   if (before !== now)
     return changed(place, {
@@ -147,7 +148,7 @@ export function compareFields(
     return others.length === 0 ? [] : changed(place, { detail: `other ${others.join(', ')}`, fits: 'all' })
   }
   const detail = `${fieldText(old)} → ${fieldText(next)}`
-  const fits = carriedShare(old, next)
+  const fits = convertibleShare(old, next)
   const fit = convertedBy === undefined || fits === 'all' ? ({ fits: 'all' } as const) : { fits, convertedBy }
   return changed(place, { detail, ...fit, ...lostIn(old, next) })
 }
@@ -155,7 +156,7 @@ export function compareFields(
 function lostIn(old: FieldDescription, next: FieldDescription): Pick<GameChange, 'lost'> {
   const own = old.names.map((name, raw) => {
     if (next.names.includes(name)) return undefined
-    return misfitOf(old, next, raw) === 'renamed' ? 'renamed' : 'removed'
+    return incompatibilityOf(old, next, raw) === 'renamed' ? 'renamed' : 'removed'
   })
   const inner = (old.parts ?? []).map(({ name, field }) => {
     const now = next.parts?.find((part) => part.name === name)

@@ -1,4 +1,4 @@
-/** Says what another version does to saved characters and lasting worlds, as far as the definitions show it. */
+/** Says what another version does to saved characters and persistent worlds, as far as the definitions show it. */
 import type { TriedGame } from '@tickmesh/server/try-saves'
 import { attributeKindOf, describeGame, isOtherKind, isRecord, type UntypedUpgrade } from '@tickmesh/shared/internal'
 import { compareFields, type GameChange } from './compare-games.ts'
@@ -16,7 +16,7 @@ export interface SaveChange extends Pick<GameChange, 'place' | 'kind'> {
 }
 
 /** The way from one version to another: a release, or a rollback. */
-export interface Way {
+export interface VersionTransition {
   readonly from: TriedGame
   readonly to: TriedGame
   readonly changes: readonly GameChange[]
@@ -30,12 +30,12 @@ export interface Way {
 const IN_WORLDS = /^(entities|grids|attributes\.room|rules\.timers|rules\.effects)\.|^(level|opaque|tickRate)$/
 const STAY = 'They stay in the database, and return with a build that has'
 
-export function compareSaves(way: Way): SaveChange[] {
+export function compareSaves(way: VersionTransition): SaveChange[] {
   return [...characterChanges(way), ...worldChanges(way)]
 }
 
 /** What a release does to worlds, and its rollback does not undo. `functions` have no counterpart in `upgrade.back`. */
-export function leftInWorlds(release: Way, functions: readonly string[]): SaveChange[] {
+export function leftInWorlds(release: VersionTransition, functions: readonly string[]): SaveChange[] {
   if (!release.from.rules.lasting || !release.to.rules.lasting) return []
   const deleted = release.changes.filter(({ place, kind }) => kind !== 'added' && isDropped(release, place))
   return [
@@ -56,7 +56,7 @@ function migrationsOf({ rules: { character } }: TriedGame): string[] {
   return character?.definition.migrations?.map(codeOf) ?? []
 }
 
-export function migrates({ from, to }: Way): boolean {
+export function migrates({ from, to }: VersionTransition): boolean {
   return migrationsOf(to).length > migrationsOf(from).length
 }
 
@@ -70,7 +70,7 @@ export function savedPlacesOf({ rules: { savedFields = {} } }: TriedGame): strin
   return Object.entries(savedFields).flatMap(([type, names = []]) => names.map((name) => `entities.${type}.${name}`))
 }
 
-function characterChanges(way: Way): SaveChange[] {
+function characterChanges(way: VersionTransition): SaveChange[] {
   const [old, next] = [way.from.rules.character?.definition, way.to.rules.character?.definition]
   if (old === undefined) return next ? said('added', 'character', 'none', 'The game loads and saves characters.') : []
   if (next === undefined) return said('removed', 'character', 'all', `The game loads no characters. ${STAY} them.`)
@@ -88,7 +88,7 @@ function characterChanges(way: Way): SaveChange[] {
   ]
 }
 
-function migrationChanges({ from, to, isRollback }: Way, name: string): SaveChange[] {
+function migrationChanges({ from, to, isRollback }: VersionTransition, name: string): SaveChange[] {
   const [old, next] = [migrationsOf(from), migrationsOf(to)]
   const remedy = isRollback
     ? `Release the old code with this migration and one that undoes it, or give up their progress with "tickmesh undo ${name}@${old.length} --reset".`
@@ -111,7 +111,7 @@ function migrationChanges({ from, to, isRollback }: Way, name: string): SaveChan
 }
 
 /** Only properties at the top level are filled in. A new migration is taken to do the rest. */
-function initialChanges(old: unknown, next: unknown, place: string, way: Way, depth = 0): SaveChange[] {
+function initialChanges(old: unknown, next: unknown, place: string, way: VersionTransition, depth = 0): SaveChange[] {
   if (JSON.stringify(old) === JSON.stringify(next)) return []
   if (isRecord(old) && isRecord(next))
     return Object.keys({ ...old, ...next }).flatMap((key) =>
@@ -131,7 +131,7 @@ function initialChanges(old: unknown, next: unknown, place: string, way: Way, de
   return said(kind, place, 'none', 'Saved characters keep their own value.')
 }
 
-function savedFieldChanges({ from, to, isRollback }: Way): SaveChange[] {
+function savedFieldChanges({ from, to, isRollback }: VersionTransition): SaveChange[] {
   const [had, has] = [savedPlacesOf(from), savedPlacesOf(to)]
   return [...new Set([...has, ...had])].flatMap((field) => {
     if (had.includes(field) && has.includes(field)) return []
@@ -145,7 +145,7 @@ function savedFieldChanges({ from, to, isRollback }: Way): SaveChange[] {
 }
 
 /** A field with the name of a character's property is saved, or probably a copy. No rename applies to characters. */
-function fieldChanges(way: Way, initial: object): SaveChange[] {
+function fieldChanges(way: VersionTransition, initial: object): SaveChange[] {
   const [before = [], now = []] = [way.from, way.to].map((version) =>
     describeGame(version.game).entities.flatMap(({ name: type, fields }) =>
       fields.map((one) => {
@@ -170,7 +170,7 @@ function fieldChanges(way: Way, initial: object): SaveChange[] {
   })
 }
 
-function worldChanges(way: Way): SaveChange[] {
+function worldChanges(way: VersionTransition): SaveChange[] {
   const [old, next] = [way.from.rules.lasting, way.to.rules.lasting]
   if (!old) return next ? said('added', 'lasting', 'none', 'Rooms that open from now on can last.') : []
   if (!next) return said('removed', 'lasting', 'all', `No world wakes. ${STAY} \`lasting\`.`)
@@ -185,12 +185,12 @@ function worldChanges(way: Way): SaveChange[] {
   return [...said('changed', 'lasting', 'some', `Worlds that it no longer names do not wake. ${STAY} them.`), ...inside]
 }
 
-export function isDropped({ upgrade }: Way, place: string): boolean {
+export function isDropped({ upgrade }: VersionTransition, place: string): boolean {
   const named = place.replace('attributes.room', 'roomAttributes').replace(/^(entities|grids|rules)\.|\.max$/g, '')
   return upgrade?.dropped?.includes(named) === true
 }
 
-function inWorlds(way: Way, { place, kind, fits, lost, convertedBy = '' }: GameChange): SaveChange[] {
+function inWorlds(way: VersionTransition, { place, kind, fits, lost, convertedBy = '' }: GameChange): SaveChange[] {
   if (kind === 'renamed') return said(kind, place, 'none', 'Worlds keep it under this name.')
   if (!IN_WORLDS.test(place) || [way.from, way.to].flatMap(savedPlacesOf).includes(place)) return []
   const converter = `rules.upgrade.${way.isRollback && place !== 'level' ? 'back.' : ''}${convertedBy}`

@@ -4,10 +4,10 @@ import {
   describeGame,
   namesOf,
   placeIn,
-  Renames,
+  SchemaRenames,
+  type UntypedDowngrade,
   type UntypedUpgrade,
-  type UntypedWayBack,
-  versionsFit,
+  versionsCompatible,
   versionText,
 } from '@tickmesh/shared/internal'
 import type { GameModule } from '../../project/game-module.ts'
@@ -19,13 +19,13 @@ import {
   migrates,
   type SaveChange,
   savedPlacesOf,
-  type Way,
+  type VersionTransition,
 } from './compare-saves.ts'
 
 type Version = Pick<GameModule, 'game' | 'rules'>
 
 /** What happens to running matches when `to` replaces `from`. */
-export interface Outlook {
+export interface DeployImpact {
   /**
    * - `go-on`: it is the same version, so no page reloads
    * - `end`: the rules have no `upgrade`, or no match can fit. Matches end on their version, and players reload then
@@ -41,14 +41,14 @@ export interface Outlook {
 
 export interface Comparison {
   readonly changes: readonly GameChange[]
-  readonly release: Outlook
-  readonly rollback: Outlook
+  readonly release: DeployImpact
+  readonly rollback: DeployImpact
   /**
    * The functions, such as `entities.player`, whose fields have changed, and that have no counterpart in
    * `rules.upgrade.back`. Matches would move back, but their values may mean something else in the old version.
    */
   readonly notUndone: readonly string[]
-  /** What happens to characters and lasting worlds. */
+  /** What happens to characters and persistent worlds. */
   readonly saves: Readonly<Record<'release' | 'rollback', readonly SaveChange[]>>
 }
 
@@ -66,7 +66,7 @@ export function untyped({ game, rules }: Version): TriedGame {
   return { game, rules: rules as unknown as TriedGame['rules'] }
 }
 
-function wayOf(from: Version, to: Version, isRollback: boolean): Way {
+function wayOf(from: Version, to: Version, isRollback: boolean): VersionTransition {
   const upgrade = upgradeOf(to)
   const functions = [...functionsOf(wayBackOf(from, to) ?? upgrade ?? {}), ...(upgrade?.level ? ['level'] : [])]
   return { from: untyped(from), to: untyped(to), changes: changesOf(from, to), upgrade, functions, isRollback }
@@ -75,7 +75,7 @@ function wayOf(from: Version, to: Version, isRollback: boolean): Way {
 /** What `rules.upgrade.renamedFrom` declares is compared under its new name. */
 function changesOf(from: Version, to: Version): GameChange[] {
   const [old, next] = [describeGame(from.game), describeGame(to.game)]
-  const renames = new Renames(namesOf(next, to.rules), upgradeOf(to)?.renamedFrom, upgradeOf(from)?.renamedFrom)
+  const renames = new SchemaRenames(namesOf(next, to.rules), upgradeOf(to)?.renamedFrom, upgradeOf(from)?.renamedFrom)
   const names = namesOf(old, from.rules)
   const renamedIn = (was: string, now = was): GameChange[] =>
     (names.get(was) ?? []).flatMap((name) => {
@@ -101,19 +101,19 @@ function upgradeOf(version: Version): UntypedUpgrade | undefined {
 }
 
 /** The functions of `from` for the way back, if they are meant for `to`. */
-function wayBackOf(from: Version, to: Version): UntypedWayBack | undefined {
+function wayBackOf(from: Version, to: Version): UntypedDowngrade | undefined {
   const back = upgradeOf(from)?.back
   return back?.to === to.game.build ? back : undefined
 }
 
 /** `place`: where the author can still write a missing function. */
-function outlookOf(way: Way, place: string): Outlook {
+function outlookOf(way: VersionTransition, place: string): DeployImpact {
   const { from, to, changes, upgrade, functions } = way
   const unsaved = compareSaves(way).flatMap(({ place, kind, harm }): GameChange[] =>
     harm === 'all' && /^(character|lasting)/.test(place) ? [{ place, kind, detail: '', fits: 'none' }] : [],
   )
   const textOf = ({ game }: TriedGame) => versionText(game.schemaHash, game.build)
-  const isSame = versionsFit(textOf(from), textOf(to))
+  const isSame = versionsCompatible(textOf(from), textOf(to))
   if (isSame) return { matches: unsaved.length === 0 ? 'go-on' : 'end', obstacles: unsaved, missing: [] }
   if (upgrade === undefined) return { matches: 'end', obstacles: [], missing: [] }
   const unfit = changes.flatMap((change) => {

@@ -9,7 +9,7 @@ import { RUNS_FROM_SOURCES } from '../../project/runs-from-sources.ts'
 import { sourceFiles } from '../../project/source-files.ts'
 import { errorsFirst, type PlacedProblem } from '../../testing/check/problem.ts'
 
-const MOST = 20
+const MAX = 20
 const LIMITS = { timeout: 120_000, maxBuffer: 2 ** 26 }
 const DIAGNOSTIC = /^(?:(.+)\((\d+),(\d+)\): )?error TS(\d+): (.*(?:\r?\n .*)*)/gm
 /** For files that no tsconfig.json checks. Tickmesh's types need `strictNullChecks`, and `map[key]` needs `noImplicitAny`. */
@@ -62,7 +62,7 @@ export async function findTypeErrors(root: string): Promise<PlacedProblem[]> {
     writeFileSync(config, JSON.stringify({ compilerOptions: LENIENT, files }))
     const lenient = files.length === 0 ? [] : problemsIn(await runTsc(tsc, root, config), root, false)
     const found = [...problemsIn(output, root, true), ...lenient].sort(errorsFirst)
-    return found.filter((one) => one === found.find(({ place }) => place === one.place)).slice(0, MOST)
+    return found.filter((one) => one === found.find(({ place }) => place === one.place)).slice(0, MAX)
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND'
     const message = `Types were not checked, so a misspelt name may go unnoticed: ${isMissing ? 'TypeScript is not installed.' : error}`

@@ -1,5 +1,5 @@
 /**
- * The process of a `BotCrowd`. It is separate from the servers, so that bots never delay their ticks. Each bot is an
+ * The process of a `BotSwarm`. It is separate from the servers, so that bots never delay their ticks. Each bot is an
  * ordinary client, and joins again if it loses its room. The process ends on SIGTERM, or when its parent ends.
  */
 import { setMaxListeners } from 'node:events'
@@ -7,21 +7,21 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { join } from '@tickmesh/client'
 import { messageOf } from '@tickmesh/shared/internal'
 import { realTime } from '../../platform/real-time.ts'
-import { gameErrors } from '../bench/answer-tasks.ts'
 import { benchPlayer } from '../bench/bench-player.ts'
 import { gameCopy } from '../bench/game-copy.ts'
-import type { CrowdPlan } from './bot-crowd.ts'
+import { gameErrors } from '../bench/game-worker.ts'
+import type { SwarmPlan } from './bot-swarm.ts'
 
 const RETRY_MS = 2000
 const COMPLAIN_MS = 10_000
-const LOOK_FOR_ERRORS_MS = 1000
+const ERROR_POLL_MS = 1000
 const LEAVE_MS = 1000
 
 const stop = new AbortController()
 const { signal } = stop
 const complaints = { saidMs: Number.NEGATIVE_INFINITY, held: 0 }
 
-async function playOnce({ file, urls, count, rooms, sendsMessages, auth }: CrowdPlan, bot: number, tries: number) {
+async function playOnce({ file, urls, count, rooms, sendsMessages, auth }: SwarmPlan, bot: number, tries: number) {
   const module = await gameCopy(file, 'page')
   // To predict bodies costs each bot as much as the whole match costs its shard.
   const game = module.game.physics === undefined ? module.game : { ...module.game, predict: () => false }
@@ -47,7 +47,7 @@ async function playOnce({ file, urls, count, rooms, sendsMessages, auth }: Crowd
   signal.removeEventListener('abort', leave)
 }
 
-async function keepPlaying(newestPlan: () => CrowdPlan, bot: number): Promise<void> {
+async function keepPlaying(newestPlan: () => SwarmPlan, bot: number): Promise<void> {
   for (let tries = 0; !signal.aborted; tries++) {
     await playOnce(newestPlan(), bot, tries).catch((error: unknown) =>
       complain(`A bot cannot join: ${messageOf(error)}`),
@@ -82,10 +82,10 @@ if (!process.connected) process.exit(0)
 setInterval(() => {
   const error = gameErrors.take()
   if (error !== undefined) complain(`\`play\` threw an error: ${error.message}`)
-}, LOOK_FOR_ERRORS_MS)
-process.once('message', async (first: CrowdPlan) => {
+}, ERROR_POLL_MS)
+process.once('message', async (first: SwarmPlan) => {
   let plan = first
-  process.on('message', (next: CrowdPlan) => {
+  process.on('message', (next: SwarmPlan) => {
     plan = next
   })
   await Promise.all(Array.from({ length: first.count }, (_, bot) => keepPlaying(() => plan, bot)))

@@ -2,8 +2,8 @@
 import { styleText } from 'node:util'
 import type { ShardRow } from '../../supervisor/shard-process.ts'
 import { type Commands, KEYS_HELP } from './commands.ts'
-import { Screen } from './screen.ts'
-import { tableOf } from './table.ts'
+import { tableOf } from './status-table.ts'
+import { TerminalScreen } from './terminal-screen.ts'
 
 /** How often the table is printed if the output is not a terminal, in ms. */
 const PRINT_MS = 5_000
@@ -16,7 +16,7 @@ export interface ShownCluster {
 }
 
 export class ClusterDisplay {
-  readonly #screen = new Screen()
+  readonly #screen = new TerminalScreen()
   readonly #said: string[] = []
   #shownMs = performance.now()
 

@@ -1,10 +1,10 @@
 /** Gives each shard of `tickmesh cluster` its name, ports and folders, and tells it how to find the others. */
 import { join } from 'node:path'
-import type { Trial, TrialRegion } from '../../supervisor/trial-regions.ts'
+import type { SimulatedRegion, Trial } from '../../supervisor/simulated-regions.ts'
 import type { ClusterSettings } from './cluster-settings.ts'
 
 export interface LocalCluster {
-  readonly region: TrialRegion | undefined
+  readonly region: SimulatedRegion | undefined
   readonly settings: ClusterSettings
   /** The folder for what its shards must remember. */
   readonly memory: string

@@ -5,7 +5,7 @@ import { takeFlags } from '@tickmesh/server/advanced'
 import type { Variables } from '@tickmesh/server/authors'
 import { checkedPath, whyNoPath } from '@tickmesh/server/database'
 import { ProjectError } from '../../project/project-error.ts'
-import { readRegions, type TrialRegion } from '../../supervisor/trial-regions.ts'
+import { readRegions, type SimulatedRegion } from '../../supervisor/simulated-regions.ts'
 import { FLAG, readCount, TEXT } from '../command-line.ts'
 
 export const CLUSTER_HELP = `  tickmesh cluster [flags]
@@ -35,7 +35,7 @@ export const CLUSTER_HELP = `  tickmesh cluster [flags]
 export interface ClusterSettings {
   /** In each region, if there are regions. So are `bots`. */
   readonly shards: number
-  readonly regions: readonly TrialRegion[]
+  readonly regions: readonly SimulatedRegion[]
   /** The port of the first shard's page. 0 gives each shard any free port. */
   readonly port: number
   readonly clusterPort: number

@@ -20,7 +20,7 @@ const VERBS: Readonly<Record<string, string>> = {
 }
 const HELP =
   'kill, freeze, drain, start (each with the number of a shard), add, roll (restarts all shards in turn, with the newest build or that of a folder), show, quit'
-const MOST_DIGITS = 2
+const MAX_DIGITS = 2
 
 export interface Commands {
   /** The shard to which the next key applies: `2` is the second one. Empty if no shard was chosen. */
@@ -56,7 +56,7 @@ export function listen(order: (verb: string, shard: string) => void, exists: (sh
     else if (/^\d$/.test(pressed)) {
       // Pressing 1, then 2 chooses shard 12, if there is one.
       const both = commands.chosen + pressed
-      commands.chosen = both.length <= MOST_DIGITS && exists(both) ? both : exists(pressed) ? pressed : ''
+      commands.chosen = both.length <= MAX_DIGITS && exists(both) ? both : exists(pressed) ? pressed : ''
     } else if (verb !== undefined) order(verb, verb === 'roll' || verb === 'region' ? '' : commands.chosen)
   })
   return commands

@@ -3,7 +3,7 @@
 import { posix } from 'node:path'
 import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { SETTINGS, variableFor } from '@tickmesh/server/internal'
-import type { Image } from './deployed.ts'
+import type { Image } from './previous-deployment.ts'
 
 type Texts = Readonly<Record<string, string>>
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { LOCK_FILES } from '@tickmesh/server/internal'
 import { ProjectError } from '../../project/project-error.ts'
-import { KEPT_NOTE } from './deployed.ts'
+import { KEPT_NOTE } from './previous-deployment.ts'
 import type { PackageFile, Project } from './project.ts'
 
 export const DOCKERIGNORE = `.git

@@ -5,7 +5,7 @@ import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../../project/project-error.ts'
 import { isLostFile } from './author-settings.ts'
-import { POSTGRES, readHostFile } from './deployed.ts'
+import { POSTGRES, readHostFile } from './previous-deployment.ts'
 import type { Project } from './project.ts'
 
 export interface Flags {

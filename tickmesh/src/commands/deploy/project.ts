@@ -4,13 +4,13 @@ import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server/
 import { namesInEnvFiles } from '@tickmesh/server/internal'
 import { resolveConfig } from 'vite'
 import { findGameFile } from '../../project/game-module.ts'
-import { isServerDefault } from '../../project/keep-by-default.ts'
+import { isServerDefault } from '../../project/keep-matches-default.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { whyOneProcess } from '../../supervisor/shard-count.ts'
 import { envFilesOf } from '../../vite/env-and-settings.ts'
 import { loadGame } from '../../vite/load-game.ts'
 import { type AuthorSettings, sortSettings } from './author-settings.ts'
-import type { Image } from './deployed.ts'
+import type { Image } from './previous-deployment.ts'
 import { startVariables } from './start-script.ts'
 
 type Texts = Readonly<Record<string, string>>

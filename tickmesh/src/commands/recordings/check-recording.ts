@@ -1,6 +1,6 @@
 /** Computes a recorded match again as fast as possible, and says what it contains. */
 import { type Game, type OpenOptions, openJournal, type ReplayPlayer } from '@tickmesh/shared/authors'
-import { JournalCheck } from '@tickmesh/shared/internal'
+import { JournalVerifier } from '@tickmesh/shared/internal'
 import type { RecordingFile } from './recording-file.ts'
 
 type Score = Readonly<Record<string, unknown>>
@@ -30,7 +30,7 @@ export interface CheckOptions extends OpenOptions {
 /** Throws JournalError if the file is refused, or if a tick has another result than the recording. */
 export function checkRecording(game: Game, { file, bytes }: RecordingFile, options: CheckOptions): CheckedRecording {
   const journal = openJournal(bytes, game, { allowTruncated: options.allowTruncated === true })
-  const check = new JournalCheck(journal)
+  const check = new JournalVerifier(journal)
   const everybody = new Map<string, ReplayPlayer>()
   const startedMs = performance.now()
   do for (const player of check.replay.players.values()) everybody.set(player.id, player)
@@ -64,8 +64,8 @@ function ranked(players: ReplayPlayer[], rank: readonly string[]): ReplayPlayer[
   })
 }
 
-const MOST_LISTED = 20
-const MOST_CHARACTERS = 120
+const MAX_LISTED = 20
+const MAX_CHARACTERS = 120
 
 export function recordingText(checked: CheckedRecording): string {
   const { file, room, startedAt, ticks, matchSeconds, replaySeconds, speed, bytes, keyframes, endReason, scores } =
@@ -79,9 +79,9 @@ export function recordingText(checked: CheckedRecording): string {
     `It took ${replaySeconds.toFixed(2)} s, ${speed.toFixed(0)} times as fast as the match.`,
     endReason === undefined ? 'The end of the file is missing.' : `It ended: ${endReason}`,
     '',
-    `Players: ${scores.length}${scores.length > MOST_LISTED ? '. --json lists all.' : ''}`,
+    `Players: ${scores.length}${scores.length > MAX_LISTED ? '. --json lists all.' : ''}`,
     // A game without attributes has only the seats to list.
-    ...scores.slice(0, MOST_LISTED).flatMap((score) => (Object.keys(score).length > 1 ? [scoreText(score)] : [])),
+    ...scores.slice(0, MAX_LISTED).flatMap((score) => (Object.keys(score).length > 1 ? [scoreText(score)] : [])),
   ]
   return ['', ...lines.map((line) => `  ${printable(line)}`.trimEnd())].join('\n')
 }
@@ -90,7 +90,7 @@ function scoreText(score: Score): string {
   const text = Object.entries(score)
     .map(([name, value]) => `${name} ${JSON.stringify(value)}`)
     .join(', ')
-  return text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text
+  return text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text
 }
 
 /** Texts of a recording come from players, so they must not steer the terminal. */

@@ -6,7 +6,7 @@ import { ProjectError } from '../../project/project-error.ts'
 import { sendText } from '../../static-page/send-file.ts'
 import { tickmesh } from '../../vite/plugin.ts'
 
-export interface Showing {
+export interface ShowRecordingOptions {
   /** The folder of the game. */
   readonly folder: string
   readonly bytes: Uint8Array
@@ -21,7 +21,7 @@ const FIRST_PORT = 5180
 const SCRIPT = '/@tickmesh/replay.js'
 const THIS_MACHINE = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/
 
-export async function showRecording(showing: Showing): Promise<ViteDevServer> {
+export async function showRecording(showing: ShowRecordingOptions): Promise<ViteDevServer> {
   const { host = 'localhost', port } = showing
   const root = resolve(showing.folder)
   // Only the client for development lets a recording answer `join`.
@@ -42,7 +42,7 @@ export async function showRecording(showing: Showing): Promise<ViteDevServer> {
   })
 }
 
-function recordingInPage({ bytes, seat, host }: Showing): Plugin {
+function recordingInPage({ bytes, seat, host }: ShowRecordingOptions): Plugin {
   // A page that is still open from an earlier command must not get this recording.
   const path = `/@tickmesh/recording-${randomUUID()}`
   const sendRecording: Connect.NextHandleFunction = ({ url, headers }, response, next) => {

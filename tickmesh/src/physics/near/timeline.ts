@@ -4,10 +4,10 @@
  *
  * A *moment* is a whole number here: 256ths of a tick since the timeline's `zeroTick`.
  */
-import { type CompiledEntity, copyRow, FRACTION_ONE, findRow, HEADER_COUNTS, mixRow } from '@tickmesh/shared/internal'
+import { type CompiledEntity, copyRow, FRACTION_ONE, findRow, HEADER_COUNTS, lerpRow } from '@tickmesh/shared/internal'
 
 /** If more worlds are added, the newest replaces the one before it. Clients keep 128 ticks, and predict fewer. */
-const MOST_WORLDS = 320
+const MAX_WORLDS = 320
 const NOTHING = new Int32Array(0)
 
 export interface LeapFinder {
@@ -20,8 +20,8 @@ export class Timeline {
   /** Memory of the size of a world, for samples that are needed only for a moment. */
   readonly scratch: Int32Array
   #count = 0
-  readonly #worlds = new Array<Int32Array>(MOST_WORLDS).fill(NOTHING)
-  readonly #moments = new Int32Array(MOST_WORLDS)
+  readonly #worlds = new Array<Int32Array>(MAX_WORLDS).fill(NOTHING)
+  readonly #moments = new Int32Array(MAX_WORLDS)
   /** Worlds after this moment are predicted. */
   #lastKnown = 0
   readonly #leaps: LeapFinder | undefined
@@ -43,7 +43,7 @@ export class Timeline {
   }
 
   addAt(moment: number, ints: Int32Array, isKnown: boolean): void {
-    if (this.#count < MOST_WORLDS) this.#count++
+    if (this.#count < MAX_WORLDS) this.#count++
     this.#worlds[this.#count - 1] = ints
     this.#moments[this.#count - 1] = moment
     if (isKnown) this.#lastKnown = moment
@@ -94,8 +94,8 @@ export class Timeline {
       const fraction = Math.floor(((moment - from) * FRACTION_ONE) / (until - from))
       // Counters and flags come from the world that is passed first. A prediction shows the newer ones at once.
       const leaps = this.#leaps?.isBetween(type.index, older, olderRow, newer, newerRow) === true
-      if (until <= this.#lastKnown) mixRow(type, older, olderRow, newer, newerRow, leaps ? 0 : fraction, out, to)
-      else mixRow(type, newer, newerRow, older, olderRow, leaps ? 0 : FRACTION_ONE - fraction, out, to)
+      if (until <= this.#lastKnown) lerpRow(type, older, olderRow, newer, newerRow, leaps ? 0 : fraction, out, to)
+      else lerpRow(type, newer, newerRow, older, olderRow, leaps ? 0 : FRACTION_ONE - fraction, out, to)
     }
     return true
   }

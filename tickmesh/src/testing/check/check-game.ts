@@ -5,12 +5,12 @@ import type { Game, Shape } from '@tickmesh/shared/authors'
 import { checkNamesOf, checkOptions } from '@tickmesh/shared/internal'
 import type { Bots } from '../../bots/define-bots.ts'
 import { adviseOnDefinition, USES_DATE } from './definition-advice.ts'
-import { findServerVariable, findUnsentState } from './outside-state.ts'
+import { findServerVariable, findUnsentState } from './external-state.ts'
+import { findIdleBlockers } from './idle-blockers.ts'
 import { type Problem, Problems } from './problem.ts'
 import { RandomMatch } from './random-match.ts'
-import type { RoomOptions } from './side-room.ts'
-import { findWhatKeepsAwake } from './stays-awake.ts'
-import { type Copies, TwoRooms, type TwoRoomsOptions } from './two-rooms.ts'
+import { type Copies, RoomIsolationCheck, type RoomIsolationOptions } from './room-isolation-check.ts'
+import type { RoomOptions } from './scratch-room.ts'
 import { withUnknownOptions } from './unknown-options.ts'
 
 /** A game can work in spite of these, so they must not fail its tests. */
@@ -89,7 +89,7 @@ export async function checkWithCopies(
     if (!isBroken && moments.length > 0)
       await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problems)
     if (isCommand && !problems.hasErrors) {
-      const note = await findWhatKeepsAwake({ game, rules, page: game, seed, id: 'idle', roomOptions: roomOptions[0] })
+      const note = await findIdleBlockers({ game, rules, page: game, seed, id: 'idle', roomOptions: roomOptions[0] })
       if (note !== undefined) problems.add(note)
     }
   } catch (error) {
@@ -99,9 +99,9 @@ export async function checkWithCopies(
 }
 
 /** Stops at the first finding, because the later tests would find the same mistake again. */
-async function findOutsideState(game: Game, options: TwoRoomsOptions, problems: Problems): Promise<void> {
+async function findOutsideState(game: Game, options: RoomIsolationOptions, problems: Problems): Promise<void> {
   const { copies, moments } = options
   const problem = findUnsentState(game, moments) ?? findServerVariable(game, await copies.forPage(), moments)
-  if (problem === undefined) await new TwoRooms(options, problems).check()
+  if (problem === undefined) await new RoomIsolationCheck(options, problems).check()
   else problems.add(problem)
 }

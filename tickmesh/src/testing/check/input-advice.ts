@@ -1,16 +1,16 @@
 /** Says why the keys of a game do nothing. It judges only by what the game does. */
 import type { AnyField, CompiledEntity, CompiledGame } from '@tickmesh/shared/internal'
-import { idleInputs, inputNames, type Writes, watchWrites } from './input-trials.ts'
-import type { Moment } from './moment.ts'
+import { idleInputs, inputNames, trackWrites, type Writes } from './input-effect-probe.ts'
+import type { InstrumentedGame } from './instrumented-game.ts'
 import type { Problems } from './problem.ts'
-import type { WatchedGame } from './watched-game.ts'
+import type { WorldCheckpoint } from './world-checkpoint.ts'
 
 const CODE = 'INPUT_WITHOUT_EFFECT'
 const POSITIONS = ['x', 'y', 'z']
 const IF_LATER = 'If that happens only later in a match, use --seconds 60, or write bots that get there.'
 
-export interface Played extends Pick<WatchedGame, 'readers' | 'moved'> {
-  readonly moments: readonly Moment[]
+export interface Played extends Pick<InstrumentedGame, 'readers' | 'moved'> {
+  readonly moments: readonly WorldCheckpoint[]
   /** The types of which a player has owned an entity, and the fields of these entities that have changed, as `ship.x`. */
   readonly owned: ReadonlySet<string>
   readonly changed: ReadonlySet<string>
@@ -34,7 +34,7 @@ export function adviseOnInputs(game: CompiledGame, played: Played, problems: Pro
     problems.warn('NO_OWNER', 'rules.onJoin', message, remedy)
     return []
   }
-  const [pressed, untouched] = [watchWrites(game, moments, []), watchWrites(game, moments, names)]
+  const [pressed, untouched] = [trackWrites(game, moments, []), trackWrites(game, moments, names)]
   for (const type of game.entities.filter(({ name }) => owned.has(name))) {
     if (type.step && type.motion && !moved.has(type.name) && !game.physics?.bodies[type.index]) {
       const message = `The motion of ${type.name} never ran. A type with a step moves only when the step asks for it.`
@@ -78,9 +78,9 @@ export function adviseOnInputs(game: CompiledGame, played: Played, problems: Pro
   })
 }
 
-export function roundedAway(place: string, most: number, { step }: AnyField): [message: string, remedy: string] {
+export function roundedAway(place: string, max: number, { step }: AnyField): [message: string, remedy: string] {
   return [
-    `${place} never changes: a tick adds at most ${Number(most.toPrecision(3))}, which is rounded away, because the field's step is ${step}.`,
+    `${place} never changes: a tick adds at most ${Number(max.toPrecision(3))}, which is rounded away, because the field's step is ${step}.`,
     'Give the field a finer step, as in fixed(0, 1000, 1 / 256) or angle(12), or change it faster.',
   ]
 }
@@ -90,7 +90,7 @@ function faultOf(
   type: CompiledEntity,
   name: string,
   field: AnyField,
-  { count, kept, most, outOfRange }: Writes,
+  { count, kept, max: most, outOfRange }: Writes,
   { changed }: Played,
 ): [message: string, remedy: string] | undefined {
   const place = `${type.name}.${name}`

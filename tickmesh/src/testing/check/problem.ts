@@ -23,9 +23,9 @@ export interface PlacedProblem extends Problem {
 
 export type Verdict = Pick<Problem, 'level' | 'remedy'>
 
-const MOST = 100
+const MAX = 100
 /** How many error texts to remember. The stack of a remembered error is not read again, because that is slow. */
-const MOST_KNOWN = 10_000
+const MAX_KNOWN = 10_000
 const LEVELS = ['error', 'warning', 'note']
 
 export function errorsFirst(a: Pick<Problem, 'level'>, b: Pick<Problem, 'level'>): number {
@@ -57,7 +57,7 @@ export class Problems {
 
   add(problem: Problem): void {
     const key = keyOf(problem)
-    if (this.#found.size < MOST && !this.#found.has(key)) this.#found.set(key, problem)
+    if (this.#found.size < MAX && !this.#found.has(key)) this.#found.set(key, problem)
   }
 
   /** Adds what a player's client has found. Each client finds the same, with other values. */
@@ -84,7 +84,7 @@ export class Problems {
     // The same line may fail in each tick, and reading a stack is slow.
     const key = keyOf(problem)
     if (this.#known.has(key)) return
-    if (this.#known.size < MOST_KNOWN) this.#known.add(key)
+    if (this.#known.size < MAX_KNOWN) this.#known.add(key)
     const stack = error instanceof Error ? error.stack : undefined
     if (stack === undefined) return this.add(problem)
     // JavaScript's own errors quote the values, so one mistake has many texts. The errors of Tickmesh name what is wrong.

@@ -3,26 +3,26 @@ import type { Room } from '@tickmesh/client'
 import type { GameWithRules, LogLine, Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared/authors'
 import type { World } from '@tickmesh/shared/internal'
-import { BotHands } from '../../bots/bot-hands.ts'
-import type { BotSetting } from '../../bots/bot-setting.ts'
+import { keepBots } from '../../bots/bot-backfill.ts'
+import { BotController } from '../../bots/bot-controller.ts'
+import type { BotEnvironment } from '../../bots/bot-environment.ts'
 import type { Bots } from '../../bots/define-bots.ts'
-import { keepBots } from '../../bots/keep-bots.ts'
-import { CuttablePath } from '../cuttable-path.ts'
+import { GameCoverage } from '../game-coverage.ts'
+import { InterruptibleConnection } from '../interruptible-connection.ts'
 import { Lab, type LabPlayerOptions, type Path } from '../lab.ts'
 import { sendRandomMessages } from '../random-messages.ts'
 import { randomPlayer } from '../random-player.ts'
-import { Reach } from '../reach.ts'
-import { adviseOnBounds } from './bound-advice.ts'
+import { adviseOnBounds } from './field-range-advice.ts'
 import { adviseOnInputs } from './input-advice.ts'
+import { InstrumentedGame } from './instrumented-game.ts'
 import { addLoggedProblem } from './logged-problems.ts'
-import { MatchRecord } from './match-record.ts'
-import { Moment } from './moment.ts'
+import { MatchStatistics } from './match-statistics.ts'
 import type { Problems, Verdict } from './problem.ts'
+import { RenderMonitor } from './render-monitor.ts'
 import { adviseOnRounding } from './rounding-advice.ts'
-import type { RoomOptions } from './side-room.ts'
+import type { RoomOptions } from './scratch-room.ts'
 import { findUndeclaredFields } from './undeclared-fields.ts'
-import { WatchedGame } from './watched-game.ts'
-import { WatchedScreens } from './watched-screens.ts'
+import { WorldCheckpoint } from './world-checkpoint.ts'
 
 /** The first player has a good network, so its own entities should need no corrections. */
 const PATHS: readonly Path[] = [
@@ -55,22 +55,22 @@ interface Play {
 
 interface RandomPlayer {
   readonly room: Room<Shape>
-  readonly path: CuttablePath
+  readonly path: InterruptibleConnection
 }
 
 export class RandomMatch {
   /** The world after each third of the match. */
-  readonly moments: Moment[] = []
+  readonly moments: WorldCheckpoint[] = []
   /** More moments, at which inputs are tried. At some, a match may stand still. */
-  readonly #samples: Moment[] = []
+  readonly #samples: WorldCheckpoint[] = []
   readonly #game: Game
   readonly #problems: Problems
-  readonly #reach: Reach<Shape>
-  readonly #watched: WatchedGame
+  readonly #gameCoverage: GameCoverage<Shape>
+  readonly #watched: InstrumentedGame
   readonly #lab: Lab<Shape>
   readonly #random: SeededRandom
   readonly #players: RandomPlayer[] = []
-  #screens: WatchedScreens | undefined
+  #screens: RenderMonitor | undefined
 
   constructor(
     { game, rules, games }: MatchGame,
@@ -80,8 +80,8 @@ export class RandomMatch {
   ) {
     this.#game = game
     this.#problems = problems
-    this.#reach = new Reach(game, rules)
-    this.#watched = new WatchedGame(game, this.#reach.rules, problems)
+    this.#gameCoverage = new GameCoverage(game, rules)
+    this.#watched = new InstrumentedGame(game, this.#gameCoverage.rules, problems)
     this.#random = new SeededRandom(seed)
     const log = (line: LogLine) => addLoggedProblem(line, problems)
     this.#lab = new Lab({
@@ -97,8 +97,8 @@ export class RandomMatch {
   }
 
   async play(bots: Bots<Shape> | undefined, { seconds, source, notes, screens }: Play): Promise<void> {
-    if (screens) this.#screens = new WatchedScreens(this.#game, this.#watched.rules, () => this.#world)
-    const record = new MatchRecord(this.#watched)
+    if (screens) this.#screens = new RenderMonitor(this.#game, this.#watched.rules, () => this.#world)
+    const record = new MatchStatistics(this.#watched)
     const part = (seconds * this.#game.tickRate) / 3
     for (const [n, path] of PATHS.entries()) {
       const [room] = this.#lab.host.rooms.values()
@@ -145,11 +145,11 @@ export class RandomMatch {
 
   #keepMoment(moments = this.moments): void {
     const room = this.#lab.host.runner.rooms.get('main')
-    if (room !== undefined && room.match.tick > 0) moments.push(new Moment(room.match.sim))
+    if (room !== undefined && room.match.tick > 0) moments.push(new WorldCheckpoint(room.match.sim))
   }
 
   #noteUnreached(idleInputs: readonly string[]): void {
-    const unreached = [...this.#reach.unreached, ...idleInputs.map((name) => `an effect of input.${name}`)]
+    const unreached = [...this.#gameCoverage.unreached, ...idleInputs.map((name) => `an effect of input.${name}`)]
     if (unreached.length === 0) return
     this.#problems.add({
       level: 'note',
@@ -160,7 +160,7 @@ export class RandomMatch {
     })
   }
 
-  get #setting(): BotSetting {
+  get #setting(): BotEnvironment {
     return {
       scheduler: this.#lab.scheduler,
       random: () => this.#random.next(),
@@ -177,7 +177,7 @@ export class RandomMatch {
   }
 
   async #joinAsBot(path: Path, bots: Bots<Shape>): Promise<void> {
-    const hands = new BotHands(this.#game, bots, 0, this.#setting)
+    const hands = new BotController(this.#game, bots, 0, this.#setting)
     const { options, sample } = hands
     const room = await this.#join(path, options, { sample, displayHz: 0 })
     if (room !== undefined) hands.play(room)
@@ -188,13 +188,13 @@ export class RandomMatch {
     options?: Readonly<Record<string, unknown>>,
     play: Pick<LabPlayerOptions<Shape>, 'sample' | 'displayHz'> = this.#randomPlay(),
   ): Promise<Room<Shape> | undefined> {
-    const wire = new CuttablePath(path)
+    const wire = new InterruptibleConnection(path)
     const { tapClient, redials } = wire
     const { report } = this.#problems
     try {
       const room = await this.#lab.join({ path, tapClient, redials, report, ...play, ...(options && { options }) })
       this.#players.push({ room, path: wire })
-      this.#reach.watch(room)
+      this.#gameCoverage.watch(room)
       if (path.jitterMs === undefined && path.loss === undefined) this.#screens?.watch(room)
       return room
     } catch (error) {
@@ -210,7 +210,7 @@ export class RandomMatch {
     }
   }
 
-  async #run(ticks: number, record: MatchRecord): Promise<void> {
+  async #run(ticks: number, record: MatchStatistics): Promise<void> {
     for (let tick = 0; tick < ticks; tick++) {
       sendRandomMessages(
         this.#game,

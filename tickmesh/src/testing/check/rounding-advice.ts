@@ -5,21 +5,21 @@
  */
 import type { CompiledEntity, CompiledGame } from '@tickmesh/shared/internal'
 import { roundedAway } from './input-advice.ts'
-import { type Moment, playOn } from './moment.ts'
 import type { Problems } from './problem.ts'
+import { playOn, type WorldCheckpoint } from './world-checkpoint.ts'
 
 /** What was rounded away from one field of one entity: in sum, in the first and the last write, and at most. */
 interface Lost {
   sum: number
   first: number
   last: number
-  most: number
+  max: number
 }
 
 type Entity = Record<string, number>
 type Run = (entity: object, ...rest: never[]) => unknown
 
-export function adviseOnRounding(game: CompiledGame, moments: readonly Moment[], problems: Problems): void {
+export function adviseOnRounding(game: CompiledGame, moments: readonly WorldCheckpoint[], problems: Problems): void {
   /** By `<type>.<field>`, then by entity and moment. */
   const losses = new Map<string, Map<string, Lost>>()
   const changing = new Set<string>()
@@ -48,8 +48,8 @@ export function adviseOnRounding(game: CompiledGame, moments: readonly Moment[],
         }
         if (size < field.step / 1000 || before === (change < 0 ? field.rawMin : field.rawMax) * field.step) return true
         const ofField = losses.get(place) ?? new Map<string, Lost>()
-        const { sum, first, most } = ofField.get(key) ?? { sum: 0, first: size, most: 0 }
-        losses.set(place, ofField.set(key, { sum: sum + change, first, last: size, most: Math.max(most, size) }))
+        const { sum, first, max } = ofField.get(key) ?? { sum: 0, first: size, max: 0 }
+        losses.set(place, ofField.set(key, { sum: sum + change, first, last: size, max: Math.max(max, size) }))
         return true
       },
     })
@@ -68,10 +68,10 @@ export function adviseOnRounding(game: CompiledGame, moments: readonly Moment[],
     for (const { name, field } of type.fields) {
       const place = `${type.name}.${name}`
       const all = [...(losses.get(place)?.values() ?? [])]
-      if (!all.some(({ sum, first, last, most }) => Math.abs(sum) > 4 * most && last > 0.999 * first)) continue
+      if (!all.some(({ sum, first, last, max }) => Math.abs(sum) > 4 * max && last > 0.999 * first)) continue
       if (problems.list.some(({ where }) => where === `entities.${place}`)) continue
-      const most = all.reduce((greatest, lost) => Math.max(greatest, lost.most), 0)
-      problems.warn('ROUNDED_AWAY', `entities.${place}`, ...roundedAway(place, most, field))
+      const max = all.reduce((greatest, lost) => Math.max(greatest, lost.max), 0)
+      problems.warn('ROUNDED_AWAY', `entities.${place}`, ...roundedAway(place, max, field))
     }
 }
 

@@ -3,12 +3,12 @@ import type { World } from '@tickmesh/shared/internal'
 import type { Problems } from './problem.ts'
 
 /** The entities of a larger table take turns. */
-const MOST_PER_TICK = 32
+const MAX_PER_TICK = 32
 
 export function findUndeclaredFields({ tables, tick }: World, problems: Problems): void {
   for (const { type, views } of tables) {
     if (type.grid !== undefined) continue
-    const stride = Math.ceil(views.length / MOST_PER_TICK)
+    const stride = Math.ceil(views.length / MAX_PER_TICK)
     for (let row = tick % stride; row < views.length; row += stride)
       for (const place of undeclaredIn(views[row], type.name))
         problems.warn(

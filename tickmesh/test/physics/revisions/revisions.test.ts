@@ -11,13 +11,13 @@ import {
 import { openJournal, Replay } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { packHead, unpackHead } from '../../../../server/src/room/backup/keyframe-head.ts'
+import { packHead, unpackHead } from '../../../../server/src/room/backup/keyframe-header.ts'
 import { upgraderOf } from '../../../../server/src/room/backup/upgrade-room.ts'
-import { standbyBuild } from '../../../../server/src/shard/standby-build.ts'
+import { standbyBuild } from '../../../../server/src/shard/standby-build-id.ts'
 import { line } from '../../../../server/test/host/two-shards.ts'
 import { TestServer } from '../../../../server/test/raw-client.ts'
 import { makeWalkers, walkerRules } from '../../../../server/test/test-game.ts'
-import { MovingMatch } from '../../../../test/cluster/moving-match.ts'
+import { MigratingMatch } from '../../../../test/cluster/migrating-match.ts'
 import * as ravine from './ravine.ts'
 import { makeWorkshop, recordWorkshop } from './workshop.ts'
 
@@ -191,7 +191,7 @@ it('pages predict with the revision of the shard that runs their room', { tags: 
     step.call(this, tick)
   })
   onTestFinished(() => spy.mockRestore())
-  const match = new MovingMatch({ ...makeWorkshop(2), hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
+  const match = new MigratingMatch({ ...makeWorkshop(2), hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
   await match.join()
   await match.run(200)
   expect([...used]).toEqual([4])

@@ -85,11 +85,11 @@ export class Cluster extends NodesRig {
     return this.shards.find(({ isUp, hosted }) => isUp && hosted.epochOf(ROOM) !== undefined)
   }
 
-  /** Advances virtual time until `isDone` returns true. Throws if that takes longer than `mostMs`. */
-  async runUntil(isDone: () => boolean, mostMs: number): Promise<void> {
-    const endMs = this.nowMs + mostMs
+  /** Advances virtual time until `isDone` returns true. Throws if that takes longer than `maxMs`. */
+  async runUntil(isDone: () => boolean, maxMs: number): Promise<void> {
+    const endMs = this.nowMs + maxMs
     while (!isDone()) {
-      if (this.nowMs > endMs) throw new Error(`this did not happen within ${mostMs} ms of virtual time: ${isDone}`)
+      if (this.nowMs > endMs) throw new Error(`this did not happen within ${maxMs} ms of virtual time: ${isDone}`)
       this.run(STEP_MS)
       for (let turn = 0; turn < 4; turn++) await undefined
     }

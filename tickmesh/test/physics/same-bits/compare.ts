@@ -81,6 +81,6 @@ export function expectSameBits(dimensions: 2 | 3, match: Awaited<ReturnType<type
 
 /** Names the counts that are below their bound. */
 export function expectAtLeast(counts: Record<string, number>, bounds: Record<string, number>): void {
-  const low = Object.entries(bounds).filter(([name, least]) => !(counts[name] >= least))
-  expect(low.map(([name, least]) => `${name} is ${counts[name]}, not ${least} or more`)).toEqual([])
+  const low = Object.entries(bounds).filter(([name, min]) => !(counts[name] >= min))
+  expect(low.map(([name, min]) => `${name} is ${counts[name]}, not ${min} or more`)).toEqual([])
 }

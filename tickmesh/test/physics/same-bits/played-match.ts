@@ -1,7 +1,7 @@
 /** Plays the playground on a cluster, with kills and moves, and notes the hash of each tick wherever it is computed. */
 import { SeededRandom } from '@tickmesh/shared'
 import { hashTick, Simulation } from '@tickmesh/shared/internal'
-import { Prediction } from '../../../../client-sdk/src/prediction/prediction.ts'
+import { RollbackPrediction } from '../../../../client-sdk/src/prediction/rollback-prediction.ts'
 import { Cluster, ROOM, type Watcher } from './cluster.ts'
 import { makePlayground, playgroundRules, scriptedInput } from './playground.ts'
 import { hashEntities, hashStart } from './recompute.ts'
@@ -86,9 +86,9 @@ class PlayedMatch implements Watcher {
 
 /** Notes what the real clients receive and compute, until the returned function is called. */
 function watchClients(match: PlayedMatch, game): () => void {
-  const [{ step }, { onSnapshot }] = [Simulation.prototype, Prediction.prototype]
+  const [{ step }, { onSnapshot }] = [Simulation.prototype, RollbackPrediction.prototype]
   let isRollback = false
-  Prediction.prototype.onSnapshot = function (tick, snapshot) {
+  RollbackPrediction.prototype.onSnapshot = function (tick, snapshot) {
     match.snapshots.push({ tick, hash: hashEntities(game, snapshot) })
     const before = match.clientSteps.length
     isRollback = true
@@ -105,7 +105,7 @@ function watchClients(match: PlayedMatch, game): () => void {
   }
   return () => {
     Simulation.prototype.step = step
-    Prediction.prototype.onSnapshot = onSnapshot
+    RollbackPrediction.prototype.onSnapshot = onSnapshot
   }
 }
 

@@ -13,7 +13,7 @@ import { recompute } from './recompute.ts'
 const TICKS = 36_000
 const ROUNDS = 5
 /** A leak of 16 bytes in each of Rapier's steps would be more than this. */
-const MOST_GROWTH_BYTES = 512 * 1024
+const MAX_GROWTH_BYTES = 512 * 1024
 
 // The match in 3D computes for many minutes, and shares its core with other tests.
 vi.setConfig({ testTimeout: 3_600_000 })
@@ -55,7 +55,7 @@ export function testTenMinutes(dimensions: 2 | 3) {
     const noteSize = () => sizes.push(memories.reduce((sum, { buffer }) => sum + buffer.byteLength, 0))
     const match = await playMatch(dimensions, TICKS, ROUNDS, noteSize)
     expect(memories).toHaveLength(2)
-    expect(sizes.at(-1) - sizes[0]).toBeLessThanOrEqual(MOST_GROWTH_BYTES)
+    expect(sizes.at(-1) - sizes[0]).toBeLessThanOrEqual(MAX_GROWTH_BYTES)
 
     const json = jsonOf(match.tape)
     const page = await openPage()

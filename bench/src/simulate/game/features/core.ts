@@ -4,7 +4,7 @@
  */
 import type { Player } from '@tickmesh/server'
 import type { ViewOf } from '@tickmesh/shared'
-import type { Page } from '../../play/page.ts'
+import type { ClientSession } from '../../play/client-session.ts'
 import { markOf } from '../builds.ts'
 import type { MakeFeature } from '../feature.ts'
 import type { Sim } from '../schema.ts'
@@ -91,8 +91,8 @@ export const core: MakeFeature = (stage) => ({
   checkWorld({ hero }, page) {
     if (page === undefined || page.isSpectator) return []
     const { fires = 0 } = hero.ownedBy(page.room.seat) ?? {}
-    const most = page.counts.presses - page.counts.dropped
-    return fires > most ? [`${fires} presses were applied, but it sent at most ${most}`] : []
+    const max = page.counts.presses - page.counts.dropped
+    return fires > max ? [`${fires} presses were applied, but it sent at most ${max}`] : []
   },
   whatIsWrong: () => [
     ...stage.pages().flatMap((page) => miscounted(page).map((what) => `${page.name}: ${what}`)),
@@ -103,7 +103,7 @@ export const core: MakeFeature = (stage) => ({
   ],
 })
 
-function miscounted(page: Page): string[] {
+function miscounted(page: ClientSession): string[] {
   const { room, counts, refused } = page
   const { presses, unconfirmed, sent, surelySent, told } = counts
   const own = room.debug.server.hero.ownedBy(room.seat)

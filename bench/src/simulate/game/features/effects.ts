@@ -1,5 +1,5 @@
 /** Every third press scores, and an effect saves the score in an external service. `MatchEffects` checks them. */
-import { Outside } from '../../play/outside.ts'
+import { ExternalService } from '../../play/external-service.ts'
 import type { MakeFeature } from '../feature.ts'
 
 const PRESSES_PER_SCORE = 3
@@ -7,7 +7,9 @@ const PRESSES_PER_SCORE = 3
 export const scoresOf = (presses: number): number => Math.floor(presses / PRESSES_PER_SCORE)
 
 export const effects: MakeFeature = (stage) => {
-  const outside = new Outside(stage.fork(), (room, id, number) => stage.matches.tookEffect(room, id, number))
+  const externalService = new ExternalService(stage.fork(), (room, id, number) =>
+    stage.matches.tookEffect(room, id, number),
+  )
   return {
     rules: ({ options }) => ({
       commands: {
@@ -16,7 +18,7 @@ export const effects: MakeFeature = (stage) => {
           if (presses % PRESSES_PER_SCORE === 0) room.effect('score', { number: scoresOf(presses) })
         },
       },
-      effects: { score: (effect) => outside.carryOut(effect, options.timer) },
+      effects: { score: (effect) => externalService.carryOut(effect, options.timer) },
     }),
     whatIsWrong: () =>
       stage.running().flatMap(({ id, attributes }) => {

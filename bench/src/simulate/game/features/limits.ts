@@ -1,6 +1,6 @@
 /** The rules try to fill the character of each new player beyond its limit. The others must play on. */
 import type { MakeFeature } from '../feature.ts'
-import { characterOf } from './belongings.ts'
+import { characterOf } from './inventory.ts'
 
 const HOARD_MS = 3_000
 const TOO_MUCH = 'x'.repeat(70_000)

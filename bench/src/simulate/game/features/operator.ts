@@ -14,7 +14,7 @@ import { purseIn } from '../../../saves/coins/coin-census.ts'
 import type { Purse } from '../../../saves/coins/coin-game.ts'
 import { MachineTimer } from '../../play/machine-timer.ts'
 import type { MakeFeature } from '../feature.ts'
-import { characterOf, SAVED_FIELDS } from './belongings.ts'
+import { characterOf, SAVED_FIELDS } from './inventory.ts'
 
 type Gifted = Purse & { readonly gifts?: readonly string[] }
 
@@ -30,8 +30,8 @@ export const operator: MakeFeature = (stage) => {
   const confirmed: { readonly account: string; readonly id: string }[] = []
   let requests = 0
 
-  const later = (mostMs: number, run: () => void) =>
-    time.at(time.now() + mostMs * random.next(), () => stage.isResting || run())
+  const later = (maxMs: number, run: () => void) =>
+    time.at(time.now() + maxMs * random.next(), () => stage.isResting || run())
   const refused = (error: unknown): void => {
     if (error instanceof NetError) counts.editsRefused++
     else stage.accuse('edit threw', String(error))

@@ -1,7 +1,7 @@
 /** Players send numbered requests, whose handler waits before it changes the world and answers. */
 import { NetError } from '@tickmesh/shared'
 import type { MakeFeature } from '../feature.ts'
-import { isSmooth } from '../stage.ts'
+import { isSmooth } from '../feature-context.ts'
 
 const ASK_MS = { usual: 600, calm: 9_000 }
 const HANDLER_MS = 100

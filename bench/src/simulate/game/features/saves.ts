@@ -15,10 +15,10 @@ import type { Room, Rules } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
 import { coinsOn, purseIn } from '../../../saves/coins/coin-census.ts'
 import { coinRules, hasAct, OUTCOMES, TOWN } from '../../../saves/coins/coin-game.ts'
-import type { Page } from '../../play/page.ts'
+import type { ClientSession } from '../../play/client-session.ts'
 import { differs, type MakeFeature } from '../feature.ts'
 import type { Sim } from '../schema.ts'
-import { characterOf } from './belongings.ts'
+import { characterOf } from './inventory.ts'
 
 const ACT_MS = { usual: 400, calm: 3_000 }
 const SHARES = { durable: 0.1, pause: 0.03 } as const
@@ -42,7 +42,7 @@ export const saves: MakeFeature = (stage) => {
   const mayGoBack = (run: string) =>
     database.deleted.has(run) || database.undone.has(run) || stage.matches.runsSetBack.has(run)
 
-  function act({ room, account }: Page, isDurable: boolean): void {
+  function act({ room, account }: ClientSession, isDurable: boolean): void {
     const act = (lastActs.get(account) ?? 0) + 1
     lastActs.set(account, act)
     room.request('act', { act, isDurable }).then(

@@ -1,5 +1,5 @@
 /** Players write `ownerOnly` and `teamOnly` fields. Other pages must still read the first values. */
-import type { Page } from '../../play/page.ts'
+import type { ClientSession } from '../../play/client-session.ts'
 import type { MakeFeature } from '../feature.ts'
 import { teamOf } from '../schema.ts'
 import { indexOf } from './core.ts'
@@ -9,7 +9,7 @@ const WHISPER_MS = { usual: 1_500, calm: 6_000 }
 const FIRST = 1
 
 export const secrets: MakeFeature = (stage) => {
-  const hiddenFrom = ({ room, index, isSpectator }: Page, hero: { owner: number; index?: unknown }) => {
+  const hiddenFrom = ({ room, index, isSpectator }: ClientSession, hero: { owner: number; index?: unknown }) => {
     if (hero.owner === room.seat) return []
     const isMate = stage.has('teams') && !isSpectator && teamOf(Number(hero.index)) === teamOf(index)
     // A ranked room has teams, also if its rules deal out none.

@@ -1,7 +1,7 @@
 /** A spectator watches with a delay, and gets a numbered broadcast for each press. */
 import type { MakeFeature } from '../feature.ts'
+import { isSmooth } from '../feature-context.ts'
 import { TICK_RATE } from '../schema.ts'
-import { isSmooth } from '../stage.ts'
 
 export const DELAY_MS = 1_000
 

@@ -3,7 +3,7 @@
  * sets out for it, another tries to get there first.
  */
 import { ROOMS, TOWN } from '../../../saves/coins/coin-game.ts'
-import type { Page, Visitor } from '../../play/page.ts'
+import type { ClientSession, Visitor } from '../../play/client-session.ts'
 import type { MakeFeature } from '../feature.ts'
 import { isRanked } from './ranked.ts'
 
@@ -22,7 +22,7 @@ export const travel: MakeFeature = (stage) => {
   /** The cave must keep its seat for this traveller. If it answers ROOM_FULL, that is a violation. */
   let promised: Visitor | undefined
 
-  function setsOut({ player }: Page): void {
+  function setsOut({ player }: ClientSession): void {
     const startMs = time.now()
     const wasFree = startMs - wantedMs > APART_MS
     wantedMs = startMs

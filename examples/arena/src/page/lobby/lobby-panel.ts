@@ -103,11 +103,11 @@ export class LobbyPanel {
   }
 }
 
-function input(label: string, most: number): HTMLInputElement {
+function input(label: string, max: number): HTMLInputElement {
   const made = element('input', '')
   made.placeholder = label
   made.setAttribute('aria-label', label)
-  made.maxLength = most
+  made.maxLength = max
   made.autocomplete = 'off'
   made.spellcheck = false
   return made

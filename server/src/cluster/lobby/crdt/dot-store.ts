@@ -1,5 +1,5 @@
 /**
- * Entries that several shards may write: settings, bans and parties. Each entry has the id of the operation that
+ * A CRDT of entries that several shards may write: settings, bans and parties. Each entry has the id of the operation that
  * created it, called its dot.
  *
  * If another shard knows an entry's dot but lacks the entry, it has deleted the entry. So no marks of deleted entries
@@ -8,9 +8,9 @@
  * Source: Almeida, Shoker, Baquero: Delta state replicated data types (2018).
  */
 import type { ShardId } from '../../core/shard-id.ts'
-import { canonical, type Plain } from '../plain.ts'
+import { canonical, type Plain } from '../plain-data.ts'
 import { compareStamps, type Stamp } from './hybrid-clock.ts'
-import type { HashTree, Leaf } from './merkle.ts'
+import type { Leaf, MerkleTree } from './merkle-tree.ts'
 import type { OperationBody, StoreName } from './operation.ts'
 import { type Dot, dotKey } from './version-vector.ts'
 
@@ -24,7 +24,7 @@ export interface DotEntry {
 
 export class DotStore {
   readonly #name: StoreName
-  readonly #tree: HashTree
+  readonly #tree: MerkleTree
   readonly #byDot = new Map<string, DotEntry>()
   readonly #byKey = new Map<string, Set<DotEntry>>()
   /** How many of the entries each shard has written. */
@@ -34,7 +34,7 @@ export class DotStore {
   onChange: ((key: string) => void) | undefined
 
   /** `tree` has the hashes of all entries. */
-  constructor(name: StoreName, tree: HashTree) {
+  constructor(name: StoreName, tree: MerkleTree) {
     this.#name = name
     this.#tree = tree
   }

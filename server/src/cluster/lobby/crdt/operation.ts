@@ -2,15 +2,15 @@
  * A change that one shard sends to all others: a chat line, or a change to settings, bans or parties. Operations are
  * delivered in causal order.
  */
-import { flag, is, kindsOf, listOf, oneOf, type Read, record, shape, where } from '@tickmesh/shared/internal'
+import { flag, is, kindsOf, listOf, oneOf, record, shape, type Validated, where } from '@tickmesh/shared/internal'
 import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../../core/message-fields.ts'
-import { isPlain } from '../plain.ts'
+import { isPlain } from '../plain-data.ts'
 import type { Stamp } from './hybrid-clock.ts'
 import type { Dot } from './version-vector.ts'
 
-export type Operation = Read<typeof OPERATION>
+export type Operation = Validated<typeof OPERATION>
 export type OperationBody = Operation['body']
-export type StoreName = Read<typeof STORE>
+export type StoreName = Validated<typeof STORE>
 
 /** Applies a change here, and sends it to all other shards. */
 export type SendOperation = (body: OperationBody) => Operation

@@ -8,8 +8,8 @@
 import { firstNotBefore } from '../../core/binary-search.ts'
 import type { ShardId } from '../../core/shard-id.ts'
 import type { LobbyRules } from '../lobby-rules.ts'
-import { canonical, type Plain, packedSize } from '../plain.ts'
-import { HashTree, type Leaf, type TextHash } from './merkle.ts'
+import { canonical, type Plain, packedSize } from '../plain-data.ts'
+import { type Leaf, MerkleTree, type TextHash } from './merkle-tree.ts'
 
 /**
  * One published value. If `value` is `null`, the entry was deleted, and this is the note of the deletion (a tombstone).
@@ -61,7 +61,7 @@ const ENTRY_OVERHEAD = 48
 export class ShardEntries {
   readonly shardId: ShardId
   /** Hashes of the entries. Tombstones are not included, because shards drop them at different times. */
-  readonly tree: HashTree
+  readonly tree: MerkleTree
   readonly #rules: LobbyRules
   readonly #entries = new Map<string, Kept>()
   /** All entries, sorted by sequence number. Outdated ones are removed only when there are many of them. */
@@ -79,7 +79,7 @@ export class ShardEntries {
 
   constructor(shardId: ShardId, hash: TextHash, rules: LobbyRules) {
     this.shardId = shardId
-    this.tree = new HashTree(hash)
+    this.tree = new MerkleTree(hash)
     this.#rules = rules
   }
 

@@ -2,7 +2,7 @@
 import { Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
 import type { Client, ClientConfig, QueryResult } from 'pg'
-import { addCommand } from '../../../platform/installer.ts'
+import { addCommand } from '../../../platform/package-manager.ts'
 import { readStoreTls, type StoreTls } from './store-tls.ts'
 
 export interface Pg {
@@ -50,10 +50,10 @@ export class PostgresConnections {
   readonly #needsBinding: boolean
   readonly #open = new Set<Connection>()
   readonly #idle = new Set<Connection>()
-  readonly #mostIdle: number
+  readonly #maxIdle: number
 
-  constructor(pg: Pg, config: ClientConfig, tls: PostgresTls | undefined, needsBinding: boolean, mostIdle: number) {
-    this.#mostIdle = mostIdle
+  constructor(pg: Pg, config: ClientConfig, tls: PostgresTls | undefined, needsBinding: boolean, maxIdle: number) {
+    this.#maxIdle = maxIdle
     this.#needsBinding = needsBinding
     this.#pg = pg
     this.#config = config
@@ -153,7 +153,7 @@ export class PostgresConnections {
   }
 
   #keep(connection: Connection): void {
-    if (this.#idle.size < this.#mostIdle && this.#open.has(connection)) {
+    if (this.#idle.size < this.#maxIdle && this.#open.has(connection)) {
       connection.socket.unref()
       this.#idle.add(connection)
       connection.idleTimer = setTimeout(() => {

@@ -1,8 +1,8 @@
 /** Reads the URL of a PostgreSQL, and explains its errors. The authority and the game's database both use this. */
 import { existsSync } from 'node:fs'
 import { NetError } from '@tickmesh/shared'
+import { connectionError } from './connection-error.ts'
 import { loadPg, PostgresConnections, type PostgresTls } from './postgres-connections.ts'
-import { connectionProblem } from './store-problem.ts'
 import { storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost } from './store-url.ts'
 
@@ -31,7 +31,7 @@ const FORM = {
  * The errors that waiting does not mend, with their remedies. A pattern gets the error's code and its message. Poolers
  * and `pg` give many errors one code, or none.
  */
-const LASTING: readonly (readonly [RegExp, string])[] = [
+const PERMANENT_ERRORS: readonly (readonly [RegExp, string])[] = [
   [
     /^25006/,
     'Name the primary server in the URL, not a standby, and check whether its provider has made it read-only.',
@@ -60,7 +60,7 @@ const LASTING: readonly (readonly [RegExp, string])[] = [
  * These errors may mean a wrong URL. But a private network may also come up only after the server, so they do not stop
  * a start.
  */
-const UNREACHED: typeof LASTING = [
+const UNREACHED: typeof PERMANENT_ERRORS = [
   [/^ENOTFOUND/, "Check the host's name. A provider's internal names work only within its network."],
   [
     /^(ENETUNREACH|EADDRNOTAVAIL|EAFNOSUPPORT) .* [\da-f]*:[\da-f]*:/,
@@ -149,24 +149,24 @@ export function sqlStateOf(error: unknown): string | undefined {
   return error instanceof Error && 'severity' in error && 'code' in error ? String(error.code) : undefined
 }
 
-function remedyIn(known: typeof LASTING, error: unknown): string | undefined {
+function remedyIn(known: typeof PERMANENT_ERRORS, error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined
   const said = `${'code' in error ? error.code : ''} ${error.message}`
   return known.find(([form]) => form.test(said))?.[1]
 }
 
 /** Whether a request fails until someone changes a setting. */
-export function isLasting(error: unknown): boolean {
-  return error instanceof NetError || remedyIn(LASTING, error) !== undefined
+export function isPermanentError(error: unknown): boolean {
+  return error instanceof NetError || remedyIn(PERMANENT_ERRORS, error) !== undefined
 }
 
 /** `grant` is the remedy for missing rights. */
 export function postgresProblem(at: StoreHost, error: unknown, signal: AbortSignal, grant: string): NetError {
   if (error instanceof NetError) return error
   const state = sqlStateOf(error)
-  const remedy = state === '42501' ? grant : remedyIn([...LASTING, ...UNREACHED], error)
+  const remedy = state === '42501' ? grant : remedyIn([...PERMANENT_ERRORS, ...UNREACHED], error)
   if (state === undefined || !(error instanceof Error))
-    return connectionProblem(at, error, signal, remedy ?? 'Check that PostgreSQL runs at this address.')
+    return connectionError(at, error, signal, remedy ?? 'Check that PostgreSQL runs at this address.')
   const problem = `PostgreSQL at ${formatHost(at)} refused: ${error.message} (${state}).`
   return new NetError('CONNECT_FAILED', problem, remedy ?? "Look at PostgreSQL's log.")
 }

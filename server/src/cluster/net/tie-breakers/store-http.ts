@@ -2,7 +2,7 @@
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http'
 import { Agent as TlsAgent } from 'node:https'
 import { NetError } from '@tickmesh/shared'
-import { connectionProblem } from './store-problem.ts'
+import { connectionError } from './connection-error.ts'
 import { readStoreTls, type StoreTls } from './store-tls.ts'
 import { formatHost, type StoreHost } from './store-url.ts'
 
@@ -49,7 +49,7 @@ export class StoreHttp {
       })
       return { status: answer.statusCode ?? 0, headers: answer.headers, text: await readText(at, answer) }
     } catch (error) {
-      throw connectionProblem(at, error, signal)
+      throw connectionError(at, error, signal)
     }
   }
 

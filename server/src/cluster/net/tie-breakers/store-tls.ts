@@ -1,7 +1,7 @@
 /** The TLS parameters that the URLs of all stores share: `tls`, `ca=FILE`, `cert=FILE` and `key=FILE`. */
 import { readFile } from 'node:fs/promises'
 import { NetError } from '@tickmesh/shared'
-import { withHome } from '../../../env/as-typed.ts'
+import { withHome } from '../../../env/normalize-setting.ts'
 
 export const TLS_PARAMETERS = ['tls', 'ca', 'cert', 'key'] as const
 

@@ -1,7 +1,7 @@
 /** Reads the token for a store from a file. */
 import { readFile } from 'node:fs/promises'
 import { NetError } from '@tickmesh/shared'
-import { bare, decodedText, withHome } from '../../../env/as-typed.ts'
+import { bare, decodedText, withHome } from '../../../env/normalize-setting.ts'
 
 /** Callers read the file for each request, because Kubernetes and Vault replace it while the shard runs. */
 export async function readTokenFile(

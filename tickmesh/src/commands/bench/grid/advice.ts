@@ -2,9 +2,9 @@
  * Says which setting would help. If the bench can change a setting itself, it plays once more with it, and gives the
  * advice only if the trial shows the gain.
  */
-import type { Condition } from '../../../traces/conditions.ts'
+import type { Condition } from '../../../traces/network-conditions.ts'
 import { conditionKey } from '../report-page/condition.ts'
-import { isWarm, networkName } from './game-figures.ts'
+import { isWarm, networkName } from './game-metrics.ts'
 import type { Advice, GameCell, GameCosts } from './game-result.ts'
 import type { Changes } from './virtual-match.ts'
 
@@ -33,10 +33,10 @@ const MAX_SNAPSHOT_RATE = 64
 const MANY_CLAMPED_PER_MINUTE = 30
 const MANY_BYTES_PER_SECOND = 10_000
 const SLOW_PRESS_MS = 40
-const LEAST_GAIN_MS = 8
+const MIN_GAIN_MS = 8
 const MORE_DELAY_MS = 50
-const MOST_DELAY_TICKS = 30
-const MOST_REWIND_MS = 1_000
+const MAX_DELAY_TICKS = 30
+const MAX_REWIND_MS = 1_000
 /** A phone is several times slower than a developer's machine, and must also draw. */
 const BUSY_CLIENT_PCT = 10
 const BUSY_SERVER_PCT = 25
@@ -89,7 +89,7 @@ function rollbackTrial(now: Settings, before: GameCell): Trial | undefined {
 function inputDelayTrial({ tickRate, predict, inputDelayTicks: now }: Settings, before: GameCell): Trial | undefined {
   const inputDelayTicks = now + Math.max(1, Math.round((MORE_DELAY_MS * tickRate) / 1000))
   const many = predict !== 'own' && now === 0 ? MANY_ROLLBACKS_PER_MINUTE : MANY_CORRECTIONS_PER_MINUTE
-  if (before.correctionsPerMinute < many || inputDelayTicks > MOST_DELAY_TICKS) return undefined
+  if (before.correctionsPerMinute < many || inputDelayTicks > MAX_DELAY_TICKS) return undefined
   const judge = (after: GameCell): Advice | undefined => {
     if (after.correctionsPerMinute > 0.8 * before.correctionsPerMinute) return undefined
     return {
@@ -113,7 +113,7 @@ function snapshotRateTrial({ tickRate, snapshotRate: now }: Settings, before: Ga
     const bytes = `download goes ${fromTo(before.bytesPerSecond / 1000, after.bytesPerSecond / 1000, 1)} kB/s`
     const helps = savesBytes
       ? after.bytesPerSecond < 0.9 * before.bytesPerSecond
-      : (before.othersAgeMs ?? 0) - (after.othersAgeMs ?? 0) >= LEAST_GAIN_MS
+      : (before.othersAgeMs ?? 0) - (after.othersAgeMs ?? 0) >= MIN_GAIN_MS
     const [gain, price] = savesBytes ? [bytes, age] : [age, bytes]
     const text = `The ${gain}, and the ${price}. ${triedOn(before)}`
     return helps ? { setting: `snapshotRate: ${snapshotRate}`, text } : undefined
@@ -123,19 +123,19 @@ function snapshotRateTrial({ tickRate, snapshotRate: now }: Settings, before: Ga
 
 function rewindTrial({ hasHitboxes, maxRewindMs }: Settings, cells: readonly GameCell[]): Trial | undefined {
   const [before] = cells.toSorted((one, other) => other.clampedStampsPerMinute - one.clampedStampsPerMinute)
-  if (!hasHitboxes || maxRewindMs === MOST_REWIND_MS) return undefined
+  if (!hasHitboxes || maxRewindMs === MAX_REWIND_MS) return undefined
   if (before === undefined || before.clampedStampsPerMinute < MANY_CLAMPED_PER_MINUTE) return undefined
   const judge = (after: GameCell): Advice | undefined => {
     if (after.clampedStampsPerMinute > 0.5 * before.clampedStampsPerMinute) return undefined
     return {
-      setting: `maxRewindMs: ${MOST_REWIND_MS}`,
+      setting: `maxRewindMs: ${MAX_REWIND_MS}`,
       text:
         `Inputs that are judged by another view than the player had go ` +
         `${fromTo(before.clampedStampsPerMinute, after.clampedStampsPerMinute)} a minute, ` +
         `but players can be hit for longer after they took cover. ${triedOn(before)}`,
     }
   }
-  return { before, changes: { maxRewindMs: MOST_REWIND_MS }, judge }
+  return { before, changes: { maxRewindMs: MAX_REWIND_MS }, judge }
 }
 
 /** The advice that needs no trial. */

@@ -1,6 +1,6 @@
 /** The result of `tickmesh bench` as JSON. The report and `--compare` read it. A figure without a value is null. */
 
-import type { Condition } from '../../../traces/conditions.ts'
+import type { Condition } from '../../../traces/network-conditions.ts'
 import type { GameFacts } from '../bench-player.ts'
 import type { Histograms, QualitySeries } from '../plot-data.ts'
 

@@ -1,16 +1,17 @@
 /** A worker that plays an author's game in virtual time. */
-import { answerTasks } from '../answer-tasks.ts'
+
 import { gameCopy } from '../game-copy.ts'
-import { type FirstLook, firstLook } from './first-look.ts'
-import { type PlayedCell, playCell } from './play-cell.ts'
+import { answerTasks } from '../game-worker.ts'
+import { type Calibration, calibrate } from './calibration-run.ts'
+import { type PlayedCell, playCell } from './measure-condition.ts'
 import type { MatchSettings } from './virtual-match.ts'
 
 export interface GridTasks {
-  look(settings: MatchSettings): Promise<FirstLook>
+  look(settings: MatchSettings): Promise<Calibration>
   play(task: MatchSettings & { readonly seconds: number }): Promise<PlayedCell>
 }
 
 answerTasks<GridTasks>({
-  look: async (settings) => firstLook(await gameCopy(settings.choices.file, 'server'), settings),
+  look: async (settings) => calibrate(await gameCopy(settings.choices.file, 'server'), settings),
   play: async (task) => playCell(await gameCopy(task.choices.file, 'server'), task, task.seconds),
 })

@@ -2,7 +2,7 @@
 import { styleText } from 'node:util'
 import { formatValue, withUnit } from '../report-page/format.ts'
 import { heading, progress, table } from '../terminal.ts'
-import { COST_FIGURES, GAME_FIGURES, NO_ADVICE, networkName, notesOn } from './game-figures.ts'
+import { COST_FIGURES, GAME_FIGURES, NO_ADVICE, networkName, notesOn } from './game-metrics.ts'
 import type { GameResult } from './game-result.ts'
 
 export function showGrid(result: GameResult): void {

@@ -2,7 +2,7 @@
 import type { Game } from '@tickmesh/shared/authors'
 import { percentile, round } from '../../../testing/statistics.ts'
 import type { GameCell } from './game-result.ts'
-import type { Frame, PlayerWatch, Probe } from './player-watch.ts'
+import type { Frame, PlayerRecorder, Probe } from './player-recorder.ts'
 
 type Delays = Pick<GameCell, 'pressToScreenMs' | 'othersAgeMs' | 'othersAgeP99Ms'>
 
@@ -10,7 +10,7 @@ type Delays = Pick<GameCell, 'pressToScreenMs' | 'othersAgeMs' | 'othersAgeP99Ms
 const ENOUGH_SENT = 10
 
 /** `tickAt` has the server's tick for each moment at which a message reached it. */
-export function delaysOf(game: Game, watches: readonly PlayerWatch[], tickAt: ReadonlyMap<number, number>): Delays {
+export function delaysOf(game: Game, watches: readonly PlayerRecorder[], tickAt: ReadonlyMap<number, number>): Delays {
   if (game.levels.length + game.presses.length === 0)
     return { pressToScreenMs: null, othersAgeMs: null, othersAgeP99Ms: null }
   const own: number[] = []

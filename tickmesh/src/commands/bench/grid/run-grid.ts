@@ -1,17 +1,17 @@
 /** Plays an author's game on a grid of networks, in virtual time, on all cores. */
 import { availableParallelism } from 'node:os'
 import { median, percentile } from '../../../testing/statistics.ts'
-import { type Condition, networkModelText } from '../../../traces/conditions.ts'
-import { gameWorker } from '../answer-tasks.ts'
+import { type Condition, networkModelText } from '../../../traces/network-conditions.ts'
 import type { PlayChoices } from '../bench-player.ts'
+import { gameWorker } from '../game-worker.ts'
 import { ProgressMeter } from '../progress-meter.ts'
 import { shareOut, type Worker } from '../workers.ts'
 import { adviceFrom, byHowUsual, trialsFor } from './advice.ts'
-import type { FirstLook } from './first-look.ts'
-import { networkName } from './game-figures.ts'
+import type { Calibration } from './calibration-run.ts'
+import { networkName } from './game-metrics.ts'
 import type { GameCell, GameCosts, GameResult } from './game-result.ts'
 import type { GridTasks } from './grid-process.ts'
-import { type PlayedCell, WARM_UP_MS } from './play-cell.ts'
+import { type PlayedCell, WARM_UP_MS } from './measure-condition.ts'
 import type { Changes } from './virtual-match.ts'
 
 export interface GridPlan {
@@ -26,18 +26,18 @@ export interface GridPlan {
 type GridWorker = Worker<GridTasks>
 
 /** Each worker has its own copy of the game, so more would take much memory. */
-const MOST_WORKERS = 8
+const MAX_WORKERS = 8
 /** Few steps, so that two runs mostly choose the same. */
 const SECONDS = [20, 10] as const
-const LEAST_SECONDS = 5
+const MIN_SECONDS = 5
 const USUAL_TRIALS = 2
 /** The time that the networks leave to the trials. */
-const MOST_TRIAL_MS = 8_000
-const LOOK_TIMEOUT_MS = 60_000
+const MAX_TRIAL_MS = 8_000
+const CALIBRATION_TIMEOUT_MS = 60_000
 const GOOD_NETWORK: Condition = { link: 'ordered', rttMs: 100, jitterMs: 0, lossPct: 0 }
 
 export async function runGrid(plan: GridPlan): Promise<GameResult> {
-  const count = Math.min(availableParallelism(), MOST_WORKERS, plan.conditions.length)
+  const count = Math.min(availableParallelism(), MAX_WORKERS, plan.conditions.length)
   const workers = Array.from({ length: count }, () => gameWorker<GridTasks>('grid', import.meta.url))
   const meter = new ProgressMeter(count + plan.conditions.length + USUAL_TRIALS)
   meter.untilMs = plan.untilMs
@@ -46,7 +46,7 @@ export async function runGrid(plan: GridPlan): Promise<GameResult> {
     const first = { choices: plan.choices, condition: GOOD_NETWORK }
     // All workers look, so that each has compiled the game before its CPU time is measured.
     const [look] = await shareOut(workers, workers, (worker) =>
-      worker.ask('look', first, LOOK_TIMEOUT_MS).finally(() => meter.advance()),
+      worker.ask('look', first, CALIBRATION_TIMEOUT_MS).finally(() => meter.advance()),
     )
     if (look === undefined) throw new Error('The grid has no network.')
     return await playGrid(plan, workers, look, meter)
@@ -58,13 +58,13 @@ export async function runGrid(plan: GridPlan): Promise<GameResult> {
 
 /** The longest time per network with which `rounds` matches in a row end within `leftMs`. */
 function secondsThatFit(rounds: number, msPerSecond: number, leftMs: number): number {
-  return SECONDS.find((seconds) => rounds * (seconds + WARM_UP_MS / 1000) * msPerSecond <= leftMs) ?? LEAST_SECONDS
+  return SECONDS.find((seconds) => rounds * (seconds + WARM_UP_MS / 1000) * msPerSecond <= leftMs) ?? MIN_SECONDS
 }
 
 async function playGrid(
   { choices, conditions, untilMs, ...plan }: GridPlan,
   workers: readonly GridWorker[],
-  { facts, settings, memory, msPerSecond }: FirstLook,
+  { facts, settings, memory, msPerSecond }: Calibration,
   meter: ProgressMeter,
 ): Promise<GameResult> {
   const rounds = Math.ceil(conditions.length / workers.length) + Math.ceil(USUAL_TRIALS / workers.length)
@@ -79,14 +79,14 @@ async function playGrid(
     const { link, rttMs, jitterMs, lossPct, profile, device } = condition
     const network = { link, rttMs, jitterMs, lossPct, ...(profile && { profile }), ...(device && { device }) }
     const task = { choices, condition: network, changes, seconds }
-    const played = await worker.ask('play', task, LOOK_TIMEOUT_MS + 10 * expectedMs)
+    const played = await worker.ask('play', task, CALIBRATION_TIMEOUT_MS + 10 * expectedMs)
     matchMs = performance.now() - startMs
     meter.advance()
     return played
   }
   const sorted = conditions.toSorted(byHowUsual)
   const attempts = await shareOut(workers, sorted, async (worker, condition) =>
-    sorted.indexOf(condition) < workers.length || fits(Math.min(matchMs, MOST_TRIAL_MS))
+    sorted.indexOf(condition) < workers.length || fits(Math.min(matchMs, MAX_TRIAL_MS))
       ? await play(worker, condition)
       : undefined,
   )
@@ -112,7 +112,7 @@ async function playGrid(
   }
 }
 
-function costsOf(cells: readonly GameCell[], memory: FirstLook['memory']): GameCosts {
+function costsOf(cells: readonly GameCell[], memory: Calibration['memory']): GameCosts {
   const each = (name: keyof GameCosts & keyof GameCell) => cells.map((cell) => cell[name])
   return {
     // The first matches of a worker still run code that is not optimised.

@@ -5,10 +5,10 @@ import type { Link } from '@tickmesh/shared/internal'
 import type { GameModule } from '../../../project/game-module.ts'
 import { ProjectError } from '../../../project/project-error.ts'
 import { Lab } from '../../../testing/lab.ts'
-import { type Condition, pathOf } from '../../../traces/conditions.ts'
-import { gameErrors } from '../answer-tasks.ts'
+import { type Condition, pathOf } from '../../../traces/network-conditions.ts'
 import { benchPlayer, factsOf, type PlayChoices } from '../bench-player.ts'
 import { gameCopy } from '../game-copy.ts'
+import { gameErrors } from '../game-worker.ts'
 import { CpuClock } from './cpu-clock.ts'
 
 /** Settings that a trial plays with, in place of the game's own. */

@@ -1,8 +1,8 @@
 /** The result of `tickmesh bench --players` as JSON, and how its figures are named. */
 import type { GameFacts } from '../bench-player.ts'
-import type { RampStep } from '../ramp.ts'
-import type { Figure } from '../report-page/figure.ts'
+import type { RampStep } from '../load-ramp.ts'
 import { formatValue } from '../report-page/format.ts'
+import type { Figure } from '../report-page/metric.ts'
 
 /** One measurement. Figures of the server are null if its `/metrics` cannot be read. */
 export interface LoadStep extends Pick<RampStep, 'rooms' | 'players' | 'tickLatenessP99Ms'> {
@@ -55,7 +55,7 @@ export const STEP_COLUMNS: readonly (readonly [name: string, text: (step: LoadSt
   ['outcome', ({ problem }) => problem ?? 'held'],
 ]
 
-const COUNT = { unit: '', better: 'higher', digits: 0, leastChange: 1, leastRatio: 0.2 } as const
+const COUNT = { unit: '', better: 'higher', digits: 0, minChange: 1, minRatio: 0.2 } as const
 
 export const LOAD_FIGURES: readonly Figure<LoadResult>[] = [
   {

@@ -5,9 +5,9 @@ import { join, type Room } from '@tickmesh/client'
 import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { realTime } from '../../../platform/real-time.ts'
 import { percentile, sum } from '../../../testing/statistics.ts'
-import { answerTasks } from '../answer-tasks.ts'
 import { benchPlayer, factsOf, type GameFacts, type PlayChoices } from '../bench-player.ts'
 import { gameCopy } from '../game-copy.ts'
+import { answerTasks } from '../game-worker.ts'
 import { shareOut } from '../workers.ts'
 
 export interface WantedRoom {
@@ -20,7 +20,7 @@ export interface Fill {
   readonly choices: PlayChoices
   readonly url: string
   readonly rooms: readonly WantedRoom[]
-  readonly mostMs: number
+  readonly maxMs: number
 }
 
 export interface Filled {
@@ -64,7 +64,7 @@ let dropped = 0
 let unpredicted: Game | undefined
 
 async function fill(task: Fill): Promise<Filled> {
-  const untilMs = performance.now() + task.mostMs
+  const untilMs = performance.now() + task.maxMs
   const leaving = [...played].filter(([id]) => !task.rooms.some((room) => room.id === id))
   for (const [id] of leaving) played.delete(id)
   await Promise.all(leaving.flatMap(([, players]) => players.map((player) => player.leave())))

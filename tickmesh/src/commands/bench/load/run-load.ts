@@ -6,20 +6,20 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { ProjectError } from '../../../project/project-error.ts'
 import { IMAGE_NODE_FLAGS, IMAGE_VARIABLES } from '../../deploy/dockerfile.ts'
-import { gameWorker } from '../answer-tasks.ts'
 import { OPENING_MS, type PlayChoices } from '../bench-player.ts'
+import { gameWorker } from '../game-worker.ts'
 import { ProgressMeter } from '../progress-meter.ts'
-import { Crowd } from './crowd.ts'
+import { CapacitySearch, type End } from './capacity-search.ts'
+import { ClientPool } from './client-pool.ts'
+import { explainRefusal } from './explain-refusal.ts'
 import type { Features, LoadResult } from './load-result.ts'
-import { explainRefusal } from './refusal.ts'
-import { type End, Search } from './search.ts'
 import { readMetrics } from './server-metrics.ts'
 import type { ServerTasks } from './server-process.ts'
 
 export interface LoadPlan {
   readonly choices: PlayChoices
-  readonly mostPlayers: number
-  readonly mostSeconds: number
+  readonly maxPlayers: number
+  readonly maxSeconds: number
   readonly secondsPerStep: number
   /** Undefined: the bench starts the built server. */
   readonly url: string | undefined
@@ -35,7 +35,7 @@ interface Target {
   check(): Promise<unknown>
 }
 
-const MOST_PROCESSES = 16
+const MAX_PROCESSES = 16
 const SERVER_TIMEOUT_MS = 30_000
 /** New players send their first messages, and rooms that were left end. */
 const SETTLE_MS = OPENING_MS
@@ -45,9 +45,9 @@ const LEAVE_MS = 2_000
 
 export async function runLoad(plan: LoadPlan): Promise<LoadResult> {
   const { choices, url, metricsToken, allowed } = plan
-  const processes = Math.max(1, Math.min(MOST_PROCESSES, availableParallelism() - 1))
-  const crowd = new Crowd(processes, choices, allowed.hasWebRtc ? 'auto' : 'websocket')
-  if (url !== undefined) return await load(plan, crowd, { url, token: metricsToken, check: async () => {} })
+  const processes = Math.max(1, Math.min(MAX_PROCESSES, availableParallelism() - 1))
+  const clientPool = new ClientPool(processes, choices, allowed.hasWebRtc ? 'auto' : 'websocket')
+  if (url !== undefined) return await load(plan, clientPool, { url, token: metricsToken, check: async () => {} })
   // As on a host, the author's own variables override those of the image.
   const server = gameWorker<ServerTasks>('server', import.meta.url, IMAGE_NODE_FLAGS, {
     ...IMAGE_VARIABLES,
@@ -59,43 +59,49 @@ export async function runLoad(plan: LoadPlan): Promise<LoadResult> {
     const token = randomBytes(16).toString('hex')
     const own = await server.ask('start', { choices, token, allowed, folder }, SERVER_TIMEOUT_MS)
     const check = () => server.ask('check', undefined, SERVER_TIMEOUT_MS)
-    return { ...(await load(plan, crowd, { url: own.url, token, check })), ...own.features }
+    return { ...(await load(plan, clientPool, { url: own.url, token, check })), ...own.features }
   } finally {
-    crowd.end()
+    clientPool.end()
     server.end()
   }
 }
 
-async function load(plan: LoadPlan, crowd: Crowd, target: Target): Promise<LoadResult> {
-  const { mostPlayers, secondsPerStep, url = null } = plan
+async function load(plan: LoadPlan, clientPool: ClientPool, target: Target): Promise<LoadResult> {
+  const { maxPlayers, secondsPerStep, url = null } = plan
   try {
-    const asked = await crowd.facts()
-    const facts = { ...asked, roomSize: await seatsOf(crowd, target, Math.min(asked.roomSize, mostPlayers), plan) }
-    const search = new Search({ ...facts, mostPlayers, hasOneCore: url === null })
-    const end = await takeSteps(plan, crowd, target, search, facts.roomSize)
+    const asked = await clientPool.facts()
+    const facts = { ...asked, roomSize: await seatsOf(clientPool, target, Math.min(asked.roomSize, maxPlayers), plan) }
+    const search = new CapacitySearch({ ...facts, maxPlayers, hasOneCore: url === null })
+    const end = await takeSteps(plan, clientPool, target, search, facts.roomSize)
     // Players say goodbye, so that the server does not keep their seats.
-    await Promise.race([crowd.resize(target.url, 0, 1, LEAVE_MS).catch(() => {}), wait(LEAVE_MS)])
+    await Promise.race([clientPool.resize(target.url, 0, 1, LEAVE_MS).catch(() => {}), wait(LEAVE_MS)])
     const { steps } = search
     return { kind: 'load', version: 1, ...facts, url, secondsPerStep, steps, ...search.outcome(end), ...end }
   } finally {
-    crowd.end()
+    clientPool.end()
   }
 }
 
 /** Fills the first room, to which the rules may give fewer seats than the game has. Throws if no player gets in. */
-async function seatsOf(crowd: Crowd, target: Target, roomSize: number, plan: LoadPlan): Promise<number> {
-  const { players, refusal } = await crowd.resize(target.url, roomSize, roomSize, plan.mostSeconds * 1000)
+async function seatsOf(clientPool: ClientPool, target: Target, roomSize: number, plan: LoadPlan): Promise<number> {
+  const { players, refusal } = await clientPool.resize(target.url, roomSize, roomSize, plan.maxSeconds * 1000)
   await target.check()
-  if (refusal !== undefined && players === 0) throw new ProjectError(explainRefusal(refusal, 0, plan.mostPlayers))
+  if (refusal !== undefined && players === 0) throw new ProjectError(explainRefusal(refusal, 0, plan.maxPlayers))
   return refusal?.code === 'ROOM_FULL' ? players : roomSize
 }
 
-async function takeSteps(plan: LoadPlan, crowd: Crowd, target: Target, search: Search, roomSize: number): Promise<End> {
-  const { mostPlayers, mostSeconds, secondsPerStep } = plan
+async function takeSteps(
+  plan: LoadPlan,
+  clientPool: ClientPool,
+  target: Target,
+  search: CapacitySearch,
+  roomSize: number,
+): Promise<End> {
+  const { maxPlayers, maxSeconds, secondsPerStep } = plan
   const stepMs = SETTLE_MS + secondsPerStep * 1000
-  const untilMs = performance.now() + mostSeconds * 1000
-  const timeUp: End = { endedBy: 'time', end: `The ${mostSeconds} s of --max-seconds were over. Allow more.` }
-  const meter = new ProgressMeter(Math.floor((mostSeconds * 1000) / stepMs))
+  const untilMs = performance.now() + maxSeconds * 1000
+  const timeUp: End = { endedBy: 'time', end: `The ${maxSeconds} s of --max-seconds were over. Allow more.` }
+  const meter = new ProgressMeter(Math.floor((maxSeconds * 1000) / stepMs))
   meter.untilMs = untilMs
   try {
     for (let next = search.next(); ; next = search.next()) {
@@ -103,21 +109,21 @@ async function takeSteps(plan: LoadPlan, crowd: Crowd, target: Target, search: S
       const joinMs = untilMs - stepMs - performance.now()
       if (joinMs <= 0) return timeUp
       meter.begin(`${next} players`)
-      const { players, refusal } = await crowd.resize(target.url, next, roomSize, joinMs)
+      const { players, refusal } = await clientPool.resize(target.url, next, roomSize, joinMs)
       await target.check()
       if (refusal === undefined && players < next) return timeUp
       // The players who got in before a refusal are a step, too.
       if (refusal === undefined || players > (search.steps.at(-1)?.players ?? 0)) {
-        const { onWebRtc } = await crowd.measure(SETTLE_MS)
+        const { onWebRtc } = await clientPool.measure(SETTLE_MS)
         const spareMs = Math.max(0, untilMs - secondsPerStep * 1000 - performance.now())
         if (onWebRtc > 0) await wait(Math.min(WEBRTC_SETTLE_MS - SETTLE_MS, spareMs))
         const before = await readMetrics(target.url, target.token)
-        const figures = await crowd.measure(secondsPerStep * 1000)
+        const figures = await clientPool.measure(secondsPerStep * 1000)
         const after = await readMetrics(target.url, target.token)
         await target.check()
         search.add({ rooms: Math.ceil(players / roomSize), players, figures, before, after })
       }
-      if (refusal !== undefined) return { endedBy: 'refusal', end: explainRefusal(refusal, players, mostPlayers) }
+      if (refusal !== undefined) return { endedBy: 'refusal', end: explainRefusal(refusal, players, maxPlayers) }
       meter.advance()
     }
   } finally {

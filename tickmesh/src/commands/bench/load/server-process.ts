@@ -12,9 +12,9 @@ import { serveGame } from '../../../project/serve-game.ts'
 import { featuresOf } from '../../deploy/plan.ts'
 import type { PackageFile } from '../../deploy/project.ts'
 import { startVariables } from '../../deploy/start-script.ts'
-import { answerTasks, gameErrors } from '../answer-tasks.ts'
 import { factsOf, type PlayChoices } from '../bench-player.ts'
 import { gameCopy } from '../game-copy.ts'
+import { answerTasks, gameErrors } from '../game-worker.ts'
 import type { Features } from './load-result.ts'
 
 interface Start {

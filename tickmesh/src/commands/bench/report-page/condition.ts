@@ -1,5 +1,5 @@
 /** Labels and sorts network conditions, for the quality bench, the latency bench and the report. */
-import type { Condition } from '../../../traces/conditions.ts'
+import type { Condition } from '../../../traces/network-conditions.ts'
 
 export interface CellCondition extends Condition {
   /** Set only in latency results: `virtual` was simulated, `real` was measured over real sockets. */

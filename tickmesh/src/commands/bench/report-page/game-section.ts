@@ -1,10 +1,10 @@
 /** The report on an author's game: advice, costs, a heat map for each figure, and the details of one network. */
-import { COST_FIGURES, GAME_FIGURES, NO_ADVICE, notesOn } from '../grid/game-figures.ts'
+import { COST_FIGURES, GAME_FIGURES, NO_ADVICE, notesOn } from '../grid/game-metrics.ts'
 import type { GameResult } from '../grid/game-result.ts'
-import { isMeasured } from './figure.ts'
 import { formatValue, withUnit } from './format.ts'
 import { heatMap } from './heat-map.ts'
 import { fact, type Html, html } from './html.ts'
+import { isMeasured } from './metric.ts'
 import { runSection } from './run-section.ts'
 
 export function gameHead(result: GameResult): Html {

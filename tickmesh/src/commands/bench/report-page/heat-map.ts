@@ -5,12 +5,12 @@
  */
 
 import { median } from '../../../testing/statistics.ts'
-import type { Condition } from '../../../traces/conditions.ts'
-import { LINKS } from '../../../traces/conditions.ts'
+import type { Condition } from '../../../traces/network-conditions.ts'
+import { LINKS } from '../../../traces/network-conditions.ts'
 import { conditionKey, conditionLabel, levels } from './condition.ts'
-import { figureText, keepsLimit, type MappedFigure, type TargetScope } from './figure.ts'
 import { formatShort, formatValue, withUnit } from './format.ts'
 import { type Html, html } from './html.ts'
+import { figureText, keepsLimit, type MappedFigure, type TargetScope } from './metric.ts'
 
 type Shade = 'within' | 'miss' | 'beyond'
 
@@ -32,8 +32,8 @@ const DEEPEST_WITHIN = 60
 const ROOT_BELOW = 0.2
 
 interface Scale {
-  readonly least: number
-  readonly most: number
+  readonly min: number
+  readonly max: number
   /** The number of network conditions for which the figure has a value. */
   readonly values: number
   /**
@@ -46,17 +46,17 @@ interface Scale {
 
 function scaleOf<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readonly Cell[]): Scale {
   const values = cells.map((cell) => figure.read(cell)).filter((value) => isNumber(value))
-  const [least, most] = [Math.min(...values), Math.max(...values)]
-  const root = figure.better === 'lower' && (median(values) - least) / (most - least) < ROOT_BELOW
-  return { least, most, values: values.length, root, limit: figure.target?.limit }
+  const [min, max] = [Math.min(...values), Math.max(...values)]
+  const root = figure.better === 'lower' && (median(values) - min) / (max - min) < ROOT_BELOW
+  return { min, max, values: values.length, root, limit: figure.target?.limit }
 }
 
 function shadeOf<Cell extends Condition>(figure: MappedFigure<Cell>, cell: Cell, value: number, scale: Scale): Shaded {
-  const badness = (of: number) => (figure.better === 'lower' ? of : (figure.best ?? scale.most) - of)
-  const [bad, worst] = [badness(value), badness(figure.better === 'lower' ? scale.most : scale.least)]
+  const badness = (of: number) => (figure.better === 'lower' ? of : (figure.best ?? scale.max) - of)
+  const [bad, worst] = [badness(value), badness(figure.better === 'lower' ? scale.max : scale.min)]
   if (scale.limit === undefined) {
-    const least = badness(figure.better === 'lower' ? scale.least : (figure.best ?? scale.most))
-    const part = share(bad - least, worst - least)
+    const min = badness(figure.better === 'lower' ? scale.min : (figure.best ?? scale.max))
+    const part = share(bad - min, worst - min)
     return { shade: 'within', depth: (scale.root ? Math.sqrt(part) : part) * 100 }
   }
   const limit = badness(scale.limit)
@@ -81,16 +81,16 @@ ${sameEverywhere(scale) ? everywhere(figure, cells, scale) : html`<div class="pa
 }
 
 /** Returns true if all values are equal. The report then shows one sentence instead of the table. */
-function sameEverywhere({ least, most, values }: Scale): boolean {
-  return values > 1 && least === most
+function sameEverywhere({ min, max, values }: Scale): boolean {
+  return values > 1 && min === max
 }
 
 function everywhere<Cell extends Condition>(
   figure: MappedFigure<Cell>,
   cells: readonly Cell[],
-  { most, values }: Scale,
+  { max, values }: Scale,
 ): Html {
-  const value = withUnit(formatValue(most, Number.isInteger(most) ? 0 : figure.digits), figure.unit)
+  const value = withUnit(formatValue(max, Number.isInteger(max) ? 0 : figure.digits), figure.unit)
   const where =
     values === cells.length
       ? `in each of the ${values} conditions`
@@ -158,8 +158,8 @@ function legend<Cell extends Condition>(
   cells: readonly Cell[],
   scale: Scale,
 ): Html | undefined {
-  const [least, most] = [scale.least, scale.most].map((value) => withUnit(cellText(figure, value), figure.unit))
-  const [good, bad] = figure.better === 'lower' ? [least, most] : [most, least]
+  const [min, max] = [scale.min, scale.max].map((value) => withUnit(cellText(figure, value), figure.unit))
+  const [good, bad] = figure.better === 'lower' ? [min, max] : [max, min]
   if (figure.target !== undefined) return targetLegend(figure, figure.target, cells, scale, bad ?? '')
   if (sameEverywhere(scale)) return undefined
   // If higher values are better, the legend starts at the best possible value.

@@ -1,5 +1,5 @@
 /** The section in which the reader chooses a network condition, to see its details. */
-import type { Condition } from '../../../traces/conditions.ts'
+import type { Condition } from '../../../traces/network-conditions.ts'
 import type { QualitySeries } from '../plot-data.ts'
 import { conditionKey, conditionLabel } from './condition.ts'
 import { type Html, html } from './html.ts'

@@ -1,7 +1,7 @@
 /** The script of the report page. It reads the result from the page itself and loads nothing. */
-import { GAME_FIGURES } from '../../grid/game-figures.ts'
+import { GAME_FIGURES } from '../../grid/game-metrics.ts'
 import type { GameCell, GameResult } from '../../grid/game-result.ts'
-import { figureText } from '../figure.ts'
+import { figureText } from '../metric.ts'
 import { connectCells, startPage } from './details.ts'
 import type { CellFact } from './quality-detail.ts'
 

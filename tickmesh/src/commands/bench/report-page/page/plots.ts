@@ -22,7 +22,7 @@ export interface Line {
 }
 
 const FONT = '11px system-ui, sans-serif'
-const LEAST_WIDTH = 120
+const MIN_WIDTH = 120
 const HISTOGRAM_HEIGHT = 150
 const TIME_HEIGHT = 130
 
@@ -36,7 +36,7 @@ export function mount(
   data: uPlot.AlignedData,
   options: () => Omit<uPlot.Options, 'width'>,
 ): Destroy {
-  const widthOf = () => Math.max(LEAST_WIDTH, Math.floor(host.clientWidth))
+  const widthOf = () => Math.max(MIN_WIDTH, Math.floor(host.clientWidth))
   const make = () => new uPlot({ ...options(), width: widthOf() }, data, host)
   let plot = make()
   const resized = new ResizeObserver(() => {
@@ -81,7 +81,7 @@ export function timePlot(host: HTMLElement, of: TimePlot, timeS: readonly number
   return mount(frame, data, () => {
     const series = of.lines.map((line) => seriesOf(line, of.unit))
     const stems = of.lines.every(({ kind }) => kind === 'stems')
-    const y: uPlot.Scale = stems ? { range: (_, __, most) => [0, most > 0 ? most * 1.1 : 1] } : {}
+    const y: uPlot.Scale = stems ? { range: (_, __, max) => [0, max > 0 ? max * 1.1 : 1] } : {}
     return {
       height: TIME_HEIGHT,
       cursor: { sync: { key, setSeries: false }, points: { size: 6 }, y: false },
@@ -122,7 +122,7 @@ export interface HistogramPlot {
   readonly colour: Colour
 }
 
-const LEAST_SHARE = 0.001
+const MIN_SHARE = 0.001
 
 /** Draws a histogram. Its vertical axis is logarithmic, so that rare large values stay visible. These values matter most. */
 export function histogramPlot(host: HTMLElement, of: HistogramPlot): Destroy {
@@ -137,7 +137,7 @@ export function histogramPlot(host: HTMLElement, of: HistogramPlot): Destroy {
   const end = Math.min(last, counts.findLastIndex((count) => count > 0) + 1)
   const shown = counts.slice(first, end + 1)
   const from = shown.map((_, at) => fromMs + (first + at) * binMs)
-  const shares = shown.map((count) => (count === 0 ? null : Math.max(LEAST_SHARE, (count / total) * 100)))
+  const shares = shown.map((count) => (count === 0 ? null : Math.max(MIN_SHARE, (count / total) * 100)))
   const half = (keep: (edgeMs: number) => boolean) => shares.map((share, at) => (keep(from[at] ?? 0) ? share : null))
   const { below } = of
   const parts = below
@@ -146,16 +146,16 @@ export function histogramPlot(host: HTMLElement, of: HistogramPlot): Destroy {
         { name: of.name, colour: of.colour, values: half((ms) => ms >= 0) },
       ]
     : [{ name: of.name, colour: of.colour, values: shares }]
-  const least = from[0] ?? 0
-  const most = (from.at(-1) ?? 0) + binMs
+  const min = from[0] ?? 0
+  const max = (from.at(-1) ?? 0) + binMs
   return mount(frame, [from, ...parts.map(({ values }) => values)], () => {
     const bars = uPlot.paths.bars?.({ size: [1, 1000, 1], align: 1, gap: 1 })
     return {
       height: HISTOGRAM_HEIGHT,
       cursor: { y: false, points: { show: false }, drag: { x: false, y: false } },
       scales: {
-        x: { time: false, range: [least, most] },
-        y: { distr: 3, log: 10, range: [LEAST_SHARE, 100] },
+        x: { time: false, range: [min, max] },
+        y: { distr: 3, log: 10, range: [MIN_SHARE, 100] },
       },
       axes: [
         axis({ size: 26, values: (_, splits) => splits.map((at) => `${shortest(at)} ms`), space: 60 }),

@@ -3,7 +3,7 @@
  * was recorded.
  */
 
-import type { Condition } from '../../../../traces/conditions.ts'
+import type { Condition } from '../../../../traces/network-conditions.ts'
 import type { Histograms, QualitySeries } from '../../plot-data.ts'
 import { conditionLabel } from '../condition.ts'
 import { element } from './dom.ts'

@@ -1,0 +1,77 @@
+/** The players of one server, in full rooms. With shards, each one gets the same number of rooms. */
+import { setTimeout as wait } from 'node:timers/promises'
+import type { CompiledGame } from '@tickmesh/shared/internal'
+import { GameMessages } from '../../../client-sdk/src/session/game-messages.ts'
+import { sum } from '../figures.ts'
+import { RtcSocket } from '../load/rtc-socket.ts'
+import { Swarm } from '../load/swarm.ts'
+import { type Wire, WirePlayer, wireOf } from '../players/wire-player.ts'
+import { randomHands } from './random-inputs.ts'
+
+const AS_A_PAGE = { takesPriors: true, takesPieces: true, takesGroups: true, followsQueries: true, drawsCarried: true }
+/** These players do not adapt their lead, so it is long enough for a busy server. */
+const LEAD_SECONDS = 0.1
+/** A server lets only a few WebRTC offers of one address wait. */
+const JOINS_AT_ONCE = 3
+const JOIN_TIMEOUT_MS = 30_000
+
+export class LightweightClients extends Swarm<WirePlayer> {
+  readonly #wire: Wire
+  readonly #urls: readonly URL[]
+  readonly #roomSize: number
+  #ids = 0
+
+  /** `urls` has one address for each process that runs rooms. */
+  constructor(game: CompiledGame, urls: readonly string[], roomSize: number, hasWebRtc: boolean) {
+    super(game.tickRate)
+    this.#wire = {
+      ...wireOf(game),
+      hello: { ...AS_A_PAGE, create: true, guest: '' },
+      leadTicks: Math.ceil(LEAD_SECONDS * game.tickRate),
+      // `randomHands` writes them.
+      hasViewStamps: false,
+      datagramSocket: hasWebRtc ? RtcSocket : undefined,
+    }
+    this.#urls = urls.map((url) => new URL(url))
+    this.#roomSize = roomSize
+  }
+
+  /** New rooms are spread over `joinMs`. */
+  async resize(rooms: number, joinMs: number): Promise<void> {
+    const size = this.#roomSize
+    for (const player of this.players.splice(rooms * size)) player.leave()
+    const [fromMs, before] = [performance.now(), this.players.length]
+    while (this.players.length < rooms * size) {
+      const dueMs = fromMs + (joinMs * (this.players.length - before)) / (rooms * size - before)
+      await wait(Math.max(0, dueMs - performance.now()))
+      const url = this.#urls[(this.players.length / size) % this.#urls.length]
+      if (url !== undefined) await this.#tryRoom(url, `match-${this.#ids++}`)
+    }
+    // A match of `party` begins only when all its players are ready.
+    const { game } = this.#wire
+    if (!game.toServer.some(({ name }) => name === 'ready')) return
+    const ready = new GameMessages(game, 0).pack('ready', { on: true })
+    for (const player of this.players) player.send(ready)
+  }
+
+  /** The id of a room decides where it runs. If that is not at `url`, the room stays empty, and ends. */
+  async #tryRoom(url: URL, room: string): Promise<void> {
+    const count = this.players.length + this.#roomSize
+    const place = { port: Number(url.port), path: url.pathname + url.search, room }
+    const make = (seed: number) => {
+      const wire = { ...this.#wire, steer: randomHands(this.#wire.game, seed) }
+      return new WirePlayer(wire, { ...place, seed, options: { name: `Player ${seed}` } })
+    }
+    const first = make(this.players.length)
+    const untilMs = performance.now() + JOIN_TIMEOUT_MS
+    while (!first.playing && first.failure === undefined && performance.now() < untilMs) await wait(2)
+    if (first.isRedirected) return
+    this.players.push(first)
+    await this.join(count, JOINS_AT_ONCE, make)
+  }
+
+  get counts() {
+    const total = (name: 'states' | 'lateStates' | 'inputs') => sum(this.players.map((player) => player[name]))
+    return { states: total('states'), lateStates: total('lateStates'), inputs: total('inputs') }
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * Holds the matches of a single server to the promises of `keepMatches`:
+ *
+ * - After a deploy, a match resumes with the tick at which it stopped. After a kill, it loses at most a second.
+ * - A kill undoes no act whose answer has reached a player, and the database fences no match unless it has faults.
+ * - A match is lost only with its volume, or if the new build need not continue it.
+ * - A match goes back further only to a restored disk, or to its last handover if its volume is lost.
+ */
+import type { LogLine } from '@tickmesh/server'
+import type { RoomEpoch } from '@tickmesh/server/cluster'
+import { TICK_RATE } from '../game/schema.ts'
+import type { KeptRoom, Restoring, TickRecord } from '../play/gameplay-api.ts'
+import type { GameplayDriver } from '../play/gameplay-driver.ts'
+
+const MAX_LOST_TICKS = TICK_RATE
+const DATABASE_EVENTS = ['run-lost', 'handover-failed', 'saves-unfinished', 'work-unfinished']
+
+export class ResumeInvariants {
+  readonly counts = { resumedAfterStop: 0, resumedAfterKill: 0, refused: 0, lostWithVolume: 0, resumedFromOlderCopy: 0 }
+  /** Whether the newest server has a build that need not continue the matches. */
+  mayRefuse = false
+  /** Whether a journal or the database has gone back. The feature `saves` checks that the fence hits only such runs. */
+  mayFence = false
+  readonly #play: GameplayDriver
+  readonly #hasDatabaseFaults: boolean
+  readonly #rooms = new Map<string, { readonly core: KeptRoom; isStopped: boolean; lastActiveTick: number }>()
+  readonly #endedRuns: string[] = []
+  /** The rooms that have not resumed since they were opened. */
+  readonly #opened = new Set<string>()
+  /** The tick after which each room was last stopped for a deploy. */
+  readonly #stoppedTicks = new Map<string, number>()
+  /** The rooms whose newest copy is gone, and where an older one may be. */
+  readonly #olderCopies = new Map<string, 'handover' | 'backup'>()
+
+  constructor(play: GameplayDriver, hasDatabaseFaults: boolean) {
+    this.#play = play
+    this.#hasDatabaseFaults = hasDatabaseFaults
+  }
+
+  opened(core: KeptRoom, epoch: RoomEpoch): void {
+    this.#play.witness.opened(core, epoch)
+    this.#runs(core, epoch)
+    this.#opened.add(core.id)
+  }
+
+  resume(id: string, epoch: RoomEpoch, replica: Restoring['replica'], restore: () => KeptRoom): KeptRoom {
+    const { witness, stage } = this.#play
+    const { isStopped = false, lastActiveTick = 0 } = this.#rooms.get(id) ?? {}
+    const older = this.#olderCopies.get(id)
+    if (older === 'backup' || (older === 'handover' && replica.tick === this.#stoppedTicks.get(id))) {
+      const core = witness.restore({ epoch, replica, how: 'restart' }, restore)
+      this.counts.resumedFromOlderCopy++
+      this.mayFence = true
+      this.#runs(core, epoch)
+      return core
+    }
+    // A room that wakes from the database jumps from tick 0 to that of its world.
+    const match = stage.matches.of(id)
+    const keptTick = replica.tick === 0 && match?.continued.wake === 1 ? match.first.base.tick : replica.tick
+    if (keptTick < lastActiveTick - MAX_LOST_TICKS)
+      stage.accuse('match lost over a second', `${id} resumes after tick ${replica.tick}, but ran ${lastActiveTick}`)
+    const excused = new Set(stage.matches.runsSetBack)
+    const core = witness.restore({ epoch, replica, how: isStopped ? 'deploy' : 'restart' }, restore)
+    // Unlike a cluster without standbys, a single server writes its journal before it answers or saves.
+    for (const run of stage.matches.runsSetBack) if (!excused.has(run)) stage.matches.runsSetBack.delete(run)
+    this.counts[isStopped ? 'resumedAfterStop' : 'resumedAfterKill']++
+    this.#runs(core, epoch)
+    return core
+  }
+
+  recorded(id: string, epoch: RoomEpoch, record: TickRecord): void {
+    const room = this.#rooms.get(id)
+    if (room === undefined) return
+    if (record.stillTicks === undefined) room.lastActiveTick = record.tick
+    this.#play.witness.recorded(room.core, epoch, record)
+    // A room that wakes from the database begins a new record.
+    this.#play.witness.committed(id, epoch, Number.POSITIVE_INFINITY, false)
+  }
+
+  /** Like `recorded`, for the tick that the room has just run. */
+  copied(id: string, epoch: RoomEpoch, journal: Uint8Array, session: Uint8Array): void {
+    this.recorded(id, epoch, { tick: this.#rooms.get(id)?.core.match.tick ?? 0, journal, session })
+  }
+
+  stopped(id: string): void {
+    const room = this.#rooms.get(id)
+    if (room === undefined) return
+    room.isStopped = true
+    this.#stoppedTicks.set(id, room.core.match.tick)
+    this.#commit(id)
+  }
+
+  ended(id: string): void {
+    this.#commit(id)
+    this.#play.witness.ended(id)
+    this.#endedRuns.push(this.#runOf(id))
+  }
+
+  volumeLost(ids: Iterable<string>): void {
+    for (const id of ids) {
+      this.counts.lostWithVolume++
+      this.#lose(id, true)
+    }
+    for (const [id, { isStopped }] of this.#rooms) if (!isStopped) this.#olderCopies.set(id, 'handover')
+  }
+
+  /** A new room may die before its first write, as long as it has welcomed no player. */
+  diedUnwritten(id: string): void {
+    const { stage } = this.#play
+    const match = stage.matches.of(id)
+    if (this.#opened.has(id) && !stage.pages().some((page) => page.match === match)) this.#lose(id, false)
+  }
+
+  diskRestored(): void {
+    for (const id of this.#rooms.keys()) {
+      this.#lose(id, true)
+      this.#olderCopies.set(id, 'backup')
+    }
+  }
+
+  logged(line: LogLine): void {
+    const { event, room = '' } = line
+    // A room that has ended has no journal, so its last save is lost if the database is away during the stop.
+    if (event === 'saves-unfinished') for (const run of this.#endedRuns) this.#play.stage.matches.runsSetBack.add(run)
+    // An older copy may be of any earlier build.
+    const mayRefuse = this.mayRefuse || (this.#olderCopies.has(room) && this.#play.has('versions'))
+    if (event === 'match-not-resumed' && mayRefuse) {
+      this.counts.refused++
+      this.#lose(room, this.#hasDatabaseFaults || this.#rooms.get(room)?.isStopped !== true)
+    } else if (!this.#isExpected(line, mayRefuse))
+      this.#play.stage.accuse('error in a room', JSON.stringify(line).slice(0, 600))
+  }
+
+  /** Call this at the end, so that the last replay covers the matches that still run. */
+  finish(): void {
+    for (const { id } of this.#play.stage.running()) this.#commit(id)
+  }
+
+  #isExpected({ event, level, message }: LogLine, mayRefuse: boolean): boolean {
+    if (event === 'run-lost' && this.mayFence) return true
+    // A kill can cut the last record short. `resume` checks what the match has lost.
+    if (event === 'journal-damaged') return message.includes('cannot be read after tick')
+    if (DATABASE_EVENTS.includes(event)) return this.#hasDatabaseFaults
+    if (event === 'effects-given-up') return mayRefuse
+    return event !== 'match-not-resumed' && (level !== 'error' || this.#play.expectedErrors.includes(event))
+  }
+
+  #runs(core: KeptRoom, epoch: RoomEpoch): void {
+    this.#olderCopies.delete(core.id)
+    this.#opened.delete(core.id)
+    this.#rooms.set(core.id, { core, isStopped: false, lastActiveTick: 0 })
+    this.#play.witness.committed(core.id, epoch, Number.POSITIVE_INFINITY, false)
+  }
+
+  #commit(id: string): void {
+    const match = this.#play.stage.matches.of(id)
+    match?.committed(match.epoch, match.newestTick, true)
+  }
+
+  #lose(id: string, mayLackSaves: boolean): void {
+    const { matches } = this.#play.stage
+    matches.ended(id, 'lost')
+    if (mayLackSaves) matches.runsSetBack.add(this.#runOf(id))
+  }
+
+  #runOf(id: string): string {
+    return this.#rooms.get(id)?.core.saves?.run.id ?? ''
+  }
+}

@@ -1,0 +1,43 @@
+/** Notes where a display frame has drawn the player, so that its shots can start at that place. */
+import {
+  COLUMN_ID,
+  COLUMN_OWNER,
+  FIRST_KEYED_ID,
+  findRow,
+  HEADER_COUNTS,
+  isOriginField,
+  MAX_ORIGIN_INTS,
+  originKey,
+  type ShotOrigin,
+  type World,
+} from '@tickmesh/shared/internal'
+
+/**
+ * `drawn` lies between the predicted worlds `before` and `after`. The origin has the player's first entity that has a step,
+ * and its further ones with a hitbox. It has none that a step has spawned: a bullet's ray must cover its whole way.
+ */
+export function drawnOrigin(drawn: World, seat: number, before: Int32Array, after: Int32Array): ShotOrigin | undefined {
+  const { ints } = drawn
+  let origin: number[] | undefined
+  for (const { type, count } of drawn.tables) {
+    for (let row = 0; row < count && type.step && (!origin || type.hitbox); row++) {
+      const id = ints[type.base + COLUMN_ID * type.rows + row] ?? 0
+      if (ints[type.base + COLUMN_OWNER * type.rows + row] !== seat || id >= FIRST_KEYED_ID) continue
+      const rowBefore = findRow(type, before, before[HEADER_COUNTS + type.index] ?? 0, id)
+      const rowAfter = findRow(type, after, after[HEADER_COUNTS + type.index] ?? 0, id)
+      if (rowBefore < 0 || rowAfter < 0) continue
+      type.fields.forEach(({ field, offset }, index) => {
+        const from = before[offset + rowBefore] ?? 0
+        // After a correction, the entity slides, and may be drawn further away than the server would believe. Floats never slide.
+        const way = field.kind === 'float32' ? Infinity : Math.abs((after[offset + rowAfter] ?? 0) - from)
+        if (!isOriginField(field) || origin?.length === MAX_ORIGIN_INTS) return
+        origin ??= []
+        origin.push(
+          originKey(type, ints, row) + index,
+          Math.max(from - way, Math.min(from + way, ints[offset + row] ?? 0)),
+        )
+      })
+    }
+  }
+  return origin
+}

@@ -1,0 +1,236 @@
+/**
+ * The owner's part of room ownership: the rooms that this shard runs, and what it reports to their coordinators. A
+ * coordinator may send an assignment several times. This shard remembers its answer, so that a late copy of the message
+ * does not start the room again.
+ */
+
+import { backOff, firstDue } from '../core/retry.ts'
+import type { ShardId } from '../core/shard-id.ts'
+import { isSameEpoch, memberOf, type RoomEpoch } from '../membership/membership.ts'
+import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
+import { runsVersion } from './game-versions.ts'
+import type { Attributes, RoomClaim } from './messages.ts'
+import { type ResponseCache, responseCacheFor, settle } from './response-cache.ts'
+import { type Grant, TakeoverQueue } from './takeover-queue.ts'
+
+/** The most answers to one coordinator, reports and rooms that have moved away that this shard remembers. */
+const MAX_KEPT = 20_000
+const NO_EPOCH = { generation: 0, view: 0, k: 0 }
+
+/**
+ * What this shard repeats to a room's coordinator until the coordinator confirms it: the room does not run here any
+ * more (`ended`), or it runs here after a migration (`runs`).
+ */
+interface Report extends RoomClaim {
+  readonly t: 'ended' | 'runs'
+  dueMs: number
+  retryMs: number
+}
+
+export class RoomOwner {
+  readonly owned = new Map<string, RoomEpoch>()
+  readonly #context: OwnershipContext
+  /** Rooms that were stopped for a migration, with this shard's epochs, until it knows that another shard runs them. */
+  readonly #stopped = new Map<string, RoomEpoch>()
+  /** Whether this shard has started the rooms that each coordinator has assigned to it, by the `k` of their epochs. */
+  readonly #grants = new Map<ShardId, ResponseCache<boolean>>()
+  /** Reports that the coordinators have not confirmed yet. The key is made of the kind and the room id. */
+  readonly #reports = new Map<string, Report>()
+  /** The new owners' epochs of rooms that were moved away. The coordinator may not know of the migration yet. */
+  readonly #migratedEpochs = new Map<string, RoomEpoch>()
+  readonly #takeoverQueue: TakeoverQueue
+
+  constructor(context: OwnershipContext) {
+    this.#context = context
+    this.#takeoverQueue = new TakeoverQueue((id, maxMs) => context.callbacks.prepare?.(id, maxMs) !== false)
+  }
+
+  /** Forgets what concerns the coordinators of the earlier membership: all shards now report their rooms anyway. */
+  viewInstalled(): void {
+    this.#grants.clear()
+    this.#reports.clear()
+    this.#migratedEpochs.clear()
+    this.#takeoverQueue.clear()
+  }
+
+  get nextMs(): number {
+    return Math.min(firstDue(this.#reports), this.#takeoverQueue.nextMs)
+  }
+
+  /** Number of reports that the coordinators have not confirmed yet. */
+  get waiting(): number {
+    return this.#reports.size
+  }
+
+  *claims(): IterableIterator<RoomClaim> {
+    const { rules } = this.#context
+    for (const [id, epoch] of this.owned) yield { id, epoch }
+    for (const [id, epoch] of this.#stopped) if (rules.isRun({ halted: true })) yield { id, epoch }
+  }
+
+  tick(nowMs: number): void {
+    for (const report of [...this.#reports.values()]) if (nowMs >= report.dueMs) this.#send(report, nowMs)
+    const next = this.#takeoverQueue.next(nowMs)
+    if (next !== undefined) this.onAssigned(next.coordinator, next.grant, nowMs)
+  }
+
+  /** Starts a new room. Returns false if this shard cannot run it. */
+  openOwn(id: string, epoch: RoomEpoch, attributes: Attributes, version?: string): boolean {
+    if (this.owned.has(id) || this.#stopped.has(id) || !this.#context.callbacks.open(id, epoch, attributes, version))
+      return false
+    this.#acquire(id, epoch)
+    return true
+  }
+
+  /** A coordinator asks this shard to start a new room, or to resume a room from its copy. */
+  onAssigned(coordinator: ShardId, grant: Grant, nowMs: number): void {
+    const { id, epoch, attributes, takeOver } = grant
+    const { installed, rules, send } = this.#context
+    if (installed === undefined) return
+    const answers = responseCacheFor(this.#grants, coordinator, grant.settled)
+    const { settled, byRequest } = answers
+    const { generation, number } = installed.membership
+    const before = byRequest.get(epoch.k)
+    const mayAct = this.#context.mayAct(nowMs)
+    // Without a lease, this shard must not start the room now. It does not refuse either, because it may have the only
+    // copy, and the room would be lost. The coordinator will ask again.
+    if (takeOver && !mayAct && before === undefined) return
+    const mayOpen = rules.mayOpen({
+      epoch,
+      installed: { generation, number },
+      settled,
+      seen: before !== undefined,
+      isFromHome: installed.ring.coordinatorOf(id) === coordinator,
+      mayAct,
+    })
+    // This is an old message that arrives late. The coordinator no longer waits for an answer.
+    if (!mayOpen && before === undefined && epoch.k < settled) return
+    // Until the copy is ready, the coordinator gets no answer, and lets no other shard run the room.
+    if (takeOver && mayOpen && !this.#takeoverQueue.isReady({ coordinator, grant }, nowMs)) return
+    const fits = runsVersion(this.#context.shardId, grant.version, this.#context.versionOf)
+    const open = () =>
+      takeOver ? this.#takeOver(id, epoch) : fits && this.openOwn(id, epoch, attributes, grant.version)
+    const isOpen = mayOpen ? open() : (before ?? false)
+    byRequest.set(epoch.k, isOpen)
+    // If there are too many answers, forget the older half. Late repetitions of those assignments are then ignored, so
+    // that they cannot start a room again.
+    if (byRequest.size > MAX_KEPT) settle(answers, median([...byRequest.keys()]))
+    send(coordinator, { t: 'opened', k: epoch.k, isOpen }, nowMs)
+  }
+
+  /** The room has or had an owner with this epoch. If it is greater than this shard's, this shard closes the room. */
+  superseded(id: string, epoch: RoomEpoch, nowMs: number): void {
+    const mine = this.owned.get(id)
+    if (mine !== undefined) {
+      if (!this.#context.rules.isOutranked(mine, epoch)) return
+      this.#release(id)
+      this.#context.callbacks.close(id, 'lost-ownership')
+    } else if (this.#reports.size >= MAX_KEPT) return
+    // Confirm that the room is closed, even if it was closed earlier: that confirmation may have been lost. If too many
+    // confirmations are waiting, this confirmation was skipped: the coordinator repeats its message.
+    this.reportEnd(id, mine ?? NO_EPOCH, nowMs)
+  }
+
+  ended(id: string, nowMs: number): void {
+    const epoch = this.#release(id)
+    if (epoch === undefined) return
+    this.#context.ended.note(id, epoch, nowMs)
+    this.reportEnd(id, epoch, nowMs)
+  }
+
+  /** The room was stopped for a migration. No shard may resume it with the present epoch. */
+  stoppedForMigration(id: string): void {
+    const epoch = this.#release(id)
+    if (epoch !== undefined) this.#stopped.set(id, epoch)
+  }
+
+  /** This shard runs a room that was moved here, or resumes a room after a failed migration. */
+  runs(id: string, epoch: RoomEpoch, nowMs: number): void {
+    const mine = this.owned.get(id)
+    if (mine !== undefined && !this.#context.rules.isOutranked(mine, epoch)) return
+    this.#acquire(id, epoch)
+    this.#report('runs', id, epoch, nowMs)
+  }
+
+  /** Another shard resumes the room that was stopped here, with this epoch. */
+  migratedAway(id: string, epoch: RoomEpoch): void {
+    if (this.#stopped.delete(id) && this.#migratedEpochs.size < MAX_KEPT) this.#migratedEpochs.set(id, epoch)
+  }
+
+  /** Another shard has taken over a room that was stopped here for a migration, or of which this shard has a copy. */
+  onTakenOver(id: string, owner: ShardId, epoch: RoomEpoch): void {
+    const { callbacks, installed, rules } = this.#context
+    callbacks.continued?.(id)
+    const mine = this.#stopped.get(id)
+    const url = installed && memberOf(installed.membership, owner)?.url
+    if (mine === undefined || url === undefined || !rules.isOutranked(mine, epoch)) return
+    this.#stopped.delete(id)
+    callbacks.handedOver(id, owner, url, epoch)
+  }
+
+  /**
+   * Whether this shard is moving the room to another shard, or has done so. The coordinator may not know that yet, and
+   * still name this shard as the owner, with this epoch.
+   */
+  isMigrating(id: string, epoch: RoomEpoch): boolean {
+    const given = this.#migratedEpochs.get(id)
+    return this.#stopped.has(id) || (given !== undefined && this.#context.rules.isOutranked(epoch, given))
+  }
+
+  /** Tells the room's coordinator that this shard no longer runs the room with this epoch. */
+  reportEnd(id: string, epoch: RoomEpoch, nowMs: number): void {
+    this.#report('ended', id, epoch, nowMs)
+  }
+
+  /** The coordinator has confirmed a report. */
+  confirmed(t: Report['t'], id: string, epoch: RoomEpoch): void {
+    const report = this.#reports.get(`${t} ${id}`)
+    if (report !== undefined && isSameEpoch(report.epoch, epoch)) this.#reports.delete(`${t} ${id}`)
+  }
+
+  /** This shard has left the cluster, so all its rooms close. */
+  closeAll(): void {
+    const ids = [...this.owned.keys(), ...this.#stopped.keys()]
+    this.owned.clear()
+    this.#stopped.clear()
+    this.viewInstalled()
+    for (const id of ids) this.#context.callbacks.close(id, 'removed')
+  }
+
+  #takeOver(id: string, epoch: RoomEpoch): boolean {
+    if (this.owned.has(id) || !this.#context.callbacks.takeOver(id, epoch)) return false
+    this.#acquire(id, epoch)
+    return true
+  }
+
+  #acquire(id: string, epoch: RoomEpoch): void {
+    this.owned.set(id, epoch)
+    this.#stopped.delete(id)
+    this.#migratedEpochs.delete(id)
+  }
+
+  /** Returns the epoch with which this shard has run the room until now. */
+  #release(id: string): RoomEpoch | undefined {
+    const epoch = this.owned.get(id)
+    this.owned.delete(id)
+    this.#reports.delete(`runs ${id}`)
+    return epoch
+  }
+
+  #report(t: Report['t'], id: string, epoch: RoomEpoch, nowMs: number): void {
+    const report = { t, id, epoch, dueMs: nowMs, retryMs: RETRY_MS }
+    this.#reports.set(`${t} ${id}`, report)
+    this.#send(report, nowMs)
+  }
+
+  #send(report: Report, nowMs: number): void {
+    const { t, id, epoch } = report
+    // The interval between reports of an ended room does not grow.
+    backOff(report, t === 'ended' ? RETRY_MS : MAX_RETRY_MS, nowMs)
+    this.#context.sendToCoordinator(id, { t, id, epoch }, nowMs)
+  }
+}
+
+function median(numbers: number[]): number {
+  return numbers.sort((a, b) => a - b)[numbers.length >> 1] ?? 0
+}

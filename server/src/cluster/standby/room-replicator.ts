@@ -1,0 +1,517 @@
+/**
+ * The owner's side of one room: which shards are its standbys, and up to which tick each of them has a copy.
+ *
+ * A new standby first gets a keyframe (a full snapshot). A tick counts as committed (safe even if the owner dies) when
+ * all standbys with complete copies have it. So each of them can resume the room without losing a committed tick. A
+ * slow standby delays commits, but not the ticks themselves, and is replaced if there is a shard that is not slow. A
+ * standby in the owner's zone is replaced if another zone has a shard for it.
+ */
+import type { StandbyMode, TickRecord } from '../../room/match/standby-stream.ts'
+import type { ShardId } from '../core/shard-id.ts'
+import type { RoomEpoch } from '../membership/membership.ts'
+import type { ReliableMessages } from './reliable-messages.ts'
+import { firstTickOf, ReplicationLog } from './replication-log.ts'
+import type { JournalSource, ProtectedStatus } from './standby-api.ts'
+import type { StandbyContext } from './standby-context.ts'
+import { MAX_RECORD_BYTES, MAX_STATE_BYTES, type StandbyMessage } from './standby-messages.ts'
+import { StandbyShard } from './standby-shard.ts'
+
+const MAX_LOG_BYTES = 8 * 1024 * 1024
+const MAX_LOG_MS = 5_000
+/** A standby that is further behind than this is slow, and may be replaced. */
+const SLOW_MS = 500
+const REPLACE_EVERY_MS = 2_000
+/** A standby leaves the owner's zone after this wait, in which the other shards of a new machine can join, too. */
+const LEAVE_ZONE_MS = 2_000
+/** A shard that could not keep a copy, or made no progress with it, is not chosen again for this long. */
+const AVOID_MS = 10_000
+/** A record that waits for the next tick is sent alone if none follows within this time. */
+const RECORD_WAITS_MS = 100
+const EXPLAIN_MS = 2_000
+const NOT_KEPT = 'the difference is unknown, because the two states could not be compared'
+
+export class RoomReplicator {
+  readonly id: string
+  readonly epoch: RoomEpoch
+  readonly standbys = new Map<ShardId, StandbyShard>()
+  /** The newest tick that all standbys have. Below 0: there is none yet. Infinity: the room needs no standby. */
+  committedTick = -1
+  readonly #source: JournalSource
+  readonly #context: StandbyContext
+  readonly #reliableMessages: ReliableMessages
+  readonly #log = new ReplicationLog(-1)
+  readonly #avoided = new Map<ShardId, number>()
+  #mode: StandbyMode
+  readonly #preferredMode: StandbyMode
+  /** The standbys with complete copies, as last reported to the room. */
+  #reported: readonly ShardId[] = []
+  /** The first tick for which a standby had another result. From then on, standbys get states instead of inputs. */
+  #diverged: { readonly tick: number; explainByMs: number } | undefined
+  #replacedMs = Number.NEGATIVE_INFINITY
+  /** When to replace a standby that is in this shard's zone. Undefined if there is none, or no other zone. */
+  #leaveZoneMs: number | undefined
+  /** Whether the choice of standbys must be checked, for example because one became slow. */
+  #mustChoose = true
+  #mustReport = false
+  #isIdle = false
+  #mayIdle: boolean | undefined
+  /** The standbys that must have a tick before it is committed. */
+  #required: readonly StandbyShard[] = []
+  /**
+   * Whether other shards have deleted the copies that they got from the room's earlier owners.
+   * - `wanted`: they were not asked to yet. This happens as soon as the present owner has a standby.
+   * - `out`: they were asked, but not all have answered.
+   * - `done`: no such copy is left.
+   */
+  #fence: 'wanted' | 'out' | 'done'
+
+  constructor(
+    context: StandbyContext,
+    reliableMessages: ReliableMessages,
+    /** `isContinued`: whether the room had an earlier owner. */
+    room: {
+      readonly id: string
+      readonly epoch: RoomEpoch
+      readonly isContinued: boolean
+      readonly isAudited: boolean
+    },
+    source: JournalSource,
+  ) {
+    this.id = room.id
+    this.epoch = room.epoch
+    this.#fence = room.isContinued ? 'wanted' : 'done'
+    this.#source = source
+    this.#mode = context.options.mode
+    this.#preferredMode = room.isAudited ? 'inputs' : context.options.mode
+    this.#context = context
+    this.#reliableMessages = reliableMessages
+  }
+
+  /**
+   * Sends a new tick to the standbys. This runs within the room's tick, so it must be fast, and must not call the room.
+   */
+  append(record: TickRecord, nowMs: number): void {
+    const log = this.#log
+    const size = record.journal.length + record.session.length
+    this.#isIdle = record.restsUntil !== undefined
+    const fits = firstTickOf(record) === log.newest + 1 && size <= MAX_RECORD_BYTES && record.hasNewLevel !== true
+    if (this.standbys.size === 0 || !fits) {
+      // If a tick is too large, needs a level, or is missing, all standbys get a full snapshot of the room instead.
+      log.clear(record.tick)
+      for (const standby of this.standbys.values()) standby.restart(nowMs)
+      return
+    }
+    log.append(record, nowMs)
+    for (const standby of this.standbys.values()) {
+      // A planned migration may stop the room after any tick, and then waits for the standbys.
+      if (record.mayWait === true && standby.isKnowing && !standby.role.isPinned) continue
+      // The record of an idle period waits for the next tick, so that both share a message. An older shard cannot read it.
+      if (record.stillTicks === undefined) standby.stream(nowMs)
+      else if (standby.said.takesRests !== true) standby.restart(nowMs)
+    }
+    if (log.bytes > MAX_LOG_BYTES) this.#trimLog(nowMs)
+  }
+
+  /** Whether all standbys have all ticks, and `poll` has nothing to do until the room or a standby changes. */
+  get isQuiet(): boolean {
+    if (this.#mustChoose || this.#avoided.size > 0 || this.#fence === 'out') return false
+    if (this.#leaveZoneMs !== undefined) return false
+    if (this.#diverged !== undefined && this.#diverged.explainByMs !== Number.POSITIVE_INFINITY) return false
+    for (const { state, isOpen, isKnowing, tick } of this.standbys.values())
+      if (state !== 'holding' || !isOpen || !isKnowing || tick < this.#log.newest) return false
+    return true
+  }
+
+  receive(standby: StandbyShard, message: StandbyMessage, nowMs: number): void {
+    if (message.t === 'fence' || message.t === 'fenced') return
+    if (message.t === 'explained') return this.#reportDivergence(message.tick, message.what)
+    if (message.t === 'dropped') {
+      if (standby.state !== 'leaving' || message.line < standby.line) return
+      this.standbys.delete(standby.shardId)
+      this.#changed()
+    } else if (message.t === 'need' && message.line === 0) {
+      // The standby has no usable copy. It gets a new keyframe, unless one is being sent already.
+      if (standby.isOpen) standby.restart(nowMs)
+    } else if (this.#context.rules.counts(message.line, standby.line)) this.#answered(standby, message, nowMs)
+    this.#settle(nowMs)
+  }
+
+  viewInstalled(nowMs: number): void {
+    for (const [shardId, standby] of this.standbys) {
+      if (this.#context.members.has(shardId)) continue
+      standby.endTransfer()
+      this.standbys.delete(shardId)
+    }
+    this.#changed()
+    this.poll(nowMs)
+  }
+
+  /** Repeats unanswered messages, replaces slow standbys and sends keyframes. Call this only between two ticks. */
+  poll(nowMs: number): void {
+    for (const [shardId, untilMs] of this.#avoided)
+      if (nowMs >= untilMs) this.#mustChoose = this.#avoided.delete(shardId)
+    if (this.#leaveZoneMs !== undefined && nowMs >= this.#leaveZoneMs) this.#mustChoose = true
+    for (const standby of this.standbys.values()) {
+      if (standby.lagMs(nowMs) > RECORD_WAITS_MS) standby.stream(nowMs)
+      if (!standby.poll(nowMs)) this.#avoid(standby, nowMs)
+      if (standby.role.isCore && this.#isSlow(standby, nowMs)) this.#mustChoose = true
+    }
+    this.#trimLog(nowMs)
+    const diverged = this.#diverged
+    if (diverged !== undefined && nowMs >= diverged.explainByMs) this.#reportDivergence(diverged.tick, NOT_KEPT)
+    this.#settle(nowMs)
+  }
+
+  /** Makes the shard a standby because a planned migration needs it. */
+  pin(shardId: ShardId, nowMs: number): void {
+    const standby = this.standbys.get(shardId)
+    if (standby === undefined) this.#add(shardId, false, nowMs)
+    else standby.role.isPinned = true
+    this.#settle(nowMs)
+  }
+
+  unpin(shardId: ShardId, nowMs: number): void {
+    const standby = this.standbys.get(shardId)
+    if (standby === undefined) return
+    standby.role.isPinned = false
+    this.#mustChoose = true
+    this.#settle(nowMs)
+  }
+
+  /** Call this when the room does not run here any more. Its standbys get nothing more from this shard. */
+  end(): void {
+    if (this.#fence === 'out') this.#reliableMessages.forget(this.#fenceMessage)
+    for (const standby of this.standbys.values()) standby.endTransfer()
+    this.standbys.clear()
+  }
+
+  status(nowMs: number): ProtectedStatus {
+    const holders = [...this.standbys.values()].map((standby) => ({
+      life: standby.shardId,
+      state: standby.state,
+      tick: Math.max(0, standby.tick),
+      lagMs: standby.lagMs(nowMs),
+    }))
+    const { id, epoch, committedTick: heldTick } = this
+    return { id, epoch, mode: this.#mode, tick: Math.max(0, this.#log.newest), heldTick, holders }
+  }
+
+  #answered(standby: StandbyShard, message: StandbyMessage, nowMs: number): void {
+    switch (message.t) {
+      case 'got':
+        this.#mustReport ||= standby.said.build !== message.build
+        return standby.acknowledged(message, nowMs)
+      case 'held':
+      case 'need':
+        standby.acknowledged(message, nowMs)
+        return this.#trimLog(nowMs)
+      case 'refused':
+        return this.#avoid(standby, nowMs, true)
+      case 'diverged':
+        return this.#onDivergence(standby, message.tick, nowMs)
+      default:
+        return
+    }
+  }
+
+  /**
+   * Call this when a standby's state may have changed. Replaces standbys if necessary, and finds out which tick all of
+   * them have by now. Called for every answer of a standby, so it must be fast when nothing has changed.
+   */
+  #settle(nowMs: number): void {
+    this.#promote(nowMs)
+    if (this.#mustChoose) {
+      this.#dismiss(nowMs)
+      this.#choose(nowMs)
+    }
+    if (this.#mustReport) this.#report(nowMs)
+    this.#commit(nowMs)
+    let mayRest = true
+    for (const standby of this.standbys.values()) {
+      if (standby.wantsKeyframe) this.#sendKeyframe(standby, nowMs)
+      if (this.#isIdle) standby.confirm(nowMs)
+      if (standby.state !== 'leaving' && (standby.said.takesRests === false || standby.role.isPinned)) mayRest = false
+    }
+    if (mayRest === this.#mayIdle) return
+    this.#mayIdle = mayRest
+    // This comes last, because a room that wakes up calls `append`.
+    this.#context.callbacks.mayRestChanged?.(this.id, mayRest)
+  }
+
+  /**
+   * No further tick is committed in two cases:
+   * - The room needs a standby, but none has a complete copy.
+   * - Other shards may still have copies from earlier owners. Such a copy lacks the new ticks, but could be chosen to
+   * resume the room.
+   */
+  #commit(nowMs: number): void {
+    const { rules, callbacks } = this.#context
+    if (this.#fence === 'wanted' && this.#required.length > 0) this.#fenceOthers(nowMs)
+    let tick = rules.heldTick(this.#required)
+    if (!rules.maySayHeld(this.#required, this.#fence === 'done') && this.#wanted() > 0)
+      tick = Math.min(this.committedTick, this.#log.newest)
+    if (tick === this.committedTick) return
+    this.committedTick = tick
+    callbacks.heldTo(this.id, tick)
+  }
+
+  get #fenceMessage() {
+    return { t: 'fence', room: this.id, epoch: this.epoch, drops: true } as const
+  }
+
+  /** Tells other shards to delete the copies that they got from earlier owners. */
+  #fenceOthers(nowMs: number): void {
+    const { members, options } = this.#context
+    const required = this.#required.map(({ shardId }) => shardId)
+    const others = [...members].filter((shardId) => shardId !== options.life && !required.includes(shardId))
+    this.#fence = 'out'
+    this.#reliableMessages.send(this.#fenceMessage, others, nowMs, () => {
+      this.#fence = 'done'
+    })
+  }
+
+  #promote(nowMs: number): void {
+    const { rules } = this.#context
+    for (const standby of this.standbys.values()) {
+      if (standby.state !== 'joining' || !standby.isOpen) continue
+      const { tick } = standby
+      // A slow standby never catches up, and no player would get its welcome without a standby.
+      const lagMs = standby.lagMs(nowMs) - this.#context.slackMs(standby.shardId)
+      const about = { tick, newest: this.#log.newest, heldTick: this.committedTick, lagMs }
+      if (!rules.mayRequire(about)) continue
+      standby.state = 'holding'
+      standby.wasRequired = true
+      this.#changed()
+    }
+  }
+
+  #changed(): void {
+    this.#mustChoose = true
+    this.#mustReport = true
+  }
+
+  /**
+   * If there are more standbys with complete copies than needed, removes the slowest ones, but none that a planned migration
+   * needs.
+   */
+  #dismiss(nowMs: number): void {
+    for (;;) {
+      const holding = this.#core().filter(({ state }) => state === 'holding')
+      const free = holding.filter(({ role }) => !role.isPinned)
+      if (holding.length <= this.#wanted() || free.length === 0) return
+      const worst = free.reduce((a, b) => (this.#lagScore(b, nowMs) >= this.#lagScore(a, nowMs) ? b : a))
+      const isSlow = this.#lagScore(worst, nowMs) > SLOW_MS
+      if (!this.#leave(worst, nowMs)) return
+      if (isSlow) this.#context.counts.replaced++
+    }
+  }
+
+  /** The standby's lag in ms, plus a penalty if its shard drains, or a smaller one if it is in this shard's zone. */
+  #lagScore(standby: StandbyShard, nowMs: number): number {
+    if (!this.#isEligible(standby.shardId)) return standby.lagMs(nowMs) + SLOW_MS
+    return standby.lagMs(nowMs) + (this.#context.zoneOf(standby.shardId) === 'same' ? SLOW_MS / 2 : 0)
+  }
+
+  #isSlow(standby: StandbyShard, nowMs: number): boolean {
+    return standby.state === 'holding' && !standby.role.isPinned && standby.lagMs(nowMs) > SLOW_MS
+  }
+
+  /** Whether there is no reason to look for a better standby. */
+  #isFit(standby: StandbyShard, nowMs: number): boolean {
+    const { shardId } = standby
+    return !this.#isSlow(standby, nowMs) && this.#context.zoneOf(shardId) !== 'same' && this.#isEligible(shardId)
+  }
+
+  /** Returns false if the standby must stay. `unfit`: it cannot keep a copy. */
+  #leave(standby: StandbyShard, nowMs: number, unfit = false): boolean {
+    if (standby.state === 'leaving') return false
+    const others = this.#core().filter((other) => other !== standby && other.state === 'holding').length
+    const { wasRequired } = standby
+    if (!this.#context.rules.mayLeave({ wasRequired, others, wanted: this.#wanted(), unfit })) return false
+    standby.leave(nowMs)
+    this.#changed()
+    return true
+  }
+
+  /** Finds out how many standbys are missing, and chooses shards for them. */
+  #choose(nowMs: number): void {
+    this.#mustChoose = false
+    this.#releaseUnpinned(nowMs)
+    const core = this.#core()
+    if (core.length >= this.#context.options.holders && core.every((standby) => this.#isFit(standby, nowMs))) {
+      this.#leaveZoneMs = undefined
+      return
+    }
+    const eligible = [...this.#eligible()]
+    let others = eligible.filter((shardId) => {
+      const known = this.standbys.get(shardId)
+      return known === undefined || (!known.role.isCore && known.state !== 'leaving')
+    })
+    let missing = this.#wanted() - core.length
+    const elsewhere = this.#inOtherZone(core, others, nowMs)
+    if (missing === 0 && elsewhere !== undefined) return this.#makeCore(elsewhere, nowMs)
+    // If this shard or the next standby is slow, too, a new copy would only add to the overload.
+    if (missing <= 0 && core.every(({ shardId }) => eligible.includes(shardId)))
+      others = others.filter((shardId) => this.#context.slackMs(shardId) === 0)
+    if (missing <= 0 && others.length > 0 && this.#shouldReplace(core, eligible, nowMs)) {
+      // Slow standbys are replaced one at a time, with a pause in between. If the last replacement was too recent,
+      // check again later.
+      this.#mustChoose = nowMs - this.#replacedMs < REPLACE_EVERY_MS
+      if (this.#mustChoose) return
+      this.#replacedMs = nowMs
+      missing = 1
+    }
+    for (const shardId of others.slice(0, Math.max(0, missing))) this.#makeCore(shardId, nowMs)
+  }
+
+  #makeCore(shardId: ShardId, nowMs: number): void {
+    const known = this.standbys.get(shardId)
+    if (known === undefined) this.#add(shardId, true, nowMs)
+    else known.role.isCore = true
+  }
+
+  /** Returns the shard in another zone that should now replace a standby in this shard's zone, if there is one. */
+  #inOtherZone(core: readonly StandbyShard[], others: readonly ShardId[], nowMs: number): ShardId | undefined {
+    const { zoneOf, slackMs } = this.#context
+    const sharesZone = core.some(({ shardId, role }) => !role.isPinned && zoneOf(shardId) === 'same')
+    const elsewhere = sharesZone ? others.filter((shardId) => zoneOf(shardId) === 'other') : []
+    if (elsewhere.length === 0) this.#leaveZoneMs = undefined
+    else this.#leaveZoneMs ??= nowMs + LEAVE_ZONE_MS
+    if (this.#leaveZoneMs === undefined || nowMs < this.#leaveZoneMs) return undefined
+    this.#leaveZoneMs = nowMs + LEAVE_ZONE_MS
+    return elsewhere.find((shardId) => slackMs(shardId) === 0)
+  }
+
+  /**
+   * Whether a standby is slow, or its shard should not be a standby any more. False while another standby is still
+   * getting its copy.
+   */
+  #shouldReplace(core: readonly StandbyShard[], eligible: readonly ShardId[], nowMs: number): boolean {
+    if (core.some(({ state }) => state === 'joining')) return false
+    return core.some(
+      (standby) => this.#isSlow(standby, nowMs) || (!standby.role.isPinned && !eligible.includes(standby.shardId)),
+    )
+  }
+
+  /**
+   * Removes standbys that were added for a planned migration which no longer needs them. If the room has too few standbys,
+   * they stay.
+   */
+  #releaseUnpinned(nowMs: number): void {
+    for (const standby of this.standbys.values()) {
+      if (standby.role.isCore || standby.role.isPinned || standby.state === 'leaving') continue
+      if (this.#core().length < this.#wanted()) standby.role.isCore = true
+      else this.#leave(standby, nowMs)
+    }
+  }
+
+  #avoid(standby: StandbyShard, nowMs: number, unfit = false): void {
+    this.#avoided.set(standby.shardId, nowMs + AVOID_MS)
+    this.#leave(standby, nowMs, unfit)
+  }
+
+  #core(): StandbyShard[] {
+    return [...this.standbys.values()].filter(({ role, state }) => role.isCore && state !== 'leaving')
+  }
+
+  *#eligible(): Iterable<ShardId> {
+    const { options, members } = this.#context
+    for (const shardId of options.candidates(this.id))
+      if (shardId !== options.life && members.has(shardId) && !this.#avoided.has(shardId)) yield shardId
+  }
+
+  /** A standby was chosen from the first candidates, so this seldom reads more than a few. */
+  #isEligible(shardId: ShardId): boolean {
+    for (const other of this.#eligible()) if (other === shardId) return true
+    return false
+  }
+
+  /** How many standbys the room should have: as many as configured, or fewer if there are not enough other shards. */
+  #wanted(): number {
+    const { holders } = this.#context.options
+    const shardIds = new Set<ShardId>()
+    for (const { shardId, state } of this.standbys.values()) if (state !== 'leaving') shardIds.add(shardId)
+    if (shardIds.size >= holders) return holders
+    for (const shardId of this.#eligible()) if (shardIds.add(shardId).size === holders) break
+    return shardIds.size
+  }
+
+  #add(shardId: ShardId, isCore: boolean, nowMs: number): void {
+    const { members, options } = this.#context
+    if (!members.has(shardId) || shardId === options.life) return
+    const room = { room: this.id, epoch: this.epoch }
+    this.standbys.set(shardId, new StandbyShard(this.#context, room, this.#log, shardId, isCore, nowMs))
+  }
+
+  #sendKeyframe(standby: StandbyShard, nowMs: number): void {
+    const keyframe = this.#source.keyframe()
+    if (keyframe.tick !== this.#log.newest) {
+      this.#log.clear(keyframe.tick)
+      for (const other of this.standbys.values()) if (other.isOpen) other.restart(nowMs)
+    }
+    if (!standby.begin(keyframe, nowMs)) this.#avoid(standby, nowMs, true)
+  }
+
+  /**
+   * Deletes stored ticks that all standbys have. If the remaining ticks are too large or too old, deletes them, too.
+   * Standbys that still needed them get a new keyframe. While a keyframe is being sent, the age of the ticks does not
+   * matter.
+   */
+  #trimLog(nowMs: number): void {
+    const log = this.#log
+    let needed = log.newest
+    let isSendingKeyframe = false
+    for (const standby of this.standbys.values()) {
+      needed = Math.min(needed, standby.behindFrom ?? needed)
+      if (!standby.isOpen && standby.behindFrom !== undefined) isSendingKeyframe = true
+    }
+    log.deleteUpTo(needed)
+    const oldestMs = log.timeOf(log.first) ?? nowMs
+    if (log.bytes <= MAX_LOG_BYTES && (isSendingKeyframe || nowMs - oldestMs <= MAX_LOG_MS)) return
+    log.clear(log.newest)
+    for (const standby of this.standbys.values())
+      if ((standby.behindFrom ?? log.newest) < log.newest) standby.restart(nowMs)
+  }
+
+  #onDivergence({ shardId, line }: StandbyShard, tick: number, nowMs: number): void {
+    const bytes = this.#source.stateAt(tick)
+    const isKept = bytes !== undefined && bytes.length <= MAX_STATE_BYTES
+    const { id: room, epoch } = this
+    if (isKept) this.#context.send(shardId, { t: 'state', room, epoch, line, tick, bytes })
+    if (this.#diverged !== undefined) return
+    this.#context.counts.diverged++
+    this.#diverged = { tick, explainByMs: nowMs + EXPLAIN_MS }
+    this.#mustReport = true
+    if (!isKept) this.#reportDivergence(tick, NOT_KEPT)
+  }
+
+  /** Reports what differed between the room and a standby's copy. Further calls for the same difference do nothing. */
+  #reportDivergence(tick: number, what: string): void {
+    const diverged = this.#diverged
+    if (diverged?.tick !== tick || diverged.explainByMs === Number.POSITIVE_INFINITY) return
+    diverged.explainByMs = Number.POSITIVE_INFINITY
+    this.#context.callbacks.diverged(this.id, tick, what)
+  }
+
+  #modeNow(): StandbyMode {
+    const { options } = this.#context
+    const isOther = ({ said: { build } }: StandbyShard) => build !== undefined && build !== options.build
+    return this.#diverged !== undefined || [...this.standbys.values()].some(isOther) ? 'states' : this.#preferredMode
+  }
+
+  /** Tells the room if its standbys with complete copies have changed, or what they get of each tick. */
+  #report(nowMs: number): void {
+    this.#mustReport = false
+    const { rules, callbacks } = this.#context
+    const all = [...this.standbys.values()]
+    this.#required = all.filter((standby) => rules.isRequired(standby))
+    const standbys = all.filter(({ state }) => state === 'holding').map(({ shardId }) => shardId)
+    const mode = this.#modeNow()
+    const isOtherMode = mode !== this.#mode
+    if (!isOtherMode && String(standbys) === String(this.#reported)) return
+    this.#reported = standbys
+    this.#mode = mode
+    callbacks.holdersChanged(this.id, standbys, mode)
+    if (isOtherMode) for (const standby of all) if (standby.state !== 'leaving') standby.restart(nowMs)
+  }
+}

@@ -1,0 +1,19 @@
+/** The result of checking a client's hello: who the client is, and where its room runs. */
+import type { RemoteRoom } from './room-directory.ts'
+import type { Ticket } from './tickets.ts'
+
+export interface AdmissionGrant {
+  readonly identity?: unknown
+  /** The guest secret that the client should keep. */
+  readonly guest?: string | undefined
+  readonly ticket?: Ticket
+  /** True for a bot of this process. It gives its seat to a person if the room is full. */
+  readonly isBot?: boolean
+  readonly botIndex?: number | undefined
+  /** True if the client would create no room, but its room sleeps in the database. */
+  readonly wakes?: boolean
+  /** Set if another shard runs the client's room. The client gets no seat on this shard then. */
+  readonly elsewhere?: RemoteRoom
+  /** When the hello of a returning player arrived, if it then had to wait for its room. */
+  readonly askedMs?: number
+}

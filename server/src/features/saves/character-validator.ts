@@ -1,0 +1,104 @@
+/** Loads a stored character for an operator, and checks what the operator makes of it, with the code of joins and of `change`. */
+import { NetError } from '@tickmesh/shared'
+import type { Content } from '../../store/store-api.ts'
+import { type CharacterChange, differences, typosOf, withChanges } from './character-changes.ts'
+import {
+  type CharacterData,
+  CharacterRefusal,
+  type Definition,
+  definitionIn,
+  nameOf,
+  packChange,
+  unpackCharacter,
+} from './character-data.ts'
+import { dryRunCharacter } from './character-dry-run.ts'
+import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
+import { readStored } from './stored-character.ts'
+
+export interface Edited {
+  readonly content: Content
+  readonly differences: readonly CharacterChange[]
+  /** Why the game may not cope with the data, although it would load it. */
+  readonly doubts: readonly string[]
+}
+
+/** One kind of character. Its data must fit all games that share it. */
+export class CharacterValidator {
+  readonly definition: Definition
+  /** Whether an edit is strict, unless it says otherwise. The first of the games decides. */
+  readonly isStrict: boolean
+  readonly #games: readonly SavingGame[]
+  readonly fields: readonly SavedField[]
+
+  /** Without a name, the games must have only one kind. Throws BAD_ARGUMENT. */
+  constructor(games: readonly SavingGame[], name: string | undefined) {
+    const all = games.flatMap((game) => (game.rules.character ? { game, ...game.rules.character } : []))
+    const names = [...new Set(all.map(({ definition }) => nameOf(definition)))]
+    const own = all.filter(({ definition }) => nameOf(definition) === (name ?? (names.length === 1 && names[0])))
+    if (own[0] === undefined)
+      throw new NetError(
+        'BAD_ARGUMENT',
+        name === undefined
+          ? `the game has ${names.length} kinds of characters.`
+          : `the game has no character "${name}".`,
+        names.length === 0 ? 'Give its rules a `character`.' : `Name one of: ${names.join(', ')}.`,
+      )
+    this.definition = definitionIn(own[0].game.game, own[0].definition)
+    this.isStrict = own[0].game.game.defaults.strictEdits
+    this.#games = own.map(({ game }) => game)
+    this.fields = this.#games.flatMap(savedFieldsOf)
+  }
+
+  /** The data in today's format. What the game cannot load is given as it is stored, with the cause. */
+  read(stored: Content): { readonly data: unknown; readonly problem?: string } {
+    const loaded = this.#load(stored, this.fields)
+    if (!(loaded instanceof CharacterRefusal)) return { data: loaded.value }
+    const data = this.#mendable(stored)?.value ?? readStored(stored.data)?.data ?? stored.data
+    return { data, problem: loaded.why }
+  }
+
+  /** With `earlier` saves, the check for typos is strict. They show a list's items, even if the list is empty now. */
+  change(stored: Content, changes: readonly CharacterChange[], earlier?: readonly Content[]): Edited {
+    const loaded = this.#load(stored, this.fields)
+    const before = loaded instanceof CharacterRefusal ? (this.#mendable(stored) ?? refuse(loaded)) : loaded
+    const after = packChange(this.definition, this.fields, before, withChanges(before.value, changes))
+    const edited = this.replace(stored, after.content)
+    const saves = [before.value, ...(earlier ?? []).map((save) => this.read(save).data)]
+    const typos = edited.differences.flatMap((one) =>
+      typosOf(one, saves, this.definition.initial, earlier !== undefined),
+    )
+    const cutsOf = (content: Content) => this.#games.flatMap((game) => dryRunCharacter(game, content).cuts)
+    const known = cutsOf(stored)
+    return {
+      ...edited,
+      doubts: [...new Set(typos), ...new Set(cutsOf(edited.content).filter((cut) => !known.includes(cut)))],
+    }
+  }
+
+  replace(stored: Content, next: Content): Edited {
+    const after = this.#load(next, this.fields)
+    if (after instanceof CharacterRefusal) return refuse(after)
+    return { content: after.content, differences: differences(this.read(stored).data, after.value), doubts: [] }
+  }
+
+  /** An operator may mend a value that its field cannot hold. But a renamed field needs a migration, for all players. */
+  #mendable(stored: Content): CharacterData | undefined {
+    const loaded = this.#load(stored, [])
+    if (loaded instanceof CharacterRefusal) return undefined
+    const earlierNames = this.fields.flatMap((field) => field.earlierNames)
+    return earlierNames.some((name) => Object.hasOwn(loaded.value, name)) ? undefined : loaded
+  }
+
+  #load({ version, data }: Content, fields: readonly SavedField[]): CharacterData | CharacterRefusal {
+    try {
+      return unpackCharacter(this.definition, version, data, fields)
+    } catch (error) {
+      if (error instanceof CharacterRefusal) return error
+      throw error
+    }
+  }
+}
+
+function refuse({ why }: CharacterRefusal): never {
+  throw new NetError('BAD_STATE', `the game cannot load this data: ${why}.`, 'Go back to a save that it can load.')
+}

@@ -1,0 +1,199 @@
+/** Notices when the world of a persistent room changes, and packs it for the saves of its save session. */
+
+import type { CloseReason } from '@tickmesh/shared'
+import {
+  type ConversionOutcome,
+  type IncrementalWork,
+  isSameWorld,
+  KeyframeEncoder,
+  messageOf,
+  packedLevelOf,
+} from '@tickmesh/shared/internal'
+import type { UntypedRules } from '../../room/api/rules.ts'
+import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
+import { packNotes } from '../../room/backup/state-note-codec.ts'
+import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-states.ts'
+import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
+import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
+import type { Match } from '../../room/match/match.ts'
+import type { RoomOptions } from '../../room/match/room-options.ts'
+import { ReplicatedTable } from '../../room/state/replicated-table.ts'
+import { ASIDE } from '../../room/state/set-aside-state.ts'
+import type { ConversionReport } from '../../room/state/state-owner.ts'
+import type { StateRegistry } from '../../room/state/state-registry.ts'
+import type { Content } from '../../store/store-api.ts'
+import type { Job } from '../../tick/time-sliced-jobs.ts'
+import { removeInventory } from './inventory.ts'
+import { type SaveSessionWorld, WORLD_ROW, WORLD_SAVE_AFTER_MS } from './save-session.ts'
+import type { SavedField } from './saved-fields.ts'
+import { bytesOfWorld, packWorld, withWayBack } from './stored-world.ts'
+
+export interface WorldParts {
+  readonly match: Match
+  readonly rules: UntypedRules
+  readonly kept: StateRegistry
+  readonly effects: SideEffectQueue
+  readonly players: readonly unknown[]
+  readonly end: RoomClosePolicy
+  readonly options: RoomOptions
+}
+
+/** A save waits 1 ms for this many bytes of the save before. So a small world frees a leaver's character at once. */
+const BYTES_PER_MS = 1_000
+const MAX_PAUSE_MS = 1_000
+const UNFIT: CloseReason = {
+  code: 'ROOM_LOST',
+  message: 'The world of this room cannot be saved, so it and its players go back to the last save. Join again.',
+}
+const KEPT =
+  'They stay with the saved world, and return under a version that can hold them. To delete them, list their places in rules.upgrade.dropped'
+const CUT_LINES: readonly (readonly [readonly ConversionOutcome['fate'][], 'info' | 'warn', string, string])[] = [
+  [
+    ['aside', 'waiting'],
+    'warn',
+    'world-set-aside',
+    `some things of the world do not fit this version. ${KEPT}. These are set aside`,
+  ],
+  [['dropped'], 'info', 'world-dropped', 'rules.upgrade has deleted things of the world'],
+  [['returned'], 'info', 'world-returned', 'things that were set aside have returned'],
+]
+
+export class PersistentWorld implements SaveSessionWorld {
+  readonly key: string
+  notBeforeMs = Number.NEGATIVE_INFINITY
+  /** The tick after which the changed world must be saved. Undefined if it has not changed. */
+  dueTick: number | undefined
+  /** Stands for the world in its save session. Its data is the name of the room's last conversion, so that standbys know it, too. */
+  row = WORLD_ROW
+  readonly #parts: WorldParts
+  readonly #savedFields: readonly SavedField[]
+  readonly #aside = new ReplicatedTable(ASIDE)
+  #attributes: object | undefined
+  #revision = 0
+  #hadPlayers = false
+  #isAsked = false
+  #hasWarned = false
+  #last: IncrementalWork<Content> | 'unfit' | undefined
+  #packer: KeyframeEncoder | undefined
+  #packing: Job<Content> | undefined
+
+  constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[]) {
+    this.key = key
+    this.#parts = parts
+    this.#savedFields = savedFields
+    parts.kept.add(this.#aside)
+  }
+
+  /** Call this when the room has taken a converted copy. Later saves make the database keep the world as it was before. */
+  converted({ hasChanged, cuts }: ConversionReport): void {
+    const { match, options } = this.#parts
+    const { id, build, schemaHash } = match.game
+    const version = build?.replace(/\s/g, '-') || (schemaHash >>> 0).toString(16)
+    if (hasChanged) this.row = { ...WORLD_ROW, data: `${id}@${version}` }
+    for (const [fates, level, event, lead] of CUT_LINES) {
+      const meant = cuts.filter(({ fate }) => fates.includes(fate))
+      const list = meant.map(({ place, count, cause }) => `${count} × ${place}${cause && ` (${cause})`}`)
+      if (list.length > 0) options.log({ level, event, message: `${lead}: ${list.join('; ')}.`, room: options.id })
+    }
+  }
+
+  get hasEffects(): boolean {
+    return this.#parts.effects.size > 0
+  }
+
+  /** Call this when the tick's snapshot is stored. Returns true once when a save becomes due. */
+  endTick(tick: number): boolean {
+    const { match, players } = this.#parts
+    // At the last tick, even an unchanged world is saved, so that it wakes with a new count.
+    if (this.dueTick === undefined && (tick >= LAST_TICK || this.#hasChanged(tick)))
+      this.dueTick = tick + Math.round((WORLD_SAVE_AFTER_MS * match.game.tickRate) / 1000)
+    // An empty room ends soon, and then has no standbys. A new world shows at once whether it is too large.
+    const isUrgent = (this.#hadPlayers && players.length === 0 && this.dueTick !== undefined) || tick === 1
+    this.#hadPlayers = players.length > 0
+    if (this.#isAsked || !(isUrgent || (this.dueTick !== undefined && tick >= this.dueTick))) return false
+    this.#isAsked = true
+    return true
+  }
+
+  #hasChanged(tick: number): boolean {
+    const { match, kept } = this.#parts
+    const { game, history, sim, attributes } = match
+    if (attributes.now !== this.#attributes || kept.worldRevision !== this.#revision) return true
+    if (game.opaque !== undefined) return true
+    const before = history.find(tick - 1)
+    return before === undefined || !isSameWorld(game, before, sim.world.ints)
+  }
+
+  /** Call this when the world equals its row. */
+  markSaved(): void {
+    const { match, kept } = this.#parts
+    this.dueTick = undefined
+    this.#isAsked = false
+    this.#attributes = match.attributes.now
+    this.#revision = kept.worldRevision
+  }
+
+  /** Keeps the world as it is now for the last save. Returns false if that is not possible. */
+  freeze(): boolean {
+    if (this.#parts.end.reason === UNFIT) return false
+    this.#last = this.#tried(() => {
+      this.#parts.match.sim.settle()
+      return this.#capture()
+    })
+    return this.#last !== 'unfit'
+  }
+
+  pack(done: (content: Content | 'unfit') => void): void {
+    const work = this.#last ?? this.#tried(() => this.#capture())
+    if (work === 'unfit') return done(work)
+    this.markSaved()
+    this.#packing = this.#parts.options.longWork.start(work, ({ result }) => done(this.#tried(result)))
+  }
+
+  /** Copies the world now, and returns the work that packs the copy. */
+  #capture(): IncrementalWork<Content> {
+    const { match, rules, options } = this.#parts
+    const { sim, attributes } = match
+    // The last save replaces the one before it.
+    this.#packing?.cancel()
+    this.#packer ??= new KeyframeEncoder(sim)
+    // A woken room draws new seeds, so the database need not know the secret seed.
+    const about = packHead({ ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 })
+    const journal = this.#packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
+    return this.#packed(sim.world.tick, about, journal)
+  }
+
+  /** The first step takes the timers and effects. So the last save leaves out the effects that are done when it begins. */
+  *#packed(tick: number, about: Uint8Array, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
+    const { match, rules, kept, options } = this.#parts
+    const session = packNotes(kept.notes('world'))
+    const level = packedLevelOf(match.sim.world)?.bytes
+    const keyframe = { tick, about, journal: yield* packing, session, ...(level && { level }) }
+    const world = yield* withWayBack({ game: match.game, rules }, keyframe)
+    const content = yield* packWorld(world, this.#aside.size > 0)
+    this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
+    this.#warn(bytesOfWorld(world), tick)
+    return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }
+  }
+
+  /** Closes the room if `run` throws. */
+  #tried<Result>(run: () => Result): Result | 'unfit' {
+    try {
+      return run()
+    } catch (error) {
+      const { end, options } = this.#parts
+      const message = `the room closes, and goes back to its last save, because its world cannot be saved: ${messageOf(error)}`
+      options.log({ level: 'error', event: 'world-not-saved', message, room: options.id })
+      end.reason = UNFIT
+      return 'unfit'
+    }
+  }
+
+  #warn(bytes: number, tick: number): void {
+    if (this.#hasWarned || (bytes < MAX_WORLD_BYTES * 0.75 && tick < LAST_TICK / 2)) return
+    this.#hasWarned = true
+    const { log, id } = this.#parts.options
+    const message = `the world has ${bytes} of at most ${MAX_WORLD_BYTES} bytes, beyond which it cannot be saved. It has run ${tick} of ${LAST_TICK} ticks, after which its room closes once, and room.tick begins anew.`
+    log({ level: 'warn', event: 'world-near-limit', message, room: id })
+  }
+}

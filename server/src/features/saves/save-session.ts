@@ -1,0 +1,473 @@
+/**
+ * The rows that a room holds in the database, and its saves. A save has all rows as they were at the end of one tick. It
+ * is sent when the standbys have that tick, and repeated until the database answers. Only one save is under way at a time.
+ * docs/decisions/036-a-room-saves-as-a-whole.md gives the reasons.
+ *
+ * The protocol, in which no failure doubles anything:
+ *
+ * 1. The database opens a save session, and draws its id. So a repeated request cannot revive a deleted run.
+ * 2. A join takes the character's row at once. If another save session holds it, the row is marked as wanted, and the join asks
+ *    again for 4 s.
+ * 3. Each time a free row is taken, its *hold*, a number, grows. Saves name the hold. So an old copy of a character
+ *    never overwrites a newer copy, not even in the same run.
+ * 4. At the end of a tick, the room draws the id of a save, and tells its standbys. When they have that tick, it sends
+ *    the save, and repeats it until the database answers.
+ * 5. The fence: a save counts only if the room knows the save session's last save, and the save session still holds the rows. Otherwise
+ *    the room closes with `ROOM_LOST`.
+ * 6. A leaver's character stays frozen until a save has freed it. A player who returns loads it anew.
+ * 7. A new owner first saves everything. It takes no row before that, because a save of the old owner may still free
+ *    it.
+ * 8. Each second, a server renews its save sessions, and removes the players whose rows are wanted. If it holds and wants no
+ *    row, it sends nothing. A save session lasts as long as its room, so the fence also checks a copy of an empty room.
+ * 9. A server evicts a save session that has been silent for 15 s, if it wants one of its rows. That frees all the save session's rows
+ *    together.
+ * 10. The silence may come from an outage, so that server must have reached the database for 5 s of it: a living save session
+ *     needs at most 4 s to be renewed. If the server has seen an outage itself, it waits until that is 15 s ago.
+ * 11. An evicted run reclaims its rows with its next save. If others have taken some, their players leave first. Each
+ *     must leave with the character that the save session's last save had, or a trade could be split. Otherwise the room closes.
+ *
+ * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
+ * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of
+ * their effects must not.
+ */
+import { NetError } from '@tickmesh/shared'
+import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
+import type { Rows, StateNote } from '../../room/state/state-owner.ts'
+import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
+
+export interface SaveSessionHost {
+  readonly database: Store
+  nowMs(): number
+  after(ms: number, run: () => void): void
+  drawId(): string
+  /** False while this shard has no lease. */
+  mayAct(): boolean
+}
+
+/** What a `SaveSession`, which holds and saves a room's rows in the database, needs of that room. */
+export interface SaveSessionRoom {
+  readonly savedFields?: SavedFieldNames | undefined
+  /** Called when the room needs a tick, or a row has become free. */
+  onNews(): void
+  /** Called when another room, or an operator, wants a row that this one uses. */
+  onWanted(key: string, isEdit: boolean): void
+  /** Must remove the player of a row that the save session has lost. */
+  onGone(key: string): void
+  /** Must write the rows that were written without content. */
+  beforeSave(): void
+}
+
+export const NO_ROOM: SaveSessionRoom = { onNews() {}, onWanted() {}, onGone() {}, beforeSave() {} }
+
+/** The world of a persistent room. It is copied only when a save begins, so it is of the same tick as the characters. */
+export interface SaveSessionWorld {
+  readonly key: string
+  /** No save begins before this time. */
+  readonly notBeforeMs: number
+  readonly hasEffects: boolean
+  /** Undefined if the world equals its row. */
+  readonly dueTick: number | undefined
+  /** Packs the world as it is now. A large world calls `done` some ticks later. */
+  pack(done: (content: Content | 'unfit') => void): void
+}
+
+/** Stands for the world in its row. Standbys have the world anyway. */
+export const WORLD_ROW: Content = { version: 0, data: '' }
+
+interface Row extends Hold {
+  /** Undefined for a row that is only freed. */
+  content: Content | undefined
+  /** The number of the first save that has this content's data; 0 if it is as it was loaded. */
+  firstSave: number
+  isChanged: boolean
+  /** The room is done with the row, so the next save frees it. */
+  isLeft: boolean
+  mayBeFree: boolean
+}
+
+interface Waiter {
+  resolve(): void
+  reject(error: NetError): void
+}
+
+interface Pending {
+  save: Save
+  readonly tick: number
+  readonly waiters: readonly Waiter[]
+  /** The save is sent when both are true. */
+  isPacked: boolean
+  isCommitted: boolean
+}
+
+const SAVE_AFTER_MS = 2_000
+export const WORLD_SAVE_AFTER_MS = 10_000
+/**
+ * The last save of a world waits this long for its effects, because the effects that the save contains run again on
+ * waking.
+ */
+const EFFECTS_MS = 1_000
+const POLL_MS = 20
+const RETRY_MS = 500
+const NEVER = Number.POSITIVE_INFINITY
+
+export class SaveSession {
+  /** Undefined until the database has opened the save session. */
+  id: string | undefined
+  /**
+   * - `inherited`: another shard had the save session, and one of its saves may still arrive. So no row is taken yet.
+   * - `doubted`: the save session may have been evicted. No row is taken until a save has settled that.
+   * - `ending`: the room has ended, and its last save is under way.
+   * - `lost`: the database refuses this room's saves.
+   * - `over`: the save session has ended, or another shard continues it.
+   */
+  state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over' = 'open'
+  room = NO_ROOM
+  world: SaveSessionWorld | undefined
+  #outlivesRoom = false
+  readonly #host: SaveSessionHost
+  readonly #rows = new Map<string, Row>()
+  /** Keys of rows whose newest state the standbys lack. */
+  readonly #unnoted = new Set<string>()
+  /** The notes of save session and rows after the newest tick. A keyframe has the world of that moment, so it must lack later changes. */
+  readonly #noted = new Map<string, StateNote>()
+  #isRunNoted = false
+  /** True if the last save only frees the rows. */
+  #isDropping = false
+  #known: readonly string[] = ['']
+  /** The number of the last save in `#known`. */
+  #saves = 0
+  #pending: Pending | undefined
+  #waiters: Waiter[] = []
+  #dueMs = NEVER
+  /** The rows that others have taken, and the number of the save whose data they got. Set until their players have left. */
+  #gone: { readonly keys: readonly string[]; readonly lastSave: number } | undefined
+
+  /** Shortens the wait for the first save, so that rooms which begin together do not save together. */
+  #waitShare: number
+
+  constructor(host: SaveSessionHost, firstWaitShare: number) {
+    this.#waitShare = firstWaitShare
+    this.#host = host
+  }
+
+  /** Whether the database lacks something. */
+  get isUnsaved(): boolean {
+    return this.#dueMs !== NEVER || this.#pending !== undefined
+  }
+
+  get isEmpty(): boolean {
+    return this.#rows.size === 0 && !this.isUnsaved
+  }
+
+  /** Call this when the database does not find the save session. */
+  doubt(): void {
+    if (this.state !== 'open') return
+    this.state = 'doubted'
+    this.#saveWithin(0)
+  }
+
+  /** True until the database has confirmed that the row is free. */
+  has(key: string): boolean {
+    return this.#rows.has(key)
+  }
+
+  /** Adds a row that the database has given to this save session. Without content, it is freed again. */
+  add({ key, hold }: Hold, content?: Content): void {
+    this.#rows.set(key, {
+      key,
+      hold,
+      content,
+      firstSave: 0,
+      isChanged: false,
+      isLeft: false,
+      mayBeFree: content === undefined,
+    })
+    if (content === undefined) this.release(key)
+    else this.#unnoted.add(key)
+  }
+
+  /** Without `content`, this only makes a save due. */
+  write(key: string, content?: Content, withinMs = this.#usualWaitMs): void {
+    const row = this.#rows.get(key)
+    if (row === undefined || (content === undefined && this.#dueMs !== NEVER)) return
+    // Ties in a leaderboard go by the order of a save's rows, so a new score moves its row to the end.
+    if (content !== undefined && scoresOf(content) !== scoresOf(row.content) && this.#rows.delete(key))
+      this.#rows.set(key, row)
+    const firstSave = content?.data === row.content?.data ? row.firstSave : this.#saves + 1
+    this.#change(key, content === undefined ? {} : { content, firstSave, isChanged: true }, withinMs * this.#waitShare)
+    this.#waitShare = 1
+  }
+
+  get #usualWaitMs(): number {
+    return this.world ? WORLD_SAVE_AFTER_MS : SAVE_AFTER_MS
+  }
+
+  release(key: string): void {
+    this.#change(key, { isLeft: true }, 0)
+  }
+
+  #change(key: string, change: Partial<Row>, withinMs: number): void {
+    const row = this.#rows.get(key)
+    if (row === undefined || row.isLeft) return
+    Object.assign(row, change)
+    this.#unnoted.add(key)
+    this.#saveWithin(withinMs)
+  }
+
+  #saveWithin(ms: number): void {
+    this.#dueMs = Math.min(this.#dueMs, this.#host.nowMs() + ms)
+    this.room.onNews()
+  }
+
+  /** The save session may hold a row without knowing it, because an answer got lost, or a shard died during a join. */
+  wanted(hold: Omit<Wanted, 'run'>): void {
+    const row = this.#rows.get(hold.key)
+    if (row === undefined) this.add(hold)
+    else if (row.hold === hold.hold && !row.isLeft) this.room.onWanted(hold.key, hold.isEdit === true)
+  }
+
+  /** Resolves when the database has all that was written so far. */
+  whenSaved(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.state === 'lost' || this.state === 'over') return reject(unconfirmed(this.state))
+      if (this.#isDropping) return reject(unconfirmed('over'))
+      this.room.beforeSave()
+      // Only the end of a tick shows whether a world has changed.
+      if (!this.isUnsaved && this.world === undefined) return resolve()
+      this.#waiters.push({ resolve, reject })
+      this.#saveWithin(0)
+    })
+  }
+
+  /** Begins a save if a save is due. Call this before the tick goes to the standbys. */
+  endTick(tick: number): void {
+    if (this.#pending !== undefined || this.#dueMs === NEVER) return
+    const nowMs = this.#host.nowMs()
+    if (nowMs >= this.#dueMs && (this.world === undefined || nowMs >= this.world.notBeforeMs)) this.#begin(tick)
+  }
+
+  /** Call this with the newest tick that all standbys have. */
+  committed(tick: number): void {
+    const pending = this.#pending
+    if (pending === undefined || pending.isCommitted || tick < pending.tick) return
+    pending.isCommitted = true
+    if (pending.isPacked) this.#send(pending)
+  }
+
+  #begin(tick: number): void {
+    if (!this.#dropGoneRows()) return
+    this.room.beforeSave()
+    // Other rows may name the world's tick, so they are never saved without it.
+    const hasChanges = this.world?.dueTick !== undefined || [...this.#rows.values()].some(({ isChanged }) => isChanged)
+    const world = hasChanges ? this.world : undefined
+    const rows: RowChange[] = []
+    for (const row of this.#rows.values()) {
+      const { key, hold, isChanged, isLeft, mayBeFree } = row
+      const content = key === world?.key ? WORLD_ROW : isChanged ? row.content : undefined
+      // A restored database may be older than the join of a player who has left since.
+      const heldAfter = mayBeFree && content !== undefined ? this.#known[0] : undefined
+      if (content !== undefined || isLeft) rows.push({ key, hold, content, frees: isLeft, mayBeFree, heldAfter })
+      row.isChanged = false
+      row.mayBeFree ||= isLeft
+    }
+    const save = { run: this.id ?? '', id: this.#host.drawId(), known: this.#known, rows }
+    this.#known = [...this.#known, save.id]
+    this.#saves++
+    const pending = { save, tick, waiters: this.#waiters.splice(0), isPacked: world === undefined, isCommitted: false }
+    this.#pending = pending
+    this.#isRunNoted = false
+    this.#dueMs = NEVER
+    world?.pack((content) => this.#packed(pending, world.key, content))
+  }
+
+  #packed(pending: Pending, key: string, content: Content | 'unfit'): void {
+    if (this.#pending !== pending) return
+    // The room closes then. Its standbys must still get the rows of its last tick, so the save session ends only with the room.
+    if (content === 'unfit') return this.state === 'ending' ? this.#end('dropping') : undefined
+    const rows = pending.save.rows.map((row) => (row.key === key ? { ...row, content } : row))
+    pending.save = { ...pending.save, rows }
+    pending.isPacked = true
+    if (pending.isCommitted) this.#send(pending)
+  }
+
+  #send(pending: Pending): void {
+    const host = this.#host
+    const again = () => host.after(RETRY_MS, () => this.#send(pending))
+    if (this.#pending !== pending) return
+    if (!host.mayAct()) return again()
+    host.database.ask('save', pending.save, (answer) => {
+      if (this.#pending !== pending) return
+      if (!answer.ok) again()
+      else if (answer.result === 'saved') this.#confirmed(pending)
+      else if (answer.result !== 'lost') this.#evicted(pending, answer.result)
+      else if (pending.save.reclaims === undefined) this.#reclaim(pending)
+      else this.stop('lost')
+    })
+  }
+
+  /** Repeats a refused save with a list of all rows, which is too long to send with every save. */
+  #reclaim(pending: Pending): void {
+    const reclaims = [...this.#rows.values()].flatMap(({ key, hold, content }) => (content ? { key, hold } : []))
+    pending.save = { ...pending.save, reclaims }
+    if (this.state === 'open') this.state = 'doubted'
+    this.#send(pending)
+  }
+
+  #evicted({ waiters }: Pending, { lastSave, gone }: Eviction): void {
+    if (this.state === 'ending' || gone.includes(this.world?.key ?? '')) return this.stop('lost')
+    this.#gone = { keys: gone, lastSave: this.#saves - this.#known.toReversed().indexOf(lastSave) }
+    this.#pending = undefined
+    this.#waiters.unshift(...waiters)
+    for (const row of this.#rows.values()) row.isChanged = true
+    this.#saveWithin(0)
+    for (const key of gone) if (this.#rows.get(key)?.isLeft === false) this.room.onGone(key)
+  }
+
+  /** Returns whether a save may begin. It waits for `onLeave`, which may still move items. */
+  #dropGoneRows(): boolean {
+    if (this.#gone === undefined) return true
+    const { keys, lastSave } = this.#gone
+    for (const key of keys) {
+      const row = this.#rows.get(key)
+      if (row !== undefined && row.firstSave > lastSave) this.stop('lost')
+      if (this.state === 'lost' || row?.isLeft === false) return false
+    }
+    for (const key of keys) if (this.#rows.delete(key)) this.#unnoted.add(key)
+    this.#gone = undefined
+    return true
+  }
+
+  #confirmed({ save, waiters }: Pending): void {
+    this.#pending = undefined
+    this.#known = [save.id]
+    for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
+    for (const { resolve } of waiters) resolve()
+    if (this.state === 'ending') {
+      for (const { resolve } of this.#waiters.splice(0)) resolve()
+      this.#dueMs = NEVER
+      if (this.#outlivesRoom) return this.stop('over')
+      // If this fails, the save session stays in the database, but its rows are free already.
+      return this.#host.database.ask('endRun', { run: save.run, save: save.id }, () => this.stop('over'))
+    }
+    this.state = 'open'
+    this.room.onNews()
+  }
+
+  /**
+   * Frees all rows, because the room has ended. No tick follows, so this save does not wait for a tick. With `dropping`, the
+   * rows stay as an earlier save has written them.
+   */
+  finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving'): void {
+    if (how === 'elsewhere') return this.#handOver()
+    if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return
+    if (this.id === undefined) return this.stop('over')
+    this.#end(how)
+  }
+
+  #end(how: 'saving' | 'dropping'): void {
+    this.state = 'ending'
+    // This save replaces the one that is under way, which may never arrive.
+    this.#waiters.unshift(...(this.#pending?.waiters ?? []))
+    this.#pending = undefined
+    this.#dueMs = this.#host.nowMs()
+    this.#isDropping = how === 'dropping'
+    if (this.#isDropping) {
+      this.world = undefined
+      for (const { reject } of this.#waiters.splice(0)) reject(unconfirmed('over'))
+    }
+    for (const row of this.#rows.values()) Object.assign(row, { isLeft: true, isChanged: how === 'saving' })
+    this.#saveLast(this.#host.nowMs() + EFFECTS_MS)
+  }
+
+  #saveLast(byMs: number): void {
+    if (this.state !== 'ending') return
+    if (this.world?.hasEffects === true && this.#host.nowMs() < byMs)
+      return this.#host.after(POLL_MS, () => this.#saveLast(byMs))
+    this.#begin(0)
+    this.world = undefined
+    this.committed(0)
+  }
+
+  /** Another shard continues the room. If no copy knows this save session, that shard would wait 15 s for its rows. */
+  #handOver(): void {
+    if (this.state === 'open' && this.#noted.size === 0) this.finish('dropping')
+    else this.stop('over')
+  }
+
+  /** Writes nothing more. */
+  stop(state: 'lost' | 'over'): void {
+    if (this.state === 'lost' || this.state === 'over') return
+    this.state = state
+    for (const { reject } of [...(this.#pending?.waiters ?? []), ...this.#waiters.splice(0)]) reject(unconfirmed(state))
+    this.#pending = undefined
+    this.#dueMs = NEVER
+    this.#rows.clear()
+    this.world = undefined
+    this.#unnoted.clear()
+    this.room.onNews()
+  }
+
+  /** Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. */
+  inherit(ledger: Rows, contentOf: (key: string) => Content): void {
+    const [run] = ledger.rowsOf(RUN)
+    if (run === undefined) return
+    this.#saves = run.saves ?? run.known.length
+    for (const { key, hold, isLeft, ...noted } of ledger.rowsOf(SAVED_ROWS)) {
+      const content = contentOf(key)
+      // Saved fields may be newer than the row.
+      const firstSave = (content.data === noted.data ? noted.firstSave : undefined) ?? this.#saves + 1
+      this.#rows.set(key, { key, hold, content, firstSave, isChanged: true, isLeft, mayBeFree: isLeft })
+      this.#unnoted.add(key)
+    }
+    this.id = run.id
+    this.#known = run.known
+    this.state = 'inherited'
+    this.#dueMs = Number.NEGATIVE_INFINITY
+  }
+
+  /** Adds notes for the standbys: about all, or about what has changed. Without `notes`, only forgets the changes. */
+  note(notes: StateNote[] | undefined, which: 'all' | 'changes'): void {
+    if (which === 'all') for (const note of this.#noted.values()) notes?.push(note)
+    if (which === 'all' || this.id === undefined || (this.#isRunNoted && this.#unnoted.size === 0)) return
+    if (notes !== undefined) this.#noteChanges(notes)
+    this.#isRunNoted = true
+    this.#unnoted.clear()
+  }
+
+  /** Keeps the save session in the database after its last save. The result gives the note for a copy of the closed room. */
+  outliveRoom(): () => StateNote {
+    this.#outlivesRoom = true
+    return () => this.#runNote()
+  }
+
+  #runNote(): StateNote {
+    return RUN.noteOf({ id: this.id ?? '', known: this.#known, savedFields: this.room.savedFields, saves: this.#saves })
+  }
+
+  #noteChanges(notes: StateNote[]): void {
+    const add = (key: string, note: StateNote): void => {
+      notes.push(note)
+      this.#noted.set(key, note)
+    }
+    add('', this.#runNote())
+    for (const key of this.#unnoted) {
+      const row = this.#rows.get(key)
+      if (row?.content !== undefined) add(key, SAVED_ROWS.noteOf({ ...row, ...row.content }))
+      else {
+        notes.push(SAVED_ROWS.offNoteOf(key))
+        this.#noted.delete(key)
+      }
+    }
+  }
+}
+
+function scoresOf(content: Content | undefined): string {
+  return JSON.stringify(content?.boards?.scores ?? {})
+}
+
+function unconfirmed(state: 'lost' | 'over'): NetError {
+  const remedy = 'The change was saved whole or not at all. Look at the character when its player acts again.'
+  return state === 'lost'
+    ? new NetError('ROOM_LOST', "the database refuses this room's saves.", remedy)
+    : new NetError('NOT_READY', 'the room does not run here any more, so the save cannot be confirmed.', remedy)
+}

@@ -1,0 +1,131 @@
+/**
+ * Wakes a persistent room. It opens like any other, so players and tickets get their seats at once, but it stays at tick 0
+ * until its row is here, and was read. Then it continues after the saved tick.
+ */
+
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import { optionsForRules } from '../../room/api/creation-options.ts'
+import { type NewRoom, resumeRoom } from '../../room/backup/resume-room.ts'
+import type { RoomReplica } from '../../room/backup/room-replica.ts'
+import type { RoomOptions } from '../../room/match/room-options.ts'
+import type { Seats } from '../../room/seats/seats.ts'
+import type { Taken } from '../../store/store-api.ts'
+import type { Job } from '../../tick/time-sliced-jobs.ts'
+import type { SpectatorFeed } from '../spectators/spectator-feed.ts'
+import { livesElsewhere } from './home-region.ts'
+import type { PersistentWorld } from './persistent-world.ts'
+import type { RowLoader } from './row-loader.ts'
+import { type SaveSession, WORLD_ROW } from './save-session.ts'
+import { readWorldInSteps } from './stored-world.ts'
+
+export interface LoadingRoom extends NewRoom {
+  readonly seats: Seats
+  readonly feed: SpectatorFeed | undefined
+  readonly options: RoomOptions
+}
+
+type State =
+  | { readonly name: 'new' | 'loading' }
+  | { readonly name: 'loaded'; readonly row: Extract<Taken, { kind: 'taken' }> }
+  | { readonly name: 'reading'; readonly job: Job<RoomReplica> }
+  | { readonly name: 'refused'; readonly reason: CloseReason; readonly untilMs: number }
+
+/** This server's region, and the home that the rules name for the room. */
+type Regions = Readonly<Record<'region' | 'home', string | undefined>>
+
+/** A refused room stays this long, so that players who come by way of another shard learn the cause, too. */
+const REFUSED_MS = 2_000
+const RESET = 'call server.deleteWorld(room)'
+const RESET_IN_DEVELOPMENT =
+  'stop the server, and delete the folder data. With TICKMESH_DATABASE=memory, each restart does'
+
+export class WorldLoader {
+  readonly #world: PersistentWorld
+  readonly #run: SaveSession
+  readonly #loads: RowLoader
+  readonly #regions: Regions
+  #state: State = { name: 'new' }
+
+  constructor(world: PersistentWorld, run: SaveSession, loads: RowLoader, regions: Regions) {
+    this.#regions = regions
+    this.#world = world
+    this.#run = run
+    this.#loads = loads
+  }
+
+  /** Call this in place of a tick. Returns true when the room can run. */
+  look(parts: LoadingRoom): boolean {
+    const { match, hooks, seats, feed, options } = parts
+    if (this.#state.name === 'new') this.#load(options)
+    if (this.#state.name === 'loaded') {
+      const { version, data } = this.#state.row
+      if (data === null) return true
+      const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, { version, data })
+      this.#state = { name: 'reading', job: options.longWork.start(work) }
+    }
+    if (this.#state.name === 'reading' && this.#state.job.isDone && this.#wake(parts, this.#state.job)) return true
+    if (this.#state.name !== 'refused') return false
+    const { reason, untilMs } = this.#state
+    seats.refuseJoining(reason)
+    feed?.abandon(reason)
+    if (options.clock.nowMs() >= untilMs) options.onEnd(reason)
+    return false
+  }
+
+  /** Call this when the room has ended. */
+  cancel(): void {
+    if (this.#state.name === 'reading') this.#state.job.cancel()
+  }
+
+  #load({ id, clock }: RoomOptions): void {
+    const { key } = this.#world
+    const { region, home } = this.#regions
+    const elsewhere = (other: string) => this.#refuse(livesElsewhere(id, other), clock.nowMs())
+    if (region !== undefined && home !== undefined && home !== region) return elsewhere(home)
+    this.#state = { name: 'loading' }
+    this.#loads.start({
+      key,
+      region,
+      movesHome: home !== undefined,
+      elsewhere,
+      taken: (row) => {
+        this.#run.add({ key, hold: row.hold }, WORLD_ROW)
+        this.#state = { name: 'loaded', row }
+      },
+      failed: ({ reason }) => {
+        this.#state = { name: 'refused', reason, untilMs: Number.NEGATIVE_INFINITY }
+      },
+    })
+  }
+
+  #refuse(reason: CloseReason, nowMs: number): void {
+    this.#state = { name: 'refused', reason, untilMs: nowMs + REFUSED_MS }
+    this.#run.finish('dropping')
+  }
+
+  #wake(parts: LoadingRoom, job: Job<RoomReplica>): boolean {
+    const { match, hooks, seats, options } = parts
+    const { log, id: room, development, clock } = options
+    const remedy = `To begin anew, ${development ? RESET_IN_DEVELOPMENT : RESET}.`
+    try {
+      const replica = job.result()
+      resumeRoom(parts, replica, 'world')
+      options.created = replica.head.created
+      const world = this.#world
+      if (replica.conversion !== undefined) world.converted(replica.conversion)
+      if (world.row !== WORLD_ROW) this.#run.write(world.key, world.row, 0)
+    } catch (error) {
+      if (!(error instanceof NetError) || error.code !== 'JOIN_REFUSED') throw error
+      log({ level: 'error', event: 'world-refused', message: `${error.text} ${remedy}`, room })
+      this.#refuse(error.reason, clock.nowMs())
+      return false
+    }
+    // Ticks repeat after a crash. With the new seed, their random numbers and the ids of their effects do not.
+    match.sim.publicSeed = options.publicSeed
+    Object.assign(hooks.room, { options: optionsForRules(options.created) })
+    seats.free.releaseAbove(match.seats)
+    const message = `the room wakes with its saved world, so onRestore runs in place of onCreate. ${remedy}`
+    if (development) log({ level: 'info', event: 'world-woken', message, room })
+    return true
+  }
+}

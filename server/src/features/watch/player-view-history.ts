@@ -1,0 +1,390 @@
+/**
+ * Keeps the recent past of a room, and composes from it what one player's screen showed: the entities that its client
+ * predicted where it drew them, and all others as its view stamp says, from the snapshots that it was sent.
+ */
+import {
+  type BlockStore,
+  type CompiledEntity,
+  type CompiledGame,
+  copyRow,
+  copyWorld,
+  EVENT_KEY,
+  type EventSource,
+  FIRST_KEYED_ID,
+  FRACTION_ONE,
+  findRow,
+  HEADER_COUNTS,
+  HEADER_SEED,
+  interpolate,
+  KillCamSmoothing,
+  layoutOf,
+  lerpRow,
+  MAX_ORIGIN_INTS,
+  MAX_WINDOW_TICKS,
+  makePastWorld,
+  originKey,
+  SEAT_PRESENT,
+  type Simulation,
+  type SnapshotLayout,
+  SnapshotRing,
+  STAMP_WIDTH,
+  seatOfKey,
+  type TypePlan,
+  teleportsOf,
+  World,
+  worldAtStamp,
+} from '@tickmesh/shared/internal'
+import type { ClientInterest } from '../../interest/client-interest.ts'
+import type { ClientSnapshotRewind } from '../../interest/client-snapshot-rewind.ts'
+import type { Interest } from '../../interest/interest.ts'
+import { DelayBuffer } from '../spectators/delay-buffer.ts'
+
+/** A player whose screen is shown, and how far its events have been shown. */
+export interface Screen {
+  readonly seat: number
+  /** Before this tick, the seat may have been another player's. */
+  readonly firstTick: number
+  /** With interest management: what the player was sent. It stays valid when the player has left. */
+  viewer: ClientInterest | undefined
+  /** The newest ticks whose events were shown: those that the player has caused, and the others. -1: none yet. */
+  ownEventsTo: number
+  otherEventsTo: number
+  /** How far apart the moments are at which it draws its own entities and the others, in 256ths of a tick; -1: unknown. */
+  gap: number
+  /** Made for the first frame. */
+  slides?: KillCamSmoothing
+}
+
+/** What is kept for each seat and tick: the view stamp, 1 if the player has pressed something, and its `drawsPast`. */
+const OLDER = 0
+const NEWER = 1
+const FRACTION = 2
+const PRESSED = 3
+const DRAWS_PAST = 4
+const WIDTH = 5
+/** An entity that moves by fewer steps of a field in a tick does not show well when it was drawn. */
+const MIN_WAY = 8
+
+export class PlayerViewHistory implements EventSource {
+  /** The result of `compose`. It has no inputs of players. */
+  readonly world: World
+  /** How long before the composed tick the screen drew its own entities, and all others. In 256ths of a tick. */
+  ownLag = 0
+  viewLag = 0
+  /** True if the player has pressed something in that tick, or if the screen has an event that it has caused. */
+  acts = false
+  /** The memory of the events. */
+  readonly ints: Int32Array
+  readonly blocks: BlockStore | undefined
+  readonly #game: CompiledGame
+  readonly #layout: SnapshotLayout
+  readonly #sim: Simulation
+  readonly #past: DelayBuffer
+  readonly #stamps: SnapshotRing
+  /** For each tick: the length of the origins of its shots, and the origins. */
+  readonly #origins: SnapshotRing
+  readonly #interest: Interest | undefined
+  readonly #views: ClientSnapshotRewind | undefined
+  /** With interest management, the present of others may be hidden from the player, so only its own entities count. */
+  readonly #predict: Exclude<CompiledGame['predict'], 'near'>
+  readonly #seen: World
+  /** The view stamp of `#seen`. */
+  readonly #seenStamp = new Int32Array(STAMP_WIDTH)
+  /** `#seen` before its riders were moved. Made when it is first needed. */
+  #played: Int32Array | undefined
+  /** The platforms of the riders in `#seen`. */
+  readonly #platforms: Int32Array
+  /** Only for a `predict` function, and for attachments. */
+  readonly #present: World
+  /** A screen is drawn from two snapshots. */
+  readonly #snapshots: readonly Int32Array[]
+  readonly #source = { find: (tick: number) => this.#snapshotOf(tick) }
+  readonly #mixed: Int32Array
+  /** For each entity type: where the fields are that a screen draws between two ticks. */
+  readonly #drawnFields: readonly (readonly number[])[]
+  readonly #eventStarts: Int32Array
+  #eventCount = 0
+  #turn = 0
+  #screen: Screen | undefined
+
+  constructor(game: CompiledGame, sim: Simulation, ticks: number, interest: Interest | undefined) {
+    this.#game = game
+    this.#layout = layoutOf(game)
+    this.#sim = sim
+    this.#past = new DelayBuffer(game, sim, ticks, 'everything')
+    this.#stamps = new SnapshotRing(ticks, game.seatRows * WIDTH)
+    this.#origins = new SnapshotRing(ticks, 1 + game.maxPlayers * MAX_ORIGIN_INTS)
+    this.#interest = interest
+    this.#views = interest?.viewsIn(this.#past)
+    this.#predict = interest !== undefined || game.predict === 'near' ? 'own' : game.predict
+    this.blocks = this.#past.blocks
+    this.ints = this.#past.events.ints
+    this.world = new World(game)
+    this.#seen = makePastWorld(game, false, true, this.blocks)
+    this.#present = makePastWorld(game, false, true, this.blocks)
+    this.#snapshots = [new Int32Array(game.worldInts), new Int32Array(game.worldInts)]
+    this.#platforms = new Int32Array(game.worldInts)
+    this.#mixed = new Int32Array(game.worldInts)
+    this.#drawnFields = game.entities.map(drawnFieldsOf)
+    this.#eventStarts = new Int32Array(this.#past.events.maxPerTick)
+  }
+
+  /** Adds the tick that has just run. `hasInputs` is false for a tick that an idle period has left out. */
+  keep(tick: number, hasInputs: boolean): void {
+    const { inputs } = this.#sim
+    const row = this.#stamps.slotFor(tick)
+    this.#past.keep(tick)
+    const origins = this.#origins.slotFor(tick)
+    origins[0] = hasInputs ? Math.min(origins.length - 1, inputs.origins?.length ?? 0) : 0
+    for (let n = 0; n < origins[0]; n++) origins[1 + n] = inputs.origins?.[n] ?? 0
+    row.fill(-1)
+    for (let seat = 1; hasInputs && seat < this.#game.seatRows; seat++) {
+      for (let n = 0; n < STAMP_WIDTH; n++) row[seat * WIDTH + n] = inputs.stamps[seat * STAMP_WIDTH + n] ?? -1
+      row[seat * WIDTH + PRESSED] = inputs.hasPress(seat) ? 1 : 0
+    }
+    for (let seat = 1; seat < this.#game.seatRows; seat++)
+      row[seat * WIDTH + DRAWS_PAST] = inputs.drawsPast?.[seat] ?? 0
+  }
+
+  /**
+   * Composes the screen from which the player made its input for `tick`, and lists the events that are new on it. Returns
+   * false if the player had no snapshots then, or if they are no longer kept.
+   */
+  compose(screen: Screen, tick: number): boolean {
+    const truth = tick < screen.firstTick ? undefined : this.#past.find(tick)
+    const stamps = this.#stamps.find(tick)
+    if (truth === undefined || stamps === undefined) return false
+    const at = screen.seat * WIDTH
+    this.#screen = screen
+    this.#seen.level = this.#sim.world.level
+    this.#seen.physicsRevision = this.#sim.world.physicsRevision
+    if (!this.#see(tick, stamps[at + OLDER] ?? -1, stamps[at + NEWER] ?? -1, stamps[at + FRACTION] ?? 0)) {
+      let newest = tick
+      while (!this.#see(tick, newest, newest, 0)) if (tick - --newest > MAX_WINDOW_TICKS) return false
+    }
+    this.acts = stamps[at + PRESSED] === 1
+    this.#estimateOwnLag(screen)
+    if (stamps[at + DRAWS_PAST] === 1) this.#platforms.fill(0)
+    const played = stamps[at + DRAWS_PAST] === 1 ? this.#seen.ints : this.#carryRiders(tick)
+    if (typeof this.#predict === 'function') this.#present.load(truth)
+    this.#copySeats(truth)
+    screen.slides ??= new KillCamSmoothing(this.world, this.#sim.world, screen.seat)
+    for (let index = 0; index < this.#layout.types.length; index++)
+      this.#mergeTable(this.#layout.types[index] as TypePlan, truth, screen, tick)
+    this.world.level = this.#seen.level
+    screen.slides.pastTick = tick - this.viewLag / FRACTION_ONE
+    screen.slides.presentTick = tick - this.ownLag / FRACTION_ONE
+    screen.slides.finish(played, this.#drawnPresent(tick) ?? truth, truth)
+    this.#listEvents(screen, tick)
+    return true
+  }
+
+  #see(tick: number, older: number, newer: number, fraction: number): boolean {
+    if (older < 0 || !worldAtStamp(this.#source, older, newer, fraction, this.#seen)) return false
+    const beyond = older === newer ? fraction * FRACTION_ONE : fraction * (newer - older)
+    this.viewLag = Math.max(0, (tick - older) * FRACTION_ONE - beyond)
+    this.#seenStamp[OLDER] = older
+    this.#seenStamp[NEWER] = newer
+    this.#seenStamp[FRACTION] = fraction
+    return true
+  }
+
+  /** Moves riders with their platforms, as the screen did. Returns the world from before, which has their children's offsets. */
+  #carryRiders(tick: number): Int32Array {
+    const { riders } = this.#sim.world
+    if (riders === undefined) return this.#seen.ints
+    this.#played ??= new Int32Array(this.#game.worldInts)
+    copyWorld(this.#game, this.#seen.ints, this.#played)
+    riders.carryAll(this.#seen, this.#seenStamp, tick - this.ownLag / FRACTION_ONE, this.#platforms)
+    return this.#played
+  }
+
+  /**
+   * A screen draws its own entities somewhere within the tick before that of its next input. The view stamp shows how that
+   * varies from tick to tick, because the two moments of a display frame keep their distance.
+   */
+  #estimateOwnLag(screen: Screen): void {
+    const min = this.#game.inputDelayTicks * FRACTION_ONE
+    const lag = screen.gap < 0 ? min + FRACTION_ONE / 2 : this.viewLag - screen.gap
+    this.ownLag = Math.min(this.viewLag, min + FRACTION_ONE, Math.max(min, lag))
+    // The stamp of a press may be older, and says nothing about the next ones.
+    if (!this.acts) screen.gap = this.viewLag - this.ownLag
+  }
+
+  /** Returns a snapshot as the player's client had it. The next call does not overwrite it. */
+  #snapshotOf(tick: number): Int32Array | undefined {
+    const { seat, firstTick, viewer } = this.#screen as Screen
+    const truth = tick < firstTick ? undefined : this.#past.find(tick)
+    this.#turn = 1 - this.#turn
+    const snapshot = this.#snapshots[this.#turn] as Int32Array
+    if (truth === undefined) return undefined
+    if (this.#views === undefined) copyWorld(this.#game, truth, snapshot)
+    else if (viewer === undefined || !this.#views.fill(viewer.sent, tick, snapshot)) return undefined
+    // The codec sends by owners and teams as they are now. Values from before a change must not slip through.
+    for (let index = 0; index < this.#layout.types.length; index++)
+      hideSecrets(this.#game, this.#layout.types[index] as TypePlan, snapshot, seat)
+    return snapshot
+  }
+
+  #copySeats(truth: Int32Array): void {
+    const { seatBase, seatRows, teams } = this.#game
+    const { ints } = this.world
+    const present = seatBase + SEAT_PRESENT * seatRows
+    ints[HEADER_SEED] = truth[HEADER_SEED] ?? 0
+    for (let seat = 0; seat < seatRows; seat++) {
+      ints[present + seat] = truth[present + seat] ?? 0
+      if (teams !== undefined) ints[teams.base + seat] = teams.of(truth, seat)
+    }
+  }
+
+  /** Takes each entity of one type from the present if the client predicted it, or else from its snapshots. */
+  #mergeTable({ type, index, ids, owners }: TypePlan, present: Int32Array, screen: Screen, tick: number): void {
+    const seen = this.#seen.ints
+    const { ints } = this.world
+    const seenCount = seen[HEADER_COUNTS + index] ?? 0
+    const presentCount = present[HEADER_COUNTS + index] ?? 0
+    let to = 0
+    for (let old = 0, now = 0; (old < seenCount || now < presentCount) && to < type.max; ) {
+      const order =
+        old === seenCount ? 1 : now === presentCount ? -1 : (seen[ids + old] ?? 0) - (present[ids + now] ?? 0)
+      const row = order >= 0 ? now : old
+      const isPredicted =
+        this.#predict === 'own' || type.grid !== undefined
+          ? (order >= 0 ? present : seen)[owners + row] === screen.seat
+          : this.#predicts(order >= 0 ? this.#present : this.#seen, index, row, screen.seat)
+      if (order >= 0 && isPredicted) {
+        copyRow(type, present, now, ints, to)
+        const id = present[ids + now] ?? 0
+        this.#placeAsDrawn(type, id, tick, to)
+        if (present[owners + now] === screen.seat && id < FIRST_KEYED_ID) this.#placeAsShot(type, id, tick, to, screen)
+        screen.slides?.note(index, to++)
+      } else if (order <= 0 && !isPredicted) {
+        copyRow(type, seen, old, ints, to)
+        screen.slides?.note(index, to++, this.#platforms[type.base + old])
+      }
+      if (order >= 0) now++
+      if (order <= 0) old++
+    }
+    ints[HEADER_COUNTS + index] = to
+  }
+
+  #predicts(world: World, index: number, row: number, seat: number): boolean {
+    const predict = this.#predict
+    if (typeof predict !== 'function') return true
+    return predict(world.table(index).viewAt(row), seat, this.#present.byName, this.#seen.level)
+  }
+
+  /** The world at the moment of the screen's predicted entities. Only attachments need it. */
+  #drawnPresent(tick: number): Int32Array | undefined {
+    const newer = tick - Math.floor(this.ownLag / FRACTION_ONE)
+    const after = this.#past.find(newer)
+    const before = this.#past.find(newer - 1)
+    if (this.#game.attachments === undefined || after === undefined || before === undefined) return undefined
+    interpolate(this.#game, after, before, this.ownLag % FRACTION_ONE, this.#present)
+    return this.#present.ints
+  }
+
+  /** Moves the entity in the row `to` back to where the screen drew it. */
+  #placeAsDrawn(type: CompiledEntity, id: number, tick: number, to: number): void {
+    const wholeTicks = Math.floor(this.ownLag / FRACTION_ONE)
+    const after = this.#past.find(tick - wholeTicks)
+    const before = this.#past.find(tick - wholeTicks - 1)
+    if (after === undefined || before === undefined) return
+    const { ints } = this.world
+    const rowAfter = findRow(type, after, after[HEADER_COUNTS + type.index] ?? 0, id)
+    const rowBefore = findRow(type, before, before[HEADER_COUNTS + type.index] ?? 0, id)
+    if (rowAfter < 0 || rowBefore < 0 || teleportsOf(type, after, rowAfter) !== teleportsOf(type, ints, to)) return
+    lerpRow(type, after, rowAfter, before, rowBefore, this.ownLag % FRACTION_ONE, this.#mixed, 0)
+    const offsets = this.#drawnFields[type.index] as readonly number[]
+    for (let n = 0; n < offsets.length; n++) ints[(offsets[n] ?? 0) + to] = this.#mixed[offsets[n] ?? 0] ?? 0
+  }
+
+  /**
+   * If the entity in the row `to` has shot in this tick, its client has said where it drew it. That also corrects the estimate
+   * for the ticks that follow, so that the camera does not jerk with each shot.
+   */
+  #placeAsShot(type: CompiledEntity, id: number, tick: number, to: number, screen: Screen): void {
+    const origins = this.#origins.find(tick)
+    const before = this.#past.find(tick - 1)
+    const after = this.#past.find(tick)
+    if (origins === undefined || origins[0] === 0 || before === undefined || after === undefined) return
+    const { ints } = this.world
+    const key = originKey(type, ints, to)
+    const rowBefore = findRow(type, before, before[HEADER_COUNTS + type.index] ?? 0, id)
+    const rowAfter = findRow(type, after, after[HEADER_COUNTS + type.index] ?? 0, id)
+    const maxLag = (this.#game.inputDelayTicks + 2) * FRACTION_ONE
+    let longest = MIN_WAY
+    for (let at = 1; at < (origins[0] ?? 0); at += 2) {
+      const drawn = type.fields[(origins[at] ?? 0) - key]
+      if (drawn === undefined || !this.#drawnFields[type.index]?.includes(drawn.offset)) continue
+      const raw = origins[at + 1] ?? 0
+      ints[drawn.offset + to] = raw
+      const end = after[drawn.offset + rowAfter] ?? 0
+      const way = rowBefore < 0 || drawn.field.kind === 'float32' ? 0 : end - (before[drawn.offset + rowBefore] ?? 0)
+      if (Math.abs(way) < longest) continue
+      const lag = Math.round(((end - raw) * FRACTION_ONE) / way)
+      if (lag < 0 || lag > Math.min(maxLag, this.viewLag)) continue
+      longest = Math.abs(way)
+      this.ownLag = lag
+      screen.gap = this.viewLag - lag
+    }
+  }
+
+  /** A client plays the events of its own player at once, and the others when its screen shows their tick. */
+  #listEvents(screen: Screen, tick: number): void {
+    const decidedTo = screen.viewer?.heardTo ?? tick
+    const ownTo = Math.min(decidedTo, tick)
+    const otherTo = Math.min(decidedTo, this.#predict === 'all' ? tick : tick - Math.ceil(this.viewLag / FRACTION_ONE))
+    this.#eventCount = 0
+    this.#addEvents(screen, true, screen.ownEventsTo < 0 ? ownTo - 1 : screen.ownEventsTo, ownTo)
+    if (this.#eventCount > 0) this.acts = true
+    this.#addEvents(screen, false, screen.otherEventsTo < 0 ? otherTo : screen.otherEventsTo, otherTo)
+    screen.ownEventsTo = Math.max(screen.ownEventsTo, ownTo)
+    screen.otherEventsTo = Math.max(screen.otherEventsTo, otherTo)
+  }
+
+  #addEvents({ seat, firstTick, viewer }: Screen, areOwn: boolean, after: number, to: number): void {
+    const { events } = this.#past
+    for (let tick = Math.max(after + 1, to - MAX_WINDOW_TICKS, firstTick); tick <= to; tick++) {
+      for (let n = 0; n < events.count(tick) && this.#eventCount < this.#eventStarts.length; n++) {
+        const at = events.at(tick, n)
+        if ((seatOfKey(events.ints[at + EVENT_KEY] ?? 0) === seat) !== areOwn) continue
+        if (viewer === undefined || this.#interest?.events.wasHeard(viewer, tick, n))
+          this.#eventStarts[this.#eventCount++] = at
+      }
+    }
+  }
+
+  /** The codec asks for one tick only, which stands for the whole packet. */
+  count(): number {
+    return this.#eventCount
+  }
+
+  at(_tick: number, n: number): number {
+    return this.#eventStarts[n] ?? 0
+  }
+}
+
+/**
+ * Of an entity with a hitbox, only the place is drawn between two ticks. Its other fields are those after the tick, because
+ * a client turns its camera at once, and the tick has shot with that aim. A character has the parent that goes with its place.
+ */
+function drawnFieldsOf({ fields, hitbox }: CompiledEntity): number[] {
+  const place = hitbox && [hitbox.x, hitbox.y, hitbox.dimensions === 3 ? hitbox.z : '']
+  const isCharacter = fields.some(({ name }) => name === 'grounded')
+  return fields
+    .filter(({ field }) => field.visibility === 'public')
+    .filter(({ name, field }) => ('parent' in field ? isCharacter : field.smooth && (place?.includes(name) ?? true)))
+    .map(({ offset }) => offset)
+}
+
+/** Gives the fields that the player in `seat` does not get their initial values. */
+function hideSecrets({ teams }: CompiledGame, plan: TypePlan, snapshot: Int32Array, seat: number): void {
+  const { ownerFields, owners, teamFrom, index } = plan
+  const count = ownerFields.length === 0 ? 0 : (snapshot[HEADER_COUNTS + index] ?? 0)
+  for (let row = 0; row < count; row++) {
+    const owner = snapshot[owners + row] ?? 0
+    const hidden = owner === seat ? 0 : teams?.together(snapshot, seat, owner) ? teamFrom : ownerFields.length
+    for (let n = 0; n < hidden; n++) snapshot[(ownerFields[n]?.offset ?? 0) + row] = ownerFields[n]?.initial ?? 0
+  }
+}

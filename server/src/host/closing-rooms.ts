@@ -1,0 +1,107 @@
+/**
+ * Rooms that have ended, but whose effects or `async` functions still run, for example to save scores. A server that
+ * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound.
+ */
+import type { Log } from '../log/log-line.ts'
+import type { SideEffectQueue } from '../room/effects/side-effect-queue.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+
+type EndedEffects = Pick<SideEffectQueue, 'size' | 'bytes' | 'hurry' | 'makeWay' | 'giveUp' | 'leaveToStandbys'>
+
+interface UnfinishedRoom {
+  readonly id: string
+  readonly effects: EndedEffects
+  /** Undefined once all `async` functions are done, or have taken too long. */
+  hooks: { readonly running: number } | undefined
+  readonly hooksUntilMs: number
+}
+
+/** A stopping server waits this long, and for effects often longer. */
+export const MIN_WAIT_MS = 4_000
+const POLL_EVERY_MS = 20
+const HURRY_EVERY_MS = 1_000
+/** After this time, `async` functions of an ended room are not waited for any more. */
+const MAX_HOOKS_MS = 70_000
+/** For all ended rooms together. Above it, the effects of the oldest room are given up. */
+const MAX_EFFECTS = 16_384
+const MAX_EFFECT_BYTES = 67_108_864
+/** How many rooms the log names. */
+const MAX_NAMED = 10
+
+export class ClosingRooms {
+  /** The rooms that ended first come first. */
+  private readonly rooms = new Set<UnfinishedRoom>()
+  private readonly timer: TickTimer
+  private readonly log: Log
+
+  constructor(timer: TickTimer, log: Log) {
+    this.timer = timer
+    this.log = log
+  }
+
+  add({ id, hooks, effects }: Omit<UnfinishedRoom, 'hooksUntilMs'>): void {
+    this.rooms.add({ id, effects, hooks, hooksUntilMs: this.timer.nowMs() + MAX_HOOKS_MS })
+    this.forgetFinished()
+    this.keepWithinBounds()
+  }
+
+  get isEmpty(): boolean {
+    this.forgetFinished()
+    return this.rooms.size === 0
+  }
+
+  /** Call this when a player wants to join a room that has ended. In a cluster, its effects may still occupy the id. */
+  makeWay(id: string): void {
+    for (const room of this.rooms) if (room.id === id) room.effects.makeWay()
+  }
+
+  /** Resolves when all of them are done, at the latest after 4 s. Effects may take `effectsMs`, if that is longer. */
+  async finished(effectsMs = 0): Promise<void> {
+    const { timer, rooms } = this
+    const fromMs = timer.nowMs()
+    let hurryMs = fromMs
+    for (;;) {
+      this.forgetFinished()
+      if (rooms.size === 0) return
+      const nowMs = timer.nowMs()
+      const hasEffects = [...rooms].some(({ effects }) => effects.size > 0)
+      if (nowMs - fromMs >= Math.max(MIN_WAIT_MS, hasEffects ? effectsMs : 0)) return this.report()
+      if (nowMs >= hurryMs) {
+        for (const { effects } of rooms) effects.hurry()
+        hurryMs = nowMs + HURRY_EVERY_MS
+      }
+      await new Promise<void>((resolve) => timer.wakeAt(nowMs + POLL_EVERY_MS, resolve))
+    }
+  }
+
+  private forgetFinished(): void {
+    const nowMs = this.timer.nowMs()
+    for (const room of this.rooms) {
+      if (room.hooks?.running === 0 || nowMs >= room.hooksUntilMs) room.hooks = undefined
+      if (room.hooks === undefined && room.effects.size === 0) this.rooms.delete(room)
+    }
+  }
+
+  private keepWithinBounds(): void {
+    let [count, bytes] = [0, 0]
+    for (const { effects } of this.rooms) {
+      count += effects.size
+      bytes += effects.bytes
+    }
+    for (const { effects } of this.rooms) {
+      if (count <= MAX_EFFECTS && bytes <= MAX_EFFECT_BYTES) return
+      count -= effects.size
+      bytes -= effects.bytes
+      effects.giveUp('too many effects of ended rooms are unfinished')
+    }
+  }
+
+  private report(): void {
+    const waiting = [...this.rooms].filter(({ hooks }) => hooks !== undefined)
+    for (const { effects } of this.rooms) effects.leaveToStandbys()
+    if (waiting.length === 0) return
+    const names = waiting.slice(0, MAX_NAMED).map(({ id }) => id)
+    const message = `the server stops, but async functions of the rules still run for ${waiting.length} rooms, such as ${names.join(', ')}. What they have not saved yet may be lost. Save by room.effect, and give what they wait for a time limit below ${MIN_WAIT_MS / 1000} s.`
+    this.log({ level: 'error', event: 'work-unfinished', message })
+  }
+}

@@ -1,0 +1,248 @@
+/** Takes a client from its hello to its place: into a room, to the lobby, or on to another shard. */
+import { NetError, type NetErrorCode } from '@tickmesh/shared'
+import {
+  type ClientMessage,
+  type HelloMessage,
+  type Link,
+  type LobbyHello,
+  parseLobbyHello,
+} from '@tickmesh/shared/internal'
+import type { AdmissionGrant } from '../connections/admission-grant.ts'
+import type { RemoteRoom } from '../connections/room-directory.ts'
+import { sendEnd, travelReason } from '../room/connection/player-connection.ts'
+import type { Participant } from '../room/seats/participant.ts'
+import { DEFAULT_ROOM } from './default-room.ts'
+import type { HostedGame } from './hosted-games.ts'
+import { ServerBusyError } from './join-queue.ts'
+import { noLobby } from './lobby-gateway.ts'
+import type { PeerInfo } from './peer-info.ts'
+import { PreMigrationInputs } from './pre-migration-inputs.ts'
+import { roomOf } from './room-routing.ts'
+import type { Phase, SessionHost } from './session-state.ts'
+import { TransportSwitchDelay } from './transport-switch-delay.ts'
+import { versionMismatch } from './version-check.ts'
+
+/** What the entrance sets and calls on a client's session. */
+interface Session {
+  readonly info: PeerInfo
+  phase: Phase
+  closing: boolean
+  identity: unknown
+  hosted: HostedGame | undefined
+  send(message: object): void
+  drop(code: NetErrorCode, message: string): void
+  refuse(code: NetErrorCode, message: string): void
+  malformed(problem: string): void
+  failed(error: unknown, what: 'hello'): void
+}
+
+export const BAD_INPUT = 'an input cannot be decoded. Build client and server from the same game, or see PROTOCOL.md.'
+
+export class Handshake {
+  private readonly session: Session
+  private readonly host: SessionHost
+  private readonly link: Link
+  private readonly info: PeerInfo
+
+  constructor(session: Session, host: SessionHost, link: Link) {
+    this.session = session
+    this.host = host
+    this.link = link
+    this.info = session.info
+  }
+
+  receiveHello(message: ClientMessage): void {
+    if (message.t !== 'hello')
+      return this.session.refuse('MALFORMED', `"${message.t}" arrived before the hello. Send the hello first.`)
+    const { playsAt } = this.info
+    if (playsAt !== undefined) return this.redirect({ room: message.room ?? DEFAULT_ROOM, url: playsAt })
+    if (this.refusedVersion(message, message.prepare !== true)) return
+    const { games } = this.host
+    const { game, room = DEFAULT_ROOM, ticket } = message
+    this.session.hosted = games.named(game)
+    // A ticket names its room exactly.
+    this.orRefuse(() =>
+      this.checkHello(ticket === undefined ? { ...message, room: games.roomFor(game, room) } : message),
+    )
+  }
+
+  private checkHello(message: HelloMessage): void {
+    if (this.info.isBot === true) return this.enter(message, { isBot: true, botIndex: this.info.botIndex })
+    if (this.sentAfterTravel(message)) return
+    if (message.resume === undefined && this.refusedAsNew()) return
+    if (message.prepare === true) return this.prepare(message)
+    const { address = '', budget } = this.info
+    this.checkThen(
+      (signal) => this.host.admission.check(message, address, signal, budget),
+      (grant) => this.enter(message, grant),
+      // If only a ticket names the room, it has resumed when the seat was reserved.
+      roomOf(message) ?? '',
+    )
+  }
+
+  private refusedVersion(hello: HelloMessage | LobbyHello, orElsewhere: boolean): boolean {
+    const mismatch = versionMismatch(this.host, hello, orElsewhere)
+    if (mismatch !== undefined) this.session.refuse(mismatch.code, mismatch.message)
+    return mismatch !== undefined
+  }
+
+  /** Tells a returning player where it has travelled to, if it has. */
+  private sentAfterTravel({ resume }: HelloMessage): boolean {
+    const to = resume === undefined ? undefined : this.host.travels.destinationOf(resume)
+    if (to === undefined) return false
+    this.session.closing = true
+    sendEnd(this.link, 'refused', travelReason(to))
+    return true
+  }
+
+  /** Runs a check, then `enter` with its result, unless the client has disconnected meanwhile. */
+  private checkThen(
+    check: (signal: () => AbortSignal) => AdmissionGrant | Promise<AdmissionGrant>,
+    enter: (grant: AdmissionGrant) => void,
+    room?: string,
+  ): void {
+    const abort = new AbortController()
+    this.session.phase = { name: 'checked', abort }
+    this.orRefuse(() => {
+      const run = () => {
+        if (this.session.closing) throw new NetError('LEFT', 'the client left while it waited for the rooms.')
+        return check(() => abort.signal)
+      }
+      const checked = this.host.keeper?.ready(room)?.then(run) ?? run()
+      if (!(checked instanceof Promise)) return enter(checked)
+      checked.then(
+        (grant) => this.orRefuse(() => enter(grant)),
+        (error: unknown) =>
+          this.orRefuse(() => {
+            throw error
+          }),
+      )
+    })
+  }
+
+  /** The connection guard has logged and counted this refusal. */
+  private refusedAsNew(): boolean {
+    const refusal = this.info.refuseNew?.()
+    if (refusal !== undefined) this.session.drop(refusal.code, refusal.message)
+    return refusal !== undefined
+  }
+
+  /** Registers a player who connects before its room has moved to this shard. Its resume token proves who it is. */
+  private prepare(hello: HelloMessage): void {
+    const takeBack = this.host.admission.prepare(hello, this.info.address ?? '', {
+      enter: () => this.enterEarly(hello, inputs),
+      sendAway: ({ code, message }) => this.session.drop(code, message),
+      hasInputs: () => inputs.messages.length > 0,
+    })
+    const inputs = new PreMigrationInputs(takeBack, this.host.clock.nowMs())
+    this.session.phase = { name: 'early', inputs }
+    this.info.admitted?.()
+    this.session.send({ t: 'ready' })
+  }
+
+  /** Gives the player its seat, now that its room runs here, and applies the inputs that arrived early. */
+  private enterEarly(hello: HelloMessage, { messages }: PreMigrationInputs): void {
+    this.session.phase = { name: 'new' }
+    this.orRefuse(() => {
+      if (this.sentAfterTravel(hello)) return
+      const participant = this.admit(hello, {})
+      participant.player.input.receivedAtMs = this.host.clock.nowMs()
+      for (const bytes of messages)
+        if (!participant.receiveInput(bytes)) return this.session.refuse('MALFORMED', BAD_INPUT)
+    })
+  }
+
+  /** Handles the hello of a client that opens the lobby. From then on the lobby gets all its messages. */
+  receiveLobbyHello(value: unknown): void {
+    const parsed = parseLobbyHello(value)
+    if (!parsed.ok) return this.session.malformed(parsed.problem)
+    const hello = parsed.message
+    if (this.refusedVersion(hello, true)) return
+    if (this.refusedAsNew()) return
+    const { admission, lobby, clock } = this.host
+    const { address = '', budget } = this.info
+    const enter = (grant: AdmissionGrant): void => {
+      if (lobby === undefined) throw noLobby()
+      this.identified(grant)
+      const proxy = lobby.enter(hello, this.link, grant.identity, {
+        address,
+        refuse: (code, message) => this.session.refuse(code, message),
+        left: () => this.session.drop('LEFT', 'The client left the lobby.'),
+        refuseIfFull: () => admission.joinQueue.refuseIfAllFull(),
+        opens: () => budget?.takeRoom(clock.nowMs()),
+        opensNone: () => budget?.returnRoom(),
+        replaced: () => this.session.drop('REPLACED', 'This client uses the lobby over a newer connection.'),
+      })
+      // The lobby drops a client at once if its first lists are more than it can read.
+      if (this.session.closing) return proxy.close({ code: 'TOO_SLOW', message: '' })
+      this.session.phase = { name: 'proxied', proxy }
+      this.info.admitted?.()
+    }
+    this.checkThen((signal) => admission.checkVisitor(hello, address, signal), enter)
+  }
+
+  private enter(hello: HelloMessage, grant: AdmissionGrant, mayWait = true): void {
+    if (this.sentAfterTravel(hello)) return
+    if (grant.elsewhere !== undefined) return this.goElsewhere(hello, grant.elsewhere)
+    if (this.refusedVersion(hello, false)) return
+    this.identified(grant)
+    try {
+      this.admit(hello, grant)
+    } catch (error) {
+      if (!(error instanceof TransportSwitchDelay && mayWait)) throw error
+      return error.wait(hello.heard ?? 0, (heard) => this.orRefuse(() => this.enter({ ...hello, heard }, grant, false)))
+    }
+    this.info.admitted?.()
+  }
+
+  private admit(hello: HelloMessage, grant: AdmissionGrant): Participant {
+    const participant = this.host.admission.admit(hello, this.link, grant, this.info.budget)
+    participant.player.connection.client.address = this.info.address
+    this.session.phase = { name: 'playing', participant }
+    return participant
+  }
+
+  private identified({ identity, guest }: AdmissionGrant): void {
+    // A ban may have come while the client waited for its room.
+    this.host.admission.bans.refuse(identity)
+    this.session.identity = identity
+    if (guest !== undefined) this.session.send({ t: 'guest', secret: guest })
+  }
+
+  private goElsewhere(hello: HelloMessage, place: RemoteRoom): void {
+    const { address = '', carried = false } = this.info
+    const proxy = this.host.directory?.carry(hello, this.link, place, { address, carried })
+    const { room, url, epoch, shard } = place
+    // Only another shard needs the id, to pass the client on to the right shard.
+    if (proxy === undefined) return this.redirect({ room, url, epoch, ...(carried && shard ? { shard } : {}) })
+    this.info.admitted?.()
+    this.session.phase = { name: 'proxied', proxy }
+  }
+
+  private redirect(to: Pick<RemoteRoom, 'room' | 'url'> & Partial<RemoteRoom>): void {
+    this.info.admitted?.()
+    this.session.closing = true
+    this.session.send({ t: 'moved', ...to })
+    this.link.close({ code: 'MOVED', message: `the room "${to.room}" now runs at ${to.url}. Connect there.` })
+  }
+
+  private turnAway({ reason, retryAfterMs }: ServerBusyError): void {
+    this.session.closing = true
+    this.session.send({ t: 'refused', ...reason, retryAfterMs })
+    this.link.close(reason)
+  }
+
+  /** A NetError is sent to the client. Any other error is a bug of the server, and is logged. */
+  private orRefuse(run: () => void): void {
+    if (this.session.closing) return
+    try {
+      run()
+    } catch (error) {
+      // Bots try again and again, so a refused bot is nothing to report.
+      if (error instanceof NetError && this.info.isBot === true) this.session.drop(error.code, error.text)
+      else if (error instanceof ServerBusyError) this.turnAway(error)
+      else if (error instanceof NetError) this.session.refuse(error.code, error.text)
+      else this.session.failed(error, 'hello')
+    }
+  }
+}

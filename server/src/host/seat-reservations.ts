@@ -1,0 +1,173 @@
+/** Reserves seats, and issues the tickets with which players take them. */
+
+import { NetError } from '@tickmesh/shared'
+import { versionsCompatible, versionText } from '@tickmesh/shared/internal'
+import { MAX_TICKET_MS } from '#tickets'
+import { checkRoomId } from '../connections/check-room-id.ts'
+import type { Tickets } from '../connections/tickets.ts'
+import type { ServerRoom } from '../features/server-room.ts'
+import { noSeat } from '../room/seats/seat-allocator.ts'
+import { randomId } from '../store/random-id.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+import { takeSeatOfBot } from './bot-seats.ts'
+import type { JoinQueue } from './join-queue.ts'
+import type { RoomRunner } from './room-runner.ts'
+
+export interface Reserve {
+  readonly room: string
+  /** Plain data that the game's server code gets as `player.identity`. */
+  readonly identity?: unknown
+  /** How long the seat is kept and the ticket is valid, in ms; 60,000 by default, 300,000 at most. */
+  readonly ms?: number
+}
+
+export interface ReservedSeats {
+  /** One ticket for each player, in the same order. */
+  readonly tickets: readonly string[]
+  /** How many players the room takes. Left out while its `onCreate` may still set that. */
+  readonly seats?: number
+}
+
+interface Terms {
+  readonly ms: number | undefined
+  readonly skipsLine?: boolean
+}
+
+interface ReservationParts {
+  /** Finds or creates the room, or throws a NetError. */
+  open(id: string, version?: string): ServerRoom
+  readonly rooms: Pick<RoomRunner, 'roomNamed' | 'refuseIfStopping' | 'lease'>
+  readonly tickets: Tickets | undefined
+}
+
+interface ReservationOptions {
+  readonly timer: TickTimer
+  readonly entropy: () => number
+  readonly joinQueue: Pick<JoinQueue, 'turn'>
+}
+
+/** As long as a client tries to reach its destination. */
+const TRAVEL_SEAT_MS = 30_000
+const USUAL_RESERVATION_MS = 60_000
+/**
+ * How long a reservation waits for an `async` `onCreate` to set the number of seats. Other shards wait 5 s for the
+ * answer, and quick match may have to ask a second room.
+ */
+const AWAIT_SEATS_MS = 3_000
+const POLL_EVERY_MS = 20
+
+export class SeatReservations {
+  private readonly parts: ReservationParts
+  private readonly options: ReservationOptions
+
+  constructor(parts: ReservationParts, options: ReservationOptions) {
+    this.parts = parts
+    this.options = options
+  }
+
+  /** Reserves a seat for each identity, or for none. Without identities, it only tells the number of seats. */
+  async reserve(
+    id: string,
+    identities: readonly unknown[],
+    { ms = USUAL_RESERVATION_MS, skipsLine = false }: Terms,
+  ): Promise<ReservedSeats> {
+    const { tickets } = this.parts
+    if (tickets === undefined && identities.length > 0) {
+      throw new NetError(
+        'BAD_STATE',
+        'a seat cannot be reserved, because this server accepts no tickets.',
+        'Set the server option "tickets" with an audience and keys.',
+      )
+    }
+    checkRoomId(id)
+    if (!(ms > 0 && ms <= MAX_TICKET_MS)) {
+      throw new NetError('BAD_ARGUMENT', `a seat cannot be reserved for ${ms} ms.`, `Use 1 to ${MAX_TICKET_MS} ms.`)
+    }
+    this.refuseIfClosed()
+    // The players of a ranked match were promised their seats, and would lose rating without them.
+    const areNew = identities.length > 0 && this.parts.rooms.roomNamed(id)?.ranked === undefined
+    const turn = areNew ? this.options.joinQueue.turn({ count: identities.length, skipsLine }) : undefined
+    if (turn !== undefined) await turn
+    this.refuseIfClosed()
+    const room = this.parts.open(id)
+    const { ranked } = room
+    for (const identity of identities) ranked?.refuseStranger(identity)
+    // Every room has a first seat.
+    const isFirst = identities.length === 1 && room.seats.free.taken === 0
+    if (room.lifecycle.awaitsSeats && !isFirst) await this.awaitSeats(room)
+    const known = room.lifecycle.awaitsSeats ? {} : { seats: room.match.seats }
+    if (tickets === undefined || identities.length === 0) return { tickets: [], ...known }
+    const ticketIds = identities.map(() => randomId(this.options.entropy))
+    try {
+      // A roster keeps its seats by itself. With reservations, a player who asks twice would take another's seat.
+      const seats = ranked === undefined ? this.take(room, ticketIds, ms).map((seat) => ({ seat })) : []
+      const issuing = ticketIds.map((ticketId, at) =>
+        tickets.issue({ room: id, identity: identities[at], ms, ...seats[at], id: ticketId }),
+      )
+      return { tickets: await Promise.all(issuing), ...known }
+    } catch (error) {
+      room.time.handle.wake()
+      for (const ticketId of ticketIds) room.seats.free.release(ticketId)
+      throw error
+    }
+  }
+
+  /**
+   * Reserves a seat for each of these travellers who has none yet, as far as seats are free. Returns false if the room
+   * does not run here.
+   */
+  hold(id: string, version: string, travelIds: readonly string[]): boolean {
+    const room = this.parts.rooms.roomNamed(id)
+    // The next shard of a room that has stopped for a migration would not learn of the seats.
+    if (room === undefined || room.time.state === 'stopped') return false
+    const { seats, match } = room
+    if (room.ranked !== undefined || !versionsCompatible(versionText(match.game.schemaHash), version)) return true
+    for (const travelId of travelIds) {
+      const hasSeat = seats.free.has(travelId) || seats.players.some(({ who }) => who.travelId === travelId)
+      if (!hasSeat && takeSeatOfBot(seats)) this.take(room, [travelId], TRAVEL_SEAT_MS)
+    }
+    return true
+  }
+
+  /** Like `hold`, but creates the room if needed. Throws a NetError. */
+  openAndHold(id: string, version: string, travelIds: readonly string[]): void {
+    this.refuseIfClosed()
+    this.parts.open(id, version)
+    if (!this.hold(id, version, travelIds))
+      throw new NetError('NOT_READY', `the room "${id}" moves.`, 'Try again in a second.')
+  }
+
+  private refuseIfClosed(): void {
+    this.parts.rooms.refuseIfStopping(true)
+    this.parts.rooms.lease.refuseIfFrozen()
+  }
+
+  private async awaitSeats(room: ServerRoom): Promise<void> {
+    const { timer } = this.options
+    const untilMs = timer.nowMs() + AWAIT_SEATS_MS
+    while (room.lifecycle.awaitsSeats && !room.match.isOver && timer.nowMs() < untilMs)
+      await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + POLL_EVERY_MS, resolve))
+    this.refuseIfClosed()
+    if (this.parts.rooms.roomNamed(room.id) === room) return
+    throw new NetError(
+      'NOT_READY',
+      `the room "${room.id}" ended or moved while it was created.`,
+      'Try again in a second.',
+    )
+  }
+
+  /** Returns the number of a seat for each ticket. */
+  private take({ id, seats, match, time }: ServerRoom, ticketIds: readonly string[], ms: number): number[] {
+    const free = seats.free.freeForPeople
+    if (free > 0 && free < ticketIds.length) {
+      const problem = `${ticketIds.length} players want to stay together, but the room "${id}" has ${free} free seats.`
+      throw new NetError('ROOM_FULL', problem, 'Split the group, or choose a larger room.')
+    }
+    const untilMs = this.options.timer.nowMs() + ms
+    return ticketIds.map((ticketId) => {
+      if (!takeSeatOfBot(seats)) throw noSeat(id, match.seats)
+      time.handle.wake()
+      return seats.free.reserve(ticketId, untilMs)
+    })
+  }
+}

@@ -1,0 +1,156 @@
+/**
+ * Watches what the steps of a room read, for `GlobalEntityRelevancy` and, in development, for `HiddenReadDetector`. Both compute a tick
+ * again for one player, which takes time. So the players take turns.
+ */
+import { FULL_TEXTS, type Simulation } from '@tickmesh/shared/internal'
+import type { Log } from '../../log/log-line.ts'
+import { ClientInterest } from '../client-interest.ts'
+import type { Interest } from '../interest.ts'
+import { VisibleSetFinder } from '../visible-set-finder.ts'
+import { farFrom } from './far-entities.ts'
+import type { GlobalEntityRelevancy, Reader } from './global-entity-relevancy.ts'
+import { HiddenReadDetector } from './hidden-read-detector.ts'
+import { PredictionDryRun } from './prediction-dry-run.ts'
+import type { Sight } from './unreplicated-state.ts'
+import { WorldReadTracker } from './world-read-tracker.ts'
+
+/** Development examines at most this many players in a tick. */
+const MAX_EXAMINED = 4
+/** Once in this many ticks, one player is tried again whose client did not need the state of the room. */
+const RETRY_TICKS = 4
+const NOTHING_SEEN = new Int32Array(0)
+
+interface Player extends Reader {
+  readonly seated: boolean
+}
+
+interface WatchOptions {
+  readonly id: string
+  readonly log: Log
+  readonly development: boolean
+}
+
+/** Returns undefined if there is nothing to watch. `room` returns the `room` object of the game's server code. */
+export function monitorStepReads(
+  sim: Simulation,
+  interest: Interest | undefined,
+  room: () => object,
+  { id, log, development }: WatchOptions,
+): StepReadMonitor | undefined {
+  const warn = (event: string, message: string) => log({ level: 'warn', event, message, room: id })
+  const check = FULL_TEXTS && development ? new HiddenReadDetector(sim.game, interest?.setup, warn) : undefined
+  const types = [...(interest?.roomState?.types ?? []), ...(check?.types ?? [])]
+  if (types.length === 0 && !check?.guesses.secrets.length) return undefined
+  const sightOf = check && sightFinder(sim, interest, room)
+  return new StepReadMonitor(
+    sim,
+    new WorldReadTracker(sim, types, check?.targets ?? []),
+    interest?.roomState,
+    check && sightOf && { check, sightOf },
+  )
+}
+
+interface Development {
+  readonly check: HiddenReadDetector
+  /** Returns what each of the players sees of the world as it is now. */
+  sightOf(players: readonly Reader[]): Sight[]
+}
+
+/** Snapshots may still wait to be sent, so this must not use the finder that makes them. */
+function sightFinder(
+  { world }: Simulation,
+  interest: Interest | undefined,
+  room: () => object,
+): Development['sightOf'] {
+  if (interest === undefined) return (players) => players.map(({ seat }) => ({ seat, seen: NOTHING_SEEN }))
+  const finder = new VisibleSetFinder(interest.setup, world, room, () => {}, interest.roomState)
+  const viewers = new WeakMap<object, ClientInterest>()
+  const sightOf = ({ seat, forRules }: Reader): Sight => {
+    const viewer = viewers.get(forRules) ?? new ClientInterest(interest.setup, seat, forRules, 0)
+    viewers.set(forRules, viewer)
+    finder.find(viewer, undefined)
+    return { seat, seen: finder.seen.slice(), isFar: farFrom(finder.centres, interest.setup) }
+  }
+  return (players) => {
+    try {
+      finder.begin()
+      return players.map(sightOf)
+    } catch {
+      // The game's functions of interest may rely on what the rest of the tick does.
+      return []
+    }
+  }
+}
+
+export class StepReadMonitor {
+  private readonly sim: Simulation
+  private readonly reads: WorldReadTracker
+  private readonly globalEntityRelevancy: GlobalEntityRelevancy | undefined
+  private readonly development: Development | undefined
+  private readonly predictionDryRun: PredictionDryRun
+  private isKept = false
+  private turn = 0
+  /** The players that development examines in this tick. */
+  private sights: readonly Sight[] = []
+
+  constructor(
+    sim: Simulation,
+    reads: WorldReadTracker,
+    globalEntityRelevancy?: GlobalEntityRelevancy,
+    development?: Development,
+  ) {
+    this.sim = sim
+    this.reads = reads
+    this.globalEntityRelevancy = globalEntityRelevancy
+    this.development = development
+    this.predictionDryRun = new PredictionDryRun(sim)
+  }
+
+  /** Call this when the world is settled and the inputs are set. */
+  beforeSteps(players: readonly Player[]): void {
+    const { globalEntityRelevancy, development, sim } = this
+    this.turn = this.turn + 1 < players.length ? this.turn + 1 : 0
+    this.isKept = development !== undefined
+    for (let i = 0; i < players.length && !this.isKept; i++)
+      this.isKept = globalEntityRelevancy?.isLacking(players[i] as Player, sim.world.ints) === true
+    if (!this.isKept) return
+    this.reads.clear()
+    this.predictionDryRun.keepWorld()
+    if (development !== undefined) this.sights = development.sightOf(this.choose(players))
+  }
+
+  /** Call this before the snapshots of the tick are sent. */
+  afterSteps(players: readonly Player[]): void {
+    const { globalEntityRelevancy, reads, predictionDryRun, sights } = this
+    if (!this.isKept) return
+    const retried = this.retried(players)
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i] as Player
+      if (!player.seated) continue
+      let sight: Sight | undefined
+      for (let n = 0; n < sights.length; n++) if (sights[n]?.seat === player.seat) sight = sights[n]
+      const again = i === retried || sight !== undefined
+      if (globalEntityRelevancy?.learn(player, reads, predictionDryRun, again) === true) continue
+      if (sight !== undefined) this.development?.check.examine(sight, reads, predictionDryRun, i === this.turn)
+    }
+    if (sights[0] !== undefined) this.development?.check.guesses.examine(sights[0], predictionDryRun)
+  }
+
+  /** Returns the index of the player whose turn it is, else of a player who presses a button, else -1. */
+  private retried(players: readonly Player[]): number {
+    const { world, inputs } = this.sim
+    if (world.tick % RETRY_TICKS === 0) return (world.tick / RETRY_TICKS) % players.length
+    for (let n = 0; n < players.length; n++) {
+      const i = (this.turn + n) % players.length
+      if (inputs.hasPress(players[i]?.seat ?? 0)) return i
+    }
+    return -1
+  }
+
+  /** The player whose turn it is comes first. Then come those who press a button, because that is rare. */
+  private choose(players: readonly Player[]): readonly Player[] {
+    const inTurn = [...players.slice(this.turn), ...players.slice(0, this.turn)].filter(({ seated }) => seated)
+    const pressing = inTurn.filter(({ seat }) => this.sim.inputs.hasPress(seat))
+    return [...new Set([...inTurn.slice(0, 1), ...pressing, ...inTurn])].slice(0, MAX_EXAMINED)
+  }
+}

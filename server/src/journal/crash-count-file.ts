@@ -1,0 +1,66 @@
+/**
+ * The file `server` in a journal folder. Its first line is `<volume> <crashes> <room>`. Its second is `?<suspect>`, or
+ * empty. Anything after that is left over from a longer note.
+ */
+import { randomUUID } from 'node:crypto'
+import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
+import { join } from 'node:path'
+import type { TickTimer } from '../tick/tick-timer.ts'
+import { CrashLoopGuard, type CrashNote } from './crash-loop-guard.ts'
+import { crashReporter } from './crash-reporter.ts'
+
+export function parseServerFile(text: string): CrashNote & { readonly volume: string | undefined } {
+  const [, volume, crashes = 0, room, suspect] = /^(\S+) (\d+) (\S+)?\n(?:\?(\S+)\n)?/.exec(text) ?? []
+  return { volume, crashes: Number(crashes), room, suspect }
+}
+
+/** The note in another server's folder. */
+export function crashNoteIn(dir: string): CrashNote {
+  try {
+    return parseServerFile(readFileSync(join(dir, 'server'), 'utf8'))
+  } catch {
+    // Its journals cannot be read either, which is logged.
+    return { crashes: 0 }
+  }
+}
+
+export class CrashCountFile {
+  readonly path: string
+  #file: number | undefined
+  #guard: CrashLoopGuard | undefined
+  readonly #lines = new WeakMap<CrashNote, Uint8Array>()
+
+  /** Throws if the file cannot be opened. */
+  constructor(dir: string) {
+    mkdirSync(dir, { recursive: true, mode: 0o700 })
+    this.path = join(dir, 'server')
+    this.#file = openSync(this.path, constants.O_RDWR | constants.O_CREAT, 0o600)
+  }
+
+  /** Call this once, when no other server can write the file. */
+  read(timer: TickTimer): { readonly volume: string; readonly crashes: CrashLoopGuard } {
+    const { volume = randomUUID(), ...found } = parseServerFile(readFileSync(this.path, 'utf8'))
+    this.#write(volume, found)
+    this.#guard = new CrashLoopGuard(found, (note) => this.#write(volume, note), timer, crashReporter)
+    return { volume, crashes: this.#guard }
+  }
+
+  /** Each note overwrites the last in place, so it needs no more disk space. */
+  #write(volume: string, note: CrashNote): void {
+    const known = this.#lines.get(note)
+    const line =
+      known ?? Buffer.from(`${volume} ${note.crashes} ${note.room ?? ''}\n${note.suspect ? `?${note.suspect}` : ''}\n`)
+    if (known === undefined) this.#lines.set(note, line)
+    try {
+      if (this.#file !== undefined) writeSync(this.#file, line, 0, line.length, 0)
+    } catch {
+      // The journals fail on this disk, too, and log the cause.
+    }
+  }
+
+  close(): void {
+    this.#guard?.close()
+    if (this.#file !== undefined) closeSync(this.#file)
+    this.#file = undefined
+  }
+}

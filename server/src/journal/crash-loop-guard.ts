@@ -1,0 +1,137 @@
+/**
+ * Prevents a crash loop. If a room's code makes the process exit or hang, a note on disk names that room, and the next
+ * process drops it. If no room is to blame for several crashes in a row, it drops all.
+ *
+ * A kill or a native crash leaves no time for a note. So after a crash, the server is on probation: it notes in advance
+ * which room's code runs. A kill from outside can hit any room, so a room is only a suspect until it is hit twice in a row.
+ * A shard is also on probation when it takes over a room, because that room may have crashed its last shard.
+ */
+
+import { RESTART_MS } from '../host/restart-api.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+import type { CrashMonitor } from './resume-journal.ts'
+
+/** What the next process reads. `crashes` counts this process, as if it had crashed already. */
+export interface CrashNote {
+  readonly crashes: number
+  /** The room that must not resume. */
+  readonly room?: string | undefined
+  readonly suspect?: string | undefined
+}
+
+/** Sees from inside how the process ends. */
+export interface CrashReporter extends Pick<CrashMonitor, 'running'> {
+  /** `blame` gets the room that ends the process, and undefined if it recovers. Returns a function that ends the watch. */
+  watch(blame: (room: string | undefined) => void): () => void
+  /** Also follows rooms into their promises and callbacks, for some minutes. */
+  trace(): void
+}
+
+const PROBATION_MS = 10_000
+const BLAMED = 'the server crashed or hung while this room ran'
+/** The supervisor restarts a hung sibling within this time. The new process then refuses the room. */
+export const SIBLING_MS = 60_000
+/** A shard that runs this long after a takeover is in no crash loop. Otherwise a series of kills would end all matches. */
+const TAKEOVER_MS = 2_000
+const MAX_CRASHES = 5
+/** Rooms that arrive later are not those of the previous process, even if one has the same id. */
+const BLAME_MS = RESTART_MS + 60_000
+
+export class CrashLoopGuard implements CrashMonitor {
+  readonly #write: (note: CrashNote) => void
+  readonly #timer: TickTimer
+  readonly #witness: CrashReporter | undefined
+  readonly #blameUntilMs: number
+  /** One note for each room, so that ticks allocate none. */
+  readonly #notes = new Map<string | undefined, CrashNote>()
+  #found: CrashNote
+  #crashes = 0
+  #inherited: { readonly room: string; readonly untilMs: number } | undefined
+  #blamed: string | undefined
+  #cancel = () => {}
+  #unwatch: (() => void) | undefined
+
+  constructor(found: CrashNote, write: (note: CrashNote) => void, timer: TickTimer, witness?: CrashReporter) {
+    this.#found = found
+    this.#write = write
+    this.#timer = timer
+    this.#witness = witness
+    this.#blameUntilMs = timer.nowMs() + BLAME_MS
+  }
+
+  /** Whether the previous process has crashed while it ran the rooms. False after `stop`. */
+  get followsCrash(): boolean {
+    return this.#found.crashes > 0
+  }
+
+  start(): void {
+    if (this.#crashes > 0) return
+    this.#unwatch = this.#witness?.watch((room) => this.#blame(room))
+    const { crashes, room } = this.#found
+    this.#set((room === undefined && crashes < MAX_CRASHES ? crashes : 1) + 1)
+  }
+
+  /** The probation lasts from the last room that resumes. */
+  resumes(id: string, hasCrashed = false): string | undefined {
+    this.start()
+    this.#set(Math.max(this.#crashes, hasCrashed ? 2 : 1))
+    if (hasCrashed && this.#crashes > 2) {
+      this.#cancel()
+      this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + TAKEOVER_MS, () => this.#set(2))
+    }
+    if (this.#inherited?.room === id && this.#timer.nowMs() < this.#inherited.untilMs) return BLAMED
+    if (this.#timer.nowMs() > this.#blameUntilMs) return undefined
+    const { crashes, room } = this.#found
+    if (room !== undefined) return room === id ? BLAMED : undefined
+    return crashes >= MAX_CRASHES ? `the server crashed ${crashes} times in a row` : undefined
+  }
+
+  /** Takes over the note of a sibling that has died or hangs, because this shard may get its rooms. */
+  inherit({ room, suspect }: CrashNote): void {
+    if (room !== undefined) this.#inherited = { room, untilMs: this.#timer.nowMs() + SIBLING_MS }
+    this.#found = { ...this.#found, suspect }
+    this.#notes.clear()
+  }
+
+  running(room?: string): void {
+    this.#witness?.running(room)
+    if (this.#crashes <= 1) return
+    this.#blamed = undefined
+    const known = this.#notes.get(room)
+    const note = known ?? this.#noteFor(room)
+    if (known === undefined) this.#notes.set(room, note)
+    this.#write(note)
+  }
+
+  stop(): void {
+    this.#found = { crashes: 0 }
+    this.#set(0)
+    this.close()
+  }
+
+  /** Ends the watch of the process, and leaves the note as it is. */
+  close(): void {
+    this.#unwatch?.()
+  }
+
+  #noteFor(room: string | undefined): CrashNote {
+    const crashes = this.#crashes
+    // To drop one room on a suspicion is better than to drop all.
+    return room === this.#found.suspect || crashes >= MAX_CRASHES ? { crashes, room } : { crashes, suspect: room }
+  }
+
+  #blame(room: string | undefined): void {
+    if (room !== this.#blamed) this.#write({ crashes: this.#crashes, room })
+    this.#blamed = room
+  }
+
+  #set(crashes: number): void {
+    this.#cancel()
+    if (crashes > 1) this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + PROBATION_MS, () => this.#set(1))
+    if (crashes === this.#crashes) return
+    if (crashes > 1) this.#witness?.trace()
+    this.#crashes = crashes
+    this.#notes.clear()
+    this.#write({ crashes })
+  }
+}

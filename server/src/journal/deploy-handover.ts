@@ -1,0 +1,244 @@
+/**
+ * Lets one server of a deployment run all its rooms, while a host runs two side by side. A record in the database names
+ * that server, the holder, and changes only by compare and swap.
+ *
+ * The rooms follow the clients. A server asks for them when a client reaches it, and not when it starts, because the
+ * host may not route to it yet, or ever. The holder acknowledges at once, stops its rooms, stores them in parts, and
+ * makes the asker the holder. A holder that does not acknowledge counts as dead.
+ */
+import { isRecord, parseJson } from '@tickmesh/shared/internal'
+import { pause } from '../host/quiesce-rooms.ts'
+import type { Requests } from '../store/database.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+
+export interface ServerName {
+  /** Stays the same across restarts on one volume. The volume's lock proves that the earlier process has ended. */
+  readonly volume: string
+  readonly startedMs: number
+}
+
+interface HandoverRecord {
+  /** Grows with each change, so that a late request never matches. */
+  readonly serial: number
+  readonly holder: ServerName
+  readonly wantedBy?: ServerName | undefined
+  /** A holder that is `leaving` stores its rooms now. Once it is `free`, any server may take them. */
+  readonly state?: 'leaving' | 'free' | undefined
+  /** The id of the latest stored rooms. Their server learns from it that a swap without an answer has worked. */
+  readonly stored?: string | undefined
+  /** How many parts wait for the holder. It is set, if only to 0, whenever the holder's own journals are out of date. */
+  readonly parts?: number | undefined
+  /** Parts that the holder has fetched. They stay until it has proved itself, in case it dies together with its disk. */
+  readonly spare?: { readonly parts: number; readonly startedMs: number } | undefined
+}
+
+type Read = Partial<HandoverRecord> & { readonly text: string }
+
+/** The holder looks at the record four times a second, so it has this long to acknowledge on a quick database. */
+const ACKNOWLEDGE_MS = 2_000
+/** On a slow one, it also gets this many times the asker's slowest request. */
+const ROUND_TRIPS = 6
+/** The most that an asker waits for a sign of life, such as after an acknowledgement. */
+const SILENT_MS = 8_000
+const HEARTBEAT_MS = 2_000
+const ASK_MS = 50
+const RETRY_MS = 250
+/** Each request has 3 s, so a part must be small enough for a slow connection. */
+const PART_LENGTH = 65_536
+/** One of the usual four connections stays free for the record. */
+const PARTS_AT_ONCE = 3
+
+/** Whether to repeat a request that has failed. */
+export type Persists = () => boolean
+
+/** All methods reject with NOT_READY while the database is away, and may then be called again. */
+export class DeployHandover {
+  readonly #database: Requests
+  readonly #timer: TickTimer
+  readonly #name: string
+  readonly #own: ServerName
+
+  #releases = 0
+  /** Whether a server on this volume was the last to run the rooms. */
+  #wasLast = false
+  #failedMs = Number.NEGATIVE_INFINITY
+  #acknowledgedMs = Number.NEGATIVE_INFINITY
+
+  constructor(database: Requests, timer: TickTimer, name: string, own: ServerName) {
+    this.#database = database
+    this.#timer = timer
+    this.#name = name
+    this.#own = own
+  }
+
+  /**
+   * Makes this server the holder. It waits for the present holder only while it `mayAsk`. The rooms are `seized` if that
+   * holder counts as dead, and has stored none.
+   */
+  async acquire(mayAsk: () => boolean): Promise<'acquired' | 'seized' | 'refused'> {
+    const timer = this.#timer
+    let asked: { readonly text: string; readonly ms: number } | undefined
+    let slowestMs = 0
+    const timed = async (request: Promise<Read>): Promise<Read> => {
+      const fromMs = timer.nowMs()
+      const answer = await request
+      slowestMs = Math.max(slowestMs, timer.nowMs() - fromMs)
+      return answer
+    }
+    for (let read = await timed(this.#read()); ; ) {
+      const { holder = this.#own, wantedBy, state, text } = read
+      if (this.#holds(read) && wantedBy === undefined && state === undefined) return 'acquired'
+      const isOwn = holder.volume === this.#own.volume
+      const isSilent = asked?.text === text && timer.nowMs() >= this.#deadline(read, asked.ms, slowestMs)
+      if (isOwn || isSilent || state === 'free') {
+        // Earlier releases pass `spare` on without knowing it, so it counts only for the holder that has set it.
+        const spare = read.spare?.startedMs === holder.startedMs ? read.spare.parts : 0
+        const parts = read.parts ?? (isOwn ? undefined : spare)
+        this.#wasLast = isOwn && state === 'free'
+        const next = await this.#swap(read, { holder: this.#own, wantedBy: undefined, state: undefined, parts })
+        if (this.#holds(next)) return isSilent && read.parts === undefined && spare === 0 ? 'seized' : 'acquired'
+        read = next
+      } else if (!mayAsk() || (asked !== undefined && wantedBy === undefined)) return 'refused'
+      else if (wantedBy === undefined) {
+        read = await timed(this.#swap(read, { wantedBy: this.#own }))
+        if (read.wantedBy !== undefined) asked = { text: read.text, ms: timer.nowMs() }
+      } else {
+        if (asked?.text !== text) asked = { text, ms: timer.nowMs() }
+        await pause(timer, ASK_MS)
+        read = await timed(this.#read())
+      }
+    }
+  }
+
+  /** When a holder counts as dead that has not changed the record since `sinceMs`. */
+  #deadline({ holder = this.#own, state }: Read, sinceMs: number, slowestMs: number): number {
+    // A newer holder may be busy with the rooms that it has just got, and a stray client is no reason to end them.
+    const isBusy = state === 'leaving' || holder.startedMs > this.#own.startedMs
+    const quickMs = isBusy ? SILENT_MS : ACKNOWLEDGE_MS + ROUND_TRIPS * slowestMs
+    // After an outage, the holder may find its way back later than this server.
+    return Math.max(sinceMs + Math.min(quickMs, SILENT_MS), this.#failedMs + SILENT_MS)
+  }
+
+  /**
+   * For a new holder: passes the packed rooms to `keep`, which must store them. It is not called if no other server came in
+   * between, so that the journals on this volume are current. Returns whether this server is still the holder.
+   */
+  async fetch(persists: Persists, keep: (rooms: string, isOwn: boolean) => void): Promise<boolean> {
+    let read = await this.#repeat(persists, () => this.#read())
+    if (this.#holds(read) && read.parts !== undefined) keep(await this.#readRooms(read, persists), this.#wasLast)
+    while (this.#holds(read) && read.parts !== undefined) {
+      const spare = { parts: read.parts, startedMs: this.#own.startedMs }
+      read = await this.#repeat(persists, () => this.#swap(read, { parts: undefined, spare }))
+    }
+    return this.#holds(read)
+  }
+
+  /** For a shard: passes the rooms that a single server has left to `keep`. If that stores them, no server is the holder. */
+  async collect(persists: Persists, keep: (rooms: string) => boolean): Promise<void> {
+    const read = await this.#repeat(persists, () => this.#read())
+    if (read.parts === undefined) return
+    const rooms = await this.#readRooms(read, persists)
+    // Another shard may have deleted some of the parts meanwhile.
+    if ((await this.#repeat(persists, () => this.#read())).text !== read.text || !keep(rooms)) return
+    await this.#repeat(persists, () => this.#swap({ text: read.text, serial: read.serial ?? 0 }, {}, true))
+  }
+
+  async #readRooms({ stored, parts = 0 }: Read, persists: Persists): Promise<string> {
+    const read = (at: number) => this.#database.request('readHandover', { name: this.#name, part: `${stored} ${at}` })
+    return (await this.#eachPart(parts, persists, read)).join('')
+  }
+
+  /**
+   * For the holder, which must call this all the time. While it `hasClients`, it refuses an older server, so the rooms
+   * never go back and forth. If it `isLeaving`, it says so before any server asks, because storing may stall the process.
+   * Once it `isProved`, the rooms that it has fetched are deleted from the database.
+   */
+  async look(
+    hasClients: () => boolean,
+    isLeaving: boolean,
+    isProved: () => boolean,
+  ): Promise<'held' | 'wanted' | 'lost'> {
+    const read = await this.#read()
+    const { wantedBy, state } = read
+    if (!this.#holds(read)) return 'lost'
+    if (state === undefined && !isLeaving) {
+      if (wantedBy === undefined && read.spare !== undefined && isProved())
+        await this.#swap(read, { spare: undefined }, true)
+      if (wantedBy === undefined) return 'held'
+      if (wantedBy.startedMs <= this.#own.startedMs && hasClients()) {
+        await this.#swap(read, { wantedBy: undefined })
+        return 'held'
+      }
+    }
+    if (state === 'leaving' && this.#timer.nowMs() < this.#acknowledgedMs + HEARTBEAT_MS) return 'wanted'
+    this.#acknowledgedMs = this.#timer.nowMs()
+    return this.#holds(await this.#swap(read, { state: 'leaving' })) ? 'wanted' : 'lost'
+  }
+
+  /** Stores the stopped rooms for the server that has asked, or else for any. False if another server has seized them. */
+  async release(rooms: string, persists: Persists): Promise<boolean> {
+    this.#wasLast = false
+    const stored = `${this.#own.volume} ${this.#own.startedMs} ${++this.#releases}`
+    const parts = Math.ceil(rooms.length / PART_LENGTH)
+    const write = (at: number) => {
+      const text = rooms.slice(at * PART_LENGTH, (at + 1) * PART_LENGTH)
+      return this.#database.request('writeHandover', { name: this.#name, part: `${stored} ${at}`, text })
+    }
+    let read = await this.#repeat(persists, () => this.#read())
+    // A late request to delete the spare parts would also delete the new ones. After any swap, it no longer matches.
+    while (this.#holds(read) && read.spare !== undefined && read.state === undefined)
+      read = await this.#repeat(persists, () => this.#swap(read, { state: 'leaving' }))
+    await this.#eachPart(parts, persists, write)
+    while (read.stored !== stored && this.#holds(read)) {
+      const { wantedBy } = read
+      const state = wantedBy === undefined ? 'free' : undefined
+      const change = { holder: wantedBy ?? this.#own, wantedBy: undefined, state, stored, parts } as const
+      read = await this.#repeat(persists, () => this.#swap(read, change))
+    }
+    return read.stored === stored
+  }
+
+  #holds({ holder, state }: Read): boolean {
+    return holder?.volume === this.#own.volume && holder.startedMs === this.#own.startedMs && state !== 'free'
+  }
+
+  async #eachPart<Result>(count: number, persists: Persists, ask: (at: number) => Promise<Result>): Promise<Result[]> {
+    const results: Result[] = []
+    let next = 0
+    const work = async (): Promise<void> => {
+      for (let at = next++; at < count; at = next++) results[at] = await this.#repeat(persists, () => ask(at))
+    }
+    await Promise.all(Array.from({ length: PARTS_AT_ONCE }, work))
+    return results
+  }
+
+  async #repeat<Result>(persists: Persists, ask: () => Promise<Result>): Promise<Result> {
+    for (; ; await pause(this.#timer, RETRY_MS)) {
+      try {
+        return await ask()
+      } catch (error) {
+        if (!persists()) throw error
+      }
+    }
+  }
+
+  #read(): Promise<Read> {
+    return this.#parsed(this.#database.request('readHandover', { name: this.#name }))
+  }
+
+  /** Returns the record as it is afterwards, also if it was not `read` any more. */
+  #swap(read: Read, change: Partial<HandoverRecord>, dropsParts = false): Promise<Read> {
+    const { text: before, serial = 0, ...rest } = read
+    const record = JSON.stringify({ serial: serial + 1, ...rest, ...change })
+    return this.#parsed(this.#database.request('swapHandover', { name: this.#name, before, record, dropsParts }))
+  }
+
+  async #parsed(request: Promise<string>): Promise<Read> {
+    const text = await request.catch((error: unknown) => {
+      this.#failedMs = this.#timer.nowMs()
+      throw error
+    })
+    const record = parseJson(text)
+    return { ...(isRecord(record) && record), text }
+  }
+}

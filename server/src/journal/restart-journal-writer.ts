@@ -1,0 +1,150 @@
+/**
+ * Writes one room's restart file, in the order of the calls. Ticks collect in a buffer that is reused.
+ *
+ * Node's thread pool does the work, with one exception. If output waits for the journal, the file stays open, and ticks
+ * are appended on this thread. That only copies them to the page cache, which survives a crash of the process, and
+ * costs far less than waking another thread. After two slow appends in a row, the thread pool takes over for a
+ * minute. A single one may only mean that the process had no core.
+ */
+import { constants } from 'node:fs'
+import { ByteWriter, RECORD_FRAME_BYTES, RECORD_SESSION, RECORD_TICK, writeRecord } from '@tickmesh/shared/internal'
+import { type Disk, type OpenFile, REAL_DISK } from './disk.ts'
+
+export const ENDING = '.journal'
+/** A new file has this ending until it is complete. Then it replaces the old file. */
+export const BESIDE = '.journal.new'
+export const LEVEL = '.level'
+
+const { O_APPEND, O_CREAT, O_TRUNC, O_WRONLY } = constants
+const FIRST_BYTES = 4_096
+const SLOW_MS = 20
+const SLOW_FOR_MS = 60_000
+
+/** What all writers of a folder share. */
+export interface Pace {
+  readonly isSynced: boolean
+  wasSlow: boolean
+  slowUntilMs: number
+}
+
+export class RestartJournalWriter {
+  /** Resolves when all work so far is done. Never rejects. */
+  last = Promise.resolve()
+  /** How many jobs have not finished. */
+  jobs = 0
+  readonly #base: string
+  readonly #disk: Disk
+  readonly #pace: Pace
+  readonly #failed: (error: unknown) => void
+  readonly #writer = new ByteWriter()
+  #buffer = new Uint8Array(FIRST_BYTES)
+  #length = 0
+  #file: OpenFile | undefined
+  #isLevelSaved = false
+
+  /** `base` is the file's path without its ending. */
+  constructor(base: string, pace: Pace, failed: (error: unknown) => void, disk = REAL_DISK) {
+    this.#base = base
+    this.#disk = disk
+    this.#pace = pace
+    this.#failed = failed
+  }
+
+  /** Copies a tick into the buffer: the first `length` bytes of `journal`, and its session. */
+  add(journal: Uint8Array, length: number, session: Uint8Array): void {
+    const max = this.#length + length + session.length + 2 * RECORD_FRAME_BYTES
+    if (max > this.#buffer.length) {
+      const larger = new Uint8Array(2 * max)
+      larger.set(this.#buffer)
+      this.#buffer = larger
+    }
+    const writer = this.#writer.start(this.#buffer, this.#length)
+    if (session.length > 0) writeRecord(writer, this.#buffer, RECORD_SESSION, session, session.length)
+    writeRecord(writer, this.#buffer, RECORD_TICK, journal, length)
+    this.#length = writer.position
+  }
+
+  /** Appends the buffered ticks. They are in the file once `jobs` is 0. */
+  flush(): void {
+    const length = this.#length
+    if (length === 0) return
+    this.#length = 0
+    const startMs = this.#disk.clock.now()
+    if (this.#file === undefined || this.jobs > 0 || startMs < this.#pace.slowUntilMs)
+      return this.#appendLater(this.#buffer.slice(0, length))
+    try {
+      // On a full disk, a write may take only some bytes. The next one then throws.
+      for (let at = 0; at < length; ) at += this.#disk.writeSync(this.#file.fd, this.#buffer, at, length - at)
+    } catch (error) {
+      this.#fail(error)
+    }
+    const isSlow = this.#disk.clock.now() - startMs > SLOW_MS
+    if (isSlow && this.#pace.wasSlow) this.#pace.slowUntilMs = startMs + SLOW_FOR_MS
+    this.#pace.wasSlow = isSlow
+  }
+
+  #appendLater(bytes: Uint8Array): void {
+    // Without `O_CREAT`, because ticks are useless in a file that lacks their keyframe.
+    this.queue(
+      () =>
+        this.#file?.writeFile(bytes) ??
+        this.#disk.appendFile(this.#base + ENDING, bytes, { flag: O_WRONLY | O_APPEND }),
+    )
+  }
+
+  /** Replaces the file, and drops the buffered ticks. If that fails, the old file stays as it was. */
+  replace(content: Uint8Array, level: Uint8Array | undefined, done: () => void): void {
+    const beside = this.#base + BESIDE
+    this.#length = 0
+    this.queue(async () => {
+      let file: OpenFile | undefined
+      try {
+        if (level !== undefined && !this.#isLevelSaved) {
+          await this.#disk.writeFile(beside, level, { mode: 0o600 })
+          await this.#disk.rename(beside, this.#base + LEVEL)
+          this.#isLevelSaved = true
+        }
+        file = await this.#disk.open(beside, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
+        await file.writeFile(content)
+        // Some file systems report a full disk only when the file is closed.
+        if (!this.#pace.isSynced) await file.close()
+        await this.#disk.rename(beside, this.#base + ENDING)
+      } catch (error) {
+        // Half a file would only take up space, of which there may be too little. The first error has the cause.
+        await Promise.allSettled([file?.close(), this.#disk.rm(beside, { force: true })])
+        throw error
+      }
+      await this.#hold(this.#pace.isSynced ? file : undefined)
+      done()
+    })
+  }
+
+  close(): void {
+    this.queue(() => this.#hold(undefined))
+  }
+
+  async #hold(file: OpenFile | undefined): Promise<void> {
+    const old = this.#file
+    this.#file = file
+    await old?.close()
+  }
+
+  /** Runs `job` after all earlier ones. */
+  queue(job: () => unknown): void {
+    this.jobs++
+    this.last = this.last.then(async () => {
+      try {
+        await job()
+      } catch (error) {
+        this.#fail(error)
+      }
+      this.jobs--
+    })
+  }
+
+  #fail(error: unknown): void {
+    this.#length = 0
+    this.#isLevelSaved = false
+    this.#failed(error)
+  }
+}

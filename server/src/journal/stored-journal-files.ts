@@ -1,0 +1,229 @@
+/**
+ * The journal files of rooms that do not run. The shards of one machine also find those of a sibling that has left the
+ * cluster (orphans). The shard that resumes such a room first moves its file, so a machine has one journal for each room.
+ *
+ * If part of a file is damaged, the rest of the file is ignored, and this is logged.
+ */
+import { join } from 'node:path'
+import { NetError } from '@tickmesh/shared'
+import { hashLevel, isRoomId } from '@tickmesh/shared/internal'
+import { describeDiskError } from '../log/disk-error.ts'
+import type { Disk } from './disk.ts'
+import { isNewer } from './epoch.ts'
+import { claimOf, type NoteJournal, type StoppedRoom } from './journal-store.ts'
+import { packStopped, readRestartFile } from './restart-file.ts'
+import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
+
+/** Added to the files of a match that did not resume. Only the newest are kept, and one of each room. */
+const ASIDE = '.lost'
+const MAX_ASIDE = 100
+
+interface StoredFile extends StoppedRoom {
+  readonly dir: string
+  readonly isOrphan: boolean
+}
+
+export class StoredJournalFiles {
+  readonly rooms = new Map<string, StoredFile>()
+  readonly #dir: string
+  readonly #note: NoteJournal
+  readonly #disk: Disk
+  readonly #isSynced: boolean
+
+  /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
+  constructor(dir: string, note: NoteJournal, disk: Disk, isSynced: boolean) {
+    this.#dir = dir
+    this.#note = note
+    this.#disk = disk
+    this.#isSynced = isSynced
+    const names = new Set(filesIn(dir, disk))
+    for (const name of names) {
+      // The process died before it had completed a file, or between a level and its journal.
+      const isStray = name.endsWith(LEVEL) && !names.has(name.slice(0, -LEVEL.length) + ENDING)
+      if (name.endsWith(BESIDE) || isStray) this.#delete(join(dir, name))
+      else if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length))
+    }
+  }
+
+  /** Reads a room's journal. If another folder has one too, deletes the older. */
+  read(id: string, dir = this.#dir, isOrphan = dir !== this.#dir): void {
+    const [room, known] = [this.#parse(id, dir), this.rooms.get(id)]
+    if (room === undefined) return
+    if (known !== undefined && known.dir !== dir) {
+      if (isNewer(claimOf(known), claimOf(room))) return this.#deleteRoom(id, dir)
+      this.drop(id)
+    }
+    this.rooms.set(id, { ...room, dir, isOrphan })
+  }
+
+  #parse(id: string, dir: string): StoppedRoom | undefined {
+    const disk = this.#disk
+    const [path, levelPath] = [join(dir, id + ENDING), join(dir, id + LEVEL)]
+    const damaged = (message: string) => void this.#note('journal-damaged', message)
+    try {
+      // The level comes first, because a sibling that adopts the room deletes it last.
+      const level = disk.existsSync(levelPath) ? new Uint8Array(disk.readFileSync(levelPath)) : undefined
+      const content = new Uint8Array(disk.readFileSync(path))
+      if (content.length === 0 && this.#isSynced) {
+        damaged(
+          `the match in the room "${id}" does not resume: ${path} is empty, because the disk was full or had failed. Its players keep their last save`,
+        )
+        return void this.#deleteRoom(id, dir)
+      }
+      const file = isRoomId(id) ? readRestartFile(content, level) : undefined
+      if (file === undefined)
+        return damaged(
+          `cannot restore a room from ${path}: the beginning of the file cannot be read, or the room's level in ${id}${LEVEL}, if the game has levels. Delete the file, or bring it back from a backup`,
+        )
+      const room = { id, ...file }
+      if (file.isCut)
+        damaged(`${path} cannot be read after tick ${claimOf(room).tick}. The room can only continue from that tick`)
+      return room
+    } catch (error) {
+      const { cause, remedy } = describeDiskError(error)
+      return disk.existsSync(path) ? damaged(`cannot restore a room from ${path}: ${cause}. ${remedy}`) : undefined
+    }
+  }
+
+  /** Finds the orphans in the folder of a sibling that has left the cluster. */
+  siblingLeft(dir: string): void {
+    this.#attempt(`read ${dir}`, () => {
+      for (const name of this.#disk.readdirSync(dir))
+        if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length), dir)
+    })
+  }
+
+  /** The sibling offers the journals in its folder itself, and may write them again. */
+  siblingJoined(dir: string): void {
+    for (const room of this.rooms.values()) if (room.dir === dir) this.rooms.delete(room.id)
+  }
+
+  /** Reads the file again, because its shard may have written until its lease ended, or a sibling may have taken it. */
+  adopt(id: string): void {
+    const known = this.rooms.get(id)
+    if (known === undefined) return
+    this.rooms.delete(id)
+    const { dir, isOrphan, journal } = known
+    const from = join(dir, id + ENDING)
+    if (dir !== this.#dir && this.#disk.existsSync(from))
+      this.#attempt(`take over ${from}`, () => {
+        // The level is copied, so that it lies beside the journal whenever this process dies.
+        this.#write(id, LEVEL, journal.keyframe.level)
+        this.#disk.renameSync(from, join(this.#dir, id + ENDING))
+        this.#delete(join(dir, id + LEVEL))
+      })
+    this.read(id, this.#dir, isOrphan)
+  }
+
+  put(room: StoppedRoom): boolean {
+    const { id, journal } = room
+    const { level, back } = journal.keyframe
+    const known = this.rooms.get(id)
+    if (known !== undefined && isNewer(claimOf(known), claimOf(room))) return true
+    // The same tick as a keyframe is better than as a record, which another version may be unable to replay.
+    const isFrozen =
+      known?.journal.records.length === 0 && (known.journal.keyframe.back !== undefined || back === undefined)
+    if (isFrozen && !isNewer(claimOf(room), claimOf(known))) return true
+    if (known?.dir !== this.#dir) this.drop(id)
+    return this.#attempt(`save ${join(this.#dir, id + ENDING)}`, () => {
+      this.#write(id, LEVEL, level)
+      this.#write(id, ENDING, packStopped(room, level && hashLevel(level)))
+      this.rooms.set(id, { ...room, dir: this.#dir, isOrphan: false })
+    })
+  }
+
+  #write(id: string, ending: string, bytes: Uint8Array | undefined): void {
+    if (bytes === undefined) return
+    const base = join(this.#dir, id)
+    this.#disk.writeFileSync(base + BESIDE, bytes, { mode: 0o600 })
+    this.#disk.renameSync(base + BESIDE, base + ending)
+  }
+
+  /** The room runs here, and is about to replace its file. */
+  forget(id: string): void {
+    if (this.rooms.get(id)?.dir === this.#dir) this.rooms.delete(id)
+    else this.drop(id)
+  }
+
+  drop(id: string): void {
+    const dir = this.rooms.get(id)?.dir
+    this.rooms.delete(id)
+    if (dir !== undefined) this.#deleteRoom(id, dir)
+  }
+
+  setAside(id: string): string {
+    const disk = this.#disk
+    const dir = this.rooms.get(id)?.dir ?? this.#dir
+    const [path, levelPath] = [join(dir, id + ENDING), join(dir, id + LEVEL)]
+    if (this.rooms.delete(id))
+      try {
+        disk.renameSync(path, path + ASIDE)
+        if (disk.existsSync(levelPath)) disk.renameSync(levelPath, levelPath + ASIDE)
+        this.#deleteOldestAside(dir)
+      } catch (error) {
+        const { cause, remedy } = describeDiskError(error)
+        this.#note('journal-failed', `cannot set ${path} aside: ${cause}. ${remedy}`)
+        if (!disk.existsSync(path + ASIDE)) return `${path}, because it cannot be renamed (${cause})`
+      }
+    return path + ASIDE
+  }
+
+  #deleteOldestAside(dir: string): void {
+    const ending = ENDING + ASIDE
+    const names = this.#disk.readdirSync(dir).filter((name) => name.endsWith(ending))
+    if (names.length <= MAX_ASIDE) return
+    const ages = new Map(names.map((name) => [name, this.#disk.statSync(join(dir, name)).mtimeMs]))
+    const [oldest = ''] = names.sort((a, b) => (ages.get(a) ?? 0) - (ages.get(b) ?? 0))
+    for (const name of [oldest, oldest.slice(0, -ending.length) + LEVEL + ASIDE]) this.#delete(join(dir, name))
+  }
+
+  #deleteRoom(id: string, dir: string): void {
+    for (const ending of [ENDING, LEVEL]) this.#delete(join(dir, id + ending))
+  }
+
+  #delete(path: string): void {
+    try {
+      this.#disk.rmSync(path, { force: true, recursive: true })
+    } catch (error) {
+      this.notDeleted(path, error)
+    }
+  }
+
+  /** Empties a journal that cannot be deleted, so that no match resumes from it. */
+  notDeleted(path: string, error: unknown): void {
+    const { cause, remedy } = describeDiskError(error)
+    let harm = ''
+    try {
+      if (path.endsWith(ENDING)) this.#disk.truncateSync(path)
+    } catch {
+      harm = ' Delete it before the next start, or its match resumes from an old state.'
+    }
+    this.#note('journal-failed', `cannot delete ${path}: ${cause}.${harm} ${remedy}`)
+  }
+
+  #attempt(what: string, run: () => void): boolean {
+    try {
+      run()
+      return true
+    } catch (error) {
+      const { cause, remedy } = describeDiskError(error)
+      this.#note('journal-failed', `cannot ${what}: ${cause}. ${remedy}`)
+      return false
+    }
+  }
+}
+
+/** Returns the names of all files in the folder, which is created if it is missing. */
+function filesIn(dir: string, disk: Disk): string[] {
+  try {
+    disk.mkdirSync(dir, { recursive: true, mode: 0o700 })
+    return disk.readdirSync(dir)
+  } catch (error) {
+    const { cause, remedy } = describeDiskError(error)
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `the folder ${dir}, in which this shard should save its rooms, cannot be used: ${cause}.`,
+      `${remedy} Or set \`standby.journalDir\` to another folder.`,
+    )
+  }
+}

@@ -1,0 +1,120 @@
+/** Describes a room at the beginning of its complete copy. */
+import {
+  type CompiledGame,
+  decodeControl,
+  describeGame,
+  encodeControl,
+  flag,
+  GAME_DESCRIPTION,
+  type GameDescription,
+  is,
+  isPlainObject,
+  isRecord,
+  optional,
+  type PlainObject,
+  type RenamedFrom,
+  readerOf,
+  record,
+  revisionNote,
+  SERVER_CONTROL_LIMITS,
+} from '@tickmesh/shared/internal'
+import { functionsOf, type UntypedRules } from '../api/rules.ts'
+import type { Match } from '../match/match.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import type { KeyframeUse } from '../match/standby-stream.ts'
+import { COUNT, NAME, WORD } from '../state/note-validators.ts'
+import { SAVES_HEAD, type SavesHead } from '../state/save-session-state.ts'
+
+/** The part of a room's complete copy (keyframe) that describes the room. Only `restsUntil` changes over time. */
+export interface StandbyHead {
+  readonly game: string
+  readonly schema: number
+  /** Identifies the build of the game's code. A shard with another build cannot compute the room's ticks. */
+  readonly build: string
+  /** The game's build name, if it has one. With the schema, it is the version of the match. */
+  readonly buildName?: string
+  readonly tickRate: number
+  readonly worldInts: number
+  readonly historyTicks: number
+  readonly secretSeed: number
+  readonly publicSeed: number
+  /** Plain data from the client that created the room in the lobby. */
+  readonly created: PlainObject
+  /** What another version of the game needs to read the copy. Standbys do not get it. */
+  readonly definition?: GameDescription
+  /** The build for which the rules have `upgrade.back`. It must not take the match without the values of those functions. */
+  readonly backTo?: string
+  /** `rules.upgrade.renamedFrom`, so that an earlier build can undo the renames. */
+  readonly renamedFrom?: RenamedFrom
+  /** Only if the game `hasRevision`: the revision of the physics that the room uses; 1 if left out. */
+  readonly physicsRevision?: number
+  /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
+  readonly mixesKeys?: boolean
+  /** Only if the room is idle: the next tick that is sure to run. */
+  readonly restsUntil?: number
+  /** Only if the room saves. */
+  readonly saves?: SavesHead
+  /** True if its server's stop has removed all players. The room then waits for one, like a room made in the lobby. */
+  readonly isVacated?: boolean
+}
+
+export function headOf(
+  { game, history, seeds, sim }: Match,
+  rules: Pick<UntypedRules, 'upgrade'>,
+  options: RoomOptions,
+  use: KeyframeUse,
+): StandbyHead {
+  return {
+    game: game.id,
+    schema: game.schemaHash,
+    build: options.build ?? '',
+    ...(game.build !== undefined && { buildName: game.build }),
+    tickRate: game.tickRate,
+    worldInts: game.worldInts,
+    historyTicks: use === 'for-upgrade' ? 1 : history.capacity,
+    ...seeds,
+    ...revisionNote(sim.world),
+    created: (options.created ?? {}) as StandbyHead['created'],
+    ...(use === 'for-standby' ? {} : forOtherVersions(game, rules)),
+  }
+}
+
+/** The part of a head that only other versions of the game need. */
+export function forOtherVersions(game: CompiledGame, rules: Pick<UntypedRules, 'upgrade'>) {
+  const { back, renamedFrom } = functionsOf(rules)
+  return { definition: describeGame(game), ...(back && { backTo: back.to }), ...(renamedFrom && { renamedFrom }) }
+}
+
+/** Throws BAD_ARGUMENT if `head` contains something other than plain data. */
+export function packHead(head: StandbyHead): Uint8Array {
+  return encodeControl(head, SERVER_CONTROL_LIMITS)
+}
+
+export function unpackHead(bytes: Uint8Array): StandbyHead | undefined {
+  const decoded = decodeControl(bytes, SERVER_CONTROL_LIMITS)
+  return decoded.ok ? readHead(decoded.value) : undefined
+}
+
+const readHead = readerOf(
+  record<StandbyHead>({
+    game: NAME,
+    schema: COUNT,
+    build: NAME,
+    buildName: optional(NAME),
+    tickRate: COUNT,
+    worldInts: COUNT,
+    historyTicks: COUNT,
+    secretSeed: WORD,
+    publicSeed: WORD,
+    created: is(isPlainObject),
+    // The game's own version needs no description, so an unreadable description only counts as missing.
+    definition: readerOf(GAME_DESCRIPTION),
+    backTo: optional(NAME),
+    renamedFrom: optional(is((value): value is RenamedFrom => isRecord(value))),
+    physicsRevision: optional(COUNT),
+    mixesKeys: optional(is((value): value is boolean => typeof value === 'boolean')),
+    restsUntil: optional(COUNT),
+    saves: optional(SAVES_HEAD),
+    isVacated: optional(flag),
+  }),
+)

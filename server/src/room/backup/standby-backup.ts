@@ -1,0 +1,86 @@
+/** Copies a running match to its standbys, which can continue it. */
+import { NetError } from '@tickmesh/shared'
+import type { Stepper } from '../match/match.ts'
+import type { Keyframe, KeyframeUse } from '../match/standby-stream.ts'
+import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
+
+export class StandbyBackup {
+  readonly parts: CopiedParts
+  /** Runs the steps without copying them. */
+  private readonly stepper: Stepper
+  private standby: StandbyRecorder | undefined
+  /** The newest tick that was copied. */
+  private tick = 0
+  /** Set if the room is idle after the running tick. */
+  private restsUntil: number | undefined
+
+  constructor(parts: CopiedParts) {
+    this.parts = parts
+    this.stepper = parts.match.stepper
+  }
+
+  /** Call this when a persistent room has got its world, or has learnt that it is new. */
+  woke(): void {
+    const { match } = this.parts
+    if (match.tick === 0) return
+    match.stepper = this.stepper
+    this.start()
+  }
+
+  /** Copies each tick from now on. Call this between two ticks, once the room is ready to run. */
+  start(): void {
+    const { match, options } = this.parts
+    if (options.standby === undefined) return
+    this.standby = new StandbyRecorder(this.parts, options.standby, this.standby)
+    match.stepper = this.standby
+  }
+
+  /** Call this after each tick, when its snapshot has been stored. */
+  endTick(tick: number): void {
+    const { restsUntil } = this
+    this.tick = tick
+    this.restsUntil = undefined
+    this.standby?.endTick(tick, restsUntil)
+  }
+
+  /** False if a copy needs a record of each tick. */
+  get mayRest(): boolean {
+    const { standby } = this.parts.options
+    return standby === undefined || standby.mayRest === true
+  }
+
+  /** Call this between two ticks when the standbys' `mayRest` has changed. */
+  mayRestChanged(): void {
+    if (!this.mayRest) this.parts.time.handle.wake()
+  }
+
+  /** Call this before `endTick` if the room is going to go idle. `untilTick` is the next tick that is sure to run. */
+  rest(untilTick: number): void {
+    if (untilTick > this.parts.match.tick + 1) this.restsUntil = untilTick
+  }
+
+  /** Call this between two ticks, when an idle period has left out the ticks up to `tick`. */
+  skipTo(tick: number): void {
+    this.standby?.skipTo(tick, tick - this.tick)
+    this.tick = tick
+  }
+
+  /** What a new standby needs to continue after the newest tick. Throws BAD_STATE in a room without standbys. */
+  keyframe(use: KeyframeUse = 'for-standby'): Keyframe {
+    return this.stream.keyframe(use)
+  }
+
+  /** Returns the world at the end of an earlier tick, or undefined if that is no longer kept. */
+  stateAt(tick: number): Uint8Array | undefined {
+    return this.stream.stateAt(tick)
+  }
+
+  private get stream(): StandbyRecorder {
+    if (this.standby !== undefined) return this.standby
+    throw new NetError(
+      'BAD_STATE',
+      `the room "${this.parts.options.id}" has no standby stream, so no other shard can copy it.`,
+      'Set the `standby` option when you create the room.',
+    )
+  }
+}

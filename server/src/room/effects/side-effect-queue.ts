@@ -1,0 +1,359 @@
+/**
+ * Runs a room's effects: things that happen outside of the match, such as saving a score. An effect waits until all
+ * standbys have the tick that started it. If the game's function fails, it runs again after 1 s, 2 s, 4 s and so on,
+ * with at most 30 s in between. After the room's end, the server tries for another 10 minutes.
+ */
+import { isThenable } from '../../log/call-guarded.ts'
+import { failureLine } from '../../log/failure-line.ts'
+import type { EffectRules } from '../api/effect-api.ts'
+import { type CheckedData, packedBytes } from '../api/timer-and-effect-data.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import { ReplicatedTable } from '../state/replicated-table.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/state-owner.ts'
+import { givenUpLine, tooManyEffects } from './effect-errors.ts'
+import { EFFECTS, type PendingEffect } from './effects-state.ts'
+import { KeyedEffectQueues, type UnfinishedEffect } from './keyed-effect-queues.ts'
+
+/** Standbys accept 4,096. */
+const MAX_PENDING = 4_000
+const MAX_PENDING_BYTES = 16_777_216
+const FIRST_RETRY_MS = 1_000
+const MAX_RETRY_MS = 30_000
+/** Effects that are still unfinished this long after the room's end are given up. */
+const AFTERLIFE_MS = 600_000
+/** How long after the room's end its standbys keep its effects. */
+const STANDBY_MS = 60_000
+/** The same, if players wait for a new room with this id. A cluster creates it only after the standbys let go. */
+const SHORT_STANDBY_MS = 5_000
+const POLL_EVERY_MS = 250
+/** If a function has not finished after this time, the log says so. */
+const SLOW_MS = 30_000
+/** After this time, an effect with a key counts as failed. Otherwise one call that hangs would stop all newer saves. */
+const HANG_MS = 60_000
+
+interface Afterlife {
+  untilMs: number
+  /** While standbys keep the effects. */
+  standby: StandbyTime | undefined
+}
+
+interface StandbyTime {
+  readonly sinceMs: number
+  readonly untilMs: number
+  /** Returns the newest tick that all standbys have. */
+  readonly heldTick: () => number
+  readonly done: () => void
+}
+
+export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'caller'> {
+  /** The unfinished effects with a key of all rooms of the server. */
+  readonly effectKeys?: KeyedEffectQueues | undefined
+}
+
+export class SideEffectQueue implements StateOwner {
+  readonly state = EFFECTS
+  /** How much the data of all unfinished effects take, packed. */
+  bytes = 0
+  private readonly rules: EffectRules
+  private readonly options: EffectsOptions
+  private readonly keys: KeyedEffectQueues
+  private readonly effects = new ReplicatedTable<PendingEffect, UnfinishedEffect>(EFFECTS)
+  private tick = -1
+  /** How many effects the newest tick has started. Makes the ids of its effects unique. */
+  private count = 0
+  /** Why this server runs no effects of the room any more. */
+  private stopped: string | undefined
+  private afterlife: Afterlife | undefined
+  private cancelLook: (() => void) | undefined
+
+  constructor(rules: EffectRules = {}, { effectKeys, id, publicSeed, log, timer, caller }: EffectsOptions) {
+    this.rules = rules
+    // Effects outlive their room. The other options would keep it in memory.
+    this.options = { id, publicSeed, log, timer, caller }
+    this.keys = effectKeys ?? new KeyedEffectQueues()
+  }
+
+  get pending(): readonly PendingEffect[] {
+    return [...this.effects.values()]
+  }
+
+  get size(): number {
+    return this.effects.size
+  }
+
+  /** Throws BAD_STATE if too many effects are unfinished. `data` is not copied, so do not change it later. */
+  add(tick: number, name: string, { data, bytes }: CheckedData, key?: string): void {
+    const { id: room, publicSeed, log } = this.options
+    if (this.stopped !== undefined) return log(givenUpLine(room, { name, data }, this.stopped))
+    const replaced = this.replacedBy(name, key)
+    this.refuseIfFull(name, data, bytes, replaced)
+    if (replaced !== undefined) this.finish(replaced)
+    if (tick !== this.tick) this.count = 0
+    this.tick = tick
+    const ofTick = `${room}/${(publicSeed >>> 0).toString(16).padStart(8, '0')}/${tick}/`
+    // The room before this room may have started effects for the same tick.
+    while (this.effects.get(ofTick + this.count) !== undefined) this.count++
+    this.keep({ id: ofTick + this.count++, tick, name, data, key }, bytes)
+    // An `async` function of the rules has gone on after the room's end.
+    if (this.afterlife !== undefined) {
+      if (this.size === 1) this.afterlife.untilMs = this.nowMs + AFTERLIFE_MS
+      this.look()
+    }
+  }
+
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
+    this.effects.note(notes, which)
+  }
+
+  adopt({ ledger }: ResumeContext): void {
+    for (const effect of ledger.rowsOf(EFFECTS)) this.keep(effect, packedBytes(effect.data))
+  }
+
+  get revision(): number {
+    return this.effects.revision
+  }
+
+  get busyBecause(): string | undefined {
+    return this.size > 0 ? 'an effect is not done' : undefined
+  }
+
+  private get nowMs(): number {
+    return this.options.timer?.nowMs() ?? 0
+  }
+
+  /**
+   * Returns the effect that a new one with this name and key replaces: at most two wait. The older of them stays, because
+   * standbys may already have it. Otherwise a game that saves in each tick would never get anything saved.
+   */
+  private replacedBy(name: string, key: string | undefined): UnfinishedEffect | undefined {
+    const waiting = this.keys.like({ name, key }).filter(({ room, running }) => room === this && !running)
+    return waiting.length > 1 ? waiting.at(-1) : undefined
+  }
+
+  private refuseIfFull(name: string, data: unknown, bytes: number, replaced: UnfinishedEffect | undefined): void {
+    const isFull = replaced === undefined && this.effects.size >= MAX_PENDING
+    if (!isFull && this.bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES) return
+    const how = isFull ? `${MAX_PENDING}` : `${MAX_PENDING_BYTES / 2 ** 20} MiB of`
+    const [oldest] = this.effects.values()
+    const error = tooManyEffects(name, how, oldest, this.nowMs)
+    this.options.log(givenUpLine(this.options.id, { name, data }, error.text))
+    throw error
+  }
+
+  private keep(pending: PendingEffect, bytes: number): void {
+    const fresh = { running: false, startedMs: 0, isSlow: false, attempts: 0, failures: 0 }
+    const effect = { ...pending, key: pending.key, room: this, bytes, dueMs: Number.NEGATIVE_INFINITY, ...fresh }
+    this.effects.set(effect)
+    this.bytes += bytes
+    this.keys.add(effect)
+  }
+
+  /** Runs the effects that are due, of all ticks up to the newest one that all standbys have. */
+  run(committedTick: number, nowMs: number): void {
+    if (this.stopped !== undefined) return
+    for (const effect of this.effects.values()) {
+      if (effect.running) this.watch(effect, nowMs)
+      else if (effect.tick <= committedTick && !this.isReplaced(effect, committedTick)) this.runIfDue(effect, nowMs)
+    }
+  }
+
+  /** Drops an effect if a newer one with the same name and key can run instead. The next attempt is due as before. */
+  private isReplaced(effect: UnfinishedEffect, committedTick: number): boolean {
+    if (effect.key === undefined) return false
+    const alike = this.keys.like(effect)
+    const newer = alike.findLast(({ room, tick, running }) => room === this && !running && tick <= committedTick)
+    if (newer === undefined || newer === effect) return false
+    newer.failures = Math.max(newer.failures, effect.failures)
+    newer.dueMs = Math.max(newer.dueMs, effect.dueMs)
+    this.finish(effect)
+    return true
+  }
+
+  private runIfDue(effect: UnfinishedEffect, nowMs: number): void {
+    if (effect.dueMs > nowMs) return
+    if (effect.key === undefined || !this.keys.like(effect).some(({ running }) => running)) this.perform(effect, nowMs)
+  }
+
+  private watch(effect: UnfinishedEffect, nowMs: number): void {
+    const { name, key, startedMs, isSlow } = effect
+    if (key !== undefined && nowMs - startedMs >= HANG_MS)
+      return this.failed(effect, new Error(`it has not finished within ${HANG_MS / 1000} s.`), nowMs)
+    if (isSlow || nowMs - startedMs < SLOW_MS) return
+    effect.isSlow = true
+    const { log, id: room } = this.options
+    const again =
+      key === undefined
+        ? 'It runs again only if its promise rejects'
+        : `Newer effects with its key wait for it, until ${HANG_MS / 1000} s are over`
+    const message = `rules.effects.${name} has been running for ${SLOW_MS / 1000} s. ${again}, so give what it waits for a time limit.`
+    log({ level: 'warn', event: 'effect-slow', message, room })
+  }
+
+  private perform(effect: UnfinishedEffect, nowMs: number): void {
+    const { id, name, data } = effect
+    const rule = this.rules[name]
+    if (rule === undefined)
+      return this.failed(
+        effect,
+        new Error(`the function rules.effects.${name} does not exist. Add it to the rules.`),
+        nowMs,
+      )
+    effect.running = true
+    effect.startedMs = nowMs
+    effect.isSlow = false
+    const attempt = ++effect.attempts
+    this.options.caller?.running(this.options.id)
+    try {
+      const result: unknown = rule({ id, room: this.options.id, data })
+      if (!isThenable(result)) return this.done(effect)
+      Promise.resolve(result).then(
+        () => {
+          this.done(effect)
+          this.look()
+        },
+        (error: unknown) => {
+          // The attempt may have counted as failed before.
+          if (effect.running && effect.attempts === attempt)
+            this.failed(effect, error, this.options.timer?.nowMs() ?? nowMs)
+          this.look()
+        },
+      )
+    } catch (error) {
+      this.failed(effect, error, nowMs)
+    } finally {
+      this.options.caller?.running()
+    }
+  }
+
+  private done(effect: UnfinishedEffect): void {
+    if (this.effects.get(effect.id) === undefined) return
+    for (const older of this.keys.like(effect)) {
+      if (older === effect) break
+      older.room.finish(older)
+    }
+    this.finish(effect)
+  }
+
+  /** Forgets an effect that is done, or that a newer one has replaced. */
+  finish(effect: UnfinishedEffect): void {
+    this.forget(effect)
+    this.endIfDone()
+  }
+
+  private forget(effect: UnfinishedEffect): void {
+    if (!this.effects.delete(effect.id)) return
+    this.bytes -= effect.bytes
+    this.keys.delete(effect)
+  }
+
+  private failed(effect: UnfinishedEffect, error: unknown, nowMs: number): void {
+    effect.running = false
+    effect.dueMs = nowMs + Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** effect.failures)
+    effect.failures++
+    const { log, id: room } = this.options
+    // The effect may have been given up while it ran, or a newer effect has replaced it.
+    const next = this.effects.get(effect.id) === undefined ? 'does not run again here' : 'will run again'
+    log(failureLine('effect-failed', `rules.effects.${effect.name} failed and ${next}`, error, { room }))
+  }
+
+  /** Tries failed effects again at once: those with this key, or all. */
+  hurry(key?: string): void {
+    for (const effect of this.effects.values()) {
+      if (effect.running || (key !== undefined && effect.key !== key)) continue
+      effect.failures = 0
+      effect.dueMs = Number.NEGATIVE_INFINITY
+    }
+    this.look()
+  }
+
+  /** Resolves when no effect with this key is unfinished in any room of this server. See `room.effectsDone`. */
+  whenDone(key: string): Promise<void> {
+    const { timer } = this.options
+    return timer === undefined ? Promise.resolve() : this.keys.done(key, timer)
+  }
+
+  /** Drops all effects, because another shard runs the room now. Functions that already run cannot be stopped. */
+  stop(): void {
+    this.stopped =
+      'the room moved to another shard while the function that asked for it was waiting. Call room.effect before the first await'
+    this.clear()
+    this.endIfDone()
+  }
+
+  private clear(): void {
+    for (const effect of this.effects.values()) this.forget(effect)
+    this.cancelLook?.()
+  }
+
+  /** Call this when the room has ended. `done` is called once the standbys need not keep its effects any more. */
+  outlive(nowMs: number, committedTick: () => number, done: () => void): void {
+    this.afterlife = {
+      untilMs: nowMs + AFTERLIFE_MS,
+      standby: { sinceMs: nowMs, untilMs: nowMs + STANDBY_MS, heldTick: committedTick, done },
+    }
+    this.look()
+    this.endIfDone()
+  }
+
+  /** After the room's end, runs the effects that are due, and sets the timer for the next ones. */
+  private look(): void {
+    const { afterlife } = this
+    if (afterlife === undefined || this.size === 0) return
+    const { timer } = this.options
+    const { nowMs } = this
+    if (afterlife.standby !== undefined && nowMs >= afterlife.standby.untilMs) this.releaseStandbys()
+    if (nowMs < afterlife.untilMs) this.run(afterlife.standby?.heldTick() ?? Number.POSITIVE_INFINITY, nowMs)
+    if (this.size === 0) return
+    if (timer !== undefined && nowMs < afterlife.untilMs) {
+      this.cancelLook?.()
+      this.cancelLook = timer.wakeAt(this.nextLookMs(afterlife, nowMs), () => this.look())
+      return
+    }
+    // Without a timer, effects get one attempt. Effects that still run may finish.
+    if (timer === undefined && [...this.effects.values()].some(({ running }) => running)) return
+    this.giveUp(`the room has ended ${AFTERLIFE_MS / 60_000} minutes ago`)
+  }
+
+  private nextLookMs({ untilMs, standby }: Afterlife, nowMs: number): number {
+    let next = Math.min(untilMs, standby?.untilMs ?? untilMs)
+    for (const { key, running, isSlow, startedMs, dueMs } of this.effects.values()) {
+      if (!running) next = Math.min(next, Math.max(dueMs, nowMs + POLL_EVERY_MS))
+      else if (!isSlow) next = Math.min(next, startedMs + SLOW_MS)
+      else if (key !== undefined) next = Math.min(next, startedMs + HANG_MS)
+    }
+    return next
+  }
+
+  /** Gives up all effects, and logs what is lost. */
+  giveUp(why: string): void {
+    const { log, id: room } = this.options
+    for (const effect of this.effects.values()) log(givenUpLine(room, effect, why))
+    this.clear()
+    this.endIfDone()
+  }
+
+  /** Gives up all effects, because the server stops. Standbys on other shards may continue them. */
+  leaveToStandbys(): void {
+    if (this.afterlife !== undefined) this.afterlife.standby = undefined
+    this.stopped = 'the server has stopped'
+    this.giveUp(this.stopped)
+  }
+
+  /** Call this when a player wants to join a new room with this room's id. */
+  makeWay(): void {
+    const standby = this.afterlife?.standby
+    if (standby !== undefined && this.nowMs >= standby.sinceMs + SHORT_STANDBY_MS) this.releaseStandbys()
+  }
+
+  private endIfDone(): void {
+    if (this.size === 0) this.releaseStandbys()
+  }
+
+  private releaseStandbys(): void {
+    const { afterlife } = this
+    const standby = afterlife?.standby
+    if (afterlife === undefined || standby === undefined) return
+    afterlife.standby = undefined
+    standby.done()
+  }
+}

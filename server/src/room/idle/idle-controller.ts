@@ -1,0 +1,162 @@
+/**
+ * Lets the players of a still room go idle, and then the room itself: it leaves the tick loop until its next deadline, or
+ * until something touches it. It then skips the ticks between, which would have changed nothing
+ * (docs/decisions/033-still-rooms-rest.md).
+ */
+import { LOCKED_IDLE, UNLOCKED } from '@tickmesh/shared/internal'
+import type { UntypedRules } from '../api/rules.ts'
+import type { StandbyBackup } from '../backup/standby-backup.ts'
+import type { Features } from '../extension/features.ts'
+import type { RoomClosePolicy } from '../lifecycle/room-close-policy.ts'
+import type { Match } from '../match/match.ts'
+import type { RoomTime } from '../match/room-time.ts'
+import type { RoomNotifier } from '../output/room-notifier.ts'
+import type { RoomOutput } from '../output/room-output.ts'
+import { assumeSnapshotsAcked, beginIdle, endIdle, mayIdle } from '../players/idle-player.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { Seats } from '../seats/seats.ts'
+import type { StateRegistry } from '../state/state-registry.ts'
+import { IdleDetector, WORLD_CHANGES } from './idle-detector.ts'
+
+export interface IdleParts {
+  readonly match: Match
+  readonly time: RoomTime
+  readonly rules: UntypedRules
+  readonly seats: Seats
+  readonly kept: StateRegistry
+  readonly news: RoomNotifier
+  readonly output: RoomOutput
+  readonly backup: StandbyBackup
+  readonly features: Features
+  readonly end: RoomClosePolicy
+}
+
+/** An idle room runs a tick at least this often. So it also notices changes outside of it, such as in a module's variable. */
+const MAX_IDLE_MS = 10_000
+
+export class IdleController {
+  /** True while the room is out of the tick loop. */
+  isOn = false
+  /** Why the room could not go idle after its newest tick; '' if it could. */
+  awakeBecause = WORLD_CHANGES
+  private readonly parts: IdleParts
+  private readonly detector: IdleDetector
+  private untilTick = 0
+  private readonly onWoken = (tick: number): void => this.end(tick)
+  /** The room's attributes after the last tick. `onTick` may react to their change in the next one. */
+  private attributes: object | undefined
+
+  constructor(parts: IdleParts) {
+    this.parts = parts
+    this.detector = new IdleDetector(parts.match)
+    parts.match.sim.world.wake = () => parts.time.handle.wake()
+  }
+
+  /** Call this when the tick's snapshot is stored, before the tick goes to standbys and players. */
+  endTick(tick: number): void {
+    const { match, seats, output, backup } = this.parts
+    const movement = this.detector.check(this.idleBlocker())
+    for (let i = 0; i < seats.players.length; i++) {
+      const player = seats.players[i] as ServerPlayer
+      const stillTick = this.detector.sinceFor(player.seat)
+      if (stillTick === tick) endIdle(player, match)
+      // A takeover must not undo the world that an idle client has.
+      else if (player.snapshots.idle.tick < 0 && output.committedTick >= stillTick && mayIdle(player, match, stillTick))
+        beginIdle(player)
+      if (player.snapshots.idle.tick >= 0) assumeSnapshotsAcked(player, match)
+    }
+    const { now } = match.attributes
+    const mayReact = this.parts.rules.onTick !== undefined && now !== this.attributes
+    this.attributes = now
+    this.awakeBecause = movement || this.pendingWork() || (mayReact ? 'the attributes change' : '')
+    if (this.awakeBecause !== '') return
+    this.untilTick = this.deadline(tick)
+    backup.rest(this.untilTick)
+  }
+
+  /** Call this at the very end of a tick. */
+  beginIfStill(): void {
+    const { match, time } = this.parts
+    // Sending the tick's output can have ended a connection.
+    if (this.awakeBecause !== '' || match.isOver || this.pendingWork() !== '') return
+    this.isOn = time.handle.idle(match.tick, this.untilTick, this.onWoken)
+    if (!this.isOn) return
+    this.lock(LOCKED_IDLE)
+    this.parts.features.emit('idled')
+  }
+
+  /** Ends the idle period. The ticks up to `tick` count as run. */
+  end(tick: number): void {
+    if (!this.isOn) return
+    this.isOn = false
+    this.lock(UNLOCKED)
+    const { match, seats, features, output, backup, end } = this.parts
+    const skipped = tick - match.tick
+    if (skipped <= 0) return
+    features.emit('skipped', match.tick, tick)
+    match.skipTo(tick, seats.players.length > 0)
+    for (const player of seats.players) {
+      player.input.skip(skipped)
+      if (player.snapshots.idle.tick >= 0) assumeSnapshotsAcked(player, match)
+    }
+    if (seats.disconnected.count > 0) seats.disconnected.updateAwayTicks(tick)
+    end.skip(skipped)
+    output.skipTo(tick)
+    backup.skipTo(tick)
+  }
+
+  /** Wakes the room and all its players. Call this between two ticks. */
+  wakeAll(): void {
+    const { match, time, seats } = this.parts
+    time.handle.wake()
+    for (const player of seats.players) endIdle(player, match)
+  }
+
+  /** Rules can write to an entity that they have kept, at any time. The lock makes such a write wake the room first. */
+  private lock(reason: number): void {
+    const { world } = this.parts.match.sim
+    world.viewsLocked = reason
+    for (const { views } of world.tables) for (const view of views) if (view !== undefined) view.locked = reason
+  }
+
+  /** Returns why not even players may go idle, or ''. */
+  private idleBlocker(): string {
+    const { rules, seats, news } = this.parts
+    if (rules.rests === false) return 'rules.rests is false'
+    if (news.isMigrating) return 'the room is about to move'
+    // The functions of `interest` can read anything, so what a player sees can change in a still world.
+    const hasViewers = rules.interest !== undefined && seats.players.length > seats.disconnected.count
+    return hasViewers ? 'the rules have interest' : ''
+  }
+
+  /** Returns why the next tick must run although the world is still, or ''. */
+  private pendingWork(): string {
+    const { rules, match, time, seats, kept, features, backup, end } = this.parts
+    if (time.state === 'paused') return 'the room is paused'
+    if (rules.onTick !== undefined && rules.rests !== true) return 'the rules have onTick'
+    for (let i = 0; i < seats.players.length; i++)
+      if (!isIdle(seats.players[i] as ServerPlayer, match.tick)) return 'a player is awake'
+    if (seats.disconnected.hasChanges || time.batchTicks > 1) return 'a player is awake'
+    if (kept.busyBecause !== '') return kept.busyBecause
+    if (features.busyBecause !== '') return features.busyBecause
+    if (end.reason !== undefined) return 'the room ends'
+    if (time.pace.governor.level > 0) return 'the room is overloaded'
+    return backup.mayRest ? '' : 'a copy of the room needs each tick'
+  }
+
+  /** Returns the next tick in which something is sure to happen. */
+  private deadline(tick: number): number {
+    const { time, seats, kept, end } = this.parts
+    const { rate, tickZeroMs } = time.handle
+    let untilMs = time.dueMs(tick) + MAX_IDLE_MS
+    for (const player of seats.players) untilMs = Math.min(untilMs, seats.disconnected.of(player)?.untilMs ?? untilMs)
+    for (const reservation of seats.free.reservations.values()) untilMs = Math.min(untilMs, reservation.untilMs)
+    const byClock = Math.floor(((untilMs - tickZeroMs) * rate) / 1000)
+    return Math.max(tick + 1, kept.dueBy(Math.min(byClock, tick + end.ticksLeft)))
+  }
+}
+
+function isIdle({ away, leaveReason, connection, snapshots, input, messages }: ServerPlayer, tick: number): boolean {
+  if (leaveReason !== undefined || connection.endReason !== undefined || messages.waiting > 0) return false
+  return (away || snapshots.idle.tick >= 0) && input.buffer.isDrained(tick)
+}

@@ -1,0 +1,134 @@
+/**
+ * Decides when a room ends: when the rules close it, or when it has been empty for long.
+ *
+ * Some empty rooms wait for players. If they ended sooner, the players who follow a link to the room would create it
+ * anew, without the attributes with which it was made.
+ *
+ * - A room that was made with attributes waits for its first player.
+ * - A private room also waits for players who have lost the connection, for example because they sent the link to friends
+ *   with their phone, which then suspended the client. Players who leave end the room, as in any other room.
+ *
+ * Bots do not count: they come and go with the people.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import type { TickHandle } from '../../tick/tick-loop.ts'
+import type { Features } from '../extension/features.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import { type Seats, UNPLAYED_MS } from '../seats/seats.ts'
+
+/**
+ * After this time without connected players, a room that no spectator watches slows down: it runs its ticks in batches,
+ * so that the process wakes up less often. If nobody has ever played in it, it slows down at once.
+ */
+const DOZE_AFTER_MS = 2_000
+/** A slowed-down room wakes up about once in this time, and runs all ticks that have become due. */
+const DOZE_MS = 100
+const AWAITED_MS = 300_000
+const NEVER = 2 ** 29
+/** The end waits for the standbys at most this long. */
+const MAX_COMMIT_MS = 1_000
+const NOBODY_LEFT: CloseReason = {
+  code: 'ROOM_CLOSED',
+  message: 'The room closed because it was empty. Join again to open a new one.',
+}
+/** Worlds, journals and the wire keep a tick in 31 bits. What is left is for inputs and timers that lie ahead. */
+export const LAST_TICK = 2 ** 31 - 2 ** 21
+const OUT_OF_TICKS: CloseReason = {
+  code: 'ROOM_CLOSED',
+  message: `The room has run ${LAST_TICK} ticks, which is the most. Join again.`,
+}
+
+export class RoomClosePolicy {
+  /** Why the room ends. Setting this ends it after the tick that is running, or between two ticks after the next one. */
+  reason: CloseReason | undefined
+  /** True if the room runs an outdated version. It then ends as soon as it is empty, so that new clients can use its id. */
+  isOutdated = false
+  private readonly options: RoomOptions
+  /** The last tick of the match. -1: the room does not end. */
+  private lastTick = -1
+  /** The tick in which the previous process ended the match, or -1. */
+  private endedTick = -1
+  private emptyTicks = 0
+  /** The number of ticks for which the room is sure to stay open while it is empty. An idle period must end by then. */
+  ticksLeft = NEVER
+  /** True while the room waits for players, although it is empty. */
+  isAwaited: boolean
+
+  constructor(options: RoomOptions) {
+    this.options = options
+    this.isAwaited = Object.keys(options.created ?? {}).length > 0
+  }
+
+  /** True once the last tick has run. */
+  get isDue(): boolean {
+    return this.lastTick >= 0
+  }
+
+  /** The copy from which this room continues had ended with `tick`. */
+  adopt(reason: CloseReason, tick: number): void {
+    this.reason = reason
+    if (this.options.isRestarted === true && tick > 0) this.endedTick = tick
+  }
+
+  /**
+   * Ends a restarted room in the tick in which it had ended, so that the effects of `onLeave` and `onDispose` get the
+   * same ids again. Returns false for any other room.
+   */
+  endAgain(match: { tick: number }): boolean {
+    if (this.endedTick < 0) return false
+    match.tick = this.endedTick
+    this.lastTick = this.endedTick
+    this.endOnceCommitted()
+    return true
+  }
+
+  /** Whether the room is empty, and runs only because it waits for players. */
+  isOnlyAwaited(seats: Seats): boolean {
+    return this.isAwaited && seats.free.taken === 0
+  }
+
+  /** Decides whether this tick is the last. Call this before the tick goes to the standbys, so that they learn it. */
+  endTick(tick: number, seats: Seats, handle: TickHandle, features: Features): void {
+    if (tick >= LAST_TICK) this.reason ??= OUT_OF_TICKS
+    if (this.reason === undefined) this.endIfIdle(seats, handle, features)
+    if (this.reason !== undefined) this.lastTick = tick
+  }
+
+  /** Ends the room once its standbys have the last tick, so that no takeover undoes the end, or after 1 s. */
+  endOnceCommitted(tick = this.lastTick, tickRate = Number.POSITIVE_INFINITY): void {
+    const { standby, onEnd } = this.options
+    if (this.reason === undefined || !this.isDue) return
+    const isCommitted = standby === undefined || standby.heldTick >= this.lastTick
+    if (isCommitted || tick - this.lastTick > (tickRate * MAX_COMMIT_MS) / 1000) onEnd(this.reason)
+  }
+
+  private endIfIdle({ players, disconnected, hasPlayed, free }: Seats, handle: TickHandle, features: Features): void {
+    const { idleMs } = this.options
+    this.emptyTicks = players.length > disconnected.count ? 0 : this.emptyTicks + 1
+    this.isAwaited = this.remainsAwaited(players)
+    const emptyMs = (this.emptyTicks * 1000) / handle.rate
+    const dozeMs = hasPlayed && emptyMs < DOZE_AFTER_MS ? 0 : DOZE_MS
+    if (this.emptyTicks > 0 && !features.services.spectators?.count)
+      handle.markEmpty(Math.max(1, Math.floor((dozeMs * handle.rate) / 1000)))
+    const maxMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
+    const leftMs = (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) - emptyMs
+    if (leftMs < 0 && free.taken === 0 && !features.keepsOpen) this.reason = NOBODY_LEFT
+    this.ticksLeft = this.emptyTicks === 0 || leftMs < 0 ? NEVER : Math.floor((leftMs * handle.rate) / 1000)
+  }
+
+  /** Call this with the number of ticks that an idle period has left out. */
+  skip(ticks: number): void {
+    if (this.emptyTicks > 0) this.emptyTicks += ticks
+  }
+
+  private remainsAwaited(players: Seats['players']): boolean {
+    let areAllAway = false
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player === undefined || player.who.isBot === true) continue
+      if (!player.away) return false
+      areAllAway = true
+    }
+    return areAllAway ? this.options.created?.private === true : this.isAwaited
+  }
+}

@@ -1,0 +1,30 @@
+/** Measures how long a room's ticks take and how late they start, and derives the room's overload level from that. */
+import type { Log } from '../../log/log-line.ts'
+import { LogHistogram } from '../../tick/log-histogram.ts'
+import { OverloadGovernor } from '../../tick/overload-governor.ts'
+import { OverloadLog } from './overload-log.ts'
+
+const DURATION_WEIGHT = 1 / 64
+
+export class TickLoadMonitor {
+  readonly governor = new OverloadGovernor()
+  readonly lateness = new LogHistogram()
+  durationMeanMs = 0
+  lateMs = 0
+  readonly log: OverloadLog
+  private readonly tickMs: number
+
+  constructor(room: string, tickMs: number, log: Log) {
+    this.log = new OverloadLog(room, tickMs, log)
+    this.tickMs = tickMs
+  }
+
+  measure(durationMs: number, lateMs: number): void {
+    const before = this.governor.level
+    const level = this.governor.update(durationMs, lateMs, this.tickMs)
+    this.durationMeanMs += (durationMs - this.durationMeanMs) * DURATION_WEIGHT
+    this.lateness.record(lateMs)
+    if (level !== before) this.log.levelChanged(level, this.governor.pressure)
+    this.log.endTick()
+  }
+}

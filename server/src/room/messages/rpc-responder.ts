@@ -1,0 +1,123 @@
+/** Calls the rules' function for a request, and sends the player its answer, its refusal, or that it has failed. */
+import { NetError } from '@tickmesh/shared'
+import {
+  ANSWER_INDEX,
+  ANSWERED,
+  cutText,
+  FAILED,
+  MAX_WAITING_REQUESTS,
+  messageOf,
+  REFUSED,
+  REQUEST_NUMBER,
+  type RequestField,
+  TOO_MANY,
+} from '@tickmesh/shared/internal'
+import { isThenable } from '../../log/call-guarded.ts'
+import { LimitError } from '../api/limit-error.ts'
+import { packToClient } from '../connection/player-connection.ts'
+import type { Match } from '../match/match.ts'
+import { endIdle } from '../players/idle-player.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { Hooks } from '../rules/hooks.ts'
+
+type Values = Readonly<Record<string, unknown>>
+
+export interface Changes {
+  /** Sends a player the attributes that have changed. */
+  tell(player: ServerPlayer): void
+}
+
+interface Asked {
+  readonly player: ServerPlayer
+  readonly name: string
+  readonly request: RequestField
+  /** 0 if the client wants no answer. */
+  readonly number: unknown
+}
+
+/** Longer texts of refusals are cut, in UTF-16 code units. */
+const MAX_REFUSAL_LENGTH = 1_000
+
+export class RpcResponder {
+  private readonly match: Match
+  private readonly hooks: Hooks
+  private readonly changes: Changes
+
+  constructor(match: Match, hooks: Hooks, changes: Changes) {
+    this.match = match
+    this.hooks = hooks
+    this.changes = changes
+  }
+
+  handle(player: ServerPlayer, name: string, request: RequestField, received: Values): void {
+    const { hooks } = this
+    const { [REQUEST_NUMBER]: number, ...values } = received
+    const asked = { player, name, request, number }
+    // A client's own limit does not count the requests that have timed out, and other clients may have no limit.
+    if (player.messages.unanswered >= MAX_WAITING_REQUESTS) return this.send(asked, TOO_MANY)
+    const before = hooks.enter(player)
+    try {
+      const result = hooks.rules.messages?.[name]?.(hooks.room, player.forRules, values)
+      if (isThenable(result)) hooks.watch(this.answerLater(asked, result), `messages.${name}`, player)
+      else this.answer(asked, result)
+    } catch (error) {
+      this.fail(asked, error)
+    } finally {
+      hooks.exit(before)
+    }
+  }
+
+  private async answerLater(asked: Asked, result: PromiseLike<unknown>): Promise<void> {
+    const { messages } = asked.player
+    messages.unanswered++
+    try {
+      this.answer(asked, await result)
+    } catch (error) {
+      this.fail(asked, error)
+    } finally {
+      messages.unanswered--
+    }
+  }
+
+  /** Throws if the result does not match the declared answer. */
+  private answer(asked: Asked, result: unknown): void {
+    const { name, request, player } = asked
+    // A function that has found its player gone may return anything.
+    if (!this.canReach(player)) return
+    const names = Object.keys(request.answer)
+    if (names.length > 0 && result === undefined)
+      throw new NetError(
+        'BAD_ARGUMENT',
+        `rules.messages.${name} returned no answer.`,
+        `Return { ${names.join(', ')} }, or throw new NetError('REQUEST_REFUSED', why).`,
+      )
+    this.send(asked, ANSWERED, names.length === 0 ? [] : request.answerCoding.encode(result, `${name}.answer`))
+    this.hooks.tap?.('to', player.seat, `${name} (answer)`, names.length === 0 ? undefined : result)
+  }
+
+  /** Only a refusal reaches the client with its text. Any other error may contain secrets, and goes to the log. */
+  private fail(asked: Asked, error: unknown): void {
+    const { player, name } = asked
+    this.hooks.tap?.('to', player.seat, `${name} (error)`, messageOf(error))
+    if (error instanceof NetError && error.code === 'REQUEST_REFUSED')
+      return this.send(asked, REFUSED, cutText(String(error.text), MAX_REFUSAL_LENGTH))
+    if (error instanceof LimitError) this.hooks.checks.caught(`messages.${name}`, error, player.id)
+    else this.hooks.failed(`messages.${name}`, error, player)
+    this.send(asked, FAILED)
+  }
+
+  private canReach({ stay }: ServerPlayer): boolean {
+    return stay.state === 'here' && !this.hooks.isElsewhere
+  }
+
+  private send({ player, number }: Asked, outcome: number, content: unknown = null): void {
+    if (number === 0 || !this.canReach(player)) return
+    // The client waits for the snapshot of the answer's tick.
+    player.stay.wakeRoom?.()
+    endIdle(player, this.match)
+    player.snapshots.idle.answerTick = this.match.openTick
+    const bytes = packToClient({ t: 'msg', i: ANSWER_INDEX, v: [number, this.match.openTick, outcome, content] })
+    this.changes.tell(player)
+    player.connection.sendMessage(bytes)
+  }
+}

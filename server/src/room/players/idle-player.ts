@@ -1,0 +1,68 @@
+/**
+ * A player is *idle* while the world is still: it gets no snapshots, and sends no inputs. Server and client both treat the
+ * still world as the snapshot of each later tick that would have had one. So the first packet after an idle period is like any other.
+ */
+
+import { packToClient } from '../connection/player-connection.ts'
+import type { Match } from '../match/match.ts'
+import type { ServerPlayer } from './player.ts'
+
+/** A player may go idle once it has acknowledged a snapshot that is this much newer than the last change and its last idle period. */
+const STILL_MS = 250
+/** A new connection stays awake this long, so that both sides measure it. */
+const MEASURED_MS = 2_000
+/** A client needs a round trip and about this long to send inputs again. Until then, what it held stays held. */
+const WAKING_MS = 250
+/** Clients keep the snapshots of this many ticks. */
+const KEPT_TICKS = 128
+/** Later than any tick. */
+const NEVER = 0x7fff_ffff
+
+/** `stillTick` is the first tick with what the player sees now. */
+export function mayIdle(
+  { seated, connection, snapshots, input }: ServerPlayer,
+  { game }: Match,
+  stillTick: number,
+): boolean {
+  const ticksPerMs = game.tickRate / 1000
+  const { ackTick, idle, wantsFull, fragments, firstTick } = snapshots
+  return (
+    ackTick >= Math.max(stillTick, idle.wokenTick) + STILL_MS * ticksPerMs &&
+    // A player who has woken a persistent room connected at tick 0.
+    ackTick >= Math.max(idle.linkTick, firstTick - 1) + MEASURED_MS * ticksPerMs &&
+    ackTick >= idle.answerTick &&
+    connection.client.takesRests &&
+    seated &&
+    !connection.isEnding &&
+    !wantsFull &&
+    fragments?.isInUse !== true &&
+    // The server has released what the player holds, but the client does not know that.
+    !input.buffer.neutral
+  )
+}
+
+export function beginIdle({ connection, snapshots, input }: ServerPlayer): void {
+  snapshots.idle.tick = snapshots.lastSentTick
+  input.buffer.idleEndTick = NEVER
+  connection.sendNow(packToClient({ t: 'rest', tick: snapshots.idle.tick }))
+}
+
+/** Counts the snapshots up to the match's tick as sent and acknowledged. */
+export function assumeSnapshotsAcked({ snapshots }: ServerPlayer, { game, tick }: Match): void {
+  const every = game.ticksPerSnapshot
+  const after = Math.max(snapshots.lastSentTick, tick - KEPT_TICKS)
+  for (let at = after - (after % every) + every; at <= tick; at += every) {
+    snapshots.sent.push(at, Number.NaN, -1)
+    snapshots.lastSentTick = at
+    snapshots.ackTick = at
+  }
+}
+
+/** The player gets snapshots again. The first one wakes its client. */
+export function endIdle({ snapshots, input }: ServerPlayer, { game, tick }: Match): void {
+  if (snapshots.idle.tick < 0) return
+  snapshots.idle.tick = -1
+  snapshots.idle.wokenTick = tick
+  const waitMs = snapshots.rtt.p95Ms + Math.max(0, input.buffer.usualMarginMs) + WAKING_MS
+  input.buffer.idleEndTick = tick + game.ticksPerSnapshot + Math.ceil((waitMs * game.tickRate) / 1000)
+}

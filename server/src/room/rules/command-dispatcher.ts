@@ -1,0 +1,60 @@
+/**
+ * The game's `step` functions also run in browsers. If only the server may decide something, they send a command. This
+ * class passes the commands to the game's server code, and adds the events that this code emits to the tick.
+ */
+import { NetError } from '@tickmesh/shared'
+import { isThenable } from '../../log/call-guarded.ts'
+import type { Match } from '../match/match.ts'
+import type { Hooks } from './hooks.ts'
+
+export class CommandDispatcher {
+  private readonly match: Match
+  private readonly hooks: Hooks
+  private events: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> }[] = []
+  private inCommands = false
+
+  constructor(match: Match, hooks: Hooks) {
+    this.match = match
+    this.hooks = hooks
+  }
+
+  /** Adds an event to the current tick. Between two ticks, the event is added to the next one. */
+  emit(name: string, fields: Readonly<Record<string, unknown>> = {}): void {
+    const { sim, isOver } = this.match
+    if (!sim.game.events.some((event) => event.name === name)) {
+      throw new NetError(
+        'BAD_ARGUMENT',
+        `there is no event "${name}".`,
+        'Declare it under `events` in the game, or correct the name.',
+      )
+    }
+    if (this.inCommands) sim.context.emit(name, fields)
+    else if (!isOver) this.events.push({ name, fields: { ...fields } })
+  }
+
+  /** Calls the game's server code for each command of this tick. Call this after the steps of each tick. */
+  run(): void {
+    const { hooks } = this
+    const { rules, room, checks } = hooks
+    const { sim } = this.match
+    this.inCommands = true
+    if (this.events.length > 0) {
+      for (const { name, fields } of this.events) sim.context.emit(name, fields)
+      this.events = []
+    }
+    const { commands, game } = sim
+    for (let i = 0; i < commands.length; i++) {
+      const command = commands[i]
+      if (command === undefined) continue
+      const { name } = game.commands[command.index] ?? { name: '' }
+      hooks.nextCall()
+      try {
+        const result = rules.commands?.[name]?.(room, command.values)
+        if (isThenable(result)) hooks.watch(result, `commands.${name}`)
+      } catch (error) {
+        checks.caught(`commands.${name}`, error)
+      }
+    }
+    this.inCommands = false
+  }
+}

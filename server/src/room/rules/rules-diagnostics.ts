@@ -1,0 +1,172 @@
+/**
+ * Finds mistakes in a game's server code, and logs each of them once in a room: limits that it reaches, and in
+ * development also attributes that it writes or declares wrongly, and functions that are called while their last call
+ * still waits.
+ */
+import { type AttributePatch, type CompiledGame, equalPlain, FULL_TEXTS, MAX_COMMANDS } from '@tickmesh/shared/internal'
+import { failureLine } from '../../log/failure-line.ts'
+import { LimitError } from '../api/limit-error.ts'
+import type { AttributeSet } from '../match/attribute-set.ts'
+import type { Match } from '../match/match.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import type { BroadcastChange } from '../players/attribute-changes.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import { HookOverlapDetector } from './hook-overlap-detector.ts'
+
+type Values = Readonly<Record<string, unknown>>
+
+export class RulesDiagnostics {
+  private readonly game: CompiledGame
+  private readonly options: RoomOptions
+  private readonly overlaps: HookOverlapDetector | undefined
+  /** What was logged: the names of places, and entity types. */
+  private readonly logged = new Set<string | object>()
+  private overflows = 0
+
+  constructor(game: CompiledGame, options: RoomOptions) {
+    const { id, log, development } = options
+    this.game = game
+    this.options = options
+    if (!development) return
+    this.overlaps = new HookOverlapDetector(id, log)
+    if (FULL_TEXTS)
+      for (const { code, where, problem, remedy } of game.advice ?? [])
+        if (code === 'SNAPSHOT_RATE') this.warn(where, 'game-advice', `${problem} ${remedy}`)
+  }
+
+  endTick({ sim, attributes }: Match, players: readonly ServerPlayer[]): void {
+    const { world, events, context } = sim
+    if (world.overflows !== this.overflows) {
+      this.overflows = world.overflows
+      this.warnOfEntities(world.overflowsOf)
+    }
+    if (world.misused !== undefined) this.warnOfWrite(world)
+    if (events.dropped > 0) this.warnOfEvent(events.droppedIndex, events.maxPerTick)
+    if (context.droppedCommands > 0) this.warnOfCommands()
+    this.checkAttributes(attributes)
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player !== undefined) this.checkAttributes(player.attributes)
+    }
+  }
+
+  private checkAttributes(set: AttributeSet): void {
+    if (set.isNearlyFull) this.warnOfSize(set)
+    if (this.options.development) this.findWrites(set)
+  }
+
+  /** Logs that the rules reached a limit: the match goes on, without the rest of that call. Throws all other errors. */
+  caught(name: string, error: unknown, player?: string): void {
+    if (!(error instanceof LimitError)) throw error
+    const { id: room, log } = this.options
+    const place = `${name}()`
+    if (this.logged.has(place)) return
+    this.logged.add(place)
+    const problem = `rules.${name} reached a limit and was stopped there. The match continues. This is logged once in a room. The cause`
+    log(failureLine('limit-reached', problem, error, { room, ...(player === undefined ? {} : { player }) }))
+  }
+
+  /** Call this with each change of attributes that clients get. */
+  attributesSent({ room, players = [] }: BroadcastChange): void {
+    if (!this.options.development) return
+    this.checkTypes('room', this.game.roomAttributes, room)
+    for (const [, patch] of players) this.checkTypes('player', this.game.playerAttributes, patch)
+  }
+
+  /** Call this when a function that is called again and again has returned a promise. `of` is the function or its timer. */
+  repeated(of: object, done: Promise<unknown>, name: () => string): void {
+    this.overlaps?.add(of, done, name)
+  }
+
+  private warnOfEntities(overflowsOf: ArrayLike<number>): void {
+    for (const type of this.game.entities) {
+      const { name, index, max } = type
+      if (overflowsOf[index] === 0 || this.logged.has(type)) continue
+      this.warn(
+        type,
+        'entity-not-spawned',
+        `an entity "${name}" was not spawned, because there were already ${max}, and its \`max\` is ${max}. Raise \`max\` in defineGame, or despawn one earlier. In a step, one that was despawned in the same tick still counts.`,
+      )
+    }
+  }
+
+  private warnOfWrite(world: Match['sim']['world']): void {
+    const { misused: place = '' } = world
+    world.misused = undefined
+    if (this.logged.has(place)) return
+    this.warn(
+      place,
+      'write-not-whole',
+      `${place} got a wrong index, a missing value, or more than it holds, so a write was ignored or cut. Check \`length\` first. In development, an error names the line.`,
+    )
+  }
+
+  private warnOfEvent(index: number, max: number): void {
+    if (this.logged.has('events')) return
+    this.warn(
+      'events',
+      'event-dropped',
+      `an event "${this.game.events[index]?.name}" was dropped, because a tick has room for ${max} events. Emit fewer at once, such as one event for several hits, or spread them over several ticks.`,
+    )
+  }
+
+  private warnOfCommands(): void {
+    if (this.logged.has('commands')) return
+    this.warn(
+      'commands',
+      'command-dropped',
+      `commands of steps were dropped, because a tick has room for ${MAX_COMMANDS}. Send one command for several changes, or make the changes in the rules.`,
+    )
+  }
+
+  private warnOfSize(set: AttributeSet): void {
+    const { owner } = set
+    if (this.logged.has(owner)) return
+    this.warn(
+      owner,
+      'attributes-nearly-full',
+      `${owner}.attributes are nearly full: ${set.fullness} Above the limit, setAttributes throws. Shorten it, such as a chat to its newest lines.`,
+    )
+  }
+
+  /** Finds attributes that the game's server code has changed without a call of `setAttributes`. */
+  private findWrites({ owner, now, forRules }: AttributeSet): void {
+    for (const name of Object.keys({ ...now, ...forRules })) {
+      if (equalPlain(now[name], forRules[name])) continue
+      const place = `${owner}.attributes.${name}`
+      this.warn(
+        `write ${place}`,
+        'attribute-not-set',
+        `${place} was changed, but players do not get the change. Call ${owner}.setAttributes({ ${name}: ${place} }) after it.`,
+      )
+    }
+  }
+
+  /** Finds attributes with a wrong name or type, which TypeScript does not find in programs without types. */
+  private checkTypes(owner: string, declared: Values, patch: AttributePatch | null | undefined): void {
+    for (const [name, value] of Object.entries(patch?.set ?? {})) {
+      const wanted = typeOf(declared[name])
+      const isDeclared = Object.hasOwn(declared, name)
+      const isOpen = wanted === 'null' || wanted === 'undefined' || value === null
+      if (isDeclared && (isOpen || wanted === typeOf(value))) continue
+      const place = `attributes.${owner}.${name}`
+      const problem = isDeclared
+        ? `${place} was set to a value of type ${typeOf(value)}, but its declared initial value is of type ${wanted}.`
+        : `${place} was set, but the game does not declare it. An optional one is declared, too: \`${name}: undefined as string | undefined\`.`
+      const remedy = 'Correct the call of setAttributes, or the declaration in defineGame.'
+      this.warn(`type ${place}`, 'attribute-not-as-declared', `${problem} ${remedy}`)
+    }
+  }
+
+  /** Logs a problem, unless a problem at the same place was logged before. */
+  private warn(place: string | object, event: string, message: string): void {
+    if (this.logged.has(place)) return
+    this.logged.add(place)
+    this.options.log({ level: 'warn', event, message, room: this.options.id })
+  }
+}
+
+function typeOf(value: unknown): string {
+  if (value === null) return 'null'
+  return Array.isArray(value) ? 'array' : typeof value
+}

@@ -1,0 +1,94 @@
+/**
+ * Players whose `onJoin` is `async` and still runs. They have a seat, but are not in the room yet: they are in no list,
+ * and get nothing. They are in as soon as `onJoin` is done.
+ */
+import { NetError } from '@tickmesh/shared'
+import type { ServerPlayer } from '../players/player.ts'
+import type { Hooks } from '../rules/hooks.ts'
+
+interface Join {
+  readonly player: ServerPlayer
+  readonly untilMs: number
+  isDone: boolean
+  error: unknown
+}
+
+/** What becomes of a player whose `onJoin` is over. */
+interface JoinOutcome {
+  accept(player: ServerPlayer): void
+  refuse(player: ServerPlayer, error: unknown): void
+}
+
+/** After this time, the player is refused. Clients wait for 15 s, so they still learn the reason. */
+const MAX_JOIN_MS = 10_000
+
+export class PendingJoins {
+  private joins: Join[] = []
+  private readonly hooks: Hooks
+  private readonly outcome: JoinOutcome
+
+  constructor(hooks: Hooks, outcome: JoinOutcome) {
+    this.hooks = hooks
+    this.outcome = outcome
+  }
+
+  get size(): number {
+    return this.joins.length
+  }
+
+  get pending(): number {
+    return this.joins.reduce((count, { isDone }) => (isDone ? count : count + 1), 0)
+  }
+
+  get players(): readonly ServerPlayer[] {
+    return this.joins.map(({ player }) => player)
+  }
+
+  add(player: ServerPlayer, result: PromiseLike<unknown>, nowMs: number): void {
+    const join: Join = { player, untilMs: nowMs + MAX_JOIN_MS, isDone: false, error: undefined }
+    this.joins.push(join)
+    player.stay.isJoining = true
+    player.stay.runningHooks++
+    const done = (error?: unknown): void => {
+      join.isDone = true
+      join.error = error
+      player.stay.isJoining = false
+      player.stay.runningHooks--
+    }
+    this.hooks.count(result).then(
+      () => done(),
+      (error: unknown) => {
+        done(error ?? new Error('rules.onJoin was rejected without a reason'))
+        // The player has left, so there is no refusal that could log the error.
+        if (!player.connection.isOpen) this.hooks.failed('onJoin', error, player)
+      },
+    )
+  }
+
+  /** Call this when a player leaves. Returns whether its `onJoin` was not over yet. */
+  remove(player: ServerPlayer): boolean {
+    const count = this.joins.length
+    this.joins = this.joins.filter((join) => join.player !== player)
+    return this.joins.length < count
+  }
+
+  /** Lets players in whose `onJoin` has succeeded, and refuses those for whom it failed or takes too long. */
+  settle(nowMs: number): void {
+    const { outcome } = this
+    // `remove` makes a new list, so this loop still sees everybody, in the order in which they came.
+    for (const join of this.joins) {
+      // If the connection has ended, the player leaves as soon as that is reported.
+      if (!join.player.connection.isOpen || (!join.isDone && nowMs < join.untilMs)) continue
+      const { player, isDone, error } = join
+      this.remove(player)
+      if (!isDone) outcome.refuse(player, tooSlow())
+      else if (error === undefined) outcome.accept(player)
+      else outcome.refuse(player, error)
+    }
+  }
+}
+
+function tooSlow(): NetError {
+  const problem = `the server could not let you in within ${MAX_JOIN_MS / 1000} s.`
+  return new NetError('TIMED_OUT', problem, 'Try again.')
+}

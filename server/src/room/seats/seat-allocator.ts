@@ -1,0 +1,163 @@
+/**
+ * Chooses the seats of newcomers. Some seats are reserved for tickets or travellers. Seats for whose last player
+ * `async` functions of the rules still run are given away last, because these functions may change what belongs to the seat.
+ */
+import { NetError } from '@tickmesh/shared'
+import { LateCallError, type LateCallGuard, type Stay } from '../api/late-call-guard.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { Newcomer, Reservation } from '../players/resume-token.ts'
+
+export class SeatAllocator {
+  readonly reservations = new Map<number, Reservation>()
+  /** The last players who left while `async` functions ran for them, by seat. */
+  private readonly lastStays = new Map<number, Stay>()
+  /** `room.seats` is how many seats the room has now. */
+  private readonly room: { readonly seats: number }
+  private readonly players: readonly ServerPlayer[]
+  private readonly clock: { nowMs(): number }
+  private readonly lateCallGuard: LateCallGuard
+
+  constructor(
+    room: { readonly seats: number },
+    players: readonly ServerPlayer[],
+    clock: { nowMs(): number },
+    lateCallGuard: LateCallGuard,
+  ) {
+    this.room = room
+    this.players = players
+    this.clock = clock
+    this.lateCallGuard = lateCallGuard
+  }
+
+  get taken(): number {
+    this.forgetExpired()
+    let taken = this.players.length + this.reservations.size
+    // A reservation stays until its player is in, so that it is not lost if the room moves before that.
+    for (const { seat, reservation } of this.players)
+      if (reservation !== undefined && this.reservations.get(seat) === reservation) taken--
+    return taken
+  }
+
+  /** How many seats are in use or reserved, without those of bots, which leave when people need them. */
+  get takenByPeople(): number {
+    return this.players.reduce((count, { who }) => (who.isBot === true ? count - 1 : count), this.taken)
+  }
+
+  /** How many more people the room takes, if bots give their seats up. */
+  get freeForPeople(): number {
+    return Math.max(0, this.room.seats - this.countInUse(isPerson))
+  }
+
+  /** Counts the reserved seats, and those of the players that `counts` selects, unless they leave in the next tick. */
+  private countInUse(counts: (player: ServerPlayer) => boolean): number {
+    this.forgetExpired()
+    const used = new Set(this.reservations.keys())
+    for (const player of this.players) if (player.leaveReason === undefined && counts(player)) used.add(player.seat)
+    return used.size
+  }
+
+  /**
+   * Whether a newcomer may keep the seat that it got. The rules may have lowered the number of seats since then, in
+   * `onCreate` or in the `onJoin` of another player. `behind` are the newcomers who came later.
+   */
+  mayKeep(player: ServerPlayer, behind: readonly ServerPlayer[]): boolean {
+    const { seats } = this.room
+    if (player.reservation !== undefined || (player.seat <= seats && this.taken <= seats)) return true
+    const isAhead = (other: ServerPlayer) =>
+      other.stay.state !== 'gone' && !behind.includes(other) && (isPerson(other) || !isPerson(player))
+    return player.seat <= seats && this.countInUse(isAhead) <= seats
+  }
+
+  /** Reserves a seat for a ticket until `untilMs`. Returns the seat's number, or 0 if no seat is free. */
+  reserve(ticketId: string, untilMs: number): number {
+    const seat = this.freeSeat()
+    if (seat !== 0) this.reservations.set(seat, { ticketId, seat, untilMs })
+    return seat
+  }
+
+  release(ticketId: string): void {
+    for (const { seat, ticketId: known } of this.reservations.values())
+      if (known === ticketId) this.reservations.delete(seat)
+  }
+
+  releaseAbove(lastSeat: number): void {
+    for (const seat of this.reservations.keys()) if (seat > lastSeat) this.reservations.delete(seat)
+    for (const player of this.players) if (player.seat > lastSeat) player.reservation = undefined
+  }
+
+  /** Frees the seat that was reserved for this player, if any. */
+  releaseFor(player: ServerPlayer): void {
+    if (this.reservations.get(player.seat) === player.reservation) this.reservations.delete(player.seat)
+    player.reservation = undefined
+  }
+
+  has(ticketId: string): boolean {
+    return this.find(ticketId) !== undefined
+  }
+
+  reservedFor({ ticketId, travelId }: Newcomer): Reservation | undefined {
+    const reservation = this.find(travelId) ?? this.find(ticketId)
+    return reservation !== undefined && this.isUnused(reservation.seat) ? reservation : undefined
+  }
+
+  private find(id: string | undefined): Reservation | undefined {
+    return [...this.reservations.values()].find(({ ticketId }) => ticketId === id)
+  }
+
+  /** Returns `wanted` or the first free seat, or 0. A seat counts as free if its player leaves in the next tick. */
+  freeSeat(wanted = 0): number {
+    const { seats } = this.room
+    // After the rules have lowered the number of seats, players may still have seats above it.
+    if (this.countInUse(() => true) >= seats) return 0
+    if (wanted >= 1 && wanted <= seats && this.isFree(wanted)) return wanted
+    let lateSeat = 0
+    for (let seat = 1; seat <= seats; seat++) {
+      if (!this.isFree(seat)) continue
+      if (!isLate(this.lastStays.get(seat))) return seat
+      if (lateSeat === 0) lateSeat = seat
+    }
+    return lateSeat
+  }
+
+  private isFree(seat: number): boolean {
+    return !this.reservations.has(seat) && this.isUnused(seat)
+  }
+
+  private isUnused(seat: number): boolean {
+    return !this.players.some((player) => player.seat === seat && player.leaveReason === undefined)
+  }
+
+  leftBy({ stay }: ServerPlayer): void {
+    if (stay.runningHooks > 0) this.lastStays.set(stay.seat, stay)
+  }
+
+  /**
+   * Refuses to spawn an entity for a player who has left, if an `async` function of the rules that still runs for it
+   * asks for this. Where the server cannot know who asks, as in browsers, such functions are suspected if the seat is
+   * empty. Call this between two ticks: only then can such a function be at work.
+   */
+  refuseLateOwner(seat: number): void {
+    const asking = this.lateCallGuard.callingStay
+    const present = this.players.find((player) => player.seat === seat)
+    const suspected = asking ?? present?.stay ?? this.lastStays.get(seat)
+    if (suspected?.seat === seat && isLate(suspected)) throw new LateCallError('room.spawn')
+  }
+
+  private forgetExpired(): void {
+    const nowMs = this.clock.nowMs()
+    for (const { seat, untilMs } of this.reservations.values()) if (untilMs <= nowMs) this.reservations.delete(seat)
+  }
+}
+
+export function noSeat(room: string, seats: number): NetError {
+  const problem = `all ${seats} seats of the room "${room}" are taken.`
+  return new NetError('ROOM_FULL', problem, 'Choose another room, or try again later.')
+}
+
+function isPerson({ who }: ServerPlayer): boolean {
+  return who.isBot !== true
+}
+
+function isLate(stay: Stay | undefined): boolean {
+  return stay !== undefined && stay.state === 'gone' && stay.runningHooks > 0
+}

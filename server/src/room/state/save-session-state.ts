@@ -1,0 +1,72 @@
+/** What the copies of a room know of its save session in the database. Shards that cannot save load this file, too. */
+import { flag, is, isRecord, listOf, optional, record } from '@tickmesh/shared/internal'
+import { COUNT } from './note-validators.ts'
+import { table } from './replicated-table.ts'
+
+const STRING = is((value): value is string => typeof value === 'string')
+
+/** `rules.savedFields`: the names of fields, by entity type. */
+export type SavedFieldNames = Readonly<Record<string, readonly string[] | undefined>>
+
+const FIELD_NAMES = is(
+  (value): value is SavedFieldNames =>
+    isRecord(value) && Object.values(value).every((names) => names === undefined || Array.isArray(names)),
+)
+
+/** The save session, its last confirmed save, and all later ones. For `savedFields`, the world is newer than the rows. */
+export const RUN = table<{
+  readonly id: string
+  readonly known: readonly string[]
+  readonly savedFields?: SavedFieldNames | undefined
+  /** The number of the last save in `known`. Saves are numbered without gaps. */
+  readonly saves?: number | undefined
+}>({
+  kind: 'run',
+  lasts: 'session',
+  isEarly: true,
+  fields: {
+    id: STRING,
+    known: listOf(STRING, Number.POSITIVE_INFINITY),
+    savedFields: optional(FIELD_NAMES),
+    saves: optional(COUNT),
+  },
+  max: 1,
+})
+
+/** A row that the save session holds. `isLeft`: a save frees it, or may have done so. */
+export type SavedRow = Readonly<{
+  key: string
+  hold: number
+  version: number
+  data: string
+  isLeft: boolean
+  /** The number of the first save that has this data. Earlier releases leave it out. */
+  firstSave?: number | undefined
+}>
+
+export const SAVED_ROWS = table<SavedRow>({
+  kind: 'row',
+  lasts: 'session',
+  fields: {
+    key: STRING,
+    hold: is((value): value is number => Number.isSafeInteger(value)),
+    version: COUNT,
+    data: STRING,
+    isLeft: flag,
+    firstSave: optional(COUNT),
+  },
+  // A room has up to 1,000 players, and keeps the rows of those who have left until a save frees them.
+  max: 16_384,
+})
+
+/** What a room saves. Changed rules are no new version of the game, so a shard compares this before it takes a copy. */
+export interface SavesHead {
+  readonly character?: { readonly name: string; readonly version: number }
+  /** The room's id, if its world lasts. */
+  readonly world?: string
+}
+
+export const SAVES_HEAD = record<SavesHead>({
+  character: optional(record({ name: STRING, version: COUNT })),
+  world: optional(STRING),
+})

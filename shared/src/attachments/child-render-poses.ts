@@ -1,0 +1,212 @@
+/** Puts the children of a display frame on their parents. */
+
+import { COLUMN_ID, type CompiledField, HEADER_COUNTS } from '../game/compiled-game.ts'
+import type { NearDrawing, NearFrame } from '../sim/near-prediction.ts'
+import { teleportsOf } from '../world/entity-rows.ts'
+import type { World } from '../world/world.ts'
+import type { AttachmentDisplay } from './attachment-display.ts'
+import type { HierarchyPredictionPolicy } from './hierarchy-prediction-policy.ts'
+import {
+  columnOf,
+  type HierarchyType,
+  type ParentRefField,
+  parentIdOf,
+  parentIn,
+  refOf,
+  rowIn,
+} from './hierarchy-schema.ts'
+import { PARENT, type ParentHistories, TURNS } from './parent-history.ts'
+import { PoseDelta } from './pose.ts'
+import { type Ride, RiderRenderPoses } from './rider-render-poses.ts'
+import type { WorldHierarchy } from './world-hierarchy.ts'
+
+/** The timelines. A child is `CAUGHT` if it is not predicted, but has its parent only in the prediction so far. */
+const PAST = 0
+const PRESENT = 1
+const CAUGHT = 2
+
+/** A support is the parent's id, negated if the child turns with it. */
+const supportOf = (parent: number, turns: boolean): number => (turns ? 0 - parent : parent)
+
+export class ChildRenderPoses implements NearDrawing, Ride {
+  /** The ride of the entity that is being drawn, its index, and the world that has its place on the parent. */
+  support = 0
+  timeline = PAST
+  snaps = false
+  #at = 0
+  #source: Int32Array
+  readonly #policy: HierarchyPredictionPolicy
+  readonly #display: AttachmentDisplay
+  readonly #near: NearDrawing | undefined
+  readonly #riders: RiderRenderPoses
+  readonly #histories: ParentHistories | undefined
+  readonly #poseDelta = new PoseDelta()
+  readonly #uncorrected: Int32Array
+  /** By an entity's index: 1 once this frame has come to it. */
+  readonly #isDrawn: Uint8Array
+
+  constructor(policy: HierarchyPredictionPolicy, display: AttachmentDisplay, near: NearDrawing | undefined) {
+    const { screen, prediction, smoothing } = display
+    this.#policy = policy
+    this.#display = display
+    this.#near = near
+    this.#poseDelta.keepsSign = true
+    this.#riders = new RiderRenderPoses(display)
+    this.#histories = policy.keepHistories(prediction.worlds)
+    this.#source = screen.past.ints
+    this.#uncorrected = new Int32Array(screen.drawn.length)
+    this.#isDrawn = new Uint8Array(policy.schema.total)
+    smoothing.onRiders = (before, after, confirmed) => {
+      for (const kind of policy.schema.attachable) this.#smooth(kind, before, after, confirmed)
+    }
+  }
+
+  draw(world: World, frame: NearFrame, after: Int32Array): void {
+    const { snapshots, playback, prediction } = this.#display
+    const older = snapshots.find(playback.stamp.older)
+    if (older !== undefined) this.#histories?.past.note(older, playback.stamp.older)
+    this.#histories?.present.note(prediction.present, prediction.tick)
+    this.#histories?.present.note(after, prediction.tick + 1)
+    this.#near?.draw(world, frame, after)
+    this.#riders.begin()
+    this.#isDrawn.fill(0)
+    const links = this.#policy.linksOf(world)
+    const count = links.listAttachable(true)
+    for (let n = 0; n < count; n++) this.#drawEntity(links, links.attachable[n] as number, after)
+  }
+
+  #drawEntity(links: WorldHierarchy, at: number, after: Int32Array): void {
+    const { world, past, present } = this.#display.screen
+    const kind = this.#policy.schema.kindAt(at)
+    if (this.#isDrawn[at] === 1 || kind.refs.length === 0) return
+    this.#isDrawn[at] = 1
+    const id = links.idAt(at)
+    const parentAt = links.parents[at] as number
+    const last = this.#riders.lastRide(id)
+    if (parentAt < 0 && last === undefined && (this.#histories === undefined || links.ownerAt(at) === 0)) return
+    const lastParent = world.find(Math.abs(last?.support ?? 0))
+    if (lastParent !== undefined) this.#drawEntity(links, links.indexOf(lastParent), after)
+    if (parentAt >= 0) this.#drawEntity(links, parentAt, after)
+    const view = present.table(kind.type.index).get(id)
+    const isAhead = view !== undefined && this.#display.prediction.predicts(view, present)
+    this.#at = at
+    this.#source = isAhead ? present.ints : past.ints
+    this.timeline = isAhead ? PRESENT : PAST
+    this.support = 0
+    this.snaps = false
+    if (parentAt >= 0) this.#rideParent(links, kind, after)
+    else if (links.ownerAt(at) !== 0) this.#rideFormerParent(id)
+    this.#riders.draw(kind, at - kind.first, this)
+  }
+
+  #rideParent(links: WorldHierarchy, kind: HierarchyType, after: Int32Array): void {
+    const { screen, prediction } = this.#display
+    const { ints } = screen.world
+    const at = this.#at
+    const id = links.idAt(at)
+    const ref = refOf(kind, ints, at - kind.first) as ParentRefField
+    const parent = parentIdOf(kind, ints, at - kind.first)
+    this.snaps = links.snaps(at)
+    this.support = supportOf(parent, ref.turns)
+    if (this.timeline === PAST && this.#takeSource(screen.past.ints, kind, id, parent)) return
+    // In the tick of a grab, the present still has the child on its way to the parent.
+    const isNew = this.snaps && parentIn(kind, prediction.present, id) !== parentIn(kind, after, id)
+    if (
+      this.#takeSource(isNew ? after : screen.present.ints, kind, id, parent) ||
+      this.#takeSource(prediction.present, kind, id, parent)
+    ) {
+      if (this.timeline === PAST) this.timeline = CAUGHT
+      return
+    }
+    // A body at its own moment can still name a parent that it has left both in playback and in the present.
+    ints[ref.offset + at - kind.first] = 0
+    this.support = 0
+  }
+
+  #takeSource(source: Int32Array, kind: HierarchyType, id: number, parent: number): boolean {
+    const isThere = parentIn(kind, source, id) === parent && this.#policy.schema.kindOf(source, parent) !== undefined
+    if (isThere) this.#source = source
+    return isThere
+  }
+
+  #rideFormerParent(id: number): void {
+    const { world, leaving } = this.#display.screen
+    const newest = this.#histories?.[this.timeline === PAST ? 'past' : 'present'].of(id)?.ints
+    if (newest === undefined || leaving?.entities.has(id)) return
+    const parent = newest[PARENT] as number
+    if (
+      this.#policy.schema.readMove(parent, false, this.#source, world.ints, this.#poseDelta) &&
+      !this.#poseDelta.isTeleport
+    )
+      this.support = supportOf(parent, newest[TURNS] === 1)
+  }
+
+  placeOn(support: number, asBefore: boolean): boolean {
+    const { world, drawn } = this.#display.screen
+    const kind = this.#policy.schema.kindAt(this.#at)
+    return this.#follow(kind, this.#at - kind.first, support, asBefore ? drawn : this.#source, world.ints, world.ints)
+  }
+
+  /** Writes the entity in `row` of `to` to `out`, with the place on its support that it has in `from`. */
+  #follow(
+    kind: HierarchyType,
+    row: number,
+    support: number,
+    from: Int32Array,
+    to: Int32Array,
+    out: Int32Array,
+  ): boolean {
+    const fromRow = rowIn(kind, from, columnOf(kind, COLUMN_ID, to, row))
+    const parent = this.#policy.schema.readMove(Math.abs(support), support < 0, from, to, this.#poseDelta)
+    if (fromRow < 0 || parent === undefined) return false
+    if (this.#poseDelta.isTeleport && parentIdOf(kind, to, row) !== Math.abs(support)) return false
+    for (let n = 0; n < kind.sliding.length; n++) {
+      const { offset } = kind.sliding[n] as CompiledField
+      out[offset + row] = from[offset + fromRow] as number
+    }
+    kind.pose.follow(parent.pose, from, fromRow, this.#poseDelta, out, row)
+    return true
+  }
+
+  /** Smooths what a correction has changed in the riders' places on their parents. The parents smooth the rest. */
+  #smooth(kind: HierarchyType, before: Int32Array, after: Int32Array, confirmed: Int32Array): void {
+    const { type } = kind
+    for (let row = 0; row < (after[HEADER_COUNTS + type.index] ?? 0); row++) {
+      const id = columnOf(kind, COLUMN_ID, after, row)
+      const last = this.#riders.lastRide(id)
+      if (last === undefined || last.timeline === PAST) continue
+      // The last frame has shown a grab of the next tick, which may put the child anywhere.
+      if (last.snaps && parentIn(kind, before, id) !== Math.abs(last.support)) continue
+      const known = rowIn(kind, confirmed, id)
+      if (known >= 0 && teleportsOf(type, confirmed, known) !== teleportsOf(type, after, row)) continue
+      if (this.#follow(kind, row, last.support, before, after, this.#uncorrected))
+        this.#riders.slide(kind, id, this.#uncorrected, after, row)
+    }
+  }
+
+  /** Events do not say which entity they are about. An event with a place belongs to the nearest one. */
+  shownTickOf(cause: number, values: Readonly<Record<string, unknown>>): number {
+    if (this.#near !== undefined) return this.#near.shownTickOf(cause, values)
+    const { x, [this.#policy.ground]: y } = values
+    const { world, present, leaving } = this.#display.screen
+    const { seat } = this.#display.prediction
+    if (this.#policy.predict === 'all') return Number.POSITIVE_INFINITY
+    let tick = -1
+    let min = Number.POSITIVE_INFINITY
+    for (const table of world.tables)
+      for (const entity of table.type.grid === undefined ? table : []) {
+        if (entity.owner === seat) continue
+        const isPlaced = typeof x === 'number' && typeof y === 'number'
+        const gap = isPlaced
+          ? (Reflect.get(entity, 'x') - x) ** 2 + (Reflect.get(entity, this.#policy.ground) - y) ** 2
+          : 0
+        if (!(gap <= min)) continue
+        const shown = this.#policy.isAhead(entity, seat, present)
+          ? Infinity
+          : (leaving?.entities.get(entity.id)?.moment ?? -1)
+        tick = gap < min ? shown : Math.max(tick, shown)
+        min = gap
+      }
+    return tick
+  }
+}

@@ -1,0 +1,89 @@
+/** The entities of one type in two of the room's snapshots, in strips along x. All queries between the two share it. */
+import { HEADER_COUNTS } from '../game/compiled-game.ts'
+import { teleportsOf } from '../world/entity-rows.ts'
+import type { RowSet } from '../world/row-set.ts'
+import { coordinate, type QueryVolume, type TargetType } from './query-volume.ts'
+
+/** Higher than any entity's id. */
+export const NO_MORE = 0x7fffffff
+const STRIPS = 64
+const NONE = -1
+
+export class SnapshotBroadphase {
+  older = NONE
+  newer = NONE
+  /** False if the two snapshots have more entities than a table holds, or one without a finite place. */
+  isUsable = false
+  count = 0
+  /** For each entity, in the order of ids: its row in either snapshot, or -1 if that one does not count. */
+  readonly rowsA: Int32Array
+  readonly rowsB: Int32Array
+  readonly #target: TargetType
+  readonly #xs: Float64Array
+  readonly #first = new Int32Array(STRIPS)
+  readonly #next: Int32Array
+  #minX = 0.5
+  #stripsPerUnit = 0.5
+  #maxMove = 0.5
+
+  constructor(target: TargetType) {
+    const { max } = target.type
+    this.#target = target
+    this.rowsA = new Int32Array(max)
+    this.rowsB = new Int32Array(max)
+    this.#next = new Int32Array(max)
+    this.#xs = new Float64Array(max)
+  }
+
+  read(a: Int32Array, b: Int32Array): void {
+    const { type, ids, x: column } = this.#target
+    const countA = a[HEADER_COUNTS + type.index] as number
+    const countB = b[HEADER_COUNTS + type.index] as number
+    let minX = Infinity
+    let maxX = -Infinity
+    let maxMove = 0
+    let count = 0
+    this.isUsable = false
+    for (let rowA = 0, rowB = 0; rowA < countA || rowB < countB; count++) {
+      if (count === type.max) return
+      const idA = rowA < countA ? (a[ids + rowA] as number) : NO_MORE
+      const idB = rowB < countB ? (b[ids + rowB] as number) : NO_MORE
+      const x = coordinate(column, idA <= idB ? a : b, idA <= idB ? rowA : rowB)
+      const moves = idA === idB && teleportsOf(type, a, rowA) === teleportsOf(type, b, rowB)
+      if (moves) maxMove = Math.max(maxMove, Math.abs(coordinate(column, b, rowB) - x))
+      minX = Math.min(minX, x)
+      maxX = Math.max(maxX, x)
+      this.#xs[count] = x
+      this.rowsA[count] = idA <= idB ? rowA++ : NONE
+      this.rowsB[count] = moves || idB < idA ? rowB : NONE
+      if (idB <= idA) rowB++
+    }
+    this.count = count
+    this.isUsable = Number.isFinite(maxX - minX + maxMove)
+    this.#minX = minX
+    this.#maxMove = maxMove * 1.01
+    this.#stripsPerUnit = (STRIPS - 1) / (maxX - minX || 1)
+    this.#first.fill(NONE)
+    for (let at = 0; at < count; at++) {
+      const strip = (((this.#xs[at] as number) - minX) * this.#stripsPerUnit) | 0
+      this.#next[at] = this.#first[strip] as number
+      this.#first[strip] = at
+    }
+  }
+
+  /** Adds to `found` the entities that the probe may touch. */
+  search(queryVolume: QueryVolume, a: Int32Array, b: Int32Array, found: RowSet): void {
+    const from = Math.max(0, Math.min(STRIPS, (queryVolume.minX - this.#maxMove - this.#minX) * this.#stripsPerUnit))
+    const to = Math.min(STRIPS - 1, (queryVolume.maxX + this.#maxMove - this.#minX) * this.#stripsPerUnit)
+    for (let strip = from | 0; strip <= to; strip++) {
+      for (let at = this.#first[strip] as number; at !== NONE; at = this.#next[at] as number) {
+        const rowA = this.rowsA[at] as number
+        const rowB = this.rowsB[at] as number
+        const isNew = rowA === NONE
+        const stays = rowB === NONE
+        if (queryVolume.mayTouch(this.#target, isNew ? b : a, isNew ? rowB : rowA, stays ? a : b, stays ? rowA : rowB))
+          found.add(at)
+      }
+    }
+  }
+}

@@ -1,0 +1,217 @@
+/** Lag compensation: the world as a player's screen showed it, and what a ray or a circle hits in it. */
+
+import { checkStepOptions } from '#check-options'
+import { FULL_TEXTS } from '#texts'
+import type { BlockStore } from '../../blocks/block-store.ts'
+import type { Hit, HitFinder, Present, RayQuery, Target } from '../../collision/hit-finder.ts'
+import { checkRayStop } from '../../collision/ray-obstacles.ts'
+import { LOCKED_PAST, RowView } from '../../fields/row-view.ts'
+import { COLUMN_ID, type CompiledEntity, type CompiledGame } from '../../game/compiled-game.ts'
+import { copyWorld } from '../../world/copy-and-compare.ts'
+import type { View } from '../../world/entity-view.ts'
+import { advanceByMotion } from '../../world/extrapolation.ts'
+import { interpolate } from '../../world/interpolation.ts'
+import { World } from '../../world/world.ts'
+import type { TickInputs } from '../tick-inputs.ts'
+
+export type { Hit, Present, RayQuery }
+
+export type Finder = Pick<HitFinder, keyof HitFinder>
+
+export type Visit = (id: number, type: string, part?: string) => void
+
+/** The entity that casts a ray, with the ray's default origin. */
+export type Shooter = { readonly id: number } & Partial<RayQuery['origin']>
+
+export interface QueryObserver {
+  /** A step has cast a 2D ray in the rewound world. Observers get the angle, so that clients need no `sin` for them. */
+  cast?(from: Shooter, angle: number, query: RayQuery, hit: Hit | undefined): void
+  /** The same in 3D. The direction may have any length. */
+  cast3?(from: Shooter, dx: number, dy: number, dz: number, query: RayQuery, hit: Hit | undefined): void
+  /** A step searches a circle or sphere in the rewound world. `found` follows for each entity in it. */
+  searched?(x: number, y: number, z: number, radius: number): void
+  found?(id: number, part: string | undefined): void
+}
+
+export interface SnapshotSource {
+  find(tick: number): Int32Array | undefined
+}
+
+export interface SeatViews {
+  /** Returns the snapshots of one player's client. The next call overwrites the result. */
+  of(seat: number): SnapshotSource
+  /**
+   * Adds the entities that interest has hidden from the client to `past`, the world that the client rendered at this
+   * view stamp.
+   */
+  addHidden?(past: World, stamp: Int32Array): void
+  /** @internal The same for one type. `has` is true if hidden entities of the type are added. */
+  readonly hidden?: {
+    has(type: CompiledEntity): boolean
+    add(type: CompiledEntity, past: World, stamp: Int32Array): void
+  }
+}
+
+/** If no new snapshot arrives, a client extrapolates the entities for at most this many ticks. */
+export const MAX_EXTRAPOLATED_TICKS = 64
+
+const ANY_RAY: RayQuery = /* @__PURE__ */ Object.freeze({})
+
+/**
+ * Fills `out` with the world that a player's screen showed. STAMP_INTS in input-ring.ts explains `older`, `newer` and
+ * `fraction`. Returns false, and leaves `out` unchanged, if one of the snapshots is no longer stored.
+ */
+export function worldAtStamp(
+  source: SnapshotSource,
+  older: number,
+  newer: number,
+  fraction: number,
+  out: World,
+): boolean {
+  const a = source.find(older)
+  const b = source.find(newer)
+  if (a === undefined || b === undefined) return false
+  if (older !== newer) {
+    interpolate(out.game, a, b, fraction, out)
+  } else {
+    copyWorld(out.game, a, out.ints)
+    out.adopt()
+    const ticks = Math.min(fraction, MAX_EXTRAPOLATED_TICKS)
+    for (let tick = 0; tick < ticks; tick++) advanceByMotion(out, 1 / out.game.tickRate)
+  }
+  if (fraction > 0) out.game.attachments?.mixed(out, a, b)
+  return true
+}
+
+/** Makes a world that game code can only read. */
+export function makePastWorld(
+  game: CompiledGame,
+  strict: boolean,
+  hidesServerFields: boolean,
+  blocks?: BlockStore,
+): World {
+  return new World(game, { strict, hidesServerFields, viewsLocked: LOCKED_PAST, blocks })
+}
+
+export function hitboxTargetsOf(game: CompiledGame): Target[] {
+  const targets: Target[] = []
+  for (const type of game.entities) {
+    const { hitbox } = type
+    if (hitbox === undefined) continue
+    const fieldOf = (name: string | undefined) => type.fields.find((field) => field.name === name)
+    const z = hitbox.dimensions === 3 ? fieldOf(hitbox.z) : undefined
+    const [x, y, angle] = [fieldOf(hitbox.x), fieldOf(hitbox.y), fieldOf(hitbox.angle)]
+    const isZUp = game.up === 'z'
+    const queries = hitbox.kind === 'parts' ? hitbox.queriesFor(fieldOf, isZUp) : hitbox
+    const ids = type.base + COLUMN_ID * type.rows
+    targets.push({ type, ids, hitbox: queries, isZUp, radius: queries.reach(), x, y, z, angle })
+  }
+  return targets
+}
+
+/**
+ * What `ctx.seenBy` returns: the world as a player saw it. Do not keep it: the next call of `seenBy` changes this
+ * object, and the next ray changes the returned hit.
+ */
+export class RewoundWorld {
+  world: Readonly<Record<string, unknown>>
+  moment: World
+  /** The entity that `ctx.seenBy` was called with. */
+  declare viewer: View
+  tick = 0
+  /** @internal Returns one of the viewer's entities as its screen drew it. */
+  declare drawn: (entity: View) => View
+  /** @internal Undefined if the game has no hitbox. Its clients then do not load that code. */
+  declare finder: Finder | undefined
+  readonly #observers: readonly QueryObserver[]
+  /** The callback of the innermost running `within`. */
+  #visit: Visit | undefined
+  readonly #inputs: TickInputs | undefined
+  readonly #shooter = { id: 0, x: 0, y: 0, z: 0 }
+
+  constructor(
+    moment: World,
+    present?: Present,
+    drawn = (entity: View) => entity,
+    observers: readonly QueryObserver[] = [],
+    inputs?: TickInputs,
+  ) {
+    const { game } = moment
+    this.drawn = drawn
+    this.#observers = observers
+    this.#inputs = inputs
+    this.moment = moment
+    this.world = moment.byName
+    this.finder = game.entities
+      .find(({ hitbox }) => hitbox !== undefined)
+      ?.hitbox?.finder(hitboxTargetsOf(game), present)
+  }
+
+  show(moment: World): void {
+    this.moment = moment
+    this.world = moment.byName
+  }
+
+  get self(): View {
+    return this.drawn(this.viewer)
+  }
+
+  /** Where a ray from this entity starts. The screen of one player says nothing about where another one shoots from. */
+  originOf(from: View): View {
+    return from.owner === this.viewer?.owner ? this.drawn(from) : from
+  }
+
+  /** Reads the position from the fields that the entity's hitbox names. The next ray changes the result. */
+  #shooterOf(from: View, query: RayQuery, dimensions: 2 | 3): Shooter {
+    if (query.origin) return from
+    const drawn = this.originOf(from)
+    const hitbox = drawn instanceof RowView ? this.moment.byName[drawn.type]?.type.hitbox : undefined
+    const hasXY = 'x' in drawn && 'y' in drawn
+    const prefersXY = !this.moment.game.defaults.raysStartAtHitbox || hitbox?.dimensions !== dimensions
+    if (hitbox === undefined || (hasXY && prefersXY)) return drawn
+    const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
+    // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
+    if ((hitbox.x === 'x' && hitbox.y === 'y' && z === 'z') || this.#inputs?.isReplayed) return drawn
+    if (this.#inputs) this.#inputs.isRepeatable = false
+    const shooter = this.#shooter
+    shooter.id = from.id
+    shooter.x = Reflect.get(drawn, hitbox.x)
+    shooter.y = Reflect.get(drawn, hitbox.y)
+    shooter.z = Reflect.get(drawn, z) ?? 0
+    return shooter
+  }
+
+  raycast(from: View, angle: number, query: RayQuery = ANY_RAY): Hit | undefined {
+    if (FULL_TEXTS && this.moment.strict) checkStepOptions('ctx.raycast', query)
+    if (FULL_TEXTS) checkRayStop(query.stopAt, 2, this.finder !== undefined)
+    const hit = this.finder?.raycast(this.moment, this.#shooterOf(from, query, 2), angle, query)
+    for (let i = 0; i < this.#observers.length; i++)
+      this.#observers[i]?.cast?.(this.#shooterOf(from, query, 2), angle, query, hit)
+    return hit
+  }
+
+  raycast3(from: View, dx: number, dy: number, dz: number, query: RayQuery = ANY_RAY): Hit | undefined {
+    if (FULL_TEXTS && this.moment.strict) checkStepOptions('ctx.raycast', query)
+    if (FULL_TEXTS) checkRayStop(query.stopAt, 3, this.finder !== undefined)
+    const hit = this.finder?.raycast3(this.moment, this.#shooterOf(from, query, 3), dx, dy, dz, query)
+    for (let i = 0; i < this.#observers.length; i++)
+      this.#observers[i]?.cast3?.(this.#shooterOf(from, query, 3), dx, dy, dz, query, hit)
+    return hit
+  }
+
+  within(x: number, y: number, radius: number, visit: Visit, z = 0): void {
+    for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.searched?.(x, y, z, radius)
+    const outer = this.#visit
+    this.#visit = visit
+    try {
+      this.finder?.within(this.moment, x, y, radius, this.#observers.length === 0 ? visit : this.#observe, z)
+    } finally {
+      this.#visit = outer
+    }
+  }
+
+  readonly #observe: Visit = (id, type, part) => {
+    for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.found?.(id, part)
+    this.#visit?.(id, type, part)
+  }
+}

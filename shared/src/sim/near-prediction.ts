@@ -1,0 +1,50 @@
+/**
+ * What the core knows of `predict: 'near'`. The code is in tickmesh/src/physics/near, and comes with a game's bodies.
+ */
+
+import type { CompiledGame } from '../game/compiled-game.ts'
+import type { World } from '../world/world.ts'
+import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
+import type { TickInputs } from './tick-inputs.ts'
+
+export interface NearPrediction {
+  screenFor(game: CompiledGame, seat: number): NearDrawing
+  hitsFor(game: CompiledGame): NearLagCompensator
+}
+
+/** Undefined unless the game has `predict: 'near'`. */
+export function nearPredictionOf({ predict, physics }: CompiledGame): NearPrediction | undefined {
+  return predict === 'near' ? (physics?.near as NearPrediction | undefined) : undefined
+}
+
+/** What a display frame is made of. */
+export interface NearFrame {
+  readonly snapshots: SnapshotSource & { readonly newestTick: number }
+  /** The moment of playback, as a view stamp and in ticks. */
+  readonly playback: {
+    readonly stamp: { readonly older: number; readonly newer: number; readonly fraction: number }
+    readonly viewTick: number
+  }
+  /** The predicted ticks, and the newest of them. */
+  readonly prediction: { readonly history: SnapshotSource; readonly tick: number; readonly present: Int32Array }
+  /** The present of the screen in ticks: between the newest predicted tick and the next. */
+  readonly drawnTick: number
+  readonly advancedMs: number
+  /** Has the predicted world at `drawnTick`. */
+  readonly screen?: { readonly present: World }
+}
+
+export interface NearDrawing {
+  /** Replaces the bodies in `world`. `next` is the tick after the newest predicted one. */
+  draw(world: World, frame: NearFrame, next: Int32Array): void
+  /** The tick that the screen shows of an event with these values, which the player in `seat` caused, or none (0). */
+  shownTickOf(seat: number, values: Readonly<Record<string, unknown>>): number
+}
+
+export interface NearLagCompensator {
+  /**
+   * `world` is what playback showed to the player in `seat`, at the view stamp in `stamp`. Replaces its bodies. `ticks`
+   * has the worlds since then. The present is the tick before the one that `live` is computing.
+   */
+  show(world: World, seat: number, stamp: Int32Array, ticks: SnapshotSource, live: World, inputs: TickInputs): void
+}

@@ -1,0 +1,142 @@
+/**
+ * Finds the predicted entities that a client should interpolate instead, because it lacks a field that moves them, such
+ * as a rival's `ownerOnly` goal. Most hidden fields do not affect movement, so it judges by results: it compares each
+ * snapshot with the prediction. The entities are still simulated, which shows when prediction works again.
+ */
+import {
+  COLUMN_OWNER,
+  type CompiledEntity,
+  type CompiledField,
+  HEADER_COUNTS,
+  HEADER_TICK,
+} from '../game/compiled-game.ts'
+import { findRow } from '../world/entity-rows.ts'
+import { heldInputOffset } from '../world/input-view.ts'
+import type { Simulation } from './simulation.ts'
+
+/** Longer than a dash or a knockback. */
+const WRONG_SECONDS = 0.5
+const RIGHT_SECONDS = 2
+/** One snapshot after an outage must not decide. */
+const MIN_SNAPSHOTS = 3
+
+/** A field brings the class, so that games without hidden fields do not load it. */
+export interface HiddenField {
+  readonly Unpredictable?: typeof UnpredictableEntities
+}
+
+interface Candidate {
+  readonly type: CompiledEntity
+  readonly axes: readonly CompiledField[]
+  readonly hasOwnerOnly: boolean
+}
+
+export class UnpredictableEntities {
+  readonly #sim: Simulation
+  readonly #candidates: readonly Candidate[]
+  /** By id. Above 0: wrong predictions in a row. Below 0: the entity is interpolated, and needs this many right ones. */
+  readonly #streaks = new Map<number, number>()
+  /** One coordinate in the previous snapshot, the prediction and the new snapshot. */
+  readonly #ints = new Int32Array(3)
+  readonly #floats = new Float32Array(this.#ints.buffer)
+
+  constructor(sim: Simulation) {
+    const { entities, predict, physics } = sim.game
+    this.#sim = sim
+    // With 'own' and 'near', the entities of others are interpolated anyway, unless they are bodies.
+    this.#candidates = (predict === 'own' || predict === 'near' ? [] : entities).flatMap((type) => {
+      const has = (visibility: string) => type.fields.some(({ field }) => field.visibility === visibility)
+      if (physics?.bodies[type.index] !== undefined || !(has('owner') || has('team'))) return []
+      const smooth = type.fields.filter(
+        ({ field }) => field.smooth && field.visibility === 'public' && field.kind !== 'angle',
+      )
+      const named = smooth.filter(({ name }) => /^[xyz]$/.test(name))
+      return { type, axes: named.length > 0 ? named : smooth, hasOwnerOnly: has('owner') }
+    })
+  }
+
+  has(id: number): boolean {
+    return (this.#streaks.get(id) ?? 0) < 0
+  }
+
+  /** True if this client's snapshots have a hidden field of the entity in `row`. */
+  receives({ visibility }: CompiledField['field'], type: CompiledEntity, snapshot: Int32Array, row: number): boolean {
+    const { game, seat } = this.#sim
+    const owner = snapshot[type.base + COLUMN_OWNER * type.rows + row] ?? 0
+    if (owner === seat) return visibility !== 'server'
+    return visibility === 'team' && game.teams?.together(snapshot, seat, owner) === true
+  }
+
+  /** `predicted` is what the client has computed from the snapshot `previous`, for the tick of `snapshot`. */
+  compare(previous: Int32Array | undefined, predicted: Int32Array | undefined, snapshot: Int32Array): void {
+    if (!previous || !predicted || (previous[HEADER_TICK] ?? 0) >= (snapshot[HEADER_TICK] ?? 0)) return
+    const sim = this.#sim
+    const { game, world, seat } = sim
+    const streaks = this.#streaks
+    let alive = 0
+    for (let n = 0; n < this.#candidates.length; n++) {
+      const candidate = this.#candidates[n] as Candidate
+      const table = world.table(candidate.type.index)
+      for (let row = 0; row < table.count; row++) {
+        const view = table.viewAt(row)
+        const { id, owner } = view
+        const driver = game.attachments?.seatOf(view) ?? owner
+        const isKnown = !candidate.hasOwnerOnly && game.teams?.together(snapshot, seat, owner)
+        if ((seat !== 0 && driver === seat) || isKnown || !sim.predicts(view)) streaks.delete(id)
+        else if (this.#holdsSame(driver, predicted, snapshot)) this.#judge(candidate, id, previous, predicted, snapshot)
+        if (streaks.has(id)) alive++
+      }
+    }
+    if (alive < streaks.size) for (const id of streaks.keys()) if (!world.has(id)) streaks.delete(id)
+  }
+
+  /** If a player's input has changed, a wrong prediction is normal. */
+  #holdsSame(seat: number, predicted: Int32Array, snapshot: Int32Array): boolean {
+    const { game } = this.#sim
+    for (let level = 0; level < game.levels.length; level++) {
+      const at = heldInputOffset(game, level) + seat
+      if (predicted[at] !== snapshot[at]) return false
+    }
+    return true
+  }
+
+  #judge(
+    { type, axes }: Candidate,
+    id: number,
+    previous: Int32Array,
+    predicted: Int32Array,
+    snapshot: Int32Array,
+  ): void {
+    const previousRow = rowOf(type, previous, id)
+    const predictedRow = rowOf(type, predicted, id)
+    const row = rowOf(type, snapshot, id)
+    if (previousRow < 0 || predictedRow < 0 || row < 0) return
+    const ints = this.#ints
+    let error = 0
+    let moved = 0
+    let predictsMove = false
+    for (let n = 0; n < axes.length; n++) {
+      const { offset, field } = axes[n] as CompiledField
+      ints[0] = previous[offset + previousRow] ?? 0
+      ints[1] = predicted[offset + predictedRow] ?? 0
+      ints[2] = snapshot[offset + row] ?? 0
+      const values = field.kind === 'float32' ? this.#floats : ints
+      moved += Math.abs((values[2] ?? 0) - (values[0] ?? 0)) * field.step
+      error += Math.abs((values[2] ?? 0) - (values[1] ?? 0)) * field.step
+      predictsMove ||= ints[0] !== ints[1]
+    }
+    const { snapshotRate, defaults } = this.#sim.game
+    const streaks = this.#streaks
+    const streak = streaks.get(id) ?? 0
+    if (error > moved / 2 && (predictsMove || defaults.interpolatesHiddenMoves)) {
+      const givesUp = streak < 0 || streak + 1 >= Math.max(MIN_SNAPSHOTS, WRONG_SECONDS * snapshotRate)
+      streaks.set(id, givesUp ? -Math.ceil(RIGHT_SECONDS * snapshotRate) : streak + 1)
+    } else if (streak > 0) streaks.set(id, 0)
+    // An entity that stands still proves nothing.
+    else if (streak < 0 && moved > 0 && error === 0) streaks.set(id, streak + 1)
+  }
+}
+
+function rowOf(type: CompiledEntity, ints: Int32Array, id: number): number {
+  return findRow(type, ints, ints[HEADER_COUNTS + type.index] ?? 0, id)
+}

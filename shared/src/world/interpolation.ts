@@ -1,0 +1,98 @@
+/**
+ * Computes the world between two snapshots. Clients draw with this function and the server judges shots with it, so
+ * both see exactly the same integers.
+ */
+
+import type { AnyField } from '../fields/field.ts'
+import { floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
+import { COLUMN_ID, type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '../game/compiled-game.ts'
+import { tablesBase } from './copy-and-compare.ts'
+import { clearRows, copyRow, teleportsOf } from './entity-rows.ts'
+import type { World } from './world.ts'
+
+/** The time between two snapshots is divided into this many steps. */
+export const FRACTION_ONE = 256
+/** Used in place of the next entity's id at the end of a table. It is higher than any real id. */
+const NO_MORE = 0x7fffffff
+
+function mixFloat(a: number, b: number, fraction: number): number {
+  const from = floatOfBits(a)
+  return floatBits(from + ((floatOfBits(b) - from) * fraction) / FRACTION_ONE)
+}
+
+/** Returns the raw value `fraction`/256 of the way from `a` to `b`. Angles take the shorter way round. */
+export function lerpRaw(field: AnyField, a: number, b: number, fraction: number): number {
+  // Return early: the calculation below would turn a float of -0 into 0.
+  if (a === b || fraction === 0) return a
+  if (field.kind === 'float32') return mixFloat(a, b, fraction)
+  const isAngle = field.kind === 'angle'
+  const way = isAngle ? wrapRawAngle(field, b - a) : b - a
+  const raw = a + Math.floor((way * fraction) / FRACTION_ONE + 0.5)
+  return isAngle ? wrapRawAngle(field, raw) : raw
+}
+
+/** Writes an entity, `fraction`/256 of the way from its row in `a` to that in `b`, to row `to` of `out`. */
+export function lerpRow(
+  type: CompiledEntity,
+  a: Int32Array,
+  rowA: number,
+  b: Int32Array,
+  rowB: number,
+  fraction: number,
+  out: Int32Array,
+  to: number,
+): void {
+  copyRow(type, a, rowA, out, to)
+  if (teleportsOf(type, a, rowA) !== teleportsOf(type, b, rowB)) return
+  for (let i = 0; i < type.fields.length; i++) {
+    const compiled = type.fields[i]
+    if (compiled === undefined || !compiled.field.smooth) continue
+    const { offset } = compiled
+    out[offset + to] = lerpRaw(compiled.field, a[offset + rowA] ?? 0, b[offset + rowB] ?? 0, fraction)
+  }
+}
+
+/** Does for one type what `interpolate` does, and returns the number of rows. */
+export function mergeTable(
+  type: CompiledEntity,
+  a: Int32Array,
+  b: Int32Array,
+  fraction: number,
+  out: Int32Array,
+): number {
+  const ids = type.base + COLUMN_ID * type.rows
+  const countA = a[HEADER_COUNTS + type.index] ?? 0
+  const countB = b[HEADER_COUNTS + type.index] ?? 0
+  let rowA = 0
+  let rowB = 0
+  let to = 0
+  while ((rowA < countA || rowB < countB) && to < type.max) {
+    const idA = rowA < countA ? (a[ids + rowA] ?? 0) : NO_MORE
+    const idB = rowB < countB ? (b[ids + rowB] ?? 0) : NO_MORE
+    if (idA === idB) lerpRow(type, a, rowA++, b, rowB++, fraction, out, to++)
+    else if (idA < idB) copyRow(type, a, rowA++, out, to++)
+    else copyRow(type, b, rowB++, out, to++)
+  }
+  return to
+}
+
+/**
+ * Fills `out` with the world `fraction`/256 (0 to 255) of the way from snapshot `a` to the later snapshot `b`. An
+ * entity that is in only one of them stands where that snapshot has it. An entity that teleported stays at its old
+ * place until `b` is reached. Everything but entities is taken from `a`.
+ */
+export function interpolate(game: CompiledGame, a: Int32Array, b: Int32Array, fraction: number, out: World): void {
+  const { ints } = out
+  for (let at = 0; at < HEADER_COUNTS; at++) ints[at] = a[at] ?? 0
+  const tables = tablesBase(game)
+  for (let at = game.seatBase; at < tables; at++) ints[at] = a[at] ?? 0
+  for (let index = 0; index < game.entities.length; index++) {
+    const type = game.entities[index]
+    if (type === undefined) continue
+    const before = ints[HEADER_COUNTS + index] ?? 0
+    const rows = mergeTable(type, a, b, fraction, ints)
+    ints[HEADER_COUNTS + index] = rows
+    clearRows(type, ints, rows, before)
+  }
+  out.adopt()
+}

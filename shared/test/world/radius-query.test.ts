@@ -1,0 +1,227 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { searchRounds } from '../../../scripts/rigs/rounds.ts'
+import { box, box3, circle, type Hitbox, sphere } from '../../src/collision/hitbox.ts'
+import { defineGame } from '../../src/definition/define-game.ts'
+import { serverOnly } from '../../src/definition/visibility.ts'
+import { angle, fixed, float32, int } from '../../src/fields/field.ts'
+import type { PlaceIndex } from '../../src/game/compiled-game.ts'
+import type { Fields } from '../../src/game/inferred-types.ts'
+import { linear } from '../../src/game/motion.ts'
+import { RewoundWorld } from '../../src/sim/lag-compensation/rewound-world.ts'
+import { placeIndex } from '../../src/world/define-spatial-index.ts'
+import { moveEntity } from '../../src/world/extrapolation.ts'
+import { type View, World, type WorldOptions } from '../../src/world/world.ts'
+
+type Dot = View & { x: number; y: number; z: number }
+type Ask = (x: number, y: number, radius: number, visit: (dot: Dot) => void) => void
+
+const place = fixed(-40, 40, 1 / 4)
+const MAX = 70
+
+function worldOf(fields: Fields, more: { index?: PlaceIndex; hitbox?: Hitbox; max?: number }, options?: WorldOptions) {
+  const all = { z: place, v: fixed(-9, 9, 1, { initial: 7 }), turn: angle(8), ...fields }
+  const dot = { fields: all, max: MAX, motion: linear(['z', 'v']), ...more }
+  const moves = fields.x?.kind === 'fixed' && fields.x.visibility === 'public' && { motion: linear(['x', 'v']) }
+  const entities = { first: { fields: {} }, dot: { ...dot, ...moves } }
+  return new World(defineGame({ id: 'dots', input: {}, entities }), options)
+}
+
+function add(world: World, x: number, y: number): Dot {
+  const dot = world.spawnByRules(1, world.takeId(), 0)
+  world.assign(dot, { x, y, z: x - y, turn: x })
+  return dot as Dot
+}
+
+/** What an author writes without `within`. */
+function byLoop(world: World): Ask {
+  return (x, y, radius, visit) => {
+    for (const dot of world.table(1) as Iterable<Dot>)
+      if ((dot.x - x) * (dot.x - x) + (dot.y - y) * (dot.y - y) <= radius * radius) visit(dot)
+  }
+}
+
+function byTable(world: World): Ask {
+  return (x, y, radius, visit) => world.table(1).within(x, y, radius, visit as (view: View) => void)
+}
+
+function byHitboxes(world: World): Ask {
+  const seen = new RewoundWorld(world)
+  return (x, y, radius, visit) => seen.within(x, y, radius, (id) => visit((world.find(id) ?? { id }) as Dot), x - y)
+}
+
+const KINDS = ['ask', 'ask', 'ask', 'x', 'y', 'z', 'motion', 'spawn', 'despawn', 'settle', 'save', 'load', 'throw']
+const spot = fc.integer({ min: -48, max: 48 }).map((quarters) => quarters / 4)
+const radii = fc.oneof({ arbitrary: spot.map(Math.abs), weight: 9 }, fc.constantFrom(0, 0.1, 5, 1e4, Infinity))
+const actions = fc.record({ kind: fc.constantFrom(...KINDS), row: fc.nat(), x: spot, y: spot, radius: radii })
+type Action = typeof actions extends fc.Arbitrary<infer T> ? T : never
+
+/** Carries out the actions, and returns the ids that the queries visit. Each visit carries out the next action. */
+function play(world: World, ask: Ask, start: readonly (readonly [number, number])[], script: Action[]): number[] {
+  const visited: number[] = []
+  const table = world.table(1)
+  const saved = new Int32Array(world.ints)
+  const left = [...script]
+  const act = (depth: number): void => {
+    const action = left.shift()
+    if (action === undefined) return
+    const { kind, x, y, radius } = action
+    const dot = table.viewAt(action.row % (table.count + 1)) as Dot
+    const visit = ({ id }: Dot) => {
+      visited.push(id)
+      act(depth + 1)
+    }
+    if (kind === 'ask' && depth < 3) ask(x, y, radius, visit)
+    else if (kind === 'x' || kind === 'y' || kind === 'z') dot[kind] = x
+    else if (kind === 'motion') moveEntity(world, table.type, dot, 1)
+    else if (kind === 'spawn' && x > 0) add(world, x, y)
+    else if (kind === 'spawn') world.spawnByRules(1, world.takeId(), 0)
+    else if (kind === 'despawn') world.despawn(dot)
+    else if (kind === 'throw' && depth > 0) throw new RangeError('from a visitor')
+    else if (depth === 0 && ['settle', 'save', 'load'].includes(kind)) {
+      world.settle()
+      if (kind === 'save') world.save(saved)
+      if (kind === 'load') world.load(saved)
+    }
+    visited.push(-depth)
+  }
+  for (const [x, y] of start) add(world, x, y)
+  world.settle()
+  world.save(saved)
+  while (left.length > 0) {
+    try {
+      act(0)
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error
+    }
+  }
+  return visited
+}
+
+const starts = fc.array(fc.tuple(spot, spot), { minLength: 40, maxLength: MAX, size: 'max' })
+const scripts = fc.array(actions, { minLength: 60, maxLength: 200, size: 'max' })
+const cells = fc.constantFrom(0.3, 2, 3, 5, 7.7, 100)
+const numbers = fc.constantFrom<Fields[string]>(place, place, int(-40, 40), float32(), serverOnly(place))
+
+/** Shrinking a script of this length takes minutes, so a failure is reported as it was found. */
+const SEARCH = { numRuns: searchRounds(60, 180, 5000), endOnFailure: true }
+
+describe('within', () => {
+  it('visits what a loop visits, in its order, while visitors move, spawn, despawn, throw and ask again', {
+    tags: ['long'],
+  }, () => {
+    const property = fc.property(numbers, cells, starts, scripts, (field, cell, start, script) => {
+      const run = (ask: (world: World) => Ask, more = {}) => {
+        const world = worldOf({ x: field, y: field }, more)
+        return play(world, ask(world), start, script)
+      }
+      const expected = run(byLoop)
+      expect(run(byTable)).toEqual(expected)
+      expect(run(byTable, { index: placeIndex(cell) })).toEqual(expected)
+    })
+    fc.assert(property, SEARCH)
+  })
+
+  it('finds the same hitboxes with an index as without', { tags: ['long'] }, () => {
+    const hitboxes = fc.constantFrom<Hitbox>(
+      circle(1.5),
+      circle(1, { y: 'z' }),
+      box(6, 1, { angle: 'turn' }),
+      sphere(2),
+      box3(1, 5, 3, { angle: 'turn' }),
+    )
+    const planes = fc.constantFrom({}, { y: 'z' }, { x: 'y', y: 'x' })
+    const property = fc.property(hitboxes, planes, cells, starts, scripts, (hitbox, plane, cell, start, script) => {
+      const run = (more = {}) => {
+        const world = worldOf({ x: place, y: place }, { hitbox, ...more })
+        return play(world, byHitboxes(world), start, script)
+      }
+      expect(run({ index: placeIndex(cell, plane) })).toEqual(run())
+    })
+    fc.assert(property, SEARCH)
+  })
+
+  function line(count: number, options?: WorldOptions): World {
+    const long = fixed(0, 20_000, 1)
+    const world = worldOf({ x: long, y: long }, { index: placeIndex(2), max: count }, options)
+    for (let id = 1; id <= count; id++) {
+      world.assign(world.spawn(1, id, 0), { x: id })
+      world.settle()
+    }
+    return world
+  }
+
+  function idsNear(world: World, x: number, radius: number): number[] {
+    const ids: number[] = []
+    byTable(world)(x, 0, radius, ({ id }) => ids.push(id))
+    return ids
+  }
+
+  it('keeps the order in a table of thousands', () => {
+    const world = line(2100)
+    for (const id of [2100, 33, 1025, 1024, 32, 1]) (world.find(id) as Dot).x = 9000
+    expect(idsNear(world, 9000, 1)).toEqual([1, 32, 33, 1024, 1025, 2100])
+  })
+
+  it('finds an entity that the rules spawn, without a place, into the row of a despawned one', () => {
+    const world = line(50)
+    expect(idsNear(world, 0, 0)).toEqual([])
+    world.despawn(world.find(40) as Dot)
+    world.spawnByRules(1, 99, 0)
+    expect(idsNear(world, 0, 0)).toEqual([99])
+  })
+
+  it('follows a chain of a thousand nested queries', () => {
+    const world = line(1000)
+    const reached = new Set<number>()
+    const reach = (dot: Dot): void => {
+      if (reached.has(dot.id)) return
+      reached.add(dot.id)
+      byTable(world)(dot.x, 0, 1, reach)
+    }
+    reach(world.find(1) as Dot)
+    expect(reached.size).toBe(1000)
+  })
+
+  it('goes on in the new world if a visitor rewinds it', () => {
+    const world = line(50)
+    const past = Int32Array.from(world.ints)
+    ;(world.find(11) as Dot).x = 900
+    const ids: number[] = []
+    byTable(world)(10, 0, 1, ({ id }) => {
+      ids.push(id)
+      world.load(past)
+    })
+    expect(ids).toEqual([9, 10, 11])
+  })
+
+  it('refuses what is no circle in development, and finds nothing in production', () => {
+    expect(() => idsNear(line(9, { strict: true }), 3, -1)).toThrow(/dot\.within\(3, 0, -1, …\).*radius of 0 or more/s)
+    expect(() => idsNear(line(9, { strict: true }), Number.NaN, 1)).toThrow(/no circle/)
+    expect(idsNear(line(9), 3, -1)).toEqual([])
+  })
+
+  it('says what to do if the type has no place, or a client does not know it', () => {
+    expect(() => idsNear(worldOf({ x: place }, {}), 0, 1)).toThrow(/no number field "y".*placeIndex/s)
+    const client = worldOf({ x: serverOnly(place), y: place }, {}, { strict: true, hidesServerFields: true })
+    expect(() => idsNear(client, 0, 1)).toThrow(/dot\.x is a server-only field/)
+  })
+})
+
+describe('placeIndex', () => {
+  const fields = { x: place, y: place }
+
+  it('is no part of the schema', () => {
+    expect(worldOf(fields, { index: placeIndex(5) }).game.schemaHash).toBe(worldOf(fields, {}).game.schemaHash)
+  })
+
+  it.each([
+    [placeIndex(0), /dots\.entities\.dot\.index has cells of size 0/],
+    [placeIndex(Number.NaN), /cells of size NaN/],
+    [placeIndex(5, { y: 'top' }), /uses "top", which is no int, fixed or float32 field/],
+    [placeIndex(5, { x: 'turn' }), /uses "turn"/],
+    [5 as unknown as PlaceIndex, /was not made by placeIndex/],
+  ])('refuses a wrong definition (%#)', (index, message) => {
+    expect(() => worldOf(fields, { index })).toThrow(message)
+  })
+})

@@ -1,0 +1,39 @@
+/** A delayed spectator comes from the room's former shard just when the room moves on once more. */
+
+import type { Rules } from '@tickmesh/server/host'
+import { defineGame, int } from '@tickmesh/shared'
+import type { ShapeOf } from '@tickmesh/shared/internal'
+import { expect, it } from 'vitest'
+import { SpectatedCluster } from './spectated-cluster.ts'
+
+const DELAY_MS = 500
+const game = defineGame({
+  id: 'show',
+  tickRate: 20,
+  input: {},
+  entities: {},
+  messages: { toClient: { tick: { n: int(0, 9_999) } } },
+})
+type Show = ShapeOf<typeof game>
+const rules: Rules<Show> = { onTick: (room) => room.broadcast('tick', { n: room.tick }) }
+
+it('a spectator misses nothing if it arrives while the room has stopped for its next move', {
+  tags: ['long'],
+}, async () => {
+  const cluster = new SpectatedCluster<Show>(
+    game,
+    [1, 2, 3].map(() => ({ game, rules })),
+  )
+  const player = await cluster.join()
+  player.onMessage('tick', () => {})
+  const seen: number[] = []
+  const spectator = await cluster.watch(DELAY_MS)
+  spectator.onMessage('tick', ({ n }) => seen.push(n))
+  for (let pauseMs = 0; pauseMs < DELAY_MS + 100; pauseMs += 25)
+    for (const ms of [pauseMs, 2 * DELAY_MS]) {
+      expect(await cluster.move()).toBe('moved')
+      await cluster.run(ms)
+    }
+  expect(seen.length).toBeGreaterThan(100)
+  expect(seen.filter((n, at) => at > 0 && n !== (seen[at - 1] ?? 0) + 1)).toEqual([])
+})

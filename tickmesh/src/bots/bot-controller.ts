@@ -1,0 +1,93 @@
+/** Calls the game's `play` once per tick: for a server bot, or for a client of a bench or a check. */
+import type { FrameView, Room } from '@tickmesh/client'
+import { type Game, type InputSample, NetError, type Shape } from '@tickmesh/shared/authors'
+import type { BotEnvironment } from './bot-environment.ts'
+import type { BotPlayer, Bots } from './define-bots.ts'
+import { LiveBotPlayer } from './live-bot-player.ts'
+
+export class BotController<S extends Shape> {
+  readonly index: number
+  readonly #game: Game<S>
+  readonly #bots: Bots<S>
+  readonly #setting: BotEnvironment
+  #player: LiveBotPlayer<S> | undefined
+  #playedTick = -1
+  #input: InputSample<S['inputs']> = {}
+  #played: InputSample<S['inputs']> = {}
+
+  constructor(game: Game<S>, bots: Bots<S>, index: number, setting: BotEnvironment) {
+    this.#game = game
+    this.#bots = bots
+    this.index = index
+    this.#setting = setting
+  }
+
+  /** What the bot passes to `join` as its options. */
+  get options(): Readonly<Record<string, unknown>> {
+    return this.#bots.options?.(this.index) ?? { name: `Bot ${this.index + 1}`, bot: true }
+  }
+
+  /** Undefined until the bot sees the match. */
+  get player(): BotPlayer<S> | undefined {
+    return this.#player
+  }
+
+  /** What the game's `play` returned last. */
+  get played(): InputSample<S['inputs']> {
+    return this.#played
+  }
+
+  /** Begins to play as a client. Pass `sample` to the client when it joins. */
+  play(room: Room<S>): void {
+    room.onFrame((view) => {
+      const player = this.#player ?? this.#playerOf(room, view)
+      player.view = view
+      // A client with a display, or in a stall, draws a tick more than once.
+      if (room.tick === this.#playedTick) return
+      this.#playedTick = room.tick
+      this.#input = this.decide(player)
+    })
+  }
+
+  #playerOf(room: Room<S>, view: FrameView<S>): LiveBotPlayer<S> {
+    const { scheduler } = this.#setting
+    const joinedMs = scheduler.now()
+    const seconds = () => (scheduler.now() - joinedMs) / 1000
+    this.#player = new LiveBotPlayer(this.#game, room, view, this.index, this.#setting, seconds)
+    return this.#player
+  }
+
+  /** Returns the input of the next tick. It is neutral if `play` throws. */
+  decide(player: LiveBotPlayer<S>): InputSample<S['inputs']> {
+    this.#player = player
+    try {
+      this.#played = atOnce(this.#bots.play(player)) ?? {}
+    } catch (error) {
+      this.#played = {}
+      this.#setting.report(error)
+    }
+    return this.#played
+  }
+
+  /** The client samples more than once a tick. Buttons stay down, but each press counts once. */
+  readonly sample = (): InputSample<S['inputs']> => {
+    const input = this.#input
+    const { presses } = this.#game
+    if (presses.some(({ name }) => name in input))
+      this.#input = Object.fromEntries(
+        Object.entries(input).filter(([name]) => !presses.some((press) => press.name === name)),
+      ) as InputSample<S['inputs']>
+    return input
+  }
+}
+
+/** In JavaScript, `play` may be `async` by mistake. An error that it rejects with must not end the server's process. */
+function atOnce<T>(input: T): T {
+  if (!(input instanceof Promise)) return input
+  input.catch(() => {})
+  throw new NetError(
+    'BAD_ARGUMENT',
+    '`play` of the bots is async, so its inputs would come too late.',
+    'Return them at once, and load what it needs before.',
+  )
+}

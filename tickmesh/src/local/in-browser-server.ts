@@ -1,0 +1,110 @@
+/** A game server that runs in the page, and opens links to itself. */
+
+import { type HostOptions, type LogLine, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
+import type { Game, Shape } from '@tickmesh/shared/authors'
+import { createLinkPair, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
+import type { Bots } from '../bots/define-bots.ts'
+import { serveBots } from '../bots/serve-bots.ts'
+import { gamesWithBots, type ServedGame } from '../bots/served-game.ts'
+import { realTime } from '../platform/real-time.ts'
+import { directionOf, type LocalNetwork } from './network.ts'
+import { isHidden, onShown, whenShown } from './page-visibility.ts'
+
+export interface LocalServerOptions<S extends Shape> {
+  /** Players that the server controls, from `defineBots`. */
+  readonly bots?: Bots<S> | undefined
+  /** Further games, into which players can travel. */
+  readonly games?: readonly ServedGame[] | undefined
+  /** What the rules get as `room.options`, as if the lobby had made the room: `{ map: 'desert' }`. */
+  readonly roomOptions?: Readonly<Record<string, unknown>> | undefined
+  /** Makes the connection of all players worse, such as `{ rttMs: 100, loss: 0.02 }`. */
+  readonly network?: LocalNetwork | undefined
+  /**
+   * Enables development checks. They cost CPU time, because each tick is simulated twice. By default they are on under
+   * a dev server, such as Vite's, and off in builds and in Node.
+   */
+  readonly development?: boolean | undefined
+}
+
+/**
+ * Browsers slow the timers of hidden tabs down, to one a minute at worst. The server must not take that for silence.
+ */
+const PATIENCE_MS = 86_400_000
+const PATIENT = { handshakeMs: PATIENCE_MS, idleMs: PATIENCE_MS, stuckMs: PATIENCE_MS }
+
+export function pageServer<S extends Shape>(
+  game: Game<S>,
+  rules: Rules<S>,
+  { bots, games = [], network = {}, development, roomOptions }: LocalServerOptions<S>,
+) {
+  const all = [{ game, rules, bots }, ...games]
+  const checks = development ?? IN_DEVELOPMENT
+  const parts = {
+    timer: { nowMs: realTime.now, wakeAt: realTime.at },
+    entropy: () => Math.floor(Math.random() * 2 ** 32),
+    log: showLine,
+  }
+  const hostOptions = {
+    ...parts,
+    wallMs: Date.now,
+    limits: PATIENT,
+    mayAct: () => !isHidden(),
+    spectators: {},
+    groupsTicks: false,
+    development: checks,
+    syncTest: checks,
+    roomOptions,
+    games,
+  }
+  let host: RoomHost<S> | undefined
+  const start = (saving?: Partial<HostOptions>): void => {
+    host = new RoomHost(game, rules, { ...hostOptions, ...saving })
+    for (const one of gamesWithBots(all)) serveBots(one.game, host, one.bots)
+  }
+  const loading = all.some(({ rules }) => needsDatabase(rules))
+    ? import('./in-browser-saves.ts').then(({ pageSaves }) => start(pageSaves(parts)))
+    : void start()
+  let accounts = 0
+  const prepare = async () => {
+    await loading
+    for (const { game } of all) await game.physics?.loading()
+    await whenShown()
+    return { ...common, ...(loading !== undefined && { auth: `player-${++accounts}` }) }
+  }
+  const stopWatching = onShown(() => host?.thaw())
+  let links = 0
+  const connect = (): Link => {
+    const seed = 2 * links++
+    const [near, far] = createLinkPair(realTime, directionOf(network, seed), directionOf(network, seed + 1))
+    host?.accept(far)
+    return near
+  }
+  // Like `join`, this refuses inputs that are out of range only if the author asks for the checks.
+  const strictInputs = development === true
+  const common = { development: checks, strictInputs, redial: async () => connect(), timeoutMs: PATIENCE_MS }
+  return {
+    rooms: () => host?.rooms,
+    /** Resolves, once the server can take a client, to the options with which the client joins. */
+    prepare,
+    connect,
+    close() {
+      stopWatching()
+      const close = () => host?.close({ code: 'SERVER_STOPPING', message: 'the client stopped its server.' })
+      close()
+      // `join` reports it if the server could not start.
+      loading?.then(close).then(() => host?.finished(), close)
+    },
+  }
+}
+
+/**
+ * A page is often busy for a moment, and its server stands still while it is hidden. Clients that are dropped learn the
+ * reason themselves.
+ */
+const NOT_SHOWN = new Set(['timeline-shifted', 'overload', 'frozen', 'peer-dropped'])
+
+/** Shows problems in the page's console, where authors look first. */
+function showLine({ level, event, message, stack }: LogLine): void {
+  if (level === 'error') console.error(`[tickmesh] ${message}`, ...(stack === undefined ? [] : [`\n${stack}`]))
+  if (level === 'warn' && !NOT_SHOWN.has(event)) console.warn(`[tickmesh] ${message}`)
+}

@@ -1,0 +1,38 @@
+/** All that depends on the scenery. A game has one stage, or one for each level if its scenery is a function of the level. */
+import type { SimulationContext, World } from '@tickmesh/shared/internal'
+import type { Scene } from './engine.ts'
+import type { Model } from './model.ts'
+import { OverlapQueries, RaycastQueries } from './queries.ts'
+import { Solver } from './solver.ts'
+import { SolverCache } from './solver-cache.ts'
+import { Stepper } from './stepper.ts'
+import type { TeleportDetector } from './teleport-detector.ts'
+
+export class LevelPhysics {
+  readonly model: Model
+  readonly rays: RaycastQueries
+  readonly solver: Solver
+  depth = 0
+  /** Game code may ask for contacts while it visits those of another body. So each depth of calls has its own list. */
+  readonly #touching: OverlapQueries[] = []
+  #solverCache: SolverCache | undefined
+
+  constructor(model: Model, scene: Scene<unknown, unknown>) {
+    this.model = model
+    this.rays = new RaycastQueries(model)
+    this.solver = new Solver(model, scene)
+  }
+
+  stepperFor(world: World, context: SimulationContext, teleports: TeleportDetector | undefined): Stepper {
+    if (!context.predicting) return new Stepper(this.model, world, context, this.solver, teleports)
+    this.#solverCache ??= new SolverCache(this.model, this.solver)
+    return new Stepper(this.model, world, context, this.#solverCache, teleports)
+  }
+
+  /** Returns a `OverlapQueries` that is not in use. Lower `depth` when it is free again. */
+  takeTouching(): OverlapQueries {
+    const touching = this.#touching[this.depth] ?? new OverlapQueries(this.model)
+    this.#touching[this.depth++] = touching
+    return touching
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * Wraps a game's functions, to see what they do in a match. An error is noted and does not end the match, so that one
+ * match finds many mistakes.
+ */
+import type { Room, Rules } from '@tickmesh/server/host'
+import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared/authors'
+import { requestOf } from '@tickmesh/shared/internal'
+import type { Problems, Verdict } from './problem.ts'
+
+type AnyFunction = (...args: never[]) => unknown
+type Motion = (entity: object, held: object, dt: number, level?: unknown) => void
+type Step = (entity: object, input: object, ctx: object) => void
+
+const HOOKS = [
+  ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onRankedStart', 'onForfeit'],
+  ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
+]
+const TABLES = ['commands', 'messages', 'timers', 'effects']
+const MEND: Verdict = { level: 'error', remedy: 'Fix the code that the stack trace points to.' }
+
+export class InstrumentedGame {
+  readonly game: Game
+  readonly rules: Rules
+  /** For each input that was read, the types whose step or motion read it. '' stands for `ctx.inputOf`, which needs no owner. */
+  readonly readers = new Map<string, Set<string>>()
+  /** The types that `ctx.move` has moved. */
+  readonly moved = new Set<string>()
+  afterOnTick: ((room: Room<Shape>) => void) | undefined
+  /** How long the steps and rules have taken on the server, in ms. */
+  serverMs = 0
+  /** How to report errors that do not say themselves what to do. */
+  verdict: Verdict = MEND
+  readonly #problems: Problems
+  readonly #requests: ReadonlySet<string>
+  // In a step, `performance.now` throws.
+  readonly #now = performance.now.bind(performance)
+
+  constructor(game: Game, rules: Rules, problems: Problems) {
+    this.#problems = problems
+    this.#requests = new Set(game.toServer.filter(requestOf).map(({ name }) => name))
+    const entities = game.entities.map((entity) => ({
+      ...entity,
+      step: entity.step && this.#step(entity.name, entity.step),
+      motion: entity.motion && entity.linear.length === 0 ? this.#motion(entity.name, entity.motion) : entity.motion,
+    }))
+    const { step } = game
+    this.game = {
+      ...game,
+      entities,
+      step:
+        step &&
+        ((world, ctx) =>
+          this.#timedStep(ctx as Context, () =>
+            this.#note('step', () => step(world, this.#instrumentContext(ctx as Context))),
+          )),
+    }
+    this.rules = this.#instrumentRules(rules)
+  }
+
+  #step(type: string, step: Step): Step {
+    const where = `entities.${type}.step`
+    return (entity, input, ctx) =>
+      this.#timedStep(ctx as Context, () =>
+        this.#note(where, () =>
+          step(entity, this.#instrumentInput(input, type), this.#instrumentContext(ctx as Context)),
+        ),
+      )
+  }
+
+  #instrumentRules(rules: Rules): Rules {
+    // The hooks may be methods of a class.
+    const watched: Record<string, unknown> = Object.assign(Object.create(Object.getPrototypeOf(rules)), rules)
+    for (const name of HOOKS) {
+      const hook = watched[name]
+      if (typeof hook === 'function')
+        watched[name] = this.#instrumentedRule(
+          `rules.${name}`,
+          hook.bind(rules),
+          name === 'onJoin' ? 'JOIN_REFUSED' : undefined,
+        )
+    }
+    const { onTick } = watched as Rules
+    if (typeof onTick === 'function')
+      watched.onTick = (room: Room<Shape>) => {
+        const result = onTick(room)
+        this.afterOnTick?.(room)
+        return result
+      }
+    for (const table of TABLES) {
+      const functions = watched[table] as Readonly<Record<string, AnyFunction>> | undefined
+      if (functions === undefined) continue
+      watched[table] = Object.fromEntries(
+        Object.entries(functions).map(([name, run]) => [
+          name,
+          table === 'effects'
+            ? run
+            : this.#instrumentedRule(
+                `rules.${table}.${name}`,
+                run.bind(functions),
+                table === 'messages' && this.#requests.has(name) ? 'REQUEST_REFUSED' : undefined,
+              ),
+        ]),
+      )
+    }
+    return watched as Rules
+  }
+
+  #motion(type: string, motion: Motion): Motion {
+    const where = `entities.${type}.motion`
+    return (entity, held, dt, level) =>
+      this.#note(where, () => motion(entity, this.#instrumentInput(held, type), dt, level))
+  }
+
+  /** The function may throw an error with the code `refusal`, which is no mistake. */
+  #instrumentedRule(where: string, run: AnyFunction, refusal?: NetErrorCode): AnyFunction {
+    const failed = (error: unknown, isAsync = true): void => {
+      if (refusal !== undefined && (error as { readonly code?: unknown } | null)?.code === refusal) throw error
+      this.#threw(where, error, outcomeOf(where, refusal, isAsync))
+      // Otherwise the server would also report that the answer is missing.
+      if (refusal === 'REQUEST_REFUSED') throw new NetError(refusal, 'The function failed.')
+    }
+    return (...args) => {
+      const startMs = this.#now()
+      try {
+        const result = run(...args)
+        return result instanceof Promise ? result.catch(failed) : result
+      } catch (error) {
+        return failed(error, false)
+      } finally {
+        this.serverMs += this.#now() - startMs
+      }
+    }
+  }
+
+  /** Calls a step or motion. */
+  #note(where: string, run: () => unknown): void {
+    try {
+      const result = run()
+      if (!(result instanceof Promise)) return
+      result.catch(() => {})
+      this.#problems.warn(
+        'ASYNC',
+        where,
+        'This function returns a promise, but a tick never waits.',
+        `Remove \`async\`. ${where.endsWith('.motion') ? 'A step' : 'It'} can ask the rules by \`ctx.command\`, and their functions may be async.`,
+      )
+    } catch (error) {
+      this.#threw(where, error, 'closes the room.')
+    }
+  }
+
+  #threw(where: string, error: unknown, outcome: string): void {
+    const remedy = `${MEND.remedy} In a match, this error ${outcome}`
+    this.#problems.threw(where, error, this.verdict === MEND ? { ...MEND, remedy } : this.verdict)
+  }
+
+  /** In this match, the server computes each step twice. */
+  #timedStep({ predicting }: Context, run: () => void): void {
+    const startMs = this.#now()
+    run()
+    if (!predicting) this.serverMs += (this.#now() - startMs) / 2
+  }
+
+  #instrumentInput(input: object, type: string): object {
+    return new Proxy(input, {
+      get: (target, name) => {
+        this.readers.set(String(name), (this.readers.get(String(name)) ?? new Set<string>()).add(type))
+        return Reflect.get(target, name, target)
+      },
+    })
+  }
+
+  #instrumentContext(ctx: Context): object {
+    return new Proxy(ctx, {
+      get: (target, name) => {
+        if (name === 'inputOf') return (seat: number) => this.#instrumentInput(target.inputOf(seat), '')
+        if (name === 'move')
+          return (entity: { readonly type: string }) => {
+            target.move(entity)
+            this.moved.add(entity.type)
+          }
+        const value: unknown = Reflect.get(target, name, target)
+        return typeof value === 'function' ? value.bind(target) : value
+      },
+    })
+  }
+}
+
+/** What the server does about an error of the rules: see the table in docs/manual/rules.md. */
+function outcomeOf(where: string, refusal: NetErrorCode | undefined, isAsync: boolean): string {
+  if (refusal !== undefined)
+    return `${refusal === 'JOIN_REFUSED' ? 'keeps the player out' : 'fails the request'}. To refuse on purpose, throw new NetError('${refusal}', why).`
+  if (/^rules\.on(Create|Restore)$/.test(where)) return 'closes the room.'
+  if (!isAsync && /^rules\.(onTick|onDrain|timers|commands)/.test(where)) return 'closes the room.'
+  return !isAsync && where.startsWith('rules.messages.') ? 'removes the sender.' : 'is logged, and the match goes on.'
+}
+
+interface Context {
+  readonly predicting: boolean
+  inputOf(seat: number): object
+  move(entity: object): void
+}

@@ -1,0 +1,104 @@
+/** What happened in the match that `checkGame` played, and what that says about the game. */
+
+import type { RoomStats } from '@tickmesh/client'
+import type { Room } from '@tickmesh/server/host'
+import type { Game, Shape } from '@tickmesh/shared/authors'
+import { median } from '../statistics.ts'
+import type { Played } from './input-advice.ts'
+import type { InstrumentedGame } from './instrumented-game.ts'
+import type { Problems } from './problem.ts'
+
+/** A game is called slow if its own code takes more than this share of a tick. */
+const SLOW_SHARE = 0.5
+/** Players notice if more than this share of the snapshots corrects their own entity. */
+const CORRECTED_SHARE = 0.3
+
+interface MatchEnd {
+  /** Figures of a player with a good network. Its own entities should need no corrections. */
+  readonly player: RoomStats
+  /** The text of the game's files. Undefined: do not judge what is never used. */
+  readonly source: string | undefined
+}
+
+export class MatchStatistics {
+  readonly #game: Game
+  readonly #watched: InstrumentedGame
+  readonly #spawned = new Set<string>()
+  readonly #owned = new Set<string>()
+  readonly #changed = new Set<string>()
+  /** The first value of each field of the entities that players own, by `<entity id> <field>`. */
+  readonly #firstValues = new Map<string, unknown>()
+  readonly #tickMs: number[] = []
+  #serverMs = 0
+
+  constructor(watched: InstrumentedGame) {
+    this.#watched = watched
+    this.#game = watched.game
+    // What onTick sets back has changed again at the end of each tick.
+    watched.afterOnTick = (room) => this.#lookAtOwned(room)
+  }
+
+  /** Call this after each tick. */
+  look(room: Room<Shape>): void {
+    for (const { name } of this.#game.entities) if (room.world[name]?.count) this.#spawned.add(name)
+    if (this.#watched.rules.onTick === undefined) this.#lookAtOwned(room)
+    this.#tickMs.push(this.#watched.serverMs - this.#serverMs)
+    this.#serverMs = this.#watched.serverMs
+  }
+
+  #lookAtOwned({ world }: Room<Shape>): void {
+    for (const { name, grid, fields } of this.#game.entities) {
+      if (grid !== undefined) continue
+      const unchanged = fields.filter((one) => !one.field.block && !this.#changed.has(`${name}.${one.name}`))
+      for (const entity of world[name] ?? []) {
+        if (entity.owner === 0) continue
+        this.#owned.add(name)
+        for (const field of unchanged) {
+          const [key, value] = [`${entity.id} ${field.name}`, Reflect.get(entity, field.name)]
+          if (!this.#firstValues.has(key)) this.#firstValues.set(key, value)
+          else if (this.#firstValues.get(key) !== value) this.#changed.add(`${name}.${field.name}`)
+        }
+      }
+    }
+  }
+
+  /** What the inputs have done. */
+  get played(): Omit<Played, 'moments'> {
+    const { readers, moved } = this.#watched
+    return { readers, moved, owned: this.#owned, changed: this.#changed }
+  }
+
+  advise({ player, source }: MatchEnd, problems: Problems): void {
+    if (source !== undefined) this.#adviseOnUnused(source, problems)
+    const [tickMs, maxMs] = [median(this.#tickMs), (SLOW_SHARE * 1000) / this.#game.tickRate]
+    if (tickMs > maxMs)
+      problems.warn(
+        'SLOW_TICKS',
+        'step',
+        `The game's code takes ${tickMs.toFixed(1)} ms of each tick, and a tick has only ${(2 * maxMs).toFixed(1)} ms.`,
+        'Do less in each tick, or lower tickRate.',
+      )
+    const share = player.ownCorrections / Math.max(1, player.frames)
+    if (share > CORRECTED_SHARE)
+      problems.warn(
+        'MISPREDICTED',
+        'rules.onTick',
+        `On a good network, ${Math.round(100 * share)} % of the snapshots corrected the player's own entities, so they stutter.`,
+        this.#game.physics === undefined
+          ? "Move them in their step or motion, which browsers compute, too, and not in the rules. If players push each other, set predict: 'all'."
+          : "Push bodies in a step or in onContact, which browsers compute, too, and not in the rules. If players touch other bodies, set predict: 'near' or 'all'.",
+      )
+  }
+
+  /** Random players do not get everywhere, so what the source uses somewhere is not called unused. */
+  #adviseOnUnused(source: string, problems: Problems): void {
+    for (const { name, grid } of this.#game.entities)
+      if (grid === undefined && !this.#spawned.has(name) && !new RegExp(`['"\`]${name}['"\`]`).test(source))
+        problems.warn(
+          'NEVER_SPAWNED',
+          `entities.${name}`,
+          `Nothing spawns a "${name}".`,
+          `Spawn one with room.spawn('${name}', { ... }), or remove the type.`,
+        )
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Notes which parts of a game a match has used. A match in which nothing was wrong says nothing about the parts that it
+ * never reached.
+ */
+import type { Room } from '@tickmesh/client'
+import type { Rules } from '@tickmesh/server/host'
+import type { Game, Shape } from '@tickmesh/shared/authors'
+
+type AnyFunction = (...args: never[]) => unknown
+type Tables = Readonly<Record<string, Readonly<Record<string, AnyFunction>> | undefined>>
+
+const TABLES = ['commands', 'messages', 'timers', 'effects']
+
+export class GameCoverage<S extends Shape> {
+  /** The game's rules. Use these in the match. */
+  readonly rules: Rules<S>
+  readonly #game: Game<S>
+  readonly #unreached = new Set<string>()
+
+  constructor(game: Game<S>, rules: Rules<S>) {
+    this.#game = game
+    const tables: Record<string, unknown> = {}
+    for (const table of TABLES) {
+      const functions = (rules as unknown as Tables)[table]
+      if (functions === undefined) continue
+      tables[table] = Object.fromEntries(
+        Object.entries(functions).map(([name, run]) => [name, this.#noted(`rules.${table}.${name}`, functions, run)]),
+      )
+    }
+    this.rules = Object.assign(Object.create(Object.getPrototypeOf(rules)), rules, tables)
+    for (const { name } of game.events) this.#unreached.add(`events.${name}`)
+    for (const { name } of game.toClient) this.#unreached.add(`messages.toClient.${name}`)
+  }
+
+  /** What the match never used, such as `rules.commands.hit` or `events.shot`. */
+  get unreached(): readonly string[] {
+    return [...this.#unreached]
+  }
+
+  /** Notes the events and messages that a player gets. */
+  watch(room: Room<S>): void {
+    for (const { name } of this.#game.events) room.onEvent(name, () => this.#unreached.delete(`events.${name}`))
+    for (const { name } of this.#game.toClient)
+      room.onMessage(name, () => this.#unreached.delete(`messages.toClient.${name}`))
+  }
+
+  #noted(place: string, functions: object, run: AnyFunction): AnyFunction {
+    this.#unreached.add(place)
+    return (...args) => {
+      this.#unreached.delete(place)
+      return run.apply(functions, args)
+    }
+  }
+}

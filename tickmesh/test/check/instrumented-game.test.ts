@@ -1,0 +1,35 @@
+import { defineGame, request } from 'tickmesh'
+import { expect, it } from 'vitest'
+import { InstrumentedGame } from '../../src/testing/check/instrumented-game.ts'
+import { Problems } from '../../src/testing/check/problem.ts'
+
+const game = defineGame({
+  id: 'fails',
+  input: {},
+  entities: {},
+  messages: { toServer: { say: {}, buy: request({}, {}) } },
+})
+
+it.each([
+  ['onCreate', 'closes the room', 'closes the room'],
+  ['onTick', 'closes the room', 'goes on'],
+  ['onJoin', 'JOIN_REFUSED', 'JOIN_REFUSED'],
+  ['onDisconnect', 'goes on', 'goes on'],
+  ['timers.end', 'closes the room', 'goes on'],
+  ['messages.say', 'removes the sender', 'goes on'],
+  ['messages.buy', 'REQUEST_REFUSED', 'REQUEST_REFUSED'],
+])('the remedy for %s says what follows if it throws, and if it rejects', async (place, ...outcomes) => {
+  const [first = '', second] = place.split('.')
+  const remedies = [() => JSON.parse('{'), async () => JSON.parse('{')].map(async (fail) => {
+    const problems = new Problems()
+    const { rules } = new InstrumentedGame(
+      game as never,
+      { [first]: second ? { [second]: fail } : fail } as never,
+      problems,
+    )
+    const part = Reflect.get(rules, first)
+    await Promise.allSettled([Promise.resolve().then(second ? part[second] : part)])
+    return problems.list[0]?.remedy
+  })
+  expect(await Promise.all(remedies)).toEqual(outcomes.map((text) => expect.stringContaining(text)))
+})

@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest'
+import type { Build } from '../../src/supervisor/builds.ts'
+import { type Fleet, rollInCluster, rollInTurn } from '../../src/supervisor/rolling-updates.ts'
+import type { ShardProcess, ShardState } from '../../src/supervisor/shard-process.ts'
+
+const [OLD, NEW] = ['old', 'new'].map((folder) => ({ folder })) as [Build, Build]
+
+function shardOf(number: number, state: ShardState, build: Build): ShardProcess {
+  return { number, name: `shard-${number}`, state, build, isReady: state === 'running' } as ShardProcess
+}
+
+it.each([
+  ['runs', 'running', true, 'new'],
+  ['is starting', 'starting', true, 'new'],
+  ['has crashed and waits for its restart', 'dead', true, 'new'],
+  ['was killed by the user', 'dead', false, 'old'],
+  ['is drained by the user', 'draining', false, 'old'],
+  ['is frozen', 'frozen', true, 'old'],
+] as const)(
+  'after a roll in turn, a shard that %s (%s, kept: %s) has the %s build',
+  async (_, state, isKept, folder) => {
+    const shards = [shardOf(0, 'running', OLD), shardOf(1, state, OLD)]
+    const fleet: Fleet = {
+      shards: () => [...shards],
+      isStopping: () => false,
+      isKept: ({ number }) => number === 0 || isKept,
+      tryOut: (build, number = shards.length) => (shards[number] = shardOf(number, 'running', build)),
+      keep() {},
+      drain: async () => {},
+      forget() {},
+      until: async () => {},
+      say() {},
+    }
+    expect(await rollInTurn(fleet, NEW)).toBe(true)
+    expect(shards.map(({ build }) => build.folder)).toEqual(['new', folder])
+  },
+)
+
+it('a roll in a cluster without a quorum stops at the first shard, and leaves that running with its old build', async () => {
+  const shards = [shardOf(0, 'running', OLD), shardOf(1, 'running', OLD)]
+  const kept = new Set(shards)
+  const fleet: Fleet = {
+    shards: () => [...shards],
+    isStopping: () => false,
+    isKept: (shard) => kept.has(shard),
+    tryOut: (build, number = shards.length) => (shards[number] = shardOf(number, 'starting', build)),
+    keep: (shard) => void kept.add(shard),
+    drain: async (shard) => void kept.delete(shard),
+    forget() {},
+    until: async () => {},
+    say() {},
+  }
+  expect(await rollInCluster(fleet, NEW)).toBe(false)
+  expect(shards.map((shard) => [shard.state, shard.build.folder, kept.has(shard)])).toEqual([
+    ['starting', 'old', true],
+    ['running', 'old', true],
+  ])
+})
