@@ -30,6 +30,7 @@ interface Setup {
   readonly hasHat?: boolean
   readonly areMates?: boolean
   readonly goal?: number
+  readonly aims?: boolean
   readonly hasInterest?: boolean
   readonly spectates?: boolean
 }
@@ -40,7 +41,7 @@ function lane({ by, predict = 'all', edition = 3, isFloat, hasHat, areMates, has
     id: 'lane',
     edition,
     predict,
-    input: { run: privateInput(axis()) },
+    input: { run: privateInput(axis()), aim: axis() },
     entities: {
       hero: {
         max: 4,
@@ -79,7 +80,11 @@ async function play(setup: Setup) {
     spectators: {},
     log: ({ event, message }) => void (event === 'hidden-guess' && warnings.push(message)),
   })
-  const player = { path: { rttMs: 100 }, sample: () => ({ run: 1 }), report: () => {} }
+  const player = {
+    path: { rttMs: 100 },
+    sample: () => ({ run: 1, aim: setup.aims ? Math.sin(lab.scheduler.now() / 50) : 0 }),
+    report: () => {},
+  }
   const [first] = [await lab.join(player), await lab.join(player)]
   const ann = setup.spectates ? await lab.join({ ...player, spectateMs: 0 }) : first
   const room = lab.host.rooms.get('main')
@@ -103,6 +108,7 @@ it.each<Setup>([
   { by: 'goal', hasHat: true },
   { by: 'goal', predict: () => true, hasInterest: true },
   { by: 'goal', spectates: true },
+  { by: 'goal', aims: true },
   { by: 'plan' },
   { by: 'path' },
   { by: 'order' },
@@ -179,4 +185,44 @@ it('a rival who turns and dashes is drawn the same with an unrelated hidden fiel
     return xs
   }
   expect(await pathWith(true)).toEqual(await pathWith(false))
+})
+
+it.each([
+  { edition: 2, gust: 1.2, recoveryMs: 0 },
+  { edition: 3, gust: 1.2, recoveryMs: 0 },
+  { edition: 2, gust: 3, recoveryMs: 700 },
+  { edition: 3, gust: 3, recoveryMs: 2800 },
+])('a rival that the rules have held back is drawn in the present: %o', { tags: ['long'] }, async (setup) => {
+  const game = defineGame({
+    id: 'wind',
+    edition: setup.edition,
+    predict: 'all',
+    input: {},
+    entities: {
+      hero: {
+        fields: { x: place, y: place, ammo: ownerOnly(int(0, 9)) },
+        step(hero) {
+          hero.x += 3
+        },
+      },
+    },
+  })
+  let wind = setup.gust
+  const rules = defineRules(game, {
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, x: room.world.hero.ownedBy(1)?.x ?? 9 }),
+    onTick(room) {
+      for (const hero of room.world.hero) hero.x -= wind
+    },
+  })
+  const lab = new Lab({ game, rules, seed: 1, development: false })
+  const player = { path: { rttMs: 100 }, report: () => {} }
+  const [ann] = [await lab.join(player), await lab.join(player)]
+  let gap = Number.NaN
+  ann.onFrame(({ hero }) => {
+    gap = Number(hero.ownedBy(1)?.x) - Number(hero.ownedBy(2)?.x)
+  })
+  await lab.run(2000)
+  wind = 0.01
+  await lab.run(setup.recoveryMs)
+  expect(Math.abs(gap)).toBeLessThan(1)
 })

@@ -19,6 +19,11 @@ const WRONG_SECONDS = 0.5
 const RIGHT_SECONDS = 2
 /** One snapshot after an outage must not decide. */
 const MIN_SNAPSHOTS = 3
+/** A prediction is right if its error is at most this share of the entity's movement. */
+const TOLERANCE = 1 / 8
+
+/** `opposite`: the entity has not moved in the predicted direction at all. `useless`: no better than standing still. */
+type Verdict = 'opposite' | 'useless' | 'unclear' | 'right'
 
 /** A field brings the class, so that games without hidden fields do not load it. */
 export interface HiddenField {
@@ -34,7 +39,7 @@ interface Candidate {
 export class UnpredictableEntities {
   readonly #sim: Simulation
   readonly #candidates: readonly Candidate[]
-  /** By id. Above 0: wrong predictions in a row. Below 0: the entity is interpolated, and needs this many right ones. */
+  /** By id. Above 0: the score of its wrong predictions in a row. Below 0: the entity is interpolated, and needs this many right ones. */
   readonly #streaks = new Map<number, number>()
   /** One coordinate in the previous snapshot, the prediction and the new snapshot. */
   readonly #ints = new Int32Array(3)
@@ -83,14 +88,32 @@ export class UnpredictableEntities {
         const driver = game.attachments?.seatOf(view) ?? owner
         const isKnown = !candidate.hasOwnerOnly && game.teams?.together(snapshot, seat, owner)
         if ((seat !== 0 && driver === seat) || isKnown || !sim.predicts(view)) streaks.delete(id)
-        else if (this.#holdsSame(driver, predicted, snapshot)) this.#judge(candidate, id, previous, predicted, snapshot)
+        else
+          this.#count(
+            id,
+            this.#judge(candidate, id, previous, predicted, snapshot),
+            this.#holdsSame(driver, predicted, snapshot),
+          )
         if (streaks.has(id)) alive++
       }
     }
     if (alive < streaks.size) for (const id of streaks.keys()) if (!world.has(id)) streaks.delete(id)
   }
 
-  /** If a player's input has changed, a wrong prediction is normal. */
+  #count(id: number, verdict: Verdict, holdsSame: boolean): void {
+    const { snapshotRate, defaults } = this.#sim.game
+    const isEager = defaults.interpolatesHiddenMoves
+    const streaks = this.#streaks
+    const streak = streaks.get(id) ?? 0
+    if (verdict === 'opposite' || (isEager && verdict === 'useless')) {
+      // After a change of input, a wrong prediction is normal. It counts half, because some players aim all the time.
+      const score = streak + (holdsSame ? 2 : Number(isEager))
+      const givesUp = streak < 0 || score >= 2 * Math.max(MIN_SNAPSHOTS, WRONG_SECONDS * snapshotRate)
+      streaks.set(id, givesUp ? -Math.ceil(RIGHT_SECONDS * snapshotRate) : score)
+    } else if (streak > 0 || (streak < 0 && !isEager)) streaks.set(id, 0)
+    else if (streak < 0 && verdict === 'right') streaks.set(id, streak + 1)
+  }
+
   #holdsSame(seat: number, predicted: Int32Array, snapshot: Int32Array): boolean {
     const { game } = this.#sim
     for (let level = 0; level < game.levels.length; level++) {
@@ -106,14 +129,15 @@ export class UnpredictableEntities {
     previous: Int32Array,
     predicted: Int32Array,
     snapshot: Int32Array,
-  ): void {
+  ): Verdict {
     const previousRow = rowOf(type, previous, id)
     const predictedRow = rowOf(type, predicted, id)
     const row = rowOf(type, snapshot, id)
-    if (previousRow < 0 || predictedRow < 0 || row < 0) return
+    if (previousRow < 0 || predictedRow < 0 || row < 0) return 'unclear'
     const ints = this.#ints
     let error = 0
     let moved = 0
+    let along = 0
     let predictsMove = false
     for (let n = 0; n < axes.length; n++) {
       const { offset, field } = axes[n] as CompiledField
@@ -123,17 +147,14 @@ export class UnpredictableEntities {
       const values = field.kind === 'float32' ? this.#floats : ints
       moved += Math.abs((values[2] ?? 0) - (values[0] ?? 0)) * field.step
       error += Math.abs((values[2] ?? 0) - (values[1] ?? 0)) * field.step
+      along += ((values[1] ?? 0) - (values[0] ?? 0)) * ((values[2] ?? 0) - (values[0] ?? 0)) * field.step * field.step
       predictsMove ||= ints[0] !== ints[1]
     }
-    const { snapshotRate, defaults } = this.#sim.game
-    const streaks = this.#streaks
-    const streak = streaks.get(id) ?? 0
-    if (error > moved / 2 && (predictsMove || defaults.interpolatesHiddenMoves)) {
-      const givesUp = streak < 0 || streak + 1 >= Math.max(MIN_SNAPSHOTS, WRONG_SECONDS * snapshotRate)
-      streaks.set(id, givesUp ? -Math.ceil(RIGHT_SECONDS * snapshotRate) : streak + 1)
-    } else if (streak > 0) streaks.set(id, 0)
+    if (predictsMove && along <= 0) return 'opposite'
     // An entity that stands still proves nothing.
-    else if (streak < 0 && moved > 0 && error === 0) streaks.set(id, streak + 1)
+    if (moved === 0) return 'unclear'
+    if (error >= moved) return 'useless'
+    return error <= moved * TOLERANCE ? 'right' : 'unclear'
   }
 }
 
