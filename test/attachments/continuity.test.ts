@@ -1,8 +1,11 @@
 /** Whatever changes a player's parent or timeline, each screen draws a continuous path, in the right place. */
+
+import { KillCamSmoothing } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { float32 } from 'tickmesh'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
+import { longestStride, playCourse, RADIUS, RUN_STEP } from './course.ts'
 import { expectContinuous, LIFT_STEP, liftsGame, longestJump, MODES, playLifts, stepsOf } from './lifts.ts'
 
 const LONG = { tags: ['long'] }
@@ -57,6 +60,63 @@ describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
       numRuns: searchRounds(3, 12, 300),
       endOnFailure: true,
     })
+  })
+})
+
+describe.each(['lifts', 'own'])('on an obstacle course with %s predicted', (mode) => {
+  it('a runner who leaps off any platform lands on the ground, without a skid, and is hit as drawn', LONG, async () => {
+    const tenths = (max) => fc.integer({ min: -max, max }).map((value) => value / 10)
+    const courses = fc.record({ spin: tenths(15), climb: tenths(20), rttMs: fc.constantFrom(100, 40, 160) })
+    const property = fc.asyncProperty(courses, async (course) => {
+      const { lab, run, runner, rival, screens, judged } = await playCourse(mode, course)
+      const drawn = []
+      run(1)
+      runner.press('jump')
+      // A shot makes a kill cam's time uneven, so these end before the landing.
+      for (let shot = 0; shot < 6; shot++) {
+        await lab.run(100)
+        drawn.push(screens.rival.at(-1))
+        rival.press('shoot')
+      }
+      await lab.run(1_500)
+      for (const [name, frames] of Object.entries(screens)) {
+        const landed = frames.slice(frames.findLastIndex(({ grounded }) => !grounded) + 2)
+        expect(landed.length, name).toBeGreaterThan(20)
+        expect(Math.max(...landed.map(({ y }) => Math.abs(y))), name).toBeLessThan(0.02)
+        expect(longestStride(landed), name).toBeLessThan(1.3 * RUN_STEP)
+      }
+      for (const { grounded, y, top } of screens.rival)
+        if (grounded) expect(Math.min(Math.abs(y), Math.abs(y - top))).toBeLessThan(0.02)
+      for (const [n, { x, y, z }] of drawn.entries())
+        expect(Math.hypot(x - judged[n].x, y - judged[n].y, z - judged[n].z)).toBeLessThan(2 * RUN_STEP)
+    })
+    const examples = [{ climb: -2 }, { climb: 2 }, { spin: 1.5 }].map((course) => [course])
+    await fc.assert(property, { examples, numRuns: searchRounds(3, 12, 300), endOnFailure: true })
+  })
+
+  it('a runner boards a fast disc without a lurch', LONG, async () => {
+    const { lab, run, screens } = await playCourse(mode, { spin: 1.5, from: RADIUS + 1 })
+    run(-1)
+    await lab.run(1_000)
+    const onServer = Math.hypot(RUN_STEP, (1.5 * RADIUS) / 60)
+    for (const name in screens) expect(longestStride(screens[name]), name).toBeLessThan(1.5 * onServer)
+  })
+
+  it.each([
+    ['inwards', RADIUS - 0.5, -1],
+    ['outwards, as if to leave,', 0.5, 1],
+  ])('a runner who jumps %s on a rising lift lands on its top', LONG, async (_, from, sign) => {
+    const { lab, run, runner, screens } = await playCourse(mode, { climb: 2, from })
+    run(sign)
+    runner.press('jump')
+    await lab.run(500)
+    run(0)
+    await lab.run(700)
+    for (const [name, frames] of Object.entries(screens)) {
+      // The runner's own screen cannot see a landing coming, and takes three frames more.
+      const landed = frames.slice(frames.findLastIndex(({ grounded }) => !grounded) + (name === 'runner' ? 4 : 1))
+      expect(Math.max(...landed.map(({ y, top }) => Math.abs(y - top))), name).toBeLessThan(0.05)
+    }
   })
 })
 
@@ -147,4 +207,15 @@ it.each([
     for (const name of ['hopper', 'rival'])
       expect(Math.max(...stepsOf(screens[name].map(({ x }) => x)).map(Math.abs)), `${mode} ${name}`).toBeLessThan(12)
   }
+})
+
+it('a kill cam reuses the memory of one that has ended', LONG, async () => {
+  const start = vi.spyOn(KillCamSmoothing.prototype, 'start')
+  const { lab, room } = await playLifts(liftsGame('lifts'), 100)
+  for (const seat of [1, 2, 1]) {
+    room.players.get(3).watch(room.players.get(seat), { msAgo: 200 })
+    await lab.run(400)
+  }
+  expect([start.mock.calls.length, new Set(start.mock.contexts).size]).toEqual([5, 2])
+  start.mockRestore()
 })

@@ -21,6 +21,7 @@ import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
 import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
+import { LIFT_STEP, liftsGame, playLifts } from './lifts.ts'
 
 const path = { rttMs: 200 }
 const place = fixed(-100, 100, 1 / 1024)
@@ -31,14 +32,14 @@ const square = (y: number, half: number) => ({
 /** It waits until the monster has landed. */
 const ferry = { ...square(5, 2), path: [0, 0, 0, 0, 0.3, 0, 0, 0, 10.3, 40, 0, 0, 20, 0, 0, 0] }
 
-/** Removes `drawsCarried` from the client's hello while `isEarlier` returns true. */
+/** Removes `drawsCarried`, or another flag, from the client's hello while `isEarlier` returns true. */
 const asEarlier =
-  (isEarlier = () => true) =>
+  (isEarlier = () => true, flag = 'drawsCarried') =>
   (link: Link): Link => {
     const send = (lane: Lane, bytes: Uint8Array): void => {
       const decoded = bytes[0] === CONTROL ? decodeControl(bytes.subarray(1)) : undefined
-      const { drawsCarried, ...hello } = Object(decoded?.ok === true ? decoded.value : {})
-      link.send(lane, drawsCarried !== undefined && isEarlier() ? packControl(hello) : bytes)
+      const { [flag]: said, ...hello } = Object(decoded?.ok === true ? decoded.value : {})
+      link.send(lane, said !== undefined && isEarlier() ? packControl(hello) : bytes)
     }
     return Object.assign(new TapLink(link, {}), { send })
   }
@@ -209,3 +210,33 @@ it.each([1, 2])(
     expect(await replayed()).toEqual(leads)
   },
 )
+
+it('in edition 1, shots follow a slide onto a parent only for a client that draws it', { tags: ['long'] }, async () => {
+  const errorsOf = async (isEarlier: boolean) => {
+    const judged = []
+    const drawn = []
+    const game = liftsGame('lifts', { edition: 1 }, ({ world }) => {
+      const { x, on } = world.hero.ownedBy(1)
+      judged.push({ x, on, across: x - world.lift.at(0).x })
+    })
+    const { lab, hopper, rival, screens, truth } = await playLifts(game, 100, {
+      tapClient: asEarlier(() => isEarlier, 'slides'),
+    })
+    hopper.press('jump')
+    await lab.run(600)
+    for (let shot = 0; shot < 12; shot++) {
+      await lab.run(50)
+      drawn.push(screens.rival.at(-1).x)
+      rival.press('shoot')
+    }
+    await lab.run(400)
+    // An earlier client draws the hero in its final place on the lift at once.
+    return judged.flatMap(({ x, on, across }, n) =>
+      on === 0 ? [] : Math.abs(isEarlier ? across - truth.at(-1).across : x - drawn[n]),
+    )
+  }
+  const [earlier, present] = [await errorsOf(true), await errorsOf(false)]
+  expect(present.length).toBeGreaterThan(4)
+  expect(Math.max(...earlier)).toBeLessThan(0.1)
+  expect(Math.max(...present)).toBeLessThan(2 * LIFT_STEP)
+})

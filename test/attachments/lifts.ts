@@ -64,7 +64,7 @@ const frameOf = ({ hero, hat, lift }) => {
  * The hopper starts on the lower lift, and the rival on the floor. `killCam` watches the rival, and `ownCam` the hopper.
  * `truth` is the server's frame of each tick.
  */
-export async function playLifts(game, rttMs: number) {
+export async function playLifts(game, rttMs: number, ofClients = {}) {
   const rooms = []
   const truth = []
   const rules = {
@@ -81,7 +81,7 @@ export async function playLifts(game, rttMs: number) {
   }
   const lab = new Lab({ game, rules, seed: 1, spectators: {} })
   const move = { x: 0, y: 0 }
-  const join = (options = {}) => lab.join({ path: { rttMs }, displayHz: 60, ...options })
+  const join = (options = {}) => lab.join({ path: { rttMs }, displayHz: 60, ...ofClients, ...options })
   const hopper = await join({ sample: () => ({ move }) })
   const clients = {
     hopper,

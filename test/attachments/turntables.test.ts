@@ -1,10 +1,10 @@
 /** Tests that a child keeps its place on a turning parent. */
 import fc from 'fast-check'
-import { angle, defineGame, fixed, float32, NO_ENTITY, parentRef, press } from 'tickmesh'
-import { testMatch } from 'tickmesh/testing'
+import { angle, cos, defineGame, fixed, float32, NO_ENTITY, parentRef, press, sin } from 'tickmesh'
+import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it, vi } from 'vitest'
-import { rotateOnGrid } from '../../shared/src/attachments/grid-rotation.ts'
+import { rotateOnGrid, rotateQuaternionOnGrid } from '../../shared/src/attachments/grid-rotation.ts'
 import { rotate } from '../../shared/src/attachments/pose.ts'
 
 const STEP = 1 / 256
@@ -42,6 +42,67 @@ it('edition 2 keeps its drift, and warns of it if the disc turns slowly', async 
   expect(await drift({ edition: 2 })).toBeGreaterThan(0.5)
   expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 3')]])
   warn.mockRestore()
+})
+
+/** A disc that turns by its quaternion, at 0.1 radians a second, and a rider with a coarser one. */
+function carousel(edition: number, step = (_rider, _input, _ctx) => {}) {
+  const fieldsOf = (part) => ({ x: fixed(-2, 2, STEP), y: fixed(-2, 2, STEP), qx: part, qy: part, qz: part, qw: part })
+  const turn = (disc, _input, { tick }) => void Object.assign(disc, { qz: sin(tick / 1200), qw: cos(tick / 1200) })
+  const entities = {
+    table: { fields: fieldsOf(fixed(-1, 1, 1 / 16384)), step: turn },
+    cup: { fields: { ...fieldsOf(fixed(-1, 1, STEP)), on: parentRef({ turns: true }) }, step },
+  }
+  const onCreate = (room) => void room.spawn('cup', { x: 1, qw: 1, on: room.spawn('table', { qw: 1 }).id })
+  return { game: defineGame({ id: 'carousel', edition, input: {}, entities }), rules: { onCreate } }
+}
+
+async function afterSixSeconds({ game, rules }) {
+  const match = testMatch(game, rules)
+  await match.join()
+  await match.run(6_000)
+  return [...match.state('table'), ...match.state('cup')]
+}
+
+it("a child's quaternion follows a parent that turns by less than a step in each tick", async () => {
+  const [table, cup] = await afterSixSeconds(carousel(3))
+  expect(table.qz).toBeGreaterThan(0.25)
+  expect(Math.hypot(cup.qx, cup.qy, cup.qz - table.qz, cup.qw - table.qw)).toBeLessThan(2 * STEP)
+})
+
+it('a parent with a quaternion warns of drift too, unless a step places the child', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  await afterSixSeconds(
+    carousel(2, (cup, _, { tick }) => void Object.assign(cup, { x: cos(tick / 600), y: sin(tick / 600) })),
+  )
+  expect(warn).not.toHaveBeenCalled()
+  await afterSixSeconds(carousel(2))
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 3')]])
+  warn.mockRestore()
+})
+
+it('checkGame does not fail a game for its drift', { tags: ['long'] }, async () => {
+  expect(await checkGame(carousel(2), { seconds: 6 })).toEqual([])
+})
+
+it('a quaternion that is turned on the grid is near the true product, and can be turned back exactly', () => {
+  const parts = (max) => fc.array(fc.integer({ min: -max, max }), { minLength: 4, maxLength: 4 })
+  const quaternions = fc.oneof(parts(1), parts(1000)).filter((all) => all.some(Boolean))
+  const poseOf = (all) => Float64Array.of(0, 0, 0, ...all.map((part) => part / Math.hypot(...all)))
+  const steps = new Float64Array(4).fill(1 / 4096)
+  fc.assert(
+    fc.property(quaternions.map(poseOf), quaternions.map(poseOf), (turn, own) => {
+      const start = own.slice(3).map((part) => Math.round(part * 4096) + 0)
+      const turned = start.slice()
+      rotateQuaternionOnGrid(turned, steps, turn, 3, 1)
+      const [exact, found] = [Float64Array.of(1, 2, 3), Float64Array.of(1, 2, 3)]
+      rotate(own, exact)
+      rotate(turn, exact)
+      rotate(poseOf(turned), found)
+      expect(Math.hypot(...exact.map((value, n) => value - found[n]))).toBeLessThan(0.01)
+      rotateQuaternionOnGrid(turned, steps, turn, 3, -1)
+      expect(turned.map((value) => value + 0)).toEqual(start)
+    }),
+  )
 })
 
 it('any rotation on the grid is near the true one, and can be undone exactly', () => {

@@ -105,6 +105,7 @@ export function helloOf<S extends Shape>(
     takesRests: true,
     takesGroups: true,
     drawsCarried: true,
+    ...(game.attachments && { slides: true }),
     ...(game.watch && { takesWatch: true }),
     followsQueries: true,
     // Always sent, because `takesSwitch` in the welcome also says that a second connection causes no `onDisconnect`.

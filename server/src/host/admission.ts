@@ -371,6 +371,7 @@ export class Admission {
       takesGroups: takesGroups === true,
       takesWatch: hello.takesWatch === true,
       drawsCarried: hello.drawsCarried === true,
+      slides: hello.slides === true,
       maySwitch: hello.maySwitch === true,
       lacksWebRtc: this.options.lacksWebRtc === true,
       batchTicks: 1,

@@ -63,7 +63,8 @@ export class ChildLagCompensation implements StepObserver {
 
   /** Undefined if the client in `seat` draws by `parentRef` alone. A journal has the result of each tick that needs them. */
   #historiesFor(seat: number): ParentHistories | undefined {
-    const { isReplayed, drawsPast } = this.#inputs
+    const { isReplayed, drawsPast, slides } = this.#inputs
+    if (!this.#live.game.defaults.steadyRiders && slides?.[seat] !== 1) return undefined
     return isReplayed || drawsPast?.[seat] === 1 ? undefined : this.#policy.historiesOf(this.#live)
   }
 
@@ -75,6 +76,15 @@ export class ChildLagCompensation implements StepObserver {
     this.#takeAhead(policy.linksOf(live), seen, seat)
     seen.adopt()
     const links = policy.linksOf(seen)
+    // A former parent may be a child itself, and come later in the list.
+    if (histories !== undefined) this.#placeAll(view, links, seat, undefined)
+    this.#placeAll(view, links, seat, histories)
+  }
+
+  #placeAll(view: RewoundWorld, links: WorldHierarchy, seat: number, histories: ParentHistories | undefined): void {
+    const policy = this.#policy
+    const live = this.#live
+    const seen = view.moment
     const count = links.listAttachable(histories !== undefined)
     for (let n = 0; n < count; n++) {
       const at = links.attachable[n] as number
@@ -159,7 +169,7 @@ export class ChildLagCompensation implements StepObserver {
     if (history?.of(entity.id) === undefined || seen === live || at < 0) return child
     const kind = this.#policy.schema.kindAt(at)
     if (child === undefined) copyRow(kind.type, live.ints, entity.row, out.ints, entity.row)
-    this.#slides.tick = live.tick - live.game.inputDelayTicks
+    this.#slides.tick = live.tick - live.game.inputDelayTicks - (live.game.defaults.steadyRiders ? FRAME_TICKS : 0)
     if (!this.#slides.add(history, kind, out.ints, entity.row, live.ints, seen, this.#liveIfAhead)) return child
     this.#inputs.isRepeatable = false
     return out.table(kind.type.index).viewAt(entity.row)

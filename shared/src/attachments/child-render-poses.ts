@@ -15,8 +15,9 @@ import {
   refOf,
   rowIn,
 } from './hierarchy-schema.ts'
-import { PARENT, type ParentHistories, TURNS } from './parent-history.ts'
+import { PARENT, type ParentHistories, type ParentHistory, SINCE, SPAN, TURNS } from './parent-history.ts'
 import { PoseDelta } from './pose.ts'
+import { FADE_MS, RewoundRiderOffsets, supportOf } from './rewound-rider-offsets.ts'
 import { type Ride, RiderRenderPoses } from './rider-render-poses.ts'
 import type { WorldHierarchy } from './world-hierarchy.ts'
 
@@ -25,14 +26,12 @@ const PAST = 0
 const PRESENT = 1
 const CAUGHT = 2
 
-/** A support is the parent's id, negated if the child turns with it. */
-const supportOf = (parent: number, turns: boolean): number => (turns ? 0 - parent : parent)
-
 export class ChildRenderPoses implements NearDrawing, Ride {
   /** The ride of the entity that is being drawn, its index, and the world that has its place on the parent. */
   support = 0
   timeline = PAST
   snaps = false
+  readonly fade = { isActive: false, key: 0, shift: new Float64Array(3), shiftBefore: new Float64Array(3) }
   #at = 0
   #source: Int32Array
   readonly #policy: HierarchyPredictionPolicy
@@ -40,6 +39,10 @@ export class ChildRenderPoses implements NearDrawing, Ride {
   readonly #near: NearDrawing | undefined
   readonly #riders: RiderRenderPoses
   readonly #histories: ParentHistories | undefined
+  readonly #fades: RewoundRiderOffsets
+  /** The moments of `PAST` and `PRESENT`, in this frame and the last. */
+  readonly #ticks = new Float64Array(2)
+  readonly #lastTicks = new Float64Array(2)
   readonly #poseDelta = new PoseDelta()
   readonly #uncorrected: Int32Array
   /** By an entity's index: 1 once this frame has come to it. */
@@ -52,7 +55,8 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     this.#near = near
     this.#poseDelta.keepsSign = true
     this.#riders = new RiderRenderPoses(display)
-    this.#histories = policy.keepHistories(prediction.worlds)
+    if (screen.world.game.defaults.steadyRiders) this.#histories = policy.keepHistories(prediction.worlds)
+    this.#fades = new RewoundRiderOffsets(policy.schema)
     this.#source = screen.past.ints
     this.#uncorrected = new Int32Array(screen.drawn.length)
     this.#isDrawn = new Uint8Array(policy.schema.total)
@@ -65,6 +69,11 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     const { snapshots, playback, prediction } = this.#display
     const older = snapshots.find(playback.stamp.older)
     if (older !== undefined) this.#histories?.past.note(older, playback.stamp.older)
+    const newer = snapshots.find(playback.stamp.newer)
+    if (newer !== undefined) this.#histories?.past.note(newer, playback.stamp.newer)
+    this.#lastTicks.set(this.#ticks)
+    this.#ticks[PAST] = playback.viewTick
+    this.#ticks[PRESENT] = frame.drawnTick
     this.#histories?.present.note(prediction.present, prediction.tick)
     this.#histories?.present.note(after, prediction.tick + 1)
     this.#near?.draw(world, frame, after)
@@ -89,14 +98,48 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     if (parentAt >= 0) this.#drawEntity(links, parentAt, after)
     const view = present.table(kind.type.index).get(id)
     const isAhead = view !== undefined && this.#display.prediction.predicts(view, present)
+    const history = isAhead ? this.#histories?.present : this.#histories?.past
+    this.#drawFadingParents(links, history, id, isAhead ? PRESENT : PAST, after)
     this.#at = at
     this.#source = isAhead ? present.ints : past.ints
     this.timeline = isAhead ? PRESENT : PAST
     this.support = 0
     this.snaps = false
     if (parentAt >= 0) this.#rideParent(links, kind, after)
-    else if (links.ownerAt(at) !== 0) this.#rideFormerParent(id)
+    else if (links.ownerAt(at) !== 0) this.#rideFormerParent(history, id)
+    this.#measureFade(this.timeline === CAUGHT ? undefined : history, kind, at - kind.first)
     this.#riders.draw(kind, at - kind.first, this)
+  }
+
+  #drawFadingParents(
+    links: WorldHierarchy,
+    history: ParentHistory | undefined,
+    id: number,
+    timeline: number,
+    after: Int32Array,
+  ) {
+    const { world } = this.#display.screen
+    const spans = history?.of(id)
+    const oldest = (this.#ticks[timeline] as number) - (FADE_MS * world.game.tickRate) / 1000
+    for (let at = 0; spans !== undefined && at < spans.end; at += SPAN) {
+      const parent = world.find(spans.ints[at + PARENT] as number)
+      if (parent !== undefined) this.#drawEntity(links, links.indexOf(parent), after)
+      if ((spans.ints[at + SINCE] as number) < oldest) return
+    }
+  }
+
+  #measureFade(history: ParentHistory | undefined, kind: HierarchyType, row: number): void {
+    const { world } = this.#display.screen
+    const { fade, support } = this
+    const fades = this.#fades
+    const timeline = this.timeline === PAST ? PAST : PRESENT
+    fades.tick = this.#lastTicks[timeline] as number
+    fades.measure(history, kind, world.ints, row, support, this.#source, world)
+    fade.shiftBefore.set(fades.shift)
+    fades.tick = this.#ticks[timeline] as number
+    fade.isActive = fades.measure(history, kind, world.ints, row, support, this.#source, world)
+    fade.shift.set(fades.shift)
+    fade.key = fades.key
   }
 
   #rideParent(links: WorldHierarchy, kind: HierarchyType, after: Int32Array): void {
@@ -129,16 +172,17 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     return isThere
   }
 
-  #rideFormerParent(id: number): void {
+  #rideFormerParent(history: ParentHistory | undefined, id: number): void {
     const { world, leaving } = this.#display.screen
-    const newest = this.#histories?.[this.timeline === PAST ? 'past' : 'present'].of(id)?.ints
-    if (newest === undefined || leaving?.entities.has(id)) return
-    const parent = newest[PARENT] as number
+    const spans = history?.of(id)
+    if (spans === undefined || leaving?.entities.has(id)) return
+    const at = this.timeline === PAST ? spans.indexAt(this.#display.playback.stamp.older) : 0
+    const parent = spans.ints[at + PARENT] ?? 0
     if (
       this.#policy.schema.readMove(parent, false, this.#source, world.ints, this.#poseDelta) &&
       !this.#poseDelta.isTeleport
     )
-      this.support = supportOf(parent, newest[TURNS] === 1)
+      this.support = supportOf(parent, spans.ints[at + TURNS] === 1)
   }
 
   placeOn(support: number, asBefore: boolean): boolean {

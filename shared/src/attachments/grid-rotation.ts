@@ -19,20 +19,48 @@ export function rotateOnGrid(point: Float64Array, steps: Float64Array, pose: Flo
   splitIntoPlanes(pose, at)
   for (let n = 0; n < 3; n++) {
     const plane = 2 * (sign > 0 ? 2 - n : n)
+    turnInPlane(point, steps, PLANES[plane] as number, PLANES[plane + 1] as number, plane, sign)
+  }
+}
+
+/**
+ * The same for a quaternion in `point`; the result may have either sign. A rotation turns it by half the angle in two
+ * planes: the rotation's own, and that of w and the third axis.
+ */
+export function rotateQuaternionOnGrid(
+  point: Float64Array,
+  steps: Float64Array,
+  pose: Float64Array,
+  at: number,
+  sign: 1 | -1,
+) {
+  splitIntoPlanes(pose, at)
+  for (let n = 0; n < 3; n++) {
+    const plane = 2 * (sign > 0 ? 2 - n : n)
     const a = PLANES[plane] as number
     const b = PLANES[plane + 1] as number
-    // Shears grow without bound towards a half turn, which is exact by itself.
-    const flip = (turns[plane] as number) < 0 ? -1 : 1
-    const sine = sign * flip * (turns[plane + 1] as number)
-    const slope = -sine / (1 + flip * (turns[plane] as number))
-    point[a] = flip * (point[a] as number)
-    point[b] = flip * (point[b] as number)
-    for (let shear = 0; shear < 3; shear++) {
-      const to = shear === 1 ? b : a
-      const from = shear === 1 ? a : b
-      const by = ((shear === 1 ? sine : slope) * (point[from] as number) * (steps[from] || 1)) / (steps[to] || 1)
-      point[to] = (point[to] as number) + (steps[to] === 0 ? by : Math.sign(by) * Math.round(Math.abs(by)))
-    }
+    const cosine = turns[plane] as number
+    turns[plane] = Math.sqrt(Math.max(0, 1 + cosine) / 2)
+    turns[plane + 1] = ((turns[plane + 1] as number) < 0 ? -1 : 1) * Math.sqrt(Math.max(0, 1 - cosine) / 2)
+    turnInPlane(point, steps, a, b, plane, sign)
+    // A turn from x towards z is a negative one about y.
+    turnInPlane(point, steps, 3, 3 - a - b, plane, b - a === 2 ? -sign : sign)
+  }
+}
+
+/** Turns `point` from axis `a` towards `b`, by the angle at `turns[plane]`. */
+function turnInPlane(point: Float64Array, steps: Float64Array, a: number, b: number, plane: number, sign: number) {
+  // Shears grow without bound towards a half turn, which is exact by itself.
+  const flip = (turns[plane] as number) < 0 ? -1 : 1
+  const sine = sign * flip * (turns[plane + 1] as number)
+  const slope = -sine / (1 + flip * (turns[plane] as number))
+  point[a] = flip * (point[a] as number)
+  point[b] = flip * (point[b] as number)
+  for (let shear = 0; shear < 3; shear++) {
+    const to = shear === 1 ? b : a
+    const from = shear === 1 ? a : b
+    const by = ((shear === 1 ? sine : slope) * (point[from] as number) * (steps[from] || 1)) / (steps[to] || 1)
+    point[to] = (point[to] as number) + (steps[to] === 0 ? by : Math.sign(by) * Math.round(Math.abs(by)))
   }
 }
 

@@ -12,7 +12,6 @@ import {
   type HierarchyType,
   type ParentRefField,
   parentIdOf,
-  parentIn,
   refOf,
   rowIn,
 } from './hierarchy-schema.ts'
@@ -52,15 +51,18 @@ export class HierarchyPredictionPolicy {
     return links.refresh()
   }
 
-  /** Starts the histories that these simulated worlds share. Returns undefined in an edition without them. */
+  /** Starts the histories that these simulated worlds share. Returns undefined if no type slides onto a parent. */
   keepHistories(worlds: readonly World[]): ParentHistories | undefined {
     const game = worlds[0]?.game
-    if (game?.defaults.steadyRiders !== true) return undefined
-    const { attachable } = this.schema
-    const start = (kinds: readonly HierarchyType[]) => new ParentHistory(this.schema, kinds, game.tickRate)
+    const attachable = this.schema.attachable.filter(
+      ({ grounded }) => game?.defaults.steadyRiders || grounded !== undefined,
+    )
+    if (game === undefined || attachable.length === 0) return undefined
+    const start = (kinds: readonly HierarchyType[], interval: number) =>
+      new ParentHistory(this.schema, kinds, game, interval)
     // With 'near', a free body is drawn at its own moment.
     const played = attachable.filter(({ type }) => this.#given !== 'near' || !game.physics?.bodies[type.index])
-    const histories = { present: start(attachable), past: start(played) }
+    const histories = { present: start(attachable, 1), past: start(played, game.ticksPerSnapshot) }
     for (const world of worlds) this.#histories.set(world, histories)
     return histories
   }
@@ -127,7 +129,7 @@ export class HierarchyPredictionPolicy {
         this.put(out, links, links.children[n] as number, older)
   }
 
-  /** A child that has another parent in the newer snapshot is already on its way there. */
+  /** A child that has another parent in the newer snapshot is already on its way there, and in the air if it jumps. */
   #detachChanged(out: World, newer: Int32Array): void {
     const { attachable } = this.schema
     const { ints } = out
@@ -136,8 +138,12 @@ export class HierarchyPredictionPolicy {
       for (let row = 0; row < (ints[HEADER_COUNTS + kind.type.index] ?? 0); row++) {
         const ref = refOf(kind, ints, row)
         if (ref === undefined) continue
-        const next = parentIn(kind, newer, columnOf(kind, COLUMN_ID, ints, row))
-        if (next >= 0 && next !== ints[ref.offset + row]) ints[ref.offset + row] = 0
+        const next = rowIn(kind, newer, columnOf(kind, COLUMN_ID, ints, row))
+        if (next < 0 || parentIdOf(kind, newer, next) === ints[ref.offset + row]) continue
+        ints[ref.offset + row] = 0
+        const { grounded } = kind
+        if (out.game.defaults.steadyRiders && grounded !== undefined && newer[grounded + next] === 0)
+          ints[grounded + row] = 0
       }
     }
   }

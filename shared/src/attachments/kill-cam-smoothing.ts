@@ -21,7 +21,7 @@ export class KillCamSmoothing {
   presentTick = 0.5
   readonly #frames
   readonly #live: World
-  readonly #seat: number
+  #seat = 0
   readonly #policy: HierarchyPredictionPolicy | undefined
   readonly #schema: HierarchySchema
   readonly #riders: RiderRenderPoses
@@ -34,17 +34,23 @@ export class KillCamSmoothing {
   readonly #lastRides: Int32Array
 
   /** `world` gets the frames, and `live` is the server's. */
-  constructor(world: World, live: World, seat: number) {
+  constructor(world: World, live: World) {
     const { attachments, entities, up = 'y', worldInts } = world.game
     this.#frames = { advancedMs: 0.5, screen: { world, drawn: new Int32Array(worldInts), leaving: undefined } }
     this.#live = live
-    this.#seat = seat
     this.#policy = attachments as HierarchyPredictionPolicy | undefined
     this.#schema = this.#policy?.schema ?? new HierarchySchema(entities, up)
     this.#riders = new RiderRenderPoses(this.#frames)
     this.#jumps = new RewoundRiderOffsets(this.#schema)
     this.#rides = new Int32Array(2 * this.#schema.total)
     this.#lastRides = new Int32Array(2 * this.#schema.total)
+  }
+
+  /** Begins another watch, which continues no slide of the last one. */
+  start(seat: number): this {
+    this.#seat = seat
+    this.#frames.screen.drawn.fill(0)
+    return this
   }
 
   /** Call this for each row of the frame. Only an entity from the past has a `platform`, which is 0 for none. */
@@ -87,9 +93,10 @@ export class KillCamSmoothing {
       const source = kind.grounded === undefined ? truth : present
       if (!(isPredicted && policy.put(world, links, at, source))) policy.put(world, links, at, past)
     }
-    const histories = links.ownerAt(at) === 0 ? undefined : policy.historiesOf(this.#live)
+    const histories =
+      links.ownerAt(at) === 0 || !world.game.defaults.steadyRiders ? undefined : policy.historiesOf(this.#live)
     const history = isAhead ? histories?.present : histories?.past
-    this.#jumps.tick = isAhead ? Math.ceil(this.presentTick) : this.pastTick
+    this.#jumps.tick = isAhead ? this.presentTick : this.pastTick
     if (history !== undefined) this.#jumps.add(history, kind, world.ints, row, isAhead ? present : past, world)
     const isShifted =
       history?.of(links.idAt(at)) === undefined && this.#rides[2 * links.rootOf(at)] !== this.#rides[2 * at]

@@ -1,10 +1,11 @@
 /**
- * Remembers which parents the players' entities had. A character that jumps off a parent keeps it here until it lands,
- * because screens go on drawing it relative to that parent. Clients and the server each keep their own history.
+ * Remembers which parents the players' entities had. A character that jumps off a parent keeps it here until it lands or
+ * heads away, because screens go on drawing it relative to that parent. Clients and the server each keep a history.
  */
-import { COLUMN_ID, COLUMN_OWNER, HEADER_COUNTS } from '../game/compiled-game.ts'
+import { COLUMN_ID, COLUMN_OWNER, type CompiledGame, HEADER_COUNTS } from '../game/compiled-game.ts'
 import { teleportsOf } from '../world/entity-rows.ts'
-import { columnOf, type HierarchySchema, type HierarchyType, refOf } from './hierarchy-schema.ts'
+import { columnOf, type HierarchySchema, type HierarchyType, refOf, rowIn } from './hierarchy-schema.ts'
+import { POSE_LENGTH } from './pose.ts'
 
 /** A character that is in the air for longer has left its parent. */
 const MAX_JUMP_SECONDS = 2
@@ -18,12 +19,22 @@ export const SINCE = 0
 export const PARENT = 1
 export const TURNS = 2
 export const TELEPORTS = 3
-const IN_AIR = 4
-export const SPAN = 5
+export const IN_AIR = 4
+/** Its floats: the greatest horizontal distance from the parent's origin at which the entity has stood on it. */
+const REACH = 5
+/** That distance, and x, y and z, in the span's first tick. */
+const START_DISTANCE = 6
+const START = 7
+export const SPAN = 10
+
+/** The poses of an entity and of its parent, and their horizontal distance. */
+const DISTANCE = 2 * POSE_LENGTH
+const measured = /* @__PURE__ */ new Float64Array(DISTANCE + 1)
 
 class ParentSpans {
   /** The newest span comes first. */
   readonly ints = new Int32Array(MAX_SPANS * SPAN)
+  readonly floats = new Float32Array(this.ints.buffer)
   end = 0
   notedTick = 0
 
@@ -38,6 +49,8 @@ class ParentSpans {
 export class ParentHistory {
   /** By the index of an entity type: 1 if it has had a parent among its entities. */
   readonly parentTypes: Uint8Array
+  /** The ticks between two notes. A span has really begun up to this long before `SINCE`. */
+  readonly interval: number
   readonly #schema: HierarchySchema
   readonly #kinds: readonly HierarchyType[]
   readonly #maxJumpTicks: number
@@ -45,10 +58,11 @@ export class ParentHistory {
   readonly #unused: ParentSpans[] = []
   #tick = 0
 
-  constructor(schema: HierarchySchema, kinds: readonly HierarchyType[], tickRate: number) {
+  constructor(schema: HierarchySchema, kinds: readonly HierarchyType[], game: CompiledGame, interval: number) {
+    this.interval = interval
     this.#kinds = kinds
     this.#schema = schema
-    this.#maxJumpTicks = MAX_JUMP_SECONDS * tickRate
+    this.#maxJumpTicks = game.defaults.steadyRiders ? MAX_JUMP_SECONDS * game.tickRate : 0
     this.parentTypes = new Uint8Array(schema.kinds.length)
   }
 
@@ -76,28 +90,38 @@ export class ParentHistory {
 
   #noteRow(kind: HierarchyType, world: Int32Array, row: number): void {
     const spans = this.#spansBefore(columnOf(kind, COLUMN_ID, world, row))
-    const { ints } = spans
+    const { ints, floats } = spans
     const ref = refOf(kind, world, row)
     const teleports = teleportsOf(kind.type, world, row)
     const continues = spans.end > 0 && ints[TELEPORTS] === teleports
     const isInAir = ref === undefined && kind.grounded !== undefined && world[kind.grounded + row] === 0
-    const inAir = continues && isInAir && this.#keepsParent(ints, world) ? 1 : 0
-    const parent = ref === undefined ? inAir * (ints[PARENT] as number) : (world[ref.offset + row] as number)
-    if (continues && ints[PARENT] === parent && ints[IN_AIR] === inAir) return
-    ints.copyWithin(SPAN, 0)
+    const inAir = isInAir ? 1 : 0
+    let parent = ref === undefined ? 0 : (world[ref.offset + row] as number)
+    if (continues && isInAir && this.#keepsParent(ints, world)) parent = ints[PARENT] as number
+    const parentKind = this.#schema.kindOf(world, parent)
+    if (parentKind !== undefined) {
+      measure(kind, row, parentKind, rowIn(parentKind, world, parent), world)
+      if (isInAir && ints[IN_AIR] === 1 && headsAway(kind, floats)) parent = 0
+    }
+    const stays = continues && ints[PARENT] === parent
+    const isSame = stays && ints[IN_AIR] === inAir
+    if (!isSame) ints.copyWithin(SPAN, 0)
+    if (!isInAir) floats[REACH] = Math.max(stays ? (floats[REACH] as number) : 0, measured[DISTANCE] as number)
+    if (isSame) return
+    floats[START_DISTANCE] = measured[DISTANCE] as number
+    for (let axis = 0; axis < 3; axis++) floats[START + axis] = measured[axis] as number
     ints[SINCE] = spans.end === 0 ? LONG_AGO : this.#tick
     ints[PARENT] = parent
     ints[TELEPORTS] = teleports
     ints[IN_AIR] = inAir
     if (ref !== undefined) ints[TURNS] = ref.turns ? 1 : 0
     spans.end = Math.min(ints.length, spans.end + SPAN)
-    const parentKind = this.#schema.kindOf(world, parent)
     if (parentKind !== undefined) this.parentTypes[parentKind.type.index] = 1
   }
 
   /** A character that another has thrown must not follow the thrower's moves. */
   #keepsParent(newest: Int32Array, world: Int32Array): boolean {
-    if (newest[IN_AIR] === 1 && this.#tick - (newest[SINCE] as number) >= this.#maxJumpTicks) return false
+    if ((newest[IN_AIR] === 1 ? this.#tick - (newest[SINCE] as number) : 0) >= this.#maxJumpTicks) return false
     const parent = this.#schema.kindOf(world, newest[PARENT] as number)
     return parent !== undefined && parent.grounded === undefined
   }
@@ -114,6 +138,33 @@ export class ParentHistory {
     spans.notedTick = this.#tick
     return spans
   }
+}
+
+function measure(kind: HierarchyType, row: number, parent: HierarchyType, parentRow: number, world: Int32Array): void {
+  kind.pose.read(world, row, false, measured)
+  parent.pose.read(world, parentRow, false, measured, POSE_LENGTH)
+  let squares = 0
+  for (let axis = 0; axis < 3; axis++) {
+    const gap = (measured[axis] as number) - (measured[POSE_LENGTH + axis] as number)
+    if (axis !== kind.pose.upAxis) squares += gap * gap
+  }
+  measured[DISTANCE] = Math.sqrt(squares)
+}
+
+/**
+ * Guesses that the `measured` jump will not end on its parent, whose size only the game's code knows. The character must
+ * be farther out than it has stood, and neither just keep pace with the parent nor hop on the spot while that moves on.
+ */
+function headsAway({ pose }: HierarchyType, span: Float32Array): boolean {
+  let squares = 0
+  for (let axis = 0; axis < 3; axis++) {
+    const gap = (measured[axis] as number) - (span[START + axis] as number)
+    if (axis !== pose.upAxis) squares += gap * gap
+  }
+  const flown = Math.sqrt(squares)
+  const distance = measured[DISTANCE] as number
+  const outwards = distance - (span[START_DISTANCE] as number)
+  return distance > (span[REACH] as number) && outwards > flown / 4 && flown > outwards / 8
 }
 
 /** A screen sees each tick of what it predicts, but only the snapshots of the rest. */

@@ -4,17 +4,17 @@ import { floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
 import { cos, sin } from '../math/trig.ts'
-import { rotateOnGrid } from './grid-rotation.ts'
+import { rotateOnGrid, rotateQuaternionOnGrid } from './grid-rotation.ts'
 
 /** A pose is a Float64Array: x, y, z, a quaternion, and the angle from which the quaternion follows, if there is one. */
 export const POSE_LENGTH = 8
 const ROTATION = 3
-export const ANGLE = 7
+const ANGLE = 7
 
 const turn = /* @__PURE__ */ new Float64Array(POSE_LENGTH)
 const own = /* @__PURE__ */ new Float64Array(POSE_LENGTH)
-const point = /* @__PURE__ */ new Float64Array(3)
-const gridSteps = /* @__PURE__ */ new Float64Array(3)
+const point = /* @__PURE__ */ new Float64Array(4)
+const gridSteps = /* @__PURE__ */ new Float64Array(4)
 
 /** The fields that have the pose of one entity type. */
 export class PoseFields {
@@ -26,6 +26,8 @@ export class PoseFields {
   readonly #angle: CompiledField | undefined
   /** The axis about which `#angle` turns. */
   readonly #axis: number
+  /** The axis along which a character jumps. */
+  readonly upAxis: number
 
   constructor({ fields, hitbox }: Pick<CompiledEntity, 'fields' | 'hitbox'>, up: Up) {
     // A client cannot repeat a move that depends on a hidden field.
@@ -38,6 +40,7 @@ export class PoseFields {
     this.quaternion = quaternion.length === 4 ? quaternion : []
     this.#angle = this.quaternion.length === 0 ? this.#angles[0] : undefined
     this.#axis = this.axes[2] !== undefined && up !== 'z' ? 1 : 2
+    this.upAxis = up === 'z' ? 2 : 1
   }
 
   /** Writes the pose of a row to `pose`, from index `at` on. Without `turns`, the entity counts as not turned. */
@@ -67,6 +70,7 @@ export class PoseFields {
       if (poseDelta.isReversible) this.#turnOnGrid(parent, poseDelta)
       else turnAround(poseDelta)
       multiply(turn, own, own)
+      if (poseDelta.isReversible && this.quaternion.length > 0) this.#turnQuaternionOnGrid(source, row, poseDelta)
     }
     for (let n = 0; n < 3; n++) {
       const axis = this.axes[n]
@@ -92,15 +96,13 @@ export class PoseFields {
     }
   }
 
-  /** Adds to `shift` how far `poseDelta` takes the child in `row`, times the weight in `shift[3]`. */
-  addShift(parent: PoseFields, ints: Int32Array, row: number, poseDelta: PoseDelta, shift: Float64Array): void {
+  /** Writes to `shift` how far `poseDelta` takes the child in `row`. */
+  readShift(parent: PoseFields, ints: Int32Array, row: number, poseDelta: PoseDelta, shift: Float64Array): void {
     this.read(ints, row, false, own)
     for (let n = 0; n < 3; n++) point[n] = own[n] as number
     findTurn(poseDelta)
     turnAround(poseDelta)
-    for (let n = 0; n < 3; n++)
-      if (parent.axes[n] !== undefined)
-        shift[n] = (shift[n] as number) + (shift[3] as number) * ((own[n] as number) - (point[n] as number))
+    for (let n = 0; n < 3; n++) shift[n] = parent.axes[n] === undefined ? 0 : (own[n] as number) - (point[n] as number)
   }
 
   /** True if the row's quaternions in two worlds have opposite signs, so that a blend of them takes the long way round. */
@@ -135,6 +137,21 @@ export class PoseFields {
       hasMoved ||= before !== ints[axis.offset + row]
     }
     return hasMoved
+  }
+
+  /** Replaces the turned quaternion in `own` by one of the same sign that keeps the rotation on the parent exactly. */
+  #turnQuaternionOnGrid(source: Int32Array, row: number, { from, to }: PoseDelta): void {
+    for (let n = 0; n < 4; n++) {
+      const { field, offset } = this.quaternion[n] as CompiledField
+      if (field.kind === 'float32') return
+      gridSteps[n] = field.step
+      point[n] = source[offset + row] as number
+    }
+    rotateQuaternionOnGrid(point, gridSteps, from, ROTATION, -1)
+    rotateQuaternionOnGrid(point, gridSteps, to, ROTATION, 1)
+    let dot = 0
+    for (let n = 0; n < 4; n++) dot += (point[n] as number) * (own[ROTATION + n] as number)
+    for (let n = 0; n < 4; n++) own[ROTATION + n] = Math.sign(dot) * (point[n] as number) * (gridSteps[n] as number)
   }
 
   /** Like `turnAround`, but keeps the place on the parent exactly. */

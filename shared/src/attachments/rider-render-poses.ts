@@ -27,6 +27,16 @@ type Frames = Pick<AttachmentDisplay, 'advancedMs'> & {
   readonly screen: Pick<AttachmentDisplay['screen'], 'world' | 'drawn' | 'leaving'>
 }
 
+/** The part of a slide that follows from the entity's history of parents. Offsets bridge only what that leaves. */
+export interface Fade {
+  readonly isActive: boolean
+  /** Changes whenever `shift` may have jumped. */
+  readonly key: number
+  /** x, y and z for this frame, and what the same history gives for the moment of the last frame. */
+  readonly shift: Float64Array
+  readonly shiftBefore: Float64Array
+}
+
 /** What one entity rides in this frame. */
 export interface Ride {
   /** Identifies the support; 0 for none. */
@@ -35,6 +45,7 @@ export interface Ride {
   readonly timeline: number
   /** True if the entity takes its place on a new support at once. */
   readonly snaps: boolean
+  readonly fade?: Fade
   /** Moves the entity to its place on a support, or `asBefore` to that of the last frame. Returns false if it cannot. */
   placeOn(support: number, asBefore: boolean): boolean
 }
@@ -48,16 +59,24 @@ class Rider {
   ageMs = 0.5
   /** For each sliding field, in its stored units. */
   readonly offsets: Float64Array
+  /** The fade of the last frame. */
+  readonly shift = new Float64Array(3)
+  key = -1
 
   constructor(fields: number) {
     this.offsets = new Float64Array(fields)
   }
 }
 
+/** Two scratch worlds for each game. */
+const scratch = /* @__PURE__ */ new WeakMap<object, readonly [Int32Array, Int32Array]>()
+
 export class RiderRenderPoses {
   readonly #display: Frames
   /** By id: the entities that have a support, or still slide. */
   readonly #riders = new Map<number, Rider>()
+  /** By the number of sliding fields. */
+  readonly #unused: Rider[][] = []
   readonly #composed: Int32Array
   readonly #start: Int32Array
   #frame = 0
@@ -66,8 +85,11 @@ export class RiderRenderPoses {
 
   constructor(display: Frames) {
     this.#display = display
-    this.#composed = new Int32Array(display.screen.drawn.length)
-    this.#start = new Int32Array(display.screen.drawn.length)
+    const { game } = display.screen.world
+    const worlds = scratch.get(game) ?? [new Int32Array(game.worldInts), new Int32Array(game.worldInts)]
+    scratch.set(game, worlds)
+    this.#composed = worlds[0]
+    this.#start = worlds[1]
   }
 
   /** Call this for each frame, and then `draw` for each entity that can ride. */
@@ -82,7 +104,21 @@ export class RiderRenderPoses {
     const factor = Math.exp(-this.#elapsedMs / SLIDE_MS)
     rider.ageMs += this.#elapsedMs
     for (let n = 0; n < rider.offsets.length; n++) rider.offsets[n] = (rider.offsets[n] as number) * factor
-    if (rider.frame !== this.#frame || (rider.support === 0 && rider.ageMs > MAX_SLIDE_MS)) this.#riders.delete(id)
+    if (rider.frame === this.#frame && (rider.support !== 0 || rider.ageMs <= MAX_SLIDE_MS)) return
+    this.#riders.delete(id)
+    this.#unused[rider.offsets.length]?.push(rider)
+  }
+
+  #add({ sliding }: RiderType, id: number, timeline: number): Rider {
+    this.#unused[sliding.length] ??= []
+    const rider = this.#unused[sliding.length]?.pop() ?? new Rider(sliding.length)
+    rider.support = rider.ageMs = 0
+    rider.timeline = timeline
+    rider.key = -1
+    rider.offsets.fill(0)
+    rider.shift.fill(0)
+    this.#riders.set(id, rider)
+    return rider
   }
 
   /** What the entity rode when it was last drawn. */
@@ -92,25 +128,20 @@ export class RiderRenderPoses {
 
   /** Makes the entity slide from its place in the last frame when it is drawn next, whatever it rides. */
   restart(of: RiderType, id: number): void {
-    const rider = this.#riders.get(id) ?? new Rider(of.sliding.length)
+    const rider = this.#riders.get(id) ?? this.#add(of, id, -1)
     rider.timeline = -1
-    this.#riders.set(id, rider)
   }
 
   draw(of: RiderType, row: number, ride: Ride): void {
     const { world, drawn, leaving } = this.#display.screen
     const { ints } = world
     const { type } = of
-    const { support, timeline } = ride
+    const { support, timeline, fade } = ride
     const id = ints[type.base + COLUMN_ID * type.rows + row] as number
     let rider = this.#riders.get(id)
     // The display itself continues a released entity from where it was drawn.
-    if (support === 0 && (rider === undefined || leaving?.entities.has(id))) return
-    if (rider === undefined) {
-      rider = new Rider(of.sliding.length)
-      rider.timeline = timeline
-      this.#riders.set(id, rider)
-    }
+    if (support === 0 && ((rider === undefined && !fade?.isActive) || leaving?.entities.has(id))) return
+    rider ??= this.#add(of, id, timeline)
     const then = findRow(type, drawn, drawn[HEADER_COUNTS + type.index] ?? 0, id)
     const snaps = ride.snaps && support !== 0 && support !== rider.support
     const jumps = snaps || then < 0 || teleportsOf(type, drawn, then) !== teleportsOf(type, ints, row)
@@ -119,6 +150,7 @@ export class RiderRenderPoses {
     if (slides) this.#findStart(type, row, then, rider, ride)
     if (support !== 0) ride.placeOn(support, false)
     if (slides) this.slide(of, id, this.#start, ints, row)
+    if (fade !== undefined) addFade(of, rider, fade, !jumps && (slides || fade.key !== rider.key), ints, row)
     if (rider.ageMs <= MAX_SLIDE_MS) addOffsets(of, rider.offsets, ints, row)
     rider.support = support
     rider.timeline = timeline
@@ -150,9 +182,33 @@ export class RiderRenderPoses {
     const isPlaced = rider.support === 0 ? !asBefore : ride.placeOn(rider.support, asBefore)
     copyRow(type, isPlaced ? world.ints : drawn, isPlaced ? row : then, this.#start, row)
     copyRow(type, this.#composed, row, world.ints, row)
-    // The last frame includes the offsets.
-    if (asBefore || !isPlaced) rider.offsets.fill(0)
+    // The last frame includes the offsets and the fade.
+    if (isPlaced && !asBefore) return
+    rider.offsets.fill(0)
+    rider.shift.fill(0)
   }
+}
+
+function addFade(
+  { sliding, pose }: RiderType,
+  rider: Rider,
+  fade: Fade,
+  bridges: boolean,
+  ints: Int32Array,
+  row: number,
+) {
+  for (let axis = 0; bridges && axis < 3; axis++) {
+    const of = pose?.axes[axis]
+    const n = of === undefined ? -1 : sliding.indexOf(of)
+    const gap = (rider.shift[axis] as number) - (fade.shiftBefore[axis] as number)
+    if (of !== undefined && n >= 0)
+      rider.offsets[n] = (rider.offsets[n] as number) + (of.field.kind === 'float32' ? gap : gap / of.field.step)
+  }
+  rider.shift.set(fade.shift)
+  rider.key = fade.key
+  if (!fade.isActive) return
+  rider.ageMs = 0
+  pose?.translate(ints, row, fade.shift)
 }
 
 function addOffsets({ sliding, pose }: RiderType, offsets: Float64Array, ints: Int32Array, row: number): void {

@@ -49,7 +49,7 @@ export class TransformPropagator implements Propagator {
     this.#links = links
     this.#histories = histories
     this.#poseDelta.isReversible = this.#poseDelta.keepsSign = world.game.defaults.steadyRiders
-    if (world.strict && !world.hidesServerFields && !this.#poseDelta.isReversible) this.#drift = new DriftWarning()
+    if (world.strict && !world.hidesServerFields && !this.#poseDelta.isReversible) this.#drift = new DriftWarning(total)
     this.#notes = new Int32Array(maxChildren * NOTE_LENGTH)
     this.#poses = new Float64Array(maxChildren * POSE_LENGTH)
     this.#order = new Int32Array(maxChildren)
@@ -123,7 +123,9 @@ export class TransformPropagator implements Propagator {
     }
     for (let axis = 0; axis < 3; axis++) {
       const field = child.pose.axes[axis]
-      if (field !== undefined && ints[field.offset + row] !== notes[at + PLACE + axis]) return
+      if (field === undefined || ints[field.offset + row] === notes[at + PLACE + axis]) continue
+      this.#drift?.reset(child, row)
+      return
     }
     const { from, to } = this.#poseDelta
     parent.pose.read(ints, parentRow, notes[at + TURNS] === 1, to)

@@ -78,8 +78,11 @@ export class WorldHierarchy implements Hierarchy {
 
   /** True if screens show this child on a new parent at once, like an item that a player picks up. Others slide there. */
   snaps(at: number): boolean {
-    const isPickedUp = this.ownerAt(at) === 0 && this.ownerAt(this.parents[at] as number) !== 0
-    return this.#schema.kindAt(at).grounded === undefined && (isPickedUp || !this.#world.game.defaults.steadyRiders)
+    const isCharacter = this.#schema.kindAt(at).grounded !== undefined
+    const isOwned = this.ownerAt(at) !== 0
+    // Lag compensation repeats only the slides of owned entities.
+    if (!this.#world.game.defaults.steadyRiders) return !(isCharacter && isOwned)
+    return !isCharacter && !isOwned && this.ownerAt(this.parents[at] as number) !== 0
   }
 
   rootOf(at: number): number {

@@ -29,6 +29,8 @@ export class TickInputs {
    * this: a replay judges all seats that way, and has the result of each tick in which a seat was judged otherwise.
    */
   declare drawsPast: Uint8Array | undefined
+  /** By seat: 1 if the client's hello has `slides`. */
+  declare slides: Uint8Array | undefined
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: ShotOrigin | undefined
   /** Called before a step gets an entity as its screen drew it. */

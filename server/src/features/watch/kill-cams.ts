@@ -97,6 +97,7 @@ export class KillCams implements RoomFeature, StateOwner {
     } else {
       const firstTick = this.#firstTickOf(watched)
       const screen = { seat: watched.seat, firstTick, viewer: undefined, ownEventsTo: -1, otherEventsTo: -1, gap: -1 }
+      this.#screens.release(watch)
       stream.watch = { ...screen, ...wanted }
     }
     this.#keep(watcher, wanted)
@@ -109,6 +110,7 @@ export class KillCams implements RoomFeature, StateOwner {
   }
 
   #end(stream: KillCamStream): void {
+    this.#screens.release(stream.watch)
     stream.watch = undefined
     this.#kept.delete(stream.watcher.id)
     this.#deadlines.watchEnded(stream.watcher)

@@ -51,8 +51,8 @@ export interface Screen {
   otherEventsTo: number
   /** How far apart the moments are at which it draws its own entities and the others, in 256ths of a tick; -1: unknown. */
   gap: number
-  /** Made for the first frame. */
-  slides?: KillCamSmoothing
+  /** From the first frame in which something can slide, until `release`. */
+  slides?: KillCamSmoothing | undefined
 }
 
 /** What is kept for each seat and tick: the view stamp, 1 if the player has pressed something, and its `drawsPast`. */
@@ -103,6 +103,7 @@ export class PlayerViewHistory implements EventSource {
   /** For each entity type: where the fields are that a screen draws between two ticks. */
   readonly #drawnFields: readonly (readonly number[])[]
   readonly #eventStarts: Int32Array
+  readonly #unusedSlides: KillCamSmoothing[] = []
   #eventCount = 0
   #turn = 0
   #screen: Screen | undefined
@@ -168,15 +169,27 @@ export class PlayerViewHistory implements EventSource {
     const played = stamps[at + DRAWS_PAST] === 1 ? this.#seen.ints : this.#carryRiders(tick)
     if (typeof this.#predict === 'function') this.#present.load(truth)
     this.#copySeats(truth)
-    screen.slides ??= new KillCamSmoothing(this.world, this.#sim.world, screen.seat)
+    if (this.#game.attachments || this.#sim.world.riders || typeof this.#predict === 'function')
+      screen.slides ??= (this.#unusedSlides.pop() ?? new KillCamSmoothing(this.world, this.#sim.world)).start(
+        screen.seat,
+      )
     for (let index = 0; index < this.#layout.types.length; index++)
       this.#mergeTable(this.#layout.types[index] as TypePlan, truth, screen, tick)
     this.world.level = this.#seen.level
-    screen.slides.pastTick = tick - this.viewLag / FRACTION_ONE
-    screen.slides.presentTick = tick - this.ownLag / FRACTION_ONE
-    screen.slides.finish(played, this.#drawnPresent(tick) ?? truth, truth)
+    if (screen.slides !== undefined) {
+      screen.slides.pastTick = tick - this.viewLag / FRACTION_ONE
+      screen.slides.presentTick = tick - this.ownLag / FRACTION_ONE
+      screen.slides.finish(played, this.#drawnPresent(tick) ?? truth, truth)
+    }
     this.#listEvents(screen, tick)
     return true
+  }
+
+  /** Call this when a screen is no longer shown, so that the next one reuses its memory. */
+  release(screen: Screen | undefined): void {
+    if (screen?.slides === undefined) return
+    this.#unusedSlides.push(screen.slides)
+    screen.slides = undefined
   }
 
   #see(tick: number, older: number, newer: number, fraction: number): boolean {
@@ -257,10 +270,12 @@ export class PlayerViewHistory implements EventSource {
         const id = present[ids + now] ?? 0
         this.#placeAsDrawn(type, id, tick, to)
         if (present[owners + now] === screen.seat && id < FIRST_KEYED_ID) this.#placeAsShot(type, id, tick, to, screen)
-        screen.slides?.note(index, to++)
+        screen.slides?.note(index, to)
+        to++
       } else if (order <= 0 && !isPredicted) {
         copyRow(type, seen, old, ints, to)
-        screen.slides?.note(index, to++, this.#platforms[type.base + old])
+        screen.slides?.note(index, to, this.#platforms[type.base + old])
+        to++
       }
       if (order >= 0) now++
       if (order <= 0) old++

@@ -39,6 +39,8 @@ interface ClientCapabilities {
   takesWatch?: boolean
   /** The client draws riders of mesh platforms and joined bodies with what carries them. Direct bots do not. */
   drawsCarried?: boolean
+  /** The client slides a character onto a new parent in editions 1 and 2, too. */
+  slides?: boolean
   /** The client may switch its transport during play. */
   maySwitch?: boolean
   /** The server that has accepted this connection offers no WebRTC. */

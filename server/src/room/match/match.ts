@@ -76,6 +76,7 @@ export class Match {
     }
     this.sim.publicSeed = publicSeed
     this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
+    if (game.attachments !== undefined) this.sim.inputs.slides = new Uint8Array(game.seatRows)
     if (game.presses.length > 0) this.sim.context.drawn = new RandomDrawHistory(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
     this.sim.world.blocks?.keepFor(this.history.capacity)

@@ -81,6 +81,8 @@ export interface HelloMessage {
   readonly takesWatch?: boolean
   /** True if the client draws riders of mesh platforms and joined bodies with what carries them. */
   readonly drawsCarried?: boolean
+  /** True if the client slides a character onto a new parent in editions 1 and 2, too. */
+  readonly slides?: boolean
   /** True if the client takes a query, such as `?shard=2`, in place of a shard's URL. */
   readonly followsQueries?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */

@@ -161,6 +161,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     takesGroups: flag,
     takesWatch: flag,
     drawsCarried: flag,
+    slides: flag,
     followsQueries: flag,
     script: textOf(MAX_SCRIPT_LENGTH),
     build: textOf(MAX_BUILD_NAME),

@@ -14,7 +14,7 @@ import type { RoomOptions } from './scratch-room.ts'
 import { withUnknownOptions } from './unknown-options.ts'
 
 /** A game can work in spite of these, so they must not fail its tests. */
-const ONLY_IN_COMMAND = ['UNDECLARED_FIELD', 'WRONG_SAMPLE', 'HIDDEN_GUESS']
+const ONLY_IN_COMMAND = ['UNDECLARED_FIELD', 'WRONG_SAMPLE', 'HIDDEN_GUESS', 'CHILD_DRIFTS', 'AMBIGUOUS_FILE']
 
 export interface CheckedGame<S extends Shape> {
   readonly game: Game<S>
@@ -58,7 +58,7 @@ export function checkGame<S extends Shape>(
   checkOptions('checkGame', options)
   return withUnknownOptions('warning', () =>
     checkWithCopies(only, { forServer: async () => only, forPage: async () => only.game }, options, false),
-  )
+  ).then((problems) => problems.filter(({ code }) => !ONLY_IN_COMMAND.includes(code)))
 }
 
 /** Like `checkGame`. It finds more if `copies` runs the game's modules anew. `checkGame` passes false for `isCommand`, because users' tests expect an empty list. */
@@ -95,7 +95,7 @@ export async function checkWithCopies(
   } catch (error) {
     problems.threw(where, error, { level: 'error', remedy: 'Fix the code that the stack trace points to.' })
   }
-  return problems.list.filter(({ code }) => isCommand || !ONLY_IN_COMMAND.includes(code))
+  return problems.list
 }
 
 /** Stops at the first finding, because the later tests would find the same mistake again. */
