@@ -53,7 +53,8 @@ export function copyCheckout(root: string, copy: string): void {
   for (const path of [...packages, 'node_modules/.bin', 'node_modules/.cache']) {
     const [from, to] = [join(root, path), join(copy, path)]
     mkdirSync(dirname(to), { recursive: true })
-    if (/node_modules\/(tickmesh$|@tickmesh\/)/.test(path)) cpSync(from, to, { verbatimSymlinks: true })
+    if (/node_modules\/(tickmesh$|@tickmesh\/)/.test(path))
+      cpSync(from, to, { recursive: true, verbatimSymlinks: true })
     else symlinkSync(from, to, 'junction')
   }
 }
