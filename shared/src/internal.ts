@@ -14,7 +14,7 @@ export {
 } from '#check-options'
 export { IN_DEVELOPMENT } from '#development'
 export { FULL_TEXTS } from '#texts'
-export { KillCamSmoothing } from './attachments/kill-cam-smoothing.ts'
+export type { KillCamSmoothing } from './attachments/kill-cam-smoothing.ts'
 export { POSE_LENGTH, PoseFields, rotate } from './attachments/pose.ts'
 export type { BlockType } from './blocks/block.ts'
 export type { WithArrays } from './blocks/block-api.ts'
@@ -278,6 +278,7 @@ export {
   writeKillCamHeader,
 } from './watch/kill-cam-packet.ts'
 export { type KillCamPlayback, killCamPlaybackOf } from './watch/kill-cam-playback.ts'
+export type { KillCamDeclaration } from './watch/watchable.ts'
 export { bytesBetween } from './wire/blocks/encode-blocks.ts'
 export type { GridChunkType } from './wire/blocks/grid-chunk-type.ts'
 export type { ListType } from './wire/blocks/list-type.ts'

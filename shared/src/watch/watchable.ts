@@ -1,5 +1,7 @@
 /** `watchable()` brings the code that shows another player's screen, so pages of other games do not load it. */
+
 import { checkOptions } from '#check-options'
+import { KillCamSmoothing } from '../attachments/kill-cam-smoothing.ts'
 import type { WatchDeclaration } from '../game/watch-declaration.ts'
 import { KillCamPlayback } from './kill-cam-playback.ts'
 
@@ -12,5 +14,11 @@ import { KillCamPlayback } from './kill-cam-playback.ts'
 export function watchable(options: { readonly maxMsAgo?: number } = {}): WatchDeclaration {
   checkOptions('watchable', options)
   const { maxMsAgo = 0 } = options
-  return { maxMsAgo, Screen: KillCamPlayback }
+  const declaration: KillCamDeclaration = { maxMsAgo, Screen: KillCamPlayback, Smoothing: KillCamSmoothing }
+  return declaration
+}
+
+/** The declaration brings the class, so that an offline game without kill cams does not load it. */
+export interface KillCamDeclaration extends WatchDeclaration {
+  readonly Smoothing: typeof KillCamSmoothing
 }
