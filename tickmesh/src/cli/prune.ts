@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { readArguments } from '../commands/command-line.ts'
 import { copyPackages } from '../commands/deploy/copy-packages.ts'
-import { serverPackages } from '../commands/deploy/server-packages.ts'
+import { omittedPeers, serverPackages } from '../commands/deploy/server-packages.ts'
 import { BUILT_SERVER } from '../project/built-files.ts'
 import { ProjectError } from '../project/project-error.ts'
 
@@ -22,5 +22,7 @@ export async function run(args: readonly string[], root = realpathSync('.')): Pr
   const packages = serverPackages(root)
   copyPackages(root, packages, resolve(root, folder))
   console.log(`Copied the server's packages to ${copy}.`)
+  for (const peer of omittedPeers(packages))
+    console.log(`Left out ${peer}. If the server needs it, list it in "dependencies".`)
   return 0
 }

@@ -54,19 +54,25 @@ it('keeps dependencies with all that they need, but no optional peer that is onl
   const dropped = ['math', 'three', 'vite', 'react', '@types/math', '@native/tool', 'paths-editor']
   for (const name of [...kept, ...dropped]) install(name)
   dependOn('paths')
-  install('paths', { dependencies: named('math', '@types/math'), ...optionalPeers('three') })
+  install('paths', { name: 'paths', dependencies: named('math', '@types/math'), ...optionalPeers('three') })
   install('paths/node_modules/math', {
     peerDependencies: named('peer', 'paths'),
     optionalDependencies: named('@native/linux', '@native/absent'),
   })
   await expectCopy(kept, dropped)
+  expect(vi.spyOn(console, 'log').mock.calls.slice(1)).toEqual([
+    [expect.stringContaining('three, an optional peer of paths')],
+  ])
 })
 
 it('keeps a development package that the server or a worker imports', async () => {
-  for (const name of ['three', '@a/b', 'c.js', 'vite']) install(name)
-  write('dist/server/game.mjs', 'import { A } from "three/a.js";\nimport "@a/b";\nif (isDev) import("vite");')
+  for (const name of ['three', '@a/b', 'c.js', 'lazy', 'vite']) install(name)
+  write(
+    'dist/server/game.mjs',
+    'import { A } from "three/a.js";\nimport "@a/b";\nif (isDev) import("vite");\nawait import("lazy/x");',
+  )
   write('dist/server/worker-1.mjs', 'import "node:fs";\nimport "./game.mjs";\nexport * from "c.js";')
-  await expectCopy(['three', '@a/b', 'c.js'], ['vite'])
+  await expectCopy(['three', '@a/b', 'c.js', 'lazy'], ['vite'])
 })
 
 it("drops types, source maps and docs, but not licences, a package's data or generated code", async () => {
@@ -87,6 +93,13 @@ it("keeps pnpm's links to the packages that stay", async ({ skip }) => {
   dependOn('a')
   await expectCopy(['a/package.json', '.pnpm/a@1/node_modules/b/package.json'], ['.pnpm/vite@1'])
   expect(readdirSync(join(root, 'out/node_modules'))).toEqual(['.pnpm', 'a', 'tickmesh'])
+})
+
+it('copies the contents of a local package', async () => {
+  write('libs/own/package.json', '{}')
+  symlinkSync('../libs/own', join(root, 'node_modules/own'), 'junction')
+  dependOn('own')
+  await expectCopy(['own/package.json'], [])
 })
 
 it('refuses to write into packages, and says what is missing', async () => {

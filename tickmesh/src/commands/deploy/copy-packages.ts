@@ -20,13 +20,15 @@ export function copyPackages(root: string, packages: ReadonlySet<string>, target
     const real = existsSync(path) ? realpathSync(path) + sep : ''
     return prefixes.some((prefix) => real.startsWith(prefix))
   }
+  const isLocal = (path: string) => !realpathSync(path).includes(`${sep}node_modules${sep}`)
   function copy(folder: string): void {
     for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
       const path = posix.join(folder, entry.name)
       const [from, to] = [join(root, path), join(target, path)]
       if (NEVER_LOADED.some((pattern) => pattern.test(path))) continue
       if ((entry.isSymbolicLink() || PACKAGE.test(path)) && !isKept(from)) continue
-      if (entry.isDirectory()) copy(path)
+      // A link to a `file:` package would lead nowhere in the copy.
+      if (entry.isDirectory() || (PACKAGE.test(path) && isLocal(from))) copy(path)
       else {
         mkdirSync(dirname(to), { recursive: true })
         if (entry.isSymbolicLink()) symlinkSync(readlinkSync(from), to)

@@ -20,6 +20,9 @@ const PEERS_OUTSIDE_SERVER = ['react', 'vite']
 /** The bundler writes each static import on one line. */
 const IMPORTED_PACKAGE = /(?<=^(?:import|(?:import|export) .* from) ["'])(?:@[\w.-]+\/)?\w[\w.-]*(?=["'/])/gm
 
+/** Only a development server loads Vite. */
+const LAZY_PACKAGE = /(?<=\bimport\(["'])(?!vite["'/])(?:@[\w.-]+\/)?\w[\w.-]*(?=["'/])/g
+
 /** Returns their real paths. All `dependencies` count, because code can compute a name, and Node can preload a package. */
 export function serverPackages(root: string): ReadonlySet<string> {
   // The loop also visits the folders that it adds.
@@ -33,12 +36,28 @@ export function serverPackages(root: string): ReadonlySet<string> {
 function importedPackages(root: string): string[] {
   return readdirSync(join(root, BUILT_SERVER))
     .filter((file) => file.endsWith('.mjs'))
-    .flatMap((file) => readFileSync(join(root, BUILT_SERVER, file), 'utf8').match(IMPORTED_PACKAGE) ?? [])
+    .map((file) => readFileSync(join(root, BUILT_SERVER, file), 'utf8'))
+    .flatMap((code) => [IMPORTED_PACKAGE, LAZY_PACKAGE].flatMap((pattern) => code.match(pattern) ?? []))
+}
+
+/** Describes each installed package that is left out although a kept one might load it. */
+export function omittedPeers(packages: ReadonlySet<string>): string[] {
+  return [...packages].flatMap((folder) => {
+    const { name, peerDependencies = {} } = manifestOf(folder)
+    if (name === 'tickmesh') return []
+    return Object.keys(peerDependencies)
+      .filter((peer) => !peer.startsWith('@types/') && !packages.has(findPackage(peer, folder) ?? folder))
+      .map((peer) => `${peer}, an optional peer of ${name}`)
+  })
+}
+
+function manifestOf(folder: string): Manifest {
+  // Some editors of Windows begin a file with a byte order mark.
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8').trimStart())
 }
 
 function neededBy(folder: string): string[] {
-  // Some editors of Windows begin a file with a byte order mark.
-  const manifest: Manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8').trimStart())
+  const manifest = manifestOf(folder)
   const peers = Object.keys(manifest.peerDependencies ?? {}).filter((peer) =>
     manifest.name === 'tickmesh'
       ? !PEERS_OUTSIDE_SERVER.includes(peer)
