@@ -220,8 +220,11 @@ function clusterMetrics(cluster: ClusterFigures): Metric[] {
 
 /** All but the first count the whole cluster, so all its shards report the same figures. */
 function versionMetrics({ versions = [], version }: ClusterFigures): Metric[] {
-  const each = (read: (status: VersionStatus) => number) => versions.map((one) => [one.name, read(one)] as const)
-  const own = each(() => 1).filter(([name]) => name === version)
+  // Versions with different schemas can have the same build name.
+  const names = [...new Set(versions.map(({ name }) => name))]
+  const each = (read: (status: VersionStatus) => number) =>
+    names.map((name) => [name, versions.reduce((sum, one) => (one.name === name ? sum + read(one) : sum), 0)] as const)
+  const own = names.filter((name) => name === version).map((name) => [name, 1] as const)
   const shards = each(({ shards }) => shards.length)
   const rooms = each(({ rooms }) => rooms)
   const players = each(({ players }) => players)
