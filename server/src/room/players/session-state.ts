@@ -16,8 +16,9 @@ export interface IdentityNote {
   readonly botIndex?: number
   /** The tick in which it got its seat. Older shards do not say it. */
   readonly firstTick?: number
-  /** From the hello of its latest connection. The note is repeated when this changes; older shards ignore that. */
+  /** Two flags from the hello of its latest connection. The note is repeated when they change; older shards ignore that. */
   readonly drawsCarried?: boolean
+  readonly slides?: boolean
 }
 
 export interface AwayNote {
@@ -106,8 +107,9 @@ function apply(sessions: Map<unknown, ReplicatedSession>, note: SessionNote): vo
     sessions.set(seat, { seat, who: note[2], secrets: { known: null, newest: null }, ...none })
   }
   if (session === undefined) return
-  if (note[0] === 'who' && session.who.id === note[2].id && session.who.drawsCarried !== note[2].drawsCarried)
-    session.who = { ...session.who, drawsCarried: note[2].drawsCarried === true }
+  if (note[0] === 'who' && session.who.id === note[2].id)
+    for (const flag of ['drawsCarried', 'slides'] as const)
+      if (session.who[flag] !== note[2][flag]) session.who = { ...session.who, [flag]: note[2][flag] === true }
   if (note[0] === 'gone') sessions.delete(seat)
   if (note[0] === 'secrets') session.secrets = { known: note[2], newest: note[3] }
   if (note[0] === 'away') session.away = note[2]

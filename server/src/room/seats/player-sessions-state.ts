@@ -42,6 +42,7 @@ interface Noted {
   awayUntilMs: number | undefined
   played: boolean
   drawsCarried: boolean
+  slides: boolean
   applied: number
   said: number
 }
@@ -90,8 +91,17 @@ export class PlayerSessionsState implements StateOwner {
 
   #introduce(notes: StateNote[], player: ServerPlayer): Noted {
     notes.push(['who', player.seat, whoIs(player, this.#options.log)])
-    const drawsCarried = player.connection.client.drawsCarried === true
-    return { player, secretChanges: 0, awayUntilMs: undefined, played: false, drawsCarried, applied: 0, said: 0 }
+    const { drawsCarried = false, slides = false } = player.connection.client
+    return {
+      player,
+      secretChanges: 0,
+      awayUntilMs: undefined,
+      played: false,
+      drawsCarried,
+      slides,
+      applied: 0,
+      said: 0,
+    }
   }
 
   /** Adds notes about what `known` lacks, and updates it. */
@@ -99,8 +109,10 @@ export class PlayerSessionsState implements StateOwner {
     const { player } = known
     const { seat, who, input, messages, connection } = player
     const { pass } = who
-    if ((connection.client.drawsCarried === true) !== known.drawsCarried) {
-      known.drawsCarried = !known.drawsCarried
+    const { drawsCarried = false, slides = false } = connection.client
+    if (drawsCarried !== known.drawsCarried || slides !== known.slides) {
+      known.drawsCarried = drawsCarried
+      known.slides = slides
       notes.push(['who', seat, whoIs(player, this.#options.log)])
     }
     if (pass !== undefined && pass.secretChanges !== known.secretChanges) {
@@ -167,6 +179,7 @@ export class PlayerSessionsState implements StateOwner {
     made = seats.restore(seat, newcomer, session, absence ?? undefined)
     // The inputs that came with the room may be used before the client's next hello.
     made.connection.client.drawsCarried = who.drawsCarried === true
+    made.connection.client.slides = who.slides === true
     made.snapshots.firstTick = who.firstTick ?? match.tick
     const row = new Int32Array(match.game.inputWidth)
     readSeatRow(match.game, match.sim.world.ints, seat, row)
@@ -212,6 +225,7 @@ function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log): Iden
     ...(isBot === true ? { isBot } : {}),
     ...(botIndex === undefined ? {} : { botIndex }),
     ...(connection.client.drawsCarried === true ? { drawsCarried: true } : {}),
+    ...(connection.client.slides === true ? { slides: true } : {}),
   }
 }
 
