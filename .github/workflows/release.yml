@@ -66,7 +66,7 @@ jobs:
         with:
           name: packages
       # npm needs the token only until both packages exist and trust this workflow.
-      # A published package is skipped, so that the job can run again after a failure.
+      # A published package is skipped, so that the job can run again after a failure. npm refuses other contents for its version.
       - id: publish
         env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
@@ -75,7 +75,7 @@ jobs:
           [ -z "$NPM_TOKEN" ] || npm config set "${registry#*:}:_authToken" "$NPM_TOKEN"
           version=${GITHUB_REF_NAME#v}
           for name in tickmesh create-tickmesh; do
-            if [ "$(npm view "$name@$version" version 2>/dev/null)" = "$version" ]; then
+            if [ "$(npm view "$name@$version" dist.shasum 2>/dev/null)" = "$(sha1sum "$name-$version.tgz" | cut -d ' ' -f 1)" ]; then
               echo "::warning::$name@$version is published already."
             else
               npm publish "./$name-$version.tgz" --provenance --access public
