@@ -20,7 +20,7 @@ import { promisify } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
 import { hashOf, writeAtomically } from '../scripts/loader/cache.mjs'
 import { isRunning } from '../tickmesh/src/processes/is-process-running.ts'
-import { BUILT_SERVER } from '../tickmesh/src/project/built-files.ts'
+import { BUILT_SERVER } from '../tickmesh/src/project/build-output-paths.ts'
 
 // These paths start at an example's folder, which may be in another checkout.
 const COMMAND = '../../tickmesh/src/cli/main.ts'

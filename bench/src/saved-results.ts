@@ -1,7 +1,7 @@
 /** Reads saved results of the quality and latency benches, and compares them with new ones. */
 import { NetError } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
-import { type Comparison, compareCells, differingSettings } from '../../tickmesh/src/commands/bench/compare.ts'
+import { type Comparison, compareCells, differingSettings } from '../../tickmesh/src/commands/bench/compare-results.ts'
 import { cellsOf, validated } from '../../tickmesh/src/commands/bench/read-result.ts'
 import type { LatencyResult } from './latency/latency-result.ts'
 import type { QualityResult } from './quality/quality-result.ts'

@@ -1,6 +1,6 @@
 /** What the other entries of Tickmesh use of the client. Games cannot rely on it. */
 
-export { EndListeners } from './api/listeners.ts'
+export { OneShotListeners } from './api/listeners.ts'
 export { addStyle } from './browser/add-style.ts'
 export { realHost, takeFocus } from './browser/system-host.ts'
 export { readServerMessage } from './connection/read-server-message.ts'
@@ -8,6 +8,6 @@ export { InputAccumulator } from './input/input-accumulator.ts'
 export { drawnOrigin } from './input/shot-origin.ts'
 export { regionForLink } from './join/join.ts'
 export type { WrapJoins } from './room/join-handshake.ts'
-export { GameMessages, undeclared } from './session/game-messages.ts'
+export { GameMessageEncoder, undeclared } from './session/game-message-encoder.ts'
 export { ReliableSendQueue } from './session/reliable-send-queue.ts'
 export { RoomAttributes } from './session/room-attributes.ts'

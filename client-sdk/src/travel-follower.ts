@@ -9,7 +9,7 @@ import { realHost } from './browser/system-host.ts'
 import { join } from './join/join.ts'
 import { waitUntil } from './platform/abortable-timer.ts'
 import type { ClientHost } from './platform/client-host.ts'
-import { joinOverride } from './room/join-override.ts'
+import { joinOverride } from './room/join-dev-override.ts'
 import { retryJoin } from './session/rejoin.ts'
 import { isVersionMismatch } from './session/version-mismatch.ts'
 

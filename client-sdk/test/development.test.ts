@@ -12,10 +12,10 @@ afterEach(async () => {
 })
 
 it.each([
-  ['development', 'client', 'development-on.ts', 'texts-full.ts'],
-  ['development', 'ssr', 'development-off.ts', 'texts-full.ts'],
-  ['production', 'client', 'development-off.ts', 'texts-short.ts'],
-  ['production', 'ssr', 'development-off.ts', 'texts-full.ts'],
+  ['development', 'client', 'development-on.ts', 'error-texts-full.ts'],
+  ['development', 'ssr', 'development-off.ts', 'error-texts-full.ts'],
+  ['production', 'client', 'development-off.ts', 'error-texts-short.ts'],
+  ['production', 'ssr', 'development-off.ts', 'error-texts-full.ts'],
 ] as const)('in %s, code for the %s gets %s and %s', async (mode, environment, file, texts) => {
   vi.stubEnv('NODE_ENV', mode)
   vite = await createServer({

@@ -148,9 +148,9 @@ describe('joining', () => {
   })
 
   it('loads the code of the sync test only if `development` or `syncTestTicks` ask for it', async () => {
-    expect((await withSyncTest({ development: true })).repeatTest).toBe(ClientSyncTest)
-    expect((await withSyncTest({ syncTestTicks: 3 })).repeatTest).toBe(ClientSyncTest)
-    expect((await withSyncTest({ development: true, syncTestTicks: 0 })).repeatTest).toBe(ClientSyncTest)
+    expect((await withSyncTest({ development: true })).SyncTest).toBe(ClientSyncTest)
+    expect((await withSyncTest({ syncTestTicks: 3 })).SyncTest).toBe(ClientSyncTest)
+    expect((await withSyncTest({ development: true, syncTestTicks: 0 })).SyncTest).toBe(ClientSyncTest)
     expect(await withSyncTest({ syncTestTicks: 0 })).toEqual({ syncTestTicks: 0 })
     expect(await withSyncTest({})).toEqual({})
   })

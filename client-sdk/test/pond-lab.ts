@@ -245,7 +245,7 @@ export class PondLab {
       joined: connectAndJoin(
         this.game,
         'ws://pond.test',
-        { development: true, repeatTest: ClientSyncTest, ...options },
+        { development: true, SyncTest: ClientSyncTest, ...options },
         host,
         open,
       ),

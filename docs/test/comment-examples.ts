@@ -7,10 +7,10 @@ import type { Project } from '../.vitepress/projects.ts'
 const MAX_USED = [
   ['tickmesh', 'shared/src/definition/define-game.ts', 'defineGame'],
   ['tickmesh', 'shared/src/fields/field.ts', 'int fixed angle bool enumeration entityRef'],
-  ['tickmesh', 'shared/src/definition/visibility.ts', 'ownerOnly'],
+  ['tickmesh', 'shared/src/definition/visibility-modifiers.ts', 'ownerOnly'],
   ['tickmesh', 'shared/src/game/input.ts', 'stick press button'],
-  ['tickmesh', 'shared/src/definition/message.ts', 'text'],
-  ['tickmesh', 'shared/src/collections/block-fields.ts', 'list record'],
+  ['tickmesh', 'shared/src/definition/message-field-types.ts', 'text'],
+  ['tickmesh', 'shared/src/collections/collection-fields.ts', 'list record'],
   ['tickmesh', 'shared/src/requests/request.ts', 'request'],
   ['tickmesh', 'shared/src/math/scalar.ts', 'clamp hypot'],
   ['tickmesh', 'shared/src/math/trig.ts', 'sin cos'],

@@ -50,8 +50,8 @@ test.each([
 
 test.each([
   ['Field types', 'fields/field.ts'],
-  ['Field types', 'definition/visibility.ts'],
-  ['Field types', 'definition/message.ts'],
+  ['Field types', 'definition/visibility-modifiers.ts'],
+  ['Field types', 'definition/message-field-types.ts'],
   ['Inputs', 'game/input.ts'],
   ['Motion', 'game/motion.ts'],
   ['Hitboxes', 'collision/hitbox.ts'],

@@ -17,13 +17,13 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   'rules-diagnostics.ts': ['of game.advice'],
   // Both watch the prediction, and report mistakes.
   'join-custom-transport.ts': ['const { report'],
-  'press-value-queues.ts': ['this.overflowed ='],
+  'press-payload-queues.ts': ['this.overflowed ='],
   'joined-room.ts': ['checkedSample(', 'throw undeclared('],
   // Throws if a motion reads an unknown name.
   'detect-motion-inputs.ts': ['const known ='],
   'quantize.ts': ['return usageError('],
   'row-view.ts': ['const REASONS'],
-  'step-read-monitor.ts': ['new HiddenReadDetector('],
+  'step-read-monitor.ts': ['new UnreplicatedReadDetector('],
   'websocket-link.ts': ['remedy + cause', 'socket.onerror =', 'bytes.fill(POISON)'],
 }
 

@@ -12,7 +12,7 @@ const FOR_AUTHORS: ReadonlySet<string> = new Set([
   'World',
   'ListView',
   'SimulationContext',
-  'RulesRoom',
+  'RoomFacade',
   'JoinedRoom',
   'Lobby',
   'JoinedLobby',

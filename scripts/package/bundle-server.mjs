@@ -1,6 +1,6 @@
 /**
  * Bundles `tickmesh start` and the package's entry points from `lib/` into `lib/bundle`, because Node needs over a second
- * to load a thousand small modules. `tickmesh/src/cli/use-bundle.ts` switches to the result.
+ * to load a thousand small modules. `tickmesh/src/cli/load-from-bundle.ts` switches to the result.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { isAbsolute, join, relative, sep } from 'node:path'
@@ -74,7 +74,7 @@ function licenseOf(folder) {
 export async function bundleServer(root) {
   const lib = join(root, 'lib')
   const dir = join(lib, 'bundle')
-  const entries = ['cli/start.js', 'project/explained.js', ...entryFiles(root)].map((file) => [
+  const entries = ['cli/start.js', 'project/user-error-text.js', ...entryFiles(root)].map((file) => [
     `entry-${file.slice(0, -3).replaceAll('/', '-')}`,
     join(lib, 'tickmesh/dist', file),
   ])

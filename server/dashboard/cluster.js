@@ -100,7 +100,7 @@ function outdatedBadge({ name, players }) {
 }
 
 /**
- * @param {import('../src/cluster/membership/authority.ts').AuthorityStatus} authority
+ * @param {import('../src/cluster/membership/tie-breaker-api.ts').AuthorityStatus} authority
  * @returns {[text: string, style: string]}
  */
 function authorityBadge({ name, awayMs, problem }) {

@@ -25,7 +25,7 @@ export function recordView([skipped]) {
 
 /** @param {{ account: string } | { skip: number }} which */
 export function recordTable(which) {
-  /** @type {import('../src/store/operator-api.ts').AuditLogEntry[] | undefined} */
+  /** @type {import('../src/store/admin-api.ts').AuditLogEntry[] | undefined} */
   const entries = watch('record', which, 3_000)
   const rows = entries?.map(({ atMs, by, action, account, detail }) => [
     date(atMs),

@@ -7,7 +7,7 @@ import { count, panel, text, visible } from './parts.js'
 import { resetInputs, valueInput } from './value-input.js'
 
 /** @typedef {import('../src/features/console/room-report.ts').RoomReport} RoomReport */
-/** @typedef {import('../src/operations/dashboard/action.ts').ShardAnswer<{ rooms: number }>} NoticeAnswer */
+/** @typedef {import('../src/operations/dashboard/admin-action.ts').ShardAnswer<{ rooms: number }>} NoticeAnswer */
 
 /** @type {{ needs: 'dev' }} */
 const DEV = { needs: 'dev' }

@@ -7,7 +7,7 @@ import { count, cssColour, text } from './parts.js'
 import { afterDraw, redraw } from './redraw.js'
 
 /** @typedef {import('../src/features/console/tick-inspection.ts').TickInspection} Moment */
-/** @typedef {import('../src/features/console/entity-outlines.ts').Outline} Outline */
+/** @typedef {import('../src/features/console/minimap-entity-outlines.ts').Outline} Outline */
 /**
  * @typedef {object} MapOptions
  * @property {string} room

@@ -6,7 +6,7 @@ import { html, nothing } from './lit-html.js'
 import { count, cssColour, facts, milliseconds, panel, table, text } from './parts.js'
 import { redraw } from './redraw.js'
 
-/** @typedef {import('../src/features/console/room-replay.ts').ReplaySpan} ReplaySpan */
+/** @typedef {import('../src/features/console/replay-buffer-controller.ts').ReplaySpan} ReplaySpan */
 /** @typedef {import('../src/operations/dashboard/replay-actions.ts').HeldReplay} HeldReplay */
 /** @typedef {import('../src/operations/dashboard/replay-actions.ts').ReplayTick} ReplayTick */
 /** @typedef {import('./room-entities.js').Query & { room: string }} Query */

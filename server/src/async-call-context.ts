@@ -1,7 +1,7 @@
 /** Remembers for which player code was called. Node passes that on to all code that runs after an `await`. */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { currentRoomTracker } from './platform/current-room-tracker.ts'
-import type { Caller, Stay } from './room/api/late-call-guard.ts'
+import { executingRoomTracker } from './platform/executing-room-tracker.ts'
+import type { Caller, Stay } from './room/api/departed-player-guard.ts'
 
 const CHECK_AFTER_MS = 1_000
 
@@ -28,7 +28,7 @@ export class AsyncCallContext implements Caller {
   }
 
   running(room?: string): void {
-    currentRoomTracker.running(room)
+    executingRoomTracker.running(room)
   }
 
   #check(): void {
@@ -41,7 +41,7 @@ export class AsyncCallContext implements Caller {
 /** All servers of the process share this caller: in Node 20, each further storage makes every promise slower. */
 export const asyncCallContext: Caller = new AsyncCallContext()
 
-currentRoomTracker.ofAsyncHook = () => {
+executingRoomTracker.ofAsyncHook = () => {
   const { stay } = asyncCallContext
   // A socket or timer keeps the stay of the hook that created it, long after that hook has ended.
   return stay !== undefined && (stay.runningHooks > 0 || stay.isJoining) ? stay.lateCalls?.room : undefined

@@ -1,13 +1,13 @@
 /** What game authors import: everything of `@tickmesh/server` but the deprecated names. */
 
 export type { IceServer, IceServers, IceServersOption } from '@tickmesh/shared/internal'
-export type { Stored } from './cluster/membership/authority.ts'
+export type { Stored } from './cluster/membership/tie-breaker-api.ts'
 export type { Authority } from './cluster/net/tie-breakers/store-api.ts'
 export type { ClusterStatus } from './cluster/node/cluster-node-api.ts'
+export type { AllowedOrigins } from './connections/allowed-origins.ts'
 export type { Authenticate, AuthRequest } from './connections/authentication.ts'
 export { DEFAULT_LIMITS, type Limits } from './connections/limits.ts'
 export type { LoginProvider } from './connections/login-options.ts'
-export type { AllowedOrigins } from './connections/origins.ts'
 export {
   MAX_TICKET_MS,
   makeTickets,
@@ -29,10 +29,10 @@ export type { Reserve } from './host/seat-reservations.ts'
 export type { ServerStats } from './host/server-stats.ts'
 export type { Log, LogLine } from './log/log-line.ts'
 export type { AgonesOptions } from './operations/agones/agones.ts'
-export type { DrainOptions, OpsOptions } from './operations/operations.ts'
+export type { DrainOptions, OpsOptions } from './operations/health-and-metrics.ts'
 export { type LogLevel, type PinoLogOptions, pinoLog } from './operations/pino-log.ts'
 export { type StopOptions, type Stoppable, stopOnSignals } from './operations/stop-on-signals.ts'
-export type { Effect, EffectRules } from './room/api/effect-api.ts'
+export type { SuspicionKind } from './room/api/cheat-suspicion-kinds.ts'
 export type { RoomListing } from './room/api/room-listing.ts'
 export type {
   Destination,
@@ -45,14 +45,14 @@ export type {
   Suspicion,
   Timer,
 } from './room/api/rules-api.ts'
-export type { SuspicionKind } from './room/api/suspicion-kinds.ts'
-export type { Server } from './running-server.ts'
+export type { Effect, EffectRules } from './room/api/side-effect-api.ts'
 export { serve } from './serve.ts'
+export type { Server } from './server-handle.ts'
 export { readSettings, type Variables } from './settings/read-settings.ts'
 export type { ServeOptions } from './settings/serve-options.ts'
 export { settingsHelp } from './settings/settings-help.ts'
 export type { ServeClusterOptions, ServerCluster } from './shard/options.ts'
-export type { Identity } from './store/identities.ts'
+export type { Identity } from './store/account-resolver.ts'
 export type { FrontName, TlsFiles } from './transport/listener.ts'
 export type { WebRtcOptions } from './transport/rtc-options.ts'
 export { type TurnCredentialsOptions, turnCredentials } from './transport/turn-credentials.ts'

@@ -6,7 +6,7 @@
  */
 // The global `performance` is a getter, which would run for each input.
 import { performance } from 'node:perf_hooks'
-import { otherRuntime } from './platform/runtime.ts'
+import { otherRuntime } from './platform/detect-js-runtime.ts'
 import type { TickTimer } from './tick/tick-timer.ts'
 
 export interface RealTickTimerOptions {

@@ -9,38 +9,38 @@ import { Server as TlsServer } from 'node:tls'
 import type { Game, Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { asyncCallContext } from './async-call-context.ts'
+import { uselessOrigins } from './connections/allowed-origins.ts'
 import { ConnectionGuard, type ConnectionGuardOptions, type RequestSource } from './connections/connection-guard.ts'
-import { directUrl } from './connections/direct-url.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
-import { originRoute } from './connections/origin-route.ts'
-import { uselessOrigins } from './connections/origins.ts'
+import { directUrl } from './connections/listen-url.ts'
+import { originRoute } from './connections/origin-check-route.ts'
 import type { ServerDatabase } from './database/server-database.ts'
-import { ProbeRoute } from './doctor/probe-route.ts'
+import { RequestEchoRoute } from './doctor/request-echo-route.ts'
 import { processVariable } from './env/normalize-setting.ts'
 import { betweenTickWorkOf } from './host/between-tick-work.ts'
 import { RoomHost } from './host/room-host.ts'
-import type { KeptMatches } from './keep-matches.ts'
+import type { KeptMatches } from './keep-matches-across-restarts.ts'
 import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
 import type { QueueGames } from './lobby/ranked/queue-options.ts'
 import type { StandaloneLobby, StandaloneLobbyOptions } from './lobby/standalone-lobby.ts'
-import { failureLine } from './log/failure-line.ts'
-import { countedLog } from './log/line-counts.ts'
-import { logAdvice } from './log/log-advice.ts'
+import { failureLine } from './log/game-error-log-line.ts'
+import { countedLog } from './log/log-level-counters.ts'
 import type { Log } from './log/log-line.ts'
-import { monitorStalls } from './monitor-stalls.ts'
+import { logAdvice } from './log/log-usage-warning.ts'
+import { monitorStalls } from './monitor-process-stalls.ts'
 import { Agones } from './operations/agones/agones.ts'
 import { Dashboard } from './operations/dashboard/dashboard.ts'
-import { JournalFiles } from './operations/journal-files.ts'
-import { OPERATIONS_PATHS, Operations } from './operations/operations.ts'
+import { HealthAndMetrics, OPERATIONS_PATHS } from './operations/health-and-metrics.ts'
+import { MatchRecordingFiles } from './operations/match-recording-files.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
-import { checkRuntime } from './platform/runtime.ts'
+import { checkRuntime } from './platform/detect-js-runtime.ts'
 import { VERSION } from './platform/version.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Rules } from './room/api/rules-api.ts'
-import { type Server, type ServerParts, serverOf } from './running-server.ts'
 import { ServerBans } from './server-bans.ts'
+import { type Server, type ServerParts, serverOf } from './server-handle.ts'
 import { checkRegion } from './settings/check-region.ts'
 import { journalDirOf } from './settings/journal-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
@@ -48,13 +48,13 @@ import { type InnerOptions, NOT_THE_AUTHORS, type ServeOptions } from './setting
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions } from './shard/options.ts'
 import { listenAsShard, type ShardListenerOptions } from './shard/shard-listener.ts'
-import { ActionRecord } from './store/audit-log.ts'
-import { attachListener, checkAttachTo } from './transport/attached-listener.ts'
-import { attachedPageRoute } from './transport/attached-page-route.ts'
+import { AuditLog } from './store/audit-log.ts'
+import { guardedHandler } from './transport/catch-http-errors.ts'
 import { listenOn } from './transport/choose-listener.ts'
-import { setUpRtc } from './transport/choose-rtc.ts'
-import { guardedHandler } from './transport/guarded-handler.ts'
+import { attachListener, checkAttachTo } from './transport/embedded-listener.ts'
+import { attachedPageRoute } from './transport/embedded-page-route.ts'
 import { answerPlainly } from './transport/listener.ts'
+import { setUpRtc } from './transport/rtc-setup.ts'
 
 /**
  * Starts a server for a game. Resolves when the server accepts connections. Throws PORT_IN_USE if the port is taken.
@@ -122,7 +122,7 @@ async function assemble<S extends Shape>(
         .finally(flush),
   }
   ownLobby?.start(host as unknown as RoomHost)
-  const operations = new Operations(watched, options.ops ?? {}, log)
+  const operations = new HealthAndMetrics(watched, options.ops ?? {}, log)
   const onDefect = (error: unknown): void => logLinkFailure(log, error)
   const { chores, pages } = betweenTickWorkOf(host.runner, new RealTickTimer({ precisionMs: 0 }))
   const rtc = await setUpRtc(options, {
@@ -135,7 +135,7 @@ async function assemble<S extends Shape>(
     accept: (link, entry) => host.accept(wrapLink(link), { transport: 'webrtc', ...entry }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
-  const routes = [...operations.routes, rtc.take, originRoute(path, guard), new ProbeRoute(path, options).take]
+  const routes = [...operations.routes, rtc.take, originRoute(path, guard), new RequestEchoRoute(path, options).take]
   const lobby = () => cluster?.operator.lobby ?? ownLobby?.lobby
   const shown = { log, lines, database, bans, accounts, record, lobby, chores, keeper: kept?.hostOptions.keeper }
   routes.push(dashboard.open({ ...shown, host: host as unknown as RoomHost, shard: cluster, url: () => url() }))
@@ -183,7 +183,7 @@ async function openRooms<S extends Shape>(
   { log, limits, development, opened, keepPast }: RoomsSetting,
 ) {
   const { record: recording, cluster: clusterOptions, lobby, ...rest } = options
-  const record = new ActionRecord(log, outsideWorld().entropy)
+  const record = new AuditLog(log, outsideWorld().entropy)
   const games = [game, ...(rest.games ?? []).map(({ game }) => game)]
   const mayAct = (): boolean => shardMayAct?.() ?? true
   let shardMayAct: (() => boolean) | undefined
@@ -198,7 +198,7 @@ async function openRooms<S extends Shape>(
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database, game.id))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
-  const files = recording === undefined ? undefined : new JournalFiles(recording.dir, log)
+  const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log)
   const kept = await keptOf(options, game, { database, log, host: () => host as unknown as RoomHost })
   opened.push(kept)
   const host: RoomHost<S> = new RoomHost<S>(game, rules, {
@@ -286,7 +286,7 @@ async function openListener(app: HttpServer | undefined, given: InnerOptions, lo
 }
 
 /** Each connection passes `knock`, and each HTTP request `ask`. */
-function admissionOf(guard: ConnectionGuard, { idle }: Operations) {
+function admissionOf(guard: ConnectionGuard, { idle }: HealthAndMetrics) {
   return {
     knock(visit: RequestSource) {
       idle?.visited()
@@ -365,7 +365,7 @@ async function keptOf(
 ): Promise<KeptMatches | undefined> {
   const dir = journalDirOf(options)
   if (dir === undefined || options.cluster !== undefined) return undefined
-  const { keepMatches } = await import('./keep-matches.ts')
+  const { keepMatches } = await import('./keep-matches-across-restarts.ts')
   const database = parts.database && options.keepsOnDiskOnly ? { ...parts.database, shared: undefined } : parts.database
   return keepMatches({ ...parts, database, dir, name: deploymentOf(id, options), timer: outsideWorld().timer })
 }
@@ -405,7 +405,7 @@ async function shardOf(
     !server.keepsOnDiskOnly &&
     database?.shared !== undefined &&
     (!isOneMachine || options.name === 'shard-1')
-  const single = collects ? await import('./keep-matches.ts') : undefined
+  const single = collects ? await import('./keep-matches-across-restarts.ts') : undefined
   const setting = { database, name: deploymentOf(gameId, server), log: parts.log, ...outsideWorld() }
   return new ShardCluster(options, {
     collect: single && ((store) => single.collectMatches(setting, store)),

@@ -4,15 +4,15 @@ import { existsSync, unwatchFile, watchFile } from 'node:fs'
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { subjectOf } from './connections/address.ts'
+import { subjectOf } from './connections/ip-range-set.ts'
 import type { BanFile } from './database/ban-file.ts'
 import { DEFAULT_DATABASE } from './database/default-database.ts'
 import type { DatabaseOptions } from './database/server-database.ts'
 import type { Bans } from './host/bans.ts'
-import { failureLine } from './log/failure-line.ts'
+import { failureLine } from './log/game-error-log-line.ts'
 import type { Log } from './log/log-line.ts'
 import { RealTickTimer } from './real-timer.ts'
-import { type ActionRecord, SERVER_CODE } from './store/audit-log.ts'
+import { type AuditLog, SERVER_CODE } from './store/audit-log.ts'
 import type { BanOptions } from './store/stored-bans.ts'
 
 const POLL_MS = 500
@@ -22,11 +22,11 @@ export class ServerBans {
   readonly #bans: Bans
   readonly #options: DatabaseOptions
   readonly #log: Log
-  readonly #record: ActionRecord
+  readonly #record: AuditLog
   #file: Promise<BanFile> | undefined
   #isClosed = false
 
-  private constructor(bans: Bans, options: DatabaseOptions, log: Log, record: ActionRecord) {
+  private constructor(bans: Bans, options: DatabaseOptions, log: Log, record: AuditLog) {
     this.#path = resolve(options.supervisorFolder ?? '', DEFAULT_DATABASE)
     this.#bans = bans
     this.#options = options
@@ -35,7 +35,7 @@ export class ServerBans {
   }
 
   /** Call this before the server listens. Throws BAD_STATE if the file exists, but cannot be used. */
-  static async start(bans: Bans, options: DatabaseOptions, log: Log, record: ActionRecord): Promise<ServerBans> {
+  static async start(bans: Bans, options: DatabaseOptions, log: Log, record: AuditLog): Promise<ServerBans> {
     const made = new ServerBans(bans, options, log, record)
     if (bans.stored !== undefined || !made.#mayUseFile) return made
     if (existsSync(made.#path)) await made.#open()

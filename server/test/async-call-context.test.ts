@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { AsyncCallContext } from '../src/async-call-context.ts'
-import type { Stay } from '../src/room/api/late-call-guard.ts'
+import type { Stay } from '../src/room/api/departed-player-guard.ts'
 
 const newStay = (): Stay => ({ seat: 1, lateCalls: undefined, state: 'here', isJoining: false, runningHooks: 0 })
 

@@ -1,8 +1,8 @@
 /** What game authors import: everything of `@tickmesh/shared` but the deprecated names. */
 
 export { parentRef } from './attachments/parent-ref.ts'
-export type { Grid, List, ReadonlyGrid, ReadonlyList } from './blocks/block-api.ts'
-export { list, record, textField } from './collections/block-fields.ts'
+export type { Grid, List, ReadonlyGrid, ReadonlyList } from './blocks/collection-types.ts'
+export { list, record, textField } from './collections/collection-fields.ts'
 export { grid } from './collections/grid.ts'
 export { box, box3, capsule, capsule3, circle, type Hitbox, sphere } from './collision/hitbox.ts'
 export { parts } from './collision/hitbox-parts.ts'
@@ -17,8 +17,8 @@ export {
   type GameDefinition,
   type Predict,
 } from './definition/define-game.ts'
-export { bytes, text } from './definition/message.ts'
-export { ownerOnly, serverOnly, teamOnly } from './definition/visibility.ts'
+export { bytes, text } from './definition/message-field-types.ts'
+export { ownerOnly, serverOnly, teamOnly } from './definition/visibility-modifiers.ts'
 export { NetError, type NetErrorCode } from './errors/error.ts'
 export {
   angle,

@@ -20,7 +20,7 @@ import { physics2d } from 'tickmesh/physics2d'
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { LIFT_STEP, liftsGame, playLifts } from './lifts.ts'
 
 const path = { rttMs: 200 }
@@ -41,7 +41,7 @@ const asEarlier =
       const { [flag]: said, ...hello } = Object(decoded?.ok === true ? decoded.value : {})
       link.send(lane, said !== undefined && isEarlier() ? packControl(hello) : bytes)
     }
-    return Object.assign(new TapLink(link, {}), { send })
+    return Object.assign(new LinkSniffer(link, {}), { send })
   }
 
 /** A shot stores in `lead` how far ahead of its place at the moment of playback it has found the monster. */

@@ -4,8 +4,8 @@ import { angle, cos, defineGame, fixed, float32, NO_ENTITY, parentRef, press, si
 import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it, vi } from 'vitest'
-import { rotateOnGrid, rotateQuaternionOnGrid } from '../../shared/src/attachments/grid-rotation.ts'
 import { rotate } from '../../shared/src/attachments/pose.ts'
+import { rotateOnGrid, rotateQuaternionOnGrid } from '../../shared/src/attachments/reversible-rotation.ts'
 
 const STEP = 1 / 256
 

@@ -2,7 +2,7 @@
 import { type ClientHost, type JoinOptions, joinThrough, type Room, spectateOver } from '@tickmesh/client'
 import { type Game, Impairment, NetError, type Shape } from '@tickmesh/shared'
 import { createLinkPair, type Link, type PlainObject } from '@tickmesh/shared/internal'
-import { RoomAddresses } from '../../client-sdk/src/session/room-addresses.ts'
+import { RoomFailoverAddresses } from '../../client-sdk/src/session/room-failover-addresses.ts'
 import { RoomGate, type RoomSource } from '../../server/src/cluster/hosting/room-directory.ts'
 import { type RestartedShard, RestartRig, type Version } from '../../server/test/cluster/hosting/restart-rig.ts'
 
@@ -101,7 +101,7 @@ export class SpectatedCluster<S extends Shape> {
       await this.sleep(3 * RTT_MS)
       return this.#dial(to.url)
     }
-    const options = { auth: 'watcher', delayMs, redial, where: new RoomAddresses(url) }
+    const options = { auth: 'watcher', delayMs, redial, where: new RoomFailoverAddresses(url) }
     return this.until(spectateOver(this.#game, this.#dial(url), this.#page(), options))
   }
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { game as quest } from '../../examples/starters/quest/src/game.ts'
 import { distance, tileUnder } from '../../examples/starters/quest/src/terrain.ts'
 import { game as strike } from '../../examples/starters/strike/src/game.ts'
-import type { ReplaySpan } from '../../server/src/features/console/room-replay.ts'
+import type { ReplaySpan } from '../../server/src/features/console/replay-buffer-controller.ts'
 import { type ConsoleRig, TOKENS } from './rig.ts'
 
 const PATIENCE = { timeout: 15_000 }

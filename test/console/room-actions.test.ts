@@ -5,7 +5,7 @@ import { axis2, bool, defineBots, defineCharacter, defineGame, defineRules, fixe
 import type { Notice } from 'tickmesh/client'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import type { Args } from '../../server/src/operations/dashboard/action.ts'
+import type { Args } from '../../server/src/operations/dashboard/admin-action.ts'
 import { DEV_ACTIONS } from '../../server/src/operations/dashboard/dev-actions.ts'
 import { OPERATOR_ACTIONS } from '../../server/src/operations/dashboard/operator-actions.ts'
 import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'

@@ -23,7 +23,7 @@ import {
 import { physics3d } from 'tickmesh/physics3d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { levelOutlines } from '../../server/src/features/console/level-outlines.ts'
+import { levelOutlines } from '../../server/src/features/console/minimap-level-outlines.ts'
 import { reportOf } from '../../server/src/features/console/room-report.ts'
 import { readInspectionQuery } from '../../server/src/features/console/tick-inspection.ts'
 import { truncatedJson } from '../../server/src/features/console/truncated-json.ts'

@@ -15,7 +15,7 @@ import {
 } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
 
 const night = defineGame({
   id: 'night',
@@ -53,7 +53,7 @@ async function play(secret: (match) => unknown, options = {}) {
   const lab = new Lab({ seed: 1, game: night, rules, spectators: {}, ...options })
   const got: string[] = []
   const tapServer = (link) =>
-    new TapLink(link, { onSend: (bytes) => void got.push(`${lab.scheduler.now().toFixed(3)} ${bytes.join()}`) })
+    new LinkSniffer(link, { onSend: (bytes) => void got.push(`${lab.scheduler.now().toFixed(3)} ${bytes.join()}`) })
   const held = { wolf: { aims: 0, walks: false }, villager: { walks: false } }
   const page = { path: { rttMs: 60 }, displayHz: 0 }
   const wolf = await lab.join({ ...page, sample: () => held.wolf })

@@ -7,12 +7,12 @@ import { type Lobby, type LobbyOptions, lobbyOver } from '@tickmesh/client'
 import { NetError } from '@tickmesh/shared'
 import { createLinkPair, type Link, versionText } from '@tickmesh/shared/internal'
 import { ListingPublisher } from '../../server/src/cluster/hosting/listing-publisher.ts'
+import { LOBBY_LIMITS, LOBBY_RULES } from '../../server/src/cluster/lobby/convergence-rules.ts'
 import { Lobby as LobbyData } from '../../server/src/cluster/lobby/lobby.ts'
-import { LOBBY_LIMITS, LOBBY_RULES } from '../../server/src/cluster/lobby/lobby-rules.ts'
 import { MatchmakingService } from '../../server/src/cluster/node/matchmaking-service.ts'
 import type { CreateRequest, LocateAnswer } from '../../server/src/cluster/ownership/api.ts'
 import { runsVersion, type VersionOf } from '../../server/src/cluster/ownership/game-versions.ts'
-import type { AddressLimits } from '../../server/src/connections/address-limits.ts'
+import type { PerIpLimits } from '../../server/src/connections/per-ip-limits.ts'
 import { Saves } from '../../server/src/features/saves/saves.ts'
 import { accountFromAuth } from '../../server/src/host/memory-saves.ts'
 import type { LobbyOptions as ServerLobby } from '../../server/src/lobby/lobby-options.ts'
@@ -58,7 +58,7 @@ export class LobbyShards {
   /** If false, changes of the lobby's data do not reach the other shards. */
   spreads = true
   /** The limits of the one address that all pages share. By default there are none. */
-  budget: AddressLimits | undefined
+  budget: PerIpLimits | undefined
   /** How long a shard takes to reserve a seat. */
   seatMs = 0
   /** The build name that each shard is said to run. Later shards have joined later. */

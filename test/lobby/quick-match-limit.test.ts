@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { AddressLimits } from '../../server/src/connections/address-limits.ts'
 import { DEFAULT_LIMITS } from '../../server/src/connections/limits.ts'
+import { PerIpLimits } from '../../server/src/connections/per-ip-limits.ts'
 import { LobbyShards, Tab } from './lobby-shards.ts'
 
 it.each([1, 2])(
@@ -8,7 +8,7 @@ it.each([1, 2])(
   async (count) => {
     const net = new LobbyShards(count)
     // Two rooms at once.
-    net.budget = new AddressLimits({ ...DEFAULT_LIMITS, connectionsPerAddress: 8, roomsPerMinute: 6 }, 0)
+    net.budget = new PerIpLimits({ ...DEFAULT_LIMITS, connectionsPerAddress: 8, roomsPerMinute: 6 }, 0)
     const hall = await net.open(new Tab(), [count - 1])
     const search = (mode: string): Promise<string> =>
       net.get(

@@ -5,7 +5,7 @@ import { type CompiledGame, describeGame, type ShapeOf } from '@tickmesh/shared/
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { gameFromDescription } from '../../shared/src/upgrade/game-from-description.ts'
+import { gameFromDescription } from '../../shared/src/upgrade/game-from-schema.ts'
 import { placeOf, placesUpTo } from '../games/clicks-game.ts'
 import { FrozenLink } from './frozen-link.ts'
 

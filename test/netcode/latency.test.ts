@@ -4,7 +4,7 @@
  */
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { makeTurrets, turretRules } from '../games/turret-game.ts'
 
 const RTT_MS = 20
@@ -28,7 +28,7 @@ async function start(tickRate: number) {
   const onArrive = (): void => {
     arrivedMs = scheduler.now()
   }
-  const viewer = await lab.join({ ...player, tapClient: (link) => new TapLink(link, { onArrive }) })
+  const viewer = await lab.join({ ...player, tapClient: (link) => new LinkSniffer(link, { onArrive }) })
   const shots = () => [...viewer.debug.server.turret][0]?.shots
 
   /** Presses at moments that are spread evenly between two snapshots, and checks when the viewer has each press. */

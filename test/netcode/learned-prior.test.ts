@@ -19,7 +19,7 @@ import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { blankPrior } from '../../shared/src/wire/snapshots/compression-prior.ts'
 import { makeLayout } from '../../shared/src/wire/snapshots/snapshot-layout.ts'
-import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
 
 const ORDERED: Path = { rttMs: 60 }
 const LOSSY: Path = { rttMs: 120, jitterMs: 40, loss: 0.1, ordered: false }
@@ -33,7 +33,7 @@ function controlOf(bytes: Uint8Array): Record<string, unknown> {
 
 /** Returns a link that calls `send` instead of sending. */
 function intercepted(link: Link, send: (lane: Lane, bytes: Uint8Array) => void): Link {
-  return Object.assign(new TapLink(link, {}), { send })
+  return Object.assign(new LinkSniffer(link, {}), { send })
 }
 
 /** Makes the client look like a page of the first release, which does not know learned priors. */

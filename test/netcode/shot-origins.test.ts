@@ -17,7 +17,7 @@ import { CONTROL, decodeControl, type Lane, type Link, packControl } from '@tick
 import { describe, expect, it } from 'vitest'
 import { changingOrigins } from '../../bench/src/fights/modified-client.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
-import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
 
 const WAY = 0.25
 const STEP = 1 / 1024
@@ -113,7 +113,7 @@ async function play(options: Options) {
     ...(pageDelayTicks !== undefined && { inputDelayTicks: pageDelayTicks }),
     tapClient: (link) =>
       tap?.(link, game) ??
-      Object.assign(new TapLink(link, {}), {
+      Object.assign(new LinkSniffer(link, {}), {
         send: (lane: Lane, bytes: Uint8Array) => lab.scheduler.now() >= lostUntilMs && link.send(lane, bytes),
       }),
     ...(tapServer && { tapServer }),
@@ -187,7 +187,7 @@ describe('a ray starts where the screen drew the shooter', () => {
 
 describe('a ray starts at the shooter itself', () => {
   const asOlderServer = (link: Link): Link =>
-    Object.assign(new TapLink(link, {}), {
+    Object.assign(new LinkSniffer(link, {}), {
       send: (lane: Lane, bytes: Uint8Array) => {
         const decoded = bytes[0] === CONTROL ? decodeControl(bytes.subarray(1)) : undefined
         const { takesOrigins, ...welcome } = Object(decoded?.ok === true ? decoded.value : {})

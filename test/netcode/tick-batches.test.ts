@@ -4,7 +4,7 @@ import type { Rules } from '@tickmesh/server'
 import { CONTROL, decodeControl, INPUT, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions } from 'tickmesh/testing/advanced'
 import { describe, expect, it, vi } from 'vitest'
-import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { makeTurrets, type Turrets, turretRules } from '../games/turret-game.ts'
 
 const path = { rttMs: 70 }
@@ -50,7 +50,7 @@ class Match {
       displayHz: 0,
       sample: () => ({ aim: state.aims ? ((state.room?.tick ?? 0) % 100) / 50 : 0 }),
       tapClient: (link) =>
-        new TapLink(tapClient(link), {
+        new LinkSniffer(tapClient(link), {
           onSend: (bytes) => {
             if (bytes[0] === INPUT) state.messages++
           },
@@ -95,7 +95,7 @@ function asOlderPage(link: Link): Link {
     const { takesGroups, holdsInputs: _holds, ...hello } = Object(decoded?.ok === true ? decoded.value : {})
     link.send(lane, takesGroups === undefined ? bytes : packControl(hello))
   }
-  return Object.assign(new TapLink(link, {}), { send })
+  return Object.assign(new LinkSniffer(link, {}), { send })
 }
 
 describe('a room whose players aim all the time', () => {

@@ -1,7 +1,7 @@
 /** The database decides which copy of a room may go on: after restored backups, steps of its clock, and evictions. */
 import { defineCharacter, defineGame, int, request } from 'tickmesh'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { rewriteRows } from '../../server/src/database/rewrite-rows.ts'
+import { rewriteRows } from '../../server/src/database/admin-save-edits.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../server/src/database/sqlite-store.ts'
 import { Database } from '../../server/src/store/database.ts'

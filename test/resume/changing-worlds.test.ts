@@ -6,9 +6,9 @@ import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
-import { dryRunWorld } from '../../server/src/features/saves/world-dry-run.ts'
-import { packNotes } from '../../server/src/room/backup/state-note-codec.ts'
-import { worldNotesOf } from '../../server/src/room/backup/upgrade-states.ts'
+import { dryRunWorld } from '../../server/src/features/saves/world-load-dry-run.ts'
+import { packNotes } from '../../server/src/room/backup/state-change-codec.ts'
+import { worldNotesOf } from '../../server/src/room/backup/upgrade-timers-and-effects.ts'
 import { ResumeRig } from './resume-rig.ts'
 
 const KIND = enumeration('coin', 'key', 'gem')

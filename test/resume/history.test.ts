@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest'
 import { duelRules, makeDuel } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
+import { keepPast, pastOf, ReplayBufferController } from '../../server/src/features/console/replay-buffer-controller.ts'
 import type { ReplayClip } from '../../server/src/features/console/replay-clip.ts'
-import { keepPast, pastOf, RoomReplay } from '../../server/src/features/console/room-replay.ts'
 import { TimeSlicedJobs } from '../../server/src/tick/time-sliced-jobs.ts'
 import { tableWith } from '../idle/table-game.ts'
 import { ResumeRig, WAYS } from './resume-rig.ts'
@@ -124,7 +124,7 @@ describe('the past of a room', () => {
     [100, 'too-large'],
   ])('with %i bytes, stays within them and says "%s"', { tags: ['long'] }, async (maxBytes, shorter) => {
     const keepLess = (backup) => {
-      backup.parts.features.add(new RoomReplay(backup.parts, maxBytes))
+      backup.parts.features.add(new ReplayBufferController(backup.parts, maxBytes))
       keepPast(backup)
     }
     const { lab, join, core } = dots(100, { keepPast: keepLess })

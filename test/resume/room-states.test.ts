@@ -4,8 +4,8 @@ import { SeededRandom } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { chosenRows } from '../../scripts/rigs/rounds.ts'
-import { ReplicaStates } from '../../server/src/room/backup/replica-states.ts'
-import { ROOM_STATES } from '../../server/src/room/backup/room-states.ts'
+import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
+import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
 import { purse, ResumeRig, WAYS, yardGame } from './resume-rig.ts'
 
@@ -50,7 +50,7 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
     // A version with the timer `chime` has left this.
     const others = [{ list: 'timers', name: 'chime', value: { id: 1, dueTick: 9, everyTicks: 0, data: null } }]
     const bytes = packOrphanedData({ tables: [], columns: [], grids: [], others })
-    const ledger = new ReplicaStates()
+    const ledger = new ReplicaStateTables()
     ledger.apply([ROOM_STATES.ASIDE.noteOf({ at: 0, bytes, keys: [] })])
     const { kept, match } = yard.core.core
     kept.adopt({ ledger, match }, 'world')
@@ -216,7 +216,7 @@ it('a ranked match from a shard that notes no teams keeps those of its roster wi
   const { world } = lab.host.runner.openRoom('main').match.sim
   const player = { seat: 1, who: {}, stay: { state: 'here' } }
   const teams = new PlayerTeams(world, [player], () => ({ teamOf: () => 2 }), { id: 'main', log: () => {} })
-  teams.adopt({ ledger: new ReplicaStates() })
+  teams.adopt({ ledger: new ReplicaStateTables() })
   expect([teams.of(player), world.game.teams?.of(world.ints, 1)]).toEqual([2, 2])
 })
 

@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest'
-import { ReplicaStates } from '../../server/src/room/backup/replica-states.ts'
-import { packNotes, unpackNotes } from '../../server/src/room/backup/state-note-codec.ts'
-import { DEPARTURES, TravellingPlayers } from '../../server/src/room/seats/travelling-players.ts'
+import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
+import { packNotes, unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
+import { DEPARTURES, OutgoingPlayerTransfers } from '../../server/src/room/seats/outgoing-player-transfers.ts'
 
 it('a room and its standbys keep the newest 1,000 departures, and forget those that have expired', () => {
   let nowMs = 0
   const travels = { book: () => ({ game: 'town', room: 'inn' }), remember() {} }
   const options = { id: 'main', graceMs: 15_000, clock: { nowMs: () => nowMs }, standby: {}, travels }
-  const departures = new TravellingPlayers('town', [], { dismiss() {} }, options)
+  const departures = new OutgoingPlayerTransfers('town', [], { dismiss() {} }, options)
   const send = (id: string) => departures.begin({ id, who: {}, stay: { state: 'here' }, connection: {} }, {})
-  const copy = (which: 'all' | 'changes', replicaStates = new ReplicaStates()) => {
+  const copy = (which: 'all' | 'changes', replicaStateTables = new ReplicaStateTables()) => {
     const notes = []
     departures.note(notes, which)
-    expect(replicaStates.apply(unpackNotes(packNotes(notes)) ?? expect.unreachable())).toBe(true)
-    return [...replicaStates.of(DEPARTURES).keys()]
+    expect(replicaStateTables.apply(unpackNotes(packNotes(notes)) ?? expect.unreachable())).toBe(true)
+    return [...replicaStateTables.of(DEPARTURES).keys()]
   }
-  const standby = new ReplicaStates()
+  const standby = new ReplicaStateTables()
   copy('changes', standby)
   const ids = Array.from({ length: 1_002 }, (_, n) => `player ${n}`)
   ids.forEach(send)

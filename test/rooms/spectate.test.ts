@@ -7,7 +7,7 @@ import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { TapLink } from '../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
 
 const PATH: Path = { rttMs: 60, jitterMs: 10 }
 const TICK_MS = 1000 / 60
@@ -57,7 +57,9 @@ class Match {
 
   async start(onSend: (bytes: Uint8Array) => void = () => {}): Promise<void> {
     for (const { sample } of this.pilots) {
-      this.players.push(await this.lab.join({ path: PATH, sample, tapServer: (link) => new TapLink(link, { onSend }) }))
+      this.players.push(
+        await this.lab.join({ path: PATH, sample, tapServer: (link) => new LinkSniffer(link, { onSend }) }),
+      )
     }
   }
 
@@ -82,7 +84,7 @@ class Match {
   }
 
   watch(delayMs: number, path = PATH, onSend: (bytes: Uint8Array) => void = () => {}): Promise<Room<Duel>> {
-    const tapServer = (link: ConstructorParameters<typeof TapLink>[0]) => new TapLink(link, { onSend })
+    const tapServer = (link: ConstructorParameters<typeof LinkSniffer>[0]) => new LinkSniffer(link, { onSend })
     return this.lab.join({ path, spectateMs: delayMs, tapServer, clockOffsetMs: 777_777, displayHz: 144 })
   }
 }

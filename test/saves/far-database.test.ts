@@ -1,7 +1,7 @@
 /** A server whose database is 250 ms away, with the queue that PostgreSQL's store uses. */
 import { defineCharacter, defineGame, defineRules } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { type Queued, type QueueHost, RequestQueue } from '../../server/src/database/request-queue.ts'
+import { ConnectionPoolQueue, type Queued, type QueueHost } from '../../server/src/database/connection-pool-queue.ts'
 import type { Outcome } from '../../server/src/database/thread-messages.ts'
 import type { Operation, Save, Store } from '../../server/src/store/store-api.ts'
 import { regionsLab } from './regions-lab.ts'
@@ -43,7 +43,7 @@ function farDatabase(canBatch = true) {
       })
     },
   }
-  const queue = new RequestQueue(host, 4)
+  const queue = new ConnectionPoolQueue(host, 4)
   const store: Store = { ask: (name, given, done) => queue.add({ name, given }, done as (one: Outcome) => void) }
   /** Returns what has become of a request, and after how many ms. */
   function ask(name: Queued['name'], given: unknown) {

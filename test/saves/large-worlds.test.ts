@@ -3,7 +3,7 @@ import { defineGame, defineRules, int, list, SeededRandom } from 'tickmesh'
 import { Lab, type LabOptions } from 'tickmesh/testing/advanced'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
-import { BlockFieldRegistry } from '../../shared/src/blocks/block-field-registry.ts'
+import { CollectionFieldRegistry } from '../../shared/src/blocks/collection-field-registry.ts'
 import { blockDeltaEncoder } from '../../shared/src/wire/blocks/encode-blocks.ts'
 import { GoldAuditor, purse } from './town.ts'
 
@@ -30,14 +30,14 @@ function start(database?: LabOptions<never>['database']) {
   const watch = new GoldAuditor()
   const lab = new Lab({ seed: 1, game, rules, tapDatabase: watch.tap, ...(database && { database }) })
   const moments = { packed: [] as number[], read: [] as number[] }
-  const [pack, decode] = [blockDeltaEncoder.pack.bind(blockDeltaEncoder), BlockFieldRegistry.prototype.decode]
+  const [pack, decode] = [blockDeltaEncoder.pack.bind(blockDeltaEncoder), CollectionFieldRegistry.prototype.decode]
   const now = () => lab.host.runner.loop.nowMs()
   const packing = vi.spyOn(blockDeltaEncoder, 'pack').mockImplementation((...given) => {
     moments.packed.push(now())
     return pack(...given)
   })
-  const reading = vi.spyOn(BlockFieldRegistry.prototype, 'decode').mockImplementation(function (
-    this: BlockFieldRegistry,
+  const reading = vi.spyOn(CollectionFieldRegistry.prototype, 'decode').mockImplementation(function (
+    this: CollectionFieldRegistry,
     ...given
   ) {
     moments.read.push(now())

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { RowLoader } from '../../server/src/features/saves/row-loader.ts'
+import { SaveRowLoader } from '../../server/src/features/saves/save-row-loader.ts'
 import { SaveSession } from '../../server/src/features/saves/save-session.ts'
 import { regionsLab } from './regions-lab.ts'
 import { coinsIn, drop, purse, type TownRoom, town, townRules } from './town.ts'
@@ -122,7 +122,7 @@ it('a world that a region inherits while it runs gets its home there', async () 
   const host = { database: away(10), nowMs: () => clock.now(), drawId: String, mayAct: () => true, wants() {} }
   const after = (ms: number, work: () => void) => void clock.at(clock.now() + ms, work)
   const inherited = Object.assign(new SaveSession({ ...host, after }, 1), { id: 'run-1', state: 'inherited' })
-  new RowLoader(inherited, { ...host, after, silence: () => ({}) }).settle('room:town:main', 'eu')
+  new SaveRowLoader(inherited, { ...host, after, silence: () => ({}) }).settle('room:town:main', 'eu')
   await expect(us.join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
   Object.assign(inherited, { state: 'open' })
   await run(1_100)

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type EtcdProcess, startEtcd } from '../../bench/src/failover/etcd-process.ts'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { openAuthority } from '../../server/src/cluster/net/tie-breakers/open-authority.ts'
-import { StoreHttp } from '../../server/src/cluster/net/tie-breakers/store-http.ts'
+import { StoreHttpClient } from '../../server/src/cluster/net/tie-breakers/store-http-client.ts'
 import type { StoreTls } from '../../server/src/cluster/net/tie-breakers/store-tls.ts'
 import { describeAuthority, patient, readAgain, write } from '../../server/test/cluster/tie-breaker/conformance.ts'
 import { startFaultyProxy } from '../../server/test/cluster/tie-breaker/faulty-proxy.ts'
@@ -25,7 +25,7 @@ async function start(...flags: string[]): Promise<EtcdProcess> {
 
 /** Calls the gateway as an operator would, and returns the text of the answer. */
 async function call(port: number, method: string, body: object, token?: string, tls?: StoreTls): Promise<string> {
-  const http = new StoreHttp(tls)
+  const http = new StoreHttpClient(tls)
   const headers = token === undefined ? {} : { authorization: token }
   const request = { method: 'POST', path: `/v3/${method}`, headers, body: JSON.stringify(body) } as const
   return (await http.request({ host: '127.0.0.1', port }, request, patient()).finally(() => http.close())).text

@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest'
 import { accountsFor } from '../../server/src/database/accounts.ts'
 import { accountsOf } from '../../server/src/database/deprecated.ts'
-import { ActionRecord } from '../../server/src/store/audit-log.ts'
-import { SEASON_STEP } from '../../server/src/store/operator-api.ts'
+import { SEASON_STEP } from '../../server/src/store/admin-api.ts'
+import { AuditLog } from '../../server/src/store/audit-log.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
 import { askerOf } from './store-suite.ts'
 
@@ -12,7 +12,7 @@ export function operatorSuite(store: () => Store): void {
   const lines: string[] = []
   const database = { request: ask }
   const record = Object.assign(
-    new ActionRecord(
+    new AuditLog(
       ({ message }) => lines.push(message),
       () => 7,
     ),

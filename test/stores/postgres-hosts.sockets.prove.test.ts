@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { openStore } from '../../server/src/database/open-store.ts'
-import type { RemoteStore } from '../../server/src/database/remote-store.ts'
+import type { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { examineServer } from '../../server/src/doctor/doctor.ts'
 import { startPgBouncer } from './pgbouncer-process.ts'
@@ -123,7 +123,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
 
   describe.skipIf(findServer('pgbouncer') === undefined)('behind PgBouncer in transaction mode', () => {
     let bouncer: Awaited<ReturnType<typeof startPgBouncer>>
-    let stores: RemoteStore[] = []
+    let stores: StoreRpcClient[] = []
     let turn = 0
     const pooled = (rest = 'pooled', login?: string) => urlOf(rest, login, bouncer.port)
 
@@ -137,7 +137,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
       await bouncer.kill()
     })
 
-    storeSuite(() => stores[turn++ % stores.length] as RemoteStore)
+    storeSuite(() => stores[turn++ % stores.length] as StoreRpcClient)
 
     it("the pooler's lasting errors stop the start", async () => {
       await expectRefusal(pooled('pooled', 'game:s3cret2'), 'Check the user and password')

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { openStore } from '../../server/src/database/open-store.ts'
-import type { RemoteStore } from '../../server/src/database/remote-store.ts'
+import type { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { examineServer } from '../../server/src/doctor/doctor.ts'
 import { historySuite } from './history-suite.ts'
@@ -15,9 +15,9 @@ import { askerOf, race, storeSuite, written } from './store-suite.ts'
 import { undoSuite } from './undo-suite.ts'
 
 let postgres: PostgresProcess
-let stores: RemoteStore[] = []
+let stores: StoreRpcClient[] = []
 let turn = 0
-const anyStore = () => stores[turn++ % stores.length] as RemoteStore
+const anyStore = () => stores[turn++ % stores.length] as StoreRpcClient
 const urlOf = (name: string, port = postgres.port) => `postgres://game:secret@127.0.0.1:${port}/${name}`
 const open = (url: string) => openStore(url, { endsRuns: false })
 vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 })

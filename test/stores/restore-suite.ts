@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { restore } from '../../server/src/database/restore.ts'
-import { runAlone, SqliteCopy } from '../../server/src/database/sqlite-copy.ts'
-import { CREATE_META, MIGRATIONS } from '../../server/src/database/tables.ts'
+import { runAlone, SqliteBackupFile } from '../../server/src/database/sqlite-backup-file.ts'
+import { CREATE_META, MIGRATIONS } from '../../server/src/database/table-schema.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
 import { askerOf, written } from './store-suite.ts'
 
@@ -27,7 +27,7 @@ export function newPath(): string {
 export const SQLITE: RestoreRig = {
   create: async () => newPath(),
   async open(path) {
-    const copy = await (existsSync(path) ? SqliteCopy.open(path) : SqliteCopy.create(path))
+    const copy = await (existsSync(path) ? SqliteBackupFile.open(path) : SqliteBackupFile.create(path))
     return { store: copy.store, sql: (text) => copy.store.query(text), close: () => copy.close() }
   },
   backUp: async (path, file) => copyFileSync(path, file),

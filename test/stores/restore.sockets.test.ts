@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { FOR_SERVERS } from '../../scripts/rigs/source-flags.ts'
 import { PRIVATE_MODE } from '../../scripts/rigs/windows.ts'
 import { restore } from '../../server/src/database/restore.ts'
-import { copyFile } from '../../server/src/database/sqlite-copy.ts'
+import { copyFile } from '../../server/src/database/sqlite-backup-file.ts'
 import { folder, newPath, restoreSuite, SQLITE, using } from './restore-suite.ts'
 import { savingServer } from './saving-server.ts'
 

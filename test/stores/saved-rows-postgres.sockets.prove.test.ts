@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { openStore } from '../../server/src/database/open-store.ts'
-import { savedRows } from '../../server/src/database/saved-rows.ts'
+import { savedRows } from '../../server/src/database/read-all-saves.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 
 let postgres: PostgresProcess

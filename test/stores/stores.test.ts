@@ -1,12 +1,12 @@
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
-import { RemoteStore } from '../../server/src/database/remote-store.ts'
 import { KEPT_RUNS } from '../../server/src/database/sql-statements.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../server/src/database/sqlite-store.ts'
-import { READ_ADDITIONS } from '../../server/src/database/tables.ts'
+import { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
+import { READ_ADDITIONS } from '../../server/src/database/table-schema.ts'
+import { RECORD_ENTRIES } from '../../server/src/store/admin-api.ts'
 import { operatorsInMemory } from '../../server/src/store/memory-admin-operations.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
-import { RECORD_ENTRIES } from '../../server/src/store/operator-api.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
 import { askerOf, storeSuite, written } from './store-suite.ts'
@@ -128,7 +128,7 @@ it('tables with the additions of a newer release are used as they are', () => {
 
 it('only so many requests wait for a store that hangs, and all fail when its channel breaks', async () => {
   let breakChannel = (_cause: unknown): void => {}
-  const store = await new RemoteStore(async (_receive, broken) => {
+  const store = await new StoreRpcClient(async (_receive, broken) => {
     breakChannel = broken
     return { send() {}, async close() {} }
   }).open()

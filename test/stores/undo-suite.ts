@@ -1,6 +1,6 @@
 /** The tests of undoing conversions, which every store must pass. */
 import { expect, it } from 'vitest'
-import { stateBefore, statesByRow, undoRows } from '../../server/src/database/undo-conversion.ts'
+import { stateBefore, statesByRow, undoRows } from '../../server/src/database/undo-save-conversion.ts'
 import type { Content, Store } from '../../server/src/store/store-api.ts'
 import { askerOf } from './store-suite.ts'
 

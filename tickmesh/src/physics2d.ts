@@ -2,8 +2,16 @@
 import type { EntityId, Field } from '@tickmesh/shared/authors'
 import type { Body, Contact } from '@tickmesh/shared/internal'
 import { type BodyRayOptions, contacts, isResting, push, raycast, torque } from './physics/body-api.ts'
+import type {
+  BodyOptions,
+  Joint2,
+  Line2,
+  PhysicsOptions,
+  Scenery,
+  Shape2,
+  Vector2,
+} from './physics/body-declarations.ts'
 import type { BodyHit } from './physics/contact-record.ts'
-import type { BodyOptions, Joint2, Line2, PhysicsOptions, Scenery, Shape2, Vector2 } from './physics/declarations.ts'
 import { PhysicsSetup } from './physics/physics-setup.ts'
 import { loader } from './physics/rapier2d.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { addUp, setStick } from '../src/controls/direction.ts'
+import { addUp, setStick } from '../src/controls/combine-directions.ts'
 import { GameButton } from '../src/controls/game-button.ts'
 
 describe('directions', () => {

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it, vi } from 'vitest'
-import { SOUNDS } from '../src/sound/named-sounds.ts'
+import { SOUNDS } from '../src/sound/sound-presets.ts'
 
 const SAMPLE_RATE = 44_100
 

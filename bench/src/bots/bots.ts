@@ -11,8 +11,8 @@ import { createLinkPair, type Link, type Scheduler } from '@tickmesh/shared/inte
 import { keepBots } from '../../../tickmesh/src/bots/bot-backfill.ts'
 import { BotController } from '../../../tickmesh/src/bots/bot-controller.ts'
 import type { Bots } from '../../../tickmesh/src/bots/define-bots.ts'
-import { CpuClock } from '../../../tickmesh/src/commands/bench/grid/cpu-clock.ts'
-import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
+import { CpuTimeAccounting } from '../../../tickmesh/src/commands/bench/network-grid/cpu-time-accounting.ts'
 import { type GameModule, gameModule } from '../../../tickmesh/src/project/game-module.ts'
 import { Lab } from '../../../tickmesh/src/testing/lab.ts'
 import { round, sum } from '../../../tickmesh/src/testing/statistics.ts'
@@ -29,10 +29,10 @@ function report(error: unknown): never {
 
 /** Returns a function that plays one second. The clock's side `client` counts the `play` of the server's bots. */
 async function open({ game, rules }: GameModule, bots: Bots<Shape>, kind: (typeof KINDS)[number], seed: number) {
-  const cpu = new CpuClock()
+  const cpu = new CpuTimeAccounting()
   const tapTimer = (run: () => void) => () => cpu.as('server', run)
   const tapServer = (link: Link) =>
-    new TapLink(link, { onArrive: () => cpu.switchTo('server'), afterArrive: () => cpu.switchTo('bench') })
+    new LinkSniffer(link, { onArrive: () => cpu.switchTo('server'), afterArrive: () => cpu.switchTo('bench') })
   const lab = new Lab({ game, rules, seed, development: false, groupsTicks: true, keepsPlayers: true, tapTimer })
   const host = lab.clientHost(0, 0, tapTimer)
   const numbers = new SeededRandom(seed)

@@ -3,12 +3,12 @@
  * a client, over a WebSocket that acknowledges each frame before the next one.
  */
 import type { BodyInput, CompiledGame } from '@tickmesh/shared/internal'
-import { ClientCompressionPrior } from '../../../server/src/room/connection/client-compression-prior.ts'
 import type { CompressionPriorLearner } from '../../../server/src/room/connection/compression-prior-learner.ts'
+import { CompressionPriorSwitcher } from '../../../server/src/room/connection/compression-prior-switcher.ts'
 import { makeGameCodecs } from '../../../server/src/room/connection/game-codecs.ts'
 
 export class PriorTraining {
-  prior = new ClientCompressionPrior()
+  prior = new CompressionPriorSwitcher()
   /** The bytes of the messages that have brought priors to the client in this match. */
   priorBytes = 0
   private readonly learner: CompressionPriorLearner | undefined
@@ -30,7 +30,7 @@ export class PriorTraining {
 
   /** Starts a match with a new client. The server keeps what it has learned. */
   beginMatch(): void {
-    this.prior = new ClientCompressionPrior()
+    this.prior = new CompressionPriorSwitcher()
     this.priorBytes = 0
     this.ackTick = -1
   }

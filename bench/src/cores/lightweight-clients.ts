@@ -1,7 +1,7 @@
 /** The players of one server, in full rooms. With shards, each one gets the same number of rooms. */
 import { setTimeout as wait } from 'node:timers/promises'
 import type { CompiledGame } from '@tickmesh/shared/internal'
-import { GameMessages } from '../../../client-sdk/src/session/game-messages.ts'
+import { GameMessageEncoder } from '../../../client-sdk/src/session/game-message-encoder.ts'
 import { sum } from '../figures.ts'
 import { RtcSocket } from '../load/rtc-socket.ts'
 import { Swarm } from '../load/swarm.ts'
@@ -50,7 +50,7 @@ export class LightweightClients extends Swarm<WirePlayer> {
     // A match of `party` begins only when all its players are ready.
     const { game } = this.#wire
     if (!game.toServer.some(({ name }) => name === 'ready')) return
-    const ready = new GameMessages(game, 0).pack('ready', { on: true })
+    const ready = new GameMessageEncoder(game, 0).pack('ready', { on: true })
     for (const player of this.players) player.send(ready)
   }
 

@@ -16,7 +16,7 @@ export const EDITS = new Map([
 interface Installed {
   client: typeof import('../../../tickmesh/src/client.ts')
   'commands/bench/bench-player': typeof import('../../../tickmesh/src/commands/bench/bench-player.ts')
-  'commands/bench/game-copy': typeof import('../../../tickmesh/src/commands/bench/game-copy.ts')
+  'commands/bench/load-game-in-worker': typeof import('../../../tickmesh/src/commands/bench/load-game-in-worker.ts')
 }
 
 export class StarterGame {
@@ -78,7 +78,7 @@ export class StarterGame {
   }
 
   async newestBuild() {
-    const { gameCopy } = await this.import('commands/bench/game-copy')
+    const { gameCopy } = await this.import('commands/bench/load-game-in-worker')
     return gameCopy(this.choices.file, `build-${this.#builds}`)
   }
 

@@ -8,8 +8,8 @@
  *     --json          the last line is one JSON object
  */
 import { fileURLToPath } from 'node:url'
-import { gameCopy } from '../../../tickmesh/src/commands/bench/game-copy.ts'
-import { playCell } from '../../../tickmesh/src/commands/bench/grid/measure-condition.ts'
+import { gameCopy } from '../../../tickmesh/src/commands/bench/load-game-in-worker.ts'
+import { playCell } from '../../../tickmesh/src/commands/bench/network-grid/measure-network-condition.ts'
 import { option, readOptions, SEED } from '../options.ts'
 import { finish, heading, table } from '../report.ts'
 

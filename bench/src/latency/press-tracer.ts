@@ -4,7 +4,7 @@
  */
 import type { Room } from '@tickmesh/client'
 import { ByteReader, createFrameHead, decodeFrameHead, SNAPSHOT } from '@tickmesh/shared/internal'
-import type { Tap } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import type { Tap } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { InputProbe } from './input-probe.ts'
 import { type LatencyGame, type LatencyShape, makeLatencyGame } from './latency-game.ts'
 import { PressLog } from './press-log.ts'

@@ -8,8 +8,8 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { type ClientHost, connectWebSocket, joinOver, type Room } from '@tickmesh/client'
 import { RealTickTimer, RoomHost, WsTransport } from '@tickmesh/server/advanced'
 import { SeededRandom } from '@tickmesh/shared'
-import { pressTimes } from '../../../tickmesh/src/commands/bench/press-times.ts'
-import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
+import { pressTimes } from '../../../tickmesh/src/commands/bench/random-press-times.ts'
 import { type Condition, directionOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { listen } from '../listen.ts'
 import { startTcpRelay } from '../relay/tcp-relay.ts'
@@ -70,7 +70,7 @@ async function startServer(follower: PressTracer): Promise<Listening> {
   let players = 0
   http.on('upgrade', (request, socket, head) => {
     transport.handleUpgrade(request, socket, head, (link) => {
-      host.accept(new TapLink(link, follower.tapServer(players++)))
+      host.accept(new LinkSniffer(link, follower.tapServer(players++)))
     })
   })
   return {
@@ -91,7 +91,7 @@ async function joinTapped(
 ): Promise<Room<LatencyShape>> {
   const host = hostWithDisplay(displayHz)
   const link = await connectWebSocket(url, { scheduler: host })
-  return joinOver(follower.game, new TapLink(link, follower.tapClient(index)), host, { development: false })
+  return joinOver(follower.game, new LinkSniffer(link, follower.tapClient(index)), host, { development: false })
 }
 
 /** Gives the client Node's clock and timers, and a timer that stands in for the display. */

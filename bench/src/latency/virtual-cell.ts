@@ -1,7 +1,7 @@
 /** Simulates one network condition: two players, the server and the network in one process, in virtual time. */
 import { SeededRandom } from '@tickmesh/shared'
-import { pressTimes } from '../../../tickmesh/src/commands/bench/press-times.ts'
-import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
+import { pressTimes } from '../../../tickmesh/src/commands/bench/random-press-times.ts'
 import { type Condition, directionOf, type JitterShape } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { Lab } from '../lab/lab.ts'
 import { latencyRules } from './latency-game.ts'
@@ -35,8 +35,8 @@ export async function playVirtual(condition: Condition, plan: CellPlan): Promise
     const room = await lab.join({
       path,
       displayHz,
-      tapClient: (link) => new TapLink(link, follower.tapClient(index)),
-      tapServer: (link) => new TapLink(link, follower.tapServer(index)),
+      tapClient: (link) => new LinkSniffer(link, follower.tapClient(index)),
+      tapServer: (link) => new LinkSniffer(link, follower.tapServer(index)),
     })
     follower.watch(index, room)
   }

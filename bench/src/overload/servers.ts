@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { freePorts } from '../../../scripts/rigs/free-ports.ts'
 import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
-import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER } from '../../../tickmesh/src/project/built-files.ts'
+import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER } from '../../../tickmesh/src/project/build-output-paths.ts'
 import { StartedGame } from '../cores/started-game.ts'
 import { sum } from '../figures.ts'
 

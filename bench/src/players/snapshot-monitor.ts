@@ -6,7 +6,7 @@ import {
   type Link,
   PROVISIONAL_SNAPSHOT,
 } from '@tickmesh/shared/internal'
-import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { machineMs } from '../shards/machine-ms.ts'
 import { isSnapshot, readHead } from './snapshot-head.ts'
 
@@ -55,7 +55,7 @@ export class SnapshotMonitor {
   /** For the option `wrapLink`. `onHandled` runs after the client has handled a snapshot. */
   wrap(game: CompiledGame, link: Link, onHandled?: (head: FrameHead) => void): Link {
     const connection = { link, number: ++this.#opened }
-    return new TapLink(link, {
+    return new LinkSniffer(link, {
       onArrive: (bytes) => {
         if (!isSnapshot(bytes[0])) return
         const previous = this.current ?? connection

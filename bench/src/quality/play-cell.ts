@@ -4,7 +4,7 @@
  */
 import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
-import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { type Condition, type JitterShape, pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { Lab } from '../lab/lab.ts'
 import { type Brawl, brawlRules, makeBrawl } from './brawl.ts'
@@ -119,8 +119,8 @@ class Cell {
         displayHz: settings.displayHz,
         clockOffsetMs: (n - 3) * CLOCK_OFFSET_MS,
         sample: () => player.sample(),
-        tapClient: (link) => new TapLink(link, player.clientTap),
-        tapServer: (link) => new TapLink(link, player.serverTap),
+        tapClient: (link) => new LinkSniffer(link, player.clientTap),
+        tapServer: (link) => new LinkSniffer(link, player.serverTap),
       })
       this.rooms.push(room)
       player.play(room)

@@ -5,7 +5,7 @@
 
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import type { Comparison } from '../../../tickmesh/src/commands/bench/compare.ts'
+import type { Comparison } from '../../../tickmesh/src/commands/bench/compare-results.ts'
 import { formatComparison } from '../../../tickmesh/src/commands/bench/comparison-text.ts'
 import { readJson } from '../../../tickmesh/src/commands/bench/read-result.ts'
 import type { LatencyResult } from '../latency/latency-result.ts'

@@ -1,8 +1,8 @@
 /** The top of the report: what was measured, on which networks, and whether the targets were met. */
 
-import type { Comparison } from '../../../tickmesh/src/commands/bench/compare.ts'
+import type { Comparison } from '../../../tickmesh/src/commands/bench/compare-results.ts'
 import { formatValue, withUnit } from '../../../tickmesh/src/commands/bench/report-page/format.ts'
-import { fact, type Html, html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
+import { fact, html, type SafeHtml } from '../../../tickmesh/src/commands/bench/report-page/safe-html.ts'
 import type { LatencyResult } from '../latency/latency-result.ts'
 import type { QualityResult, QualityTarget } from '../quality/quality-result.ts'
 
@@ -24,7 +24,7 @@ export interface ReportInput {
   readonly date?: string | undefined
 }
 
-export function headSection(measured: ReportInput): Html {
+export function headSection(measured: ReportInput): SafeHtml {
   const { quality, latency, date } = measured
   const links = SECTIONS.filter(([, , of]) => measured[of] !== undefined).map(
     ([id, name]) => html`<a href="#${id}">${name}</a>`,
@@ -38,7 +38,7 @@ ${networkModel(quality, latency)}
 <nav aria-label="Sections">${links}</nav></header>`
 }
 
-function facts(quality: QualityResult | undefined, latency: LatencyResult | undefined): Html[] {
+function facts(quality: QualityResult | undefined, latency: LatencyResult | undefined): SafeHtml[] {
   const of = quality ?? latency
   if (of === undefined) return []
   const cells = [
@@ -60,7 +60,7 @@ function seconds(played: number, warmUp: number): string {
   return warmUp > 0 ? `${played} s after ${warmUp} s of warm-up` : `${played} s`
 }
 
-function networkModel(quality: QualityResult | undefined, latency: LatencyResult | undefined): Html | undefined {
+function networkModel(quality: QualityResult | undefined, latency: LatencyResult | undefined): SafeHtml | undefined {
   const own = quality?.networkModel ?? latency?.networkModel ?? []
   const more = (quality && latency?.networkModel.filter((line) => !own.includes(line))) ?? []
   const lines = [...own, ...more.map((line) => `for latency: ${line}`)]
@@ -68,7 +68,7 @@ function networkModel(quality: QualityResult | undefined, latency: LatencyResult
   return html`<div class="model"><h2>The network</h2><ul>${lines.map((line) => html`<li>${line}</li>`)}</ul></div>`
 }
 
-function verdict(targets: readonly QualityTarget[]): Html | undefined {
+function verdict(targets: readonly QualityTarget[]): SafeHtml | undefined {
   if (targets.length === 0) return undefined
   const missed = targets.filter(({ passed }) => !passed)
   if (missed.length === 0) return html`<p class="verdict met">✓ All ${targets.length} targets met.</p>`
@@ -76,7 +76,7 @@ function verdict(targets: readonly QualityTarget[]): Html | undefined {
   return html`<p class="verdict missed">✗ ${missed.length} of ${targets.length} targets missed: ${names}.</p>`
 }
 
-export function targetsSection(quality: QualityResult | undefined): Html | undefined {
+export function targetsSection(quality: QualityResult | undefined): SafeHtml | undefined {
   if (quality === undefined || quality.targets.length === 0) return undefined
   const rows = quality.targets.map(
     (target) => html`<tr class="${target.passed ? 'met' : 'missed'}"><th scope="row">${target.name}</th>

@@ -3,14 +3,14 @@
  * a table of percentiles. Simulated and real measurements are side by side.
  */
 
+import { formatValue } from '../../../tickmesh/src/commands/bench/report-page/format.ts'
 import {
   type CellCondition,
   conditionKey,
   conditionLabel,
   levels,
-} from '../../../tickmesh/src/commands/bench/report-page/condition.ts'
-import { formatValue } from '../../../tickmesh/src/commands/bench/report-page/format.ts'
-import { type Html, html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
+} from '../../../tickmesh/src/commands/bench/report-page/network-condition-labels.ts'
+import { html, type SafeHtml } from '../../../tickmesh/src/commands/bench/report-page/safe-html.ts'
 import { LINKS } from '../../../tickmesh/src/traces/network-conditions.ts'
 import type { LatencyCell, LatencyResult } from '../latency/latency-result.ts'
 import { DESTINATIONS, PERCENTILES, STAGES } from './latency-figures.ts'
@@ -21,7 +21,7 @@ import { DESTINATIONS, PERCENTILES, STAGES } from './latency-figures.ts'
  */
 const LABELLED_SHARE = 0.06
 
-export function latencySection(latency: LatencyResult | undefined): Html | undefined {
+export function latencySection(latency: LatencyResult | undefined): SafeHtml | undefined {
   if (latency === undefined || latency.cells.length === 0) return undefined
   return html`<section id="latency"><h2>Latency</h2>
 <p class="lead">Average time from a key press to another player’s screen, split into stages. <span class="hint">Click a bar for its percentiles.</span></p>
@@ -44,7 +44,7 @@ function totalOf(cell: LatencyCell): number {
   return cell.stages.reduce((sum, { meanMs }) => sum + (Number.isFinite(meanMs) ? meanMs : 0), 0)
 }
 
-function bar(cell: LatencyCell, { max }: Scale, labelled: boolean): Html {
+function bar(cell: LatencyCell, { max }: Scale, labelled: boolean): SafeHtml {
   const segments = STAGES.flatMap(({ id, name }) => {
     const stage = cell.stages.find((candidate) => candidate.name === id)
     const mean = Math.max(0, stage?.meanMs ?? 0)
@@ -62,14 +62,18 @@ function bar(cell: LatencyCell, { max }: Scale, labelled: boolean): Html {
   return html`<button type="button" class="bar" data-latency="${conditionKey(cell)}" aria-label="${conditionLabel(cell)}: ${formatValue(totalOf(cell), 0)} ms: ${said.join(', ')}">${segments}<b>${formatValue(totalOf(cell), 0)}</b></button>`
 }
 
-function axis({ max, step }: Scale): Html {
-  const ticks: Html[] = []
+function axis({ max, step }: Scale): SafeHtml {
+  const ticks: SafeHtml[] = []
   for (let at = 0; at <= max; at += step)
     ticks.push(html`<span style="left:${((at / max) * 100).toFixed(3)}%">${at}${at === max ? ' ms' : ''}</span>`)
   return html`<div class="axis" aria-hidden="true">${ticks}</div>`
 }
 
-function bars(rows: readonly { readonly label: Html; readonly bar: Html }[], scale: Scale, size: string): Html {
+function bars(
+  rows: readonly { readonly label: SafeHtml; readonly bar: SafeHtml }[],
+  scale: Scale,
+  size: string,
+): SafeHtml {
   const grid = ((scale.step / scale.max) * 100).toFixed(3)
   return html`<div class="bars ${size}" style="--step:${grid}%">${rows.map(
     ({ label, bar }) => html`<div class="row"><span class="label">${label}</span>${bar}</div>`,
@@ -77,7 +81,7 @@ function bars(rows: readonly { readonly label: Html; readonly bar: Html }[], sca
 }
 
 /** Draws the measurements over real sockets, each next to the simulation of the same network. */
-function pairs({ cells, realTimersLateP99Ms }: LatencyResult): Html | undefined {
+function pairs({ cells, realTimersLateP99Ms }: LatencyResult): SafeHtml | undefined {
   const real = cells.filter(({ where }) => where === 'real')
   if (real.length === 0) return undefined
   const twinOf = (cell: LatencyCell) => {
@@ -102,7 +106,7 @@ function pairs({ cells, realTimersLateP99Ms }: LatencyResult): Html | undefined 
   return html`<h3>Simulated and over real sockets</h3>${timers}${bars(rows, scale, 'large')}`
 }
 
-function grid({ cells }: LatencyResult): Html | undefined {
+function grid({ cells }: LatencyResult): SafeHtml | undefined {
   const virtual = cells.filter(({ where }) => where === 'virtual')
   if (virtual.length === 0) return undefined
   const scale = scaleFor(virtual)
@@ -119,11 +123,11 @@ function grid({ cells }: LatencyResult): Html | undefined {
   return html`<div class="whole-grid"><h3>All conditions, simulated</h3><p class="lead">Each line: round trip, jitter in ms, loss.</p><div class="panels">${panels}</div></div>`
 }
 
-function shortLabel({ rttMs, jitterMs, lossPct }: CellCondition, first: boolean): Html {
+function shortLabel({ rttMs, jitterMs, lossPct }: CellCondition, first: boolean): SafeHtml {
   return html`<span class="rtt${first ? ' first' : ''}">${first ? `${rttMs} ms` : ''}</span><span>${jitterMs}</span><span>${lossPct} %</span>`
 }
 
-function closely({ cells }: LatencyResult): Html {
+function closely({ cells }: LatencyResult): SafeHtml {
   const first = cells.find(({ where }) => where === 'real') ?? cells[Math.floor(cells.length / 2)]
   const shown = new Set<string>()
   const options = cells.flatMap((cell) => {
@@ -138,7 +142,7 @@ function closely({ cells }: LatencyResult): Html {
 <div id="latency-detail"></div></section>`
 }
 
-function percentileTable({ cells }: LatencyResult): Html {
+function percentileTable({ cells }: LatencyResult): SafeHtml {
   const rows = cells.map((cell) => {
     const numbers = DESTINATIONS.flatMap(({ id }) =>
       PERCENTILES.map(

@@ -1,15 +1,15 @@
 /** The section with a heat map for each figure of the quality bench, and details of one network condition. */
 
+import { runSection } from '../../../tickmesh/src/commands/bench/report-page/condition-picker-section.ts'
 import { heatMap } from '../../../tickmesh/src/commands/bench/report-page/heat-map.ts'
-import { type Html, html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
 import { isMeasured } from '../../../tickmesh/src/commands/bench/report-page/metric.ts'
-import { runSection } from '../../../tickmesh/src/commands/bench/report-page/run-section.ts'
+import { html, type SafeHtml } from '../../../tickmesh/src/commands/bench/report-page/safe-html.ts'
 import type { QualityResult } from '../quality/quality-result.ts'
 import { QUALITY_FIGURES, type QualityGroup } from './quality-figures.ts'
 
 const GROUPS: readonly QualityGroup[] = ['Inputs', 'Snapshots', 'Time', 'Prediction', 'Hits', 'Bytes']
 
-export function qualitySection(quality: QualityResult | undefined): Html | undefined {
+export function qualitySection(quality: QualityResult | undefined): SafeHtml | undefined {
   if (quality === undefined) return undefined
   const groups = GROUPS.flatMap((group) => {
     const figures = QUALITY_FIGURES.filter((figure) => figure.group === group && isMeasured(figure, quality.cells))

@@ -1,5 +1,5 @@
 import { defineGame, int } from '@tickmesh/shared'
-import type { ServedGame } from '../../../tickmesh/src/bots/served-game.ts'
+import type { ServedGame } from '../../../tickmesh/src/bots/games-with-bots.ts'
 import { loadStarter, STARTERS } from './starter.ts'
 
 export const GAMES = [...STARTERS, 'idle'] as const

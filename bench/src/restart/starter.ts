@@ -1,4 +1,4 @@
-import type { ServedGame } from '../../../tickmesh/src/bots/served-game.ts'
+import type { ServedGame } from '../../../tickmesh/src/bots/games-with-bots.ts'
 
 export const STARTERS = ['strike', 'quest', 'crates', 'land'] as const
 

@@ -12,7 +12,7 @@ import {
   OLDER_RELEASE,
   unpackRelease,
 } from '../../../test/cluster/last-release/release-sources.ts'
-import { html } from '../../../tickmesh/src/commands/bench/report-page/html.ts'
+import { html } from '../../../tickmesh/src/commands/bench/report-page/safe-html.ts'
 import { Child } from '../child.ts'
 import { option, readOptions } from '../options.ts'
 import { problemText } from '../problem-text.ts'

@@ -2,7 +2,7 @@
 import type { SeededRandom } from '@tickmesh/shared'
 import type { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
-import { SILENT_MS } from '../../../server/src/features/saves/eviction-timeout.ts'
+import { SILENT_MS } from '../../../server/src/features/saves/save-lock-timeout.ts'
 import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
 import { type CoinCensus, READ_ROWS, type SavedRow } from '../saves/coins/coin-census.ts'
 import type { ServerHome } from './play/gameplay-api.ts'

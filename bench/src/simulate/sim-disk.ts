@@ -4,7 +4,7 @@
  */
 import { sep } from 'node:path'
 import type { TickTimer } from '@tickmesh/server/advanced'
-import type { Disk, OpenFile } from '../../../server/src/journal/disk.ts'
+import type { Disk, OpenFile } from '../../../server/src/journal/file-system.ts'
 
 interface SimFile {
   chunks: Uint8Array[]

@@ -3,7 +3,7 @@ import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
 import { CONTROL, decodeControl, INPUT, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
 import type { LabPlayerOptions } from 'tickmesh/testing/advanced'
-import { TapLink } from '../../../tickmesh/src/commands/bench/tap-link.ts'
+import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { Lab } from '../lab/lab.ts'
 import { makeWalk, SIZE, type Walk, walkRules } from './walk-game.ts'
 
@@ -68,7 +68,7 @@ export class WalkMatch {
         if (bytes[0] === INPUT) walker.inputMessages++
         link.send(lane, sendsAll ? withoutHolding(bytes) : bytes)
       }
-      return Object.assign(new TapLink(link, {}), { send })
+      return Object.assign(new LinkSniffer(link, {}), { send })
     }
     const sample = () => {
       if (style === 'aims') walker.held.aim = (this.lab.scheduler.now() / 1000) % 3

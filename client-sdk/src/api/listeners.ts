@@ -33,7 +33,7 @@ export class Listeners<Args extends readonly unknown[]> {
 }
 
 /** For something that happens once. A listener that is added afterwards is called, too. */
-export class EndListeners<Args extends readonly unknown[]> extends Listeners<Args> {
+export class OneShotListeners<Args extends readonly unknown[]> extends Listeners<Args> {
   #args: Args | undefined
 
   override add(listener: (...args: Args) => void): Unsubscribe {

@@ -21,7 +21,7 @@ import type {
   SentValues,
 } from '@tickmesh/shared/internal'
 import type { EventInfo } from '../events/event-tracker.ts'
-import type { Stall } from '../play/stall-detector.ts'
+import type { Stall } from '../play/connection-stall-notifier.ts'
 import type { GameOptions, JoinAgainOptions } from './join-options.ts'
 import type { RoomStats } from './stats.ts'
 

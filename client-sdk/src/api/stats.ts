@@ -2,7 +2,7 @@
  * Figures about a client's own play, read by `room.stats`. Counts start at 0 when the room is joined; all other values
  * are current.
  */
-import type { CarrierKind } from '../connection/current-link.ts'
+import type { CarrierKind } from '../connection/swappable-link.ts'
 
 export interface RoomStats {
   /** The current transport: WebSocket, WebRTC, or a custom one. */

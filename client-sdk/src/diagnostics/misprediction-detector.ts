@@ -7,7 +7,7 @@
  * that only the rules write, unless they are `x`, `y` or `z`.
  */
 import {
-  type BlockStore,
+  type CollectionBlockStore,
   type CompiledEntity,
   type CompiledField,
   type CompiledGame,
@@ -20,10 +20,10 @@ import {
   distanceBetween,
   isPosition,
   positionOf,
-  RemoteInterference,
+  RemoteInfluenceDetector,
   type Rows,
   rowsOf,
-} from './remote-interference.ts'
+} from './remote-influence-detector.ts'
 
 /** A field is reported when it has been wrong for this long, and in at least this many snapshots. */
 const WRONG_S = 1.5
@@ -63,7 +63,7 @@ export class MispredictionDetector {
   /** The fields that were wrong lately. The key is `<entity id> <column>`. Entities that are gone drop out. */
   #streaks = new Map<string, Streak>()
 
-  constructor(game: CompiledGame, seat: number, blocks: BlockStore | undefined, report: Report) {
+  constructor(game: CompiledGame, seat: number, blocks: CollectionBlockStore | undefined, report: Report) {
     this.world = new World(game, { hidesServerFields: true, blocks })
     this.#game = game
     this.#seat = seat
@@ -79,7 +79,7 @@ export class MispredictionDetector {
     const all = rowsOf(this.#game, comparison)
     const unpredicted = this.#unpredicted(all, comparison.snapshot)
     const streaks = new Map<string, Streak>()
-    let others: RemoteInterference | undefined
+    let others: RemoteInfluenceDetector | undefined
     for (const rows of all) {
       const isOfOthers = rows.owner !== 0 && rows.owner !== this.#seat
       if (isOfOthers || unpredicted.has(rows) || rows.earlier < 0 || rows.predicted < 0) continue
@@ -91,7 +91,7 @@ export class MispredictionDetector {
         const isChance = this.#hasSecrets && error !== streak.error
         streak.error = error
         if (error !== 0 && !isChance) {
-          others ??= new RemoteInterference(this.#game, this.#seat, comparison, all, unpredicted)
+          others ??= new RemoteInfluenceDetector(this.#game, this.#seat, comparison, all, unpredicted)
           if (this.#staysWrong(streak, rows, comparison, others)) this.#tell(rows, field, comparison)
         } else streak.count -= RIGHT_WEIGHT
         if (streak.count > 0) streaks.set(key, streak)
@@ -121,7 +121,7 @@ export class MispredictionDetector {
   }
 
   /** Counts a wrong snapshot, unless others may have caused it. Returns true if there have been enough. */
-  #staysWrong(streak: Streak, rows: Rows, comparison: Comparison, others: RemoteInterference): boolean {
+  #staysWrong(streak: Streak, rows: Rows, comparison: Comparison, others: RemoteInfluenceDetector): boolean {
     const game = this.#game
     const [from, predicted, position] = [
       positionOf(rows, comparison, 'earlier'),

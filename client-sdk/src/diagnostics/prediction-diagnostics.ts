@@ -1,11 +1,11 @@
 /** The prediction of a client in development. It reports fields that it predicts wrongly, presses that come too fast, entities that should be attached, and platforms that differ. */
 import type { CompiledGame, CompiledPress, FrameHead, SnapshotSource, World } from '@tickmesh/shared/internal'
 import type { ClientHost } from '../platform/client-host.ts'
-import { type PredictionOptions, RollbackPrediction } from '../prediction/rollback-prediction.ts'
+import { type PredictionOptions, RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
 import type { Finding, Report } from './dev-warning.ts'
 import { MispredictionDetector } from './misprediction-detector.ts'
-import { MissingParentDetector } from './missing-parent-detector.ts'
-import { type Comparison, rowsOf } from './remote-interference.ts'
+import { MissingParentRefDetector } from './missing-parent-ref-detector.ts'
+import { type Comparison, rowsOf } from './remote-influence-detector.ts'
 
 /** A snapshot is compared at most this many ticks after it arrived. */
 const KEPT_TICKS = 64
@@ -18,7 +18,7 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
   return class PredictionWithDiagnostics extends RollbackPrediction {
     readonly #snapshots: SnapshotSource & { readonly head?: FrameHead }
     readonly #fields: MispredictionDetector
-    readonly #missingParentDetector: MissingParentDetector
+    readonly #missingParentRefDetector: MissingParentRefDetector
     /** For each snapshot, the tick of the snapshot before. -1 if the server lacked an input between the two. */
     readonly #earlierTicks = new Int32Array(KEPT_TICKS).fill(-1)
     readonly #tooFast = new Set<CompiledPress>()
@@ -31,7 +31,7 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
       this.#game = game
       this.#snapshots = snapshots
       this.#fields = new MispredictionDetector(game, seat, options.blocks, report)
-      this.#missingParentDetector = new MissingParentDetector(game, seat)
+      this.#missingParentRefDetector = new MissingParentRefDetector(game, seat)
     }
 
     override get worlds(): readonly World[] {
@@ -63,7 +63,7 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
       if (earlier !== undefined && earlierTick >= this.firstInputTick && !this.isLate)
         this.#fields.compare({ earlier, predicted, snapshot, ticks: tick - earlierTick })
       const apart =
-        earlier && this.#missingParentDetector.find({ earlier, predicted, snapshot, ticks: tick - earlierTick })
+        earlier && this.#missingParentRefDetector.find({ earlier, predicted, snapshot, ticks: tick - earlierTick })
       if (apart !== undefined) report(apart)
       if (earlier !== undefined && !this.#arePlatformsReported && this.worlds.some((world) => world.hasPlatforms)) {
         const finding = findOwnClocks(this.#game, { earlier, predicted, snapshot, ticks: tick - earlierTick })

@@ -1,7 +1,7 @@
 /**
  * Collects the player's input until the next tick: the current value of each held input, and the number of presses. For
  * each kind of press it also remembers what the screen showed at the last one. Times do not include stalls of the
- * server or the client (press-expiry-clock.ts).
+ * server or the client (press-age-clock.ts).
  */
 import { type CompiledGame, FULL_TEXTS, type PressQueues, toRaw, usageError } from '@tickmesh/shared/internal'
 import type { ViewStamp } from '../interpolation/interpolation-clock.ts'

@@ -13,10 +13,10 @@ import {
   type SnapshotRing,
   THROTTLED_TICKS,
 } from '@tickmesh/shared/internal'
-import type { LinkSender } from '../connection/current-link.ts'
 import type { NetcodeCounters } from '../connection/netcode-counters.ts'
+import type { LinkSender } from '../connection/swappable-link.ts'
 import { InputDeduplicator } from './input-deduplicator.ts'
-import { SentInputs } from './sent-inputs.ts'
+import { SentInputHistory } from './sent-input-history.ts'
 import { ShotOriginFilter } from './shot-origin-filter.ts'
 
 const MAX_INPUTS_PER_PACKET = 12
@@ -48,7 +48,7 @@ export class InputSender {
   needsFull = false
   /** The server runs this many ticks at once. So their inputs wait for the last one, and travel in one message. */
   batchTicks = 1
-  readonly sent = new SentInputs()
+  readonly sent = new SentInputHistory()
   readonly changes: InputDeduplicator
   readonly origins: ShotOriginFilter
   /** True if the server on the current link has said that inputs may have origins. */

@@ -36,7 +36,7 @@ export function joinOver<S extends Shape>(
   options: JoinOverOptions<S> = {},
 ): Promise<Room<S>> {
   checkOptions('joinOver', options)
-  const checked = { ...options, repeatTest: ClientSyncTest }
+  const checked = { ...options, SyncTest: ClientSyncTest }
   if (!FULL_TEXTS) return joinOpenLink(game, link, host, checked)
   const { report = IN_DEVELOPMENT && options.development === true ? reportToConsole(host) : undefined } = options
   return joinOpenLink(game, link, host, { ...checked, prediction: report && predictionWithDiagnostics(report) })
@@ -56,6 +56,6 @@ export function joinThrough<S extends Shape>(
 ): Promise<Room<S>> {
   checkOptions('joinThrough', options)
   const { development = false, syncTestTicks = development ? 1 : 0 } = options
-  const full = development || syncTestTicks > 0 ? { ...options, repeatTest: ClientSyncTest } : options
+  const full = development || syncTestTicks > 0 ? { ...options, SyncTest: ClientSyncTest } : options
   return joinWithRetry(host, options, () => connectAndJoin(game, url, full, host, open))
 }

@@ -11,13 +11,13 @@ import {
   rejoinOptions,
 } from '../room/join-handshake.ts'
 import type { Redial } from '../session/reconnect-attempt.ts'
-import { RoomAddresses } from '../session/room-addresses.ts'
+import { RoomFailoverAddresses } from '../session/room-failover-addresses.ts'
 
 interface OwnLinkOptions<S extends Shape> extends HandshakeOptions<S> {
   /** Opens another link when the current one is lost. Without it, a lost link ends the room. */
   readonly redial?: Redial
   /** The addresses that the client tries when it reconnects. The list is empty by default. */
-  readonly where?: RoomAddresses
+  readonly where?: RoomFailoverAddresses
 }
 
 const noRedial: Redial = () =>
@@ -31,7 +31,7 @@ export function joinOpenLink<S extends Shape>(
 ): Promise<Room<S>> {
   const loading = game.physics?.loading()
   if (loading !== undefined) return loading.then(() => joinOpenLink(game, link, host, options))
-  const { redial = noRedial, where = new RoomAddresses(), timeoutMs = DEFAULT_TIMEOUT_MS } = options
+  const { redial = noRedial, where = new RoomFailoverAddresses(), timeoutMs = DEFAULT_TIMEOUT_MS } = options
   const { keeper = { secret: options.guest ?? '' } } = options
   const again: ConnectionRoute<S>['again'] = async (next, changes) => {
     const { signal = new AbortController().signal } = changes

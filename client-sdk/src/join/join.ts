@@ -23,9 +23,9 @@ import { serverUrl } from '../connection/server-url.ts'
 import { predictionWithDiagnostics, reportToConsole } from '../diagnostics/prediction-diagnostics.ts'
 import { waitUntil } from '../platform/abortable-timer.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import { CLIENT_PARTS } from '../regions/client-dependencies.ts'
+import { CLIENT_PARTS } from '../regions/injected-client-functions.ts'
 import { diagnoseInput } from '../room/input-diagnostics.ts'
-import { joinOverride } from '../room/join-override.ts'
+import { joinOverride } from '../room/join-dev-override.ts'
 import type { JoinedRoom } from '../room/joined-room.ts'
 import { guestSecretStoreOf } from '../session/guest-identity.ts'
 import { joinReservation, VISITORS } from '../session/join-reservation.ts'
@@ -33,7 +33,7 @@ import { MAX_FULL_ROOMS, nextOverflowRoom } from '../session/overflow-room.ts'
 import type { Redial } from '../session/reconnect-attempt.ts'
 import { joinWithRetry } from '../session/rejoin.ts'
 import { retryResumeOf } from '../session/resume-retry-policy.ts'
-import { RoomAddresses } from '../session/room-addresses.ts'
+import { RoomFailoverAddresses } from '../session/room-failover-addresses.ts'
 import { SavedSession, type Taken } from '../session/saved-session.ts'
 import { isVersionMismatch } from '../session/version-mismatch.ts'
 
@@ -147,10 +147,10 @@ function scriptOfPage(): string | undefined {
 export async function withSyncTest<S extends Shape>(options: JoinOptions<S>): Promise<HandshakeOptions<S>> {
   const { development = IN_DEVELOPMENT, syncTestTicks = development ? 1 : 0 } = options
   if (!development && syncTestTicks <= 0) return options
-  const { ClientSyncTest: repeatTest } = await import('../prediction/client-sync-test.ts')
+  const { ClientSyncTest: SyncTest } = await import('../prediction/client-sync-test.ts')
   // Pages often sample values slightly out of range, such as a mouse beside the window. By default they are clamped, as
   // in a build.
-  const checked = { ...options, development, strictInputs: options.development === true, repeatTest }
+  const checked = { ...options, development, strictInputs: options.development === true, SyncTest }
   // A build drops this code. If it were imported on demand, the build would still write its chunk.
   if (IN_DEVELOPMENT && development)
     return { ...checked, prediction: predictionWithDiagnostics(reportToConsole(realHost())) }
@@ -178,7 +178,7 @@ export async function connectAndJoin<S extends Shape>(
   // A page that stood still may find that the time is over. The server then still gets a moment to answer.
   const leftMs = () => Math.max(untilMs - host.now(), Math.min(MOMENT_MS, patienceMs))
   const dialling = { scheduler: host, ...(link && { link }), ...(iceServers && { iceServers }) }
-  const where = new RoomAddresses(url)
+  const where = new RoomFailoverAddresses(url)
   where.seek(options.urls ?? [])
   const redial: Redial = ({ url, better, signal }) =>
     open(url, { ...dialling, ...((better || where.lacksWebRtc) && { link: better ? 'webrtc' : 'websocket' }), signal })

@@ -20,7 +20,7 @@ import {
   pastedPartyCode,
   roomOrder,
 } from '@tickmesh/shared/internal'
-import { EndListeners, Listeners } from '../api/listeners.ts'
+import { Listeners, OneShotListeners } from '../api/listeners.ts'
 import type { Unsubscribe } from '../api/room.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import { shareUnchanged } from '../platform/structural-sharing.ts'
@@ -89,7 +89,7 @@ export class JoinedLobby implements Lobby {
   readonly #onCalled = new Listeners<[LobbyPlace]>()
   readonly #onConnection = new Listeners<[boolean]>()
   readonly #onOutdated = new Listeners<[boolean]>()
-  readonly #onClose = new EndListeners<[CloseReason]>()
+  readonly #onClose = new OneShotListeners<[CloseReason]>()
   readonly #chat: ChatSendQueue
   #connection: LobbyConnection | undefined
   #filter: LobbyFilter

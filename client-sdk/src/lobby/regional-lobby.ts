@@ -1,11 +1,11 @@
 /** `lobby` with a list of regions. Only clients that pass such a list load this file. */
 import { type CloseReason, type LobbyFilter, type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import { codeWithoutRegion, PARTY_CODE_LENGTH, ROOM_CODE_LENGTH } from '@tickmesh/shared/internal'
-import { EndListeners, Listeners } from '../api/listeners.ts'
+import { Listeners, OneShotListeners } from '../api/listeners.ts'
 import type { Regions } from '../api/regions-api.ts'
 import type { Unsubscribe } from '../api/room.ts'
 import type { GuestSecretStore } from '../platform/client-host.ts'
-import type { ClientDependencies } from '../regions/client-dependencies.ts'
+import type { ClientDependencies } from '../regions/injected-client-functions.ts'
 import { realEnvironment } from '../regions/region-environment.ts'
 import { type Region, spreadUrls } from '../regions/region-list.ts'
 import { isUnavailable, RegionPicker, type Target } from '../regions/region-picker.ts'
@@ -104,7 +104,7 @@ class RegionalLobby implements Lobby {
   /** Each adds one of the client's listeners to the current lobby. */
   readonly #subscriptions = new Set<() => void>()
   readonly #onMoved = new Listeners<[]>()
-  readonly #onClose = new EndListeners<[CloseReason]>()
+  readonly #onClose = new OneShotListeners<[CloseReason]>()
   /** Aborts at the end, and cancels connections to other regions. */
   readonly #ended = new AbortController()
 

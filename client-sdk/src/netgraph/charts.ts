@@ -1,7 +1,7 @@
 /** The charts of the net graph: for each one its figures, and how it is drawn. */
 
+import { byteRate, figure, milliseconds, percentage } from './axis-scale.ts'
 import { colours, type Plot } from './plot.ts'
-import { byteRate, figure, milliseconds, percentage } from './scale.ts'
 import type { StatsHistory } from './stats-history.ts'
 import { RATE_SLOTS, SLOTS } from './stats-history.ts'
 

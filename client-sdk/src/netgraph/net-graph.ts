@@ -2,10 +2,10 @@
 import { checkKeyCode, checkOptions, IN_DEVELOPMENT } from '@tickmesh/shared/internal'
 import type { RoomStats } from '../api/stats.ts'
 import { addStyle } from '../browser/add-style.ts'
-import { Canvas } from './canvas.ts'
 import { FrameRateMonitor } from './frame-rate-monitor.ts'
+import { GraphCanvas } from './graph-canvas.ts'
 import type { BadNetwork } from './network-conditioner.ts'
-import { Sliders } from './sliders.ts'
+import { NetworkSliders } from './network-sliders.ts'
 import { StatsHistory } from './stats-history.ts'
 import { styleSheet } from './style.ts'
 
@@ -64,8 +64,8 @@ class NetGraphOverlay implements NetGraph {
   private readonly history = new StatsHistory()
   private readonly frameRate = new FrameRateMonitor()
   private readonly warning = document.createElement('div')
-  private readonly canvas: Canvas
-  private readonly sliders: Sliders | undefined
+  private readonly canvas: GraphCanvas
+  private readonly sliders: NetworkSliders | undefined
   private readonly key: string
   private frame = 0
 
@@ -73,8 +73,8 @@ class NetGraphOverlay implements NetGraph {
     this.room = room
     this.key = options.key ?? 'F3'
     if (IN_DEVELOPMENT && this.key) checkKeyCode('key of the net graph', this.key)
-    this.canvas = new Canvas(this.history, this.key)
-    this.sliders = options.network === undefined ? undefined : new Sliders(options.network)
+    this.canvas = new GraphCanvas(this.history, this.key)
+    this.sliders = options.network === undefined ? undefined : new NetworkSliders(options.network)
     const shadow = this.element.attachShadow({ mode: 'open' })
     addStyle(shadow, styleSheet)
     this.warning.className = 'warning'

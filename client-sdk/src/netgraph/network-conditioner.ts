@@ -10,7 +10,7 @@ import {
   profileTrace,
   type Scheduler,
 } from '@tickmesh/shared/internal'
-import { startSlowFrames } from './slow-frames.ts'
+import { startSlowFrames } from './simulate-slow-device.ts'
 
 interface Presets {
   /** A realistic network with stalls, such as `'wifi'`, `'lte'` or `'starlink'`. The other values add to it. */

@@ -3,7 +3,7 @@
  * chooses what to draw. Drawing allocates almost nothing.
  */
 
-import { roundUp } from './scale.ts'
+import { roundUp } from './axis-scale.ts'
 import { type ColumnName, type CountName, SLOTS, type StatsHistory } from './stats-history.ts'
 
 export const colours = {

@@ -84,10 +84,10 @@ export function autoReload<Joined extends ReloadedRoom = ReloadedRoom>(
   options: AutoReloadOptions<Joined> = {},
 ): AutoReload<Joined> {
   checkOptions('autoReload', options)
-  return new Reloader(options)
+  return new NewVersionReloader(options)
 }
 
-class Reloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
+class NewVersionReloader<Joined extends ReloadedRoom> implements AutoReload<Joined> {
   state: ReloadState = 'current'
   readonly #when: ReloadWhen<Joined>
   readonly #host: ClientHost

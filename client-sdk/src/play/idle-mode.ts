@@ -3,7 +3,7 @@
  * snapshot of each later tick that would have had one (PROTOCOL.md, "Rests").
  */
 import { type CompiledGame, type FrameHead, type InputRing, isSameInput, packControl } from '@tickmesh/shared/internal'
-import type { LinkSender } from '../connection/current-link.ts'
+import type { LinkSender } from '../connection/swappable-link.ts'
 import type { InputAccumulator } from '../input/input-accumulator.ts'
 import type { InterpolationClock } from '../interpolation/interpolation-clock.ts'
 import type { SnapshotBuffer } from './snapshot-buffer.ts'

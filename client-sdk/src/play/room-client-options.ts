@@ -1,8 +1,8 @@
 /** Options for the part of a room that runs in the client. */
 import type { EventListener } from '../events/event-tracker.ts'
 import type { ClientSyncTest } from '../prediction/client-sync-test.ts'
-import type { RollbackPrediction } from '../prediction/rollback-prediction.ts'
-import type { Stall } from './stall-detector.ts'
+import type { RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
+import type { Stall } from './connection-stall-notifier.ts'
 
 export interface PlayChoices {
   readonly development: boolean
@@ -14,7 +14,7 @@ export interface PlayChoices {
   readonly inputDelayTicks?: number | undefined
   readonly syncTestTicks?: number | undefined
   /** The check behind `syncTestTicks`, passed in so that clients load it only if they use it. */
-  readonly repeatTest?: typeof ClientSyncTest | undefined
+  readonly SyncTest?: typeof ClientSyncTest | undefined
   /** Replaces the prediction. Spectators (seat 0) pass a prediction that simulates nothing. */
   readonly prediction?: typeof RollbackPrediction | undefined
 }

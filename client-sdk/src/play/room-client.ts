@@ -6,21 +6,21 @@ import { type CompiledGame, type FrameHead, killCamPlaybackOf, packControl, type
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
 import { InputLeadController } from '../clock-sync/input-lead-controller.ts'
 import { ServerTickEstimator } from '../clock-sync/server-tick-estimator.ts'
-import type { LinkSender } from '../connection/current-link.ts'
 import { countSnapshotHeader, createCounters, type NetcodeCounters } from '../connection/netcode-counters.ts'
 import type { OwnerChange } from '../connection/reconnect-counters.ts'
+import type { LinkSender } from '../connection/swappable-link.ts'
 import { EventTracker } from '../events/event-tracker.ts'
 import { InputAccumulator, MAX_PRESSES_PER_TICK } from '../input/input-accumulator.ts'
 import { InputSender } from '../input/input-sender.ts'
-import { PressExpiryClock } from '../input/press-expiry-clock.ts'
-import { ReconciliationSmoothing } from '../interpolation/reconciliation-smoothing.ts'
+import { PressAgeClock } from '../input/press-age-clock.ts'
+import { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import { RollbackPrediction } from '../prediction/rollback-prediction.ts'
-import { Display } from './draw-frame.ts'
+import { RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
+import { ConnectionStallNotifier } from './connection-stall-notifier.ts'
+import { FramePresenter } from './frame-presenter.ts'
 import { IdleMode } from './idle-mode.ts'
 import type { RoomClientOptions } from './room-client-options.ts'
 import { SnapshotBuffer } from './snapshot-buffer.ts'
-import { StallDetector } from './stall-detector.ts'
 
 /** If the client is further behind than this, it skips ticks. Otherwise it would send many inputs that are too late. */
 const CATCH_UP_MS = 200
@@ -40,11 +40,11 @@ const NOTICE_MS = 300
 export class RoomClient {
   declare readonly snapshots: SnapshotBuffer
   declare readonly prediction: RollbackPrediction
-  declare readonly display: Display
+  declare readonly display: FramePresenter
   /** Undefined if the game has no events. */
   declare readonly events: EventTracker | undefined
   declare readonly latch: InputAccumulator
-  declare readonly pressClock: PressExpiryClock
+  declare readonly pressClock: PressAgeClock
   declare readonly lead: InputLeadController
   declare readonly timeline: ServerTickEstimator
   declare readonly idle: IdleMode
@@ -56,7 +56,7 @@ export class RoomClient {
   readonly #clock: ClockSync
   readonly #options: RoomClientOptions
   readonly #sender: InputSender
-  readonly #stall: StallDetector
+  readonly #stall: ConnectionStallNotifier
   #fullRequestedMs = Number.NEGATIVE_INFINITY
   /** The last input that was late on purpose. It says nothing about the lead, so the first report of it is ignored. */
   #lateTick = -1
@@ -74,7 +74,7 @@ export class RoomClient {
     this.#options = options
     this.timeline = new ServerTickEstimator(clock, options.epochMs, this.#tickMs)
     this.snapshots = new SnapshotBuffer(game, options.seat)
-    const smoothing = new ReconciliationSmoothing(game)
+    const smoothing = new CorrectionSmoothing(game)
     const watched = killCamPlaybackOf(game, options.events, options.development)
     if (game.events.length > 0) {
       this.events = new EventTracker(game, watched ?? options.events)
@@ -87,11 +87,11 @@ export class RoomClient {
       blocks: this.snapshots.blocks,
       onOrigin: (entity: View) => entity.owner === options.seat && this.#sender.origins.use(entity),
     })
-    this.display = new Display(game, this.snapshots, this.prediction, smoothing, options.development)
+    this.display = new FramePresenter(game, this.snapshots, this.prediction, smoothing, options.development)
     this.display.watched = watched
     if (this.events !== undefined) this.events.near = this.display.near
-    this.#stall = new StallDetector(options.onStall)
-    this.pressClock = new PressExpiryClock(this.prediction.inputs, host, this.#tickMs)
+    this.#stall = new ConnectionStallNotifier(options.onStall)
+    this.pressClock = new PressAgeClock(this.prediction.inputs, host, this.#tickMs)
     this.latch = new InputAccumulator(game, options.strictInputs ?? options.development)
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
     this.lead = new InputLeadController(firstLeadMs)

@@ -1,7 +1,7 @@
 /** Keeps the newest snapshots of the server, and decodes newer ones, which arrive as deltas against them. */
 import {
-  type BlockStore,
   ByteReader,
+  type CollectionBlockStore,
   type CompiledGame,
   createFrameHead,
   decodeFrameHead,
@@ -35,7 +35,7 @@ export class SnapshotBuffer extends SnapshotRing {
   readonly newest: Int32Array
   readonly events: EventLog
   /** Has the lists, texts and grids of all worlds of this client. */
-  readonly blocks: BlockStore | undefined
+  readonly blocks: CollectionBlockStore | undefined
   /** Undefined unless this client predicts more than its own entities. */
   remoteInputs: RemoteInputs | undefined
   readonly decoder: SnapshotDecoder

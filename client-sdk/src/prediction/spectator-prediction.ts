@@ -4,7 +4,7 @@
  */
 import type { CompiledGame, SnapshotSource } from '@tickmesh/shared/internal'
 import type { InputAccumulator } from '../input/input-accumulator.ts'
-import { type PredictionOptions, RollbackPrediction } from './rollback-prediction.ts'
+import { type PredictionOptions, RollbackPrediction } from './rollback-reconciliation.ts'
 
 export class SpectatorPrediction extends RollbackPrediction {
   readonly #nothing: Int32Array

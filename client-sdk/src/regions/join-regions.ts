@@ -3,7 +3,7 @@ import { type Game, type LobbyPlace, NetError, type Shape } from '@tickmesh/shar
 import type { Regions } from '../api/regions-api.ts'
 import type { Room } from '../api/room.ts'
 import type { HandshakeOptions } from '../room/join-handshake.ts'
-import type { ClientDependencies } from './client-dependencies.ts'
+import type { ClientDependencies } from './injected-client-functions.ts'
 import { type RegionEnvironment, realEnvironment } from './region-environment.ts'
 import { spreadUrls } from './region-list.ts'
 import { isUnavailable, RegionPicker, type Target } from './region-picker.ts'

@@ -4,7 +4,7 @@
  */
 import type { Link } from '@tickmesh/shared/internal'
 import type { ClientHost } from '../platform/client-host.ts'
-import type { ClientDependencies } from './client-dependencies.ts'
+import type { ClientDependencies } from './injected-client-functions.ts'
 import { type Region, spreadUrls } from './region-list.ts'
 
 /** The shortest of these round trips counts, because a busy page or network only ever adds time. */

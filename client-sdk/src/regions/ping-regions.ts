@@ -1,7 +1,7 @@
 /** `pingRegions`: the round trip to each region, for a menu in which players choose. */
 
 import type { Regions } from '../api/regions-api.ts'
-import { CLIENT_PARTS } from './client-dependencies.ts'
+import { CLIENT_PARTS } from './injected-client-functions.ts'
 import { realEnvironment } from './region-environment.ts'
 import { nearestFirst, RegionPicker } from './region-picker.ts'
 

@@ -3,7 +3,7 @@
 import type { Regions } from '../api/regions-api.ts'
 import { type SafeStorage, safeStorage } from '../browser/safe-storage.ts'
 import { wasReloaded } from '../browser/was-reloaded.ts'
-import type { ClientDependencies } from './client-dependencies.ts'
+import type { ClientDependencies } from './injected-client-functions.ts'
 import type { Prober } from './latency-probe.ts'
 
 export interface RegionEnvironment extends Prober {

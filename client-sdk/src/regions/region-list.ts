@@ -8,7 +8,7 @@ import {
   ROOM_CODE_LENGTH,
 } from '@tickmesh/shared/internal'
 import type { Regions } from '../api/regions-api.ts'
-import type { ClientDependencies } from './client-dependencies.ts'
+import type { ClientDependencies } from './injected-client-functions.ts'
 
 export interface Region {
   readonly name: string

@@ -1,10 +1,10 @@
 /** Gives a playback all members of a room. */
 import { type CloseReason, type Journal, NetError, type Shape } from '@tickmesh/shared'
-import { EndListeners, listenersOf } from '../api/listeners.ts'
+import { listenersOf, OneShotListeners } from '../api/listeners.ts'
 import type { RoomFrame } from '../api/room.ts'
 import type { EventInfo } from '../events/event-tracker.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import { checkDeclared } from '../session/game-messages.ts'
+import { checkDeclared } from '../session/game-message-encoder.ts'
 import { CONNECTED } from '../session/session.ts'
 import { type PlaybackOptions, RecordingPlayback } from './recording-playback.ts'
 import type { ReplayRoom } from './replay-room.ts'
@@ -43,7 +43,7 @@ export function createReplayRoom<S extends Shape>(
   const { game } = journal
   const playback = new RecordingPlayback(journal, host, options)
   const { tape, known } = playback
-  const closeListeners = new EndListeners<[reason: CloseReason]>()
+  const closeListeners = new OneShotListeners<[reason: CloseReason]>()
   const room: Omit<ReplayRoom<Shape>, Typed> & Record<Typed, unknown> = {
     ...WITHOUT_SERVER,
     journal,

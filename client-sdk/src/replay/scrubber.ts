@@ -1,8 +1,8 @@
 /** `scrubber`: the controls of a replay, in a bar at the bottom of the page. */
 import { JournalError, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions, messageOf } from '@tickmesh/shared/internal'
+import { BackgroundRecordingIndexer, type Marks } from './background-recording-indexer.ts'
 import { PlayerPicker } from './player-picker.ts'
-import { type Marks, RecordingScanner } from './recording-scanner.ts'
 import type { ReplayRoom } from './replay-room.ts'
 import { addBar, button, element, setText } from './scrubber-elements.ts'
 import { KEYS_TEXT, listenToKeys, SPEEDS, togglePlaying } from './scrubber-keys.ts'
@@ -41,7 +41,7 @@ const SURVEY_MS = 5
 export function scrubber<S extends Shape>(room: ReplayRoom<S>, options: ScrubberOptions<S> = {}): Scrubber {
   checkOptions('scrubber', options)
   const { marks, seats = true } = options
-  const survey = marks && new RecordingScanner(room.journal, marks)
+  const survey = marks && new BackgroundRecordingIndexer(room.journal, marks)
   const track = new SeekBar(room)
   const choice = new PlayerPicker(room)
   const time = element('span', 'time')
@@ -102,11 +102,11 @@ export function problemText(error: unknown): string {
 
 function progressText<S extends Shape>(
   { journal }: ReplayRoom<S>,
-  recordingScanner: RecordingScanner<S> | undefined,
+  backgroundRecordingIndexer: BackgroundRecordingIndexer<S> | undefined,
 ): string {
   const cut = journal.endReason === undefined ? 'The end of the file is missing.' : ''
-  if (recordingScanner === undefined) return cut
-  const checked = recordingScanner.checkedTick - journal.firstTick
+  if (backgroundRecordingIndexer === undefined) return cut
+  const checked = backgroundRecordingIndexer.checkedTick - journal.firstTick
   const percent = Math.floor((100 * checked) / Math.max(1, journal.lastTick - journal.firstTick))
-  return `${recordingScanner.isDone ? `${checked} ticks checked, all equal.` : `Checking: ${percent} % equal so far.`} ${cut}`.trim()
+  return `${backgroundRecordingIndexer.isDone ? `${checked} ticks checked, all equal.` : `Checking: ${percent} % equal so far.`} ${cut}`.trim()
 }

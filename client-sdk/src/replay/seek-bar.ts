@@ -1,7 +1,7 @@
 /** The scrubber's seek bar: shows the moment, the idle periods and the marks, and seeks where the viewer drags. */
 import type { Shape } from '@tickmesh/shared'
+import type { Mark } from './background-recording-indexer.ts'
 import { type IdlePeriod, idlePeriodsOf } from './idle-periods.ts'
-import type { Mark } from './recording-scanner.ts'
 import type { ReplayRoom } from './replay-room.ts'
 import { clockText, element, setText } from './scrubber-elements.ts'
 

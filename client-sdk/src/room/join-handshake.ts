@@ -12,10 +12,10 @@ import { atOrAbort } from '../platform/abortable-timer.ts'
 import type { ClientHost, GuestSecretStore } from '../platform/client-host.ts'
 import type { PlayChoices } from '../play/room-client-options.ts'
 import type { ClientSyncTest } from '../prediction/client-sync-test.ts'
-import type { RollbackPrediction } from '../prediction/rollback-prediction.ts'
+import type { RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
 import { Handshake, type HandshakeOwner, type Refusal, type Welcome } from '../session/handshake.ts'
 import { type RejoinChanges, retryJoin } from '../session/rejoin.ts'
-import type { RoomAddresses } from '../session/room-addresses.ts'
+import type { RoomFailoverAddresses } from '../session/room-failover-addresses.ts'
 import { type Asked, followTravel, joinByTicket } from '../session/room-travel.ts'
 import type { SavedSession, Taken } from '../session/saved-session.ts'
 import type { Resume, SessionOptions } from '../session/session.ts'
@@ -32,7 +32,7 @@ export type WrapJoins = (usual: RoomJoins, room: () => JoinedRoom) => RoomJoins
 export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly spectate?: Spectating
   /** The check behind `syncTestTicks`. It is passed in, so that clients load its code only if they use it. */
-  readonly repeatTest?: typeof ClientSyncTest
+  readonly SyncTest?: typeof ClientSyncTest
   /** In development, a prediction that reports what stays wrong. */
   readonly prediction?: PlayChoices['prediction']
   readonly strictInputs?: boolean
@@ -85,7 +85,7 @@ export function helloOf<S extends Shape>(
   game: Game<S>,
   options: HandshakeOptions<S>,
   before: (Resume & Pick<Taken, 'room'> & { readonly from?: JoinedRoom }) | undefined,
-  where: RoomAddresses,
+  where: RoomFailoverAddresses,
 ): object | Promise<object> {
   const data = options.carried ? { ...options.options, ...options.carried } : options.options
   const { ticket, auth, created, script } = options

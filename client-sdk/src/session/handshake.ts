@@ -20,10 +20,10 @@ import {
   SnapshotReassembler,
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
-import { type CarrierKind, kindOf } from '../connection/current-link.ts'
 import { readServerMessage } from '../connection/read-server-message.ts'
+import { type CarrierKind, kindOf } from '../connection/swappable-link.ts'
 import type { ClientHost } from '../platform/client-host.ts'
-import type { RoomAddresses } from './room-addresses.ts'
+import type { RoomFailoverAddresses } from './room-failover-addresses.ts'
 
 /** True for the first byte of a snapshot message. */
 export function isSnapshot(kind: number | undefined): boolean {
@@ -49,7 +49,7 @@ export interface HandshakeOwner {
 }
 
 export interface LinkOptions {
-  readonly where: RoomAddresses
+  readonly where: RoomFailoverAddresses
   readonly wrapLink?: (link: Link, scheduler: Scheduler) => Link
 }
 
@@ -62,7 +62,7 @@ export class Handshake implements LinkReceiver {
   sentMs = 0
   readonly #host: ClientHost
   readonly #cancel: () => void
-  readonly #where: RoomAddresses
+  readonly #where: RoomFailoverAddresses
   readonly #pieces = new SnapshotReassembler()
   #welcomed = false
   /** Snapshots carry the tag of their room's server. Snapshots with another tag than this are dropped. */

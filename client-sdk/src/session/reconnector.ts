@@ -10,7 +10,7 @@ import { backoffMs } from './backoff.ts'
 import type { Refusal } from './handshake.ts'
 import type { AttemptPlan, ReconnectAttempt } from './reconnect-attempt.ts'
 import { retryResumeOf } from './resume-retry-policy.ts'
-import type { RoomAddresses } from './room-addresses.ts'
+import type { RoomFailoverAddresses } from './room-failover-addresses.ts'
 
 export interface ReconnectorOwner {
   dial(plan: AttemptPlan): ReconnectAttempt
@@ -38,13 +38,13 @@ const NOTHING = () => {}
 
 export class Reconnector {
   readonly #host: ClientHost
-  readonly #addresses: RoomAddresses
+  readonly #addresses: RoomFailoverAddresses
   readonly #owner: ReconnectorOwner
   #series: RetrySeries[] = []
   #deadlineMs = 0
   #refusal: CloseReason | undefined
 
-  constructor(host: ClientHost, addresses: RoomAddresses, owner: ReconnectorOwner) {
+  constructor(host: ClientHost, addresses: RoomFailoverAddresses, owner: ReconnectorOwner) {
     this.#host = host
     this.#addresses = addresses
     this.#owner = owner

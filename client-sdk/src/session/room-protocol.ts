@@ -21,7 +21,7 @@ import { RoomClient } from '../play/room-client.ts'
 import type { RoomClientOptions } from '../play/room-client-options.ts'
 import { RemoteInputs } from '../prediction/remote-inputs.ts'
 import { ClockSyncPinger } from './clock-sync-pinger.ts'
-import { GameMessages } from './game-messages.ts'
+import { GameMessageEncoder } from './game-message-encoder.ts'
 import { type Handshake, isSnapshot, type Welcome } from './handshake.ts'
 import { Outbox } from './outbox.ts'
 import { RoomAttributes } from './room-attributes.ts'
@@ -47,7 +47,7 @@ export class RoomProtocol implements SessionRoom {
   readonly loop: RoomLoop
   readonly ending: RoomShutdown
   readonly attributes: RoomAttributes
-  readonly messages: GameMessages
+  readonly messages: GameMessageEncoder
   readonly notices: ServerNotices
   /** Undefined if the game has no level. */
   readonly download: LevelDownload | undefined
@@ -82,7 +82,7 @@ export class RoomProtocol implements SessionRoom {
     const send = (message: object) => this.#sendControl(message)
     this.attributes = new RoomAttributes(welcome)
     this.notices = new ServerNotices(warn)
-    this.messages = new GameMessages(game, welcome.said ?? 0, warn)
+    this.messages = new GameMessageEncoder(game, welcome.said ?? 0, warn)
     this.#exchange = new ClockSyncPinger(host, clock, send)
     this.session = new Session(this, host, handshake, welcome, options)
     this.client = new RoomClient(game, this.session.link, host, clock, options)

@@ -1,6 +1,6 @@
 /** Ends a room. If the player leaves, the server still gets its last messages. If the match ends, the page sees the end. */
 import type { CloseReason } from '@tickmesh/shared'
-import { EndListeners } from '../api/listeners.ts'
+import { OneShotListeners } from '../api/listeners.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import type { RoomClient } from '../play/room-client.ts'
 import type { Outbox } from './outbox.ts'
@@ -13,7 +13,7 @@ const LAST_MESSAGES_MS = 20
 const LEFT: CloseReason = { code: 'LEFT', message: 'the player left' }
 
 export class RoomShutdown {
-  readonly listeners = new EndListeners<[reason: CloseReason]>()
+  readonly listeners = new OneShotListeners<[reason: CloseReason]>()
   /** True once the server has said why it ends the connection. */
   saidBye = false
   readonly #client: RoomClient

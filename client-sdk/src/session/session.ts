@@ -7,16 +7,16 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { FULL_TEXTS, LEVEL_PIECE, type ServerMessage, SNAPSHOT_FRAGMENT } from '@tickmesh/shared/internal'
 import type { ConnectionState } from '../api/room.ts'
-import { CurrentLink } from '../connection/current-link.ts'
 import type { LinkChoice } from '../connection/dial-options.ts'
 import { type OwnerChange, ReconnectCounters } from '../connection/reconnect-counters.ts'
+import { SwappableLink } from '../connection/swappable-link.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import { ConnectionWatchdog, DEFAULT_SILENCE_MS, POLL_MS } from './connection-watchdog.ts'
 import { type Handshake, type HandshakeOwner, isSnapshot, type Welcome } from './handshake.ts'
 import { type AttemptOwner, type AttemptPlan, type Dialer, ReconnectAttempt } from './reconnect-attempt.ts'
 import { Reconnector } from './reconnector.ts'
 import { retryResumeOf } from './resume-retry-policy.ts'
-import type { RoomAddresses } from './room-addresses.ts'
+import type { RoomFailoverAddresses } from './room-failover-addresses.ts'
 import { WebRtcRetries } from './webrtc-retries.ts'
 
 /** What the first message on a new link needs, so that the client continues as the same player. */
@@ -92,9 +92,9 @@ const NO_WELCOME: CloseReason = { code: 'TIMED_OUT', message: '' }
 export const CONNECTED: ConnectionState = { state: 'connected', attempt: 0, waitMs: 0 }
 
 export class Session {
-  readonly link: CurrentLink
+  readonly link: SwappableLink
   readonly reconnects: ReconnectCounters
-  readonly where: RoomAddresses
+  readonly where: RoomFailoverAddresses
   readonly #host: ClientHost
   readonly #room: SessionRoom
   readonly #options: SessionOptions
@@ -176,7 +176,7 @@ export class Session {
     this.#host = host
     this.#options = options
     this.where = options.where
-    this.link = new CurrentLink(handshake.link, handshake.kind)
+    this.link = new SwappableLink(handshake.link, handshake.kind)
     this.#handshake = handshake
     handshake.owner = this.#linkOwner
     this.#secret = secretAfter(welcome, options.shown ?? '')

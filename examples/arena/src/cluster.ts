@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { run } from '../../../tickmesh/src/cli/cluster.ts'
-import { takeBuild } from '../../../tickmesh/src/supervisor/builds.ts'
+import { takeBuild } from '../../../tickmesh/src/supervisor/build-copies.ts'
 import { builtExample } from '../../build-example.ts'
 import { problemOf } from './command-line.ts'
 

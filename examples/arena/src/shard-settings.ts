@@ -11,7 +11,7 @@ import {
 } from '@tickmesh/server'
 import { takeFlags } from '@tickmesh/server/advanced'
 import { readCount } from '../../../tickmesh/src/commands/command-line.ts'
-import { localKeyFor } from '../../../tickmesh/src/supervisor/local-key.ts'
+import { localKeyFor } from '../../../tickmesh/src/supervisor/local-cluster-key.ts'
 import { options as ownOptions } from './server-options.ts'
 
 export const SHARD_USAGE = `

@@ -8,7 +8,7 @@
 
 export type { StandbyReplica } from '../room/match/standby-stream.ts'
 export { MembershipProtocol } from './consensus/protocol.ts'
-export type { PeerLane } from './core/protocol.ts'
+export type { PeerLane } from './core/protocol-interface.ts'
 export { drawShardId, isShardId, type ShardId } from './core/shard-id.ts'
 export * from './deprecated.ts'
 export { parseAddress } from './gossip/addresses.ts'
@@ -20,18 +20,11 @@ export { ALL_OF_LIFEGUARD, GAME_TIMES, LAN_TIMES, NO_LIFEGUARD } from './gossip/
 export { encodeTags } from './gossip/tags.ts'
 export type { HostedRoom, HostingCounts, HostingNode, KeptHost, ShardCallbacks } from './hosting/api.ts'
 export { RoomGate, type RoomSource } from './hosting/room-directory.ts'
+export { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits, type LobbyRules } from './lobby/convergence-rules.ts'
 export { Lobby, type LobbyOptions, type LobbyStatus } from './lobby/lobby.ts'
 export type { ChatLine, ListedRoom, LobbyApi, OwnRoom, Party, PartyApi, Presence } from './lobby/lobby-api.ts'
 export { type LobbyMessage, parseLobbyMessage } from './lobby/lobby-messages.ts'
-export { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits, type LobbyRules } from './lobby/lobby-rules.ts'
 export type { Bootstrap, SavedMembership, SelfDescription } from './membership/api.ts'
-export type {
-  AuthorityAnswer,
-  AuthorityLink,
-  AuthorityRequest,
-  AuthorityStatus,
-  Stored,
-} from './membership/authority.ts'
 export { ASK_EVERY_MS, EVIDENCE_MS, LEASE_TIMES } from './membership/default-timeouts.ts'
 export { type LeaseTimes, MEMBERSHIP_RULES, type MembershipRules } from './membership/lease-rules.ts'
 export {
@@ -45,6 +38,13 @@ export {
 } from './membership/membership.ts'
 export type { MembershipMessage } from './membership/messages.ts'
 export type {
+  AuthorityAnswer,
+  AuthorityLink,
+  AuthorityRequest,
+  AuthorityStatus,
+  Stored,
+} from './membership/tie-breaker-api.ts'
+export type {
   MigrationCallbacks,
   MoveOutcome,
   MoveParts,
@@ -55,7 +55,7 @@ export { MOVE_RULES, MOVE_TIMES, type MoveRules, type MoveTimes } from './migrat
 export { Migrations, type MigrationsApi } from './migration/migrations.ts'
 export { MovePlanner } from './migration/move-planner.ts'
 export type { ClusterNodeHost, ClusterNodeOptions, ClusterStatus, PeerEnvelope } from './node/cluster-node-api.ts'
-export { NODE_RULES, type NodeRules } from './node/node-rules.ts'
+export { NODE_RULES, type NodeRules } from './node/split-brain-rules.ts'
 export type { CopyClaim, CreateRequest, LocateAnswer, OwnershipCallbacks, RoomPlace } from './ownership/api.ts'
 export { parseRoomMessage, type RoomMessage } from './ownership/messages.ts'
 export { Ownership } from './ownership/ownership.ts'

@@ -1,9 +1,9 @@
 /** Calls the game's `authenticate` hook. The client's credential never gets into the log or into an error message. */
 import { NetError } from '@tickmesh/shared'
 import { assertPlain } from '@tickmesh/shared/internal'
-import { failureLine } from '../log/failure-line.ts'
+import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log, LogLine } from '../log/log-line.ts'
-import type { Identity } from '../store/identities.ts'
+import type { Identity } from '../store/account-resolver.ts'
 
 /** What the `authenticate` hook learns about a client that wants to enter. */
 export interface AuthRequest {
@@ -32,7 +32,7 @@ export interface AuthRequest {
 export type Authenticate = (request: AuthRequest, signal: AbortSignal) => unknown
 
 /** Aborts the check of a client that took too long. Its name is that of every aborted request. */
-export class CheckTimeout extends Error {
+export class AuthTimeout extends Error {
   override readonly name = 'AbortError'
   readonly limitMs: number
 
@@ -57,7 +57,7 @@ export async function identify(
   const withoutAuth = (text: string): string => (auth ? text.replaceAll(auth, '[auth]') : text)
   let identity: unknown
   const onAbort = (): void => {
-    if (signal.reason instanceof CheckTimeout) log(tooSlow(signal.reason))
+    if (signal.reason instanceof AuthTimeout) log(tooSlow(signal.reason))
   }
   signal.addEventListener('abort', onAbort, { once: true })
   try {
@@ -90,7 +90,7 @@ export async function identify(
   return identity
 }
 
-function tooSlow({ limitMs }: CheckTimeout): LogLine {
+function tooSlow({ limitMs }: AuthTimeout): LogLine {
   const message = `the authenticate hook took longer than ${limitMs} ms, so a client was refused. Answer sooner, or raise the option limits.handshakeMs.`
   return { level: 'error', event: 'authenticate-slow', code: 'HANDSHAKE_TIMEOUT', message }
 }

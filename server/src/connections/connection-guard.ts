@@ -3,13 +3,13 @@
  * address, and those for all together. It forgets inactive addresses.
  */
 import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
-import { AddressSet, originalAddress, parseAddress, withTrustedHeader } from './address.ts'
-import { AddressLimits, requestBucket } from './address-limits.ts'
+import { type AllowedOrigins, type IsOurs, isOriginAllowed, readOrigins } from './allowed-origins.ts'
+import { IpRangeSet, originalAddress, parseAddress, withTrustedHeader } from './ip-range-set.ts'
 import { type Limits, pendingPerAddress } from './limits.ts'
 import { isThisMachine, LocalClientDetector } from './local-client-detector.ts'
 import { MessageBacklogLimit } from './message-backlog-limit.ts'
-import { type AllowedOrigins, type IsOurs, isOriginAllowed, readOrigins } from './origins.ts'
-import { type RefusedRequest, refusalOf } from './refusals.ts'
+import { PerIpLimits, requestBucket } from './per-ip-limits.ts'
+import { type RefusedRequest, refusalOf } from './refusal-messages.ts'
 import type { TokenBucket } from './token-bucket.ts'
 
 export interface RequestSource {
@@ -29,7 +29,7 @@ export interface Entry {
   /** The client's address, for limits and logs: `203.0.113.7` or `2001:db8:1:2::/64`. */
   readonly address: string
   /** Limits what all connections of this address may do together. Undefined for programs on this machine. */
-  readonly budget?: AddressLimits
+  readonly budget?: PerIpLimits
   /** True if another shard proxies this connection and has signed the client's address. */
   readonly carried?: boolean
   /** Call this when the client's hello is accepted: the connection stops counting as pending. */
@@ -67,7 +67,7 @@ interface LastRefusal {
 }
 
 interface Guest extends LastRefusal {
-  readonly budget: AddressLimits
+  readonly budget: PerIpLimits
 }
 
 type Arrival = Pick<RequestSource, 'peer' | 'forwardedFor' | 'realIp'>
@@ -109,7 +109,7 @@ export interface ConnectionGuardOptions {
 export class ConnectionGuard {
   private readonly limits: Limits
   private readonly options: ConnectionGuardOptions
-  private readonly trusted: AddressSet
+  private readonly trusted: IpRangeSet
   /** Recognizes programs on this machine. Undefined: they are limited like all others. */
   private readonly localClientDetector: LocalClientDetector | undefined
   private readonly guests = new Map<string, Guest>()
@@ -130,7 +130,7 @@ export class ConnectionGuard {
   constructor(limits: Limits, options: ConnectionGuardOptions) {
     this.limits = limits
     this.options = { ...options, origins: readOrigins(options.origins) }
-    this.trusted = new AddressSet(options.trustedProxies)
+    this.trusted = new IpRangeSet(options.trustedProxies)
     if (options.freesThisMachine === true) {
       const trustsProxy = this.trusted.has(parseAddress('127.0.0.1') ?? [])
       this.localClientDetector = new LocalClientDetector(trustsProxy, options.onHiddenPlayers ?? (() => {}))
@@ -210,7 +210,7 @@ export class ConnectionGuard {
    * its address has as many connections as it may have.
    */
   private limitReached(
-    budget: AddressLimits | undefined,
+    budget: PerIpLimits | undefined,
     isAbove: boolean,
     nowMs: number,
   ): RefusedRequest['limit'] | undefined {
@@ -258,7 +258,7 @@ export class ConnectionGuard {
 
   /** `refuseNew` is set for a connection above the limit. It counts for its address only once its player has returned. */
   private enter(
-    budget: AddressLimits | undefined,
+    budget: PerIpLimits | undefined,
     address: string,
     carried: boolean,
     refuseNew?: () => CloseReason,
@@ -285,7 +285,7 @@ export class ConnectionGuard {
     }
   }
 
-  private count(budget: AddressLimits | undefined, ofAddress: number, connections: number, pending: number): void {
+  private count(budget: PerIpLimits | undefined, ofAddress: number, connections: number, pending: number): void {
     if (budget !== undefined) {
       budget.connections += ofAddress
       budget.pending += pending
@@ -301,7 +301,7 @@ export class ConnectionGuard {
     const { maxAddresses } = this.limits
     if (this.guests.size >= Math.min(this.sweepAt, maxAddresses)) this.sweep(nowMs)
     if (this.guests.size >= maxAddresses) return undefined
-    const guest: Guest = { budget: new AddressLimits(this.limits, nowMs, this.waiting) }
+    const guest: Guest = { budget: new PerIpLimits(this.limits, nowMs, this.waiting) }
     this.guests.set(address, guest)
     return guest
   }

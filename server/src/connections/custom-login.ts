@@ -1,11 +1,11 @@
 /** Calls a provider's `verify`, and tells a bad token from a function that fails. No error or log line quotes the token. */
 import { NetError } from '@tickmesh/shared'
-import { failureLine } from '../log/failure-line.ts'
+import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import { TELLABLE } from './authentication.ts'
 import { badOption } from './login-keys.ts'
 import type { OwnProvider, User } from './login-options.ts'
-import { badLogin, providerUnavailable, subjectOf } from './login-user.ts'
+import { badLogin, providerUnavailable, subjectOf } from './validate-login-user.ts'
 
 /** The rest of `limits.handshakeMs` is for the database, and for a refusal that names the cause. */
 const TIME_SHARE = 0.7

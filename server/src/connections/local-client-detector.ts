@@ -3,7 +3,7 @@
  * not concern them. Players who come through a proxy on this machine look almost the same. But as soon as a proxy header
  * or a page from elsewhere shows that there is a proxy, all connections from this machine are limited.
  */
-import { LOOPBACK, PRIVATE_ADDRESSES, parseAddress, rateLimitKey } from './address.ts'
+import { LOOPBACK, PRIVATE_ADDRESSES, parseAddress, rateLimitKey } from './ip-range-set.ts'
 
 /** Headers with which a proxy says that it passes a request on. */
 export const PROXY_HEADERS = ['x-forwarded-for', 'forwarded', 'x-real-ip', 'via'] as const

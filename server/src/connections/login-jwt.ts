@@ -6,7 +6,7 @@ import type { Log } from '../log/log-line.ts'
 import { isStorableName } from '../store/account.ts'
 import { badOption, loginKeys } from './login-keys.ts'
 import type { JwtProvider, User } from './login-options.ts'
-import { badLogin, subjectOf } from './login-user.ts'
+import { badLogin, subjectOf } from './validate-login-user.ts'
 
 /** The clocks of issuer and server may differ by this much. */
 const TOLERANCE_S = 30

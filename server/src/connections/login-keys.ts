@@ -5,7 +5,7 @@ import { isRecord } from '@tickmesh/shared/internal'
 import { createRemoteJWKSet, customFetch, errors, type JWTVerifyGetKey } from 'jose'
 import type { Log } from '../log/log-line.ts'
 import type { JwtProvider } from './login-options.ts'
-import { providerUnavailable } from './login-user.ts'
+import { providerUnavailable } from './validate-login-user.ts'
 
 const WITH_SECRET = ['HS256', 'HS384', 'HS512']
 const WITH_PAIR = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519']

@@ -2,15 +2,15 @@
 import { decodeJwt } from 'jose'
 import type { Log } from '../log/log-line.ts'
 import { isStorableName } from '../store/account.ts'
-import type { LoginCheck } from '../store/identities.ts'
+import type { LoginCheck } from '../store/account-resolver.ts'
 import { NOTED } from '../store/store-api.ts'
 import { customLoginCheck } from './custom-login.ts'
 import { DEFAULT_LIMITS, type Limits } from './limits.ts'
-import { type ReadIssuers, withKnownIssuers } from './login-issuers.ts'
+import { type ReadIssuers, withKnownIssuers } from './login-issuer-change-check.ts'
 import { jwtCheckOf, spellingsOf } from './login-jwt.ts'
 import { badOption } from './login-keys.ts'
 import type { LoginProvider } from './login-options.ts'
-import { badLogin, fittingClaims } from './login-user.ts'
+import { badLogin, fittingClaims } from './validate-login-user.ts'
 
 type Logins = LoginProvider | readonly LoginProvider[]
 

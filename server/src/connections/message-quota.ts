@@ -1,23 +1,23 @@
 /** What one connection may do with the game's messages: how many may wait, and how fast they are applied. */
 import type { MessageQuota } from '../room/messages/message-inbox.ts'
-import type { AddressLimits } from './address-limits.ts'
 import type { Limits } from './limits.ts'
-import { MessageBuckets } from './token-bucket.ts'
+import type { PerIpLimits } from './per-ip-limits.ts'
+import { MessageTokenBuckets } from './token-bucket.ts'
 
 export class ConnectionMessageQuota implements MessageQuota {
   readonly maxMessages: number
   readonly maxBytes: number
-  private readonly budget: AddressLimits | undefined
-  private readonly pace: MessageBuckets
+  private readonly budget: PerIpLimits | undefined
+  private readonly pace: MessageTokenBuckets
 
-  constructor(limits: Limits, budget: AddressLimits | undefined, nowMs: number) {
+  constructor(limits: Limits, budget: PerIpLimits | undefined, nowMs: number) {
     this.maxMessages = limits.maxWaitingMessages
     this.maxBytes = limits.maxWaitingBytes
     this.budget = budget
     // As many as may wait are applied without a break, so that a level or a drawing arrives soon.
     const { messagesPerSecond, bytesPerSecond } = limits
     const bursts = { messageBurst: this.maxMessages, byteBurst: this.maxBytes }
-    this.pace = new MessageBuckets({ messagesPerSecond, bytesPerSecond, ...bursts }, 1, nowMs)
+    this.pace = new MessageTokenBuckets({ messagesPerSecond, bytesPerSecond, ...bursts }, 1, nowMs)
   }
 
   keep(byteLength: number): boolean {

@@ -66,7 +66,7 @@ export interface MessageRates {
 }
 
 /** Allows a number and a size of messages per second, for one connection or one address. Hot path. */
-export class MessageBuckets {
+export class MessageTokenBuckets {
   private readonly messages: TokenBucket
   private readonly bytes: TokenBucket
 

@@ -2,9 +2,9 @@
 import { NetError } from '@tickmesh/shared'
 import type { SavingGame } from '../features/saves/saved-fields.ts'
 import { isStorableName } from '../store/account.ts'
-import type { ActionRecord } from '../store/audit-log.ts'
+import { RECORD_ENTRIES } from '../store/admin-api.ts'
+import type { AuditLog } from '../store/audit-log.ts'
 import type { Requests } from '../store/database.ts'
-import { RECORD_ENTRIES } from '../store/operator-api.ts'
 import type { Ban } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 
@@ -13,7 +13,7 @@ export interface AccountContext {
   readonly region?: string | undefined
   readonly database: Requests
   readonly timer: TickTimer
-  readonly record: ActionRecord
+  readonly record: AuditLog
   /** A changed character must fit these games. */
   games(): readonly SavingGame[] | Promise<readonly SavingGame[]>
   writeBan(ban: Ban): Promise<unknown>

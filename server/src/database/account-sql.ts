@@ -1,6 +1,6 @@
 /** The SQL of logins and bans, and of an account's export and deletion. */
 import { createHash } from 'node:crypto'
-import { SILENT_MS } from '../features/saves/eviction-timeout.ts'
+import { SILENT_MS } from '../features/saves/save-lock-timeout.ts'
 import { type AccountData, type AccountOperations, type Ban, type EarlierData, NOTED } from '../store/store-api.ts'
 import { evictSilent, SILENCE } from './save-session-sql.ts'
 import { type Transactions, typed } from './transaction.ts'

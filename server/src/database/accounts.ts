@@ -2,10 +2,10 @@
 
 import { NetError } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { subjectOf } from '../connections/address.ts'
+import { subjectOf } from '../connections/ip-range-set.ts'
 import { readStored } from '../features/saves/stored-character.ts'
+import { type AuditLogEntry, type FoundAccount, folded } from '../store/admin-api.ts'
 import type { Requests } from '../store/database.ts'
-import { type AuditLogEntry, type FoundAccount, folded } from '../store/operator-api.ts'
 import { inRegion, splitKey } from '../store/row-key.ts'
 import type { AccountData, Ban, Silence } from '../store/store-api.ts'
 import { type BanOptions, checkedBan } from '../store/stored-bans.ts'

@@ -2,8 +2,8 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { dialStore, existingLocation } from './open-store.ts'
-import { PostgresTables } from './postgres-tables.ts'
-import { copyFile, inFolder, putInPlace, SqliteCopy } from './sqlite-copy.ts'
+import { PostgresBackupTables } from './postgres-backup-tables.ts'
+import { copyFile, inFolder, putInPlace, SqliteBackupFile } from './sqlite-backup-file.ts'
 import { dialOwner } from './sqlite-lock-socket.ts'
 import { failure, isUrl } from './thread-messages.ts'
 
@@ -14,7 +14,7 @@ export async function backUp(given: string, file: string): Promise<void> {
   if (await isOwned(where)) return askOwner(where, file)
   await inFolder(`${file}.${process.pid}.unfinished`, async (folder) => {
     const copy = join(folder, 'backup.db')
-    if (isUrl(where)) await PostgresTables.read(where, (tables) => tables.copyTo(copy))
+    if (isUrl(where)) await PostgresBackupTables.read(where, (tables) => tables.copyTo(copy))
     else await copyUnowned(realpathSync(where), copy)
     putInPlace(copy, file)
   })
@@ -40,7 +40,7 @@ async function copyUnowned(path: string, copy: string): Promise<void> {
   if ((await isOwned(path)) || stamp() !== before)
     throw new Error(`A server has opened ${path} while it was copied. Try again.`)
   // Closing the copy moves its write-ahead log into it.
-  await SqliteCopy.open(copy).then(
+  await SqliteBackupFile.open(copy).then(
     (opened) => opened.close(),
     (error: unknown) => {
       throw new Error(`${path} is damaged, or no database that this Tickmesh can read (${failure(error).problem}).`)

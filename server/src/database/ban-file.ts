@@ -4,9 +4,9 @@ import { Database, type Requests } from '../store/database.ts'
 import type { Store } from '../store/store-api.ts'
 import { StoredBans } from '../store/stored-bans.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { operatorRequests } from './admin-requests.ts'
 import { DEFAULT_DATABASE } from './default-database.ts'
 import { dialStore, openStore } from './open-store.ts'
-import { operatorRequests } from './operator-requests.ts'
 import type { DatabaseOptions } from './server-database.ts'
 
 export interface BanFile {

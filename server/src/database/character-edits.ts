@@ -5,13 +5,13 @@
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { checkOptions, describeField, type NamedField } from '@tickmesh/shared/internal'
-import { type CharacterChange, changeText, differences } from '../features/saves/character-changes.ts'
+import { type CharacterChange, changeText, differences } from '../features/saves/admin-character-edits.ts'
 import { characterKey, nameOf } from '../features/saves/character-data.ts'
 import { CharacterValidator, type Edited } from '../features/saves/character-validator.ts'
-import type { ActionRecord } from '../store/audit-log.ts'
+import type { AuditLog } from '../store/audit-log.ts'
 import type { History } from '../store/store-api.ts'
 import { type AccountContext, checked } from './account-context.ts'
-import { rewriteRows } from './rewrite-rows.ts'
+import { rewriteRows } from './admin-save-edits.ts'
 
 export interface CharacterHistory {
   /** The last save, after the game's migrations. */
@@ -67,7 +67,7 @@ export interface CharacterEdits {
 }
 
 type Parts = Pick<AccountContext, 'database' | 'timer' | 'games' | 'onScores' | 'resumeStored'> & {
-  readonly record: Pick<ActionRecord, 'add'>
+  readonly record: Pick<AuditLog, 'add'>
 }
 
 /** Between saves of this length, ticks may run. */

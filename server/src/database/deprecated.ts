@@ -1,6 +1,6 @@
-/** What `@tickmesh/server/database` exported in b2cfbdd0, and the commands no longer use. */
-import { subjectOf as subjectOfBan } from '../connections/address.ts'
-import { ActionRecord } from '../store/audit-log.ts'
+/** What `@tickmesh/server/database` exported in earlier releases, and the commands no longer use. */
+import { subjectOf as subjectOfBan } from '../connections/ip-range-set.ts'
+import { AuditLog } from '../store/audit-log.ts'
 import type { Database } from '../store/database.ts'
 import { checkedBan as checkBan } from '../store/stored-bans.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
@@ -18,7 +18,7 @@ export function accountsOf(
   timer: TickTimer,
   onDeleted = () => {},
 ): Pick<Accounts, 'export' | 'delete'> {
-  const record = new ActionRecord(
+  const record = new AuditLog(
     () => {},
     () => Math.floor(Math.random() * 2 ** 32),
   )
@@ -28,3 +28,8 @@ export function accountsOf(
     'a program',
   )
 }
+
+export {
+  /** @deprecated Use `AuditLog`. */
+  AuditLog as ActionRecord,
+} from '../store/audit-log.ts'

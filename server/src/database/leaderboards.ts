@@ -1,7 +1,7 @@
 /** The part of `server.accounts` that looks after leaderboards. */
 import { NetError } from '@tickmesh/shared'
 import { checkOptions, MAX_BOARD_ENTRIES } from '@tickmesh/shared/internal'
-import type { Season } from '../store/operator-api.ts'
+import type { Season } from '../store/admin-api.ts'
 import type { BoardEntry } from '../store/store-api.ts'
 import { type AccountContext, checked } from './account-context.ts'
 

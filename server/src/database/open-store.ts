@@ -5,8 +5,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { NetError } from '@tickmesh/shared'
 import { placeOf } from './database-location.ts'
-import { RemoteStore } from './remote-store.ts'
 import { dialOwner, jsonChannel } from './sqlite-lock-socket.ts'
+import { StoreRpcClient } from './store-rpc-client.ts'
 import { failure, isUrl, OPENED, type Opening, type Reply, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
 
 export { placeOf }
@@ -22,10 +22,10 @@ export function openStore(
   given: string,
   opening: Omit<Opening, 'where'>,
   warn: Warn = (message) => process.stderr.write(`Warning: ${message}\n`),
-): Promise<RemoteStore> {
+): Promise<StoreRpcClient> {
   const where = placeOf(given)
   let starts = 0
-  const store = new RemoteStore(async (receive, broken) => {
+  const store = new StoreRpcClient(async (receive, broken) => {
     const thread = startThread({ ...opening, where, endsRuns: opening.endsRuns && starts++ === 0 })
     const ended = new Promise((resolve) => thread.once('exit', resolve))
     await new Promise<void>((resolve, reject) => {
@@ -49,8 +49,8 @@ export function openStore(
 }
 
 /** Reaches a file that another process owns. Throws BAD_STATE. */
-export function dialStore(file: string): Promise<RemoteStore> {
-  const store = new RemoteStore(async (receive, broken) => {
+export function dialStore(file: string): Promise<StoreRpcClient> {
+  const store = new StoreRpcClient(async (receive, broken) => {
     const socket = await dialOwner(file)
     if (socket === undefined) throw new Error('No process owns the file.')
     socket.on('close', () => broken('the process that owns the file has closed it'))
@@ -75,7 +75,7 @@ export function existingLocation(given: string): string {
 }
 
 /** For a command, which must work whether a server runs or not. Creates no file. Throws BAD_STATE. */
-export async function visitStore(given: string): Promise<RemoteStore> {
+export async function visitStore(given: string): Promise<StoreRpcClient> {
   const where = existingLocation(given)
   const open = () => openStore(where, { endsRuns: false })
   return isUrl(where) ? open() : dialStore(where).catch(open)

@@ -1,9 +1,9 @@
 /** The statements with which each server brings PostgreSQL's tables and procedures up to date, in one transaction. */
-import { closeToPublic } from '../cluster/net/tie-breakers/postgres-grants.ts'
-import { BATCHED } from './request-queue.ts'
+import { closeToPublic } from '../cluster/net/tie-breakers/postgres-revoke-public.ts'
+import { BATCHED } from './connection-pool-queue.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import { batchOf, procedureOf, type StoredProcedure } from './stored-procedures.ts'
-import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './tables.ts'
+import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
 
 export const SET_UP_MS = 10_000
 

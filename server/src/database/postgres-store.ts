@@ -4,6 +4,13 @@ import { NetError } from '@tickmesh/shared'
 import { isPermanentError, postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/tie-breakers/postgres-url.ts'
 import type { Given, Operation } from '../store/store-api.ts'
 import {
+  ANSWER_MS,
+  ConnectionPoolQueue,
+  DEFAULT_CONNECTIONS,
+  type Queued,
+  type QueueHost,
+} from './connection-pool-queue.ts'
+import {
   BATCH_PROCEDURE,
   chooseProcedure,
   DENIED_TABLES,
@@ -12,10 +19,9 @@ import {
   SET_UP_MS,
   STORED_PROCEDURES,
 } from './postgres-set-up.ts'
-import { ANSWER_MS, DEFAULT_CONNECTIONS, type Queued, type QueueHost, RequestQueue } from './request-queue.ts'
 import { TRANSACTIONS } from './sql-statements.ts'
 import { batchCallOf, type Call, callOf, type StoredProcedure } from './stored-procedures.ts'
-import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './tables.ts'
+import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './table-schema.ts'
 import {
   type Backend,
   failure,
@@ -88,7 +94,7 @@ export async function examinePostgres(url: string): Promise<{ readonly isUncheck
 
 class PostgresStore implements Backend {
   readonly #postgres: Postgres
-  readonly #queue: RequestQueue
+  readonly #queue: ConnectionPoolQueue
   /** A batch calls the procedures of this release, so the user must be able to use all of them. */
   #canBatch = false
   readonly #warn: Warn | undefined
@@ -111,7 +117,7 @@ class PostgresStore implements Backend {
           done({ ...failure(error), isRefused: error instanceof RequestError && error.state !== '' }),
         ),
     }
-    this.#queue = new RequestQueue(host, connections)
+    this.#queue = new ConnectionPoolQueue(host, connections)
   }
 
   setUp(): Promise<readonly StoredProcedure[]> {

@@ -1,6 +1,6 @@
 /** Compares the copy of a backup with the present database, and repeats in it the erasures, bans and unbans made since. */
 import { hashOf } from './account-sql.ts'
-import type { SqliteCopy } from './sqlite-copy.ts'
+import type { SqliteBackupFile } from './sqlite-backup-file.ts'
 import { failure } from './thread-messages.ts'
 
 export interface Reapplied {
@@ -16,7 +16,7 @@ export interface Reapplied {
 }
 
 /** `present` is the path of a closed copy. If a part of it is damaged, the other parts still count. */
-export function reapplyBansAndErasures(backup: SqliteCopy, present: string): Reapplied {
+export function reapplyBansAndErasures(backup: SqliteBackupFile, present: string): Reapplied {
   const { store } = backup
   const carried: Reapplied = { erased: 0, bans: 0, missing: 0, isForeign: false }
   const count = (from: string) => Number(store.query(`SELECT COUNT(*) AS count FROM ${from}`)[0]?.count)
@@ -58,7 +58,7 @@ export function reapplyBansAndErasures(backup: SqliteCopy, present: string): Rea
  * Erases the accounts that were erased after the backup. An account that was erased before the backup, and has come
  * back, stays.
  */
-function erase(backup: SqliteCopy): number {
+function erase(backup: SqliteBackupFile): number {
   const { store, tables } = backup
   const hashes = newer(backup, 'erased', 'present', 'main')
   const before = hashes.size
@@ -79,7 +79,7 @@ function erase(backup: SqliteCopy): number {
  * For each subject, the newer decision counts. Earlier releases noted no decisions. Then a ban of the present database
  * counts. If that database `isComplete`, a ban that it lacks counts as lifted.
  */
-function ban(backup: SqliteCopy, isComplete: boolean): number {
+function ban(backup: SqliteBackupFile, isComplete: boolean): number {
   const { store } = backup
   const [ofPresent, ofBackup] = [newer(backup, 'ban', 'present', 'main'), newer(backup, 'ban', 'main', 'present')]
   const subjectsOf = (sql: string) =>
@@ -94,7 +94,7 @@ function ban(backup: SqliteCopy, isComplete: boolean): number {
 }
 
 /** The hashes about which one database has a newer decision than the other. */
-function newer({ store }: SqliteCopy, kind: 'erased' | 'ban', one: string, other: string): Set<unknown> {
+function newer({ store }: SqliteBackupFile, kind: 'erased' | 'ban', one: string, other: string): Set<unknown> {
   const sql = `SELECT hash FROM ${one}.tickmesh_decisions AS one LEFT JOIN ${other}.tickmesh_decisions AS other USING (kind, hash)
                WHERE kind = ? AND one.at_ms > COALESCE(other.at_ms, 0)`
   return new Set(store.query(sql, [kind]).map(({ hash }) => hash))

@@ -5,8 +5,8 @@ import { dirname, join, resolve } from 'node:path'
 import { compareTables } from './copy-tables.ts'
 import { databaseName } from './database-location.ts'
 import { DEFAULT_DATABASE } from './default-database.ts'
-import { PostgresTables } from './postgres-tables.ts'
-import { copyFile, putInPlace, runAlone, SqliteCopy } from './sqlite-copy.ts'
+import { PostgresBackupTables } from './postgres-backup-tables.ts'
+import { copyFile, putInPlace, runAlone, SqliteBackupFile } from './sqlite-backup-file.ts'
 import { ownFile } from './sqlite-lock-socket.ts'
 import { isUrl } from './thread-messages.ts'
 
@@ -15,14 +15,14 @@ export interface Target {
   readonly prefix: string
   /** Writes what the database has now into an SQLite file. */
   copyTo(path: string): Promise<void>
-  replaceBy(copy: SqliteCopy): Promise<void>
+  replaceBy(copy: SqliteBackupFile): Promise<void>
 }
 
 export async function withTarget<Result>(where: string, work: (target: Target) => Promise<Result>): Promise<Result> {
   if (isUrl(where)) {
     const name = `postgres-${createHash('sha256').update(databaseName(where)).digest('hex').slice(0, 6)}`
     const prefix = resolve(dirname(DEFAULT_DATABASE), name)
-    return PostgresTables.lock(where, (tables) =>
+    return PostgresBackupTables.lock(where, (tables) =>
       work({ prefix, copyTo: (path) => tables.copyTo(path), replaceBy: (copy) => tables.replaceBy(copy) }),
     )
   }
@@ -49,13 +49,13 @@ export async function whileOwned<Result>(file: string, work: () => Promise<Resul
   return work().finally(release)
 }
 
-async function replaceFile(path: string, copy: SqliteCopy): Promise<void> {
+async function replaceFile(path: string, copy: SqliteBackupFile): Promise<void> {
   const next = join(dirname(copy.path), 'next.db')
   writeFileSync(next, '', { mode: 0o600 })
   // Unlike the copy, the new file has no bytes of erased accounts. So it needs no wipe, which `user_version` would ask for.
   copy.store.query('PRAGMA user_version = 0')
   copy.store.query('VACUUM INTO ?', [next])
-  const written = await SqliteCopy.open(next)
+  const written = await SqliteBackupFile.open(next)
   await compareTables(copy.tables, copy, written).finally(() => written.close())
   const { uid, gid } = statSync(path)
   if (process.getuid?.() === 0) chownSync(next, uid, gid)

@@ -7,10 +7,10 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isOwned } from './back-up.ts'
-import { FORGET_HANDOVERS } from './handover-sql.ts'
+import { FORGET_HANDOVERS } from './deploy-handover-sql.ts'
 import { type Reapplied, reapplyBansAndErasures } from './reapply-bans-and-erasures.ts'
 import { type Target, whileOwned, withTarget } from './restore-target.ts'
-import { copyFile, inFolder, putInPlace, SqliteCopy } from './sqlite-copy.ts'
+import { copyFile, inFolder, putInPlace, SqliteBackupFile } from './sqlite-backup-file.ts'
 import { failure } from './thread-messages.ts'
 
 /** Which data a restore may replace: none, that of the backup's own game, or any. */
@@ -45,11 +45,11 @@ export async function restore(file: string, where: string, replaces: Replaces): 
   return work()
 }
 
-async function checkedCopy(file: string, path: string): Promise<SqliteCopy> {
+async function checkedCopy(file: string, path: string): Promise<SqliteBackupFile> {
   await copyFile(file, path)
-  let copy: SqliteCopy | undefined
+  let copy: SqliteBackupFile | undefined
   try {
-    copy = await SqliteCopy.open(path)
+    copy = await SqliteBackupFile.open(path)
     await copy.check()
     return copy
   } catch (error) {
@@ -62,7 +62,7 @@ async function checkedCopy(file: string, path: string): Promise<SqliteCopy> {
   }
 }
 
-async function replace(target: Target, copy: SqliteCopy, present: string, replaces: Replaces): Promise<Restored> {
+async function replace(target: Target, copy: SqliteBackupFile, present: string, replaces: Replaces): Promise<Restored> {
   // The database refuses each save of a run that it lacks. So no journal and no surviving server can write its old state.
   copy.store.query('DELETE FROM tickmesh_runs')
   await target.copyTo(present)
@@ -92,11 +92,11 @@ async function replace(target: Target, copy: SqliteCopy, present: string, replac
 }
 
 /** Returns undefined if the present database is empty. */
-async function carryFrom(path: string, backup: SqliteCopy): Promise<Reapplied | undefined> {
+async function carryFrom(path: string, backup: SqliteBackupFile): Promise<Reapplied | undefined> {
   if (statSync(path).size === 0) return undefined
-  let present: SqliteCopy | undefined
+  let present: SqliteBackupFile | undefined
   try {
-    present = await SqliteCopy.open(path)
+    present = await SqliteBackupFile.open(path)
     const { store } = present
     const filled = store.query(
       `SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT IN ('tickmesh_meta', 'tickmesh_runs')`,

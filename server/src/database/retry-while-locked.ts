@@ -1,6 +1,6 @@
 /** Repeats an operator's request until rooms have released its rows, or have proved dead. */
 
-import { DatabaseClock, SILENT_MS } from '../features/saves/eviction-timeout.ts'
+import { DatabaseClock, SILENT_MS } from '../features/saves/save-lock-timeout.ts'
 import type { Requests } from '../store/database.ts'
 import type { Silence } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'

@@ -1,19 +1,19 @@
 /** All that a server has only with a database. `serve` loads this file when it needs a database. */
 import { NetError } from '@tickmesh/shared'
-import type { ReadIssuers } from '../connections/login-issuers.ts'
+import type { ReadIssuers } from '../connections/login-issuer-change-check.ts'
 import { Saves, type SavesOptions } from '../features/saves/saves.ts'
 import { roomsOfAccount } from '../host/list-rooms.ts'
-import type { RoomKeeper } from '../host/restart-api.ts'
+import type { RoomKeeper } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
-import { type ActionRecord, SERVER_CODE } from '../store/audit-log.ts'
+import { type AuditLog, SERVER_CODE } from '../store/audit-log.ts'
 import { Database } from '../store/database.ts'
 import { operatorsInMemory } from '../store/memory-admin-operations.ts'
 import { MemoryStore } from '../store/memory-store.ts'
 import type { Store } from '../store/store-api.ts'
 import { type Accounts, accountsFor } from './accounts.ts'
+import { operatorRequests } from './admin-requests.ts'
 import { databaseName, type PlaceOptions, serverDatabaseLocation } from './database-location.ts'
 import { dialStore, openStore } from './open-store.ts'
-import { operatorRequests } from './operator-requests.ts'
 import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
 
 export interface DatabaseOptions extends PlaceOptions {
@@ -30,7 +30,7 @@ export interface ServerDatabase {
   /** Only with PostgreSQL, which other servers can reach, too. */
   readonly shared: Store | undefined
   /** Call this once. From then on, the record is kept in this database. */
-  openAccounts(host: Pick<RoomHost, 'bans' | 'runner'>, record: ActionRecord, keeper?: RoomKeeper): Accounts
+  openAccounts(host: Pick<RoomHost, 'bans' | 'runner'>, record: AuditLog, keeper?: RoomKeeper): Accounts
   readonly issuers: ReadIssuers
   /** Call this after the last saves. */
   close(): Promise<void>

@@ -2,7 +2,7 @@
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import type { Sqlite, SqliteStatement } from './sqlite-driver.ts'
-import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './tables.ts'
+import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
 import { failure } from './thread-messages.ts'
 import { type Found, PARAMETER, type Row, type Statements, type Value, valuesOf } from './transaction.ts'
 

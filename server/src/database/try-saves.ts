@@ -4,16 +4,16 @@
  */
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { nameOf } from '../features/saves/character-data.ts'
-import { dryRunCharacter } from '../features/saves/character-dry-run.ts'
+import { dryRunCharacter } from '../features/saves/character-load-dry-run.ts'
 import { readStored } from '../features/saves/stored-character.ts'
-import { dryRunWorld } from '../features/saves/world-dry-run.ts'
-import { isPersistent, type UntypedRules } from '../room/api/rules.ts'
+import { dryRunWorld } from '../features/saves/world-load-dry-run.ts'
+import { isPersistent, type UntypedRules } from '../room/api/check-rules.ts'
 import { isPlayerKey, playerKey, worldKey } from '../store/row-key.ts'
 import type { Content } from '../store/store-api.ts'
-import type { StoredRow } from './saved-rows.ts'
+import type { StoredRow } from './read-all-saves.ts'
 
 export { allowsUpgrade } from '../room/backup/upgrade-room.ts'
-export { savedRows } from './saved-rows.ts'
+export { savedRows } from './read-all-saves.ts'
 export type { UntypedRules }
 
 export interface TriedGame {

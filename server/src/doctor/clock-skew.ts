@@ -1,7 +1,7 @@
 /** Compares this machine's clock with those of others, by the `Date` headers of their answers. */
 import { TOLERANCE_S } from '../connections/tickets.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
-import type { HttpAnswer } from './network.ts'
+import type { HttpAnswer } from './network-queries.ts'
 
 export interface ClockReading {
   /** Who answered. */

@@ -11,20 +11,27 @@ import {
 } from '../cluster/net/cluster-options.ts'
 import { ClusterPort } from '../cluster/net/cluster-port.ts'
 import { Keyring } from '../cluster/net/keyring.ts'
-import { AddressSet, parseAddress } from '../connections/address.ts'
+import { IpRangeSet, parseAddress } from '../connections/ip-range-set.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
 import { type ClockReading, clockIn } from './clock-skew.ts'
-import { checkClusterPlan } from './cluster-plan.ts'
+import { checkClusterPlan } from './cluster-redundancy.ts'
 import { type Finding, type Findings, problem, problemOf, warning } from './finding.ts'
-import { localHost, NETWORK, type Network } from './network.ts'
-import { checkSeed, type ProbedSeed, type ProbedShard, probeSeed, type SeedAnswer, SeedPings } from './seed-nodes.ts'
+import { localHost, NETWORK, type Network } from './network-queries.ts'
+import {
+  checkSeed,
+  type ProbedSeed,
+  type ProbedShard,
+  probeSeed,
+  type SeedAnswer,
+  SeedNodePinger,
+} from './seed-nodes.ts'
 import { checkDistance, checkZones } from './shard-placement.ts'
 import { checkTieBreaker } from './tie-breaker.ts'
 import { atPath } from './url-diagnosis.ts'
 
 const CANNOT_START = 'The shard does not start, so players cannot join it.'
 const MAX_SEEDS = 16
-const PRIVATE = new AddressSet(['private', 'linklocal'])
+const PRIVATE = new IpRangeSet(['private', 'linklocal'])
 
 /**
  * `isRunning`: the shard runs already, and has its port. Returns whether any address in `--join` is on another machine.
@@ -36,7 +43,7 @@ export async function* checkCluster(
   clocks: ClockReading[],
   network: Network = NETWORK,
 ): Findings<boolean> {
-  const pings = new SeedPings()
+  const pings = new SeedNodePinger()
   let opened: ClusterPort | undefined
   try {
     const checked = checkClusterOptions(options)
@@ -143,7 +150,7 @@ async function* findSeeds(
 async function seeSeed(
   address: ClusterAddress,
   port: ClusterPort,
-  pings: SeedPings,
+  pings: SeedNodePinger,
   keyring: Keyring,
 ): Promise<ProbedSeed> {
   const [tcp, udp] = await Promise.all([probeSeed(address, keyring), pings.ping(port, address)])

@@ -1,16 +1,16 @@
 /** Checks that the server trusts its proxies, and only them, and that they do not show its metrics to everybody. */
 import {
-  AddressSet,
   rateLimitKey as countedOf,
+  IpRangeSet,
   LOOPBACK,
   PRIVATE_ADDRESSES,
   parseAddress,
   withoutPort,
-} from '../connections/address.ts'
-import type { OpsOptions } from '../operations/operations.ts'
+} from '../connections/ip-range-set.ts'
+import type { OpsOptions } from '../operations/health-and-metrics.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
-import type { HttpAnswer } from './network.ts'
-import type { ReceivedProbe } from './probe-route.ts'
+import type { HttpAnswer } from './network-queries.ts'
+import type { ReceivedProbe } from './request-echo-route.ts'
 
 /** Addresses that only have in common that they are on the Internet. */
 const ANYWHERE = [
@@ -58,7 +58,7 @@ export function checkProxyTrust(
 
 /** `isDirect`: undefined if it is not known whether players come without a proxy. */
 export function checkTrustedRanges(trusted: readonly string[], isDirect: boolean | undefined): Finding | undefined {
-  const set = new AddressSet(trusted)
+  const set = new IpRangeSet(trusted)
   const hasAll = ANYWHERE.some((addresses) => addresses.every((address) => set.has(parseAddress(address) ?? [])))
   if (!hasAll) return undefined
   const message = `--trusted-proxies ${trusted.join(',')} lets everybody on the Internet say who they are.`

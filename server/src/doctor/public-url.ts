@@ -1,13 +1,13 @@
 /** Checks that the public URL leads back to this server, as players need it. */
 
 import { messageOf } from '@tickmesh/shared/internal'
-import { PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
+import { PRIVATE_ADDRESSES, parseAddress } from '../connections/ip-range-set.ts'
 import { publicUrl } from '../shard/public-url.ts'
 import { checkCertificate } from './certificate.ts'
 import type { ClockReading } from './clock-skew.ts'
 import { type Finding, type Findings, problem, problemOf, warning } from './finding.ts'
-import { NETWORK, type Network } from './network.ts'
-import type { ReceivedProbe } from './probe-route.ts'
+import { NETWORK, type Network } from './network-queries.ts'
+import type { ReceivedProbe } from './request-echo-route.ts'
 import { atPath, checkUpgrade, NOBODY, type PublicServer, REACHABLE } from './url-diagnosis.ts'
 import { probeBy, sendProbe } from './url-probes.ts'
 

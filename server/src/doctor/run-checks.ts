@@ -3,14 +3,14 @@
  * to its public URL, to the shards that `--join` names, to the store of `--authority`, and to the database.
  */
 
-import { checkRuntime } from '../platform/runtime.ts'
+import { checkRuntime } from '../platform/detect-js-runtime.ts'
 import type { SecretFile } from '../settings/read-settings.ts'
 import type { InnerOptions, ServeOptions } from '../settings/serve-options.ts'
 import { type ClockReading, checkClock } from './clock-skew.ts'
 import { checkCluster } from './cluster.ts'
 import { checkDatabase } from './database.ts'
-import { checkFiles } from './files.ts'
 import type { Finding, Findings } from './finding.ts'
+import { checkFiles } from './folders-and-secrets.ts'
 import { checkMachine } from './machine.ts'
 import { checkPlayerPort } from './player-port.ts'
 import { inspectWebRtc } from './webrtc.ts'

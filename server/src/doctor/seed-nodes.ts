@@ -51,7 +51,7 @@ const PINGS = 5
 const NOTHING = new Uint8Array(0)
 
 /** Sends pings from the shard's own port. */
-export class SeedPings {
+export class SeedNodePinger {
   readonly #packets = new PacketCodec()
   readonly #answered = new Map<number, () => void>()
 

@@ -11,10 +11,10 @@ import { ConsoleAuth } from '../operations/dashboard/console-auth.ts'
 import { healthRoute } from '../operations/health-route.ts'
 import { metricsRoute } from '../operations/metrics-route.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
-import { guardedHandler } from '../transport/guarded-handler.ts'
+import { guardedHandler } from '../transport/catch-http-errors.ts'
 import { checkRtcOptions } from '../transport/rtc-options.ts'
 import { listenWs } from '../transport/ws-listener.ts'
-import { ProbeRoute } from './probe-route.ts'
+import { RequestEchoRoute } from './request-echo-route.ts'
 import type { PublicServer } from './url-diagnosis.ts'
 
 export interface StubServer extends PublicServer {
@@ -38,7 +38,7 @@ export async function startStubServer(options: ServeOptions, ownPage: string | u
     freesThisMachine: !limitsAddresses(options.limits),
   })
   const token = typeof ops?.metrics === 'object' ? ops.metrics.token : undefined
-  const visits = new ProbeRoute(path, options)
+  const visits = new RequestEchoRoute(path, options)
   const metrics = metricsRoute(async () => 'tickmesh_doctor 1\n', token)
   // Proxies send nothing to a server that is not ready.
   const calm = { playedRooms: 0, overloadedRooms: 0, lostShare: 0, emptyLostShare: 0, stalls: 0 }

@@ -1,5 +1,5 @@
 /** Checks whether the store of `--authority` answers. It only reads, so a running cluster is not disturbed. */
-import { AUTHORITY_TIMEOUT_MS } from '../cluster/membership/authority.ts'
+import { AUTHORITY_TIMEOUT_MS } from '../cluster/membership/tie-breaker-api.ts'
 import { openAuthority } from '../cluster/net/tie-breakers/open-authority.ts'
 import type { Authority } from '../cluster/net/tie-breakers/store-api.ts'
 import { type Finding, ok, problemOf } from './finding.ts'

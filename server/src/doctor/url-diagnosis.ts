@@ -1,7 +1,7 @@
 /** Explains what answers at the public URL if that is not this server, or if no WebSocket opens at that URL. */
 import { type Finding, ok, problem, warning } from './finding.ts'
-import type { HttpAnswer, HttpClient } from './network.ts'
-import type { ReceivedProbe } from './probe-route.ts'
+import type { HttpAnswer, HttpClient } from './network-queries.ts'
+import type { ReceivedProbe } from './request-echo-route.ts'
 
 /** The server to which a public URL should lead. */
 export interface PublicServer {

@@ -8,8 +8,8 @@ import { randomBytes } from 'node:crypto'
 import { messageOf, parseJson } from '@tickmesh/shared/internal'
 import { type ClockReading, clockIn } from './clock-skew.ts'
 import { type Finding, problem, warning } from './finding.ts'
-import type { HttpAnswer, HttpClient, Network } from './network.ts'
-import type { ProbeResponse, ReceivedProbe } from './probe-route.ts'
+import type { HttpAnswer, HttpClient, Network } from './network-queries.ts'
+import type { ProbeResponse, ReceivedProbe } from './request-echo-route.ts'
 import { atPath, isProxyWithoutServer, leadsElsewhere, notTickmesh, type PublicServer } from './url-diagnosis.ts'
 
 /** HAProxy and Caddy check a server's health every 2 s, as docs/operations/proxies.md has it. nginx waits 10 s after an error. */

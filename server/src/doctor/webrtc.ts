@@ -1,6 +1,6 @@
 /** Checks whether players can connect by WebRTC, if that is on. */
 import { messageOf } from '@tickmesh/shared/internal'
-import { PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
+import { PRIVATE_ADDRESSES, parseAddress } from '../connections/ip-range-set.ts'
 import { addCommand } from '../platform/package-manager.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { unusedTurn } from '../transport/rtc-ice-servers.ts'

@@ -1,7 +1,7 @@
 /** A room as the host runs it: the core, with the features that its game and its server use. */
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame } from '@tickmesh/shared/internal'
-import type { UntypedRules } from '../room/api/rules.ts'
+import type { UntypedRules } from '../room/api/check-rules.ts'
 import type { GameCodecs } from '../room/connection/game-codecs.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import { CoreRoom } from '../room/room.ts'
@@ -11,7 +11,7 @@ import type { RankedMatch } from './ranked/ranked-match.ts'
 import { JournalRecorder, type Recording } from './recording/journal-recorder.ts'
 import type { RoomSaves } from './saves/room-saves.ts'
 import type { Saves } from './saves/saves.ts'
-import { Spectating } from './spectators/spectating.ts'
+import { SpectatorFeature } from './spectators/spectator-feature.ts'
 import { SpectatorFeed } from './spectators/spectator-feed.ts'
 import type { SpectatorLimits } from './spectators/spectator-limits.ts'
 import { KillCams } from './watch/kill-cams.ts'
@@ -50,7 +50,7 @@ export class ServerRoom extends CoreRoom {
     const { spectators } = options
     const feed = spectators && new SpectatorFeed(match.sim, tools, news, options, spectators, onPlainType)
     const parts = { ...this.core, rules, seats: this.seats, output, feed, handle, options, dismiss }
-    features.add(feed && new Spectating(feed, this.core))
+    features.add(feed && new SpectatorFeature(feed, this.core))
     const watches = features.add(kept.add(game.watch && new KillCams(this.core, tools, interest)))
     const saves = features.add(kept.add(options.saves?.forRoom(parts)))
     features.add(saves?.characters)

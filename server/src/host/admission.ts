@@ -7,9 +7,9 @@ import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
 import { versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
-import { type AddressLimits, SeatClaim } from '../connections/address-limits.ts'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { Limits } from '../connections/limits.ts'
+import { DisconnectedPlayerIpSlot, type PerIpLimits } from '../connections/per-ip-limits.ts'
 import type { Ticket, Tickets, TicketsOptions } from '../connections/tickets.ts'
 import { UsedTickets } from '../connections/used-tickets.ts'
 import type { ServerRoom } from '../features/server-room.ts'
@@ -17,19 +17,20 @@ import type { SpectatorFeed } from '../features/spectators/spectator-feed.ts'
 import { checkDelay, type SpectatorLimits } from '../features/spectators/spectator-limits.ts'
 import type { Log } from '../log/log-line.ts'
 import { creationOptions } from '../room/api/creation-options.ts'
-import { LevelUpload } from '../room/connection/level-upload.ts'
+import { LevelSender } from '../room/connection/level-sender.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
-import type { Participant } from '../room/seats/participant.ts'
-import { PlayerParticipant } from '../room/seats/player-participant.ts'
-import type { TokenMaker } from '../room/seats/player-sessions-state.ts'
+import type { Participant } from '../room/seats/connection-handler-api.ts'
+import { PlayerMessageHandler } from '../room/seats/player-message-handler.ts'
+import type { TokenMaker } from '../room/seats/replicated-player-sessions.ts'
 import { noSeat } from '../room/seats/seat-allocator.ts'
 import { switchTransport } from '../room/seats/switch-transport.ts'
 import type { Bans } from './bans.ts'
 import { awaitedBots, takeSeatOfBot } from './bot-seats.ts'
+import { ClientAuthenticator } from './client-authenticator.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
+import type { HibernatedRooms } from './hibernated-rooms.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
 import { refuseOtherGame } from './hosted-games.ts'
-import { IdentityCheck } from './identity-check.ts'
 import type { JoinQueue } from './join-queue.ts'
 import { PendingAuthChecks } from './pending-auth-checks.ts'
 import type { PreMigrationConnection, PreMigrationConnections } from './pre-migration-connections.ts'
@@ -37,9 +38,8 @@ import { ResumeTokens, refuseDuplicateReconnect } from './resume-tokens.ts'
 import { isHere, mayCreate, RoomRouting } from './room-routing.ts'
 import type { RoomRunner } from './room-runner.ts'
 import { SeatReservations } from './seat-reservations.ts'
-import type { SleepingRooms } from './sleeping-rooms.ts'
 import { isInBurst, TransportSwitchDelay } from './transport-switch-delay.ts'
-import { withPass } from './travel-reservations.ts'
+import { withPass } from './travel-seat-reservations.ts'
 
 /** What admission uses of the rooms of this process. */
 type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'unfinished' | 'formerFeeds'>
@@ -47,7 +47,7 @@ type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'l
 /** The options of the host, with defaults, and with checked limits for spectators. */
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
   readonly wallMs: () => number
-  readonly sleeping: SleepingRooms
+  readonly sleeping: HibernatedRooms
   readonly early: PreMigrationConnections
   readonly joinQueue: JoinQueue
   readonly bans: Bans
@@ -76,7 +76,7 @@ export class Admission {
   private readonly usedTickets = new UsedTickets(MAX_USED_TICKETS)
   /** Finds the shard that runs a room. Undefined on a server that is not part of a cluster. */
   private readonly routing: RoomRouting | undefined
-  private readonly who: IdentityCheck
+  private readonly who: ClientAuthenticator
 
   constructor(runner: Rooms, limits: Limits, options: AdmissionOptions) {
     this.runner = runner
@@ -85,7 +85,7 @@ export class Admission {
     this.resumeTokens = new ResumeTokens(options.entropy)
     this.bans = options.bans
     this.joinQueue = options.joinQueue
-    this.who = new IdentityCheck(this.bans, limits, options)
+    this.who = new ClientAuthenticator(this.bans, limits, options)
     const { tickets, wallMs, directory, lobby } = options
     if (directory !== undefined)
       this.routing = new RoomRouting(directory, (...asked) => this.identify(...asked), lobby !== undefined)
@@ -102,7 +102,7 @@ export class Admission {
     hello: HelloMessage,
     address: string,
     signal: () => AbortSignal,
-    budget?: AddressLimits,
+    budget?: PerIpLimits,
   ): AdmissionGrant | Promise<AdmissionGrant> {
     const { routing } = this
     this.bans.refuse(address)
@@ -214,7 +214,7 @@ export class Admission {
 
   /** Many clients can get their turn at once, so the limit applies here again. */
   private runIdentityCheck(
-    ...[shown, request, signal, ticket]: Parameters<IdentityCheck['run']>
+    ...[shown, request, signal, ticket]: Parameters<ClientAuthenticator['run']>
   ): Promise<AdmissionGrant> {
     this.refuseIfBusy(this.identityChecks.count)
     return this.identityChecks.follow(signal, this.who.run(shown, request, signal, ticket))
@@ -254,7 +254,7 @@ export class Admission {
   }
 
   /** Lets a client into its room, as a new player, a returning player or a spectator, or throws a NetError. */
-  admit(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: AddressLimits): Participant {
+  admit(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: PerIpLimits): Participant {
     const former = this.runner.formerFeeds.find(hello)
     if (former !== undefined) return this.addSpectator(former, link, hello, grant)
     this.runner.refuseIfStopping(hello.resume === undefined)
@@ -276,7 +276,7 @@ export class Admission {
     secret: string,
     link: Link,
     grant: AdmissionGrant,
-    budget?: AddressLimits,
+    budget?: PerIpLimits,
   ): Participant {
     this.resumeTokens.refuseIfBarred(secret, this.options.timer.nowMs())
     if (!this.resumeTokens.knowsPlayerOf(secret)) {
@@ -310,11 +310,11 @@ export class Admission {
       })
       throw error
     }
-    return new PlayerParticipant(room.parts, player, room.id, isInAdvance)
+    return new PlayerMessageHandler(room.parts, player, room.id, isInAdvance)
   }
 
   /** Gives a new player a seat, or lets a spectator in. With a ticket, no limits of its address (`budget`) apply. */
-  private place(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: AddressLimits): Participant {
+  private place(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: PerIpLimits): Participant {
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
     refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
     this.runner.roomNamed(id)?.lifecycle.pause?.refuseNewcomer()
@@ -332,12 +332,12 @@ export class Admission {
     if (awaited !== undefined) {
       awaited.connection.client = this.capabilitiesOf(hello, room.match.game)
       room.seats.resume(awaited, link)
-      return new PlayerParticipant(room.parts, awaited, room.id, false)
+      return new PlayerMessageHandler(room.parts, awaited, room.id, false)
     }
     room.ranked?.admit(grant.identity)
     const characters = isBot ? undefined : room.saves?.characters
     characters?.checkAccount(grant.identity)
-    const claim = new SeatClaim(budget)
+    const claim = new DisconnectedPlayerIpSlot(budget)
     const newcomer = this.newcomer(hello.options, grant, claim)
     const { seats } = room
     let player = seats.admit(link, newcomer)
@@ -354,7 +354,7 @@ export class Admission {
     }
     player.connection.client = this.capabilitiesOf(hello, room.match.game)
     this.resumeTokens.placed(player.id, { room, player, claim })
-    return new PlayerParticipant(room.parts, player, room.id, false)
+    return new PlayerMessageHandler(room.parts, player, room.id, false)
   }
 
   private capabilitiesOf(hello: HelloMessage, game: CompiledGame) {
@@ -375,7 +375,7 @@ export class Admission {
       maySwitch: hello.maySwitch === true,
       lacksWebRtc: this.options.lacksWebRtc === true,
       batchTicks: 1,
-      level: game.level && new LevelUpload(hello.level),
+      level: game.level && new LevelSender(hello.level),
     }
   }
 
@@ -392,7 +392,7 @@ export class Admission {
     return new NetError('NOT_READY', problem, 'It may have ended or moved. Try again in a second.')
   }
 
-  private open(id: string, hello: HelloMessage, budget: AddressLimits | undefined): ServerRoom {
+  private open(id: string, hello: HelloMessage, budget: PerIpLimits | undefined): ServerRoom {
     const refund = this.countRoom(budget)
     const created = this.options.lobby === undefined ? undefined : creationOptions(hello.created)
     try {
@@ -405,7 +405,7 @@ export class Admission {
   }
 
   /** Counts a new room of an address, or throws if it has too many. Returns a function that takes this back. */
-  private countRoom(budget: AddressLimits | undefined): () => void {
+  private countRoom(budget: PerIpLimits | undefined): () => void {
     refuseIfTooMany(budget)
     budget?.takeRoom(this.options.timer.nowMs())
     return () => budget?.returnRoom()
@@ -414,7 +414,7 @@ export class Admission {
   private newcomer(
     options: unknown,
     { identity, ticket, isBot = false, botIndex }: AdmissionGrant,
-    claim: SeatClaim,
+    claim: DisconnectedPlayerIpSlot,
   ): Newcomer {
     const id = this.playerId()
     const onGone = (hadSat: boolean): void => {
@@ -437,7 +437,7 @@ export class Admission {
       }
       const nowMs = this.options.wallMs()
       if (ticketId !== undefined) this.usedTickets.remember(ticketId, nowMs + MAX_TICKET_MS, nowMs)
-      const claim = new SeatClaim(undefined)
+      const claim = new DisconnectedPlayerIpSlot(undefined)
       const pass = this.resumeTokens.passFor(id, claim, () => {}, secrets)
       this.resumeTokens.placed(id, {
         room,
@@ -488,7 +488,7 @@ export class Admission {
   }
 }
 
-function refuseIfTooMany(budget: AddressLimits | undefined): void {
+function refuseIfTooMany(budget: PerIpLimits | undefined): void {
   if (budget?.maySit !== false) return
   throw new NetError(
     'TOO_MANY_CONNECTIONS',

@@ -3,7 +3,7 @@
  * the lobby's, which lasts while the cluster runs, and the database's.
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { subjectOf } from '../connections/address.ts'
+import { subjectOf } from '../connections/ip-range-set.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { ActiveBan, StoredBans } from '../store/stored-bans.ts'
 import type { HostOptions } from './host-options.ts'

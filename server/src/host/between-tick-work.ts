@@ -1,5 +1,5 @@
 /** What the transports do in the gaps between a host's ticks. */
-import { BackgroundWork } from '../connections/background-work.ts'
+import { BetweenTickWorkQueue } from '../connections/between-tick-work-queue.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { RoomRunner } from './room-runner.ts'
 
@@ -9,8 +9,8 @@ export function betweenTickWorkOf(runner: Pick<RoomRunner, 'loop'>, timer: TickT
   const forPages = { gapMs: 1.5, patienceMs: 20, maxPerAddress: 256, maxWaiting: 512 }
   return {
     /** Runs slow work that clients cause, such as creating WebRTC peers. */
-    chores: new BackgroundWork(timer, nextTickMs),
+    chores: new BetweenTickWorkQueue(timer, nextTickMs),
     /** Answers plain HTTP requests. They are shorter and more frequent than `chores`. */
-    pages: new BackgroundWork(timer, nextTickMs, forPages),
+    pages: new BetweenTickWorkQueue(timer, nextTickMs, forPages),
   }
 }

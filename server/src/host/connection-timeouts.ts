@@ -4,7 +4,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
-import { CheckTimeout } from '../connections/authentication.ts'
+import { AuthTimeout } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import { Heartbeats } from '../room/connection/heartbeats.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
@@ -99,6 +99,6 @@ function endHandshake(phase: Phase, limitMs: number): CloseReason {
   const code = 'HANDSHAKE_TIMEOUT'
   if (phase.name !== 'checked')
     return { code, message: `the server received no hello within ${limitMs} ms. Connect again.` }
-  phase.abort.abort(new CheckTimeout(limitMs))
+  phase.abort.abort(new AuthTimeout(limitMs))
   return { code, message: `the server could not let you in within ${limitMs} ms. Try again.` }
 }

@@ -6,7 +6,7 @@
 import type { CloseReason, NetErrorCode, Shape } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
-import type { BackgroundWork } from '../connections/background-work.ts'
+import type { BetweenTickWorkQueue } from '../connections/between-tick-work-queue.ts'
 import type { ProxiedFrom, ProxyConnection, RemoteRoom } from '../connections/room-directory.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
@@ -66,8 +66,8 @@ function withOldNames(room: ServerRoom): OldRoom {
 
 /** The members with a `@deprecated` note are for programs of earlier releases. */
 export class RoomHost<S extends Shape = Shape> extends CurrentRoomHost<S> {
-  readonly chores: BackgroundWork
-  readonly pages: BackgroundWork
+  readonly chores: BetweenTickWorkQueue
+  readonly pages: BetweenTickWorkQueue
 
   constructor(...[game, rules, options]: ConstructorParameters<typeof CurrentRoomHost<S>>) {
     super(game, rules, options)

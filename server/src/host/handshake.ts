@@ -10,7 +10,7 @@ import {
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { RemoteRoom } from '../connections/room-directory.ts'
 import { sendEnd, travelReason } from '../room/connection/player-connection.ts'
-import type { Participant } from '../room/seats/participant.ts'
+import type { Participant } from '../room/seats/connection-handler-api.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
 import type { HostedGame } from './hosted-games.ts'
 import { ServerBusyError } from './join-queue.ts'

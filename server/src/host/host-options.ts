@@ -11,15 +11,15 @@ import type { Saves } from '../features/saves/saves.ts'
 import { type SpectatorLimits, spectatorLimits } from '../features/spectators/spectator-limits.ts'
 import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
-import type { Caller } from '../room/api/late-call-guard.ts'
+import type { Caller } from '../room/api/departed-player-guard.ts'
 import type { StandbyBackup } from '../room/backup/standby-backup.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
-import type { LoginCheck } from '../store/identities.ts'
+import type { LoginCheck } from '../store/account-resolver.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { GameWithRules } from './hosted-games.ts'
 import type { LobbyGateway } from './lobby-gateway.ts'
-import type { RoomKeeper } from './restart-api.ts'
+import type { RoomKeeper } from './restart-persistence-api.ts'
 
 export const DEFAULT_MAX_ROOMS = 1000
 

@@ -1,6 +1,6 @@
 /** Computes the figures of a room host for `stats` and metrics. */
 import type { NetErrorCode } from '@tickmesh/shared'
-import { addRoom } from '../room/seats/room-counts.ts'
+import { addRoom } from '../room/seats/room-stat-totals.ts'
 import type { Admission } from './admission.ts'
 import type { HostCounts } from './host-options.ts'
 import type { RoomRunner } from './room-runner.ts'

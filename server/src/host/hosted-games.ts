@@ -5,7 +5,7 @@
 import { type Game, NetError } from '@tickmesh/shared'
 import { type CompiledGame, versionsCompatible, versionText } from '@tickmesh/shared/internal'
 import { compileInterest } from '../interest/compiled-interest.ts'
-import { checkedRules, type UntypedRules } from '../room/api/rules.ts'
+import { checkedRules, type UntypedRules } from '../room/api/check-rules.ts'
 import type { Rules } from '../room/api/rules-api.ts'
 import { unpackHead } from '../room/backup/keyframe-header.ts'
 import { type NextVersion, type Upgrader, upgraderOf } from '../room/backup/upgrade-room.ts'

@@ -3,7 +3,7 @@
  * a game's server themselves.
  */
 export type { Log, LogLine } from '../log/log-line.ts'
-export { needsDatabase } from '../room/api/rules.ts'
+export { needsDatabase } from '../room/api/check-rules.ts'
 export type { Player, Room, Rules } from '../room/api/rules-api.ts'
 export type { DirectBotInput } from '../room/inputs/direct-bot-input.ts'
 export type { BotView } from '../room/snapshots/bot-view.ts'
@@ -14,4 +14,4 @@ export type { HostOptions } from './host-options.ts'
 export type { GameWithRules } from './hosted-games.ts'
 export { roomsOf } from './list-rooms.ts'
 export type { PeerInfo } from './peer-info.ts'
-export { resumeRecording } from './resume-recording.ts'
+export { resumeRecording } from './resume-match-from-recording.ts'

@@ -3,7 +3,7 @@ import type { Authenticate } from '../connections/authentication.ts'
 
 export type { Roster } from '../features/ranked/roster.ts'
 export { Saves } from '../features/saves/saves.ts'
-export { ROSTER } from '../room/api/reserved-names.ts'
+export { ROSTER } from '../room/api/ranked-reserved-names.ts'
 export { MemoryStore } from '../store/memory-store.ts'
 export type { Store } from '../store/store-api.ts'
 

@@ -1,7 +1,7 @@
 /** Limits how much one connection sends. The game's own messages have limits of their own: see `ConnectionMessageQuota`. */
 import { INPUT } from '@tickmesh/shared/internal'
-import type { AddressLimits } from '../connections/address-limits.ts'
 import type { Limits } from '../connections/limits.ts'
+import type { PerIpLimits } from '../connections/per-ip-limits.ts'
 import { TokenBucket } from '../connections/token-bucket.ts'
 
 /** How many inputs may be ignored at once, as a share of `messageBurst`. */
@@ -9,13 +9,13 @@ const SURPLUS_SHARE = 4
 
 export class MessageRateLimiter {
   private readonly limits: Limits
-  private readonly budget: AddressLimits | undefined
+  private readonly budget: PerIpLimits | undefined
   private readonly messages: TokenBucket
   private readonly bytes: TokenBucket
   /** Inputs that come too fast are ignored, up to this limit. */
   private readonly surplusInputs: TokenBucket
 
-  constructor(limits: Limits, budget: AddressLimits | undefined, nowMs: number) {
+  constructor(limits: Limits, budget: PerIpLimits | undefined, nowMs: number) {
     this.limits = limits
     this.budget = budget
     this.messages = new TokenBucket(limits.messagesPerSecond, limits.messageBurst, nowMs)

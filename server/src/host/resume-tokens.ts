@@ -7,14 +7,14 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { HelloMessage } from '@tickmesh/shared/internal'
 import { hashOf, isSameHash } from '#secret-hash'
-import type { SeatClaim } from '../connections/address-limits.ts'
+import type { DisconnectedPlayerIpSlot } from '../connections/per-ip-limits.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { ResumeToken, SecretHashes } from '../room/players/resume-token.ts'
 import { randomId } from '../store/random-id.ts'
 
 export interface Place {
-  readonly claim: SeatClaim
+  readonly claim: DisconnectedPlayerIpSlot
   readonly room: ServerRoom
   readonly player: ServerPlayer
   /** When the hello arrived with which the player last came back. */
@@ -124,7 +124,12 @@ export class ResumeTokens {
    * `onGone` is called when the player has left, or did not get a seat. If another shard ran the room before, pass the
    * hashes of the player's old token as `hashes`: that token then stays valid.
    */
-  passFor(id: string, claim: SeatClaim, onGone: (hadSat: boolean) => void, hashes?: SecretHashes): ResumeToken {
+  passFor(
+    id: string,
+    claim: DisconnectedPlayerIpSlot,
+    onGone: (hadSat: boolean) => void,
+    hashes?: SecretHashes,
+  ): ResumeToken {
     const secrets = new ResumeSecrets(hashes)
     this.players.set(id, secrets)
     return {

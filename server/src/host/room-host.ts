@@ -5,17 +5,19 @@
 
 import { type CloseReason, type Game, NetError, type NetErrorCode, SeededRandom, type Shape } from '@tickmesh/shared'
 import { checkNamesOf, FULL_TEXTS, type Link } from '@tickmesh/shared/internal'
+import { checkMessageSizes } from '../connections/check-message-sizes.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
-import { checkMessageSizes } from '../connections/message-sizes.ts'
 import { spectatorLimits } from '../features/spectators/spectator-limits.ts'
-import { logAdvice } from '../log/log-advice.ts'
-import { needsDatabase } from '../room/api/rules.ts'
+import { logAdvice } from '../log/log-usage-warning.ts'
+import { needsDatabase } from '../room/api/check-rules.ts'
 import type { Room, Rules } from '../room/api/rules-api.ts'
 import { TimeSlicedJobs } from '../tick/time-sliced-jobs.ts'
 import { Admission } from './admission.ts'
 import { Bans } from './bans.ts'
 import { Bots } from './bot-seats.ts'
 import { MIN_WAIT_MS } from './closing-rooms.ts'
+import { CrossRoomTravel } from './cross-room-travel.ts'
+import { HibernatedRooms } from './hibernated-rooms.ts'
 import type { HostCounts, HostOptions } from './host-options.ts'
 import { countsOfHost, statsOf } from './host-stats.ts'
 import { HostedGames } from './hosted-games.ts'
@@ -23,14 +25,12 @@ import { JoinQueue } from './join-queue.ts'
 import type { PeerInfo } from './peer-info.ts'
 import { PreMigrationConnections } from './pre-migration-connections.ts'
 import { RoomRunner } from './room-runner.ts'
-import { RoomTravel } from './room-travel.ts'
 import type { Reserve, ReservedSeats } from './seat-reservations.ts'
 import type { ServerStats } from './server-stats.ts'
 import { Session } from './session.ts'
 import type { SessionHost } from './session-state.ts'
 import { Sessions } from './sessions.ts'
-import { SleepingRooms } from './sleeping-rooms.ts'
-import { TravelReservations } from './travel-reservations.ts'
+import { TravelSeatReservations } from './travel-seat-reservations.ts'
 
 const STOPPING: CloseReason = {
   code: 'SERVER_STOPPING',
@@ -43,7 +43,7 @@ export class RoomHost<S extends Shape = Shape> {
   /** The rooms of this process, for the cluster and the lobby. */
   readonly runner: RoomRunner
   readonly bots: Bots
-  readonly sleeping: SleepingRooms
+  readonly sleeping: HibernatedRooms
   readonly bans: Bans
   /** All games of this server, for the cluster and the lobby. */
   readonly games: HostedGames
@@ -94,8 +94,8 @@ export class RoomHost<S extends Shape = Shape> {
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
     const { forRules } = this
     this.games = games
-    const seats = new TravelReservations(games, options, () => this.admission.reservations)
-    const travels = new RoomTravel(games, seats, options, entropy)
+    const seats = new TravelSeatReservations(games, options, () => this.admission.reservations)
+    const travels = new CrossRoomTravel(games, seats, options, entropy)
     const early = new PreMigrationConnections()
     this.timeSlicedJobs = new TimeSlicedJobs(timer)
     const parts = { games, early, travels, forRules, log, entropy, tokensOf, connectionLoad }
@@ -105,7 +105,7 @@ export class RoomHost<S extends Shape = Shape> {
     )
     const spectators = spectatorLimits(options.spectators)
     const wallMs = options.wallMs ?? (() => timer.nowMs())
-    this.sleeping = new SleepingRooms(games, this.runner, options)
+    this.sleeping = new HibernatedRooms(games, this.runner, options)
     this.bans = new Bans(options, this.sessions, this.runner.rooms)
     const joinQueue: JoinQueue = new JoinQueue({
       loop: this.runner.loop,

@@ -8,7 +8,7 @@ import type { EpochTriple } from '@tickmesh/shared/internal'
 import { isRegionalCode } from '@tickmesh/shared/internal'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
-import { failureLine } from '../log/failure-line.ts'
+import { failureLine } from '../log/game-error-log-line.ts'
 import { zeroGameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Room } from '../room/api/rules-api.ts'
@@ -16,17 +16,17 @@ import { roomOffsetMs } from '../room/backup/clock-after-resume.ts'
 import { refuseIncompatible } from '../room/backup/resume-room.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
-import { KeyedEffectQueues } from '../room/effects/keyed-effect-queues.ts'
+import { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
-import type { TokenMaker } from '../room/seats/player-sessions-state.ts'
+import type { TravelService } from '../room/seats/outgoing-player-transfers.ts'
 import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/reconnecting-players.ts'
-import { addRoom } from '../room/seats/room-counts.ts'
-import type { TravelService } from '../room/seats/travelling-players.ts'
+import type { TokenMaker } from '../room/seats/replicated-player-sessions.ts'
+import { addRoom } from '../room/seats/room-stat-totals.ts'
 import { lossText } from '../tick/dropped-tick-monitor.ts'
+import { ProcessStallDetector } from '../tick/process-stall-detector.ts'
 import { STRAINED_LOAD, withBusyTime } from '../tick/reported-load.ts'
-import { StallDetector } from '../tick/stall-detector.ts'
 import { type TickedRoom, type TickHandle, TickLoop } from '../tick/tick-loop.ts'
 import type { TimeSlicedJobs } from '../tick/time-sliced-jobs.ts'
 import { ClosingRooms } from './closing-rooms.ts'
@@ -69,7 +69,7 @@ export class RoomRunner {
   readonly loop: TickLoop
   readonly lease: LeaseMonitor
   /** Knows how often the process stood still. */
-  readonly stalls = new StallDetector()
+  readonly stalls = new ProcessStallDetector()
   /** How many rooms were opened or restored, and the counters of those that have ended or moved away. */
   readonly totals = { rooms: 0, play: zeroGameplayCounters() }
   /**
@@ -83,7 +83,7 @@ export class RoomRunner {
   private readonly probation = new WeakMap<ServerRoom, { readonly untilTick: number; suspend(): boolean }>()
   private readonly options: HostOptions
   private readonly maxRooms: number
-  private readonly keyedEffectQueues = new KeyedEffectQueues()
+  private readonly keyedSideEffectQueues = new KeyedSideEffectQueues()
   private readonly adoptedTimers = new Map<string, TickTimers>()
   private readonly settings: ReturnType<typeof roomSettings>
 
@@ -224,7 +224,7 @@ export class RoomRunner {
       boards: this.options.saves?.boards,
       travels,
       longWork: this.parts.longWork,
-      effectKeys: this.keyedEffectQueues,
+      effectKeys: this.keyedSideEffectQueues,
       adoptedTimers: this.adoptedTimers,
       makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),

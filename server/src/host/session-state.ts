@@ -4,19 +4,19 @@ import type { NetErrorCode } from '@tickmesh/shared'
 import type { Limits } from '../connections/limits.ts'
 import type { ProxyConnection, RoomDirectory } from '../connections/room-directory.ts'
 import type { Log } from '../log/log-line.ts'
-import type { Participant } from '../room/seats/participant.ts'
+import type { Participant } from '../room/seats/connection-handler-api.ts'
 import type { Admission } from './admission.ts'
+import type { CrossRoomTravel } from './cross-room-travel.ts'
 import type { HostedGames } from './hosted-games.ts'
 import type { LobbyGateway } from './lobby-gateway.ts'
 import type { PreMigrationInputs } from './pre-migration-inputs.ts'
-import type { RoomKeeper } from './restart-api.ts'
-import type { RoomTravel } from './room-travel.ts'
+import type { RoomKeeper } from './restart-persistence-api.ts'
 
 export interface SessionHost {
   readonly keeper?: RoomKeeper | undefined
   readonly region?: string | undefined
   readonly games: HostedGames
-  readonly travels: RoomTravel
+  readonly travels: CrossRoomTravel
   readonly limits: Limits
   readonly log: Log
   readonly clock: { nowMs(): number }

@@ -1,7 +1,7 @@
 /** Says whether a process keeps up with its ticks. Empty and idle rooms are not looked at, so asking often is cheap. */
 
 import { ServerRoom } from '../features/server-room.ts'
-import type { StallDetector } from '../tick/stall-detector.ts'
+import type { ProcessStallDetector } from '../tick/process-stall-detector.ts'
 import type { TickLoop } from '../tick/tick-loop.ts'
 
 export interface TickHealth {
@@ -24,7 +24,7 @@ export function tickHealthOf({
   stalls,
 }: {
   readonly loop: TickLoop
-  readonly stalls: StallDetector
+  readonly stalls: ProcessStallDetector
 }): TickHealth {
   const nowMs = loop.nowMs()
   let overloadedRooms = 0

@@ -4,8 +4,8 @@
  */
 import { NetError } from '@tickmesh/shared'
 import {
-  type BlockStore,
   type BlockType,
+  type CollectionBlockStore,
   type CompiledField,
   type CompiledGame,
   type FieldPlan,
@@ -73,7 +73,7 @@ export interface CompiledInterest {
   /** The names of the two fields that give a place on the ground. Undefined if the rule has no `grid`. */
   readonly ground: Ground | undefined
   /** The room's lists, texts and grids. */
-  readonly store: BlockStore | undefined
+  readonly store: CollectionBlockStore | undefined
   readonly tables: readonly InterestTable[]
   readonly total: number
   /** For each entity: the index of its type in `tables`. */
@@ -245,7 +245,11 @@ function checkRule({ game, rule, ground }: Declared, tables: readonly InterestTa
   checkAround(rule, tables)
 }
 
-export function compileInterest(layout: SnapshotLayout, rule: UntypedInterest, store?: BlockStore): CompiledInterest {
+export function compileInterest(
+  layout: SnapshotLayout,
+  rule: UntypedInterest,
+  store?: CollectionBlockStore,
+): CompiledInterest {
   const { game } = layout
   const ground = rule.grid && { x: rule.grid.x ?? 'x', y: rule.grid.y ?? groundAxisOf(game.up) }
   const declared = { game, rule, ground }

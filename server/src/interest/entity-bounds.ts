@@ -6,7 +6,7 @@ import type { ExtentBox } from './interest-api.ts'
 /** A box in an array is this many numbers: least x, least y, greatest x, greatest y. */
 export const BOX_WIDTH = 4
 
-export class BoundsReader implements ExtentBox {
+export class EntityBoundsReader implements ExtentBox {
   /** The result of `read`. If the entity is nowhere, the least values are +Infinity, so the box is far from everything. */
   readonly box = new Float64Array(BOX_WIDTH)
   /** The entity's x, y, width and height. Returning them from a function would allocate memory. */

@@ -5,7 +5,7 @@
 import { findRow, HEADER_COUNTS, type SnapshotSource, type View, type World } from '@tickmesh/shared/internal'
 import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
-import { BoundsReader, readNumber } from './entity-bounds.ts'
+import { EntityBoundsReader, readNumber } from './entity-bounds.ts'
 import type { GlobalEntityRelevancy } from './reads/global-entity-relevancy.ts'
 import { Viewpoints } from './viewpoints.ts'
 
@@ -27,7 +27,7 @@ export class EntityViewers {
   private readonly sources: OnlookerSources
   private readonly viewers: readonly (ClientInterest | undefined)[]
   private readonly viewpoints: Viewpoints
-  private readonly reader = new BoundsReader()
+  private readonly reader = new EntityBoundsReader()
   /** For each seat: the squared distance to the nearest of its own entities. */
   private readonly nearest: Float64Array
   private readonly x = new Float64Array(1)

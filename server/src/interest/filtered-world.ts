@@ -18,8 +18,8 @@ import type { ClientInterest } from './client-interest.ts'
 import type { ClientSnapshotRewind } from './client-snapshot-rewind.ts'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import type { DeadReckoningCache } from './dead-reckoning-cache.ts'
-import { HeldInputChanges } from './held-input-changes.ts'
-import { RelevantInputSeats } from './relevant-input-seats.ts'
+import { InputChangeTracker } from './input-change-tracker.ts'
+import { InputRelevancyFilter } from './input-relevancy-filter.ts'
 import type { UpdatePrioritizer } from './update-prioritizer.ts'
 import { SHOWN_AFTER, SHOWN_BEFORE, VisiblePlayers } from './visible-players.ts'
 
@@ -36,8 +36,8 @@ export class FilteredWorld implements BodyPart {
   readonly takenBelow: Int32Array
   hasSamePlayers = false
   readonly players: VisiblePlayers
-  private readonly staged: RelevantInputSeats
-  private readonly changes: HeldInputChanges
+  private readonly staged: InputRelevancyFilter
+  private readonly changes: InputChangeTracker
   private readonly setup: CompiledInterest
   private readonly list: UpdatePrioritizer
   private readonly history: SnapshotSource
@@ -80,8 +80,8 @@ export class FilteredWorld implements BodyPart {
     this.asExpected = new Uint8Array(worldInts)
     this.rows = new Int32Array(setup.total)
     this.listed = new Int32Array(setup.total)
-    this.changes = new HeldInputChanges(setup.layout, history)
-    this.staged = new RelevantInputSeats(seatRows, this.changes)
+    this.changes = new InputChangeTracker(setup.layout, history)
+    this.staged = new InputRelevancyFilter(seatRows, this.changes)
     this.stage = this.staged.has
     this.seats = this.staged.seats
     this.since = new Int32Array(seatRows)

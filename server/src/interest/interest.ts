@@ -14,6 +14,7 @@ import {
   type SnapshotSource,
   type World,
 } from '@tickmesh/shared/internal'
+import { AmbiguousViewpointWarning } from './ambiguous-viewpoint-warning.ts'
 import { ClientInterest } from './client-interest.ts'
 import { ClientSnapshotRewind } from './client-snapshot-rewind.ts'
 import { type CompiledInterest, compileInterest } from './compiled-interest.ts'
@@ -21,7 +22,6 @@ import { DeadReckoningCache } from './dead-reckoning-cache.ts'
 import { EntityViewers } from './entity-viewers.ts'
 import { EventFilter } from './event-filter.ts'
 import { FilteredWorld } from './filtered-world.ts'
-import { ImplicitViewpointWarning } from './implicit-viewpoint-warning.ts'
 import type { UntypedInterest } from './interest-api.ts'
 import { GlobalEntityRelevancy } from './reads/global-entity-relevancy.ts'
 import { RewindCache } from './rewind-cache.ts'
@@ -71,7 +71,7 @@ export class Interest implements SeatViews {
   private readonly rewindCache: RewindCache
   /** `prefetch` stores what it has read here, so that the compiler does not remove the reads. */
   private readonly sink = new Int32Array(1)
-  private readonly eyes: ImplicitViewpointWarning | undefined
+  private readonly eyes: AmbiguousViewpointWarning | undefined
   private now = -1
   private current: Int32Array = new Int32Array(0)
   private baselineTick = -1
@@ -100,7 +100,7 @@ export class Interest implements SeatViews {
     this.rewindCache = new RewindCache(past, setup.game)
     this.bodies = new SnapshotBodyCache(setup.game.seatRows, this.finder, this.events)
     this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
-    if (sources.warnOfEyes !== undefined) this.eyes = new ImplicitViewpointWarning(setup, sources.warnOfEyes)
+    if (sources.warnOfEyes !== undefined) this.eyes = new AmbiguousViewpointWarning(setup, sources.warnOfEyes)
     this.onlookers = new EntityViewers(setup, { ...sources, warn, roomState }, this.viewers)
   }
 

@@ -5,8 +5,8 @@
 import type { CompiledGame, Simulation, SnapshotEncoder, SnapshotRing } from '@tickmesh/shared/internal'
 import type { Log } from '../log/log-line.ts'
 import { DEFAULT_STALENESS_MS } from './compiled-interest.ts'
-import { HiddenHitTargets } from './hidden-hit-targets.ts'
-import { hiddenHitWarning } from './hidden-hit-warning.ts'
+import { CulledHitTargets } from './culled-hit-targets.ts'
+import { hiddenHitWarning } from './culled-hit-warning.ts'
 import { Interest } from './interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
 
@@ -47,7 +47,7 @@ export function makeInterest(
     warnOfEyes,
     watchedTicks,
   })
-  const targets = new HiddenHitTargets(interest.setup, interest, history)
+  const targets = new CulledHitTargets(interest.setup, interest, history)
   sim.context.views = rule.hitsHidden === false ? interest : targets
   if (rule.hitsHidden === undefined && rule.visible !== undefined)
     sim.context.observers.push(

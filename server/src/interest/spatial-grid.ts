@@ -9,8 +9,8 @@
 import { HEADER_COUNTS, type World } from '@tickmesh/shared/internal'
 import { addBit, hasBit } from './bit-set.ts'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
-import { BOX_WIDTH, BoundsReader } from './entity-bounds.ts'
-import { EntityGroups } from './entity-groups.ts'
+import { EntitiesByKey } from './entities-by-key.ts'
+import { BOX_WIDTH, EntityBoundsReader } from './entity-bounds.ts'
 import type { Viewpoints } from './viewpoints.ts'
 
 /** Two to four buckets for each entity, and at least 64. */
@@ -24,13 +24,13 @@ export class SpatialGrid {
   readonly y: Float64Array
   /** BOX_WIDTH numbers for each entity, valid if it has an extent. Empty if the game has no extents. */
   private readonly boxes: Float64Array
-  private readonly reader = new BoundsReader()
+  private readonly reader = new EntityBoundsReader()
   /** How far a box may reach from its middle, unless it is in the last bucket. */
   private readonly reach: number
   private readonly setup: CompiledInterest
   /** The number of buckets for points, minus 1. It follows the number of entities. */
   private mask: number
-  private readonly buckets: EntityGroups
+  private readonly buckets: EntitiesByKey
   /** The coordinates again, x and y in turn, in the order of `buckets.items`. */
   private readonly sorted: Float64Array
   /** The x, y and radius of the current search. As arguments, these numbers would allocate memory. */
@@ -50,7 +50,7 @@ export class SpatialGrid {
     const hasBoxes = setup.tables.some(({ extent }) => extent !== undefined)
     this.boxes = new Float64Array(hasBoxes ? BOX_WIDTH * total : 0)
     this.reach = setup.leaveRadius / 2
-    this.buckets = new EntityGroups(setup, this.bucketCount)
+    this.buckets = new EntitiesByKey(setup, this.bucketCount)
   }
 
   private get bucketCount(): number {

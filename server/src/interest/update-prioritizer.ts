@@ -5,7 +5,7 @@
  * would freeze under the default budget, and those whose state would become too old. An entity that is exactly as the
  * client expects takes no space. The others follow in order of importance, until the client's byte budget is used up.
  */
-import { type BlockStore, bytesBetween, SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
+import { bytesBetween, type CollectionBlockStore, SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
 import { addBit, hasBit, removeBit } from './bit-set.ts'
 import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
@@ -340,7 +340,7 @@ function freshEighths(
   { plan, columns, blocks }: InterestTable,
   row: number,
   current: Int32Array,
-  store: BlockStore | undefined,
+  store: CollectionBlockStore | undefined,
 ): number {
   let bits = FRESH_ROW_BITS
   for (let b = 0; b < blocks.length && store !== undefined; b++) {

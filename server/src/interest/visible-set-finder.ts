@@ -6,14 +6,14 @@
 
 import { HEADER_COUNTS, type Hierarchy, makePastWorld, type Teams, type World } from '@tickmesh/shared/internal'
 import { addBit, hasBit, listBits, removeBit } from './bit-set.ts'
-import { ChunkFinder } from './chunk-finder.ts'
 import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest } from './compiled-interest.ts'
-import { EntityGroups } from './entity-groups.ts'
+import { EntitiesByKey } from './entities-by-key.ts'
 import { addHierarchies, removeOrphans } from './hierarchy-visibility.ts'
 import type { GlobalEntityRelevancy } from './reads/global-entity-relevancy.ts'
 import { SpatialGrid } from './spatial-grid.ts'
 import { Viewpoints } from './viewpoints.ts'
+import { VisibleChunkFinder } from './visible-chunk-finder.ts'
 
 /** Some entities of a snapshot, by the index of their type and their row. */
 export interface EntityRows {
@@ -37,9 +37,9 @@ export class VisibleSetFinder {
   private seenFor: ClientInterest | undefined = undefined
   /** Undefined if the game has no `parentRef`. */
   private links: Hierarchy | undefined
-  private readonly owned: EntityGroups
+  private readonly owned: EntitiesByKey
   private readonly grid: SpatialGrid
-  private readonly chunks: ChunkFinder | undefined
+  private readonly chunks: VisibleChunkFinder | undefined
   private readonly setup: CompiledInterest
   private readonly live: World
   /** The world that is searched: the live world, or `earlier`. */
@@ -69,9 +69,9 @@ export class VisibleSetFinder {
     this.place = new Int32Array(setup.total)
     this.anywhere = new Int32Array(words)
     this.had = new Int32Array(words)
-    this.owned = new EntityGroups(setup, setup.game.seatRows)
+    this.owned = new EntitiesByKey(setup, setup.game.seatRows)
     this.grid = new SpatialGrid(setup)
-    if (setup.tables.some(({ plan }) => plan.type.grid !== undefined)) this.chunks = new ChunkFinder(setup)
+    if (setup.tables.some(({ plan }) => plan.type.grid !== undefined)) this.chunks = new VisibleChunkFinder(setup)
   }
 
   /** Call this once per snapshot, before the next tick runs. */

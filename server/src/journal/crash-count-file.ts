@@ -7,7 +7,7 @@ import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } fr
 import { join } from 'node:path'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { CrashLoopGuard, type CrashNote } from './crash-loop-guard.ts'
-import { crashReporter } from './crash-reporter.ts'
+import { crashReporter } from './crashing-room-reporter.ts'
 
 export function parseServerFile(text: string): CrashNote & { readonly volume: string | undefined } {
   const [, volume, crashes = 0, room, suspect] = /^(\S+) (\d+) (\S+)?\n(?:\?(\S+)\n)?/.exec(text) ?? []

@@ -7,7 +7,7 @@
  * A shard is also on probation when it takes over a room, because that room may have crashed its last shard.
  */
 
-import { RESTART_MS } from '../host/restart-api.ts'
+import { RESTART_MS } from '../host/restart-persistence-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { CrashMonitor } from './resume-journal.ts'
 
@@ -40,48 +40,48 @@ const BLAME_MS = RESTART_MS + 60_000
 export class CrashLoopGuard implements CrashMonitor {
   readonly #write: (note: CrashNote) => void
   readonly #timer: TickTimer
-  readonly #witness: CrashReporter | undefined
+  readonly #reporter: CrashReporter | undefined
   readonly #blameUntilMs: number
   /** One note for each room, so that ticks allocate none. */
   readonly #notes = new Map<string | undefined, CrashNote>()
-  #found: CrashNote
+  #previousNote: CrashNote
   #crashes = 0
   #inherited: { readonly room: string; readonly untilMs: number } | undefined
   #blamed: string | undefined
   #cancel = () => {}
   #unwatch: (() => void) | undefined
 
-  constructor(found: CrashNote, write: (note: CrashNote) => void, timer: TickTimer, witness?: CrashReporter) {
-    this.#found = found
+  constructor(found: CrashNote, write: (note: CrashNote) => void, timer: TickTimer, reporter?: CrashReporter) {
+    this.#previousNote = found
     this.#write = write
     this.#timer = timer
-    this.#witness = witness
+    this.#reporter = reporter
     this.#blameUntilMs = timer.nowMs() + BLAME_MS
   }
 
   /** Whether the previous process has crashed while it ran the rooms. False after `stop`. */
   get followsCrash(): boolean {
-    return this.#found.crashes > 0
+    return this.#previousNote.crashes > 0
   }
 
   start(): void {
     if (this.#crashes > 0) return
-    this.#unwatch = this.#witness?.watch((room) => this.#blame(room))
-    const { crashes, room } = this.#found
-    this.#set((room === undefined && crashes < MAX_CRASHES ? crashes : 1) + 1)
+    this.#unwatch = this.#reporter?.watch((room) => this.#blame(room))
+    const { crashes, room } = this.#previousNote
+    this.#setCrashCount((room === undefined && crashes < MAX_CRASHES ? crashes : 1) + 1)
   }
 
-  /** The probation lasts from the last room that resumes. */
+  /** Returns why the room must not resume, or undefined. The probation lasts from the last room that resumes. */
   resumes(id: string, hasCrashed = false): string | undefined {
     this.start()
-    this.#set(Math.max(this.#crashes, hasCrashed ? 2 : 1))
+    this.#setCrashCount(Math.max(this.#crashes, hasCrashed ? 2 : 1))
     if (hasCrashed && this.#crashes > 2) {
       this.#cancel()
-      this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + TAKEOVER_MS, () => this.#set(2))
+      this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + TAKEOVER_MS, () => this.#setCrashCount(2))
     }
     if (this.#inherited?.room === id && this.#timer.nowMs() < this.#inherited.untilMs) return BLAMED
     if (this.#timer.nowMs() > this.#blameUntilMs) return undefined
-    const { crashes, room } = this.#found
+    const { crashes, room } = this.#previousNote
     if (room !== undefined) return room === id ? BLAMED : undefined
     return crashes >= MAX_CRASHES ? `the server crashed ${crashes} times in a row` : undefined
   }
@@ -89,12 +89,12 @@ export class CrashLoopGuard implements CrashMonitor {
   /** Takes over the note of a sibling that has died or hangs, because this shard may get its rooms. */
   inherit({ room, suspect }: CrashNote): void {
     if (room !== undefined) this.#inherited = { room, untilMs: this.#timer.nowMs() + SIBLING_MS }
-    this.#found = { ...this.#found, suspect }
+    this.#previousNote = { ...this.#previousNote, suspect }
     this.#notes.clear()
   }
 
   running(room?: string): void {
-    this.#witness?.running(room)
+    this.#reporter?.running(room)
     if (this.#crashes <= 1) return
     this.#blamed = undefined
     const known = this.#notes.get(room)
@@ -104,8 +104,8 @@ export class CrashLoopGuard implements CrashMonitor {
   }
 
   stop(): void {
-    this.#found = { crashes: 0 }
-    this.#set(0)
+    this.#previousNote = { crashes: 0 }
+    this.#setCrashCount(0)
     this.close()
   }
 
@@ -117,7 +117,9 @@ export class CrashLoopGuard implements CrashMonitor {
   #noteFor(room: string | undefined): CrashNote {
     const crashes = this.#crashes
     // To drop one room on a suspicion is better than to drop all.
-    return room === this.#found.suspect || crashes >= MAX_CRASHES ? { crashes, room } : { crashes, suspect: room }
+    return room === this.#previousNote.suspect || crashes >= MAX_CRASHES
+      ? { crashes, room }
+      : { crashes, suspect: room }
   }
 
   #blame(room: string | undefined): void {
@@ -125,11 +127,11 @@ export class CrashLoopGuard implements CrashMonitor {
     this.#blamed = room
   }
 
-  #set(crashes: number): void {
+  #setCrashCount(crashes: number): void {
     this.#cancel()
-    if (crashes > 1) this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + PROBATION_MS, () => this.#set(1))
+    if (crashes > 1) this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + PROBATION_MS, () => this.#setCrashCount(1))
     if (crashes === this.#crashes) return
-    if (crashes > 1) this.#witness?.trace()
+    if (crashes > 1) this.#reporter?.trace()
     this.#crashes = crashes
     this.#notes.clear()
     this.#write({ crashes })

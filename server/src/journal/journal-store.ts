@@ -4,7 +4,7 @@
  */
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
-import type { CopyClaim, RoomEpoch } from './epoch.ts'
+import type { CopyClaim, RoomEpoch } from './owner-epoch.ts'
 
 export type NoteJournal = (
   event:

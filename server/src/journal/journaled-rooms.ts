@@ -3,7 +3,7 @@
 import { type IncrementalWork, messageOf } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import { UPDATING } from '../host/quiesce-rooms.ts'
-import type { RoomKeeper, Vacate } from '../host/restart-api.ts'
+import type { RoomKeeper, Vacate } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { Log } from '../log/log-line.ts'
 import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/reconnecting-players.ts'
@@ -11,13 +11,13 @@ import { RUN } from '../room/state/save-session-state.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { CrashLoopGuard } from './crash-loop-guard.ts'
-import type { RoomEpoch } from './epoch.ts'
-import { freezeRoom } from './freeze-room.ts'
+import { freezeRoom } from './freeze-room-for-shutdown.ts'
 import type { JournalStore, StoppedRoom } from './journal-store.ts'
+import type { RoomEpoch } from './owner-epoch.ts'
 import { blaming, replicaStatesOf } from './resume-journal.ts'
 import { type Resumed, ResumeQueue } from './resume-queue.ts'
+import { isOfOtherVersion, RoomsAwaitingResume, SUSPENDED_MS } from './rooms-awaiting-resume.ts'
 import { RoomStandbyStream, type StreamedRoom } from './standby-stream.ts'
-import { isOfOtherVersion, StoredRooms, SUSPENDED_MS } from './stored-rooms.ts'
 import { whenRoomFinished } from './when-room-finished.ts'
 
 export type KeepingHost = Pick<RoomHost, 'runner' | 'games' | 'stats'>
@@ -38,7 +38,7 @@ export class JournaledRooms {
   readonly ended = new Map<string, string>()
   /** How many ended rooms still need their journals. */
   unfinished = 0
-  readonly stored: StoredRooms
+  readonly stored: RoomsAwaitingResume
   readonly #parts: JournalParts
   readonly #expiries: (() => void)[] = []
   readonly #rooms = new Map<string, { readonly epoch: RoomEpoch; readonly stream: RoomStandbyStream }>()
@@ -48,7 +48,7 @@ export class JournaledRooms {
   constructor(parts: JournalParts) {
     const { host, journals: store, crashes, database, timer, log } = parts
     this.#parts = parts
-    this.stored = new StoredRooms({
+    this.stored = new RoomsAwaitingResume({
       ...{ store, log, keeping: { crashes, database }, nowMs: () => timer.nowMs() },
       refused: (...given) => this.#refused(...given),
       get host() {

@@ -23,8 +23,8 @@ import {
 import { unpackHead } from '../room/backup/keyframe-header.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
-import type { RoomEpoch } from './epoch.ts'
 import type { StoppedRoom, StoredJournal } from './journal-store.ts'
+import type { RoomEpoch } from './owner-epoch.ts'
 
 export interface RestartFile {
   readonly epoch: RoomEpoch

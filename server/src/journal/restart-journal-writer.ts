@@ -8,7 +8,7 @@
  */
 import { constants } from 'node:fs'
 import { ByteWriter, RECORD_FRAME_BYTES, RECORD_SESSION, RECORD_TICK, writeRecord } from '@tickmesh/shared/internal'
-import { type Disk, type OpenFile, REAL_DISK } from './disk.ts'
+import { type Disk, type OpenFile, REAL_DISK } from './file-system.ts'
 
 export const ENDING = '.journal'
 /** A new file has this ending until it is complete. Then it replaces the old file. */

@@ -1,11 +1,11 @@
 /** Turns a stored journal into the copy from which its room resumes. A single server and a shard do this alike. */
 import type { IncrementalWork } from '@tickmesh/shared/internal'
 import type { Log } from '../log/log-line.ts'
-import { ReplicaStates } from '../room/backup/replica-states.ts'
-import { unpackNotes } from '../room/backup/state-note-codec.ts'
+import { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
+import { unpackNotes } from '../room/backup/state-change-codec.ts'
 import type { Upgraded, Upgrader } from '../room/backup/upgrade-room.ts'
-import { givenUpLine } from '../room/effects/effect-errors.ts'
-import { EFFECTS } from '../room/effects/effects-state.ts'
+import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
+import { givenUpLine } from '../room/effects/side-effect-errors.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
 import { RUN } from '../room/state/save-session-state.ts'
 import type { Store } from '../store/store-api.ts'
@@ -81,16 +81,21 @@ export function replayRefusal(replica: Upgraded): string | undefined {
 }
 
 /** Reads a room's players, effects and so on. This runs no code of the game. */
-export function replicaStatesOf({ keyframe, records }: StoredJournal): ReplicaStates {
-  const replicaStates = new ReplicaStates()
-  for (const { session } of [keyframe, ...records]) replicaStates.apply(unpackNotes(session) ?? [])
-  return replicaStates
+export function replicaStatesOf({ keyframe, records }: StoredJournal): ReplicaStateTables {
+  const replicaStateTables = new ReplicaStateTables()
+  for (const { session } of [keyframe, ...records]) replicaStateTables.apply(unpackNotes(session) ?? [])
+  return replicaStateTables
 }
 
 /** Call this for a match that does not resume. Its effects do not run: their code may be gone, or may be what crashes. */
-export function abandonMatch({ log, keeping }: ResumeOptions, id: string, replicaStates: ReplicaStates): void {
-  for (const effect of replicaStates.rowsOf(EFFECTS)) log?.(givenUpLine(id, effect, 'its match does not resume here'))
+export function abandonMatch(
+  { log, keeping }: ResumeOptions,
+  id: string,
+  replicaStateTables: ReplicaStateTables,
+): void {
+  for (const effect of replicaStateTables.rowsOf(EFFECTS))
+    log?.(givenUpLine(id, effect, 'its match does not resume here'))
   // Otherwise its characters and its world would stay locked for 15 s.
-  for (const { id: run, known } of replicaStates.rowsOf(RUN))
+  for (const { id: run, known } of replicaStateTables.rowsOf(RUN))
     for (const save of known) keeping?.database?.ask('endRun', { run, save }, () => {})
 }

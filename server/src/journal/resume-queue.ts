@@ -6,7 +6,7 @@ import type { IncrementalWork } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { type Job, TimeSlicedJobs } from '../tick/time-sliced-jobs.ts'
+import { type TimeSlicedJob, TimeSlicedJobs } from '../tick/time-sliced-jobs.ts'
 
 export interface Resumed {
   readonly room: ServerRoom
@@ -74,7 +74,7 @@ export class ResumeQueue {
   }
 
   #run(work: IncrementalWork): Promise<void> {
-    const start = () => new Promise<Job<void>>((resolve) => this.#timeSlicedJobs.start(work, resolve))
+    const start = () => new Promise<TimeSlicedJob<void>>((resolve) => this.#timeSlicedJobs.start(work, resolve))
     const job = this.#jobs.get(work) ?? start().then(({ result }) => result())
     this.#jobs.set(work, job)
     return job

@@ -1,7 +1,7 @@
 /** With `--shards`, each shard has a folder of its own in the journal folder. */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import type { Disk } from './disk.ts'
+import type { Disk } from './file-system.ts'
 
 export function journalFolder(dir: string, number: number): string {
   return join(dir, `shard-${number}`)

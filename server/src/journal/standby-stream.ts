@@ -7,8 +7,8 @@
 
 import type { ServerRoom } from '../features/server-room.ts'
 import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream, TickRecord } from '../room/match/standby-stream.ts'
-import type { RoomEpoch } from './epoch.ts'
 import type { JournalStore } from './journal-store.ts'
+import type { RoomEpoch } from './owner-epoch.ts'
 
 /** A room whose ticks are sent to standbys. */
 export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed' | 'parts' | 'saves'>

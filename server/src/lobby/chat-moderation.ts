@@ -1,6 +1,6 @@
 /** Lets the game's hook change or refuse chat lines. The lines of one client keep their order, and hold up no others. */
 import { MAX_LOBBY_TEXT, safeLine } from '@tickmesh/shared/internal'
-import { failureLine } from '../log/failure-line.ts'
+import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { LobbyClient } from './lobby-client.ts'

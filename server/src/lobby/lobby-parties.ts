@@ -8,11 +8,11 @@ import type { LobbyApi, Party, Presence } from '../cluster/lobby/lobby-api.ts'
 import { AWAY } from '../cluster/lobby/presence-table.ts'
 import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { GameVersionCache } from './game-version-cache.ts'
 import { LatePartyMembers } from './late-party-members.ts'
 import type { LobbyClient, LobbyClientInfo } from './lobby-client.ts'
 import type { LobbyBackend } from './lobby-service.ts'
-import { LobbyVersions } from './lobby-versions.ts'
-import { isHere, partyVersion, versionsOf } from './party-version.ts'
+import { isHere, partyVersion, versionsOf } from './party-game-version.ts'
 
 export interface LobbyPartiesOptions {
   readonly backend: LobbyBackend
@@ -68,7 +68,7 @@ export class LobbyParties {
   /** Until then, a party that is unknown here may exist. */
   private unsureUntilMs = 0
   /** The versions of the shards at the last update. */
-  private versionsBefore = new LobbyVersions()
+  private versionsBefore = new GameVersionCache()
   private versionsKey = ''
 
   constructor(options: LobbyPartiesOptions) {

@@ -7,7 +7,7 @@ import { UNLISTED } from '../room/api/creation-options.ts'
 import type { LobbyAnswer, LobbyClient, LobbyRequest } from './lobby-client.ts'
 import type { LobbyParties } from './lobby-parties.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
-import { refuseOutdatedParty } from './party-version.ts'
+import { refuseOutdatedParty } from './party-game-version.ts'
 
 type Asked<Type extends LobbyRequest['t']> = Extract<LobbyRequest, { readonly t: Type }>
 

@@ -5,10 +5,10 @@ import type { Link, LobbyHello } from '@tickmesh/shared/internal'
 import { LOBBY_LISTS, safeLine, versionText } from '@tickmesh/shared/internal'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyConnection } from '../host/lobby-gateway.ts'
-import { failureLine } from '../log/failure-line.ts'
+import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
-import { noLeaderboards } from '../store/no-leaderboards.ts'
+import { noLeaderboards } from '../store/leaderboards-unavailable.ts'
 import { randomId } from '../store/random-id.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { ChatFeeds } from './chat-feeds.ts'
@@ -21,7 +21,7 @@ import { LobbyRequests } from './lobby-requests.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
 import { PresenceList } from './presence-list.ts'
 import type { OpenQueues, QueuedClients } from './ranked/queued-clients.ts'
-import { RoomLists } from './room-lists.ts'
+import { RoomListSubscriptions } from './room-list-subscriptions.ts'
 
 /** What a lobby has only on a server with a database. */
 export interface LobbyRanks {
@@ -50,7 +50,7 @@ const UPDATE_MS = 200
 
 export class LobbyServer implements LobbyClientHost {
   private readonly options: LobbyServerOptions
-  private readonly lists = new RoomLists()
+  private readonly lists = new RoomListSubscriptions()
   private readonly feeds = new ChatFeeds()
   private readonly people = new PresenceList()
   private readonly clients = new Map<string, LobbyClient>()

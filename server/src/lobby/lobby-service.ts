@@ -15,7 +15,7 @@ import {
   record,
 } from '@tickmesh/shared/internal'
 import { isRoomCode } from '../cluster/core/invite-code.ts'
-import { ROOM_ID, text, UNCHECKED } from '../cluster/core/message-fields.ts'
+import { ROOM_ID, text, UNCHECKED } from '../cluster/core/message-field-validators.ts'
 import type { ShardId } from '../cluster/core/shard-id.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { MatchCriteria, SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
@@ -26,7 +26,7 @@ import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
 import { isRoomOf, type VersionOf, versionFields, versionIn } from '../cluster/ownership/game-versions.ts'
 import type { ReservedSeats } from '../host/seat-reservations.ts'
-import { LobbyVersions } from './lobby-versions.ts'
+import { GameVersionCache } from './game-version-cache.ts'
 
 /** The parts of a shard's cluster node that the lobby uses. */
 interface LobbyNode {
@@ -156,9 +156,9 @@ export class LobbyService {
   }
 
   /** The versions of the game that the shards run now. */
-  get versions(): LobbyVersions {
+  get versions(): GameVersionCache {
     const node = this.#runtime()?.node
-    return new LobbyVersions(node?.view?.members, node?.versions?.of)
+    return new GameVersionCache(node?.view?.members, node?.versions?.of)
   }
 
   /** How many seats a room has at most. */

@@ -4,7 +4,7 @@ import type { LobbyApi, Presence } from '../cluster/lobby/lobby-api.ts'
 import { MAX_PRESENT } from '../cluster/lobby/presence-publisher.ts'
 import { AWAY } from '../cluster/lobby/presence-table.ts'
 import { DeltaList, type ItemChanges, isEmpty } from './delta-list.ts'
-import { isLarge, pauseAfter } from './list-throttle.ts'
+import { isLarge, pauseAfter } from './list-update-throttle.ts'
 import { LobbyClient } from './lobby-client.ts'
 
 const EVERY_MS = 1_000

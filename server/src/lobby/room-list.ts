@@ -4,10 +4,10 @@ import type { ListedRoom, LobbyApi, RoomCount } from '../cluster/lobby/lobby-api
 import { isPrivate } from '../cluster/lobby/room-filters.ts'
 import { isRoomOf } from '../cluster/ownership/game-versions.ts'
 import { DeltaList, type ItemChanges, isEmpty } from './delta-list.ts'
-import { pauseAfter } from './list-throttle.ts'
+import type { GameVersionCache } from './game-version-cache.ts'
+import { pauseAfter } from './list-update-throttle.ts'
 import { LobbyClient } from './lobby-client.ts'
-import type { LobbyVersions } from './lobby-versions.ts'
-import { type IsVisible, TopRooms } from './top-rooms.ts'
+import { type IsVisible, SortedRoomPage } from './sorted-room-page.ts'
 
 /**
  * The most rooms in one message. A room takes about 1 KB, so a message stays below half the size that clients accept.
@@ -18,7 +18,7 @@ const NO_ROOMS: RoomCount = { rooms: 0, players: 0 }
 /** The data that all room lists share during one update. */
 export interface RoomSource {
   readonly lobby: LobbyApi
-  readonly versions: LobbyVersions
+  readonly versions: GameVersionCache
   /** Like that of the lobby, with the rooms as they are now. */
   changedSince(version: number): readonly (readonly [id: string, room: ListedRoom | undefined])[] | undefined
   /** Asks to read all rooms. If it returns false, the list waits for the next update. */
@@ -30,7 +30,7 @@ export class RoomList {
   /** The version of the game that the viewers have. Undefined for a list of all rooms. */
   private readonly version: string | undefined
   /** Undefined if the viewers get only the counts. */
-  private readonly best: TopRooms | undefined
+  private readonly best: SortedRoomPage | undefined
   private readonly sent = new DeltaList<ListedRoom>(looksSame)
   /** What `best` was last computed from. A shard that joins the cluster again gets a new lobby. */
   private seen: { readonly lobby: LobbyApi; readonly version: number; readonly otherShards: string } | undefined
@@ -40,7 +40,7 @@ export class RoomList {
 
   constructor(version: string | undefined, filter: LobbyFilter | undefined) {
     this.version = version
-    this.best = filter && new TopRooms(filter)
+    this.best = filter && new SortedRoomPage(filter)
   }
 
   show(viewer: LobbyClient, source: RoomSource | undefined): void {

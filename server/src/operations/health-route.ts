@@ -1,6 +1,6 @@
 /** Answers `/healthz` (is the process alive?) and `/readyz` (may new players be sent here?), for load balancers. */
 import type { IncomingMessage } from 'node:http'
-import type { AuthorityStatus } from '../cluster/membership/authority.ts'
+import type { AuthorityStatus } from '../cluster/membership/tie-breaker-api.ts'
 import type { HttpRoute } from '../connections/http-route.ts'
 import { isOverloaded, type TickHealth } from '../host/tick-health.ts'
 import type { Database } from '../store/database.ts'

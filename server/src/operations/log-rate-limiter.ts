@@ -3,7 +3,7 @@
  * are logged, and the rest are counted. Operators' actions and effects that were given up are all logged: they may stand nowhere else.
  */
 import type { Log, LogLine } from '../log/log-line.ts'
-import { GIVEN_UP } from '../room/effects/effect-errors.ts'
+import { GIVEN_UP } from '../room/effects/side-effect-errors.ts'
 import { OPERATOR_ACTION } from '../store/audit-log.ts'
 
 export interface LogLimitClock {

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { HttpRoute } from '../connections/http-route.ts'
-import { METRICS_CONTENT_TYPE } from './metric.ts'
+import { METRICS_CONTENT_TYPE } from './prometheus-format.ts'
 import { answerPlainly, ProtectedRoute } from './protected-route.ts'
 
 const REFUSALS = {

@@ -4,7 +4,7 @@
  */
 
 import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'
-import type { Metric } from './metric.ts'
+import type { Metric } from './prometheus-format.ts'
 
 const SAMPLE_MS = 20
 const NANOSECONDS = 1e9

@@ -4,7 +4,7 @@
  * within a minute, then after 2, 4, 8 minutes, and so on up to an hour.
  */
 import type { NetErrorCode } from '@tickmesh/shared'
-import type { RefusedRequest } from '../connections/refusals.ts'
+import type { RefusedRequest } from '../connections/refusal-messages.ts'
 import type { Log } from '../log/log-line.ts'
 import type { LogLimitClock } from './log-rate-limiter.ts'
 

@@ -1,7 +1,7 @@
 /** Creates the log of a server: it removes secrets and limits the rate, then writes to the game's logger or to pino. */
 
-import { callGuarded } from '../log/call-guarded.ts'
-import { failureLine } from '../log/failure-line.ts'
+import { callGuarded } from '../log/catch-game-errors.ts'
+import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import { type LogLimitClock, LogRateLimiter } from './log-rate-limiter.ts'
 import { scrubbed } from './log-scrub.ts'

@@ -3,17 +3,17 @@
  * are requested. No label has a value that clients choose, so the number of time series is bounded.
  */
 import type { NetErrorCode } from '@tickmesh/shared'
-import type { AuthorityStatus } from '../cluster/membership/authority.ts'
+import type { AuthorityStatus } from '../cluster/membership/tie-breaker-api.ts'
 import type { VersionStatus } from '../cluster/node/cluster-node-api.ts'
 import type { Saves } from '../features/saves/saves.ts'
 import type { HostCounts } from '../host/host-options.ts'
 import type { ServerStats } from '../host/server-stats.ts'
 import type { GameplayCounters } from '../log/gameplay-counters.ts'
-import type { LineCounts } from '../log/line-counts.ts'
+import type { LineCounts } from '../log/log-level-counters.ts'
 import { VERSION } from '../platform/version.ts'
 import type { ClusterFigures } from '../shard/options.ts'
-import { type Metric, metricText } from './metric.ts'
 import { ProcessMetrics } from './process-metrics.ts'
+import { type Metric, metricText } from './prometheus-format.ts'
 
 export interface MetricsSource {
   readonly stats: ServerStats

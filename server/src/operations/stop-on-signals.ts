@@ -4,7 +4,7 @@
  */
 
 import { checkOptions } from '@tickmesh/shared/internal'
-import { callGuarded } from '../log/call-guarded.ts'
+import { callGuarded } from '../log/catch-game-errors.ts'
 import { endProcessAfter } from '../platform/watchdog.ts'
 
 export interface Stoppable {

@@ -4,7 +4,7 @@
  */
 import { writeSync } from 'node:fs'
 import { Worker } from 'node:worker_threads'
-import { otherRuntime } from './runtime.ts'
+import { otherRuntime } from './detect-js-runtime.ts'
 
 /** The thread counts its looks, and not the time, so that a paused machine does not seem to hang. */
 const POLL_MS = 250

@@ -2,45 +2,45 @@
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
 import { monitorStepReads } from '../interest/reads/step-read-monitor.ts'
-import { plainTypeLine } from '../log/failure-line.ts'
+import { plainTypeLine } from '../log/game-error-log-line.ts'
 import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
-import type { EffectRules } from './api/effect-api.ts'
-import type { UntypedRules } from './api/rules.ts'
+import type { UntypedRules } from './api/check-rules.ts'
 import type { RoomStats } from './api/rules-api.ts'
-import { ALL_STATES } from './backup/room-states.ts'
+import type { EffectRules } from './api/side-effect-api.ts'
+import { ALL_STATES } from './backup/replicated-state-list.ts'
 import type { GameCodecs } from './connection/game-codecs.ts'
 import { OutputCommit } from './connection/output-commit.ts'
 import { type EffectsOptions, SideEffectQueue } from './effects/side-effect-queue.ts'
-import { Features } from './extension/features.ts'
+import { FeatureRegistry } from './extension/feature-registry.ts'
 import { InputPacketQueue } from './inputs/input-packet-queue.ts'
 import { closingState } from './lifecycle/closing-state.ts'
 import { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import { Match } from './match/match.ts'
-import { LobbyListingState, RandomGeneratorState } from './match/match-states.ts'
+import { LobbyListingState, RandomGeneratorState } from './match/replicated-match-state.ts'
 import type { RoomOptions } from './match/room-options.ts'
-import { RoomTime } from './match/room-time.ts'
+import { RoomTickClock } from './match/room-tick-clock.ts'
 import { MessageInbox } from './messages/message-inbox.ts'
 import { RoomNotifier } from './output/room-notifier.ts'
 import { RoomOutput } from './output/room-output.ts'
 import { batchTicksOf, TickBatching } from './output/tick-batching.ts'
 import { AttributeBroadcast } from './players/attribute-broadcast.ts'
-import { idleTimeState } from './players/idle-time-state.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { PlayerTeams } from './players/player-team.ts'
+import { idleTimeState } from './players/replicated-afk-time.ts'
+import { RoomFacade } from './room-facade.ts'
 import { CommandDispatcher } from './rules/command-dispatcher.ts'
-import { Hooks } from './rules/hooks.ts'
-import { ReferencedEntityIds } from './rules/referenced-entity-ids.ts'
+import { EntityIdReuseGuard } from './rules/entity-id-reuse-guard.ts'
+import { HookRunner } from './rules/hook-runner.ts'
 import { RulesDiagnostics } from './rules/rules-diagnostics.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
-import { RulesRoom } from './rules-room.ts'
-import { PlayerSessionsState, type PlayersOptions } from './seats/player-sessions-state.ts'
-import { ReservationsState } from './seats/reservations-state.ts'
+import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
+import { type PlayersOptions, ReplicatedPlayerSessions } from './seats/replicated-player-sessions.ts'
+import { ReplicatedReservations } from './seats/replicated-reservations.ts'
 import { Seats } from './seats/seats.ts'
-import { TravellingPlayers } from './seats/travelling-players.ts'
 import { hasSecrets } from './snapshots/public-state.ts'
 import { type MotionMismatchListener, Replication } from './snapshots/replication.ts'
-import { StateRegistry } from './state/state-registry.ts'
+import { ReplicatedStateRegistry } from './state/replicated-state-registry.ts'
 
 export type AssemblyOptions = PlayersOptions & TimersOptions & EffectsOptions & ServerOptions
 
@@ -61,14 +61,14 @@ export function assembleCore(
   options: AssemblyOptions,
   schedule: (batchTicks: number) => TickHandle,
 ) {
-  const kept = new StateRegistry(ALL_STATES)
-  const features = new Features()
+  const kept = new ReplicatedStateRegistry(ALL_STATES)
+  const features = new FeatureRegistry()
   const players: ServerPlayer[] = []
   const match = new Match(game, options, rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest))
   const batchTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? batchTicksOf(game) : 1
-  const time = new RoomTime(schedule(batchTicks), options)
+  const time = new RoomTickClock(schedule(batchTicks), options)
   const end = new RoomClosePolicy(options)
-  const hooks = new Hooks(rules, new RulesDiagnostics(game, options), options)
+  const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options)
   const events = new CommandDispatcher(match, hooks)
   const timers = kept.add(new TickTimers(game.tickRate, hooks, time.handle, options))
   const { serverEffects } = options
@@ -78,7 +78,7 @@ export function assembleCore(
   kept.add(new LobbyListingState(match))
   kept.add(new RandomGeneratorState(match))
   kept.add(closingState(end))
-  match.sim.context.referred = new ReferencedEntityIds(match, players, kept)
+  match.sim.context.referred = new EntityIdReuseGuard(match, players, kept)
   return { kept, features, players, match, batchTicks, time, end, hooks, events, timers, effects }
 }
 
@@ -119,11 +119,11 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   const { arrived, inbox, news, commit, output } = traffic
   const teams = kept.add(new PlayerTeams(match.sim.world, players, () => features.services.ranked, options))
   const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, commit, teams, features }, options)
-  const departures = kept.add(new TravellingPlayers(match.game.id, players, output, options))
+  const departures = kept.add(new OutgoingPlayerTransfers(match.game.id, players, output, options))
   kept.add(departures.due)
-  kept.add(new PlayerSessionsState({ match, time, hooks, seats }, options))
+  kept.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
   kept.add(idleTimeState(match, players))
-  kept.add(new ReservationsState(seats.free.reservations, time))
+  kept.add(new ReplicatedReservations(seats.free.reservations, time))
   return { seats, departures }
 }
 
@@ -140,5 +140,5 @@ export function rulesRoomOf(
   const { seats, departures } = people
   const reached = { match, hooks, seats, departures, events, timers, effects, output, changes, features, end, stats }
   const { onlookers } = interest ?? {}
-  return new RulesRoom({ handle: time.handle, boards: options.boards, onlookers, ...reached }, options)
+  return new RoomFacade({ handle: time.handle, boards: options.boards, onlookers, ...reached }, options)
 }

@@ -1,13 +1,13 @@
 import type { RoomStats } from './api/rules-api.ts'
 import type { Services } from './extension/room-feature.ts'
 import type { Match } from './match/match.ts'
-import type { RoomTime } from './match/room-time.ts'
+import type { RoomTickClock } from './match/room-tick-clock.ts'
 import type { Seats } from './seats/seats.ts'
 import type { ReplicationCounts } from './snapshots/replication.ts'
 
 export function statsOf(
   { sim, tick }: Match,
-  { pace, handle }: RoomTime,
+  { pace, handle }: RoomTickClock,
   seats: Seats,
   frames: ReplicationCounts,
   { spectators }: Services,

@@ -9,8 +9,8 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import type { TickedRoom, TickHandle } from '../tick/tick-loop.ts'
-import type { Job } from '../tick/time-sliced-jobs.ts'
-import type { UntypedRules } from './api/rules.ts'
+import type { TimeSlicedJob } from '../tick/time-sliced-jobs.ts'
+import type { UntypedRules } from './api/check-rules.ts'
 import type { Room, RoomStats } from './api/rules-api.ts'
 import { resumeRoom } from './backup/resume-room.ts'
 import type { RoomReplica } from './backup/room-replica.ts'
@@ -25,7 +25,7 @@ import type { Match } from './match/match.ts'
 import { preEncodeWorld } from './match/pre-encode-world.ts'
 import { levelOf } from './match/room-level.ts'
 import type { RoomOptions } from './match/room-options.ts'
-import type { RoomTime } from './match/room-time.ts'
+import type { RoomTickClock } from './match/room-tick-clock.ts'
 import type { RoomNotifier } from './output/room-notifier.ts'
 import { prefetch } from './players/cpu-cache-prefetch.ts'
 import {
@@ -39,9 +39,9 @@ import {
   type TrafficParts,
 } from './room-assembly.ts'
 import { statsOf } from './room-stats.ts'
-import type { Hooks } from './rules/hooks.ts'
+import type { HookRunner } from './rules/hook-runner.ts'
 import { resolveInputs } from './rules/resolve-inputs.ts'
-import type { SeatParts } from './seats/player-participant.ts'
+import type { SeatParts } from './seats/player-message-handler.ts'
 import type { Seats } from './seats/seats.ts'
 
 const PAUSED = 'This server lost contact with the others. The match is paused until it is connected again.'
@@ -49,14 +49,14 @@ const PAUSED = 'This server lost contact with the others. The match is paused un
 /** What may still run after a room's end. It does not keep the room itself in memory. */
 export interface PendingRoomWork {
   readonly id: string
-  readonly hooks: Hooks['calls']
+  readonly hooks: HookRunner['calls']
   readonly effects: SideEffectQueue
 }
 
 export class CoreRoom implements TickedRoom {
   readonly id: string
   readonly match: Match
-  readonly time: RoomTime
+  readonly time: RoomTickClock
   readonly seats: Seats
   readonly news: RoomNotifier
   readonly backup: StandbyBackup
@@ -71,7 +71,7 @@ export class CoreRoom implements TickedRoom {
   private readonly people: SeatingParts
   private readonly rest: IdleController
   private readonly options: RoomOptions
-  private packing: Job<void> | undefined
+  private packing: TimeSlicedJob<void> | undefined
 
   /** `schedule` adds the room to the tick loop. */
   constructor(

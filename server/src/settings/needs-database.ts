@@ -1,5 +1,5 @@
 import { queuesOf } from '../lobby/lobby-options.ts'
-import { needsDatabase } from '../room/api/rules.ts'
+import { needsDatabase } from '../room/api/check-rules.ts'
 import type { ServeOptions } from './serve-options.ts'
 
 /** Whether a server with these games opens a database. Other servers load none of its code, and create no file. */

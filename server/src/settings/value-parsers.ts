@@ -1,7 +1,7 @@
 /** What the value of a flag or variable may be, and how its text is read. */
 import { isIP } from 'node:net'
-import { AddressSet } from '../connections/address.ts'
-import { readOriginsFlag } from '../connections/origins.ts'
+import { readOriginsFlag } from '../connections/allowed-origins.ts'
+import { IpRangeSet } from '../connections/ip-range-set.ts'
 import { bare, withHome } from '../env/normalize-setting.ts'
 import { whyNoPath } from '../env/validate-path.ts'
 import { levelNamed } from '../operations/pino-log.ts'
@@ -175,7 +175,7 @@ export const proxies: ValueParser = {
   read(given) {
     const items = split(given, /,/)
     try {
-      new AddressSet(items)
+      new IpRangeSet(items)
       return items.length === 0 ? undefined : items
     } catch {
       return undefined

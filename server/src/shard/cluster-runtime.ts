@@ -14,18 +14,18 @@ import type { ShardCallbacks } from '../cluster/hosting/api.ts'
 import type { SavedMembership } from '../cluster/membership/api.ts'
 import { LEASE_TIMES } from '../cluster/membership/default-timeouts.ts'
 import { MEMBERSHIP_RULES } from '../cluster/membership/lease-rules.ts'
-import type { PreRestartShards } from '../cluster/membership/pre-restart-shards.ts'
-import { linkTo } from '../cluster/net/authority-link.ts'
+import type { PreviousGenerationShards } from '../cluster/membership/previous-generation-shards.ts'
 import { advertisedHost, type CheckedClusterOptions } from '../cluster/net/cluster-options.ts'
 import { ClusterPort } from '../cluster/net/cluster-port.ts'
 import type { Keyring } from '../cluster/net/keyring.ts'
 import { MembershipFile } from '../cluster/net/membership-file.ts'
 import { MembershipSaver } from '../cluster/net/membership-saver.ts'
+import { NodeTickTimer } from '../cluster/net/node-tick-timer.ts'
 import { NO_PEER_COUNTS, type PeerCounts, PeerTransport } from '../cluster/net/peer-transport.ts'
 import { SeedResolver } from '../cluster/net/seed-resolver.ts'
+import { linkTo } from '../cluster/net/tie-breaker-adapter.ts'
 import { openAuthority } from '../cluster/net/tie-breakers/open-authority.ts'
 import type { Authority } from '../cluster/net/tie-breakers/store-api.ts'
-import { WakeTimer } from '../cluster/net/wake-timer.ts'
 import { ClusterNode } from '../cluster/node/cluster-node.ts'
 import type { ClusterNodeHost, ClusterNodeOptions } from '../cluster/node/cluster-node-api.ts'
 
@@ -46,7 +46,7 @@ export interface RuntimeParts {
   readonly callbacks: ShardCallbacks
   readonly events: RuntimeEvents
   /** Gets each membership that is saved. */
-  readonly earlier: PreRestartShards
+  readonly earlier: PreviousGenerationShards
   /** Receives connections of players that another shard passes on to this shard, and the calls of its console. */
   readonly player?: (socket: TLSSocket) => void
   readonly node: Pick<
@@ -100,7 +100,7 @@ export class ClusterRuntime {
   #node: ClusterNode | undefined
   #bornMs = 0
   #restartMs = FIRST_RESTART_MS
-  readonly #timer: WakeTimer
+  readonly #timer: NodeTickTimer
   #restart: NodeJS.Timeout | undefined
   #closing: (() => void) | undefined
   #closed = false
@@ -126,7 +126,7 @@ export class ClusterRuntime {
           return () => clearTimeout(timer)
         },
       })
-    this.#timer = new WakeTimer(
+    this.#timer = new NodeTickTimer(
       () => performance.now(),
       () => this.call((node, nowMs) => node.tick(nowMs)),
     )

@@ -12,19 +12,19 @@ import { NO_HOSTING } from '../cluster/hosting/api.ts'
 import { HostedRooms } from '../cluster/hosting/hosted-rooms.ts'
 import { RoomGate } from '../cluster/hosting/room-directory.ts'
 import { memberOf } from '../cluster/membership/membership.ts'
-import { PreRestartShards } from '../cluster/membership/pre-restart-shards.ts'
+import { PreviousGenerationShards } from '../cluster/membership/previous-generation-shards.ts'
+import { ClientIpSigner } from '../cluster/net/client-ip-signer.ts'
 import { advertisedHost, type CheckedClusterOptions, checkClusterOptions } from '../cluster/net/cluster-options.ts'
 import { Keyring } from '../cluster/net/keyring.ts'
 import { CONSOLE_STREAM, ProxyDialer } from '../cluster/net/proxy-dialer.ts'
 import { ProxyListener } from '../cluster/net/proxy-listener.ts'
-import { SignedAddresses } from '../cluster/net/signed-address.ts'
 import { LEFT } from '../cluster/node/cluster-node-api.ts'
 import { shardVersion } from '../cluster/ownership/game-versions.ts'
 import type { ConnectionAttempt, ConnectionGuardOptions, RequestSource } from '../connections/connection-guard.ts'
-import { directUrl, type Listening } from '../connections/direct-url.ts'
 import type { Limits } from '../connections/limits.ts'
+import { directUrl, type Listening } from '../connections/listen-url.ts'
 import type { HostOptions } from '../host/host-options.ts'
-import { RESTART_MS } from '../host/restart-api.ts'
+import { RESTART_MS } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { ReservedSeats } from '../host/seat-reservations.ts'
 import type { JournalStore } from '../journal/journal-store.ts'
@@ -32,12 +32,12 @@ import { type ShardJournalOptions, ShardJournals } from '../journal/shard-journa
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import { type LobbyRanks, LobbyServer } from '../lobby/lobby-server.ts'
 import { LobbyService } from '../lobby/lobby-service.ts'
-import { callGuarded } from '../log/call-guarded.ts'
-import { failureLine } from '../log/failure-line.ts'
+import { callGuarded } from '../log/catch-game-errors.ts'
+import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { guardedHandler } from '../transport/guarded-handler.ts'
+import { guardedHandler } from '../transport/catch-http-errors.ts'
 import type { PageHandler } from '../transport/listener.ts'
 import { ClusterAdmin } from './cluster-admin.ts'
 import { clusterMetricsOf, hasCalmOthers } from './cluster-metrics.ts'
@@ -47,8 +47,8 @@ import { Ingress } from './ingress.ts'
 import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './options.ts'
 import { publicUrl } from './public-url.ts'
 import { RoomFinder } from './room-finder.ts'
-import { ShardPages } from './shard-pages.ts'
 import { standbyBuildOfAll } from './standby-build-id.ts'
+import { WebPageServer } from './web-page-server.ts'
 
 export interface ClusterServerParts extends ShardJournalOptions {
   readonly chat?: LobbyOptions['chat']
@@ -96,16 +96,16 @@ const PATIENCE_SHARE = 0.7
 export class ClusterServer {
   /** `server.cluster` */
   readonly operator: ServerCluster
-  readonly pages: ShardPages
+  readonly pages: WebPageServer
   /** Carries the console's actions between shards. */
   readonly calls: ConsoleRpc
   readonly #options: ServeClusterOptions
   readonly #checked: CheckedClusterOptions
   readonly #parts: ClusterServerParts
   readonly #keyring: Keyring
-  readonly #signedAddresses: SignedAddresses
+  readonly #clientIpSigner: ClientIpSigner
   readonly #ingress: Ingress
-  readonly #earlier = new PreRestartShards()
+  readonly #earlier = new PreviousGenerationShards()
   readonly #finder: RoomFinder
   readonly #gate: RoomGate
   readonly #lobby: LobbyServer
@@ -131,12 +131,12 @@ export class ClusterServer {
     this.#checked = checked
     this.#parts = parts
     this.#keyring = keyring
-    this.#signedAddresses = new SignedAddresses(keyring, parts.wallMs)
+    this.#clientIpSigner = new ClientIpSigner(keyring, parts.wallMs)
     const runtime = () => this.#runtime
     const ingress = new Ingress({
       isProxy,
       streams,
-      signedAddresses: this.#signedAddresses,
+      signedAddresses: this.#clientIpSigner,
       member: (shard) => {
         const membership = this.#runtime?.node?.view
         return membership && memberOf(membership, shard)
@@ -144,7 +144,7 @@ export class ClusterServer {
     })
     this.#ingress = ingress
     this.calls = new ConsoleRpc(streams, () => ingress.others)
-    this.pages = new ShardPages({
+    this.pages = new WebPageServer({
       cluster,
       dataDir,
       others: () => ingress.others,
@@ -250,7 +250,7 @@ export class ClusterServer {
     ingress.url = query ?? own + (own.includes('?') ? added.replace('?', '&') : added)
     const passed = new ProxyListener({
       limits: players.limits,
-      addresses: this.#signedAddresses,
+      addresses: this.#clientIpSigner,
       knock: (visit) => players.knock(visit),
       accept: (link, entry) => host.accept(link, { ...entry, transport: 'ws' }),
       onDefect: (error) => players.onDefect(error),
@@ -378,7 +378,7 @@ export class ClusterServer {
    */
   get doors(): Pick<ConnectionGuardOptions, 'vouched' | 'isOurs'> {
     return {
-      vouched: (signedAddress, visit) => this.#signedAddresses.addressOf(signedAddress, visit),
+      vouched: (signedAddress, visit) => this.#clientIpSigner.addressOf(signedAddress, visit),
       isOurs: (host) => this.pages.isOwnHost(host),
     }
   }

@@ -6,16 +6,16 @@ import type { Duplex } from 'node:stream'
 import type { HelloMessage, Link } from '@tickmesh/shared/internal'
 import type { ClusterAddress, ShardId } from '../cluster/core/shard-id.ts'
 import type { Member } from '../cluster/membership/membership.ts'
+import type { ClientIpSigner } from '../cluster/net/client-ip-signer.ts'
 import { ClientProxy } from '../cluster/net/client-proxy.ts'
 import type { ProxyDialer } from '../cluster/net/proxy-dialer.ts'
 import { ShardProbe } from '../cluster/net/shard-probe.ts'
-import type { SignedAddresses } from '../cluster/net/signed-address.ts'
 import type { OtherShard, RemoteRoom } from '../connections/room-directory.ts'
 
 export interface IngressOptions {
   /** Whether players reach all shards at one address, that of a load balancer. */
   readonly isProxy: boolean
-  readonly signedAddresses: Pick<SignedAddresses, 'issue'>
+  readonly signedAddresses: Pick<ClientIpSigner, 'issue'>
   readonly streams: Pick<ProxyDialer, 'open'>
   /** Returns a member of the cluster. Undefined if it has left, or if this shard has. */
   readonly member: (shard: ShardId) => Member | undefined

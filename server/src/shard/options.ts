@@ -3,7 +3,7 @@
 import type { ClusterAddress, ShardId } from '../cluster/core/shard-id.ts'
 import type { HostingCounts } from '../cluster/hosting/api.ts'
 import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import type { AuthorityStatus } from '../cluster/membership/authority.ts'
+import type { AuthorityStatus } from '../cluster/membership/tie-breaker-api.ts'
 import type { MoveOutcome } from '../cluster/migration/migration-api.ts'
 import type { ClusterOptions } from '../cluster/net/cluster-options.ts'
 import type { Keyring } from '../cluster/net/keyring.ts'

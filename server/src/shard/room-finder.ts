@@ -3,7 +3,7 @@
  * the earlier one yet: a shard that has the match may still join.
  */
 import type { RoomSource } from '../cluster/hosting/room-directory.ts'
-import type { PreRestartShards } from '../cluster/membership/pre-restart-shards.ts'
+import type { PreviousGenerationShards } from '../cluster/membership/previous-generation-shards.ts'
 import type { ClusterNode } from '../cluster/node/cluster-node.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
 
@@ -34,7 +34,7 @@ export class RoomFinder implements RoomSource {
   /** True while this shard stores its matches. Others may have stored theirs already, so a missing room has not ended. */
   isStopping = false
   readonly #runtime: () => FinderRuntime | undefined
-  readonly #earlier: PreRestartShards
+  readonly #earlier: PreviousGenerationShards
   /** True if it is known that no further shard can bring a match back. */
   readonly #areAllHere: () => boolean
   /** Callbacks of requests that are not answered yet. */
@@ -43,7 +43,7 @@ export class RoomFinder implements RoomSource {
   #joinedMs = Number.NEGATIVE_INFINITY
 
   /** `runtime` returns undefined until this server has opened its cluster port. */
-  constructor(runtime: () => FinderRuntime | undefined, earlier: PreRestartShards, areAllHere = () => false) {
+  constructor(runtime: () => FinderRuntime | undefined, earlier: PreviousGenerationShards, areAllHere = () => false) {
     this.#areAllHere = areAllHere
     this.#runtime = runtime
     this.#earlier = earlier

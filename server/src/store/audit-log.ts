@@ -18,7 +18,7 @@ export interface OperatorAction {
   readonly detail?: string | undefined
 }
 
-export class ActionRecord {
+export class AuditLog {
   /** Undefined while the server has none. */
   database: Requests | undefined
   /** Stored with each action, because an action may name a room or a lobby. */

@@ -1,6 +1,7 @@
 /** The operations of operators, for the store in memory. */
+
+import { type AuditLogEntry, type FoundAccount, folded, RECORD_ENTRIES } from './admin-api.ts'
 import type { MemoryOperators } from './memory-store.ts'
-import { type AuditLogEntry, type FoundAccount, folded, RECORD_ENTRIES } from './operator-api.ts'
 import { NOTED } from './store-api.ts'
 
 /** False for an entry that no save or match has written. Such an entry only keeps a removed account hidden in a new season. */

@@ -1,7 +1,7 @@
 /** A store in memory, for tests and for a server in a page. It answers at once. */
 
+import type { OperatorOperations } from './admin-api.ts'
 import { retainedStates } from './history-retention.ts'
-import type { OperatorOperations } from './operator-api.ts'
 import { causeOf } from './row-key.ts'
 import {
   type Answer,

@@ -5,7 +5,7 @@
  * A *save session* (`run`) is the life of a room, across all shards that own it. A save session *holds* rows, and only it may write them.
  */
 import { NetError } from '@tickmesh/shared'
-import type { OperatorOperations } from './operator-api.ts'
+import type { OperatorOperations } from './admin-api.ts'
 
 /** One time that a save session has held a row. `hold` grows whenever a free row is taken, so it never repeats for a key. */
 export interface Hold {

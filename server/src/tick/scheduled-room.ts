@@ -1,5 +1,5 @@
 /** A room's place in the tick loop. The room uses it to mark itself empty, go idle, pause and leave. */
-import type { Schedule } from './schedule.ts'
+import type { TickSchedule } from './tick-schedule.ts'
 
 export interface TickedRoom {
   /** Runs one tick, which starts `lateMs` after it was due. */
@@ -28,7 +28,7 @@ export interface RoomScheduler {
 
 export class ScheduledRoom {
   readonly room: TickedRoom
-  readonly schedule: Schedule
+  readonly schedule: TickSchedule
   state: 'running' | 'paused' | 'removed' = 'running'
   /** The schedule's `wakeMs`, as it was when the entry got its place in a queue. */
   wakeMs = 0
@@ -36,7 +36,7 @@ export class ScheduledRoom {
   readonly #loop: RoomScheduler
   #onWoken: ((tick: number) => void) | undefined
 
-  constructor(room: TickedRoom, schedule: Schedule, loop: RoomScheduler) {
+  constructor(room: TickedRoom, schedule: TickSchedule, loop: RoomScheduler) {
     this.room = room
     this.schedule = schedule
     this.#loop = loop

@@ -1,5 +1,5 @@
 /**
- * Runs the ticks of all rooms of a process, each room by its own `Schedule`.
+ * Runs the ticks of all rooms of a process, each room by its own `TickSchedule`.
  *
  * Played rooms, which have a connected player or spectator, come first. Empty rooms get the time that is left, in short
  * slices, and a least share if none is left. Idle rooms only wait in a queue. No step looks at all rooms, except for
@@ -9,12 +9,12 @@ import { NetError } from '@tickmesh/shared'
 import { CpuHeadroom } from './cpu-headroom.ts'
 import { DroppedTickMonitor } from './dropped-tick-monitor.ts'
 import { LogHistogram } from './log-histogram.ts'
-import { priorityRoom } from './priority-room.ts'
-import { EMPTY_PATIENCE_MS, Schedule, type Timeline } from './schedule.ts'
+import { priorityRoom } from './overload-priority-room.ts'
+import { RoomDeadlineHeap } from './room-deadline-heap.ts'
 import { type RoomScheduler, ScheduledRoom, type TickedRoom, type TickHandle } from './scheduled-room.ts'
 import { firstTickInMs, TickPhasePicker } from './tick-phase-picker.ts'
+import { EMPTY_PATIENCE_MS, TickSchedule, type Timeline } from './tick-schedule.ts'
 import type { TickTimer } from './tick-timer.ts'
-import { WakeQueue } from './wake-queue.ts'
 
 export type { TickedRoom, TickHandle }
 
@@ -73,10 +73,10 @@ export class TickLoop {
   readonly lostEmpty = new DroppedTickMonitor((share) => this.#options.onEmptyLosing?.(share))
   readonly #timer: TickTimer
   readonly #options: TickLoopOptions
-  readonly #played = new WakeQueue<ScheduledRoom>()
-  readonly #empty = new WakeQueue<ScheduledRoom>()
+  readonly #played = new RoomDeadlineHeap<ScheduledRoom>()
+  readonly #empty = new RoomDeadlineHeap<ScheduledRoom>()
   /** Played rooms that go idle. They have a queue of their own, because the loop looks through the other played rooms. */
-  readonly #resting = new WakeQueue<ScheduledRoom>()
+  readonly #resting = new RoomDeadlineHeap<ScheduledRoom>()
   readonly #tickPhasePicker = new TickPhasePicker()
   #cancelWake: (() => void) | undefined
   #wakeMs = Number.POSITIVE_INFINITY
@@ -183,7 +183,7 @@ export class TickLoop {
     const neighbours = this.#tickPhasePicker.neighbours(this.#played.entries, nowMs)
     const firstDueMs = nowMs + firstTickInMs({ rate, batchTicks }, neighbours, nowMs, this.#main?.schedule)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
-    const entry = new ScheduledRoom(room, new Schedule(rate, timeline), this.#keeper)
+    const entry = new ScheduledRoom(room, new TickSchedule(rate, timeline), this.#keeper)
     this.#tickPhasePicker.opened(entry.schedule, nowMs)
     this.#place(entry)
     return entry
@@ -191,7 +191,7 @@ export class TickLoop {
 
   /** Adds a room that already has a schedule. The room is paused until `open` is called. */
   addPaused(room: TickedRoom, rate: number, timeline: Timeline): TickHandle {
-    const entry = new ScheduledRoom(room, new Schedule(rate, timeline), this.#keeper)
+    const entry = new ScheduledRoom(room, new TickSchedule(rate, timeline), this.#keeper)
     entry.state = 'paused'
     return entry
   }

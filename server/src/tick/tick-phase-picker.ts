@@ -2,8 +2,8 @@
  * Chooses when the ticks of a new room run. At a moment of its own, a room waits for no other room. At a shared moment, it
  * needs no wake-up of the process, which costs as much as a tick of a small room.
  */
-import { batchEndOf } from './batch-end.ts'
-import type { Schedule } from './schedule.ts'
+import { batchEndOf } from './tick-batch-end.ts'
+import type { TickSchedule } from './tick-schedule.ts'
 
 /** If the ticks of two rooms would be closer together than this, they run at the same moment instead. */
 const MIN_SPACING_MS = 2
@@ -26,23 +26,23 @@ const BEHIND_MS = 0.001
 interface Moment {
   /** In how many ms the moment comes next. */
   readonly inMs: number
-  readonly rooms: Schedule[]
+  readonly rooms: TickSchedule[]
 }
 
 export class TickPhasePicker {
   /** When each of the newest rooms was opened, oldest first. */
-  readonly #openedMs = new Map<Schedule, number>()
+  readonly #openedMs = new Map<TickSchedule, number>()
 
-  opened(room: Schedule, nowMs: number): void {
+  opened(room: TickSchedule, nowMs: number): void {
     this.#openedMs.set(room, nowMs)
   }
 
-  closed(room: Schedule): void {
+  closed(room: TickSchedule): void {
     this.#openedMs.delete(room)
   }
 
   /** Returns the rooms that a new room has to fit in with: the played rooms, and those that were just opened. */
-  neighbours(played: readonly { readonly schedule: Schedule }[], nowMs: number): Schedule[] {
+  neighbours(played: readonly { readonly schedule: TickSchedule }[], nowMs: number): TickSchedule[] {
     for (const [room, openedMs] of this.#openedMs)
       if (this.#openedMs.size > MAX_NEW_ROOMS || nowMs - openedMs > NEW_MS) this.#openedMs.delete(room)
     const rooms = new Set(this.#openedMs.keys())
@@ -60,10 +60,10 @@ export class TickPhasePicker {
  * in the middle of the widest gap, or at the moment with the fewest rooms. It avoids the moment of `main`.
  */
 export function firstTickInMs(
-  { rate, batchTicks }: Pick<Schedule, 'rate' | 'batchTicks'>,
-  neighbours: readonly Schedule[],
+  { rate, batchTicks }: Pick<TickSchedule, 'rate' | 'batchTicks'>,
+  neighbours: readonly TickSchedule[],
   nowMs: number,
-  main: Schedule | undefined,
+  main: TickSchedule | undefined,
 ): number {
   const intervalMs = 1000 / rate
   if (batchTicks > 1 && neighbours.length >= PAIRS_FROM && neighbours.length < PAIRS_UNTIL) {
@@ -76,7 +76,7 @@ export function firstTickInMs(
 }
 
 /** Returns when the rooms begin their next group of `ticks` ticks, soonest first. A faster room has several moments. */
-function momentsOf(rooms: readonly Schedule[], nowMs: number, intervalMs: number, ticks: number): Moment[] {
+function momentsOf(rooms: readonly TickSchedule[], nowMs: number, intervalMs: number, ticks: number): Moment[] {
   const starts = rooms.flatMap((room) => {
     const next = batchEndOf(room.newestDueTick(nowMs), ticks) + 1
     const length = Math.max(1, Math.round((intervalMs * room.rate) / 1000))
@@ -114,7 +114,7 @@ function middleOfWidestGap(moments: readonly Moment[], intervalMs: number): numb
   return middleMs > 0 ? middleMs : middleMs + intervalMs
 }
 
-function leastCrowded(moments: readonly Moment[], main: Schedule | undefined): Moment {
+function leastCrowded(moments: readonly Moment[], main: TickSchedule | undefined): Moment {
   const crowdOf = ({ rooms }: Moment) => (main && rooms.includes(main) ? Number.POSITIVE_INFINITY : rooms.length)
   return moments.reduce((best, moment) => (crowdOf(moment) < crowdOf(best) ? moment : best))
 }

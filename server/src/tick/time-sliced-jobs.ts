@@ -14,16 +14,16 @@ const PACE_MS = 1
 const LATE_MS = 4 * SLICE_MS
 const MAX_LENGTHS = 25
 
-export class Job<Result = unknown> {
+export class TimeSlicedJob<Result = unknown> {
   isDone = false
   /** Returns the result of the work, or throws its error. Call this when the job is done. */
   result: () => Result = () => {
     throw new Error('the job is not done')
   }
   readonly #work: IncrementalWork<Result>
-  readonly #onDone: (job: Job<Result>) => void
+  readonly #onDone: (job: TimeSlicedJob<Result>) => void
 
-  constructor(work: IncrementalWork<Result>, onDone: (job: Job<Result>) => void) {
+  constructor(work: IncrementalWork<Result>, onDone: (job: TimeSlicedJob<Result>) => void) {
     this.#work = work
     this.#onDone = onDone
   }
@@ -53,7 +53,7 @@ export class Job<Result = unknown> {
 export class TimeSlicedJobs {
   readonly #timer: TickTimer
   /** The job whose turn is next comes first. */
-  readonly #jobs: Pick<Job, 'isDone' | 'step'>[] = []
+  readonly #jobs: Pick<TimeSlicedJob, 'isDone' | 'step'>[] = []
   #cancelWake: (() => void) | undefined
   #lengths = 1
 
@@ -62,8 +62,11 @@ export class TimeSlicedJobs {
   }
 
   /** `onDone` may be called before this returns. */
-  start<Result>(work: IncrementalWork<Result>, onDone: (job: Job<Result>) => void = () => {}): Job<Result> {
-    const job = new Job(work, onDone)
+  start<Result>(
+    work: IncrementalWork<Result>,
+    onDone: (job: TimeSlicedJob<Result>) => void = () => {},
+  ): TimeSlicedJob<Result> {
+    const job = new TimeSlicedJob(work, onDone)
     this.#slice(job, this.#lengths)
     return job
   }
@@ -75,7 +78,7 @@ export class TimeSlicedJobs {
     for (const job of this.#jobs.splice(0)) this.#slice(job, this.#lengths)
   }
 
-  #slice(job: Pick<Job, 'isDone' | 'step'>, lengths: number): void {
+  #slice(job: Pick<TimeSlicedJob, 'isDone' | 'step'>, lengths: number): void {
     const startMs = this.#timer.nowMs()
     for (let values = 0; !job.isDone && values < lengths * SLICE_VALUES; ) {
       values += job.step()

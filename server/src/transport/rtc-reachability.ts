@@ -3,8 +3,8 @@
  * addresses, and every player would keep trying a connection that cannot open.
  */
 import { networkInterfaces } from 'node:os'
-import { LOOPBACK, PRIVATE_ADDRESSES, parseAddress } from '../connections/address.ts'
 import type { RequestSource } from '../connections/connection-guard.ts'
+import { LOOPBACK, PRIVATE_ADDRESSES, parseAddress } from '../connections/ip-range-set.ts'
 import { publicAddresses, type WebRtcOptions } from './rtc-options.ts'
 
 /** Returns the addresses that players get. With ICE servers there are more, which only the library knows. */

@@ -6,10 +6,10 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { Server as TlsServer } from 'node:tls'
 import { NetError } from '@tickmesh/shared'
-import type { AttachedPaths } from './attached-paths.ts'
+import type { EmbeddedUrlMatcher } from './embedded-url-matcher.ts'
 
 export interface AttachedGame {
-  readonly paths: AttachedPaths
+  readonly paths: EmbeddedUrlMatcher
   onRequest(request: IncomingMessage, response: ServerResponse): void
   onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void
 }

@@ -3,7 +3,7 @@ import { acceptsWebSockets } from '../connections/websocket-paths.ts'
 import { type Listener, type ListenerOptions, portInUse, refusalOf, VOUCHER_HEADER, wrongPath } from './listener.ts'
 import { isPortTaken } from './port-check.ts'
 import { readTlsFiles } from './tls-files.ts'
-import { joined, remoteAddressOf, UwsHttp } from './uws-http.ts'
+import { joined, remoteAddressOf, UwsHttpAdapter } from './uws-http-adapter.ts'
 import { UwsLink } from './uws-link.ts'
 import type { UwsApp, UwsBehaviour, UwsModule, UwsRequest, UwsResponse, UwsSocket } from './uws-module.ts'
 import { UwsOutbox } from './uws-outbox.ts'
@@ -25,7 +25,7 @@ export async function listenUws(uws: UwsModule, options: ListenerOptions): Promi
   if (await isPortTaken(options)) throw portInUse(options.port, 'is used by another program')
   const app: UwsApp =
     tls === undefined ? uws.App() : uws.SSLApp({ cert_file_name: tls.certFile, key_file_name: tls.keyFile })
-  const http = new UwsHttp(options)
+  const http = new UwsHttpAdapter(options)
   app.ws('/*', behaviour(uws, options))
   app.any('/*', (response, request) => {
     if (request.getHeader('upgrade').toLowerCase() !== 'websocket') return http.take(response, request)

@@ -5,7 +5,7 @@
  * received chunk.
  */
 
-import type { SharedReadBuffer } from './socket-reading.ts'
+import type { SharedReadBuffer } from './shared-read-buffer.ts'
 
 /** Length of the header of a masked frame with up to 125 payload bytes. */
 export const SHORT_HEADER_BYTES = 6

@@ -3,7 +3,7 @@
  * message is copied, so the caller can reuse its bytes at once. Hot path: runs once per sent message.
  */
 import type { Duplex } from 'node:stream'
-import { writeAtOnce } from './socket-writing.ts'
+import { writeAtOnce } from './direct-socket-write.ts'
 
 const FINAL_BINARY = 0x82
 const LENGTH_16 = 126

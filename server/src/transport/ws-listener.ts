@@ -4,7 +4,7 @@ import { createServer, type Server as HttpServer, type IncomingMessage, STATUS_C
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { requestSourceOf } from '../connections/request-source.ts'
+import { requestSourceOf } from '../connections/request-ip-and-origin.ts'
 import { acceptsWebSockets } from '../connections/websocket-paths.ts'
 import { limitBody } from './body-limit.ts'
 import { KEEP_ALIVE_MS, KeepAliveConnections } from './keep-alive-connections.ts'

@@ -3,8 +3,8 @@
  */
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { AddressSet, originalAddress, parseAddress, rateLimitKey } from '../../src/connections/address.ts'
 import { ConnectionGuard, type Entry } from '../../src/connections/connection-guard.ts'
+import { IpRangeSet, originalAddress, parseAddress, rateLimitKey } from '../../src/connections/ip-range-set.ts'
 import { DEFAULT_LIMITS } from '../../src/connections/limits.ts'
 
 const counted = (text: string): string | undefined => {
@@ -53,23 +53,23 @@ describe('an address', () => {
 
 describe('a set of addresses', () => {
   it('can contain ranges, single addresses and names', () => {
-    const set = new AddressSet(['10.0.0.0/8', 'loopback', '192.0.2.1', '2001:db8::/33'])
+    const set = new IpRangeSet(['10.0.0.0/8', 'loopback', '192.0.2.1', '2001:db8::/33'])
     const has = (text: string) => set.has(parseAddress(text) ?? [])
     for (const text of ['10.255.0.1', '127.9.9.9', '::1', '192.0.2.1', '::ffff:10.1.1.1', '2001:db8:7fff::1'])
       expect(has(text), text).toBe(true)
     for (const text of ['11.0.0.1', '192.0.2.2', '::2', '2001:db8:8000::1', '9.255.255.255'])
       expect(has(text), text).toBe(false)
-    expect(new AddressSet(['0.0.0.0/0']).has(parseAddress('::1') ?? [])).toBe(false)
+    expect(new IpRangeSet(['0.0.0.0/0']).has(parseAddress('::1') ?? [])).toBe(false)
   })
 
   it('refuses an invalid entry, and says what to write instead', () => {
     for (const text of ['10.0.0.0/33', 'proxy.example', '10.0.0.0/', '::/129', '1.2.3.4/8/8', '', 'localhost'])
-      expect(() => new AddressSet([text]), text).toThrow(/BAD_ARGUMENT.*Give addresses/)
+      expect(() => new IpRangeSet([text]), text).toThrow(/BAD_ARGUMENT.*Give addresses/)
   })
 })
 
 describe('X-Forwarded-For', () => {
-  const trusted = new AddressSet(['10.0.0.0/8', 'loopback'])
+  const trusted = new IpRangeSet(['10.0.0.0/8', 'loopback'])
   const from = (peer: string, forwarded?: string) => originalAddress(peer, forwarded, trusted)
 
   it('is trusted from the right, as far as trusted proxies wrote it', () => {

@@ -13,10 +13,10 @@ const FIXED: readonly Limit[] = [
   ['size of one message to the server', 'shared/src/wire/messages/msgpack-validator.ts', 'maxStringBytes:'],
   ['messages that wait in the client', 'client-sdk/src/session/reliable-send-queue.ts', 'MAX_KEPT ='],
   ['messages that wait in the client', 'client-sdk/src/session/reliable-send-queue.ts', 'MAX_KEPT_BYTES =', 2 ** 20],
-  ['messages that wait for `room.onMessage`', 'client-sdk/src/session/game-messages.ts', 'MAX_UNHEARD ='],
+  ['messages that wait for `room.onMessage`', 'client-sdk/src/session/game-message-encoder.ts', 'MAX_UNHEARD ='],
   [
     'messages that wait for `room.onMessage`',
-    'client-sdk/src/session/game-messages.ts',
+    'client-sdk/src/session/game-message-encoder.ts',
     'MAX_UNHEARD_BYTES =',
     2 ** 20,
   ],
@@ -28,11 +28,11 @@ const FIXED: readonly Limit[] = [
   ['plain data', 'shared/src/wire/messages/plain-data.ts', 'MAX_PLAIN_VALUES ='],
   ['plain data', 'shared/src/wire/messages/plain-data.ts', 'MAX_PLAIN_DEPTH ='],
   ['timers of a room', 'server/src/room/rules/tick-timers.ts', 'MAX_TIMERS ='],
-  ['timers of a room', 'server/src/room/api/timer-and-effect-data.ts', 'MAX_TIMER_BYTES ='],
+  ['timers of a room', 'server/src/room/api/check-timer-and-effect-data.ts', 'MAX_TIMER_BYTES ='],
   ['unfinished effects', 'server/src/room/effects/side-effect-queue.ts', 'MAX_PENDING ='],
   ['unfinished effects of a room', 'server/src/room/effects/side-effect-queue.ts', 'MAX_PENDING_BYTES =', 2 ** 20],
-  ['data of one effect', 'server/src/room/api/timer-and-effect-data.ts', 'MAX_EFFECT_BYTES ='],
-  ['data of one effect', 'server/src/room/api/timer-and-effect-data.ts', 'MAX_EFFECT_VALUES ='],
+  ['data of one effect', 'server/src/room/api/check-timer-and-effect-data.ts', 'MAX_EFFECT_BYTES ='],
+  ['data of one effect', 'server/src/room/api/check-timer-and-effect-data.ts', 'MAX_EFFECT_VALUES ='],
   ['events of one tick', 'shared/src/world/event-log.ts', 'maxPerTick ='],
   ['commands of one tick', 'shared/src/sim/step-context.ts', 'MAX_COMMANDS ='],
   ['presses of one button', 'client-sdk/src/input/input-accumulator.ts', 'MAX_PRESSES_PER_TICK ='],
@@ -42,12 +42,12 @@ const FIXED: readonly Limit[] = [
   ['entity types', 'shared/src/definition/check-definition.ts', 'MAX_ENTITY_TYPES ='],
   ['entity types', 'shared/src/definition/check-definition.ts', 'MAX_FIELDS ='],
   ['inputs', 'shared/src/definition/check-definition.ts', 'MAX_INPUTS ='],
-  ['events, commands, messages', 'shared/src/definition/check-records.ts', 'MAX_RECORDS ='],
-  ['a [list]', 'shared/src/definition/check-blocks.ts', 'MAX_LIST_NUMBERS ='],
-  ['grids', 'shared/src/definition/check-blocks.ts', 'MAX_GRIDS ='],
+  ['events, commands, messages', 'shared/src/definition/check-payload-fields.ts', 'MAX_RECORDS ='],
+  ['a [list]', 'shared/src/definition/check-collections.ts', 'MAX_LIST_NUMBERS ='],
+  ['grids', 'shared/src/definition/check-collections.ts', 'MAX_GRIDS ='],
   ['grids', 'shared/src/collections/grid.ts', 'MAX_SIDE ='],
   ['grids', 'shared/src/collections/grid.ts', 'MAX_CELL_VALUES ='],
-  ['all lists, strings and grids', 'shared/src/definition/check-blocks.ts', 'MAX_BYTES ='],
+  ['all lists, strings and grids', 'shared/src/definition/check-collections.ts', 'MAX_BYTES ='],
   ['all lists, strings and grids', 'server/src/room/match/match.ts', 'MAX_BLOCK_BYTES ='],
 ]
 
@@ -55,7 +55,7 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
   'manual/limits.md': FIXED.map(([begins, ...rest]) => [`| ${begins}`, ...rest]),
   'manual/definition.md': [
     ['| `max` |', 'shared/src/definition/check-definition.ts', 'MAX_ROWS ='],
-    ['| `textField(', 'shared/src/definition/check-blocks.ts', 'MAX_TEXT_LENGTH ='],
+    ['| `textField(', 'shared/src/definition/check-collections.ts', 'MAX_TEXT_LENGTH ='],
   ],
   'manual/rules.md': [
     ['| `onJoin` |', 'server/src/room/seats/pending-joins.ts', 'MAX_JOIN_MS =', 1000],
@@ -69,7 +69,7 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
   'recipes/saving.md': [
     ['The server tries until', 'server/src/room/effects/side-effect-queue.ts', 'AFTERLIFE_MS =', 60_000],
     ['An effect without a time limit', 'server/src/room/effects/side-effect-queue.ts', 'HANG_MS =', 1000],
-    ['`await room.effectsDone', 'server/src/room/effects/keyed-effect-queues.ts', 'MAX_WAIT_MS =', 1000],
+    ['`await room.effectsDone', 'server/src/room/effects/keyed-side-effect-queues.ts', 'MAX_WAIT_MS =', 1000],
   ],
 }
 

@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../src/advanced.ts'
-import { AddressLimits } from '../../src/connections/address-limits.ts'
 import { ConnectionGuard, type RequestSource } from '../../src/connections/connection-guard.ts'
+import { PerIpLimits } from '../../src/connections/per-ip-limits.ts'
 import { DEFAULT_LIMITS, type Limits } from '../../src/index.ts'
 import { BusyServer } from '../host/busy-server.ts'
 import { TestServer } from '../raw-client.ts'
@@ -157,7 +157,7 @@ const CASES: Readonly<Record<keyof Limits, () => void>> = {
   },
   addressShare() {
     const limits = { messagesPerSecond: 1, messageBurst: 10, connectionsPerAddress: 8, addressShare: 0.5 }
-    const budget = new AddressLimits({ ...DEFAULT_LIMITS, ...limits }, 0)
+    const budget = new PerIpLimits({ ...DEFAULT_LIMITS, ...limits }, 0)
     const server = hosting(limits)
     const clients = Array.from({ length: 4 }, () => server.connect({}, undefined, true, { budget }))
     const other = server.connect()
@@ -176,7 +176,7 @@ const CASES: Readonly<Record<keyof Limits, () => void>> = {
   },
   roomsPerMinute() {
     const limits = { connectionsPerAddress: 8, roomsPerMinute: 60 }
-    const budget = new AddressLimits({ ...DEFAULT_LIMITS, ...limits }, 0)
+    const budget = new PerIpLimits({ ...DEFAULT_LIMITS, ...limits }, 0)
     const server = hosting(limits)
     const open = (room: string) => {
       const client = server.connect({}, undefined, true, { budget })
@@ -271,7 +271,7 @@ describe('limits', () => {
   for (const [name, holds] of Object.entries(CASES)) it(`${name} holds`, holds)
 
   it('name no time to wait to an address that may create no more rooms', () => {
-    const budget = new AddressLimits({ ...DEFAULT_LIMITS, connectionsPerAddress: 4, roomsPerMinute: 0 }, 0)
+    const budget = new PerIpLimits({ ...DEFAULT_LIMITS, connectionsPerAddress: 4, roomsPerMinute: 0 }, 0)
     budget.takeRoom(0)
     expect(() => budget.takeRoom(60_000)).toThrow('0 per minute. Join an existing room.')
   })

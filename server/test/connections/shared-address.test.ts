@@ -1,7 +1,7 @@
 /** Thirty pupils behind one address, on a server with default limits: none of them reaches a limit. */
 import { expect, it } from 'vitest'
-import { AddressLimits } from '../../src/connections/address-limits.ts'
 import { ConnectionGuard, type RequestSource } from '../../src/connections/connection-guard.ts'
+import { PerIpLimits } from '../../src/connections/per-ip-limits.ts'
 import { DEFAULT_LIMITS } from '../../src/index.ts'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'
@@ -34,7 +34,7 @@ it('a class opens the page, the lobby and a room at the same moment, and reloads
 })
 
 it('each pupil makes a room of its own, and all play at 60 ticks a second', { tags: ['long'] }, () => {
-  const budget = new AddressLimits(DEFAULT_LIMITS, 0)
+  const budget = new PerIpLimits(DEFAULT_LIMITS, 0)
   const server = new TestServer(walkers, walkerRules)
   const clients = Array.from({ length: PUPILS }, (_, n) => {
     const client = server.connect({}, undefined, true, { budget })

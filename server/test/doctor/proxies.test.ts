@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { AddressSet, originalAddress, parseAddress } from '../../src/connections/address.ts'
+import { IpRangeSet, originalAddress, parseAddress } from '../../src/connections/ip-range-set.ts'
 import { checkMetrics, checkProxyTrust, checkTrustedRanges } from '../../src/doctor/proxies.ts'
 
 /** A request that came through proxies, as a server with these trusted proxies sees it. */
 function arrived(peer: string, forwardedFor: string | undefined, trusted: readonly string[] = []) {
-  const set = new AddressSet(trusted)
+  const set = new IpRangeSet(trusted)
   const isTrusted = set.has(parseAddress(peer) ?? [])
   return { peer, forwardedFor, isTrusted, countedAs: originalAddress(peer, forwardedFor, set) }
 }

@@ -2,7 +2,7 @@ import { isIP } from 'node:net'
 import { expect, test } from 'vitest'
 import type { ClockReading } from '../../src/doctor/clock-skew.ts'
 import type { Finding } from '../../src/doctor/finding.ts'
-import type { HttpAnswer, HttpQuery, Network } from '../../src/doctor/network.ts'
+import type { HttpAnswer, HttpQuery, Network } from '../../src/doctor/network-queries.ts'
 import { checkPublicUrl } from '../../src/doctor/public-url.ts'
 import type { PublicServer } from '../../src/doctor/url-diagnosis.ts'
 

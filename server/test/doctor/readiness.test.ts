@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { checkReadiness, troubleIn } from '../../src/doctor/running-server.ts'
+import { checkReadiness, troubleIn } from '../../src/doctor/query-running-server.ts'
 
 it.each([
   ['ready', 'READY'],

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
-import { checkFolder } from '../../src/doctor/files.ts'
 import { reportOf } from '../../src/doctor/finding.ts'
+import { checkFolder } from '../../src/doctor/folders-and-secrets.ts'
 import { checkProxyTrust } from '../../src/doctor/proxies.ts'
 import { checkSeed } from '../../src/doctor/seed-nodes.ts'
 

@@ -25,7 +25,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { compileInterest } from '../../src/interest/compiled-interest.ts'
-import { HiddenHitTargets } from '../../src/interest/hidden-hit-targets.ts'
+import { CulledHitTargets } from '../../src/interest/culled-hit-targets.ts'
 
 type Stamp = [older: number, newer: number, fraction: number]
 
@@ -85,7 +85,7 @@ function roomOf(game: CompiledGame, interest: string, seed: number) {
     const sim = new Simulation(game, { side: 'server', development: false, snapshots: history })
     const shown = { of: (seat: number) => pages[seat - 1] as SnapshotSource }
     fill(sim.world, seed, 3, 0)
-    sim.context.views = { shown, hidden: new HiddenHitTargets(setup, shown, history) }[interest]
+    sim.context.views = { shown, hidden: new CulledHitTargets(setup, shown, history) }[interest]
     if (isLazy) sim.context.past = new LazyLagCompensation(sim, history)
     return sim
   }

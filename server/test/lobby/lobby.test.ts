@@ -16,9 +16,9 @@ import {
 import { describe, expect, it, vi } from 'vitest'
 import type { ChatLine, ListedRoom, LobbyApi, Party, Presence } from '../../src/cluster/lobby/lobby-api.ts'
 import type { MatchCriteria } from '../../src/cluster/matchmaking/criteria.ts'
+import { GameVersionCache } from '../../src/lobby/game-version-cache.ts'
 import { LobbyServer } from '../../src/lobby/lobby-server.ts'
 import type { LobbyBackend } from '../../src/lobby/lobby-service.ts'
-import { LobbyVersions } from '../../src/lobby/lobby-versions.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 
@@ -107,7 +107,7 @@ class Rig {
       isAlone: false,
       onAttach: undefined,
       runtime: undefined,
-      versions: new LobbyVersions(),
+      versions: new GameVersionCache(),
       maxPlayers: 8,
       create: async ({ id, attributes }) => {
         this.created.push([id, attributes])

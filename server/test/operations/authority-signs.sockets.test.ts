@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import type { AuthorityStatus } from '../../src/cluster/membership/authority.ts'
-import { Operations } from '../../src/operations/operations.ts'
+import type { AuthorityStatus } from '../../src/cluster/membership/tie-breaker-api.ts'
+import { HealthAndMetrics } from '../../src/operations/health-and-metrics.ts'
 import { clusterMetricsOf } from '../../src/shard/cluster-metrics.ts'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'
@@ -17,7 +17,7 @@ async function shard() {
     ...clusterMetricsOf(undefined, 0),
     ...{ leaseLeftMs: 700, frozenRooms: 0, pauses: 0, takenOver: 0, unsavedMs: 0, unsavedRooms: 0 },
   }
-  const operations = new Operations(
+  const healthAndMetrics = new HealthAndMetrics(
     {
       host: new TestServer(walkers, walkerRules).host,
       guard: { counts: { refused: {} } },
@@ -36,14 +36,14 @@ async function shard() {
     {},
     () => {},
   )
-  operations.started()
+  healthAndMetrics.started()
   const http = createServer((request, response) =>
-    operations.routes.some((route) => route(request, response, request.url ?? '')),
+    healthAndMetrics.routes.some((route) => route(request, response, request.url ?? '')),
   )
   await once(http.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(async () => {
     http.close()
-    await operations.close()
+    await healthAndMetrics.close()
   })
   const ask = async (path: string, headers = {}): Promise<string> => {
     const answer = await fetch(`http://127.0.0.1:${(http.address() as AddressInfo).port}${path}`, { headers })

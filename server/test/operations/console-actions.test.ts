@@ -3,8 +3,8 @@ import { NetError } from '@tickmesh/shared'
 import { expect, it } from 'vitest'
 import type { Member } from '../../src/cluster/membership/membership.ts'
 import type { LocateAnswer } from '../../src/cluster/ownership/api.ts'
-import type { Actions, Args, ConsoleParts } from '../../src/operations/dashboard/action.ts'
-import { ActionRunner } from '../../src/operations/dashboard/action-runner.ts'
+import type { Actions, Args, ConsoleParts } from '../../src/operations/dashboard/admin-action.ts'
+import { AdminActionRunner } from '../../src/operations/dashboard/admin-action-runner.ts'
 import { ConsoleTokens } from '../../src/operations/dashboard/console-tokens.ts'
 import { LastMinuteCounters } from '../../src/operations/dashboard/last-minute-counters.ts'
 import { OVERVIEW_ACTIONS } from '../../src/operations/dashboard/overview-actions.ts'
@@ -45,7 +45,7 @@ function twoShards() {
       if (cluster.isCut) throw new NetError('NOT_READY', 'b is silent.')
       return b.runner.answer(line, tokens)
     }
-    const runner: ActionRunner = new ActionRunner(ACTIONS, parts as unknown as ConsoleParts, {
+    const runner: AdminActionRunner = new AdminActionRunner(ACTIONS, parts as unknown as ConsoleParts, {
       operator: { name, locate: async () => cluster.found },
       calls: { others: () => [{ name: 'b', life: 'b' } as Member], ask },
     })

@@ -1,7 +1,7 @@
 /** Tests a draining server in virtual time. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Room, Rules } from '../../src/index.ts'
-import { type OperatedServer, Operations } from '../../src/operations/operations.ts'
+import { HealthAndMetrics, type OperatedServer } from '../../src/operations/health-and-metrics.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 
@@ -99,7 +99,7 @@ it('a server whose players have left early gives the rest of the time to unfinis
     maxConnections: 1,
     close: async (effectsMs = 0) => void closed.push(effectsMs),
   }
-  await new Operations(server, { metrics: false }, () => {}).drain({ timeoutMs: 1e9 })
+  await new HealthAndMetrics(server, { metrics: false }, () => {}).drain({ timeoutMs: 1e9 })
   expect(closed[0]).toBeGreaterThan(9e8)
 })
 
@@ -112,11 +112,15 @@ describe('a single server with a player who has lost its connection', () => {
     const player = server.join()
     const close = async () => void events.push('closed')
     const operated = { host: server.host, guard: { counts: { refused: {} } }, maxConnections: 1, close }
-    const operations = new Operations(operated, { metrics: false }, ({ message }) => void events.push(message))
-    if (when === 'after') void operations.drain()
+    const healthAndMetrics = new HealthAndMetrics(
+      operated,
+      { metrics: false },
+      ({ message }) => void events.push(message),
+    )
+    if (when === 'after') void healthAndMetrics.drain()
     player.link.close(LOST)
     server.run(100)
-    void operations.drain()
+    void healthAndMetrics.drain()
     server.run(100)
     return { server, player, events }
   }
@@ -185,10 +189,10 @@ it('a drain without a time of its own takes that of the option drainMs', async (
   const server = new TestServer(walkers, walkerRules)
   const player = server.join()
   const operated = { host: server.host, guard: { counts: { refused: {} } }, maxConnections: 1, close: async () => {} }
-  const operations = new Operations(operated, { metrics: false, drainMs: 600_000 }, () => {})
-  const drained = operations.drain()
+  const healthAndMetrics = new HealthAndMetrics(operated, { metrics: false, drainMs: 600_000 }, () => {})
+  const drained = healthAndMetrics.drain()
   server.run(50)
   expect(player.of('notice')[0]?.ms).toBeGreaterThan(500_000)
-  await operations.close()
+  await healthAndMetrics.close()
   await drained
 })

@@ -9,7 +9,7 @@ import type { LogLine } from '../../src/log/log-line.ts'
 import { LogRateLimiter } from '../../src/operations/log-rate-limiter.ts'
 import { REDACTED, SECRET_NAMES, scrubbed, scrubText } from '../../src/operations/log-scrub.ts'
 import { levelOf, pinoLog, prettyLine } from '../../src/operations/pino-log.ts'
-import { givenUpLine } from '../../src/room/effects/effect-errors.ts'
+import { givenUpLine } from '../../src/room/effects/side-effect-errors.ts'
 
 /** A clock that moves only when the test calls `pass`. */
 class HandClock {

@@ -1,6 +1,6 @@
 /** Tests what a server says about lost ticks: to load balancers, in metrics and logs, and to the doctor. */
 import { expect, it } from 'vitest'
-import { checkReadiness, troubleIn } from '../../src/doctor/running-server.ts'
+import { checkReadiness, troubleIn } from '../../src/doctor/query-running-server.ts'
 import { RoomHost } from '../../src/host/room-host.ts'
 import { tickHealthOf } from '../../src/host/tick-health.ts'
 import type { LogLine } from '../../src/log/log-line.ts'

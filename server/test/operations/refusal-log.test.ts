@@ -1,7 +1,7 @@
 /** Tests that an address which is refused for hours takes few lines of the log, and that these count every refusal. */
 import { VirtualScheduler } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import type { RefusedRequest } from '../../src/connections/refusals.ts'
+import type { RefusedRequest } from '../../src/connections/refusal-messages.ts'
 import type { LogLine } from '../../src/log/log-line.ts'
 import { RefusalLog } from '../../src/operations/refusal-log.ts'
 

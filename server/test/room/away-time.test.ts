@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Player, Rules } from '../../src/index.ts'
-import { packNotes, unpackNotes } from '../../src/room/backup/state-note-codec.ts'
+import { packNotes, unpackNotes } from '../../src/room/backup/state-change-codec.ts'
 import { SESSIONS } from '../../src/room/players/session-state.ts'
 import { line, play, SECOND, twoShards } from '../host/two-shards.ts'
 import type { Walkers } from '../test-game.ts'

@@ -1,8 +1,8 @@
 /** Tests effects with a key, such as the saves of one player, and waiting for them. */
 import { expect, it } from 'vitest'
 import type { Player, Room } from '../../src/index.ts'
-import type { Effect } from '../../src/room/api/effect-api.ts'
-import { unpackNotes } from '../../src/room/backup/state-note-codec.ts'
+import type { Effect } from '../../src/room/api/side-effect-api.ts'
+import { unpackNotes } from '../../src/room/backup/state-change-codec.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'

@@ -1,7 +1,7 @@
 /** The game's messages from players: many at once are applied over several ticks, and only a flood ends a connection. */
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../src/advanced.ts'
-import { AddressLimits } from '../../src/connections/address-limits.ts'
+import { PerIpLimits } from '../../src/connections/per-ip-limits.ts'
 import { DEFAULT_LIMITS, type Limits } from '../../src/index.ts'
 import { TestServer } from '../raw-client.ts'
 import { makeWalkers, walkerRules, walkers } from '../test-game.ts'
@@ -154,7 +154,7 @@ describe('more messages than the limits allow', () => {
       addressShare: 0.5,
     }
     const { server, heard, say } = listening({ limits: few })
-    const budget = new AddressLimits(few, 0)
+    const budget = new PerIpLimits(few, 0)
     const join = (info: object) => {
       const client = server.connect({}, undefined, true, info)
       client.hello()

@@ -2,27 +2,27 @@
 
 import { type Link, VirtualScheduler } from '@tickmesh/shared/internal'
 import type { Rules } from '../../src/index.ts'
-import type { UntypedRules } from '../../src/room/api/rules.ts'
-import { ReplicaStates } from '../../src/room/backup/replica-states.ts'
-import { ALL_STATES } from '../../src/room/backup/room-states.ts'
+import type { UntypedRules } from '../../src/room/api/check-rules.ts'
+import { ReplicaStateTables } from '../../src/room/backup/replica-state-tables.ts'
+import { ALL_STATES } from '../../src/room/backup/replicated-state-list.ts'
 import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
-import { Features } from '../../src/room/extension/features.ts'
+import { FeatureRegistry } from '../../src/room/extension/feature-registry.ts'
 import { InputPacketQueue } from '../../src/room/inputs/input-packet-queue.ts'
 import { RoomClosePolicy } from '../../src/room/lifecycle/room-close-policy.ts'
 import { Match } from '../../src/room/match/match.ts'
 import type { RoomOptions } from '../../src/room/match/room-options.ts'
-import { RoomTime } from '../../src/room/match/room-time.ts'
+import { RoomTickClock } from '../../src/room/match/room-tick-clock.ts'
 import { MessageInbox } from '../../src/room/messages/message-inbox.ts'
 import { RoomNotifier } from '../../src/room/output/room-notifier.ts'
 import { AttributeBroadcast } from '../../src/room/players/attribute-broadcast.ts'
 import type { ServerPlayer } from '../../src/room/players/player.ts'
 import { PlayerTeams } from '../../src/room/players/player-team.ts'
-import { Hooks } from '../../src/room/rules/hooks.ts'
+import { HookRunner } from '../../src/room/rules/hook-runner.ts'
 import { RulesDiagnostics } from '../../src/room/rules/rules-diagnostics.ts'
 import { TickTimers } from '../../src/room/rules/tick-timers.ts'
 import { Seats } from '../../src/room/seats/seats.ts'
-import type { StateNote, StateOwner } from '../../src/room/state/state-owner.ts'
-import { StateRegistry } from '../../src/room/state/state-registry.ts'
+import type { StateNote, StateOwner } from '../../src/room/state/replicated-state-api.ts'
+import { ReplicatedStateRegistry } from '../../src/room/state/replicated-state-registry.ts'
 import type { TickHandle } from '../../src/tick/tick-loop.ts'
 import { TimeSlicedJobs } from '../../src/tick/time-sliced-jobs.ts'
 import { type Walkers, walkers } from '../test-game.ts'
@@ -50,7 +50,7 @@ export class KeptLink implements Link {
 /** Gives `to` the state of `from`, as a copy of their room would. */
 export function carry(from: StateOwner, to: StateOwner): void {
   const notes: StateNote[] = []
-  const ledger = new ReplicaStates()
+  const ledger = new ReplicaStateTables()
   from.note(notes, 'all')
   ledger.apply(notes)
   to.adopt({ ledger } as never)
@@ -90,9 +90,9 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   }
   const untyped = rules as unknown as UntypedRules
   const match = new Match(walkers, options, 0)
-  const time = new RoomTime(handle, options)
-  const hooks = new Hooks(untyped, new RulesDiagnostics(walkers, options), options)
-  const features = new Features()
+  const time = new RoomTickClock(handle, options)
+  const hooks = new HookRunner(untyped, new RulesDiagnostics(walkers, options), options)
+  const features = new FeatureRegistry()
   const players: ServerPlayer[] = []
   const changes = new AttributeBroadcast(match, players, () => {})
   const inbox = new MessageInbox(match, hooks, time, changes, options)
@@ -104,7 +104,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
     { match, time, hooks, arrived, inbox, news, teams, features, commit: undefined },
     options,
   )
-  const kept = new StateRegistry(ALL_STATES)
+  const kept = new ReplicatedStateRegistry(ALL_STATES)
   const effects = kept.add(new SideEffectQueue({}, options))
   const timers = kept.add(new TickTimers(60, hooks, handle, options))
   const end = new RoomClosePolicy(options)

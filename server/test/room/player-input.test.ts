@@ -1,10 +1,10 @@
 import { ByteWriter, createInputHead, INPUT, InputRing } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import { ClientSnapshots } from '../../src/room/connection/client-snapshots.ts'
 import { makeGameCodecs } from '../../src/room/connection/game-codecs.ts'
+import { SnapshotAckTracker } from '../../src/room/connection/snapshot-ack-tracker.ts'
+import { ACK_IMPOSSIBLE } from '../../src/room/inputs/cheat-suspicion-counters.ts'
 import { PlayerInput } from '../../src/room/inputs/player-input.ts'
-import { ACK_IMPOSSIBLE } from '../../src/room/inputs/suspicion-counters.ts'
-import { readSeatRow } from '../../src/room/match/seat-columns.ts'
+import { readSeatRow } from '../../src/room/match/seat-presence.ts'
 import { RawClient } from '../raw-client.ts'
 import { walkers } from '../test-game.ts'
 import { KeptLink, partsOf, TICK_MS } from './parts-rig.ts'
@@ -15,7 +15,7 @@ const tools = makeGameCodecs(walkers)
 function playerInput() {
   const { match, time } = partsOf()
   const { sim, window } = match
-  const snapshots = new ClientSnapshots(0, 0)
+  const snapshots = new SnapshotAckTracker(0, 0)
   const input = new PlayerInput(walkers, snapshots, { tick: 0, window, maxRewindMs: 500 }, 0)
   const link = new KeptLink()
   const client = new RawClient(walkers, link)

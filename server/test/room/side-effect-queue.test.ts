@@ -1,7 +1,7 @@
 /** Tests effects, named timers, and messages that are sent again after a player has reconnected. */
 import { describe, expect, it } from 'vitest'
 import type { LogLine } from '../../src/log/log-line.ts'
-import { unpackNotes } from '../../src/room/backup/state-note-codec.ts'
+import { unpackNotes } from '../../src/room/backup/state-change-codec.ts'
 import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'

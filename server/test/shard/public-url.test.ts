@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { directUrl } from '../../src/connections/direct-url.ts'
+import { directUrl } from '../../src/connections/listen-url.ts'
 import { publicUrl } from '../../src/shard/public-url.ts'
 
 it.each([

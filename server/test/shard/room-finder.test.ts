@@ -1,7 +1,7 @@
 /** Tests the search for rooms with a stand-in for the cluster node. */
 import { expect, it } from 'vitest'
 import type { Membership } from '../../src/cluster/membership/membership.ts'
-import { PreRestartShards } from '../../src/cluster/membership/pre-restart-shards.ts'
+import { PreviousGenerationShards } from '../../src/cluster/membership/previous-generation-shards.ts'
 import type { LocateAnswer } from '../../src/cluster/ownership/api.ts'
 import { type FinderRuntime, RoomFinder } from '../../src/shard/room-finder.ts'
 
@@ -15,7 +15,7 @@ function membershipOf(generation: number, names: readonly string[]): Membership 
 
 /** A shard in a cluster that was started anew. In the one before, there were the shards a and b. */
 function started(answer: LocateAnswer | undefined): { finder: RoomFinder; join(name: string): void } {
-  const earlier = new PreRestartShards()
+  const earlier = new PreviousGenerationShards()
   earlier.remember({ generation: 3, number: 7, voterNames: ['a', 'b'] })
   earlier.remember({ generation: 4, number: 1, voterNames: ['a'] })
   const names = ['a']
@@ -52,7 +52,7 @@ it('a shard that leaves the cluster answers the requests that the cluster has no
 })
 
 it('before the cluster port is open, no room can be found', async () => {
-  const finder = new RoomFinder(() => undefined, new PreRestartShards())
+  const finder = new RoomFinder(() => undefined, new PreviousGenerationShards())
   expect(finder.mayAct()).toBe(false)
   expect(await finder.locate('match')).toMatchObject({ kind: 'unknown' })
 })

@@ -1,8 +1,8 @@
 /** Tests how the tick loop shares a busy process between played, empty and resting rooms, in virtual time. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { RoomDeadlineHeap } from '../../src/tick/room-deadline-heap.ts'
 import { TickLoop } from '../../src/tick/tick-loop.ts'
-import { WakeQueue } from '../../src/tick/wake-queue.ts'
 import { BusyMachine } from './busy-machine.ts'
 
 function serverProcess() {
@@ -166,7 +166,7 @@ it('the queue always has the earliest entry first', () => {
   const step = fc.tuple(fc.nat(19), fc.option(fc.nat(50), { freq: 3 }))
   const property = fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
     const entries = Array.from({ length: 20 }, () => ({ wakeMs: 0, queueIndex: 0 }))
-    const queue = new WakeQueue<(typeof entries)[number]>()
+    const queue = new RoomDeadlineHeap<(typeof entries)[number]>()
     const held = new Set<(typeof entries)[number]>()
     for (const [index, wakeMs] of steps) {
       const entry = entries[index] ?? { wakeMs: 0, queueIndex: 0 }

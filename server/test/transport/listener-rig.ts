@@ -7,9 +7,9 @@ import { connect, type Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import type { Link, Scheduler } from '@tickmesh/shared/internal'
 import { expect } from 'vitest'
-import { AddressLimits } from '../../src/connections/address-limits.ts'
 import type { Entry, RequestSource } from '../../src/connections/connection-guard.ts'
 import { DEFAULT_LIMITS } from '../../src/connections/limits.ts'
+import { PerIpLimits } from '../../src/connections/per-ip-limits.ts'
 import { listenOn } from '../../src/transport/choose-listener.ts'
 import type { FrontName, Listener, ListenerOptions, TlsFiles } from '../../src/transport/listener.ts'
 import { skipWithout } from './native-uws.ts'
@@ -73,7 +73,7 @@ export async function listenForTest(
   let inside = 0
   const entry = (): Entry => {
     inside++
-    const budget = new AddressLimits(DEFAULT_LIMITS, 0)
+    const budget = new PerIpLimits(DEFAULT_LIMITS, 0)
     return { address: '127.0.0.1', budget, admitted: () => {}, left: () => inside-- }
   }
   const options: ListenerOptions = {

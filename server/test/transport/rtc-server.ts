@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import type { Link, Scheduler } from '@tickmesh/shared/internal'
 import type { Entry, RequestSource } from '../../src/connections/connection-guard.ts'
-import { RtcRoute } from '../../src/transport/rtc-route.ts'
+import { RtcSignallingRoute } from '../../src/transport/rtc-signalling-route.ts'
 import { RtcTransport, type RtcTransportOptions } from '../../src/transport/rtc-transport.ts'
 
 export const scheduler: Scheduler = {
@@ -111,7 +111,14 @@ export async function startRtcServer(options: Partial<RtcTransportOptions> = {})
     go()
     return true
   }
-  const route = new RtcRoute({ path: '/play', bodyTimeoutMs: 500, doorkeeper: gate, transport, whenTime, accept })
+  const route = new RtcSignallingRoute({
+    path: '/play',
+    bodyTimeoutMs: 500,
+    doorkeeper: gate,
+    transport,
+    whenTime,
+    accept,
+  })
   const paths: UdpPath[] = []
   const cuttable = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const chunks: Buffer[] = []

@@ -1,6 +1,6 @@
 /** Tests which WebSocket frames take the fast path. Other tests check that all bytes are read correctly. */
 import { describe, expect, it } from 'vitest'
-import { SharedReadBuffer } from '../../src/transport/socket-reading.ts'
+import { SharedReadBuffer } from '../../src/transport/shared-read-buffer.ts'
 import { SHORT_HEADER_BYTES, WsFrameReader } from '../../src/transport/ws-frame-reader.ts'
 
 const plain = (...payload: number[]): number[] => [0x82, 0x80 | payload.length, 0, 0, 0, 0, ...payload]

@@ -5,19 +5,19 @@ import type { TickInputs } from '../sim/tick-inputs.ts'
 import { copyRow } from '../world/entity-rows.ts'
 import { FRACTION_ONE, lerpRow } from '../world/interpolation.ts'
 import { invalidateSpatialIndex, type View, type World } from '../world/world.ts'
-import { FRAME_TICKS } from './attachment-display.ts'
 import type { HierarchyPredictionPolicy } from './hierarchy-prediction-policy.ts'
 import { type HierarchyType, refOf, rowIn } from './hierarchy-schema.ts'
+import { MovingPlatformOffsets } from './moving-platform-offsets.ts'
 import type { ParentHistories } from './parent-history.ts'
 import { PoseDelta } from './pose.ts'
-import { RewoundRiderOffsets } from './rewound-rider-offsets.ts'
+import { FRAME_TICKS } from './render-frame-api.ts'
 import type { WorldHierarchy } from './world-hierarchy.ts'
 
 export class ChildLagCompensation implements StepObserver {
   readonly #policy: HierarchyPredictionPolicy
   readonly #live: World
   readonly #inputs: TickInputs
-  readonly #slides: RewoundRiderOffsets
+  readonly #slides: MovingPlatformOffsets
   readonly #poseDelta = new PoseDelta()
   /** Has the entity that `seen.self` returns. Made for the first rewind. */
   #drawn: World | undefined
@@ -29,7 +29,7 @@ export class ChildLagCompensation implements StepObserver {
 
   constructor(policy: HierarchyPredictionPolicy, live: World, inputs: TickInputs) {
     this.#inputs = inputs
-    this.#slides = new RewoundRiderOffsets(policy.schema)
+    this.#slides = new MovingPlatformOffsets(policy.schema)
     this.#policy = policy
     this.#live = live
   }

@@ -4,7 +4,6 @@ import { COLUMN_ID, type CompiledField, HEADER_COUNTS } from '../game/compiled-g
 import type { NearDrawing, NearFrame } from '../sim/near-prediction.ts'
 import { teleportsOf } from '../world/entity-rows.ts'
 import type { World } from '../world/world.ts'
-import type { AttachmentDisplay } from './attachment-display.ts'
 import type { HierarchyPredictionPolicy } from './hierarchy-prediction-policy.ts'
 import {
   columnOf,
@@ -15,10 +14,11 @@ import {
   refOf,
   rowIn,
 } from './hierarchy-schema.ts'
+import { FADE_MS, MovingPlatformOffsets, supportOf } from './moving-platform-offsets.ts'
 import { PARENT, type ParentHistories, type ParentHistory, SINCE, SPAN, TURNS } from './parent-history.ts'
+import { PlatformRiderPoses, type Ride } from './platform-rider-poses.ts'
 import { PoseDelta } from './pose.ts'
-import { FADE_MS, RewoundRiderOffsets, supportOf } from './rewound-rider-offsets.ts'
-import { type Ride, RiderRenderPoses } from './rider-render-poses.ts'
+import type { AttachmentDisplay } from './render-frame-api.ts'
 import type { WorldHierarchy } from './world-hierarchy.ts'
 
 /** The timelines. A child is `CAUGHT` if it is not predicted, but has its parent only in the prediction so far. */
@@ -37,9 +37,9 @@ export class ChildRenderPoses implements NearDrawing, Ride {
   readonly #policy: HierarchyPredictionPolicy
   readonly #display: AttachmentDisplay
   readonly #near: NearDrawing | undefined
-  readonly #riders: RiderRenderPoses
+  readonly #riders: PlatformRiderPoses
   readonly #histories: ParentHistories | undefined
-  readonly #fades: RewoundRiderOffsets
+  readonly #fades: MovingPlatformOffsets
   /** The moments of `PAST` and `PRESENT`, in this frame and the last. */
   readonly #ticks = new Float64Array(2)
   readonly #lastTicks = new Float64Array(2)
@@ -54,9 +54,9 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     this.#display = display
     this.#near = near
     this.#poseDelta.keepsSign = true
-    this.#riders = new RiderRenderPoses(display)
+    this.#riders = new PlatformRiderPoses(display)
     if (screen.world.game.defaults.steadyRiders) this.#histories = policy.keepHistories(prediction.worlds)
-    this.#fades = new RewoundRiderOffsets(policy.schema)
+    this.#fades = new MovingPlatformOffsets(policy.schema)
     this.#source = screen.past.ints
     this.#uncorrected = new Int32Array(screen.drawn.length)
     this.#isDrawn = new Uint8Array(policy.schema.total)

@@ -7,8 +7,8 @@ import { saveWorld } from '../world/copy-and-compare.ts'
 import type { World } from '../world/world.ts'
 import type { HierarchyPredictionPolicy } from './hierarchy-prediction-policy.ts'
 import { columnOf, HierarchySchema, type HierarchyType, parentIdOf, parentIn, rowIn } from './hierarchy-schema.ts'
-import { RewoundRiderOffsets } from './rewound-rider-offsets.ts'
-import { MAX_SLIDE_MS, type Ride, RiderRenderPoses } from './rider-render-poses.ts'
+import { MovingPlatformOffsets } from './moving-platform-offsets.ts'
+import { MAX_SLIDE_MS, PlatformRiderPoses, type Ride } from './platform-rider-poses.ts'
 import type { WorldHierarchy } from './world-hierarchy.ts'
 
 /** The entity is already in its place. */
@@ -24,8 +24,8 @@ export class KillCamSmoothing {
   #seat = 0
   readonly #policy: HierarchyPredictionPolicy | undefined
   readonly #schema: HierarchySchema
-  readonly #riders: RiderRenderPoses
-  readonly #jumps: RewoundRiderOffsets
+  readonly #riders: PlatformRiderPoses
+  readonly #jumps: MovingPlatformOffsets
   /**
    * Two numbers by an entity's index, for this frame and the last: `PREDICTED` or its platform, and its parent if that
    * shifts it to another time.
@@ -40,8 +40,8 @@ export class KillCamSmoothing {
     this.#live = live
     this.#policy = attachments as HierarchyPredictionPolicy | undefined
     this.#schema = this.#policy?.schema ?? new HierarchySchema(entities, up)
-    this.#riders = new RiderRenderPoses(this.#frames)
-    this.#jumps = new RewoundRiderOffsets(this.#schema)
+    this.#riders = new PlatformRiderPoses(this.#frames)
+    this.#jumps = new MovingPlatformOffsets(this.#schema)
     this.#rides = new Int32Array(2 * this.#schema.total)
     this.#lastRides = new Int32Array(2 * this.#schema.total)
   }

@@ -31,7 +31,7 @@ export const SPAN = 10
 const DISTANCE = 2 * POSE_LENGTH
 const measured = /* @__PURE__ */ new Float64Array(DISTANCE + 1)
 
-class ParentSpans {
+class ParentTickRanges {
   /** The newest span comes first. */
   readonly ints = new Int32Array(MAX_SPANS * SPAN)
   readonly floats = new Float32Array(this.ints.buffer)
@@ -54,8 +54,8 @@ export class ParentHistory {
   readonly #schema: HierarchySchema
   readonly #kinds: readonly HierarchyType[]
   readonly #maxJumpTicks: number
-  readonly #spans = new Map<number, ParentSpans>()
-  readonly #unused: ParentSpans[] = []
+  readonly #spans = new Map<number, ParentTickRanges>()
+  readonly #unused: ParentTickRanges[] = []
   #tick = 0
 
   constructor(schema: HierarchySchema, kinds: readonly HierarchyType[], game: CompiledGame, interval: number) {
@@ -66,7 +66,7 @@ export class ParentHistory {
     this.parentTypes = new Uint8Array(schema.kinds.length)
   }
 
-  of(id: number): ParentSpans | undefined {
+  of(id: number): ParentTickRanges | undefined {
     return this.#spans.get(id)
   }
 
@@ -81,7 +81,7 @@ export class ParentHistory {
     if (this.#spans.size > 2 * this.#schema.maxChildren) this.#spans.forEach(this.#forgetIfGone)
   }
 
-  readonly #forgetIfGone = (spans: ParentSpans, id: number): void => {
+  readonly #forgetIfGone = (spans: ParentTickRanges, id: number): void => {
     if (spans.notedTick === this.#tick) return
     spans.end = 0
     this.#spans.delete(id)
@@ -126,10 +126,10 @@ export class ParentHistory {
     return parent !== undefined && parent.grounded === undefined
   }
 
-  #spansBefore(id: number): ParentSpans {
+  #spansBefore(id: number): ParentTickRanges {
     let spans = this.#spans.get(id)
     if (spans === undefined) {
-      spans = this.#unused.pop() ?? new ParentSpans()
+      spans = this.#unused.pop() ?? new ParentTickRanges()
       this.#spans.set(id, spans)
     }
     const replaced = spans.indexAt(this.#tick - 1)

@@ -2,7 +2,7 @@
 import { checkOptions } from '#check-options'
 import { type EntityId, entityRef, type Field } from '../fields/field.ts'
 import type { ParentField } from '../game/parent-field.ts'
-import { attachmentsOf } from './game-attachments.ts'
+import { attachmentsOf } from './attachment-system.ts'
 
 /**
  * A field with the id of the entity's parent. It attaches an item to a hand, or a passenger to a van. `NO_ENTITY`

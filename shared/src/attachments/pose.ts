@@ -4,7 +4,7 @@ import { floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
 import { cos, sin } from '../math/trig.ts'
-import { rotateOnGrid, rotateQuaternionOnGrid } from './grid-rotation.ts'
+import { rotateOnGrid, rotateQuaternionOnGrid } from './reversible-rotation.ts'
 
 /** A pose is a Float64Array: x, y, z, a quaternion, and the angle from which the quaternion follows, if there is one. */
 export const POSE_LENGTH = 8

@@ -8,10 +8,10 @@ import type { Propagator } from '../game/attachments.ts'
 import { COLUMN_FLAGS, TELEPORT_MASK, TELEPORT_UNIT } from '../game/compiled-game.ts'
 import { teleportsOf } from '../world/entity-rows.ts'
 import type { World } from '../world/world.ts'
-import { DriftWarning } from './drift-warning.ts'
 import { type HierarchySchema, type HierarchyType, parentIdOf, refOf } from './hierarchy-schema.ts'
 import type { ParentHistories } from './parent-history.ts'
 import { POSE_LENGTH, PoseDelta } from './pose.ts'
+import { RoundingDriftWarning } from './rounding-drift-warning.ts'
 import type { WorldHierarchy } from './world-hierarchy.ts'
 
 /** The integers of a note. Rows change when a world settles, so it has types and ids. */
@@ -39,7 +39,7 @@ export class TransformPropagator implements Propagator {
   readonly #waits: Uint8Array
   readonly #poseDelta = new PoseDelta()
   readonly #histories: ParentHistories | undefined
-  readonly #drift: DriftWarning | undefined
+  readonly #drift: RoundingDriftWarning | undefined
 
   /** The carrier fills the server's `histories`. A client's display fills its own. */
   constructor(schema: HierarchySchema, world: World, links: WorldHierarchy, histories: ParentHistories | undefined) {
@@ -49,7 +49,8 @@ export class TransformPropagator implements Propagator {
     this.#links = links
     this.#histories = histories
     this.#poseDelta.isReversible = this.#poseDelta.keepsSign = world.game.defaults.steadyRiders
-    if (world.strict && !world.hidesServerFields && !this.#poseDelta.isReversible) this.#drift = new DriftWarning(total)
+    if (world.strict && !world.hidesServerFields && !this.#poseDelta.isReversible)
+      this.#drift = new RoundingDriftWarning(total)
     this.#notes = new Int32Array(maxChildren * NOTE_LENGTH)
     this.#poses = new Float64Array(maxChildren * POSE_LENGTH)
     this.#order = new Int32Array(maxChildren)

@@ -1,13 +1,15 @@
 /** Copies all blocks of one store into another. Pages do not load this file. */
-import { Block } from './block.ts'
-import { BlockStore } from './block-store.ts'
+import { CollectionBlock } from './collection-block.ts'
+import { CollectionBlockStore } from './collection-block-store.ts'
 
 /** Makes `to` a copy of `from`, with the same handles. Worlds that used `to` must be loaded anew. */
-export function copyBlocks(to: BlockStore, from: BlockStore): void {
+export function copyBlocks(to: CollectionBlockStore, from: CollectionBlockStore): void {
   from.seal()
   // A new store gives out its slots in their order.
-  const store = new BlockStore([])
-  const pairs = from.slots.slice(1).map((theirs) => ({ theirs, block: store.copy(theirs.type ? theirs : new Block()) }))
+  const store = new CollectionBlockStore([])
+  const pairs = from.slots
+    .slice(1)
+    .map((theirs) => ({ theirs, block: store.copy(theirs.type ? theirs : new CollectionBlock()) }))
   for (const { theirs, block } of pairs) {
     if (theirs.type === undefined) store.drop(block)
     else store.finish(block)

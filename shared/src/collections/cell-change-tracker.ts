@@ -1,7 +1,7 @@
 /** Tells a client which cells of a grid have changed since it last drew them. */
 import { checkOptions } from '#check-options'
-import type { Block } from '../blocks/block.ts'
-import type { ReadonlyGrid } from '../blocks/block-api.ts'
+import type { CollectionBlock } from '../blocks/collection-block.ts'
+import type { ReadonlyGrid } from '../blocks/collection-types.ts'
 import { NetError } from '../errors/error.ts'
 import { fromRaw } from '../fields/quantize.ts'
 import { GridView } from './grid-view.ts'
@@ -88,7 +88,7 @@ class CellChangeTracker<Cell> implements CellWatch<Cell> {
   #report(
     { definition, chunk }: GridView,
     index: number,
-    { words, length }: Block,
+    { words, length }: CollectionBlock,
     before: Int32Array | undefined,
   ): void {
     const { across, width, height } = definition

@@ -1,7 +1,7 @@
-/** The object that game code gets for a grid. block-api.ts documents its methods. */
+/** The object that game code gets for a grid. collection-types.ts documents its methods. */
 import { FULL_TEXTS } from '#texts'
-import type { Block } from '../blocks/block.ts'
-import type { Grid } from '../blocks/block-api.ts'
+import type { CollectionBlock } from '../blocks/collection-block.ts'
+import type { Grid } from '../blocks/collection-types.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { addHidden } from '../fields/enumerable-fields.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
@@ -11,7 +11,7 @@ import type { GridChunkType } from '../wire/blocks/grid-chunk-type.ts'
 import { findRow } from '../world/entity-rows.ts'
 import type { Table } from '../world/table.ts'
 import type { World } from '../world/world.ts'
-import { indexProxy } from './index-proxy.ts'
+import { indexProxy } from './array-index-proxy.ts'
 
 const NO_INDEXES = /* @__PURE__ */ indexProxy(Object.prototype, { get: refuseIndex, set: refuseIndex })
 
@@ -70,7 +70,7 @@ export class GridView implements Grid<unknown> {
   }
 
   /** The contents of the chunk with this index. Undefined if this world lacks it. */
-  chunkAt(index: number): Block | undefined {
+  chunkAt(index: number): CollectionBlock | undefined {
     const row = this.#rowOf(index)
     return row < 0 ? undefined : this.#blockAt(row)
   }
@@ -118,7 +118,7 @@ export class GridView implements Grid<unknown> {
     return count === type.max ? index : findRow(type, ints, count, this.#firstId + index)
   }
 
-  #blockAt(row: number): Block {
+  #blockAt(row: number): CollectionBlock {
     const { blocks, ints } = this.#world
     return row < 0 || blocks === undefined ? this.chunk.blank : blocks.read(ints[this.#handles + row] ?? 0, this.chunk)
   }

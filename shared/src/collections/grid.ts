@@ -11,7 +11,7 @@ import type { UntypedGrid } from '../game/untyped-definition.ts'
 import { GridChunkType } from '../wire/blocks/grid-chunk-type.ts'
 import type { Table } from '../world/table.ts'
 import { FIRST_KEYED_ID, type World } from '../world/world.ts'
-import { blockField } from './block-fields.ts'
+import { blockField } from './collection-fields.ts'
 import { GridView } from './grid-view.ts'
 
 export interface GridOptions {

@@ -1,13 +1,13 @@
-/** The object that game code gets for a list. block-api.ts documents its methods. */
+/** The object that game code gets for a list. collection-types.ts documents its methods. */
 import { FULL_TEXTS } from '#texts'
-import type { List } from '../blocks/block-api.ts'
+import type { List } from '../blocks/collection-types.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
-import type { ListColumn } from '../wire/blocks/list-type.ts'
+import type { ListColumn } from '../wire/blocks/list-block-type.ts'
 import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
-import { blockOf, draftOf, misuse, tooLong } from './field-access.ts'
-import { indexProxy } from './index-proxy.ts'
+import { indexProxy } from './array-index-proxy.ts'
+import { blockOf, draftOf, misuse, tooLong } from './field-block-lookup.ts'
 
 /** For JavaScript, which has no types to stop it: `hand[0]`, and the other methods of arrays, which use such indexes. */
 const AS_ARRAY = /* @__PURE__ */ indexProxy<ListView>(Array.prototype, {

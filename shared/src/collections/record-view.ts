@@ -3,9 +3,9 @@ import { FULL_TEXTS } from '#texts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
 import type { PartMaker } from '../fields/row-view.ts'
 import { printAsPlain } from '../fields/to-plain.ts'
-import type { ListColumn } from '../wire/blocks/list-type.ts'
+import type { ListColumn } from '../wire/blocks/list-block-type.ts'
 import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
-import { blockOf, draftOf } from './field-access.ts'
+import { blockOf, draftOf } from './field-block-lookup.ts'
 
 /** Assigning an object to the field changes only the parts that the object names, as with flags. */
 export function defineRecord(proto: object, name: string, column: ListColumn, makers: PartMaker[]): void {

@@ -1,9 +1,9 @@
 /** The property through which game code reads and writes a text field, as a string. */
 import { FULL_TEXTS } from '#texts'
 import type { RowView } from '../fields/row-view.ts'
-import type { ListColumn } from '../wire/blocks/list-type.ts'
+import type { ListColumn } from '../wire/blocks/list-block-type.ts'
 import { cutText } from '../wire/messages/well-formed-unicode.ts'
-import { blockOf, draftOf, misuse, tooLong } from './field-access.ts'
+import { blockOf, draftOf, misuse, tooLong } from './field-block-lookup.ts'
 
 export function defineText(proto: object, name: string, column: ListColumn): void {
   const { place, type } = column

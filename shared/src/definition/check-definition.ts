@@ -23,9 +23,9 @@ import type { MessageField } from '../game/message-field.ts'
 import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 import { MAX_BUILD_NAME } from '../game/version.ts'
 import { hasOwn } from '../platform/has-own.ts'
-import { checkBlockField, checkGrids, refuseBlock } from './check-blocks.ts'
+import { checkBlockField, checkGrids, refuseBlock } from './check-collections.ts'
 import { checkMessages } from './check-messages.ts'
-import { checkPublic, checkRecords, MAX_PER_TICK, MAX_RECORD_FIELDS } from './check-records.ts'
+import { checkPublic, checkRecords, MAX_PER_TICK, MAX_RECORD_FIELDS } from './check-payload-fields.ts'
 import { checkUpAxis } from './check-up-axis.ts'
 
 /** Snapshots have a bit for each type, and for each field of a type. */

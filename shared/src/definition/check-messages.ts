@@ -6,7 +6,7 @@ import { checkedSizeOf } from '../game/message-size.ts'
 import type { UntypedDefinition } from '../game/untyped-definition.ts'
 import { ANSWER_INDEX, REQUEST_NUMBER } from '../requests/rpc-format.ts'
 import { CONTROL_LIMITS, type ControlLimits, SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-validator.ts'
-import { checkPublic, checkRecords, hiddenField, MAX_RECORD_FIELDS } from './check-records.ts'
+import { checkPublic, checkRecords, hiddenField, MAX_RECORD_FIELDS } from './check-payload-fields.ts'
 
 /** How many lists and records may stand within each other. */
 const MAX_DEPTH = 4

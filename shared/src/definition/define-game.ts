@@ -1,7 +1,7 @@
 /**
  * `defineGame` and the types of a game definition. A game has only this one definition, which server and client share.
  */
-import type { Grid, ReadonlyGrid } from '../blocks/block-api.ts'
+import type { Grid, ReadonlyGrid } from '../blocks/collection-types.ts'
 import type { Hitbox } from '../collision/hitbox.ts'
 import type { HitboxParts } from '../collision/hitbox-parts.ts'
 import type { CompiledGame, PlaceIndex } from '../game/compiled-game.ts'
@@ -21,9 +21,9 @@ import type {
   StepContext,
   WorldView,
 } from '../game/inferred-types.ts'
+import type { WatchDeclaration } from '../game/kill-cam-declaration.ts'
 import type { LinearMotion, MotionFunction } from '../game/motion.ts'
 import type { Body, Contact } from '../game/physics.ts'
-import type { WatchDeclaration } from '../game/watch-declaration.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import { compileGame } from './compile.ts'
 

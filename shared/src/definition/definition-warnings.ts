@@ -1,7 +1,7 @@
 /** Finds mistakes in a definition that cannot be errors, because released games may have them. */
 import { unknownOptions } from '#check-options'
 import type { UntypedDefinition } from '../game/untyped-definition.ts'
-import type { Advice } from '../options/advice.ts'
+import type { Advice } from '../options/usage-warning.ts'
 
 const FEWEST_SNAPSHOTS = 10
 const MAX_SNAPSHOTS = 30

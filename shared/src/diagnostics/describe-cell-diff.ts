@@ -1,7 +1,7 @@
 /** Names the cell in which two worlds differ, for the sync test and for replays that diverge. */
 
-import type { BlockColumn } from '../blocks/block.ts'
-import type { BlockStore } from '../blocks/block-store.ts'
+import type { BlockColumn } from '../blocks/collection-block.ts'
+import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import type { CompiledGame } from '../game/compiled-game.ts'
 import type { GridChunkType } from '../wire/blocks/grid-chunk-type.ts'
 
@@ -11,7 +11,7 @@ const IDS_PER_GRID = 1_024
 /** Compares the blocks whose handles are `a[at]` and `b[at]`. Undefined if they are not chunks of a grid. */
 export function describeCellDiff(
   game: CompiledGame,
-  store: BlockStore,
+  store: CollectionBlockStore,
   { table, type, ids, offset }: BlockColumn,
   at: number,
   a: Int32Array,

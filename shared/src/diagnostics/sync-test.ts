@@ -3,7 +3,7 @@
  * differs.
  */
 
-import type { BlockStore } from '../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { NetError } from '../errors/error.ts'
 import {
   BUILT_IN_COLUMNS,
@@ -53,7 +53,7 @@ export function describeDifference(
   game: CompiledGame,
   a: Int32Array,
   b: Int32Array,
-  store?: BlockStore,
+  store?: CollectionBlockStore,
   start = 0,
 ): string | undefined {
   const at = firstDifference(game, a, b, start)

@@ -1,7 +1,7 @@
 /** The engine reaches all code for blocks through the fields that need it, so the clients of other games do not load it. */
 
-import type { BlockColumn, BlockType } from '../blocks/block.ts'
-import type { BlockFieldRegistry } from '../blocks/block-field-registry.ts'
+import type { BlockColumn, BlockType } from '../blocks/collection-block.ts'
+import type { CollectionFieldRegistry } from '../blocks/collection-field-registry.ts'
 import type { PartMaker } from './row-view.ts'
 
 export interface BlockPlace {
@@ -19,5 +19,5 @@ export interface BlockFieldHooks extends BlockType {
   /** Defines the property through which game code reaches the field. */
   define(proto: object, name: string, where: BlockPlace, makers: PartMaker[]): void
   /** `columns` are those of all such fields of the game. */
-  compile(columns: readonly BlockColumn[]): BlockFieldRegistry
+  compile(columns: readonly BlockColumn[]): CollectionFieldRegistry
 }

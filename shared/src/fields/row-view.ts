@@ -4,7 +4,7 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import type { BlockStore } from '../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { NetError } from '../errors/error.ts'
 import { addHidden, showFields } from './enumerable-fields.ts'
 import { printAsPlain } from './to-plain.ts'
@@ -94,7 +94,7 @@ export interface ViewHost {
   /** @internal */
   readonly observer?: WorldObserver | undefined
   /** The contents of lists, texts and grids. Undefined if the game has none, or if only motions use this world. */
-  readonly blocks?: BlockStore | undefined
+  readonly blocks?: CollectionBlockStore | undefined
 }
 
 export type PartMaker = (view: RowView) => object

@@ -12,21 +12,21 @@
  *                which is then ignored
  */
 
-import type { BlockFieldRegistry } from '../blocks/block-field-registry.ts'
+import type { CollectionFieldRegistry } from '../blocks/collection-field-registry.ts'
 import type { Hitbox } from '../collision/hitbox.ts'
 import type { HitboxParts } from '../collision/hitbox-parts.ts'
 import type { SpatialIndex } from '../collision/spatial-index.ts'
 import type { AnyField } from '../fields/field.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { LevelDeclaration } from '../level/level.ts'
-import type { Advice } from '../options/advice.ts'
+import type { Advice } from '../options/usage-warning.ts'
 import type { CompiledPress, PressValuesCode } from '../presses/compiled-press.ts'
 import type { Attachments } from './attachments.ts'
 import type { EditionDefaults } from './editions.ts'
+import type { WatchDeclaration } from './kill-cam-declaration.ts'
 import type { MessageField } from './message-field.ts'
 import type { CompiledPhysics } from './physics.ts'
 import type { Teams } from './teams.ts'
-import type { WatchDeclaration } from './watch-declaration.ts'
 
 export const HEADER_TICK = 0
 export const HEADER_NEXT_ID = 1
@@ -215,7 +215,7 @@ export interface CompiledGame {
   /** @internal Undefined if no entity has a body. */
   readonly physics?: CompiledPhysics | undefined
   /** @internal Undefined if the world has no lists, records, texts or grids. */
-  readonly blocks?: BlockFieldRegistry | undefined
+  readonly blocks?: CollectionFieldRegistry | undefined
   /** @internal Undefined if no field is a `parentRef`. */
   readonly attachments?: Attachments | undefined
   /** @internal Undefined if no field is `teamOnly`. */

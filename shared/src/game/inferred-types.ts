@@ -1,5 +1,5 @@
 /** The types that game code sees, derived from the game definition. No runtime code. */
-import type { ItemInit, List, ReadonlyList } from '../blocks/block-api.ts'
+import type { ItemInit, List, ReadonlyList } from '../blocks/collection-types.ts'
 import type { Obstacle3 } from '../collision/ray-obstacles.ts'
 import type { Wall } from '../collision/wall-collision.ts'
 import type { EntityId, Field, Visibility } from '../fields/field.ts'

@@ -7,7 +7,7 @@
 import { checkOptions } from '#check-options'
 import { type AnyField, bool, type Field, fixed } from '../fields/field.ts'
 import type { PressValuesCode } from '../presses/compiled-press.ts'
-import { PRESS_VALUES } from '../presses/press-values.ts'
+import { PRESS_VALUES } from '../presses/press-payloads.ts'
 
 /**
  * An input that counts how often the player presses. A step reads the number of presses in this tick: usually 0,

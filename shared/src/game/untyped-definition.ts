@@ -7,10 +7,10 @@ import type { Up } from '../fields/up-axis.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import type { CompiledEntity, CompiledGame, CompiledGrid, PlaceIndex, PredictRule } from './compiled-game.ts'
 import type { InputDefinition } from './input.ts'
+import type { WatchDeclaration } from './kill-cam-declaration.ts'
 import type { MessageField } from './message-field.ts'
 import type { LinearMotion } from './motion.ts'
 import type { Body, CompiledPhysics, Contact } from './physics.ts'
-import type { WatchDeclaration } from './watch-declaration.ts'
 
 type AnyFunction = (...args: never[]) => unknown
 

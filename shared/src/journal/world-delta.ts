@@ -4,7 +4,7 @@
  * lists, texts and grids follow.
  */
 
-import type { BlockStore } from '../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import type { ByteReader } from '../bytes/byte-reader.ts'
 import type { ByteWriter } from '../bytes/byte-writer.ts'
 import { hashFinishSigned, hashStep, hashSteps } from '../bytes/hash.ts'
@@ -25,14 +25,14 @@ import type { Simulation } from '../sim/simulation.ts'
 import type { IncrementalWork } from '../time/incremental-work.ts'
 import { compactTable } from '../world/compact-table.ts'
 import { tablesBase } from '../world/copy-and-compare.ts'
-import { BlockDeltaReader, writeBlocks } from './block-delta.ts'
+import { CollectionDeltaReader, writeBlocks } from './collection-delta.ts'
 
 export function writeWorldDelta(
   writer: ByteWriter,
   game: CompiledGame,
   from: Int32Array,
   to: Int32Array,
-  blocks?: BlockStore,
+  blocks?: CollectionBlockStore,
 ): void {
   let last = writeSpan(writer, from, to, 0, tablesBase(game), -1)
   for (let index = 0; index < game.entities.length; index++) {
@@ -114,13 +114,13 @@ function spansOf(game: CompiledGame): Span[] {
  */
 export class WorldDeltaReader {
   private readonly spans: readonly Span[]
-  private readonly blocks: BlockDeltaReader | undefined
+  private readonly blocks: CollectionDeltaReader | undefined
   /** The place of the integer that was read last. */
   private at = -1
 
-  constructor(game: CompiledGame, store?: BlockStore) {
+  constructor(game: CompiledGame, store?: CollectionBlockStore) {
     this.spans = spansOf(game)
-    this.blocks = game.blocks && store && new BlockDeltaReader(game.blocks, store)
+    this.blocks = game.blocks && store && new CollectionDeltaReader(game.blocks, store)
   }
 
   /**

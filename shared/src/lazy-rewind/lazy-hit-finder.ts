@@ -2,10 +2,10 @@
 import type { Hit, RayQuery, World } from '../collision/hit-finder.ts'
 import { cos, sin } from '../math/trig.ts'
 import { type Finder, hitboxTargetsOf, type Shooter, type Visit } from '../sim/lag-compensation/rewound-world.ts'
-import { HitQueryWorld } from './hit-query-world.ts'
+import type { LazyRewoundTables } from './lazy-rewound-tables.ts'
+import { PartiallyRewoundWorld } from './partially-rewound-world.ts'
 import type { TargetType } from './query-volume.ts'
 import { RewindCandidates } from './rewind-candidates.ts'
-import type { RewoundTables } from './rewound-tables.ts'
 
 /** A callback may start another query. Queries that are nested deeper than this use whole tables. */
 const MAX_DEPTH = 2
@@ -14,12 +14,12 @@ const ENDLESS = 1e100
 
 export class LazyHitFinder implements Finder {
   readonly #finder: Finder
-  readonly #tables: RewoundTables
+  readonly #tables: LazyRewoundTables
   readonly #near: (RewindCandidates | undefined)[]
-  readonly #queries: HitQueryWorld[] = []
+  readonly #queries: PartiallyRewoundWorld[] = []
   #depth = 0
 
-  constructor(finder: Finder, tables: RewoundTables) {
+  constructor(finder: Finder, tables: LazyRewoundTables) {
     const { game } = tables.world
     this.#finder = finder
     this.#tables = tables
@@ -90,7 +90,7 @@ export class LazyHitFinder implements Finder {
     }
   }
 
-  #openRay(moment: World, from: Shooter, query: RayQuery): HitQueryWorld | undefined {
+  #openRay(moment: World, from: Shooter, query: RayQuery): PartiallyRewoundWorld | undefined {
     const world = this.#open(moment)
     if (world === undefined) return undefined
     const { probe } = world
@@ -106,14 +106,14 @@ export class LazyHitFinder implements Finder {
   }
 
   /** Returns undefined if the query can use `moment` itself. */
-  #open(moment: World): HitQueryWorld | undefined {
+  #open(moment: World): PartiallyRewoundWorld | undefined {
     const { world } = this.#tables
     if (moment !== world) return undefined
     if (this.#depth >= MAX_DEPTH) {
       for (let index = 0; index < this.#near.length; index++) if (this.#near[index]) world.rewindTable?.(index)
       return undefined
     }
-    this.#queries[this.#depth] ??= new HitQueryWorld(this.#tables, this.#near)
+    this.#queries[this.#depth] ??= new PartiallyRewoundWorld(this.#tables, this.#near)
     return this.#queries[this.#depth]
   }
 }

@@ -17,14 +17,14 @@ import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
 import type { View } from '../world/entity-view.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'
 import { LazyHitFinder } from './lazy-hit-finder.ts'
+import { LazyRewoundTables } from './lazy-rewound-tables.ts'
 import { rewindAttachments } from './rewind-attachments.ts'
-import { RewoundTables } from './rewound-tables.ts'
 
 const NO_STEP = -2
 
 export class LazyLagCompensation {
   readonly #sim: Simulation
-  readonly #tables: RewoundTables
+  readonly #tables: LazyRewoundTables
   readonly #seen: RewoundWorld
   readonly #finder: LazyHitFinder | undefined
   /** `seen.world`. */
@@ -43,7 +43,7 @@ export class LazyLagCompensation {
       return entityAtShotOrigin(entity, live, inputs, drawn)
     }
     this.#sim = sim
-    this.#tables = new RewoundTables(past, history)
+    this.#tables = new LazyRewoundTables(past, history)
     this.#readers = new Int32Array(game.entities.length).fill(NO_STEP)
     this.#seen = new RewoundWorld(past, context, drawnOf, context.observers, inputs)
     this.#finder = this.#seen.finder && new LazyHitFinder(this.#seen.finder, this.#tables)

@@ -9,10 +9,10 @@ import {
 } from '../attachments/hierarchy-schema.ts'
 import { advanceByMotion } from '../world/extrapolation.ts'
 import type { World } from '../world/world.ts'
-import type { RewoundTables } from './rewound-tables.ts'
+import type { LazyRewoundTables } from './lazy-rewound-tables.ts'
 
 export function rewindAttachments(
-  tables: RewoundTables,
+  tables: LazyRewoundTables,
   live: World,
   hierarchyPredictionPolicy: HierarchyPredictionPolicy,
 ): void {
@@ -33,7 +33,7 @@ export function rewindAttachments(
   completeParents(tables, schema, live)
 }
 
-function completeParents(tables: RewoundTables, { attachable, kinds }: HierarchySchema, world: World): void {
+function completeParents(tables: LazyRewoundTables, { attachable, kinds }: HierarchySchema, world: World): void {
   for (let n = 0; n < attachable.length; n++) {
     const { type, refs } = attachable[n] as HierarchyType
     for (let row = world.table(type.index).count - 1; row >= 0; row--) {
@@ -45,7 +45,7 @@ function completeParents(tables: RewoundTables, { attachable, kinds }: Hierarchy
   }
 }
 
-function completeTableOf(id: number, tables: RewoundTables, kinds: readonly HierarchyType[]): void {
+function completeTableOf(id: number, tables: LazyRewoundTables, kinds: readonly HierarchyType[]): void {
   const a = tables.history.find(tables.stamp[0] as number) ?? tables.snapshot(0)
   const b = tables.history.find(tables.stamp[1] as number) ?? tables.snapshot(1)
   for (let index = 0; index < kinds.length; index++) {

@@ -3,8 +3,8 @@ import { HEADER_COUNTS } from '../game/compiled-game.ts'
 import { copyRow, findRow } from '../world/entity-rows.ts'
 import { lerpRow } from '../world/interpolation.ts'
 import { RowSet } from '../world/row-set.ts'
+import type { LazyRewoundTables } from './lazy-rewound-tables.ts'
 import type { QueryVolume, TargetType } from './query-volume.ts'
-import type { RewoundTables } from './rewound-tables.ts'
 import { NO_MORE, SnapshotBroadphase } from './snapshot-broadphase.ts'
 
 /** Pairs of snapshots are kept by their older tick, modulo this. A pair that was replaced is read again. */
@@ -14,14 +14,14 @@ const MAX_QUERIES = 16
 
 export class RewindCandidates {
   readonly target: TargetType
-  readonly #tables: RewoundTables
+  readonly #tables: LazyRewoundTables
   readonly #pairs: (SnapshotBroadphase | undefined)[] = Array.from({ length: PAIRS }, () => undefined)
   readonly #found: RowSet
   /** An angle may leave the range between its two values. */
   readonly #wraps: boolean
   #count = 0
 
-  constructor(target: TargetType, tables: RewoundTables) {
+  constructor(target: TargetType, tables: LazyRewoundTables) {
     this.target = target
     this.#tables = tables
     this.#found = new RowSet(target.type.rows)

@@ -1,5 +1,5 @@
 /** Replaces each function of `Math` whose rounding ECMAScript leaves to the engine. */
-import { acosh, asinh, atanh, cbrt, cosh, expm1, log1p, log2, log10, sinh, tanh } from './derived-functions.ts'
+import { acosh, asinh, atanh, cbrt, cosh, expm1, log1p, log2, log10, sinh, tanh } from './derived-exp-log-functions.ts'
 import { exp, log } from './exponential.ts'
 import { acos, asin, atan, atan2 } from './inverse-trig.ts'
 import { pow } from './pow.ts'

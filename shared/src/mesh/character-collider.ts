@@ -3,7 +3,7 @@
  * the head, on a cone whose tip is at the feet. Only flat triangles touch the cone, and they push it straight up. So a
  * walker glides over stairs, and does not slide down a ramp. All that reaches into the cylinder is a wall.
  */
-import type { MeshPart } from './mesh-part.ts'
+import type { SubMeshCollider } from './sub-mesh-collider.ts'
 import type { CandidateTriangle, TriangleBroadphase } from './triangle-broadphase.ts'
 
 class WallContact {
@@ -37,7 +37,7 @@ export class CharacterCollider {
   way = 0
   /** The height of the feet on the floor. Set it to the lowest that matters before the search. */
   floor = 0
-  ground: MeshPart | undefined = undefined
+  ground: SubMeshCollider | undefined = undefined
   ceiling = 0
 
   /** The result of `findDeepestWall` and `findLean`. */

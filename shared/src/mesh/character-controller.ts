@@ -6,11 +6,11 @@
 
 import { CharacterCollider } from './character-collider.ts'
 import type { CollisionMesh } from './collision-mesh.ts'
-import { CreaseSolver } from './crease-solver.ts'
 import { Depenetration } from './depenetration.ts'
 import { onPath } from './level-mesh.ts'
-import type { MeshPart } from './mesh-part.ts'
+import type { SubMeshCollider } from './sub-mesh-collider.ts'
 import { TriangleBroadphase } from './triangle-broadphase.ts'
+import { WedgeCollisionSolver } from './wedge-collision-solver.ts'
 
 /** The longest move, and the furthest that a move and the pushes of walls may lead together. In radii. */
 const LONGEST_MOVE = 0.5
@@ -44,10 +44,10 @@ export class CharacterController {
   tick = 0
 
   readonly #near = new TriangleBroadphase()
-  readonly #crease = new CreaseSolver()
+  readonly #crease = new WedgeCollisionSolver()
   readonly #depenetration = new Depenetration()
   /** The first `#platformCount` are within reach in this tick. */
-  readonly #platforms: MeshPart[] = []
+  readonly #platforms: SubMeshCollider[] = []
   #platformCount = 0
   /** The longest way of those platforms in this tick. */
   #platformWay = 0
@@ -77,7 +77,7 @@ export class CharacterController {
     this.#give = shape.radius - shape.innerRadius + this.#platformWay / needed
     for (let move = 0; move < moves; move++) {
       for (let index = 0; index < this.#platformCount; index++) {
-        const platform = this.#platforms[index] as MeshPart
+        const platform = this.#platforms[index] as SubMeshCollider
         platform.x += platform.wayX / moves
         platform.y += platform.wayY / moves
         platform.z += platform.wayZ / moves
@@ -103,14 +103,14 @@ export class CharacterController {
   }
 
   /** Puts the platforms that may come near where they are when the tick begins. */
-  #findPlatforms(all: readonly MeshPart[]): void {
+  #findPlatforms(all: readonly SubMeshCollider[]): void {
     const { x, y, z, shape } = this
     const speed = Math.abs(this.vx) + Math.abs(this.vy) + Math.abs(this.vz)
     const reach = 2 * (speed * this.dt + shape.radius) + Math.max(shape.height, this.wantedHeight)
     this.#platformCount = 0
     this.#platformWay = 0
     for (let index = 0; index < all.length; index++) {
-      const platform = all[index] as MeshPart
+      const platform = all[index] as SubMeshCollider
       const { range } = platform
       if (Math.max((range[0] as number) - x, x - (range[3] as number)) > reach) continue
       if (Math.max((range[1] as number) - y, y - (range[4] as number)) > reach) continue
@@ -130,7 +130,7 @@ export class CharacterController {
   }
 
   /** The walker grows only if there is room for all of the height that it wants. */
-  #changeHeight(fixed: MeshPart): void {
+  #changeHeight(fixed: SubMeshCollider): void {
     const { shape, wantedHeight } = this
     const { height } = shape
     shape.height = wantedHeight
@@ -144,7 +144,7 @@ export class CharacterController {
   }
 
   /** Returns the part on which the walker stands. In the air, that is the fixed part. */
-  #findCarrier(fixed: MeshPart): MeshPart {
+  #findCarrier(fixed: SubMeshCollider): SubMeshCollider {
     if (!this.grounded || this.#platformCount === 0) return fixed
     const { shape } = this
     this.#lookAround(fixed)
@@ -160,7 +160,7 @@ export class CharacterController {
    * Rising ground would catch up with a jump. So the walker runs ahead on trial, for as long as the jump would rise,
    * and the jump gains the height that it has gained. It then gets no higher than a jump from there would.
    */
-  #jumpUphill(fixed: MeshPart): void {
+  #jumpUphill(fixed: SubMeshCollider): void {
     const { x, y, z, vx, vy, vz, shape, gravity } = this
     const longest = (LONGEST_MOVE * shape.radius) / Math.sqrt(vx * vx + vz * vz)
     let top = y
@@ -188,7 +188,7 @@ export class CharacterController {
   }
 
   /** Collects the triangles near the place where the walker is. */
-  #lookAround(fixed: MeshPart): void {
+  #lookAround(fixed: SubMeshCollider): void {
     const { shape } = this
     const near = this.#near
     shape.y = this.y
@@ -199,18 +199,18 @@ export class CharacterController {
     this.#collect(fixed)
   }
 
-  #collect(fixed: MeshPart): void {
+  #collect(fixed: SubMeshCollider): void {
     const { shape } = this
     const near = this.#near
     near.count = 0
     near.radius = shape.radius
     near.middle = this.y + (shape.step + shape.height) / 2
     near.addAll(fixed)
-    for (let index = 0; index < this.#platformCount; index++) near.addAll(this.#platforms[index] as MeshPart)
+    for (let index = 0; index < this.#platformCount; index++) near.addAll(this.#platforms[index] as SubMeshCollider)
   }
 
   /** Makes as much of the move as fits. False if the walker does not even fit where it is. */
-  #move(fixed: MeshPart): boolean {
+  #move(fixed: SubMeshCollider): boolean {
     const { y } = this
     const keepsToGround = this.grounded && this.vy <= 0
     if (!this.#moveWhatFits(fixed)) return false
@@ -224,7 +224,7 @@ export class CharacterController {
   }
 
   /** Keeps a walker on the bottom of a crease, as on a floor that slopes down. False if it does not fit further down. */
-  #dropIntoCrease(fixed: MeshPart): boolean {
+  #dropIntoCrease(fixed: SubMeshCollider): boolean {
     const { x, y, z, vx, vy, vz } = this
     const way = Math.sqrt(this.#moveX * this.#moveX + this.#moveZ * this.#moveZ)
     this.#moveY = -Math.min(way * this.shape.steepest + this.#give, this.#longestRise)
@@ -240,7 +240,7 @@ export class CharacterController {
     return true
   }
 
-  #moveWhatFits(fixed: MeshPart): boolean {
+  #moveWhatFits(fixed: SubMeshCollider): boolean {
     if (this.#tryMove(fixed, 1, 1)) return true
     if (this.#tryMove(fixed, 0, 1)) {
       this.vx = this.vz = 0
@@ -260,7 +260,7 @@ export class CharacterController {
    * Tries the move along the ground, up or down, or both. Changes the walker only if it then fits. With `feelsWalls`,
    * even the least overlap pushes a walker that stands.
    */
-  #tryMove(fixed: MeshPart, across: 0 | 1, upright: 0 | 1, feelsWalls = false): boolean {
+  #tryMove(fixed: SubMeshCollider, across: 0 | 1, upright: 0 | 1, feelsWalls = false): boolean {
     const crease = this.#crease
     const { shape } = this
     const near = this.#near
@@ -338,7 +338,7 @@ export class CharacterController {
   }
 
   /** Puts a walker that does not fit where it is at the best place where it does. If there is none, it stays. */
-  #getOut(fixed: MeshPart): void {
+  #getOut(fixed: SubMeshCollider): void {
     const { x, y, z, shape } = this
     const exits = this.#depenetration
     this.vx = this.vy = this.vz = 0
@@ -368,7 +368,7 @@ export class CharacterController {
    * Before `WALK_REVISION`: moves a walker that was put into a triangle a little way out, less far than the nearest
    * triangle is, but more than rounding.
    */
-  #workFree(fixed: MeshPart): void {
+  #workFree(fixed: SubMeshCollider): void {
     const { shape } = this
     this.#lookAround(fixed)
     shape.findDeepestWall(this.#near)

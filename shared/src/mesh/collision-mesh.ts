@@ -1,7 +1,7 @@
 /** A level's mesh, made ready for rays and for `walk`. The results are the same in every engine. */
 import { checkMesh, type LevelMesh, onPath } from './level-mesh.ts'
-import { MeshPart } from './mesh-part.ts'
 import { LENGTH, ray, shortenRay } from './mesh-raycast.ts'
+import { SubMeshCollider } from './sub-mesh-collider.ts'
 
 /** What `solidMesh` returns. */
 export interface Solid {
@@ -13,15 +13,15 @@ export interface Solid {
 }
 
 export class CollisionMesh implements Solid {
-  readonly fixed: MeshPart
-  readonly platforms: readonly MeshPart[]
+  readonly fixed: SubMeshCollider
+  readonly platforms: readonly SubMeshCollider[]
   /** The table of character-move-cache.ts. The first walk makes it. */
   recent: Float64Array | undefined = undefined
 
   constructor(mesh: LevelMesh) {
     checkMesh(mesh)
-    this.fixed = new MeshPart(mesh, [])
-    this.platforms = (mesh.platforms ?? []).map((platform) => new MeshPart(platform, platform.path))
+    this.fixed = new SubMeshCollider(mesh, [])
+    this.platforms = (mesh.platforms ?? []).map((platform) => new SubMeshCollider(platform, platform.path))
   }
 
   ray(x: number, y: number, z: number, dx: number, dy: number, dz: number, length: number, seconds?: number): number {
@@ -40,7 +40,7 @@ export class CollisionMesh implements Solid {
 function shortenRayToAll({ fixed, platforms }: CollisionMesh, withPlatforms: boolean): boolean {
   let hasHit = shortenRay(fixed)
   for (let index = 0; withPlatforms && index < platforms.length; index++)
-    if (shortenRay(platforms[index] as MeshPart)) hasHit = true
+    if (shortenRay(platforms[index] as SubMeshCollider)) hasHit = true
   return hasHit
 }
 

@@ -3,8 +3,9 @@
  * those that its centre reaches without crossing a triangle, from near to far. Then come those that it reaches through a
  * back face, which leads out of a solid. It never crosses a front face, which leads into a wall.
  */
-import type { MeshPart } from './mesh-part.ts'
+
 import { LENGTH, ray, shortenRay } from './mesh-raycast.ts'
+import type { SubMeshCollider } from './sub-mesh-collider.ts'
 
 /** x, y and z of each direction: up, eight along the ground, and down. */
 const DIRECTIONS = [
@@ -31,7 +32,7 @@ export class Depenetration {
   readonly #closed = new Float64Array(COUNT)
   #tried = 0
 
-  begin(fixed: MeshPart): void {
+  begin(fixed: SubMeshCollider): void {
     this.#tried = this.x = this.y = this.z = 0
     // A walker with nothing below it is under the level. It may come up through a floor that faces the wrong way.
     const isInLevel = this.#hasGround(fixed)
@@ -46,7 +47,7 @@ export class Depenetration {
   }
 
   /** False if no place is left. */
-  next(fixed: MeshPart): boolean {
+  next(fixed: SubMeshCollider): boolean {
     while (this.#tried < 2 * RINGS * COUNT) {
       const index = this.#tried++
       const direction = index % COUNT
@@ -64,7 +65,7 @@ export class Depenetration {
   }
 
   /** Leaves the place as the origin of `ray`. */
-  #hasGround(fixed: MeshPart): boolean {
+  #hasGround(fixed: SubMeshCollider): boolean {
     ray[0] = this.fromX + this.x
     ray[1] = this.fromY + this.y
     ray[2] = this.fromZ + this.z

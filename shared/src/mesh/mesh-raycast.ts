@@ -1,5 +1,5 @@
 /** Casts a ray through the tree of one part of a mesh. */
-import type { MeshPart } from './mesh-part.ts'
+import type { SubMeshCollider } from './sub-mesh-collider.ts'
 import { COUNT, LINK, NODE, stack } from './triangle-bvh.ts'
 
 /** The origin, the direction and the length. V8 would allocate them as arguments. */
@@ -15,7 +15,7 @@ const TINY = 1e-100
  * Shortens `ray` to the nearest triangle that it hits, and returns whether it hits any. A platform takes its time from
  * `onPath`. With `onlyFronts`, the ray hits only triangles whose corners it sees counter-clockwise.
  */
-export function shortenRay(part: MeshPart, onlyFronts = false): boolean {
+export function shortenRay(part: SubMeshCollider, onlyFronts = false): boolean {
   if (part.path.length > 0) part.place()
   const { boxes, links, corners } = part.tree
   const ox = (ray[0] as number) - part.x

@@ -3,8 +3,8 @@
  * player on or above a platform by the platform's movement between those times. Lag compensation does the same.
  */
 
-import { type AttachmentDisplay, FRAME_TICKS } from '../attachments/attachment-display.ts'
-import { type Ride, RiderRenderPoses, type RiderType } from '../attachments/rider-render-poses.ts'
+import { PlatformRiderPoses, type Ride, type RiderType } from '../attachments/platform-rider-poses.ts'
+import { type AttachmentDisplay, FRAME_TICKS } from '../attachments/render-frame-api.ts'
 import { RowView } from '../fields/row-view.ts'
 import type { Riders } from '../game/attachments.ts'
 import { COLUMN_ID, type CompiledEntity, type CompiledField } from '../game/compiled-game.ts'
@@ -14,8 +14,8 @@ import { FRACTION_ONE } from '../world/interpolation.ts'
 import { invalidateSpatialIndex, type Table, type View, World } from '../world/world.ts'
 import type { CollisionMesh } from './collision-mesh.ts'
 import { onPath } from './level-mesh.ts'
-import type { MeshPart } from './mesh-part.ts'
 import { LENGTH, ray, shortenRay } from './mesh-raycast.ts'
+import type { SubMeshCollider } from './sub-mesh-collider.ts'
 
 /** A rider stays with its platform during a jump of this many of its heights. */
 const JUMP = 2
@@ -53,7 +53,7 @@ class PlatformRiders implements Riders {
   readonly #world: World
   /** By the index of the entity type. A client does not step all types that walk, so the fields decide which these are. */
   readonly #types: readonly (WalkerType | undefined)[]
-  #drawn: DrawnWalkers | undefined
+  #drawn: RenderedCharacters | undefined
 
   constructor(world: World, solid: CollisionMesh) {
     this.#world = world
@@ -73,7 +73,7 @@ class PlatformRiders implements Riders {
   }
 
   draw(display: AttachmentDisplay): void {
-    this.#drawn ??= new DrawnWalkers(display)
+    this.#drawn ??= new RenderedCharacters(display)
     this.#drawn.draw(this.#types)
   }
 
@@ -97,7 +97,7 @@ class PlatformRiders implements Riders {
         const below = platformBelow(walker, seen, row)
         if (supports !== undefined) supports[walker.type.base + row] = below + 1
         if (below < 0) continue
-        carry(walker, walker.solid.platforms[below] as MeshPart, seen, row, tick)
+        carry(walker, walker.solid.platforms[below] as SubMeshCollider, seen, row, tick)
         hasRiders = true
       }
     }
@@ -107,12 +107,12 @@ class PlatformRiders implements Riders {
 }
 
 /** A support is the number of a platform, from 1. Only walkers on timeline 0, the past, have one. */
-class DrawnWalkers implements Ride {
+class RenderedCharacters implements Ride {
   support = 0
   timeline = 0
   readonly snaps = false
   readonly #display: AttachmentDisplay
-  readonly #riders: RiderRenderPoses
+  readonly #riders: PlatformRiderPoses
   /** The walker that is being drawn, with its rows in the frame and in the past. */
   #walker: WalkerType | undefined
   #row = 0
@@ -120,7 +120,7 @@ class DrawnWalkers implements Ride {
 
   constructor(display: AttachmentDisplay) {
     this.#display = display
-    this.#riders = new RiderRenderPoses(display)
+    this.#riders = new PlatformRiderPoses(display)
   }
 
   draw(types: readonly (WalkerType | undefined)[]): void {
@@ -160,7 +160,7 @@ class DrawnWalkers implements Ride {
 }
 
 /** Moves a walker with a platform, from the time in `stamp` to `tick`. */
-function carry(walker: WalkerType, platform: MeshPart, { ints, game }: World, row: number, tick: number): void {
+function carry(walker: WalkerType, platform: SubMeshCollider, { ints, game }: World, row: number, tick: number): void {
   const older = stamp[0] as number
   const share = older === stamp[1] ? 0 : (stamp[2] as number) / FRACTION_ONE
   shift.fill(0)
@@ -220,7 +220,7 @@ function shownTick(): number {
   return older + (((stamp[1] as number) - older || FRACTION_ONE) * (stamp[2] as number)) / FRACTION_ONE
 }
 
-function addOffset(platform: MeshPart, seconds: number, weight: number): void {
+function addOffset(platform: SubMeshCollider, seconds: number, weight: number): void {
   onPath[3] = seconds
   platform.place()
   shift[0] = (shift[0] as number) + weight * platform.x

@@ -1,11 +1,11 @@
 /** Collects the triangles that may touch an upright cylinder. */
-import type { MeshPart } from './mesh-part.ts'
+import type { SubMeshCollider } from './sub-mesh-collider.ts'
 import { COUNT, LINK, NODE, stack } from './triangle-bvh.ts'
 
 export class CandidateTriangle {
   /** x, y and z of the three corners. x and z are measured from the cylinder's axis. */
   readonly corners = new Float64Array(9)
-  part: MeshPart | undefined = undefined
+  part: SubMeshCollider | undefined = undefined
   low = 0
   high = 0
   /** The triangle is at least this far from the axis. */
@@ -30,7 +30,7 @@ export class TriangleBroadphase {
   /** The first `count` are valid. The list grows to the most that were ever near, and is used again. */
   readonly list: CandidateTriangle[] = []
 
-  addAll(part: MeshPart): void {
+  addAll(part: SubMeshCollider): void {
     const { boxes, links } = part.tree
     const west = this.x - part.x - this.radius
     const east = this.x - part.x + this.radius
@@ -58,7 +58,7 @@ export class TriangleBroadphase {
     }
   }
 
-  #add(part: MeshPart, at: number): void {
+  #add(part: SubMeshCollider, at: number): void {
     const from = part.tree.corners
     const ax = (from[at] as number) + (part.x - this.x)
     const bx = (from[at + 3] as number) + (part.x - this.x)

@@ -32,13 +32,13 @@ class BoxSweep {
 export const sweep = /* @__PURE__ */ new BoxSweep()
 
 /** The part of a wall that lies in the path of the box's core, measured from the box's centre along that path. */
-class WallSpan {
+class SweptWallInterval {
   near = 0.5
   far = 0.5
   /** How far the wall's near side leads sideways for each unit forward. Infinite if it faces the box. */
   slant = 0.5
 }
-const span = /* @__PURE__ */ new WallSpan()
+const span = /* @__PURE__ */ new SweptWallInterval()
 
 /** The nearest wall ahead of the box. */
 class NearestWall {
@@ -46,7 +46,7 @@ class NearestWall {
   reach = 0.5
   /** Infinite if there is no wall. Negative if the wall is in the skin. */
   gap = 0.5
-  /** As in `WallSpan`, but 0 if the box cannot slide along the wall. */
+  /** As in `SweptWallInterval`, but 0 if the box cannot slide along the wall. */
   slant = 0.5
 }
 const nearestWall = /* @__PURE__ */ new NearestWall()

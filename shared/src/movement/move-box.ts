@@ -4,8 +4,8 @@ import { FULL_TEXTS } from '#texts'
 import { wallBvhOf } from '../collision/wall-bvh.ts'
 import { refuseYUp, type Wall } from '../collision/wall-collision.ts'
 import { NetError } from '../errors/error.ts'
-import { type MovingBox, readBox, writeBox } from './box-fields.ts'
 import { depenetrate, STEEPEST, slide, state, sweep } from './box-sweep.ts'
+import { type MovingBox, readBox, writeBox } from './copy-box-state.ts'
 
 interface BoxOptions {
   /** The box is centred on the entity's `x` and `y`. */

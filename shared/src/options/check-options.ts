@@ -2,11 +2,12 @@
  * Warns of unknown names in what authors write. They are no errors, because released games may have them. This is the only
  * file of the package that writes to the console: a function such as `int` has no log. Import it as `#check-options`.
  */
-import type { Advice } from './advice.ts'
-import { adviceForKey } from './key-codes.ts'
+
+import { adviceForKey } from './key-code-hints.ts'
 import { type GameCode, lintHooks, timersInSteps } from './lint-hooks.ts'
 import { HABITS, PAGE_HABITS, PLAYER_HABITS } from './other-framework-hints.ts'
 import { type Call, unknownOptions } from './unknown-options.ts'
+import type { Advice } from './usage-warning.ts'
 
 export { adviceForKey, unknownOptions }
 

@@ -1,9 +1,9 @@
 /** Reads the code of hooks, steps and motions, and finds timers and uses of `this` that belong to another framework. */
 
 import { hasOwn } from '../platform/has-own.ts'
-import type { Advice } from './advice.ts'
 import { HABITS } from './other-framework-hints.ts'
-import { adviceForTimer } from './timer-warning.ts'
+import { adviceForTimer } from './set-timeout-warning.ts'
+import type { Advice } from './usage-warning.ts'
 
 const COMMENTS_AND_TEXTS = /\/\*[\s\S]*?\*\/|\/\/.*|'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"/g
 

@@ -2,9 +2,9 @@
 
 import { nameWithSameWords, nearestName } from '../errors/did-you-mean.ts'
 import { hasOwn } from '../platform/has-own.ts'
-import type { Advice } from './advice.ts'
 import { KNOWN_OPTIONS } from './known-options.ts'
 import { HABITS } from './other-framework-hints.ts'
+import type { Advice } from './usage-warning.ts'
 
 /** A public function that takes options. */
 export type Call = Exclude<keyof typeof KNOWN_OPTIONS, `${string}>${string}`>

@@ -38,7 +38,7 @@ export interface SentPresses {
   readonly confirmedTick?: number
 }
 
-/** The values of one player's newest presses. press-value-log.ts explains its members. */
+/** The values of one player's newest presses. press-payload-history.ts explains its members. */
 export interface PressLog {
   readonly ints: Int32Array
   readonly presses: readonly CompiledPress[]
@@ -49,7 +49,7 @@ export interface PressLog {
   write(bits: BitWriter, ring: PressCounters, head: SentPresses): void
 }
 
-/** The values of the presses that wait for a tick in a client. press-value-queues.ts explains its members. */
+/** The values of the presses that wait for a tick in a client. press-payload-queues.ts explains its members. */
 export interface PressQueues {
   overflowed?: CompiledPress | undefined
   perTick(press: number): number

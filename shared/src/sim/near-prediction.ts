@@ -1,5 +1,5 @@
 /**
- * What the core knows of `predict: 'near'`. The code is in tickmesh/src/physics/near, and comes with a game's bodies.
+ * What the core knows of `predict: 'near'`. The code is in tickmesh/src/physics/near-prediction, and comes with a game's bodies.
  */
 
 import type { CompiledGame } from '../game/compiled-game.ts'

@@ -3,7 +3,7 @@
  * `step`. On the server, then carry out the `commands`. At the end, call `settle`. The same state and inputs give the
  * same result on every machine.
  */
-import type { BlockStore } from '../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { LOCKED_NOT_PREDICTED, UNLOCKED } from '../fields/row-view.ts'
 import type { Propagator } from '../game/attachments.ts'
 import {
@@ -54,7 +54,7 @@ export interface SimulationOptions {
   /** For how many ticks events are kept; 128 by default. */
   readonly eventTicks?: number
   /** Holds the lists, texts and grids of `snapshots`. By default the simulation makes its own store. */
-  readonly blocks?: BlockStore | undefined
+  readonly blocks?: CollectionBlockStore | undefined
 }
 
 export class Simulation {

@@ -13,7 +13,7 @@ import {
   type Row,
   rawOf,
   valuesOf,
-} from './raw-value.ts'
+} from './raw-field-value.ts'
 import { isWorthKeeping, pathOfRemoved, type RemovedField, removedFields } from './removed-fields.ts'
 import { type Incompatibility, NO_ROOM, REMOVED, type SchemaConversion } from './schema-conversion.ts'
 import type { NamedField } from './schema-description.ts'
@@ -50,7 +50,7 @@ type Values = Record<string, unknown>
 /** Undefined: the field has no value yet. */
 type Raws = readonly (Raw | undefined)[]
 
-export class TableConverter {
+export class EntityConverter {
   readonly source: Source
   /** The type and its old fields, with the names of this version. */
   readonly name: string

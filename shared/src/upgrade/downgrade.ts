@@ -10,7 +10,7 @@ import { decodeControl, encodeControl } from '../wire/messages/control-codec.ts'
 import { isCount, isRecord, isText } from '../wire/messages/message-checks.ts'
 import { is, listOf, optional, readerOf, record } from '../wire/messages/message-validators.ts'
 import { FieldReadTracker } from './field-read-tracker.ts'
-import { rowsOf, valuesOf } from './raw-value.ts'
+import { rowsOf, valuesOf } from './raw-field-value.ts'
 import { describeGame } from './schema-description.ts'
 import type { SchemaRenames } from './schema-renames.ts'
 import {

@@ -5,7 +5,7 @@
 import { decodeControl, encodeControl } from '../wire/messages/control-codec.ts'
 import { isCount } from '../wire/messages/message-checks.ts'
 import { is, listOf, optional, readerOf, record, shape, type Validated } from '../wire/messages/message-validators.ts'
-import type { Raw, Row } from './raw-value.ts'
+import type { Raw, Row } from './raw-field-value.ts'
 import { FIELD, FIELDS } from './schema-description.ts'
 
 export const MAX_ASIDE_BYTES = 2 * 1024 * 1024

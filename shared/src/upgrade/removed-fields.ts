@@ -2,7 +2,7 @@
 
 import { convertValue } from './convert-value.ts'
 import type { Column } from './orphaned-data.ts'
-import { convertRaw, initialRaw, isSameRaw, itemsOf, partsOf, type Raw } from './raw-value.ts'
+import { convertRaw, initialRaw, isSameRaw, itemsOf, partsOf, type Raw } from './raw-field-value.ts'
 import type { FieldDescription, NamedField } from './schema-description.ts'
 import { placeIn } from './schema-renames.ts'
 

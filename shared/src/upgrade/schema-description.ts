@@ -4,13 +4,13 @@
  */
 
 import { hashText } from '../bytes/hash.ts'
-import { MAX_LIST_NUMBERS, MAX_RECORD_FIELDS } from '../definition/check-blocks.ts'
-import { MAX_PER_TICK } from '../definition/check-records.ts'
+import { MAX_LIST_NUMBERS, MAX_RECORD_FIELDS } from '../definition/check-collections.ts'
+import { MAX_PER_TICK } from '../definition/check-payload-fields.ts'
 import type { AnyField } from '../fields/field.ts'
 import type { CompiledGame, CompiledMessage, CompiledRecord } from '../game/compiled-game.ts'
 import type { MessageField } from '../game/message-field.ts'
 import { requestOf } from '../requests/rpc-format.ts'
-import type { ListType } from '../wire/blocks/list-type.ts'
+import type { ListBlockType } from '../wire/blocks/list-block-type.ts'
 import { isCount, isText, isWhole } from '../wire/messages/message-checks.ts'
 import {
   flag,
@@ -129,7 +129,7 @@ export function describeGame(game: CompiledGame): GameDescription {
 
 export function describeField(name: string, field: AnyField): NamedField {
   const { kind, visibility, rawMin, rawMax, step, initial, smooth, names } = field
-  const list = field.block as ListType | undefined
+  const list = field.block as ListBlockType | undefined
   const items = list && { max: list.max, parts: list.items.parts.map((part) => describeField(part.name, part.field)) }
   return { name, field: { kind, visibility, rawMin, rawMax, step, initial, smooth, names: [...names], ...items } }
 }

@@ -3,7 +3,7 @@
  * `chest.bag.kind.sword`, `ground.dirt` or `timers.ring`. Raw values do not depend on names, so only descriptions change.
  */
 
-import { partsOf } from './raw-value.ts'
+import { partsOf } from './raw-field-value.ts'
 import type { FieldDescription, GameDescription, NamedField } from './schema-description.ts'
 
 /** `rules.upgrade.renamedFrom`: maps paths in this version, such as `box.coins`, to their earlier names. */

@@ -11,15 +11,15 @@ import {
 } from '../game/compiled-game.ts'
 import type { IncrementalWork } from '../time/incremental-work.ts'
 import type { World } from '../world/world.ts'
-import { type Converted, TableConverter } from './convert-entity.ts'
+import { type Converted, EntityConverter } from './convert-entity.ts'
 import type { Column } from './orphaned-data.ts'
-import { isSameRaw, type Row, rowsOf, writeRaw } from './raw-value.ts'
+import { isSameRaw, type Row, rowsOf, writeRaw } from './raw-field-value.ts'
 import { isWorthKeeping, pathOfRemoved, type RemovedField, restoreRemoved } from './removed-fields.ts'
 import { type Incompatibility, NO_ROOM, REMOVED, type SchemaConversion } from './schema-conversion.ts'
 import { UpgradeRefusal } from './upgrade-rules.ts'
 
 interface Entity {
-  readonly table: TableConverter
+  readonly table: EntityConverter
   readonly row: Row
   /** True if its owner is in the room. */
   readonly isPlayed: boolean
@@ -49,7 +49,7 @@ export function* upgradeEntities(old: World, next: World, conversion: SchemaConv
   ]
   const all: Entity[] = []
   for (const { rows, ...source } of tables) {
-    const table = new TableConverter(source, conversion)
+    const table = new EntityConverter(source, conversion)
     for (const row of rows) {
       all.push({ table, row, isPlayed: !source.wasAside && isSeated(row.owner) })
       yield row.raws.length
@@ -73,7 +73,7 @@ export function* upgradeEntities(old: World, next: World, conversion: SchemaConv
 function* place(all: readonly Entity[], conversion: SchemaConversion): IncrementalWork<Map<number, Placed>> {
   const { maxPlayers } = conversion.to
   const placed = new Map<number, Placed>()
-  const cutRows = new Map<TableConverter, Row[]>()
+  const cutRows = new Map<EntityConverter, Row[]>()
   const cut = ({ table, row, isPlayed }: Entity, misfit: Incompatibility): void => {
     // The entity would have gone with its player anyway.
     if (isPlayed && misfit.isRemoved && !conversion.keepsEntities) return

@@ -1,5 +1,5 @@
 /** What a game's rules say about matches of other versions: `rules.upgrade`. */
-import type { Grid, WithArrays } from '../blocks/block-api.ts'
+import type { Grid, WithArrays } from '../blocks/collection-types.ts'
 import { NetError } from '../errors/error.ts'
 import type { EntityId } from '../fields/field.ts'
 import type { EntityName, GridName, RecordOf, Seat, Shape } from '../game/inferred-types.ts'

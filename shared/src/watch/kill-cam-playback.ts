@@ -2,7 +2,7 @@
  * Plays the screen of another player on a client. The server has composed each snapshot as that screen showed it, so the client
  * only moves from one snapshot to the next. A snapshot is due when the client's own screen reaches the tick in which it was sent.
  */
-import type { BlockStore } from '../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { ByteReader } from '../bytes/byte-reader.ts'
 import { fromRaw } from '../fields/quantize.ts'
 import { LOCKED_SHOWN } from '../fields/row-view.ts'
@@ -83,7 +83,7 @@ export class KillCamPlayback implements ScreenListener {
   readonly #game: CompiledGame
   readonly #listener: ScreenListener
   readonly #decoder: SnapshotDecoder
-  readonly #blocks: BlockStore | undefined
+  readonly #blocks: CollectionBlockStore | undefined
   readonly #worlds: SnapshotRing
   readonly #log: EventLog
   readonly #drawn: Int32Array

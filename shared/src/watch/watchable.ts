@@ -2,7 +2,7 @@
 
 import { checkOptions } from '#check-options'
 import { KillCamSmoothing } from '../attachments/kill-cam-smoothing.ts'
-import type { WatchDeclaration } from '../game/watch-declaration.ts'
+import type { WatchDeclaration } from '../game/kill-cam-declaration.ts'
 import { KillCamPlayback } from './kill-cam-playback.ts'
 
 /**

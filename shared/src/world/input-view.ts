@@ -11,7 +11,7 @@ import { type CompiledGame, type CompiledLevel, SEAT_LEVELS } from '../game/comp
 import { defineFieldAccessor } from './field-accessors.ts'
 
 /** All seats share the array `_pressed`. The entries of this seat start at `row * game.presses.length`. */
-export class SeatInputView extends RowView {
+export class PlayerInputView extends RowView {
   declare _pressed: Int32Array
   declare readonly world: ViewHost & { pressesRead: number }
 
@@ -21,7 +21,7 @@ export class SeatInputView extends RowView {
   }
 }
 
-export type SeatInputViewClass = new (world: ViewHost, seat: number) => SeatInputView
+export type SeatInputViewClass = new (world: ViewHost, seat: number) => PlayerInputView
 
 /** Returns where the values of a held input start in `World.ints`. There is one value for each seat. */
 export function heldInputOffset(game: CompiledGame, level: number): number {
@@ -68,7 +68,7 @@ function partsMaker(game: CompiledGame, parts: readonly CompiledLevel[]): PartMa
 /** Makes the class of the `input` argument of steps. */
 export function makeInputClass(game: CompiledGame): SeatInputViewClass {
   const makers: PartMaker[] = []
-  class Input extends SeatInputView {
+  class Input extends PlayerInputView {
     constructor(world: ViewHost, seat: number) {
       super(world, seat, makers)
     }
@@ -80,7 +80,7 @@ export function makeInputClass(game: CompiledGame): SeatInputViewClass {
     const part = press.values && makers.push(() => []) - 1
     Object.defineProperty(Input.prototype, name, {
       enumerable: true,
-      get(this: SeatInputView) {
+      get(this: PlayerInputView) {
         const { _pressed, row } = this
         const presses = _pressed[row * count + index] ?? 0
         if (presses > 0) this.world.pressesRead |= 1 << row
@@ -113,7 +113,7 @@ function defineUnseen(proto: object, name: string): void {
 /** Makes the class of the `held` argument of `motion` functions. */
 export function makeHeldClass(game: CompiledGame): SeatInputViewClass {
   const makers: PartMaker[] = []
-  class Held extends SeatInputView {
+  class Held extends PlayerInputView {
     constructor(world: ViewHost, seat: number) {
       super(world, seat, makers)
     }

@@ -21,7 +21,7 @@ const LAST_CELL = 2 ** 29
 const SPARE = 1e-9
 
 /** Doubly linked lists of rows, one for each bucket. */
-class BucketLists {
+class SpatialHashBuckets {
   readonly first: Int32Array
   readonly next: Int32Array
   readonly previous: Int32Array
@@ -75,7 +75,7 @@ export class SpatialHash implements SpatialIndex, Candidates {
   readonly #hitboxX: number
   readonly #hitboxY: number
   /** Made by the first query. Most worlds, such as those that only decode snapshots, never get one. */
-  #lists: BucketLists | undefined
+  #lists: SpatialHashBuckets | undefined
   /** The rows below this row are in the lists. NONE while the lists are outdated. */
   #linked = NONE
   /** For each query that is running, the rows that it must test. The sets from `#depth` on are empty. */
@@ -179,8 +179,8 @@ export class SpatialHash implements SpatialIndex, Candidates {
   }
 
   /** Brings the lists up to date. */
-  #currentLists(): BucketLists {
-    this.#lists ??= new BucketLists(this.#type.rows)
+  #currentLists(): SpatialHashBuckets {
+    this.#lists ??= new SpatialHashBuckets(this.#type.rows)
     const lists = this.#lists
     const count = this.#count()
     if (this.#linked === NONE || count > lists.mask) {
@@ -203,7 +203,7 @@ export class SpatialHash implements SpatialIndex, Candidates {
     return lists
   }
 
-  #bucketOf(lists: BucketLists, row: number): number {
+  #bucketOf(lists: SpatialHashBuckets, row: number): number {
     const cellX = Math.floor((this.#x.values[row] as number) * this.#x.step * this.#cellsPerUnit)
     const cellY = Math.floor((this.#y.values[row] as number) * this.#y.step * this.#cellsPerUnit)
     return lists.bucket(cellX | 0, cellY | 0)

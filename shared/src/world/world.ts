@@ -5,7 +5,7 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import type { BlockStore } from '../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { hashInts } from '../bytes/hash.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { UNLOCKED, type WorldObserver, type WriteObserver } from '../fields/row-view.ts'
@@ -32,7 +32,7 @@ import {
   heldInputOffset,
   makeHeldClass,
   makeInputClass,
-  type SeatInputView,
+  type PlayerInputView,
   type SeatInputViewClass,
 } from './input-view.ts'
 import { rememberTable } from './scratch-world-copy.ts'
@@ -57,7 +57,7 @@ export interface WorldOptions {
   /** If set, game code cannot write to entities: one of the LOCKED constants in row-view.ts. */
   readonly viewsLocked?: number
   /** Holds the contents of this world's lists, texts and grids. */
-  readonly blocks?: BlockStore | undefined
+  readonly blocks?: CollectionBlockStore | undefined
 }
 
 interface ViewClasses {
@@ -90,7 +90,7 @@ export class World implements TableHost {
   viewsLocked: number
   wake: (() => void) | undefined
   readonly lastSeat: number
-  declare readonly blocks: BlockStore | undefined
+  declare readonly blocks: CollectionBlockStore | undefined
   clamping = false
   /** The level of the room, for the game's code that runs on this world. */
   level: object | undefined
@@ -105,7 +105,7 @@ export class World implements TableHost {
   declare pressesRead: number
   watchWrite: WriteObserver | undefined
   /** @internal If set, steps get these views of the inputs, by seat, which note what is read. */
-  observedInputs: readonly SeatInputView[] | undefined
+  observedInputs: readonly PlayerInputView[] | undefined
   /** @internal */
   observer: WorldObserver | undefined
   misused: string | undefined
@@ -122,8 +122,8 @@ export class World implements TableHost {
   declare readonly overflowsOf: Int32Array
   readonly #settled: Int32Array
   readonly #dirty: Uint8Array
-  readonly #inputViews: SeatInputView[] = []
-  readonly #heldViews: SeatInputView[] = []
+  readonly #inputViews: PlayerInputView[] = []
+  readonly #heldViews: PlayerInputView[] = []
 
   constructor(game: CompiledGame, options: WorldOptions = {}) {
     this.game = game
@@ -176,11 +176,11 @@ export class World implements TableHost {
     return table
   }
 
-  inputView(seat: number): SeatInputView {
-    return (this.observedInputs ?? this.#inputViews)[seat] ?? (this.#inputViews[0] as SeatInputView)
+  inputView(seat: number): PlayerInputView {
+    return (this.observedInputs ?? this.#inputViews)[seat] ?? (this.#inputViews[0] as PlayerInputView)
   }
-  heldView(seat: number): SeatInputView {
-    return this.#heldViews[seat] ?? (this.#heldViews[0] as SeatInputView)
+  heldView(seat: number): PlayerInputView {
+    return this.#heldViews[seat] ?? (this.#heldViews[0] as PlayerInputView)
   }
   usePressed(pressed: Int32Array): void {
     for (const view of this.#inputViews) view._pressed = pressed

@@ -10,7 +10,7 @@ type Shared = Awaited<ReturnType<typeof load>>
 
 const full = await load()
 // Other test files run in the same process, before and after this one, and need the full texts.
-vi.doMock('#texts', () => import('../../src/platform/texts-short.ts'))
+vi.doMock('#texts', () => import('../../src/platform/error-texts-short.ts'))
 vi.doMock('#check-definition', () => import('../../src/definition/check-definition-off.ts'))
 const short = await load()
 afterAll(() => {

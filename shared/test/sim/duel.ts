@@ -2,7 +2,7 @@
 
 import { circle } from '../../src/collision/hitbox.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
-import { serverOnly } from '../../src/definition/visibility.ts'
+import { serverOnly } from '../../src/definition/visibility-modifiers.ts'
 import { angle, bool, entityRef, fixed, int } from '../../src/fields/field.ts'
 import { toRaw } from '../../src/fields/quantize.ts'
 import type { CompiledGame } from '../../src/game/compiled-game.ts'

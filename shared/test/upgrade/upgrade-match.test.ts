@@ -17,7 +17,7 @@ import {
 import { type CompiledGame, Replica, readerOf, SEAT_PRESENT } from '../../src/internal.ts'
 import { runToCompletion } from '../../src/time/incremental-work.ts'
 import { convertibleShare, convertValue } from '../../src/upgrade/convert-value.ts'
-import { gameFromDescription } from '../../src/upgrade/game-from-description.ts'
+import { gameFromDescription } from '../../src/upgrade/game-from-schema.ts'
 import { SchemaConversion } from '../../src/upgrade/schema-conversion.ts'
 import { describeGame, GAME_DESCRIPTION } from '../../src/upgrade/schema-description.ts'
 import { upgradeMatch } from '../../src/upgrade/upgrade-match.ts'

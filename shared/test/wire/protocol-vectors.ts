@@ -5,7 +5,7 @@
 
 import { ByteWriter } from '../../src/bytes/byte-writer.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
-import { ownerOnly } from '../../src/definition/visibility.ts'
+import { ownerOnly } from '../../src/definition/visibility-modifiers.ts'
 import { fixed, int } from '../../src/fields/field.ts'
 import { axis, press } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'

@@ -4,7 +4,7 @@
  */
 
 import { defineGame } from '../../src/definition/define-game.ts'
-import { text } from '../../src/definition/message.ts'
+import { text } from '../../src/definition/message-field-types.ts'
 import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import { axis2, button, press, privateInput } from '../../src/game/input.ts'

@@ -2,7 +2,7 @@
 
 import { circle } from '../../src/collision/hitbox.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
-import { ownerOnly, serverOnly } from '../../src/definition/visibility.ts'
+import { ownerOnly, serverOnly } from '../../src/definition/visibility-modifiers.ts'
 import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import { axis2, press } from '../../src/game/input.ts'
 import { linear } from '../../src/game/motion.ts'

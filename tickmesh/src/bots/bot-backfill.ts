@@ -6,8 +6,8 @@
 
 import type { BotGateway, Room } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
-import { Bot } from './bot.ts'
 import type { BotEnvironment } from './bot-environment.ts'
+import { ClientBot } from './client-bot.ts'
 import type { Bots } from './define-bots.ts'
 import { DirectBot } from './direct-bot.ts'
 
@@ -15,7 +15,7 @@ const POLL_EVERY_MS = 250
 /** After a bot could not join a room, the next one tries after this time. */
 const REFUSED_MS = 5_000
 
-type AnyBot<S extends Shape> = Bot<S> | DirectBot<S>
+type AnyBot<S extends Shape> = ClientBot<S> | DirectBot<S>
 
 interface RoomBots<S extends Shape> {
   readonly bots: AnyBot<S>[]
@@ -132,7 +132,7 @@ class BotBackfill<S extends Shape> implements InspectableBackfill<S> {
   }
 
   private send(id: string, room: RoomBots<S>, index = freeIndex(room)): void {
-    const Kind = (this.bots.direct ?? this.game.defaults.directBots) ? DirectBot : Bot
+    const Kind = (this.bots.direct ?? this.game.defaults.directBots) ? DirectBot : ClientBot
     const bot = new Kind(this.game, this.bots, index, this.setting)
     room.bots.push(bot)
     const forget = (): void => {

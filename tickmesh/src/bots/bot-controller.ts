@@ -2,15 +2,15 @@
 import type { FrameView, Room } from '@tickmesh/client'
 import { type Game, type InputSample, NetError, type Shape } from '@tickmesh/shared/authors'
 import type { BotEnvironment } from './bot-environment.ts'
+import { BotPlayerFacade } from './bot-player-facade.ts'
 import type { BotPlayer, Bots } from './define-bots.ts'
-import { LiveBotPlayer } from './live-bot-player.ts'
 
 export class BotController<S extends Shape> {
   readonly index: number
   readonly #game: Game<S>
   readonly #bots: Bots<S>
   readonly #setting: BotEnvironment
-  #player: LiveBotPlayer<S> | undefined
+  #player: BotPlayerFacade<S> | undefined
   #playedTick = -1
   #input: InputSample<S['inputs']> = {}
   #played: InputSample<S['inputs']> = {}
@@ -49,16 +49,16 @@ export class BotController<S extends Shape> {
     })
   }
 
-  #playerOf(room: Room<S>, view: FrameView<S>): LiveBotPlayer<S> {
+  #playerOf(room: Room<S>, view: FrameView<S>): BotPlayerFacade<S> {
     const { scheduler } = this.#setting
     const joinedMs = scheduler.now()
     const seconds = () => (scheduler.now() - joinedMs) / 1000
-    this.#player = new LiveBotPlayer(this.#game, room, view, this.index, this.#setting, seconds)
+    this.#player = new BotPlayerFacade(this.#game, room, view, this.index, this.#setting, seconds)
     return this.#player
   }
 
   /** Returns the input of the next tick. It is neutral if `play` throws. */
-  decide(player: LiveBotPlayer<S>): InputSample<S['inputs']> {
+  decide(player: BotPlayerFacade<S>): InputSample<S['inputs']> {
     this.#player = player
     try {
       this.#played = atOnce(this.#bots.play(player)) ?? {}

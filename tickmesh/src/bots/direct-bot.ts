@@ -11,9 +11,9 @@ import { BotController } from './bot-controller.ts'
 import type { BotEnvironment } from './bot-environment.ts'
 import { BotInput } from './bot-input.ts'
 import { BotLink } from './bot-link.ts'
-import { BotRoom, type Welcome } from './bot-room.ts'
+import { BotPlayerFacade, type PlayedRoom } from './bot-player-facade.ts'
+import { BotRoomView, type Welcome } from './bot-room-view.ts'
 import type { Bots } from './define-bots.ts'
-import { LiveBotPlayer, type PlayedRoom } from './live-bot-player.ts'
 
 export class DirectBot<S extends Shape> {
   readonly index: number
@@ -21,7 +21,7 @@ export class DirectBot<S extends Shape> {
   readonly #game: Game<S>
   readonly #setting: BotEnvironment
   #link: BotLink | undefined
-  #room: BotRoom | undefined
+  #room: BotRoomView | undefined
 
   constructor(game: Game<S>, bots: Bots<S>, index: number, setting: BotEnvironment) {
     this.#game = game
@@ -75,13 +75,13 @@ export class DirectBot<S extends Shape> {
   #begin(welcome: Welcome, view: BotView, link: BotLink): DirectBotInput {
     const { world, stamp } = view
     const { seat } = welcome
-    const room = new BotRoom(welcome, view, this.#setting)
+    const room = new BotRoomView(welcome, view, this.#setting)
     const input = new BotInput(world.game)
     const frame = { ...world.byName, find: (id: number) => world.find(id) } as unknown as FrameView<S>
     // The ticks of a group run at the same time, so the clock would stand still and then jump.
     const seconds = () => (world.tick - welcome.tick - 1) / welcome.tickRate
     const played = room as unknown as PlayedRoom<S>
-    const player = new LiveBotPlayer(this.#game, played, frame, this.index, this.#setting, seconds)
+    const player = new BotPlayerFacade(this.#game, played, frame, this.index, this.#setting, seconds)
     this.#room = room
     return {
       decide: () => {

@@ -4,7 +4,7 @@ import { type Rules, type ServeOptions, type Server, serve as serveRooms } from 
 import type { InnerOptions } from '@tickmesh/server/internal'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import type { Bots } from './define-bots.ts'
-import { gamesWithBots, type ServedGame } from './served-game.ts'
+import { gamesWithBots, type ServedGame } from './games-with-bots.ts'
 
 /**
  * Starts a server for a game. Resolves when the server accepts connections. Throws PORT_IN_USE if the port is taken.

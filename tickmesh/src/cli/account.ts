@@ -4,7 +4,7 @@ import { type Accounts, accountsFor } from '@tickmesh/server/database'
 import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.ts'
 import { DATABASE_FLAGS } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { CHARACTER_FLAGS, CHARACTER_VERBS, gamesInFolder } from './account-character.ts'
+import { CHARACTER_FLAGS, CHARACTER_VERBS, gamesInFolder } from './account-character-commands.ts'
 import { printable } from './escape-control-characters.ts'
 import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 

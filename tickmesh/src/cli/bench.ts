@@ -1,16 +1,16 @@
 /** `tickmesh bench`: measures the game of this folder, on bad networks or under load. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { compareResults } from '../commands/bench/compare.ts'
+import { compareResults } from '../commands/bench/compare-results.ts'
 import { showComparison } from '../commands/bench/comparison-text.ts'
-import type { GameResult } from '../commands/bench/grid/game-result.ts'
-import { showGrid } from '../commands/bench/grid/grid-text.ts'
-import { runGrid } from '../commands/bench/grid/run-grid.ts'
 import type { LoadResult } from '../commands/bench/load/load-result.ts'
-import { showLoad } from '../commands/bench/load/load-text.ts'
+import { showLoad } from '../commands/bench/load/print-results.ts'
 import { runLoad } from '../commands/bench/load/run-load.ts'
+import type { GameResult } from '../commands/bench/network-grid/game-result.ts'
+import { showGrid } from '../commands/bench/network-grid/print-results.ts'
+import { runGrid } from '../commands/bench/network-grid/run-grid.ts'
 import { readJson, readOwnResult } from '../commands/bench/read-result.ts'
-import { BUILT_GAME, BUILT_SERVER } from '../project/built-files.ts'
+import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
 import { findGameFile } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { USUAL_GRID } from '../traces/network-conditions.ts'
@@ -68,7 +68,7 @@ async function gameFile({ load }: BenchOptions): Promise<string> {
     throw new ProjectError(`${built} is missing. Run "npx tickmesh build" first.`)
   const root = process.cwd()
   const source = findGameFile(root)
-  const { buildServer } = await import('../vite/load-version.ts')
+  const { buildServer } = await import('../vite/load-game-version.ts')
   // Inside the project, the build finds the project's packages.
   const scratch = mkdtempSync(join(root, '.tickmesh-bench-'))
   process.once('exit', () => rmSync(scratch, { recursive: true, force: true }))

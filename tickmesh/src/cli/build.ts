@@ -2,8 +2,8 @@
 
 import { normalizePath } from 'vite'
 import { readArguments, TEXT } from '../commands/command-line.ts'
-import { BUILT_SERVER } from '../project/built-files.ts'
-import { builtPage } from '../project/built-game.ts'
+import { BUILT_SERVER } from '../project/build-output-paths.ts'
+import { builtPage } from '../project/load-built-game.ts'
 import { buildGame } from '../vite/build-game.ts'
 
 export async function run(args: readonly string[]): Promise<number> {

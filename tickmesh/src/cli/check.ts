@@ -4,15 +4,15 @@ import { readFileSync } from 'node:fs'
 import { styleText } from 'node:util'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { type EditionChange, effectLines, offeredEditions } from '../commands/check/edition-changes.ts'
-import { adviseOnMath } from '../commands/check/math-advice.ts'
-import { adviseOnKeys, adviseOnSource, readSource } from '../commands/check/source-advice.ts'
+import { adviseOnMath } from '../commands/check/lint-deterministic-math.ts'
+import { adviseOnKeys, adviseOnSource, readSource } from '../commands/check/lint-sources.ts'
 import { findTypeErrors } from '../commands/check/type-errors.ts'
 import { FLAG, readArguments, readCount, readRoomOptions, TEXT } from '../commands/command-line.ts'
 import { gamesOf } from '../project/game-module.ts'
 import { sourceFiles } from '../project/source-files.ts'
 import { checkWithCopies } from '../testing/check/check-game.ts'
-import { errorsFirst, type PlacedProblem, type Problem, Problems } from '../testing/check/problem.ts'
-import type { RoomOptions } from '../testing/check/scratch-room.ts'
+import { errorsFirst, type PlacedProblem, type Problem, ProblemCollector } from '../testing/check/problem.ts'
+import type { RoomOptions } from '../testing/check/throwaway-match.ts'
 import { withUnknownOptions } from '../testing/check/unknown-options.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { type LoadedGame, loadGame } from '../vite/load-game.ts'
@@ -30,7 +30,7 @@ export async function run(args: readonly string[]): Promise<number> {
   const root = process.cwd()
   const seconds = readCount(values.seconds, '--seconds', 15, 3_600)
   const roomOptions = readRoomOptions(values['room-options'])
-  const late = new Problems()
+  const late = new ProblemCollector()
   // The listeners stay, because the game's timers may also fire while the findings are printed.
   const uncaught = new Promise<undefined>((resolve) => {
     const add = (error: unknown) => {
@@ -122,9 +122,9 @@ function sourceOf(root: string): string {
 
 /** `defineGame` throws errors with a remedy. All others are about files, syntax and exports. */
 function problemOfLoading(error: unknown, root: string): Problem {
-  const problems = new Problems()
-  problems.threw('game', error, { level: 'error', remedy: '' })
-  const [problem] = problems.list
+  const problemCollector = new ProblemCollector()
+  problemCollector.threw('game', error, { level: 'error', remedy: '' })
+  const [problem] = problemCollector.list
   if (problem !== undefined && problem.remedy !== '') return problem
   const { message, stack } = explainError(error, root)
   return { level: 'error', code: 'CANNOT_LOAD', where: 'game', message: `${message}\n${stack}`.trimEnd(), remedy: '' }

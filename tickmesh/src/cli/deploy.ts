@@ -6,10 +6,10 @@ import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
 import { DOCKERIGNORE } from '../commands/deploy/dockerfile.ts'
 import { compose, fly, railway, render } from '../commands/deploy/hosting-providers.ts'
 import { zipPage } from '../commands/deploy/page-zip.ts'
+import { startVariables } from '../commands/deploy/parse-start-script.ts'
 import { planOf } from '../commands/deploy/plan.ts'
 import { dataChanges, readImage } from '../commands/deploy/previous-deployment.ts'
-import { readProject } from '../commands/deploy/project.ts'
-import { startVariables } from '../commands/deploy/start-script.ts'
+import { readProject } from '../commands/deploy/read-project.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 const HOSTS = new Map(

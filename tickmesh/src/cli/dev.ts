@@ -3,11 +3,11 @@ import { stopOnSignals } from '@tickmesh/server/authors'
 import { isSlowDevice, SLOW_FRAME_MS } from '@tickmesh/shared/internal'
 import { renderUnicodeCompact } from 'uqr'
 import { createServer, type Plugin, type ViteDevServer } from 'vite'
-import { labelParts } from '../commands/bench/report-page/condition.ts'
+import { labelParts } from '../commands/bench/report-page/network-condition-labels.ts'
 import { FLAG, readArguments, readPort, TEXT } from '../commands/command-line.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { DevPage } from '../share/dev-page.ts'
-import { type SharedGame, startSharing } from '../share/share.ts'
+import { type SharedGame, startSharing } from '../share/share-by-tunnel.ts'
+import { SharedPageBuilder } from '../share/shared-page-builder.ts'
 import { badNetworkPlugin, type DevNetwork } from '../vite/network-conditioner.ts'
 import { devGameOf, tickmesh } from '../vite/plugin.ts'
 import { slowDevicePlugin } from '../vite/slow-device.ts'
@@ -40,7 +40,7 @@ export async function run(args: readonly string[]): Promise<number> {
   const isSlow = isSlowDevice(values.device)
   const simulated = [network && badNetworkPlugin(network), isSlow && slowDevicePlugin]
   const share = values.share ? await startSharing() : undefined
-  const page = share && new DevPage()
+  const page = share && new SharedPageBuilder()
   const vite = await createServer({
     plugins: [tickmesh(), listenOnAllAddresses, simulated, page?.plugin],
     clearScreen: false,
@@ -66,7 +66,7 @@ export async function run(args: readonly string[]): Promise<number> {
   return await new Promise<never>(() => {})
 }
 
-function sharedGame(vite: ViteDevServer, page: DevPage): SharedGame {
+function sharedGame(vite: ViteDevServer, page: SharedPageBuilder): SharedGame {
   const running = () => devGameOf(vite)?.reloader.running()
   const { base } = vite.config
   // The author learns at once if the page cannot be built.

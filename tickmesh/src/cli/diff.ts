@@ -8,11 +8,11 @@ import { type Comparison, compareVersions, type DeployImpact, untyped } from '..
 import { type EditionChange, editionChange, effectLines } from '../commands/check/edition-changes.ts'
 import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
 import { DATABASE_FLAGS, findDatabase } from '../commands/game-database.ts'
-import { gameOfRecording } from '../commands/recordings/game-of-recording.ts'
+import { gameOfRecording } from '../commands/recordings/find-game-for-recording.ts'
 import { type GameModule, gamesOf, type ProjectGame } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { testUpgrade, type UpgradeFailure } from '../testing/test-upgrade.ts'
-import { loadVersion } from '../vite/load-version.ts'
+import { loadVersion } from '../vite/load-game-version.ts'
 import { judgeSaves, savesText, touchesRows, tryDatabase } from './diff-saves.ts'
 import { printable } from './escape-control-characters.ts'
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The program `tickmesh`. Each command is in a file of its own, which is loaded only when it runs. */
 import { ProjectError } from '../project/project-error.ts'
-import { useBundle } from './use-bundle.ts'
+import { useBundle } from './load-from-bundle.ts'
 
 interface Command {
   run(args: readonly string[]): Promise<number>
@@ -101,7 +101,7 @@ async function exitAfterOutput(code: number): Promise<never> {
 
 main(process.argv.slice(2)).then(exitAfterOutput, async (error: unknown) => {
   // A static import would load Tickmesh before `useBundle`.
-  const { explained } = await import('../project/explained.ts')
+  const { explained } = await import('../project/user-error-text.ts')
   console.error(explained(error) ?? error)
   return exitAfterOutput(1)
 })

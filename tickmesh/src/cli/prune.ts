@@ -4,7 +4,7 @@ import { join, resolve, sep } from 'node:path'
 import { readArguments } from '../commands/command-line.ts'
 import { copyPackages } from '../commands/deploy/copy-packages.ts'
 import { omittedPeers, serverPackages } from '../commands/deploy/server-packages.ts'
-import { BUILT_SERVER } from '../project/built-files.ts'
+import { BUILT_SERVER } from '../project/build-output-paths.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 export async function run(args: readonly string[], root = realpathSync('.')): Promise<number> {

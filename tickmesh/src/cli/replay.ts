@@ -12,7 +12,7 @@ import {
   printable,
   recordingText,
 } from '../commands/recordings/check-recording.ts'
-import { hasSources, withGameOf } from '../commands/recordings/recorded-game.ts'
+import { hasSources, withGameOf } from '../commands/recordings/load-recorded-game.ts'
 import { readRecording } from '../commands/recordings/recording-file.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { stopWithNpm } from './stop-with-npm.ts'

@@ -4,7 +4,7 @@ import { styleText } from 'node:util'
 import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.ts'
 import { gamesOf } from '../project/game-module.ts'
 import { syncTest } from '../testing/sync-test.ts'
-import { syncTestText } from '../testing/sync-test-text.ts'
+import { syncTestText } from '../testing/sync-test-report.ts'
 import { loadGame } from '../vite/load-game.ts'
 
 export async function run(args: readonly string[]): Promise<number> {

@@ -1,6 +1,6 @@
 /** Opens the game's database for the length of a command. */
 import { randomInt } from 'node:crypto'
-import { ActionRecord, Database, visitStore } from '@tickmesh/server/database'
+import { AuditLog, Database, visitStore } from '@tickmesh/server/database'
 import { UNKNOWN_OPERATION } from '@tickmesh/server/internal'
 import { findDatabase } from '../commands/game-database.ts'
 import { realTime } from '../platform/real-time.ts'
@@ -14,8 +14,8 @@ const { SUDO_USER, USER, USERNAME } = process.env
 export const OPERATOR = `${SUDO_USER || USER || USERNAME || 'someone'} (command line)`
 
 /** A command's log is stderr, so that stdout has only what was asked for. */
-export function recordIn(database: Database): ActionRecord {
-  const record = new ActionRecord(
+export function recordIn(database: Database): AuditLog {
+  const record = new AuditLog(
     ({ message }) => console.error(printable(message)),
     () => randomInt(2 ** 32),
   )

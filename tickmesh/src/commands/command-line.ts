@@ -2,7 +2,7 @@
 import { parseArgs } from 'node:util'
 import { isRecord, parseJson } from '@tickmesh/shared/internal'
 import { ProjectError } from '../project/project-error.ts'
-import type { RoomOptions } from '../testing/check/scratch-room.ts'
+import type { RoomOptions } from '../testing/check/throwaway-match.ts'
 
 export const TEXT = { type: 'string' } as const
 export const FLAG = { type: 'boolean' } as const

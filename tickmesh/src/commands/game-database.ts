@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readSettings, type ServeOptions } from '@tickmesh/server/authors'
 import { DEFAULT_DATABASE, readDatabase } from '@tickmesh/server/database'
-import { BUILT_GAME, BUILT_SERVER } from '../project/built-files.ts'
-import { loadBuiltGame } from '../project/built-game.ts'
+import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
 import { GAME_FILES, type GameModule } from '../project/game-module.ts'
+import { loadBuiltGame } from '../project/load-built-game.ts'
 
 export const DATABASE_FLAGS = { database: { type: 'string' }, 'database-url-file': { type: 'string' } } as const
 

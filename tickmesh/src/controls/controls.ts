@@ -3,7 +3,7 @@
 import { takeFocus } from '@tickmesh/client/internal'
 import { checkOptions, IN_DEVELOPMENT } from '@tickmesh/shared/internal'
 import { checkBindings } from './check-bindings.ts'
-import { addUp, type Direction } from './direction.ts'
+import { addUp, type Direction } from './combine-directions.ts'
 import { GameButton } from './game-button.ts'
 import { Gamepads } from './gamepads.ts'
 import { Keyboard, type KeyCodes, type MoveKeys } from './keyboard.ts'

@@ -2,7 +2,7 @@
  * Gamepads: both sticks, the direction buttons, and the game's buttons. Of a gamepad without the standard mapping, only the
  * first stick and the first four buttons count, because nearly all such pads agree on their numbers.
  */
-import { type Direction, setStick } from './direction.ts'
+import { type Direction, setStick } from './combine-directions.ts'
 import type { GameButton } from './game-button.ts'
 
 const DEAD_ZONE = 0.15

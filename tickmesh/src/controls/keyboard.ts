@@ -1,9 +1,9 @@
 /**
  * The keys that are held. Keys are named by their place on the keyboard (`code`), so WASD is one block on every layout.
  */
-import type { Direction } from './direction.ts'
+import type { Direction } from './combine-directions.ts'
 import type { GameButton } from './game-button.ts'
-import { isKeyOfPage, targetOf } from './page-elements.ts'
+import { isKeyOfPage, targetOf } from './ui-event-filter.ts'
 
 /** Names of keys, as `event.code` has them: `KeyW`, `ArrowUp`, `Space`, `ShiftLeft`. */
 export type KeyCodes = readonly string[]

@@ -1,7 +1,7 @@
 /** `mouseLook`: the direction in which the player of a first-person game looks, turned by mouse, finger and stick. */
 import { checkOptions } from '@tickmesh/shared/internal'
-import type { Direction } from './direction.ts'
-import { beforeEachFrame } from './frame-start.ts'
+import { beforeEachFrame } from './before-each-frame.ts'
+import type { Direction } from './combine-directions.ts'
 import { PointerLock } from './pointer-lock.ts'
 
 export interface LookOptions {

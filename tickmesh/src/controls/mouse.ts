@@ -1,7 +1,7 @@
 /** Where the player points, by mouse or finger, and the mouse buttons. */
 import type { GameButton } from './game-button.ts'
 import type { MouseLook } from './mouse-look.ts'
-import { isPointerOfPage, takesText, targetOf } from './page-elements.ts'
+import { isPointerOfPage, takesText, targetOf } from './ui-event-filter.ts'
 
 /** Where the player points, in CSS pixels. */
 export interface Pointer {

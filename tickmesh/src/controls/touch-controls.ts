@@ -2,9 +2,9 @@
 import { addStyle } from '@tickmesh/client/internal'
 import type { GameButton } from './game-button.ts'
 import type { MouseLook } from './mouse-look.ts'
-import { isPointerOfPage, leaveTextField } from './page-elements.ts'
 import { TouchStick } from './touch-stick.ts'
 import { TOUCH_STYLE } from './touch-style.ts'
+import { isPointerOfPage, leaveTextField } from './ui-event-filter.ts'
 
 export interface TouchOptions {
   readonly stick: 'none' | 'left' | 'both'

@@ -1,5 +1,5 @@
 /** A stick on a touch screen. It rests in its corner, and jumps to the thumb that touches its half of the game. */
-import { type Direction, setStick } from './direction.ts'
+import { type Direction, setStick } from './combine-directions.ts'
 
 const DEAD_ZONE = 0.12
 

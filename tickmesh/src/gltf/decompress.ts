@@ -2,7 +2,7 @@
 import { Accessor, type GLTF } from '@gltf-transform/core'
 import type { DecoderModule } from 'draco3d'
 import { loadDraco, loadMeshopt } from './decoders.ts'
-import { isCount, itemOf } from './geometry-json.ts'
+import { isCount, itemOf } from './extract-collision-json.ts'
 import { damaged, refuse, shown } from './gltf-error.ts'
 import { buffersOf, type Files, type GltfFile } from './gltf-file.ts'
 

@@ -4,12 +4,12 @@ import { type Accessor, type GLTF, MathUtils, type mat4, type Node, type Root, W
 import { NetError } from '@tickmesh/shared/authors'
 import { advise, checkOptions } from '@tickmesh/shared/internal'
 import { decompress } from './decompress.ts'
-import { checkExtensions, geometryOf, type Instancing, instancingOf } from './geometry-json.ts'
+import { checkExtensions, geometryOf, type Instancing, instancingOf } from './extract-collision-json.ts'
 import { damaged, NOT_SOLID, nameOf, refuse, shown } from './gltf-error.ts'
 import { type Files, openFile } from './gltf-file.ts'
 import type { GltfLevel, GltfObject } from './gltf-level.ts'
 import { MeshBuilder, rounded, triangleCount } from './mesh-builder.ts'
-import { type Change, changesOf, pathOf } from './platform-paths.ts'
+import { type Change, changesOf, pathOf } from './moving-platform-paths.ts'
 
 export interface GltfOptions {
   /** The bytes of a .gltf file's external .bin buffers, by path or file name. Textures are not needed. */

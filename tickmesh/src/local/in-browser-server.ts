@@ -4,11 +4,11 @@ import { type HostOptions, type LogLine, needsDatabase, RoomHost, type Rules } f
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { createLinkPair, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
 import type { Bots } from '../bots/define-bots.ts'
+import { gamesWithBots, type ServedGame } from '../bots/games-with-bots.ts'
 import { serveBots } from '../bots/serve-bots.ts'
-import { gamesWithBots, type ServedGame } from '../bots/served-game.ts'
 import { realTime } from '../platform/real-time.ts'
-import { directionOf, type LocalNetwork } from './network.ts'
 import { isHidden, onShown, whenShown } from './page-visibility.ts'
+import { directionOf, type LocalNetwork } from './simulated-network.ts'
 
 export interface LocalServerOptions<S extends Shape> {
   /** Players that the server controls, from `defineBots`. */

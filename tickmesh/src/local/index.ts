@@ -2,5 +2,5 @@
 
 export type { LocalServerOptions } from './in-browser-server.ts'
 export { type LocalServer, localServer } from './local-server.ts'
-export type { LocalNetwork } from './network.ts'
 export { type PlayLocallyOptions, playLocally } from './play-locally.ts'
+export type { LocalNetwork } from './simulated-network.ts'

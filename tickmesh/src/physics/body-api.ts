@@ -1,12 +1,12 @@
 /** What game code does with bodies, the same for 2D and 3D. It checks the arguments, and finds the entity's physics. */
 import { NetError } from '@tickmesh/shared/authors'
 import { type Contact, checkStepOptions, FULL_TEXTS, PastView, type View, World } from '@tickmesh/shared/internal'
+import type { AnyVector } from './body-declarations.ts'
 import { lengthAt, RESTING } from './body-state.ts'
+import type { BodyType } from './compiled-bodies.ts'
 import type { BodyHit } from './contact-record.ts'
-import type { AnyVector } from './declarations.ts'
-import { DISTANCE, DYNAMIC, NORMAL, POINT } from './engine.ts'
+import { DISTANCE, DYNAMIC, NORMAL, POINT } from './engine-interface.ts'
 import { GamePhysics } from './game-physics.ts'
-import type { BodyType } from './model.ts'
 
 export interface BodyRayOptions<V> {
   /** Where the ray starts. By default at the position of `from`. */

@@ -3,9 +3,9 @@ import { COLUMN_OWNER, FLAG_ASLEEP, hashStep, type World } from '@tickmesh/share
 import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
 import { groupsCollide } from './collision-groups.ts'
-import { DYNAMIC, FIXED, KINEMATIC } from './engine.ts'
+import { type BodyType, flagsOf, groupsOf, idOf, isDespawned, type Model } from './compiled-bodies.ts'
+import { DYNAMIC, FIXED, KINEMATIC } from './engine-interface.ts'
 import { IntList } from './int-list.ts'
-import { type BodyType, flagsOf, groupsOf, idOf, isDespawned, type Model } from './model.ts'
 import { mayNeedSubsteps, SubstepPlanner } from './substep-planner.ts'
 
 /** Bodies are neighbours if the boxes around them meet. Each box is wider by this much, or by one tick's way. */

@@ -73,7 +73,7 @@ export function bodyFields(
 }
 
 /** Converts between the raw values of a body's fields and its state. */
-export class StateCodec {
+export class BodyStateCodec {
   readonly names: readonly string[]
   /** The number of raw values. */
   readonly width: number

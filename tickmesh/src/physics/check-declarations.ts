@@ -2,7 +2,7 @@
 
 import { NetError } from '@tickmesh/shared/authors'
 import { hasOwn, isRecord, type UntypedEntity } from '@tickmesh/shared/internal'
-import type { AnyBodyOptions, AnyPhysicsOptions } from './declarations.ts'
+import type { AnyBodyOptions, AnyPhysicsOptions } from './body-declarations.ts'
 
 type Check = (place: string, value: unknown) => void
 /** The options of an object. A name that ends with `?` may be left out. */

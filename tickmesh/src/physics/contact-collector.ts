@@ -1,9 +1,10 @@
 /** Adds to the result of a job which bodies pushed each other: each pair once, however many substeps the tick has. */
-import type { ClusteredContacts } from './clustered-contacts.ts'
+
 import { closingSpeed } from './contact-record.ts'
-import { DISTANCE, type Scene, TOUCH_LENGTH } from './engine.ts'
+import { DISTANCE, type Scene, TOUCH_LENGTH } from './engine-interface.ts'
 import { IntList } from './int-list.ts'
 import { CONTACT_HEAD, CONTACT_LENGTH } from './solver-job.ts'
+import type { UnreportedContactDetector } from './unreported-contact-detector.ts'
 
 const NONE = -1
 
@@ -12,7 +13,7 @@ export class ContactCollector {
   readonly found = new IntList()
   readonly #scene: Scene<unknown, unknown>
   readonly #pieces: IntList
-  readonly #clustered: ClusteredContacts
+  readonly #clustered: UnreportedContactDetector
   /** For each body, the number of its last contact. */
   readonly #last: Int32Array
   /** For each contact, the number of the previous contact of the same body. */
@@ -21,7 +22,7 @@ export class ContactCollector {
   #bodies = 0
 
   /** `pieces` has the numbers of the pieces of scenery in the scene. */
-  constructor(scene: Scene<unknown, unknown>, pieces: IntList, max: number, clustered: ClusteredContacts) {
+  constructor(scene: Scene<unknown, unknown>, pieces: IntList, max: number, clustered: UnreportedContactDetector) {
     this.#clustered = clustered
     this.#scene = scene
     this.#pieces = pieces

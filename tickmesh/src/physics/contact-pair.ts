@@ -32,7 +32,7 @@ function putAlongFace(vector: Float64Array, sign: number): void {
 }
 
 /** A part where it was at the start of the step. Directions are those of the world. */
-class PosedPart {
+class PosedCollider {
   /** The number of the part's body or piece in the scene, and the number of the part in that. */
   owner = 0
   number = 0
@@ -89,8 +89,8 @@ class PosedPart {
 type Fate = 'kept' | 'hidden' | 'level' | 'slope' | 'bridge'
 
 export class ContactPair {
-  readonly own = new PosedPart()
-  readonly other = new PosedPart()
+  readonly own = new PosedCollider()
+  readonly other = new PosedCollider()
   /** Rapier's normal of the contact. It points to the body. It is 0 if the two were too far apart for a contact. */
   readonly normal = new Float64Array(3)
   hasPushed = false

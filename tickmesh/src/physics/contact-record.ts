@@ -1,7 +1,7 @@
 /** The object in which game code gets a contact, or what a ray has hit. */
 import type { Contact } from '@tickmesh/shared/internal'
 import { POSITION, SPIN, VELOCITY } from './body-state.ts'
-import { DISTANCE, NORMAL, POINT, TOUCH_LENGTH } from './engine.ts'
+import { DISTANCE, NORMAL, POINT, TOUCH_LENGTH } from './engine-interface.ts'
 
 /** What a ray has hit. The object is reused by the next ray. */
 export interface BodyHit extends Omit<Contact, 'speed'> {

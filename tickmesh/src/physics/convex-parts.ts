@@ -3,11 +3,11 @@
  * corners and faces tell all that ghost-collision-filter.ts must know. Parts are numbered as in Rapier, and made when they are first needed.
  */
 import { cos, sin } from '@tickmesh/shared/authors'
+import type { AnyShape } from './body-declarations.ts'
 import { lengthAt, POSITION, rotate } from './body-state.ts'
 import { placementOf } from './bounds.ts'
-import type { AnyShape } from './declarations.ts'
-import type { Engine, Solid } from './engine.ts'
-import { type Vector, vectorOf } from './poses.ts'
+import type { Engine, Solid } from './engine-interface.ts'
+import { type Vector, vectorOf } from './joint-geometry.ts'
 
 /** The rim of a cylinder counts as this many corners. */
 const RIM_CORNERS = 16

@@ -5,7 +5,7 @@
  */
 import type { World } from '@tickmesh/shared/internal'
 import { lengthAt, newState, ROTATION, SPIN, VELOCITY } from './body-state.ts'
-import type { BodyType, Model } from './model.ts'
+import type { BodyType, Model } from './compiled-bodies.ts'
 
 /** From this many steps on, the nearest step is off by less than 1 %. It is also easier to predict, which saves bytes. */
 const LARGE_CHANGE = 64

@@ -3,7 +3,7 @@
  * hang on it. So `physics2d` and `physics3d` only begin to load Rapier, and `join`, `playLocally` and `serve` wait.
  */
 import { NetError } from '@tickmesh/shared/authors'
-import type { Engine } from './engine.ts'
+import type { Engine } from './engine-interface.ts'
 
 /** The loaders of the entries that the program imports. It may define its game only after `physicsReady`. */
 const imported = new Set<EngineLoader>()

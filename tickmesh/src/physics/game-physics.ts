@@ -1,12 +1,12 @@
 /** The physics of one game: what the core gets as `game.physics`. All worlds of the game share it. */
 import type { BodyStepper, CompiledPhysics, NearPrediction, SimulationContext, World } from '@tickmesh/shared/internal'
+import type { Model } from './compiled-bodies.ts'
 import type { EngineLoader } from './engine-loader.ts'
 import { Impulses } from './impulses.ts'
+import { JointTeleportDetector } from './joint-teleport-detector.ts'
 import { LevelPhysics } from './level-physics.ts'
-import type { Model } from './model.ts'
-import { makeNear } from './near/near-prediction.ts'
-import type { Stepper } from './stepper.ts'
-import { TeleportDetector } from './teleport-detector.ts'
+import { makeNear } from './near-prediction/near-prediction.ts'
+import type { PhysicsStepper } from './physics-stepper.ts'
 
 /** What can only be made once Rapier has loaded. */
 function partsOf(model: Model) {
@@ -70,10 +70,10 @@ export class GamePhysics implements CompiledPhysics {
   stepperFor(world: World, context: SimulationContext): BodyStepper {
     const { model } = this.#parts().stage
     const teleports = model.types.some(({ joints }) => joints.length > 0)
-      ? new TeleportDetector(model, world)
+      ? new JointTeleportDetector(model, world)
       : undefined
     // A world gets its level after it was made, but before its first step.
-    let stepper: Stepper | undefined
+    let stepper: PhysicsStepper | undefined
     return {
       step: () => {
         stepper ??= this.stageOf(world.level).stepperFor(world, context, teleports)

@@ -6,11 +6,19 @@
  * (docs/decisions/028).
  */
 import { lengthAt, newState, POSITION, placeIn, rotate, SPIN, VELOCITY } from './body-state.ts'
+import type { Model } from './compiled-bodies.ts'
 import { type ContactPair, dot } from './contact-pair.ts'
 import { ContactPairs } from './contact-pairs.ts'
-import { ATTACHED, KINEMATIC, MANIFOLD_LENGTH, MAY_HAVE_PUSHED, PUSHED, SCENERY, type Scene } from './engine.ts'
+import {
+  ATTACHED,
+  KINEMATIC,
+  MANIFOLD_LENGTH,
+  MAY_HAVE_PUSHED,
+  PUSHED,
+  SCENERY,
+  type Scene,
+} from './engine-interface.ts'
 import { IntList } from './int-list.ts'
-import type { Model } from './model.ts'
 import type { SceneColliders } from './scene-colliders.ts'
 
 /** Rapier finds the contacts of a body this far beyond its way in the step. */

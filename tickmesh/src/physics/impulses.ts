@@ -1,10 +1,10 @@
 /** Changes the speeds of a body by an impulse. It writes the fields at once, so nothing waits outside of the world. */
 import { refuse, type View, type World } from '@tickmesh/shared/internal'
+import { isMended } from './behaviour-revisions.ts'
 import { MOVING, newState, POSITION, rotate, SPIN, VELOCITY } from './body-state.ts'
+import type { BodyType, Model } from './compiled-bodies.ts'
 import { DitheredRounding } from './dithered-rounding.ts'
-import { DYNAMIC } from './engine.ts'
-import type { BodyType, Model } from './model.ts'
-import { isMended } from './revision.ts'
+import { DYNAMIC } from './engine-interface.ts'
 
 /** Where the three numbers of each row of the inertia are, among the six that are stored. */
 const INERTIA = [0, 1, 2, 1, 3, 4, 2, 4, 5]

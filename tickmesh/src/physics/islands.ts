@@ -7,11 +7,11 @@
  * other scenery, gravity or shapes.
  */
 import { hashStep, type World } from '@tickmesh/shared/internal'
+import { checksSupport } from './behaviour-revisions.ts'
 import { type BodyList, PAIR_LENGTH } from './body-list.ts'
 import { MOVING, REST_HASHES, RESTING, SLOW } from './body-state.ts'
-import { DYNAMIC, KINEMATIC } from './engine.ts'
-import type { BodyType, Model } from './model.ts'
-import { checksSupport } from './revision.ts'
+import type { BodyType, Model } from './compiled-bodies.ts'
+import { DYNAMIC, KINEMATIC } from './engine-interface.ts'
 import type { SleepThreshold } from './sleep-threshold.ts'
 
 /** What an island does, from the calmest to the most active. It does what its most active body does. */

@@ -2,8 +2,8 @@
  * Closes the joints that game code has torn, by moving bodies without giving them speed. Rapier would pull the two ends
  * together within a few ticks, and both would fly off.
  */
-import type { Joint2, Joint3 } from './declarations.ts'
-import { carried, closed, type Pose, wayBetween } from './poses.ts'
+import type { Joint2, Joint3 } from './body-declarations.ts'
+import { carried, closed, type Pose, wayBetween } from './joint-geometry.ts'
 
 export interface JoinedBody {
   /** Fixed, kinematic or asleep: only game code moves it. */

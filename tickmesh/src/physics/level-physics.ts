@@ -1,12 +1,12 @@
 /** All that depends on the scenery. A game has one stage, or one for each level if its scenery is a function of the level. */
 import type { SimulationContext, World } from '@tickmesh/shared/internal'
-import type { Scene } from './engine.ts'
-import type { Model } from './model.ts'
+import type { Model } from './compiled-bodies.ts'
+import type { Scene } from './engine-interface.ts'
+import type { JointTeleportDetector } from './joint-teleport-detector.ts'
+import { PhysicsStepper } from './physics-stepper.ts'
 import { OverlapQueries, RaycastQueries } from './queries.ts'
 import { Solver } from './solver.ts'
 import { SolverCache } from './solver-cache.ts'
-import { Stepper } from './stepper.ts'
-import type { TeleportDetector } from './teleport-detector.ts'
 
 export class LevelPhysics {
   readonly model: Model
@@ -23,10 +23,10 @@ export class LevelPhysics {
     this.solver = new Solver(model, scene)
   }
 
-  stepperFor(world: World, context: SimulationContext, teleports: TeleportDetector | undefined): Stepper {
-    if (!context.predicting) return new Stepper(this.model, world, context, this.solver, teleports)
+  stepperFor(world: World, context: SimulationContext, teleports: JointTeleportDetector | undefined): PhysicsStepper {
+    if (!context.predicting) return new PhysicsStepper(this.model, world, context, this.solver, teleports)
     this.#solverCache ??= new SolverCache(this.model, this.solver)
-    return new Stepper(this.model, world, context, this.#solverCache, teleports)
+    return new PhysicsStepper(this.model, world, context, this.#solverCache, teleports)
   }
 
   /** Returns a `OverlapQueries` that is not in use. Lower `depth` when it is free again. */

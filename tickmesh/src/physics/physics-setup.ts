@@ -1,10 +1,10 @@
 /** One call of `physics2d` or `physics3d`: it makes the fields and bodies of a game, and adds them to its definition. */
 import { linear } from '@tickmesh/shared/authors'
 import type { AnyField, Body, CompiledEntity, UntypedDefinition, UntypedEntity } from '@tickmesh/shared/internal'
-import { bodyFields, StateCodec } from './body-state.ts'
+import type { AnyBodyOptions, AnyPhysicsOptions } from './body-declarations.ts'
+import { BodyStateCodec, bodyFields } from './body-state.ts'
 import { checkBody, checkOptions, checkScenery, wrong } from './check-declarations.ts'
-import { compileModel } from './compile-model.ts'
-import type { AnyBodyOptions, AnyPhysicsOptions } from './declarations.ts'
+import { compileModel } from './compile-bodies.ts'
 import type { EngineLoader } from './engine-loader.ts'
 import { GamePhysics } from './game-physics.ts'
 import { RAPIER_PACKAGES } from './rapier-package.ts'
@@ -84,7 +84,7 @@ export class PhysicsSetup {
       const options = this.#optionsOf(place, given.body)
       return [{ place, entity, options: isZUp ? withZUp(options) : options, onContact: given.onContact?.bind(given) }]
     })
-    const codec = new StateCodec(loader.dimensions, this.fields)
+    const codec = new BodyStateCodec(loader.dimensions, this.fields)
     const isOfLevel = typeof scenery === 'function'
     if (isOfLevel && level === undefined)
       throw wrong(`the scenery is a function, but ${id} has no level.`, 'Declare `level`, or give a list of pieces.')

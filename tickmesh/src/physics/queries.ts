@@ -6,9 +6,16 @@ import type { View, World } from '@tickmesh/shared/internal'
 import { newState } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox } from './bounds.ts'
 import { groupsCollide } from './collision-groups.ts'
+import {
+  type BodyType,
+  type Collidable,
+  groupsOf,
+  isDespawned,
+  type Model,
+  type StaticCollider,
+} from './compiled-bodies.ts'
 import { ContactRecord, closingSpeed } from './contact-record.ts'
-import { DISTANCE, NORMAL, POINT, TOUCH_LENGTH } from './engine.ts'
-import { type BodyType, type Collidable, groupsOf, isDespawned, type Model, type StaticCollider } from './model.ts'
+import { DISTANCE, NORMAL, POINT, TOUCH_LENGTH } from './engine-interface.ts'
 
 /** Solid things count as touching if they are at most this far apart. */
 const TOUCH_METRES = 0.01

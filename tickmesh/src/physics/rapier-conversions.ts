@@ -2,8 +2,8 @@
  * The constants and conversions that Rapier's 2D and 3D builds have in common. Like rapier-scene.ts and rapier-queries.ts,
  * this file imports neither build, so a game loads only the one that it uses.
  */
-import type { AnyVector } from './declarations.ts'
-import type { Settings } from './engine.ts'
+import type { AnyVector } from './body-declarations.ts'
+import type { Settings } from './engine-interface.ts'
 
 export const BY_MASS = 1
 /** The collider's centre of mass is given, and does not follow from its shape. */

@@ -1,8 +1,8 @@
 /** Asks Rapier whether two shapes touch, and whether a ray hits a shape. Both need no scene, and are the same in 2D and 3D. */
 import { POSITION } from './body-state.ts'
-import { DISTANCE, type Engine, NORMAL, POINT } from './engine.ts'
-import { FinalizerBypass } from './finalizer-bypass.ts'
+import { DISTANCE, type Engine, NORMAL, POINT } from './engine-interface.ts'
 import { buffer, copyVector, type Freed } from './rapier-conversions.ts'
+import { RapierFinalizerBypass } from './rapier-finalizer-bypass.ts'
 
 interface Contact extends Freed {
   getComponents(into: Float32Array): void
@@ -43,7 +43,7 @@ export function shapeQueries<Vector extends Freed>(
   rotationOf: (state: Float64Array) => Freed,
 ): Pick<Engine<Shape>, 'touches' | 'casts'> {
   const [first, second, third] = [newVector(), newVector(), newVector()]
-  const rotations = new FinalizerBypass(rotationOf)
+  const rotations = new RapierFinalizerBypass(rotationOf)
   return {
     touches(a, stateA, b, stateB, margin, touch) {
       const turnA = rotations.make(stateA)

@@ -1,11 +1,21 @@
 /** The part of a scene that is the same in 2D and 3D: Rapier's handles, joints, and which bodies pushed each other. */
+
+import type { Joint2, Joint3 } from './body-declarations.ts'
 import { lengthAt, VELOCITY } from './body-state.ts'
-import type { Joint2, Joint3 } from './declarations.ts'
-import { DYNAMIC, MANIFOLD_LENGTH, MAY_HAVE_PUSHED, NORMAL, POINT, PUSHED, TOO_FAR, WATCHED } from './engine.ts'
-import { FinalizerBypass } from './finalizer-bypass.ts'
+import { CollisionPairFilter, numberOf } from './collision-pair-filter.ts'
+import {
+  DYNAMIC,
+  MANIFOLD_LENGTH,
+  MAY_HAVE_PUSHED,
+  NORMAL,
+  POINT,
+  PUSHED,
+  TOO_FAR,
+  WATCHED,
+} from './engine-interface.ts'
 import type { IntList } from './int-list.ts'
-import { numberOf, PairFilter } from './pair-filter.ts'
 import { buffer, type Freed } from './rapier-conversions.ts'
+import { RapierFinalizerBypass } from './rapier-finalizer-bypass.ts'
 
 const SLIDER_AXIS = 0
 /** Rapier looks no further than a body moves in a step, so this is only a limit that is never reached. */
@@ -76,17 +86,17 @@ function effectOf(manifold: Manifold, isClustered: boolean): number {
 /** A subclass adds the rest of `Scene`: `add`, `step` and `read`. Rapier's calls for these differ between 2D and 3D. */
 export abstract class RapierScene<Parts extends WorldParts> {
   readonly #parts: Parts
-  readonly #kinds: readonly { readonly name: string; readonly objects: FinalizerBypass<Freed> }[]
+  readonly #kinds: readonly { readonly name: string; readonly objects: RapierFinalizerBypass<Freed> }[]
   /** A cleared scene holds no parts, because they have no finalizers, and the scene may be dropped. */
   #isCleared = false
-  readonly #pairs = new FinalizerBypass((a: number, b: number) =>
+  readonly #pairs = new RapierFinalizerBypass((a: number, b: number) =>
     this.parts.narrowPhase.contact_pair(this.#colliders[a] ?? 0, this.#colliders[b] ?? 0),
   )
-  readonly #manifolds = new FinalizerBypass((pair: Pair, index: number) => pair.contactManifold(index))
+  readonly #manifolds = new RapierFinalizerBypass((pair: Pair, index: number) => pair.contactManifold(index))
   /** Rapier's handle of each body, by its number in the scene. It is 0 for scenery. */
   readonly handles: number[] = []
   readonly #colliders: number[] = []
-  protected readonly filter = new PairFilter()
+  protected readonly filter = new CollisionPairFilter()
   /** For each copy its owner. All else is its own owner. */
   readonly #owners: number[] = []
   /** Leads from an owner through all its copies. */
@@ -108,7 +118,7 @@ export abstract class RapierScene<Parts extends WorldParts> {
     this.#parts = parts
     this.#kinds = Object.entries(parts).map(([name, part]) => {
       const Raw = part.constructor as new () => Freed
-      return { name, objects: new FinalizerBypass(() => new Raw()) }
+      return { name, objects: new RapierFinalizerBypass(() => new Raw()) }
     })
   }
 

@@ -1,10 +1,9 @@
 /** The engine in 2D. It calls Rapier's raw bindings, for the reason that rapier3d.ts gives. */
 import type * as Types from '@dimforge/rapier2d-deterministic-compat'
+import type { AnyShape, Joint2, Joint3 } from './body-declarations.ts'
 import { ANGLE, newState, POSITION, SPIN, VELOCITY } from './body-state.ts'
-import type { AnyShape, Joint2, Joint3 } from './declarations.ts'
-import { ATTACHED, DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
+import { ATTACHED, DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine-interface.ts'
 import { EngineLoader } from './engine-loader.ts'
-import { FinalizerBypass } from './finalizer-bypass.ts'
 import {
   BY_CENTRE,
   BY_MASS,
@@ -16,6 +15,7 @@ import {
   LOWER_COUNTS,
   WITH_DYNAMIC,
 } from './rapier-conversions.ts'
+import { RapierFinalizerBypass } from './rapier-finalizer-bypass.ts'
 import { startRapier } from './rapier-package.ts'
 import { shapeQueries } from './rapier-queries.ts'
 import { type Joint, RapierScene } from './rapier-scene.ts'
@@ -43,7 +43,7 @@ function set(vector: Vector, values: Float64Array, at: number): Vector {
 const positionOf = ([x = 0, y = 0]: Float64Array) => ({ x, y })
 const angleOf = (state: Float64Array) => state[ANGLE] ?? 0
 const rotationOf = (state: Float64Array) => Rapier.RotationOps.intoRaw(angleOf(state))
-const rotations = new FinalizerBypass(rotationOf)
+const rotations = new RapierFinalizerBypass(rotationOf)
 
 function shapeOf(shape: AnyShape): Types.Shape {
   if (shape.kind === 'box') return new Rapier.Cuboid(shape.width / 2, shape.height / 2)

@@ -3,11 +3,10 @@
  * bindings differ between versions, and so do the results. That is why Tickmesh asks for one exact version.
  */
 import type * as Types from '@dimforge/rapier3d-deterministic-compat'
+import type { AnyShape, AnyVector, Joint2, Joint3 } from './body-declarations.ts'
 import { newState, POSITION, ROTATION, SPIN, VELOCITY } from './body-state.ts'
-import type { AnyShape, AnyVector, Joint2, Joint3 } from './declarations.ts'
-import { ATTACHED, DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine.ts'
+import { ATTACHED, DYNAMIC, type Engine, SCENERY, type Scene, type Settings, type Solid } from './engine-interface.ts'
 import { EngineLoader } from './engine-loader.ts'
-import { FinalizerBypass } from './finalizer-bypass.ts'
 import {
   BY_CENTRE,
   BY_MASS,
@@ -19,6 +18,7 @@ import {
   LOWER_COUNTS,
   WITH_DYNAMIC,
 } from './rapier-conversions.ts'
+import { RapierFinalizerBypass } from './rapier-finalizer-bypass.ts'
 import { startRapier } from './rapier-package.ts'
 import { shapeQueries } from './rapier-queries.ts'
 import { type Joint, RapierScene } from './rapier-scene.ts'
@@ -55,7 +55,7 @@ const quaternionOf = (state: Float64Array) => ({
   w: state[ROTATION + 3] ?? 0,
 })
 const rotationOf = (state: Float64Array) => Rapier.RotationOps.intoRaw(quaternionOf(state))
-const rotations = new FinalizerBypass(rotationOf)
+const rotations = new RapierFinalizerBypass(rotationOf)
 
 function shapeOf(shape: AnyShape): Types.Shape {
   if (shape.kind === 'box')

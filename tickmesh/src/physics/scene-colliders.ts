@@ -1,9 +1,9 @@
 /** Tells about the bodies and the pieces of scenery in the scene of a job, by their numbers in the scene. */
 import { newState, turnByAngle, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet } from './bounds.ts'
-import { DYNAMIC, FIXED } from './engine.ts'
+import type { BodyType, Collidable, Model, StaticCollider } from './compiled-bodies.ts'
+import { DYNAMIC, FIXED } from './engine-interface.ts'
 import { IntList } from './int-list.ts'
-import type { BodyType, Collidable, Model, StaticCollider } from './model.ts'
 import { BODY_HEAD, JOB_HEAD } from './solver-job.ts'
 
 const AT_ORIGIN = newState()

@@ -7,10 +7,10 @@ import type { BodyList } from './body-list.ts'
 import { lengthAt, newState, POSITION, SPIN, turnBySpin } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet } from './bounds.ts'
 import { groupsCollide } from './collision-groups.ts'
+import { type BodyType, type Collidable, groupsOf, type Model, type StaticCollider } from './compiled-bodies.ts'
 import { closingSpeed } from './contact-record.ts'
-import { DISTANCE, TOUCH_LENGTH } from './engine.ts'
+import { DISTANCE, TOUCH_LENGTH } from './engine-interface.ts'
 import { IntList } from './int-list.ts'
-import { type BodyType, type Collidable, groupsOf, type Model, type StaticCollider } from './model.ts'
 import { CONTACT_HEAD, CONTACT_LENGTH } from './solver-job.ts'
 
 /** The places that are tried for one pair in a tick. */

@@ -1,10 +1,10 @@
 /** Decides whether a body is slow enough to come to rest. Its island rests if all bodies were, from one check to the next. */
 import type { World } from '@tickmesh/shared/internal'
+import { checksSupport, isMended } from './behaviour-revisions.ts'
 import type { BodyList } from './body-list.ts'
 import { MOVING, RESTING, ROTATION, SPIN } from './body-state.ts'
-import { DYNAMIC } from './engine.ts'
-import type { BodyType, Model } from './model.ts'
-import { checksSupport, isMended } from './revision.ts'
+import type { BodyType, Model } from './compiled-bodies.ts'
+import { DYNAMIC } from './engine-interface.ts'
 
 const CHECKS_PER_SECOND = 3
 /** In metres per second. */

@@ -4,8 +4,8 @@
  * others go to Rapier again.
  */
 import { hashStep } from '@tickmesh/shared/internal'
+import type { Model } from './compiled-bodies.ts'
 import type { IntList } from './int-list.ts'
-import type { Model } from './model.ts'
 import type { JobSolver } from './solver.ts'
 import { BODY_HEAD } from './solver-job.ts'
 

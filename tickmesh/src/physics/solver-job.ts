@@ -9,12 +9,12 @@
  * From revision 2 on, the values of a result are floats, too: how they are rounded depends on the tick.
  */
 import type { World } from '@tickmesh/shared/internal'
+import { JOB_REVISION } from './behaviour-revisions.ts'
 import { type BodyList, NO_JOINT, PAIR_LENGTH } from './body-list.ts'
-import { DYNAMIC } from './engine.ts'
+import type { BodyType, Model } from './compiled-bodies.ts'
+import { DYNAMIC } from './engine-interface.ts'
 import { IntList } from './int-list.ts'
 import type { Islands } from './islands.ts'
-import type { BodyType, Model } from './model.ts'
-import { JOB_REVISION } from './revision.ts'
 
 export const JOB_SLICES = 3
 export const JOB_HEAD = 4
@@ -31,7 +31,7 @@ const STEERED = 0
 const UNSTEERED = 1
 
 /** Sorts the islands that move into jobs, and writes the jobs. */
-export class SolverJobs {
+export class IslandJobBuilder {
   count = 0
   readonly job = new IntList()
   /** For each body of the written job, its number in the list. */

@@ -2,12 +2,13 @@
  * Computes a job in a new world of Rapier. A world that lived on would remember contacts and forces that no snapshot
  * has, and a client could not get the server's result again after a rollback (docs/decisions/028).
  */
+
+import { isMendedJob } from './behaviour-revisions.ts'
 import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
-import { KINEMATIC, SCENERY, type Scene } from './engine.ts'
+import type { Model, StaticCollider } from './compiled-bodies.ts'
+import { KINEMATIC, SCENERY, type Scene } from './engine-interface.ts'
 import { IntList } from './int-list.ts'
-import type { Model, StaticCollider } from './model.ts'
-import { isMendedJob } from './revision.ts'
 import { SceneColliders } from './scene-colliders.ts'
 import { BODY_HEAD, JOB_HEAD, JOB_SLICES, JOINT_LENGTH } from './solver-job.ts'
 import { Substepper } from './substepper.ts'

@@ -4,8 +4,8 @@
  * through what is behind it.
  */
 import { lengthAt, SPIN, VELOCITY } from './body-state.ts'
-import { DYNAMIC, FIXED, KINEMATIC } from './engine.ts'
-import type { BodyType, Model } from './model.ts'
+import type { BodyType, Model } from './compiled-bodies.ts'
+import { DYNAMIC, FIXED, KINEMATIC } from './engine-interface.ts'
 
 /** This bounds the cost. At the bound, a bat whose tip does 60 m/s moves 3 cm in a substep. */
 const MAX_PER_SECOND = 1920

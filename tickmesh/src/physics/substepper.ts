@@ -1,15 +1,16 @@
 /** Steps the scene of a job through its tick, in one substep or in several (`substep-planner.ts`). */
+
+import { isMendedJob } from './behaviour-revisions.ts'
 import { newState } from './body-state.ts'
-import { ClusteredContacts } from './clustered-contacts.ts'
+import type { Model, StaticCollider } from './compiled-bodies.ts'
 import { ContactCollector } from './contact-collector.ts'
-import { DYNAMIC, FIXED, type Scene, type Settings } from './engine.ts'
+import { DYNAMIC, FIXED, type Scene, type Settings } from './engine-interface.ts'
 import { GhostCollisionFilter } from './ghost-collision-filter.ts'
 import type { IntList } from './int-list.ts'
-import type { Model, StaticCollider } from './model.ts'
-import { isMendedJob } from './revision.ts'
 import type { SceneColliders } from './scene-colliders.ts'
 import { JOB_SLICES } from './solver-job.ts'
 import { TunnelingGuard } from './tunneling-guard.ts'
+import { UnreportedContactDetector } from './unreported-contact-detector.ts'
 
 const MIN_SUBSTEPS = 2
 /** With one pass, a box that is hit squarely and hard begins to tumble. */
@@ -55,7 +56,7 @@ export class Substepper {
     this.#model = model
     this.#scene = scene
     this.#pieces = pieces
-    this.#contacts = new ContactCollector(scene, pieces, model.max, new ClusteredContacts(model, scene, things))
+    this.#contacts = new ContactCollector(scene, pieces, model.max, new UnreportedContactDetector(model, scene, things))
     this.#walls = new TunnelingGuard(model.engine)
   }
 

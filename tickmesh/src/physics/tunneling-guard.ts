@@ -5,9 +5,9 @@
 import { lengthAt, POSITION } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox } from './bounds.ts'
 import { groupsCollide } from './collision-groups.ts'
-import { DISTANCE, type Engine, NORMAL, POINT, TOUCH_LENGTH } from './engine.ts'
+import type { Collidable } from './compiled-bodies.ts'
+import { DISTANCE, type Engine, NORMAL, POINT, TOUCH_LENGTH } from './engine-interface.ts'
 import { IntList } from './int-list.ts'
-import type { Collidable } from './model.ts'
 
 export class TunnelingGuard {
   readonly #engine: Engine

@@ -1,6 +1,6 @@
 /** Rapier's capsules and cylinders stand along y. This turns the shapes of a game with `up: 'z'`. */
 import { cos, sin } from '@tickmesh/shared/authors'
-import type { AnyShape, Shape3 } from './declarations.ts'
+import type { AnyShape, Shape3 } from './body-declarations.ts'
 
 /** Returns the body or the piece of scenery with shapes that stand along z, and whose `angle` is about z. */
 export function withZUp<T extends { readonly shape: AnyShape | readonly AnyShape[] }>(thing: T): T {

@@ -4,8 +4,8 @@ import type { ServeOptions, Server } from '@tickmesh/server/authors'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import { framedBy } from '../static-page/page-headers.ts'
 import { servePage } from '../static-page/static-files.ts'
-import { builtPage, loadBuiltGame, startOptions } from './built-game.ts'
 import type { GameModule } from './game-module.ts'
+import { builtPage, loadBuiltGame, startOptions } from './load-built-game.ts'
 import { serveGame } from './serve-game.ts'
 
 export interface ServeBuildOptions extends ServeOptions {

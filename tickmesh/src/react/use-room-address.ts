@@ -1,7 +1,7 @@
 /** `useRoomAddress`: `roomAddress` for React. */
 import { checkOptions } from '@tickmesh/shared/internal'
 import { useMemo, useSyncExternalStore } from 'react'
-import { type RoomAddressOptions, roomAddress, type RoomAddress as WholeAddress } from '../client-state/room-address.ts'
+import { type RoomAddressOptions, roomAddress, type RoomAddress as WholeAddress } from '../client-state/room-in-url.ts'
 
 export type { RoomAddressOptions }
 

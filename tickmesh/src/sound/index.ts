@@ -4,10 +4,10 @@
  * nothing.
  */
 import { checkOptions } from '@tickmesh/shared/internal'
-import { SOUNDS, type SoundName } from './named-sounds.ts'
-import { withZzfx } from './with-zzfx.ts'
+import { withZzfx } from './load-zzfx.ts'
+import { SOUNDS, type SoundName } from './sound-presets.ts'
 
-export { audio } from './audio.ts'
+export { audio } from './audio-context.ts'
 export type { SoundName }
 
 export interface SoundOptions {

@@ -1,7 +1,7 @@
 /** What a shard's process and the supervisor that started it say to each other. */
 
 import type { ClusterStatus, LogLevel, Stored } from '@tickmesh/server/authors'
-import type { BuiltFolders } from '../project/built-game.ts'
+import type { BuiltFolders } from '../project/load-built-game.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import type { Trial } from './simulated-regions.ts'
 

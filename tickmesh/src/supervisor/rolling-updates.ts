@@ -1,6 +1,6 @@
 /** The ways in which a supervisor replaces its shards by those of another build, while people play. */
 import type { LogLine } from '@tickmesh/server/authors'
-import type { Build } from './builds.ts'
+import type { Build } from './build-copies.ts'
 import type { ShardProcess } from './shard-process.ts'
 
 /** What a roll can do with the supervisor's shards. */

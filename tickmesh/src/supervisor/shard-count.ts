@@ -4,9 +4,9 @@ import { setImmediate } from 'node:timers/promises'
 import { takeFlags } from '@tickmesh/server/advanced'
 import { loadEnvFiles, type ServeOptions } from '@tickmesh/server/authors'
 import { examineSettings, otherRuntime, requireNode } from '@tickmesh/server/internal'
-import { builtFolders, loadToServe } from '../project/built-game.ts'
 import { builtVariable } from '../project/env-files.ts'
 import type { GameModule } from '../project/game-module.ts'
+import { builtFolders, loadToServe } from '../project/load-built-game.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 /** During a release, twice as many run. */

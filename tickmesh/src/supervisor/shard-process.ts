@@ -7,7 +7,7 @@ import type { Variables } from '@tickmesh/server/authors'
 import { messageOf } from '@tickmesh/shared/internal'
 import { killOnParentExit } from '../processes/kill-on-parent-exit.ts'
 import { ProcessRpc } from '../processes/process-rpc.ts'
-import { type Build, foldersOf } from './builds.ts'
+import { type Build, foldersOf } from './build-copies.ts'
 import { ControlChannel, PIPE_FD } from './control-channel.ts'
 import {
   type ShardCalls,

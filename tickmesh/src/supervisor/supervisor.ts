@@ -5,9 +5,9 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { LogLine } from '@tickmesh/server/authors'
-import { type Build, dropBuild } from './builds.ts'
+import { type Build, dropBuild } from './build-copies.ts'
+import { InMemoryTieBreaker } from './in-memory-tie-breaker.ts'
 import type { MachineCalls } from './ipc-messages.ts'
-import { MemoryAuthority } from './memory-authority.ts'
 import { type Fleet, type RollingUpdate, rollInTurn } from './rolling-updates.ts'
 import { type Launch, ShardProcess, type ShardRow } from './shard-process.ts'
 import { SharedDatabase } from './shared-database.ts'
@@ -37,7 +37,7 @@ const POLL_MS = 50
 export class Supervisor {
   readonly clusterKey = randomBytes(32).toString('base64')
   readonly #options: SupervisorOptions
-  readonly #authority = new MemoryAuthority()
+  readonly #authority = new InMemoryTieBreaker()
   readonly #database = new SharedDatabase()
   readonly #shards = new Map<number, ShardProcess>()
   /** These shards are not restarted when they end, because a user or a roll decides what follows. */

@@ -10,7 +10,7 @@ import { checkOptions } from '@tickmesh/shared/internal'
 import { BotController } from '../bots/bot-controller.ts'
 import type { Bots } from '../bots/define-bots.ts'
 import { GameCoverage } from './game-coverage.ts'
-import { GameErrors } from './game-errors.ts'
+import { GameErrorCollector } from './game-error-collector.ts'
 import { Lab, type Path } from './lab.ts'
 import { sendRandomMessages } from './random-messages.ts'
 import { randomPlayer } from './random-player.ts'
@@ -71,7 +71,7 @@ export async function syncTest<S extends Shape>(
 ): Promise<SyncTestResult> {
   checkOptions('syncTest', options)
   const { seconds = 20, seed = 1, players = 4, repeatTicks = 8, bots, roomOptions, onProgress } = options
-  const errors = new GameErrors()
+  const errors = new GameErrorCollector()
   const gameCoverage = new GameCoverage(game, rules)
   const lab = new Lab({
     keepsPlayers: true,

@@ -14,16 +14,16 @@ import {
 import { checkOptions } from '@tickmesh/shared/internal'
 import { type InspectableBackfill, keepBots } from '../bots/bot-backfill.ts'
 import type { Bots } from '../bots/define-bots.ts'
-import { gamesWithBots, type ServedGame } from '../bots/served-game.ts'
+import { gamesWithBots, type ServedGame } from '../bots/games-with-bots.ts'
 import { type EntityState, entityStates } from './entity-state.ts'
-import { GameErrors } from './game-errors.ts'
+import { GameErrorCollector } from './game-error-collector.ts'
 import { InterruptibleConnection } from './interruptible-connection.ts'
 import { Lab } from './lab.ts'
-import { loadRanking, type RankedTest, rosterOf } from './ranked-test.ts'
+import { MultiRoomTestPlayer } from './multi-room-test-player.ts'
+import { loadRanking, type RankedTest, rosterOf } from './ranked-match-setup.ts'
 import { TestBot } from './test-bot.ts'
 import { pathOf, type TestNetwork } from './test-network.ts'
 import { type Play, TestPlayer, type TestPlayerOptions } from './test-player.ts'
-import { TestTraveller } from './test-traveller.ts'
 
 export interface TestMatchOptions<S extends Shape> {
   /** The same seed gives exactly the same match; 1 by default. */
@@ -76,7 +76,7 @@ export class TestMatch<S extends Shape> implements Play {
   readonly #others: readonly Game[]
   readonly #lab: Lab<S>
   readonly #network: TestNetwork | string
-  readonly #errors = new GameErrors()
+  readonly #errors = new GameErrorCollector()
   /** The parts of the recording so far. Undefined if the match is not recorded. */
   readonly #recorded: Uint8Array[] | undefined
   readonly #isRanked: boolean
@@ -153,7 +153,12 @@ export class TestMatch<S extends Shape> implements Play {
     if (this.#isRanked) await loadRanking(this.#lab.saves)
     const path = new InterruptibleConnection(pathOf(this.#network, network))
     const read = (): object => ({ ...this.#sampled(sample), ...person.held })
-    const person = new TestTraveller([this.#game, ...this.#others], this.#lab.clientHost(), read, this.#errors.add)
+    const person = new MultiRoomTestPlayer(
+      [this.#game, ...this.#others],
+      this.#lab.clientHost(),
+      read,
+      this.#errors.add,
+    )
     const { tapClient, redials } = path
     try {
       const room = await this.#lab.join({

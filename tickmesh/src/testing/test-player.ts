@@ -14,7 +14,7 @@ import type {
 import type { PressArguments, PressKeys, ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
 import { type EntityState, entityStates, ownState } from './entity-state.ts'
 import type { InterruptibleConnection } from './interruptible-connection.ts'
-import type { TestTraveller, Visit } from './test-traveller.ts'
+import type { MultiRoomTestPlayer, RoomVisit } from './multi-room-test-player.ts'
 
 /** Inputs that keep their value until they change, such as directions and held buttons. */
 export type HeldInputs<S extends Shape> = Omit<InputSample<S['inputs']>, PressKeys<S['inputs']>>
@@ -40,17 +40,17 @@ export class TestPlayer<S extends Shape> {
   readonly #game: Game<S>
   readonly #match: Play
   readonly #path: InterruptibleConnection
-  readonly #person: TestTraveller
+  readonly #person: MultiRoomTestPlayer
 
   /** @internal */
-  constructor(game: Game<S>, match: Play, path: InterruptibleConnection, person: TestTraveller) {
+  constructor(game: Game<S>, match: Play, path: InterruptibleConnection, person: MultiRoomTestPlayer) {
     this.#game = game
     this.#match = match
     this.#path = path
     this.#person = person
   }
 
-  get #visit(): Visit<S> {
+  get #visit(): RoomVisit<S> {
     return this.#person.visitOf(this.#game)
   }
 
@@ -169,7 +169,7 @@ export class TestPlayer<S extends Shape> {
    */
   async reconnect(): Promise<void> {
     this.#path.mend()
-    const isDone = ({ room, end }: Visit<Shape>) =>
+    const isDone = ({ room, end }: RoomVisit<Shape>) =>
       room.open ? room.connection.state === 'connected' : end?.code !== 'TRAVEL'
     await this.#match.runUntil(() => isDone(this.#person.now), RECONNECT_LIMIT_MS)
     const { end } = this.#person.now

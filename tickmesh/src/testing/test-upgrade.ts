@@ -14,7 +14,7 @@ import {
   recordAt,
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
-import { GameErrors } from './game-errors.ts'
+import { GameErrorCollector } from './game-error-collector.ts'
 import { Lab, physicsLoading } from './lab.ts'
 import { randomPlayer } from './random-player.ts'
 
@@ -124,7 +124,7 @@ async function playOn<S extends Shape>(
   rules: Rules<S>,
   { journal, match, playMs, fromRules }: Moment,
 ): Promise<Failure | undefined> {
-  const errors = new GameErrors()
+  const errors = new GameErrorCollector()
   const lab = new Lab({ keepsPlayers: true, game, rules, seed: match.tick, log: errors.log })
   const { secretSeed } = journal.head
   const recorded = {

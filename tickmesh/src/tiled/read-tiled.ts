@@ -1,10 +1,10 @@
 /** Reads a map and its layers. */
 import { checkOptions } from '@tickmesh/shared/internal'
 import { type JsonReader, mapError } from './json-reader.ts'
+import { ObjectTemplateCache } from './object-template-cache.ts'
 import { readProperties } from './properties.ts'
 import { areaAround, CellReader } from './read-cells.ts'
 import { readTileset } from './read-tileset.ts'
-import { Templates } from './templates.ts'
 import { parseFile, pathFrom, type TiledFiles } from './tiled-files.ts'
 import type { LayerBase, TiledLayer, TiledMap, TiledTileset } from './tiled-map.ts'
 
@@ -21,7 +21,7 @@ interface Reading {
   readonly tilesets: readonly TiledTileset[]
   readonly isIsometric: boolean
   readonly cells: CellReader
-  readonly templates: Templates
+  readonly templates: ObjectTemplateCache
 }
 
 /**
@@ -46,7 +46,7 @@ export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
   const tilesets = json.parts('tilesets', 'tileset', []).map((entry) => readTileset(entry, files))
   tilesets.sort((a, b) => a.firstTile - b.firstTile)
   const isIsometric = orientation === 'isometric'
-  const reading = { tilesets, isIsometric, cells: new CellReader(), templates: new Templates(files) }
+  const reading = { tilesets, isIsometric, cells: new CellReader(), templates: new ObjectTemplateCache(files) }
   const layers = readLayers(json, undefined, 0, reading)
   const infinite = json.flag('infinite', false)
   return {

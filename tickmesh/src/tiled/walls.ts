@@ -2,7 +2,7 @@
 
 import type { Wall } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
-import type { Line2, Scenery, Shape2, Surface } from '../physics/declarations.ts'
+import type { Line2, Scenery, Shape2, Surface } from '../physics/body-declarations.ts'
 import { layerObstacles, type WallOptions } from './layer-obstacles.ts'
 import type { Obstacle, Rectangle } from './obstacles.ts'
 import type { Point, TiledMap } from './tiled-map.ts'

@@ -11,7 +11,7 @@ import {
 import { encodingOf } from '../platform/text-encoding.ts'
 import { mahimahiLink } from './mahimahi-link.ts'
 import { type ParsedTrace, parseTrace } from './parse-trace.ts'
-import { bandwidthLink, roundTripLink } from './sampled-links.ts'
+import { bandwidthLink, roundTripLink } from './sampled-trace-replay.ts'
 
 /** Throws BAD_ARGUMENT if the name is neither a profile nor a valid trace file. */
 export function loadTrace(name: string): NetworkTrace {

@@ -2,7 +2,7 @@
  * Parses the output of `ping`. Its words are translated, and cmd.exe saves them in a code page that the file does not
  * name. So the patterns rely on numbers and punctuation.
  */
-import type { RoundTrips, Sample } from './sampled-links.ts'
+import type { RoundTrips, Sample } from './sampled-trace-replay.ts'
 
 /** One run of the command. A file may have several. */
 interface Run {

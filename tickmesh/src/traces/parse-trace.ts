@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { advise } from '@tickmesh/shared/internal'
 import { parsePing } from './parse-ping.ts'
-import type { RoundTrips, Sample } from './sampled-links.ts'
+import type { RoundTrips, Sample } from './sampled-trace-replay.ts'
 
 export type ParsedTrace =
   | { readonly format: 'delays'; readonly upMs: readonly number[]; readonly downMs: readonly number[] }

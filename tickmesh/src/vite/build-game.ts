@@ -4,8 +4,8 @@ import { findGameFile } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { chunksOf } from './built-chunks.ts'
 import { explainError } from './explain-error.ts'
-import { GAME_ENVIRONMENT } from './game-environment.ts'
 import { tickmesh } from './plugin.ts'
+import { GAME_ENVIRONMENT } from './server-environment.ts'
 import { smokeTestBuild } from './smoke-test-build.ts'
 
 /**

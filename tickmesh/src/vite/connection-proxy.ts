@@ -6,7 +6,7 @@
 import { type IncomingMessage, request as openRequest, type ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { ViteDevServer } from 'vite'
-import { isProxied } from './dev-paths.ts'
+import { isProxied } from './dev-url-fallback.ts'
 import { proxyWebSocket } from './websocket-proxy.ts'
 
 export interface ServedGame {

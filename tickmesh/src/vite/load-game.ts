@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import type { Game } from '@tickmesh/shared/authors'
 import { createServer, type DevEnvironment } from 'vite'
 import { type GameModule, isGame } from '../project/game-module.ts'
-import { gameEnvironmentOf, importAnew, importGame } from './game-environment.ts'
+import type { Resolve } from './collect-game-modules.ts'
 import { tickmesh } from './plugin.ts'
-import { SCRIPT } from './referenced-files.ts'
-import type { Resolve } from './shared-code.ts'
+import { SCRIPT } from './resolve-asset-paths.ts'
+import { gameEnvironmentOf, importAnew, importGame } from './server-environment.ts'
 
 export interface LoadedGame extends GameModule {
   /** The paths of the author's modules that the server has loaded. */

@@ -2,9 +2,9 @@
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { type BuildEnvironmentOptions, normalizePath, type Plugin, type UserConfig } from 'vite'
-import { BUILT_PAGE, BUILT_SERVER, COPY_OF } from '../project/built-files.ts'
+import { BUILT_PAGE, BUILT_SERVER, COPY_OF } from '../project/build-output-paths.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { isWithin } from './referenced-files.ts'
+import { isWithin } from './resolve-asset-paths.ts'
 
 /** The options for the build of the page. Throws if the author's folder would mix the page with other files. */
 export function pageOutput(config: UserConfig, command: 'build' | 'serve'): BuildEnvironmentOptions {

@@ -19,23 +19,23 @@ import { findGameFile, GAME_FILES, type GameModule } from '../project/game-modul
 import { serveGame } from '../project/serve-game.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
 import { firstUseInBuild, prepareFirstUse } from './await-physics.ts'
-import { buildName } from './build-name.ts'
+import { BrowserLogBridge, consoleScript } from './browser-log-bridge.ts'
 import { proxyConnections, type ServedGame } from './connection-proxy.ts'
-import { DataFiles } from './data-files.ts'
+import { DeterministicMathHoister } from './deterministic-math-hoister.ts'
 import { sendPageHeaders, withNonces } from './dev-headers.ts'
-import { answerAsBuilt } from './dev-paths.ts'
+import { answerAsBuilt } from './dev-url-fallback.ts'
 import { debuggerOptions, devOptions, keepEnvLoaded, loadEnvForBuild } from './env-and-settings.ts'
 import { type ExplainedError, explainError } from './explain-error.ts'
-import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './game-environment.ts'
+import { FileReadTracker } from './file-read-tracker.ts'
 import { GameReloader } from './game-reloader.ts'
 import { hideSecrets } from './hide-secrets.ts'
-import { MathImportHoister } from './math-import-hoister.ts'
+import { buildName } from './inject-build-name.ts'
 import { networkOptions } from './network-conditioner.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
-import { consoleScript, PageConsole } from './page-console.ts'
-import { loadPhaserMath } from './phaser-math.ts'
+import { loadPhaserMath } from './phaser-server-shim.ts'
 import { requireRapier } from './require-rapier.ts'
-import { filesInBuild, filesInDev } from './server-files.ts'
+import { filesInBuild, filesInDev } from './server-assets.ts'
+import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './server-environment.ts'
 import { importGuardInBuild, importGuardInDev, throwIfRefused } from './server-import-guard.ts'
 import { serverLog } from './server-log.ts'
 import { writeManifest } from './write-manifest.ts'
@@ -48,8 +48,8 @@ interface RunningGame extends ServedGame {
 /** The game in a dev server. */
 export interface DevGame {
   readonly reloader: GameReloader<GameModule, RunningGame>
-  readonly pages: PageConsole
-  readonly dataFiles: DataFiles
+  readonly pages: BrowserLogBridge
+  readonly dataFiles: FileReadTracker
   /** Reports an error that no code has caught. */
   uncaught(error: unknown): void
 }
@@ -69,7 +69,7 @@ const SAVING_MS = 200
 export function tickmesh(options: PluginOptions = {}): Plugin {
   checkOptions('tickmesh', options)
   let game: DevGame | undefined
-  let math: MathImportHoister | undefined
+  let math: DeterministicMathHoister | undefined
   /** When Vite restarts, it makes the new server before it closes the old one. */
   const reloaders = new WeakMap<object, { close(): Promise<void> }>()
   /** False if the project's configuration has this plugin already, and a command has added it once more. */
@@ -89,7 +89,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       isFirst = plugins.flat(Number.POSITIVE_INFINITY).find(isTickmesh) === plugin
       if (!isFirst) return undefined
       own = config
-      math = new MathImportHoister(config.root ?? process.cwd())
+      math = new DeterministicMathHoister(config.root ?? process.cwd())
       return addedConfig(config, command)
     },
     configEnvironment: (name, _options, { command }) => (command === 'build' ? math?.buildOptions(name) : undefined),
@@ -202,7 +202,9 @@ function gameIn(vite: ViteDevServer, inner: { port: number }): DevGame {
   const { host = false } = server
   const exposed = host !== false && host !== 'localhost' && { udpHost: host === true ? '0.0.0.0' : host }
   let failure: ExplainedError | undefined
-  const pages = new PageConsole(vite, () => reloader.running().then(() => (reloader.hasFailed ? failure : undefined)))
+  const pages = new BrowserLogBridge(vite, () =>
+    reloader.running().then(() => (reloader.hasFailed ? failure : undefined)),
+  )
   const print = serverLog(logger, root)
   const logTo =
     (own: Log): Log =>
@@ -210,7 +212,7 @@ function gameIn(vite: ViteDevServer, inner: { port: number }): DevGame {
       pages.log(line)
       return own(line)
     }
-  const dataFiles = new DataFiles(root, (file) => vite.watcher.add(file))
+  const dataFiles = new FileReadTracker(root, (file) => vite.watcher.add(file))
   const reloader: DevGame['reloader'] = new GameReloader({
     load: () => loadSaved(gameEnvironmentOf(vite), dataFiles),
     async start(module) {
@@ -249,19 +251,19 @@ function gameIn(vite: ViteDevServer, inner: { port: number }): DevGame {
  * Loads the game after a change. Editors may write a file in several steps, and Vite reports only the first of those that
  * follow each other closely. So code that fails is read once more.
  */
-async function loadSaved(environment: DevEnvironment, dataFiles: DataFiles): Promise<GameModule> {
+async function loadSaved(environment: DevEnvironment, fileReadTracker: FileReadTracker): Promise<GameModule> {
   try {
-    return await importAnew(environment, dataFiles)
+    return await importAnew(environment, fileReadTracker)
   } catch {
     await new Promise((resolve) => setTimeout(resolve, SAVING_MS))
-    return await importAnew(environment, dataFiles)
+    return await importAnew(environment, fileReadTracker)
   }
 }
 
-function importAnew(environment: DevEnvironment, dataFiles: DataFiles): Promise<GameModule> {
+function importAnew(environment: DevEnvironment, fileReadTracker: FileReadTracker): Promise<GameModule> {
   environment.moduleGraph.invalidateAll()
-  dataFiles.forgetVersions()
-  return importGame(environment, dataFiles)
+  fileReadTracker.forgetVersions()
+  return importGame(environment, fileReadTracker)
 }
 
 async function startBehindVite(module: GameModule, log: Log, network: InnerOptions): Promise<RunningGame> {

@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import type { DevEnvironment, Plugin, Rollup } from 'vite'
 import { GAME_FILES } from '../project/game-module.ts'
-import { SCRIPT } from './referenced-files.ts'
+import { SCRIPT } from './resolve-asset-paths.ts'
 import { type SyntaxNode, walk } from './syntax-tree.ts'
 
 const SERVER_ENTRY = /^tickmesh\/(?:server|vite)(?:\/|$)/

@@ -8,11 +8,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { BUILT_GAME, BUILT_SERVER } from '../project/built-files.ts'
+import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
 import { ProjectError } from '../project/project-error.ts'
 import type { Chunk } from './built-chunks.ts'
 import { ownPlaces } from './explain-error.ts'
-import { buildServer } from './load-version.ts'
+import { buildServer } from './load-game-version.ts'
 
 const WITHOUT_EFFECTS = /^(?:tickmesh(?:\/physics[23]d|\/deterministic-math)?|@tickmesh\/shared)$/
 const REACHES_OUT = /\b(?:process|globalThis|global|fetch|WebSocket|EventSource|require|eval)\b|\bimport\s*[.(]/

@@ -5,8 +5,8 @@
  */
 import { createHash } from 'node:crypto'
 import type { ResolvedConfig } from 'vite'
-import { withoutImpliedEdition } from './implied-edition.ts'
-import type { SharedModule } from './shared-code.ts'
+import type { SharedModule } from './collect-game-modules.ts'
+import { withoutImpliedEdition } from './strip-default-edition.ts'
 
 const HASH_DIGITS = 12
 

@@ -1,6 +1,6 @@
 /** Each verdict of `tickmesh diff` on saves is compared with what a server does, in virtual time. */
 import { expect, it } from 'vitest'
-import type { StoredRow } from '../../../server/src/database/saved-rows.ts'
+import type { StoredRow } from '../../../server/src/database/read-all-saves.ts'
 import { trySaves, type WayTrial } from '../../../server/src/database/try-saves.ts'
 import type { Store } from '../../../server/src/store/store-api.ts'
 import { judgeSaves, savesText } from '../../src/cli/diff-saves.ts'

@@ -1,9 +1,9 @@
 import { type CompiledGame, checkNamesOf, Simulation } from '@tickmesh/shared/internal'
 import { defineGame, fixed, int, keepOut, linear } from 'tickmesh'
 import { expect, it } from 'vitest'
-import { adviseOnBounds } from '../../src/testing/check/field-range-advice.ts'
-import { Problems } from '../../src/testing/check/problem.ts'
-import { adviseOnRounding } from '../../src/testing/check/rounding-advice.ts'
+import { adviseOnBounds } from '../../src/testing/check/lint-field-ranges.ts'
+import { adviseOnRounding } from '../../src/testing/check/lint-quantization-loss.ts'
+import { ProblemCollector } from '../../src/testing/check/problem.ts'
 import { WorldCheckpoint } from '../../src/testing/check/world-checkpoint.ts'
 
 type Ship = { x: number; y: number; vx: number; n: number; teleported(): void }
@@ -15,7 +15,7 @@ const gameOf = (parts: object) =>
   defineGame({ id: 'ships', input: {}, entities: { ship: { fields, ...parts } } } as never) as unknown as CompiledGame
 
 function foundIn(parts: object): string[] {
-  const [game, problems] = [gameOf(parts), new Problems()]
+  const [game, problems] = [gameOf(parts), new ProblemCollector()]
   const sim = new Simulation(game, { side: 'server', development: false, snapshots: { find: () => undefined } })
   sim.context.spawn('ship', { x: 50, y: 50, vx: 0.125, n: 5 })
   adviseOnRounding(game, [new WorldCheckpoint(sim)], problems)

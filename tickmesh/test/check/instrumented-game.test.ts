@@ -1,7 +1,7 @@
 import { defineGame, request } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { InstrumentedGame } from '../../src/testing/check/instrumented-game.ts'
-import { Problems } from '../../src/testing/check/problem.ts'
+import { ProblemCollector } from '../../src/testing/check/problem.ts'
 
 const game = defineGame({
   id: 'fails',
@@ -21,15 +21,15 @@ it.each([
 ])('the remedy for %s says what follows if it throws, and if it rejects', async (place, ...outcomes) => {
   const [first = '', second] = place.split('.')
   const remedies = [() => JSON.parse('{'), async () => JSON.parse('{')].map(async (fail) => {
-    const problems = new Problems()
+    const problemCollector = new ProblemCollector()
     const { rules } = new InstrumentedGame(
       game as never,
       { [first]: second ? { [second]: fail } : fail } as never,
-      problems,
+      problemCollector,
     )
     const part = Reflect.get(rules, first)
     await Promise.allSettled([Promise.resolve().then(second ? part[second] : part)])
-    return problems.list[0]?.remedy
+    return problemCollector.list[0]?.remedy
   })
   expect(await Promise.all(remedies)).toEqual(outcomes.map((text) => expect.stringContaining(text)))
 })

@@ -1,4 +1,4 @@
-/** Errors under `tickmesh dev`, in Chromium. vite/page-console.test.ts has the quick tests. */
+/** Errors under `tickmesh dev`, in Chromium. vite/browser-log-bridge.test.ts has the quick tests. */
 import { expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { SampleProject } from './sample-project.ts'

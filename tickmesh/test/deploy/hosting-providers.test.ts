@@ -8,15 +8,15 @@ import { parse as parseToml } from 'smol-toml'
 import { afterAll, describe, expect, it } from 'vitest'
 import { parse as parseYaml } from 'yaml'
 import { parseDockerfile } from '../../../scripts/rigs/carried-out-dockerfile.ts'
-import { AddressSet, originalAddress, withTrustedHeader } from '../../../server/src/connections/address.ts'
-import { sortSettings } from '../../src/commands/deploy/author-settings.ts'
+import { IpRangeSet, originalAddress, withTrustedHeader } from '../../../server/src/connections/ip-range-set.ts'
 import { dockerfile } from '../../src/commands/deploy/dockerfile.ts'
+import { sortSettings } from '../../src/commands/deploy/forwarded-settings.ts'
 import { compose, fly, railway, render } from '../../src/commands/deploy/hosting-providers.ts'
 import { beyondItchLimits } from '../../src/commands/deploy/page-zip.ts'
+import { startVariables } from '../../src/commands/deploy/parse-start-script.ts'
 import { type Flags, planOf } from '../../src/commands/deploy/plan.ts'
 import { dataChanges, readImage } from '../../src/commands/deploy/previous-deployment.ts'
-import type { Project } from '../../src/commands/deploy/project.ts'
-import { startVariables } from '../../src/commands/deploy/start-script.ts'
+import type { Project } from '../../src/commands/deploy/read-project.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'tickmesh-hosts-'))
 afterAll(() => rmSync(root, { recursive: true }))
@@ -137,7 +137,7 @@ it.each([
   const text = Object.values(host(plan({ domain: 'game.example.com' })).files).join()
   const TICKMESH_TRUSTED_PROXIES = /TICKMESH_TRUSTED_PROXIES[^"]*"([^"]+)"/.exec(text)?.[1]
   const { trustedProxies = [] } = readSettings([], { TICKMESH_TRUSTED_PROXIES })
-  expect(originalAddress(peer, forwardedFor, new AddressSet(trustedProxies))).toBe('203.0.113.7')
+  expect(originalAddress(peer, forwardedFor, new IpRangeSet(trustedProxies))).toBe('203.0.113.7')
 })
 
 it.each([
@@ -150,7 +150,7 @@ it.each([
   const variables = [...text.matchAll(/(TICKMESH_TRUST\w+): "([^"]+)"/g)].map((found) => found.slice(1))
   const { trustedProxies = [], trustRealIp } = readSettings([], Object.fromEntries(variables))
   const { forwardedFor } = withTrustedHeader({ forwardedFor: '6.6.6.6, 152.233.33.161', realIp }, trustRealIp)
-  expect(originalAddress('::ffff:100.64.0.3', forwardedFor, new AddressSet(trustedProxies))).toBe(address)
+  expect(originalAddress('::ffff:100.64.0.3', forwardedFor, new IpRangeSet(trustedProxies))).toBe(address)
 })
 
 it('further origins keep those of the game', () => {

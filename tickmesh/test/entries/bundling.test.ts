@@ -2,7 +2,7 @@
 import { runInNewContext } from 'node:vm'
 import { minifySync } from 'vite'
 import { expect, it } from 'vitest'
-import { OPAQUE_MATH } from '../../src/vite/math-import-hoister.ts'
+import { OPAQUE_MATH } from '../../src/vite/deterministic-math-hoister.ts'
 import { bundle, ENTRIES, importing, PAGE_ENTRIES } from './entries.ts'
 
 const RAPIER = ['@dimforge/*']

@@ -30,7 +30,7 @@ it('npm start serves the arena, and passes an exit code on', SLOW, async () => {
 it('npm test finds Edge, and runs tests', SLOW, async () => {
   // These tests start no browser, so an empty file will do.
   windows.write('Program Files (x86)/Microsoft/Edge/Application/msedge.exe', '')
-  const printed = await windows.succeed('repo', 'npm test -- cli/new.test vite/build-name')
+  const printed = await windows.succeed('repo', 'npm test -- cli/new.test vite/inject-build-name')
   expect(printed).toMatch(/browser: C:.*msedge\.exe[\s\S]*tests: [1-9]\d* passed, 0 failed, 0 skipped/)
 })
 

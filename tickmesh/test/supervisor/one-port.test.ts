@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { RoomAddresses } from '../../../client-sdk/src/session/room-addresses.ts'
-import { MemoryAuthority } from '../../src/supervisor/memory-authority.ts'
+import { RoomFailoverAddresses } from '../../../client-sdk/src/session/room-failover-addresses.ts'
+import { InMemoryTieBreaker } from '../../src/supervisor/in-memory-tie-breaker.ts'
 import { mergedMetrics } from '../../src/supervisor/merged-metrics.ts'
 import { sharingOptions } from '../../src/supervisor/port-sharing.ts'
 import { shardsForMachine, whyOneProcess } from '../../src/supervisor/shard-count.ts'
@@ -11,7 +11,7 @@ it.each([
   ['ws://localhost:8080/tickmesh?shard=11', 'ws://localhost:8080/tickmesh?shard=2'],
   ['wss://game.example/t?key=a&shard=1', 'wss://game.example/t?key=a&shard=2'],
 ])('a client at %s finds another shard at the same address', (joined, expected) => {
-  const where = new RoomAddresses(joined)
+  const where = new RoomFailoverAddresses(joined)
   expect(where.follow(joined, { url: '?shard=2' })).toBe(true)
   expect(where.next()).toBe(expected)
   where.stand(['?shard=2'])
@@ -23,7 +23,7 @@ it.each([
   ['?shard=2', '?shard=3', 'ws://game/t?shard=3'],
   ['ws://other/t', undefined, 'ws://game/t'],
 ])('with the standby %s and a move to %s, a client that has lost its link first dials %s', (standby, moved, first) => {
-  const where = new RoomAddresses('ws://game/t')
+  const where = new RoomFailoverAddresses('ws://game/t')
   where.stand([standby])
   if (moved !== undefined) where.follow(where.url, { url: moved })
   where.preferStandby()
@@ -44,7 +44,7 @@ it('the metrics of all shards stand together, each with the name of its shard', 
 })
 
 it('the supervisor lets only one of two shards replace the same record', () => {
-  const { calls } = new MemoryAuthority()
+  const { calls } = new InMemoryTieBreaker()
   const before = calls.readAuthority()
   expect(['a', 'b'].map((value) => calls.replaceAuthority({ before, value }))).toEqual([true, false])
   expect(calls.readAuthority().value).toBe('a')

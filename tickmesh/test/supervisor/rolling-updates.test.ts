@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Build } from '../../src/supervisor/builds.ts'
+import type { Build } from '../../src/supervisor/build-copies.ts'
 import { type Fleet, rollInCluster, rollInTurn } from '../../src/supervisor/rolling-updates.ts'
 import type { ShardProcess, ShardState } from '../../src/supervisor/shard-process.ts'
 

@@ -12,9 +12,9 @@ import { afterAll, describe, expect, it, vi } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { blankPrior } from '../../../shared/src/wire/snapshots/compression-prior.ts'
 import { makeLayout } from '../../../shared/src/wire/snapshots/snapshot-layout.ts'
-import { BUILT_GAME, BUILT_SERVER } from '../../src/project/built-files.ts'
-import { GAME_ENVIRONMENT } from '../../src/vite/game-environment.ts'
+import { BUILT_GAME, BUILT_SERVER } from '../../src/project/build-output-paths.ts'
 import { type PluginOptions, tickmesh } from '../../src/vite/plugin.ts'
+import { GAME_ENVIRONMENT } from '../../src/vite/server-environment.ts'
 import { FEATURES, gameSource } from './feature-games.ts'
 
 interface Client {

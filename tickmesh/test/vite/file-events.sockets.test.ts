@@ -1,8 +1,8 @@
 /** The dev server's watcher is off here. The tests emit its events, in the orders that a busy machine produces. */
 import { createServer, type Plugin } from 'vite'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { GAME_ENVIRONMENT } from '../../src/vite/game-environment.ts'
 import { devGameOf, tickmesh } from '../../src/vite/plugin.ts'
+import { GAME_ENVIRONMENT } from '../../src/vite/server-environment.ts'
 import { SampleProject } from '../cli/sample-project.ts'
 
 const SERVER = `import { readFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
 /** Draws matches over time as SVG: the path's delay in each direction, the buffer that covers it, and the missed shots. */
-import { type Html, html } from '../../../../tickmesh/src/commands/bench/report-page/html.ts'
+import { html, type SafeHtml } from '../../../../tickmesh/src/commands/bench/report-page/safe-html.ts'
 import { type Played, STEP_MS } from './target-practice.ts'
 
 type Series = Played['series']
@@ -16,7 +16,7 @@ const [LEGEND_HEIGHT, CHART_HEIGHT, PANEL_HEIGHT] = [40, 90, 305]
 const TOP_MS = 300
 const COLOURS = { path: '#b4bcc8', adaptive: '#0b62d6', fixed: '#c9640a' }
 
-export function timelinePlot(timelines: readonly Timeline[]): Html {
+export function timelinePlot(timelines: readonly Timeline[]): SafeHtml {
   const height = LEGEND_HEIGHT + timelines.length * PANEL_HEIGHT
   const key = (x: number, colour: string, text: string) =>
     html`<rect x="${LEFT + x}" y="16" width="18" height="8" fill="${colour}"/><text x="${LEFT + x + 24}" y="24">${text}</text>`
@@ -28,7 +28,7 @@ ${timelines.map((timeline, n) => shifted(LEGEND_HEIGHT + n * PANEL_HEIGHT, panel
 `
 }
 
-function panel(timeline: Timeline): Html {
+function panel(timeline: Timeline): SafeHtml {
   const seconds = (timeline.adaptive.upMs.length * STEP_MS) / 1000
   const ticks = [0, 0.25, 0.5, 0.75, 1].map(
     (share) => html`<text x="${LEFT + share * PLOT_WIDTH}" y="282" text-anchor="middle">${share * seconds} s</text>`,
@@ -44,7 +44,7 @@ function chart(
   path: keyof Series,
   buffer: keyof Series,
   label: readonly string[],
-): Html {
+): SafeHtml {
   const grid = [0, 100, 200, TOP_MS].map(
     (ms) =>
       html`<path d="M${LEFT} ${yOf(ms)}h${PLOT_WIDTH}" stroke="#e4e7ec"/><text x="${LEFT - 5}" y="${yOf(ms) + 4}" text-anchor="end" font-size="10">${ms === TOP_MS ? `${ms} ms` : ms}</text>`,
@@ -55,7 +55,7 @@ function chart(
 <path d="M${points(adaptive[buffer])}" fill="none" stroke="${COLOURS.adaptive}" stroke-width="1.5"/>`
 }
 
-function misses({ missedSteps, upMs }: Series, colour: string): Html {
+function misses({ missedSteps, upMs }: Series, colour: string): SafeHtml {
   const marks = missedSteps.map((step) => `M${xOf(step, upMs.length)} 0v12`).join('')
   return html`<text x="10" y="10" fill="${colour}">missed shots: ${missedSteps.length}</text><path d="${marks}" stroke="${colour}" stroke-width="1.5"/>`
 }
@@ -74,6 +74,6 @@ function yOf(ms: number): number {
   return Math.round(CHART_HEIGHT * (1 - Math.min(1, ms / TOP_MS)))
 }
 
-function shifted(y: number, content: Html): Html {
+function shifted(y: number, content: SafeHtml): SafeHtml {
   return html`<g transform="translate(0 ${y})">${content}</g>`
 }

@@ -1,7 +1,10 @@
 /** Shows the latency of one network condition in detail: percentile curves and tables. */
 
-import { type CellCondition, conditionLabel } from '../../../../tickmesh/src/commands/bench/report-page/condition.ts'
 import { formatValue } from '../../../../tickmesh/src/commands/bench/report-page/format.ts'
+import {
+  type CellCondition,
+  conditionLabel,
+} from '../../../../tickmesh/src/commands/bench/report-page/network-condition-labels.ts'
 import { element } from '../../../../tickmesh/src/commands/bench/report-page/page/dom.ts'
 import type { Colour, Destroy } from '../../../../tickmesh/src/commands/bench/report-page/page/plots.ts'
 import type { LatencyCell } from '../../latency/latency-result.ts'

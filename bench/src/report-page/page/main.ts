@@ -1,6 +1,9 @@
 /** The script of the report on quality and latency. It reads the results from the page itself and loads nothing. */
 
-import { type CellCondition, conditionKey } from '../../../../tickmesh/src/commands/bench/report-page/condition.ts'
+import {
+  type CellCondition,
+  conditionKey,
+} from '../../../../tickmesh/src/commands/bench/report-page/network-condition-labels.ts'
 import {
   connectCells,
   connectChoice,

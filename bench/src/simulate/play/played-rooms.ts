@@ -16,7 +16,7 @@ import {
 } from '@tickmesh/server/cluster'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { versionFields } from '../../../../server/src/cluster/ownership/game-versions.ts'
-import { RESTART_MS } from '../../../../server/src/host/restart-api.ts'
+import { RESTART_MS } from '../../../../server/src/host/restart-persistence-api.ts'
 import type { NoteJournal } from '../../../../server/src/journal/journal-store.ts'
 import { ShardJournals } from '../../../../server/src/journal/shard-journals.ts'
 import type { BuildName } from '../game/builds.ts'

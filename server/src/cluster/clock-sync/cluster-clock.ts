@@ -6,7 +6,7 @@
  * ones. With several, one wrong clock does less harm.
  */
 import { ClockFilter, PeerClock } from '@tickmesh/shared/internal'
-import type { Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareAges, type Membership } from '../membership/membership.ts'
 import { type ClockAnswer, type ClockMessage, MAX_FOLLOWED, UNSYNCHRONISED } from './clock-sync-messages.ts'

@@ -27,7 +27,7 @@ const LISTEN_MS = 350
 /** The last shard of a cluster starts it again alone. Others that may start it together get this much time first. */
 const LAST_ONE_MS = 2_000
 /** How long a shard waits before it starts a new cluster, after it noticed that another cluster runs. */
-const PUT_OFF_MS = 5_000
+const POSTPONE_MS = 5_000
 /** A shard that started a cluster alone, and is still its only member, looks for another cluster this often. */
 const FORMER_CLUSTER_PROBE_MS = 1_000
 
@@ -47,8 +47,8 @@ export class JoinProtocol {
   /** The shards that may start a cluster together, by name. */
   #bootstrapNames: readonly string[] = []
   /** When this shard starts a cluster alone; Infinity if it does not. */
-  #aloneMs = Number.POSITIVE_INFINITY
-  #beyondMs = Number.NEGATIVE_INFINITY
+  #bootstrapAloneMs = Number.POSITIVE_INFINITY
+  #nextProbeMs = Number.NEGATIVE_INFINITY
   #hasBootstrappedAlone = false
 
   constructor(options: MembershipConfig, host: JoinProtocolHost, events: Pick<MembershipEvents, 'note' | 'remember'>) {
@@ -69,7 +69,7 @@ export class JoinProtocol {
     return whyNoMembership({ list: this.#bootstrapNames, memory, present })
   }
 
-  know(shards: readonly KnownShard[]): void {
+  setKnownShards(shards: readonly KnownShard[]): void {
     if (shards.length > this.#known.length) this.#joinSoon()
     this.#known = shards.filter((shard) => shard.life !== this.#options.shardId)
   }
@@ -85,9 +85,9 @@ export class JoinProtocol {
     // If this shard was the only member of its last cluster, no other shard can run that cluster.
     const wasLast = remembered.length > 0 && remembered.every((one) => one === name)
     if (bootstrap.kind !== 'alone') {
-      if (wasLast) this.#aloneMs = nowMs + LAST_ONE_MS
+      if (wasLast) this.#bootstrapAloneMs = nowMs + LAST_ONE_MS
     } else if (remembered.length === 0 || wasLast) {
-      this.#aloneMs = nowMs + LISTEN_MS
+      this.#bootstrapAloneMs = nowMs + LISTEN_MS
       return
     } else {
       names = [...new Set(remembered)]
@@ -108,7 +108,7 @@ export class JoinProtocol {
 
   /** Returns the time at which to call this again. */
   tick(nowMs: number): number {
-    if (nowMs >= this.#aloneMs && this.#bootstrap?.hasVoted !== true) {
+    if (nowMs >= this.#bootstrapAloneMs && this.#bootstrap?.hasVoted !== true) {
       this.#bootstrapAlone(nowMs)
       return nowMs
     }
@@ -123,16 +123,17 @@ export class JoinProtocol {
 
   /** Another shard has sent its cluster's voters. `live`: it has a lease, so this shard must start no other cluster. */
   votersLearned(voters: readonly ShardId[], live: boolean, nowMs: number): void {
-    if (live) this.predecessorAsked(nowMs)
+    if (live) this.postponeBootstrap(nowMs)
     if (voters.join() !== this.#voters.join()) this.#joinSoon()
     this.#voters = voters
   }
 
   /** Call this when it is clear that another cluster runs. This shard then waits before it starts a new one. */
-  predecessorAsked(nowMs: number): void {
+  postponeBootstrap(nowMs: number): void {
     this.#bootstrap?.postpone(nowMs)
     this.#host.postponed(nowMs)
-    if (this.#aloneMs !== Number.POSITIVE_INFINITY) this.#aloneMs = Math.max(this.#aloneMs, nowMs + PUT_OFF_MS)
+    if (this.#bootstrapAloneMs !== Number.POSITIVE_INFINITY)
+      this.#bootstrapAloneMs = Math.max(this.#bootstrapAloneMs, nowMs + POSTPONE_MS)
   }
 
   /** Asks two random shards for a newer membership. False: too many voters have restarted to give a lease again. */
@@ -150,8 +151,8 @@ export class JoinProtocol {
 
   /** Looks for the cluster to which this shard may have belonged before it lost its data, and started one alone. */
   probeForFormerCluster(membership: Membership, nowMs: number): void {
-    if (!this.#isLone(membership) || nowMs < this.#beyondMs) return
-    this.#beyondMs = nowMs + FORMER_CLUSTER_PROBE_MS
+    if (!this.#isLone(membership) || nowMs < this.#nextProbeMs) return
+    this.#nextProbeMs = nowMs + FORMER_CLUSTER_PROBE_MS
     const to = this.#known[(this.#options.random() >>> 0) % Math.max(1, this.#known.length)]
     const { shardId } = this.#options
     if (to !== undefined) this.#host.send(to.life, { kind: 'found-prepare', ballot: { round: 0, life: shardId } })
@@ -196,7 +197,7 @@ export class JoinProtocol {
   }
 
   #bootstrapAlone(nowMs: number): void {
-    this.#aloneMs = Number.POSITIVE_INFINITY
+    this.#bootstrapAloneMs = Number.POSITIVE_INFINITY
     this.#hasBootstrappedAlone = true
     const below = this.#options.memory?.generation ?? -1
     const { cluster } = this.#options

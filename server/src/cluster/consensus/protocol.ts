@@ -4,7 +4,7 @@
  */
 
 import type { MembershipId } from '../core/membership-id.ts'
-import type { Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type {
   KnownShard,
@@ -14,8 +14,6 @@ import type {
   MembershipStatus,
   SelfDescription,
 } from '../membership/api.ts'
-import type { AuthorityLink } from '../membership/authority.ts'
-import { LatenessTracker } from '../membership/lateness-tracker.ts'
 import { LeaseWaitLogger, whyNoLease } from '../membership/lease-wait-logger.ts'
 import {
   compareMemberships,
@@ -37,16 +35,18 @@ import type {
 import type { MemberChange, MembershipChange, NewMember } from '../membership/next-membership.ts'
 import { AUTHORITY } from '../membership/paxos-ballot.ts'
 import { toSavedMembership } from '../membership/saved-membership.ts'
+import { SlowShardTracker } from '../membership/slow-shard-tracker.ts'
+import type { AuthorityLink } from '../membership/tie-breaker-api.ts'
 import { describeZones, ZoneRedundancyMonitor, zonesOf } from '../membership/zone-redundancy.ts'
-import { AuthorityAgent } from '../tie-breaker/authority-agent.ts'
-import { MembershipHistory } from './history.ts'
+import { TieBreakerClient } from '../tie-breaker/tie-breaker-client.ts'
 import { JoinProtocol } from './join-protocol.ts'
+import { LeaseHolder } from './lease-holder.ts'
 import { LeaseRenewalSchedule } from './lease-renewal-schedule.ts'
-import { LeaseHolder } from './leases.ts'
+import { MembershipHistory } from './membership-history.ts'
 import { BUSY_EVERY_MS, Voter, type VoterHost } from './voter.ts'
 
 /** After this long without a lease, this shard asks not only voters for a newer membership, but random shards. */
-const LOST_MS = 1_000
+const SEARCH_AFTER_MS = 1_000
 const PROPOSE_AGAIN_MS = 400
 
 export class MembershipProtocol implements Protocol<MembershipMessage> {
@@ -56,12 +56,12 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   readonly #history: MembershipHistory
   readonly #lease: LeaseHolder
   readonly #renewal: LeaseRenewalSchedule
-  readonly #lateness: LatenessTracker
+  readonly #lateness: SlowShardTracker
   readonly #voter: Voter
   readonly #joinProtocol: JoinProtocol
-  readonly #waiting: LeaseWaitLogger
+  readonly #leaseWaitLogger: LeaseWaitLogger
   readonly #zoneRedundancyMonitor: ZoneRedundancyMonitor
-  readonly #authority: AuthorityAgent | undefined
+  readonly #authority: TieBreakerClient | undefined
   #self: SelfDescription
   #members = new Set<ShardId>()
   #removed = false
@@ -85,7 +85,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#lease = new LeaseHolder(options.rules, options.times)
     this.#renewal = new LeaseRenewalSchedule(options.askEveryMs)
     this.#authority = options.authority && this.#agentFor(options.authority)
-    this.#lateness = new LatenessTracker(options.shardId)
+    this.#lateness = new SlowShardTracker(options.shardId)
     const voterHost: VoterHost = {
       tieBreaker: this.#authority,
       voteWaits: (nowMs) => this.#renewal.restart(nowMs),
@@ -102,7 +102,10 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     }
     const send = (to: ShardId, message: MembershipMessage) => this.#host.send(to, message, 'stream')
     this.#history = new MembershipHistory(send)
-    this.#waiting = new LeaseWaitLogger((event, message) => events.note(event, message), this.#authority !== undefined)
+    this.#leaseWaitLogger = new LeaseWaitLogger(
+      (event, message) => events.note(event, message),
+      this.#authority !== undefined,
+    )
     this.#zoneRedundancyMonitor = new ZoneRedundancyMonitor((event, message) => events.note(event, message))
     const postponed = (nowMs: number) => this.#authority?.postpone(nowMs)
     this.#joinProtocol = new JoinProtocol(
@@ -112,8 +115,8 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     )
   }
 
-  #agentFor(link: AuthorityLink): AuthorityAgent {
-    return new AuthorityAgent(this.#options, link, {
+  #agentFor(link: AuthorityLink): TieBreakerClient {
+    return new TieBreakerClient(this.#options, link, {
       membership: () => this.view,
       leaseEndMs: () => this.leaseEndMs,
       self: () => this.#newMember(),
@@ -164,7 +167,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
 
   /** Tells this shard which others gossip has found. Until it is a member, it asks them to let it join. */
   knowShards(shards: readonly KnownShard[], nowMs: number): void {
-    this.#joinProtocol.know(shards)
+    this.#joinProtocol.setKnownShards(shards)
     if (this.view === undefined && !this.#removed) this.#nextMs = Math.min(this.#nextMs, nowMs)
   }
 
@@ -218,7 +221,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
    */
   missent(message: MembershipMessage, nowMs: number): void {
     if (this.view === undefined && message.kind === 'ask' && message.leaselessMs === 0)
-      this.#joinProtocol.predecessorAsked(nowMs)
+      this.#joinProtocol.postponeBootstrap(nowMs)
   }
 
   status(nowMs: number): MembershipStatus {
@@ -250,7 +253,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   #waitsFor(nowMs: number): string {
     const { membership } = this.#history
     if (membership === undefined) return this.#authority?.waitsFor(nowMs) ?? this.#joinProtocol.waitsFor
-    return whyNoLease(membership, this.#lease.silent(nowMs))
+    return whyNoLease(membership, this.#lease.silentVoters(nowMs))
   }
 
   tick(nowMs: number): void {
@@ -270,7 +273,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#awakeMs += Math.max(0, Math.min(nowMs - this.#lastTickMs, this.#renewal.longestGapMs))
     this.#authority?.stoodStill(nowMs - this.#lastTickMs)
     this.#lastTickMs = nowMs
-    this.#waiting.tick(!this.#hasLease(nowMs) && !this.#leaving, () => this.#waitsFor(nowMs), nowMs)
+    this.#leaseWaitLogger.tick(!this.#hasLease(nowMs) && !this.#leaving, () => this.#waitsFor(nowMs), nowMs)
     if (this.view === undefined) {
       const nextMs = this.#joinProtocol.tick(nowMs)
       this.#nextMs = this.view === undefined ? nextMs : nowMs
@@ -288,7 +291,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       case 'ask':
         return this.#onLeaseRequest(from, message, nowMs)
       case 'answer':
-        this.#lease.answered(from, message, nowMs)
+        this.#lease.onResponse(from, message, nowMs)
         // The lease of a very slow shard ends before each of its rounds, but its rooms do run in between.
         if (this.#hasLease(nowMs)) this.#leaselessMs = 0
         if (this.#lease.isGrantedByAll) this.#renewal.granted()
@@ -329,19 +332,19 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#joinProtocol.probeForFormerCluster(membership, nowMs)
     this.#lease.startRound(nowMs, !this.#voter.isVoteDue(nowMs))
     for (const [index, shardId] of membership.voters.entries()) {
-      const ask = this.#lease.ask(index, this.#leaselessMs, this.#lateness.ownMs)
+      const ask = this.#lease.requestFor(index, this.#leaselessMs, this.#lateness.ownMs)
       if (shardId !== this.#options.shardId) {
-        if (this.#lease.takesTurn(index, nowMs)) this.#host.send(shardId, ask, 'datagram')
+        if (this.#lease.shouldAsk(index, nowMs)) this.#host.send(shardId, ask, 'datagram')
       } else if (this.#authority?.isRechecking !== true)
-        this.#lease.answered(shardId, this.#voter.answer(shardId, ask, nowMs), nowMs)
+        this.#lease.onResponse(shardId, this.#voter.answer(shardId, ask, nowMs), nowMs)
     }
     if (this.#lease.isGrantedByAll) this.#renewal.granted()
     if (nowMs >= this.#nextProposalMs) {
       this.#nextProposalMs = nowMs + PROPOSE_AGAIN_MS
       this.#proposeChange(membership, nowMs)
     }
-    if (this.#leaselessMs >= LOST_MS && nowMs >= this.#nextFetchMs) {
-      this.#nextFetchMs = nowMs + LOST_MS / 2
+    if (this.#leaselessMs >= SEARCH_AFTER_MS && nowMs >= this.#nextFetchMs) {
+      this.#nextFetchMs = nowMs + SEARCH_AFTER_MS / 2
       if (!this.#joinProtocol.searchNewer(membership))
         this.#markRemoved(
           'too many voters of its membership have restarted, so they can never be a majority again. The shard joins again with a new id',
@@ -475,9 +478,9 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     const { shardId, cluster } = this.#options
     if (newMembership.cluster !== cluster) return
     const { membership } = this.#history
-    const named = memberOf(newMembership, shardId) !== undefined
+    const isMember = memberOf(newMembership, shardId) !== undefined
     if (membership === undefined) {
-      if (named) this.#installFull(newMembership, removed, nowMs)
+      if (isMember) this.#installFull(newMembership, removed, nowMs)
       else if (removed.includes(shardId))
         this.#markRemoved('the cluster has removed this shard id. This shard joins again with a new one', nowMs, true)
       else this.#joinProtocol.votersLearned(newMembership.voters, false, nowMs)
@@ -489,8 +492,8 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
         nowMs,
       )
     const order = compareMemberships(newMembership, membership)
-    if (order > 0 && named) this.#installFull(newMembership, removed, nowMs)
-    else if (order >= 0 && !named)
+    if (order > 0 && isMember) this.#installFull(newMembership, removed, nowMs)
+    else if (order >= 0 && !isMember)
       this.#markRemoved(
         `this shard is not in membership ${newMembership.number} any more. It joins again with a new id`,
         nowMs,
@@ -531,7 +534,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#lateness.keepOnly(membership.voters.includes(this.#options.shardId) ? this.#members : new Set())
     if (takeoverWaitMs > 0) this.#takeoverFromMs = Math.max(this.#takeoverFromMs, nowMs + takeoverWaitMs)
     this.#events.remember(toSavedMembership(membership, undefined))
-    this.#lease.installed(membership)
+    this.#lease.onMembershipChange(membership)
     this.#voter.install(membership, nowMs)
     // With an authority, silence counts without a lease, too. The time before this shard joined must not count.
     if (before === undefined && this.#authority !== undefined) this.#awakeMs = 0
@@ -557,7 +560,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   }
 
   #sendCatchUp(to: ShardId, from: MembershipId | undefined, nowMs: number): void {
-    if (to !== this.#options.shardId) this.#history.update(to, from, this.#takeoverFromMs - nowMs, nowMs)
+    if (to !== this.#options.shardId) this.#history.sendCatchUp(to, from, this.#takeoverFromMs - nowMs, nowMs)
   }
 
   #markRemoved(reason: string, nowMs: number, isReplaced = false): void {

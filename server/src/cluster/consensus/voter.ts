@@ -12,12 +12,12 @@ import type { ShardId } from '../core/shard-id.ts'
 import type { MembershipConfig } from '../membership/api.ts'
 import { spreadVoters } from '../membership/choose-voters.ts'
 import { FailureDetector } from '../membership/failure-detector.ts'
-import type { LatenessTracker } from '../membership/lateness-tracker.ts'
 import { compareAges, idOf, type Membership, memberOf } from '../membership/membership.ts'
 import type { BallotMessage, LeaseRequest, LeaseResponse } from '../membership/messages.ts'
 import type { MembershipChange } from '../membership/next-membership.ts'
 import { type BallotHost, type BallotReason, type BallotVoter, PaxosBallot } from '../membership/paxos-ballot.ts'
 import { PendingChanges } from '../membership/pending-changes.ts'
+import type { SlowShardTracker } from '../membership/slow-shard-tracker.ts'
 
 export interface VoterHost extends BallotHost {
   /** Saves that this voter accepts a change. This must happen before its vote is sent. */
@@ -47,7 +47,7 @@ export class Voter implements BallotVoter {
   readonly pendingChanges = new PendingChanges()
   readonly #options: Options
   readonly #host: VoterHost
-  readonly #lateness: LatenessTracker
+  readonly #lateness: SlowShardTracker
   readonly #grants = new Map<ShardId, LeaseGrant>()
   #membership: Membership | undefined
   #id: MembershipId = { generation: 0, number: 0 }
@@ -59,7 +59,7 @@ export class Voter implements BallotVoter {
   #isUneven = false
   #voteDueUntilMs = Number.NEGATIVE_INFINITY
 
-  constructor(options: Options, host: VoterHost, lateness: LatenessTracker) {
+  constructor(options: Options, host: VoterHost, lateness: SlowShardTracker) {
     this.#options = options
     this.#host = host
     this.#lateness = lateness

@@ -1,6 +1,6 @@
 /** Converts single memberlist messages to and from maps. The keys are the field names that memberlist uses in Go. */
 import { isReachable } from './addresses.ts'
-import { FieldReader } from './field-reader.ts'
+import { MessageFieldReader } from './message-field-reader.ts'
 import {
   type Endpoint,
   MAX_META_BYTES,
@@ -66,7 +66,7 @@ export function fieldsOf(message: Exclude<Message, { kind: 'user' }>): WritableR
 
 /** Returns the message, or the reason why it is refused. */
 export function readMessage(type: number, map: LegacyMap): Message | string {
-  const fields = new FieldReader(map)
+  const fields = new MessageFieldReader(map)
   switch (type) {
     case TYPE.ping: {
       const seqNo = fields.uint('SeqNo')
@@ -107,7 +107,7 @@ export function fieldsOfState(state: NodeState): WritableRecord {
 
 /** Reads one entry of a member list. Returns the reason if the entry is refused. */
 export function readState(map: LegacyMap): NodeState | string {
-  const fields = new FieldReader(map)
+  const fields = new MessageFieldReader(map)
   const name = fields.name('Name')
   const state = STATES[fields.uint('State', 3)] ?? 'alive'
   const member = readMember(fields)
@@ -115,7 +115,9 @@ export function readState(map: LegacyMap): NodeState | string {
   return fields.sound ? { name, state, ...member } : 'malformed'
 }
 
-function readMember(fields: FieldReader): Pick<NodeState, 'address' | 'meta' | 'incarnation' | 'versions'> | string {
+function readMember(
+  fields: MessageFieldReader,
+): Pick<NodeState, 'address' | 'meta' | 'incarnation' | 'versions'> | string {
   const address = { ip: fields.bytes('Addr', 16), port: fields.uint('Port', 65_535) }
   const meta = fields.bytes('Meta', 65_536)
   const incarnation = fields.uint('Incarnation')
@@ -128,14 +130,14 @@ function readMember(fields: FieldReader): Pick<NodeState, 'address' | 'meta' | '
 }
 
 /** The address to which the sender wants the answer. Undefined if the message names no usable address. */
-function readSource(fields: FieldReader): Source {
+function readSource(fields: MessageFieldReader): Source {
   const ip = fields.bytes('SourceAddr', 16)
   const port = fields.uint('SourcePort', 65_535)
   const node = fields.text('SourceNode')
   return isReachable({ ip, port }) ? { ip, port, node } : undefined
 }
 
-function whole(fields: FieldReader, message: Message): Message | string {
+function whole(fields: MessageFieldReader, message: Message): Message | string {
   return fields.sound ? message : 'malformed'
 }
 

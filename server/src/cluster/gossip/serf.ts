@@ -3,7 +3,7 @@
  * is passed on once. A shard that leaves announces that, so that `serf members` shows it as `left` and not as `failed`.
  */
 import { dropOldest } from '../core/bounded-map.ts'
-import { FieldReader } from './field-reader.ts'
+import { MessageFieldReader } from './message-field-reader.ts'
 import { PACKET_LIMITS, SerfMsgpackReader, writeSerfMsgpack } from './msgpack-serf.ts'
 import type { Outbox } from './outbox.ts'
 
@@ -84,7 +84,7 @@ export function decodeSerfMessage(bytes: Uint8Array): SerfMessage | undefined {
   if (type > QUERY || type === PUSH_PULL) return { kind: 'other', lTime: 0 }
   const map = new SerfMsgpackReader(bytes, 1, PACKET_LIMITS).map()
   if (map === undefined) return undefined
-  const fields = new FieldReader(map)
+  const fields = new MessageFieldReader(map)
   const lTime = fields.uint('LTime', MAX_L_TIME)
   let message: SerfMessage
   if (type === LEAVE) message = { kind: 'leave', lTime, node: fields.name('Node'), prune: fields.flag('Prune') }
@@ -98,7 +98,7 @@ export function decodeSerfState(bytes: Uint8Array): SerfState | undefined {
   if (bytes[0] !== PUSH_PULL) return undefined
   const map = new SerfMsgpackReader(bytes, 1, STATE_LIMITS).map()
   if (map === undefined) return undefined
-  const fields = new FieldReader(map)
+  const fields = new MessageFieldReader(map)
   const state = {
     lTime: fields.uint('LTime', MAX_L_TIME),
     eventLTime: fields.uint('EventLTime', MAX_L_TIME),

@@ -10,9 +10,10 @@
  *     ping, ack   00 or 02, map
  *     error       0d, map { Error }
  */
-import { FieldReader } from './field-reader.ts'
+
 import { decompress } from './lzw.ts'
 import { fieldsOf, fieldsOfState, readMessage, readState, TYPE } from './message-codec.ts'
+import { MessageFieldReader } from './message-field-reader.ts'
 import type { NodeState, StreamMessage } from './messages.ts'
 import { type LegacyLimits, SerfMsgpackReader, writeSerfMsgpack } from './msgpack-serf.ts'
 
@@ -99,10 +100,10 @@ export class StreamCodec {
     const reader = new SerfMsgpackReader(bytes, 1, this.#items)
     const map = reader.map()
     if (map === undefined) return reader.problem === 'more' ? MORE : no('malformed')
-    if (type === TYPE.pushPull) return this.#pushPull(reader, new FieldReader(map), refused)
-    if (type === TYPE.user) return this.#user(reader, new FieldReader(map))
+    if (type === TYPE.pushPull) return this.#pushPull(reader, new MessageFieldReader(map), refused)
+    if (type === TYPE.user) return this.#user(reader, new MessageFieldReader(map))
     if (type === TYPE.error) {
-      const fields = new FieldReader(map)
+      const fields = new MessageFieldReader(map)
       const error = fields.text('Error', MAX_ERROR_BYTES)
       return fields.sound ? { kind: 'message', message: { kind: 'error', error } } : no('malformed')
     }
@@ -111,7 +112,7 @@ export class StreamCodec {
     return message.kind === 'ping' || message.kind === 'ack' ? { kind: 'message', message } : no('type')
   }
 
-  #pushPull(reader: SerfMsgpackReader, head: FieldReader, refused: Refused): StreamRead {
+  #pushPull(reader: SerfMsgpackReader, head: MessageFieldReader, refused: Refused): StreamRead {
     const join = head.flag('Join')
     const count = head.uint('Nodes')
     const stateBytes = head.uint('UserStateLen')
@@ -131,7 +132,7 @@ export class StreamCodec {
     return { kind: 'message', message: { kind: 'pushPull', join, nodes, userState } }
   }
 
-  #user(reader: SerfMsgpackReader, head: FieldReader): StreamRead {
+  #user(reader: SerfMsgpackReader, head: MessageFieldReader): StreamRead {
     const length = head.uint('UserMsgLen')
     if (!head.sound) return no('malformed')
     if (length > this.#limits.maxBytes) return no('size')

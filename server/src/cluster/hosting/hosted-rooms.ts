@@ -4,9 +4,9 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
-import { RecoveryOffers } from '../../journal/recovery-offers.ts'
 import { abandonMatch, blaming, replayRefusal } from '../../journal/resume-journal.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
+import { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
 import { whenRoomFinished } from '../../journal/when-room-finished.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { ShardId } from '../core/shard-id.ts'
@@ -53,7 +53,7 @@ export class HostedRooms {
   readonly #host: KeptHost
   readonly #rooms = new Map<string, HostedEntry>()
 
-  readonly #offered: RecoveryOffers
+  readonly #recovery: StoredRoomRecovery
   readonly #listingPublisher: ListingPublisher
   readonly #upgrades: RoomUpgrades
   /** The room that is being taken over, with the time and the tick at which that began. */
@@ -68,7 +68,7 @@ export class HostedRooms {
   constructor(options: HostingOptions) {
     this.#options = options
     this.#host = options.host
-    this.#offered = new RecoveryOffers(options)
+    this.#recovery = new StoredRoomRecovery(options)
     this.#listingPublisher = new ListingPublisher(() => this.#node?.lobby, options.note)
     this.#upgrades = new RoomUpgrades(options)
   }
@@ -116,7 +116,7 @@ export class HostedRooms {
   /** This shard has left the cluster. Keeps the state of its rooms, unless others resume them (`isReplaced`). */
   closeAll(isReplaced = false): void {
     for (const id of [...this.#rooms.keys()]) this.#close(id, 'removed')
-    this.#offered.left(isReplaced)
+    this.#recovery.left(isReplaced)
     this.#currentTakeover = undefined
     this.#listingPublisher.clear()
   }
@@ -144,8 +144,8 @@ export class HostedRooms {
   /** Updates the entries of this shard's rooms in the lobby. Call this a few times a second. */
   list(): void {
     if (this.#isClosing) return
-    this.#offered.expire()
-    for (const id of this.#offered.stored.expire()) this.#options.onGivenUp?.(id)
+    this.#recovery.expire()
+    for (const id of this.#recovery.stored.expire()) this.#options.onGivenUp?.(id)
     for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#publishListing(id, hosted)
   }
 
@@ -160,7 +160,7 @@ export class HostedRooms {
       if (this.#isDraining || this.#isClosing) return false
       // If an older room with this id still runs here, it is closed first.
       this.#close(id, 'lost-ownership')
-      this.#offered.withdraw(id, 'a new room has taken its name')
+      this.#recovery.withdraw(id, 'a new room has taken its name')
       return this.#startRoom(id, epoch, (about) => this.#host.openRoom(id, { ...about, created, version }))
     },
     prepare: (id, maxMs) => {
@@ -168,18 +168,19 @@ export class HostedRooms {
       if (this.#isClosing) return false
       if (maxMs > 0) this.#beginTakeover(id)
       const copy = this.#prefersStored(id) ? undefined : this.#node?.standby.replicaOf(id)
-      if (!(copy instanceof RoomReplica)) return this.#offered.prepare(id, maxMs)
+      if (!(copy instanceof RoomReplica)) return this.#recovery.prepare(id, maxMs)
       const crashes = this.#options.keeping?.crashes
-      return crashes?.resumes(id, true) !== undefined || blaming(crashes, id, () => copy.catchUp(maxMs))
+      const refusal = crashes?.resumes(id, true)
+      return refusal !== undefined || blaming(crashes, id, () => copy.catchUp(maxMs))
     },
     takeOver: (id, epoch) => this.#takeOver(id, epoch),
-    continued: (id) => this.#offered.continued(id),
-    outdated: (id, epoch) => void (this.#isClosing || this.#offered.outdated(id, epoch)),
+    continued: (id) => this.#recovery.continued(id),
+    outdated: (id, epoch) => void (this.#isClosing || this.#recovery.outdated(id, epoch)),
     holds: () => {
       const claims = new Map<string, CopyClaim>()
       const { view: membership, standby } = this.#node ?? {}
       if (membership !== undefined && !this.#isClosing)
-        for (const claim of this.#offered.claims(membership.generation)) claims.set(claim.id, claim)
+        for (const claim of this.#recovery.claims(membership.generation)) claims.set(claim.id, claim)
       for (const claim of standby?.held.values() ?? [])
         if (claim.isHolder && !this.#prefersStored(claim.id)) claims.set(claim.id, claim)
       for (const [id, { epoch, stoppedAfter: tick }] of this.#rooms)
@@ -233,7 +234,7 @@ export class HostedRooms {
         `${problem}. The game is not deterministic, so standbys get states instead of inputs from now on. Fix its step function, or set standby.mode to "states"`,
       )
     },
-    orphaned: (copy, replica) => this.#offered.putReplica(copy, replica),
+    orphaned: (copy, replica) => this.#recovery.putReplica(copy, replica),
 
     // Moves
     announce: (id, url) => {
@@ -283,7 +284,7 @@ export class HostedRooms {
 
   /** A standby has all accepted ticks of its epoch. The copy for an unfinished migration may lack some. */
   #prefersStored(id: string): boolean {
-    const [stored, copy] = [this.#offered.epochOf(id), this.#node?.standby.held.get(id)]
+    const [stored, copy] = [this.#recovery.epochOf(id), this.#node?.standby.held.get(id)]
     if (stored === undefined || copy === undefined) return stored !== undefined
     const order = compareEpochs(stored, copy.epoch)
     return order > 0 || (order === 0 && (!copy.isHolder || this.#options.store?.syncsAll === true))
@@ -293,7 +294,7 @@ export class HostedRooms {
   #beginTakeover(id: string): { readonly ms: number; readonly tick: number | undefined } {
     if (this.#currentTakeover?.id === id) return this.#currentTakeover
     const copy = this.#node?.standby.replicaOf(id)
-    const tick = copy instanceof RoomReplica ? copy.replayed : this.#offered.tickOf(id)
+    const tick = copy instanceof RoomReplica ? copy.replayed : this.#recovery.tickOf(id)
     this.#currentTakeover = { id, ms: this.#options.nowMs(), tick }
     return this.#currentTakeover
   }
@@ -304,7 +305,7 @@ export class HostedRooms {
     if (
       hosted?.stoppedAfter !== undefined &&
       !isNewer(this.#node?.standby.held.get(id), hosted.epoch) &&
-      compareEpochs(this.#offered.epochOf(id) ?? hosted.epoch, hosted.epoch) <= 0
+      compareEpochs(this.#recovery.epochOf(id) ?? hosted.epoch, hosted.epoch) <= 0
     ) {
       this.#resumeStopped(id, epoch)
       // `#resumeStopped` does nothing if the room was closed in the meantime.
@@ -313,9 +314,9 @@ export class HostedRooms {
     const { note, nowMs, store } = this.#options
     const from = this.#beginTakeover(id)
     this.#currentTakeover = undefined
-    const generation = this.#offered.epochOf(id)?.generation
+    const generation = this.#recovery.epochOf(id)?.generation
     const isOrphan = store?.isOrphan?.(id) === true
-    const stored = this.#prefersStored(id) ? this.#offered.take(id) : undefined
+    const stored = this.#prefersStored(id) ? this.#recovery.take(id) : undefined
     const replica = stored?.replica ?? this.#node?.standby.takeOver(id, epoch, nowMs())
     const isStored = replica === stored?.replica
     if (!(replica instanceof RoomReplica) || this.#rejectsReplica(id, replica, !isStored || isOrphan)) return false
@@ -328,7 +329,7 @@ export class HostedRooms {
       inherits: isStored && stored?.isOnDisk === true,
     }
     if (!blaming(this.#options.keeping?.crashes, id, () => this.#restore(id, epoch, replica, how))) {
-      this.#offered.withdraw(id, 'it cannot be restored')
+      this.#recovery.withdraw(id, 'it cannot be restored')
       return false
     }
     const ms = nowMs() - from.ms
@@ -348,11 +349,11 @@ export class HostedRooms {
   /** The copy of a standby has to pass the same checks as a journal. */
   #rejectsReplica(id: string, replica: RoomReplica, hasCrashed: boolean): boolean {
     const { keeping, note } = this.#options
-    let why = keeping?.crashes?.resumes(id, hasCrashed)
-    if (why === undefined) blaming(keeping?.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
-    why ??= replayRefusal(replica)
-    if (why === undefined) return false
-    note('room-not-restored', `the match in the room "${id}" does not resume from this shard's copy: ${why}`)
+    let refusal = keeping?.crashes?.resumes(id, hasCrashed)
+    if (refusal === undefined) blaming(keeping?.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
+    refusal ??= replayRefusal(replica)
+    if (refusal === undefined) return false
+    note('room-not-restored', `the match in the room "${id}" does not resume from this shard's copy: ${refusal}`)
     // Another standby may still resume the match, so its rows stay locked.
     abandonMatch({ ...this.#options, keeping: undefined }, id, replica.ledger)
     return true
@@ -443,7 +444,7 @@ export class HostedRooms {
   /** This shard stays the room's owner, so that its players wait, and no new room takes its name. */
   #suspend(id: string): boolean {
     const epoch = this.epochOf(id)
-    return epoch !== undefined && this.#offered.stored.suspend(id, epoch) && this.#forget(id, 'moved')
+    return epoch !== undefined && this.#recovery.stored.suspend(id, epoch) && this.#forget(id, 'moved')
   }
 
   #startRoom(
@@ -472,7 +473,7 @@ export class HostedRooms {
     }
     this.#node?.standby.protect(id, epoch, stream, nowMs())
     if (store !== undefined) stream.writeTo(store, id, epoch, inherits || this.#writeJournalNow(id, hosted))
-    this.#offered.resumed(id)
+    this.#recovery.resumed(id)
     // The lobby lists the room only now, when its listing is complete. Otherwise a private room could appear for a
     // moment, or matchmaking could miss the room's attributes.
     this.#publishListing(id, hosted)
@@ -519,7 +520,7 @@ export class HostedRooms {
   #storeForRejoin(id: string, { epoch, stream }: HostedEntry): void {
     void this.#options.store?.shelved(id)
     try {
-      this.#offered.stored.put({ id, epoch, journal: { keyframe: stream.keyframe(), records: [] } })
+      this.#recovery.stored.put({ id, epoch, journal: { keyframe: stream.keyframe(), records: [] } })
     } catch (error) {
       this.#options.note(
         'room-not-kept',

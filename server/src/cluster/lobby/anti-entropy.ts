@@ -7,9 +7,10 @@
  * a large cluster also compares less often, unless it has members whose pushes do not reach everyone.
  */
 
-import type { ProtocolHost } from '../core/protocol.ts'
+import type { ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { idOf, type Membership } from '../membership/membership.ts'
+import type { LobbyLimits, LobbyRules } from './convergence-rules.ts'
 import type { CrdtState } from './crdt/crdt-state.ts'
 import type { Operation } from './crdt/operation.ts'
 import type { ReplicatedShardEntries } from './crdt/replicated-shard-entries.ts'
@@ -26,9 +27,8 @@ import {
   MAX_WAITING,
   type RepairMessage,
 } from './lobby-messages.ts'
-import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
 import { afterChunk, type Peer, PeerDigests, UNKNOWN } from './peer-digests.ts'
-import { packedSize } from './plain-data.ts'
+import { packedSize } from './validate-plain-data.ts'
 
 export interface AntiEntropyOptions {
   readonly shardId: ShardId

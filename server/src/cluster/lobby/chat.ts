@@ -3,11 +3,11 @@
  * answers.
  */
 
+import type { LobbyLimits } from './convergence-rules.ts'
 import { compareStamps, type Stamp } from './crdt/hybrid-clock.ts'
 import type { Leaf, MerkleTree } from './crdt/merkle-tree.ts'
 import type { ChatLine } from './lobby-api.ts'
-import type { LobbyLimits } from './lobby-rules.ts'
-import { canonical } from './plain-data.ts'
+import { canonical } from './validate-plain-data.ts'
 
 export interface StampedLine extends ChatLine {
   readonly stamp: Stamp

@@ -3,11 +3,11 @@
  * In a large cluster, pushes follow each other slowly, so that a shard sends equally many messages at any size, and each
  * carries more changes. Only for urgent changes, such as a new room or a chat line, do they follow each other quickly.
  */
-import type { ProtocolHost } from '../core/protocol.ts'
+import type { ProtocolHost } from '../core/protocol-interface.ts'
+import type { LobbyLimits } from './convergence-rules.ts'
 import type { Operation } from './crdt/operation.ts'
 import type { MapChunk, ShardEntries } from './crdt/shard-entries.ts'
 import type { LobbyMessage } from './lobby-messages.ts'
-import type { LobbyLimits } from './lobby-rules.ts'
 import { afterChunk, type Peer, type PeerDigests } from './peer-digests.ts'
 
 const SLOW_PUSH_MS = 100

@@ -2,14 +2,14 @@
  * Splits the whole shared state into parts, sends a few at a time, and puts them together again. Only one state is
  * received at a time, and its size is limited.
  */
-import type { ProtocolHost } from '../core/protocol.ts'
+import type { ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { StampedLine } from './chat.ts'
 import type { FullState } from './crdt/crdt-state.ts'
 import type { DotEntry } from './crdt/dot-store.ts'
 import { dotsOf, vectorOf } from './crdt/version-vector.ts'
 import type { FullStateMessage } from './lobby-messages.ts'
-import { packedSize } from './plain-data.ts'
+import { packedSize } from './validate-plain-data.ts'
 
 const ITEM_OVERHEAD = 220
 const DOT_SIZE = 48

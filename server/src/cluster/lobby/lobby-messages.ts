@@ -14,7 +14,7 @@ import {
   type Validated,
   where,
 } from '@tickmesh/shared/internal'
-import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-fields.ts'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-field-validators.ts'
 import type { StampedLine } from './chat.ts'
 import type { DotEntry } from './crdt/dot-store.ts'
 import { LEAVES } from './crdt/merkle-tree.ts'

@@ -6,12 +6,13 @@
 import { NetError } from '@tickmesh/shared'
 import { PARTY_CODE_LENGTH } from '@tickmesh/shared/internal'
 import { drawCode } from '../core/invite-code.ts'
-import type { Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { type Membership, memberOf, oldestOf } from '../membership/membership.ts'
 import { AntiEntropy } from './anti-entropy.ts'
 import { Bans } from './bans.ts'
 import type { StampedLine } from './chat.ts'
+import type { LobbyLimits, LobbyRules } from './convergence-rules.ts'
 import { CrdtState } from './crdt/crdt-state.ts'
 import { rootOf, type TextHash } from './crdt/merkle-tree.ts'
 import type { Operation, OperationBody } from './crdt/operation.ts'
@@ -20,13 +21,12 @@ import type { ShardEntries } from './crdt/shard-entries.ts'
 import { dotKey } from './crdt/version-vector.ts'
 import type { ChatLine, ListedRoom, LobbyApi, OwnRoom, Presence, RoomCount } from './lobby-api.ts'
 import type { LobbyMessage } from './lobby-messages.ts'
-import type { LobbyLimits, LobbyRules } from './lobby-rules.ts'
 import { Parties } from './parties.ts'
-import { canonical, isPlain, type Plain, problemOf } from './plain-data.ts'
 import { PresencePublisher } from './presence-publisher.ts'
 import { AWAY } from './presence-table.ts'
+import { ReplicatedSettings } from './replicated-settings.ts'
 import { LOAD_KEY, ROOM_KEY, RoomListing, roomValue } from './room-listing.ts'
-import { Settings } from './settings.ts'
+import { canonical, isPlain, type Plain, problemOf } from './validate-plain-data.ts'
 
 const LOAD_STEPS = 64
 
@@ -87,7 +87,7 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   readonly #presencePublisher: PresencePublisher
   /** What all shards may write. */
   readonly #state: CrdtState
-  readonly #settings: Settings
+  readonly #settings: ReplicatedSettings
   readonly #bans: Bans
   readonly #antiEntropy: AntiEntropy
   #membership: Membership | undefined
@@ -109,7 +109,7 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     this.#antiEntropy = new AntiEntropy({ ...options, isMember }, this.#entries, this.#state, host)
     const { settings, bans, parties } = this.#state.stores
     const send = (body: OperationBody) => this.#send(body)
-    this.#settings = new Settings(settings, { limits, rules }, send)
+    this.#settings = new ReplicatedSettings(settings, { limits, rules }, send)
     this.#bans = new Bans(bans, limits.maxBans, send)
     const joined = (player: string) => this.#presencePublisher.joinedParty(player)
     this.parties = new Parties(parties, limits.maxPartySize, () => drawCode(random, PARTY_CODE_LENGTH), send, joined)

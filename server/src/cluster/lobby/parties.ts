@@ -8,7 +8,7 @@ import type { DotEntry, DotStore } from './crdt/dot-store.ts'
 import { compareStamps, type Stamp } from './crdt/hybrid-clock.ts'
 import type { SendOperation } from './crdt/operation.ts'
 import type { Party, PartyApi } from './lobby-api.ts'
-import type { Plain } from './plain-data.ts'
+import type { Plain } from './validate-plain-data.ts'
 
 /** The regular clean-up deletes at most this many ended parties at a time, and as many abandoned ones. */
 const MAX_TIDIED = 16

@@ -6,10 +6,10 @@
 import type { MembershipId } from '../core/membership-id.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { Membership } from '../membership/membership.ts'
+import type { LobbyRules } from './convergence-rules.ts'
 import type { MapChunk, MapVersion } from './crdt/shard-entries.ts'
 import type { Dot, VersionVector } from './crdt/version-vector.ts'
 import { type DigestMessage, type KnownDigest, MAX_WAITING } from './lobby-messages.ts'
-import type { LobbyRules } from './lobby-rules.ts'
 
 export interface Peer {
   readonly shardId: ShardId

@@ -7,9 +7,9 @@
 import type { ShardId } from '../core/shard-id.ts'
 import type { ReplicatedShardEntries } from './crdt/replicated-shard-entries.ts'
 import type { Presence } from './lobby-api.ts'
-import type { Plain } from './plain-data.ts'
 import { AWAY, type PresenceTable } from './presence-table.ts'
 import { PRESENCE_KEY } from './room-listing.ts'
+import type { Plain } from './validate-plain-data.ts'
 
 /** The list of people that a client gets has at most this many entries. */
 export const MAX_PRESENT = 200

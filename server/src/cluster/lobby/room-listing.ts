@@ -4,13 +4,13 @@
  * display only: a room's owner decides whether a seat is free.
  */
 import { is, isRecord, listOf, oneOf, optional, readerOf, record, shape } from '@tickmesh/shared/internal'
-import { COUNT, SHARD_ID, text } from '../core/message-fields.ts'
+import { COUNT, SHARD_ID, text } from '../core/message-field-validators.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, type Member } from '../membership/membership.ts'
 import type { ReplicatedShardEntries } from './crdt/replicated-shard-entries.ts'
 import type { ListedRoom, OwnRoom, Presence, RoomCount } from './lobby-api.ts'
-import type { Plain } from './plain-data.ts'
 import { PresenceTable } from './presence-table.ts'
+import type { Plain } from './validate-plain-data.ts'
 
 export const ROOM_KEY = 'r/'
 export const PRESENCE_KEY = 'p/'

@@ -11,7 +11,7 @@ import {
   record,
   where,
 } from '@tickmesh/shared/internal'
-import { FINITE, text, UNCHECKED } from '../core/message-fields.ts'
+import { FINITE, text, UNCHECKED } from '../core/message-field-validators.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
 
 export interface MatchCriteria {

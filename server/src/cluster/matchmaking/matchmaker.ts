@@ -16,8 +16,8 @@ import { type VersionOf, versionFields, versionIn } from '../ownership/game-vers
 import { type MatchCriteria, parseMatchCriteria } from './criteria.ts'
 import { OpenRooms, type RoomList } from './open-rooms.ts'
 import type { Answer, PeerRpc } from './peer-rpc.ts'
+import { overloaded, QuickMatchFlowControl } from './quick-match-flow-control.ts'
 import { RoomIndex } from './room-index.ts'
-import { overloaded, SearchFlowControl } from './search-flow-control.ts'
 
 export interface MatchHost {
   readonly shardId: ShardId
@@ -68,7 +68,7 @@ interface Search {
 
 export class Matchmaker {
   readonly #host: MatchHost
-  readonly #window: SearchFlowControl
+  readonly #window: QuickMatchFlowControl
   readonly #open: OpenRooms
   /** The rooms that are being created, under provisional ids. Their `players` are those who wait for them. */
   readonly #opening: RoomIndex
@@ -84,7 +84,7 @@ export class Matchmaker {
 
   constructor(host: MatchHost) {
     this.#host = host
-    this.#window = new SearchFlowControl(host)
+    this.#window = new QuickMatchFlowControl(host)
     this.#open = new OpenRooms(host.lobby, host.versionOf)
     this.#opening = new RoomIndex(() => undefined)
     host.calls.handle(MATCH, (body, from, nowMs, answer, isAwaited) => {

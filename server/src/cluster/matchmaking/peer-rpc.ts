@@ -5,7 +5,7 @@
  */
 import type { NetErrorCode } from '@tickmesh/shared'
 import { isErrorCode } from '@tickmesh/shared/internal'
-import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { RpcMessage, RpcReply, RpcRequest } from './rpc-messages.ts'
 

@@ -1,6 +1,6 @@
 /** The request by which a shard repeats who waits in its ranked queues, and the reply of the shard that makes the matches. */
 import { flag, listOf, optional, readerOf, shape, type Validated, where } from '@tickmesh/shared/internal'
-import { COUNT, FINITE, ROOM_ID, text } from '../core/message-fields.ts'
+import { COUNT, FINITE, ROOM_ID, text } from '../core/message-field-validators.ts'
 
 export const QUEUE = 'queue'
 /** The request by which a room's shard names the players whose match was called off, although they came. */

@@ -4,8 +4,8 @@
  */
 import { ARRIVAL_MS, type Roster } from '../../features/ranked/roster.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
-import { fairMatches } from './fair-matches.ts'
 import type { Pool, Search, SearchState, StoodUp } from './queue-messages.ts'
+import { fairMatches } from './team-balancing.ts'
 
 export interface QueuesHost {
   readonly lobby: Pick<LobbyApi, 'room'>

@@ -20,7 +20,7 @@ export class RoomIndex {
   readonly #versionOf: VersionOf
   readonly #buildStep: number
   readonly #rooms = new Map<string, ListedRoom>()
-  readonly #tables = new Map<string, RoomTable>()
+  readonly #tables = new Map<string, RoomSearchTable>()
 
   constructor(versionOf: VersionOf, buildStep = BUILD_STEP) {
     this.#versionOf = versionOf
@@ -54,14 +54,14 @@ export class RoomIndex {
     const hasSkill = seeker.skill !== undefined
     const shape = JSON.stringify([version, hasSkill, names])
     const fits = (room: ListedRoom) => isRoomOf(room, version) && runsVersion(room.owner, version, this.#versionOf)
-    const table = this.#tables.get(shape) ?? new RoomTable(names, hasSkill, fits, this.#rooms.values())
+    const table = this.#tables.get(shape) ?? new RoomSearchTable(names, hasSkill, fits, this.#rooms.values())
     setBounded(this.#tables, shape, table, MAX_TABLES)
     table.sortIn(this.#buildStep)
     return table.best(seeker, except)
   }
 }
 
-class RoomTable {
+class RoomSearchTable {
   readonly #names: readonly string[]
   readonly #hasSkill: boolean
   readonly #fits: (room: ListedRoom) => boolean

@@ -3,7 +3,7 @@
  * reply must check it.
  */
 import { flag, kindsOf, optional, readerOf, type Validated } from '@tickmesh/shared/internal'
-import { COUNT, text, UNCHECKED } from '../core/message-fields.ts'
+import { COUNT, text, UNCHECKED } from '../core/message-field-validators.ts'
 
 export type RpcMessage = Validated<typeof MESSAGE>
 export type RpcRequest = Extract<RpcMessage, { readonly k: 'call' }>

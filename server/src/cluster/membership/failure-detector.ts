@@ -6,9 +6,9 @@
  */
 import type { ShardId } from '../core/shard-id.ts'
 import type { Evidence, MemberStatus } from './api.ts'
-import type { LatenessTracker } from './lateness-tracker.ts'
 import type { Member, Membership } from './membership.ts'
 import type { LeaseRequest } from './messages.ts'
+import type { SlowShardTracker } from './slow-shard-tracker.ts'
 
 /**
  * A silent member counts as healthy again only when this share of the lease requests completes a round trip. Otherwise,
@@ -47,7 +47,7 @@ interface Observation {
 export class FailureDetector {
   readonly #self: ShardId
   readonly #times: { readonly evidenceMs: number; readonly askEveryMs: number }
-  readonly #lateness: LatenessTracker
+  readonly #lateness: SlowShardTracker
   readonly #observations = new Map<ShardId, Observation>()
   /** Measures how long members are silent. It stands still while this process is paused or this voter has no lease. */
   #clockMs = 0
@@ -58,7 +58,7 @@ export class FailureDetector {
   constructor(
     self: ShardId,
     times: { readonly evidenceMs: number; readonly askEveryMs: number },
-    lateness: LatenessTracker,
+    lateness: SlowShardTracker,
   ) {
     this.#self = self
     this.#times = times

@@ -3,7 +3,7 @@
  * once, and the same on every shard. So all shards compute the same coordinator for a room.
  */
 
-import type { RoomEpoch } from '../../journal/epoch.ts'
+import type { RoomEpoch } from '../../journal/owner-epoch.ts'
 import type { MembershipId } from '../core/membership-id.ts'
 import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 
@@ -39,7 +39,7 @@ export interface Membership {
   readonly voters: readonly ShardId[]
 }
 
-export { compareEpochs, type RoomEpoch } from '../../journal/epoch.ts'
+export { compareEpochs, type RoomEpoch } from '../../journal/owner-epoch.ts'
 
 export function idOf({ generation, number }: MembershipId): MembershipId {
   return { generation, number }

@@ -12,7 +12,7 @@ import {
   type Validator,
   where,
 } from '@tickmesh/shared/internal'
-import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-fields.ts'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-field-validators.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { SavedMembership } from './api.ts'
 import { MAX_VOTERS, type Member, type Membership } from './membership.ts'

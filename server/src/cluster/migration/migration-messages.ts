@@ -6,7 +6,7 @@
 import { flag, is, kindsOf, MAX_LEVEL_BYTES, oneOf, optional, type Validated } from '@tickmesh/shared/internal'
 import { MAX_HANDOFF_BYTES } from '../../room/players/migration-inputs.ts'
 import type { MembershipId } from '../core/membership-id.ts'
-import { bytes, COUNT, EPOCH, ROOM_ID, readerWithMembership, text, whole } from '../core/message-fields.ts'
+import { bytes, COUNT, EPOCH, ROOM_ID, readerWithMembership, text, whole } from '../core/message-field-validators.ts'
 
 export type MigrationMessage = { readonly view: MembershipId } & MigrationMessageBody
 

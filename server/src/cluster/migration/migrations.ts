@@ -3,7 +3,7 @@
  * few outgoing migrations run at a time. The rules that keep migrations safe are in `migration-rules.ts`.
  */
 
-import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, idOf, type Membership, memberOf } from '../membership/membership.ts'
 import { IncomingMigrations } from './incoming-migrations.ts'

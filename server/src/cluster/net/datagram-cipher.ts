@@ -14,9 +14,9 @@
 import { createCipheriv, randomBytes } from 'node:crypto'
 import { assert } from '@tickmesh/shared/internal'
 import { setBounded } from '../core/bounded-map.ts'
+import { AntiReplayWindow } from './anti-replay-window.ts'
 import { PEER_DATAGRAM } from './cluster-port.ts'
 import { decrypt, type Keyring, TAG_BYTES } from './keyring.ts'
-import { ReplayWindow } from './replay-window.ts'
 
 const VERSION = 1
 const HEAD_BYTES = 16
@@ -36,7 +36,7 @@ const nonce = Buffer.alloc(12)
 
 interface Sender {
   key: Buffer
-  readonly window: ReplayWindow
+  readonly window: AntiReplayWindow
 }
 
 export class DatagramCipher {
@@ -77,7 +77,7 @@ export class DatagramCipher {
     let opened = known === undefined ? undefined : tryKeys([known.key], bytes)
     if (opened === undefined && this.#mayDerive()) opened = tryKeys(this.#keysOf(id), bytes)
     if (opened === undefined) return 'undecryptable'
-    const sender = known ?? { key: opened.key, window: new ReplayWindow() }
+    const sender = known ?? { key: opened.key, window: new AntiReplayWindow() }
     sender.key = opened.key
     setBounded(this.#senders, id, sender, MAX_SENDERS)
     return sender.window.take(head.readUIntBE(10, 6)) ? opened.plain : 'replayed'

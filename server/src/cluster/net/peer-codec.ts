@@ -7,7 +7,7 @@ import { decodeControl, encodeControl, isRecord } from '@tickmesh/shared/interna
 import { setBounded } from '../core/bounded-map.ts'
 import { isShardId, type ShardId } from '../core/shard-id.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
-import { COMMIT, isCommit, packCommit, unpackCommit } from './commit-codec.ts'
+import { COMMIT, isCommit, packCommit, unpackCommit } from './tick-commit-codec.ts'
 
 export const MAX_ENVELOPE_BYTES = 4 * 1024 * 1024
 const LIMITS = {

@@ -8,15 +8,15 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import type { ConnectionAttempt, Entry, RequestSource } from '../../connections/connection-guard.ts'
 import type { Limits } from '../../connections/limits.ts'
-import { requestSourceOf } from '../../connections/request-source.ts'
+import { requestSourceOf } from '../../connections/request-ip-and-origin.ts'
 import { packToClient } from '../../room/connection/player-connection.ts'
 import { type RequestHandler, VOUCHER_HEADER } from '../../transport/listener.ts'
 import { WsTransport } from '../../transport/ws-transport.ts'
-import type { SignedAddresses } from './signed-address.ts'
+import type { ClientIpSigner } from './client-ip-signer.ts'
 
 export interface ProxyListenerOptions {
   readonly limits: Pick<Limits, 'maxMessageBytes' | 'maxBufferedBytes'>
-  readonly addresses: Pick<SignedAddresses, 'renewed'>
+  readonly addresses: Pick<ClientIpSigner, 'renewed'>
   readonly knock: (visit: RequestSource) => ConnectionAttempt
   /** The callback must call `link.attach` before it returns. */
   readonly accept: (link: Link, entry: Entry) => void

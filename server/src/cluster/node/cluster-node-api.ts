@@ -5,15 +5,15 @@
 
 import type { StandbyMode } from '../../room/match/standby-stream.ts'
 import type { ClusterEvent } from '../core/cluster-events.ts'
-import type { PeerLane } from '../core/protocol.ts'
+import type { PeerLane } from '../core/protocol-interface.ts'
 import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
+import type { LobbyRules } from '../lobby/convergence-rules.ts'
 import type { LobbyOptions } from '../lobby/lobby.ts'
-import type { LobbyRules } from '../lobby/lobby-rules.ts'
 import type { Bootstrap, MembershipStatus, SavedMembership, SelfDescription } from '../membership/api.ts'
-import type { AuthorityLink } from '../membership/authority.ts'
 import type { LeaseTimes, MembershipRules } from '../membership/lease-rules.ts'
 import type { Membership } from '../membership/membership.ts'
+import type { AuthorityLink } from '../membership/tie-breaker-api.ts'
 import type { MigrationCallbacks, MovesStatus } from '../migration/migration-api.ts'
 import type { MoveRules } from '../migration/migration-rules.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
@@ -21,7 +21,7 @@ import type { RoomRules } from '../ownership/ownership-rules.ts'
 import type { JobRules } from '../ownership/singleton-jobs.ts'
 import type { StandbyCallbacks, StandbyStatus } from '../standby/standby-api.ts'
 import type { StandbyRules } from '../standby/standby-rules.ts'
-import type { NodeRules } from './node-rules.ts'
+import type { NodeRules } from './split-brain-rules.ts'
 
 /**
  * One message between two shards. `to` is the id of one run of a shard. After a restart, a shard has a new id, and

@@ -8,12 +8,12 @@
 import { ClusterClock } from '../clock-sync/cluster-clock.ts'
 import { PeerLatencyMonitor } from '../clock-sync/peer-latency-monitor.ts'
 import { MembershipProtocol } from '../consensus/protocol.ts'
-import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { Swim } from '../gossip/swim.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
+import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/convergence-rules.ts'
 import { Lobby } from '../lobby/lobby.ts'
-import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/lobby-rules.ts'
 import { ASK_EVERY_MS, EVIDENCE_MS } from '../membership/default-timeouts.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { Migrations } from '../migration/migrations.ts'
@@ -31,11 +31,11 @@ import { statusOf } from './cluster-status.ts'
 import { MatchmakingService } from './matchmaking-service.ts'
 import { Mover } from './mover.ts'
 import { NodeNetwork, type Protocols } from './network.ts'
-import { NODE_RULES } from './node-rules.ts'
 import { listingCallbacks, makeSwim, tagsOf } from './protocol-wiring.ts'
-import { RecoveringRooms } from './recovering-rooms.ts'
+import { RecoveringRoomListings } from './recovering-room-listings.ts'
 import { ShardAddresses } from './shard-addresses.ts'
 import { ShardVersions } from './shard-versions.ts'
+import { NODE_RULES } from './split-brain-rules.ts'
 
 /** The longest time that a leaving shard waits until the others have removed it from the membership. */
 const LEAVE_TIMEOUT_MS = 2_500
@@ -77,7 +77,7 @@ export class ClusterNode {
   readonly #host: ClusterNodeHost
   readonly #membership: MembershipProtocol
   readonly #mover: Mover
-  readonly #recoveringRooms: RecoveringRooms
+  readonly #recoveringRoomListings: RecoveringRoomListings
   readonly #clock: ClusterClock
   readonly #peerLatency = new PeerLatencyMonitor((event, message) => this.#host.note(event, message))
   readonly #swim: Swim
@@ -131,7 +131,7 @@ export class ClusterNode {
       this.#protocolHost('lobby'),
     )
     this.lobby = lobby
-    this.#recoveringRooms = new RecoveringRooms(lobby, shardId)
+    this.#recoveringRoomListings = new RecoveringRoomListings(lobby, shardId)
     const mayAct = (atMs: number): boolean => this.mayAct(atMs)
     const versions = new ShardVersions(options)
     this.versions = versions
@@ -142,7 +142,7 @@ export class ClusterNode {
         ...(options.roomRules && { rules: options.roomRules }),
         onOver: (id, epoch) => this.standby.over(id, epoch),
       },
-      listingCallbacks(host, lobby, shardId, this.#recoveringRooms, () => this.#nowMs),
+      listingCallbacks(host, lobby, shardId, this.#recoveringRoomListings, () => this.#nowMs),
       this.#protocolHost('rooms'),
     )
     this.rooms = rooms
@@ -267,7 +267,7 @@ export class ClusterNode {
     if (nowMs >= this.#loadMs) {
       this.#loadMs = nowMs + LOAD_EVERY_MS
       this.lobby.setLoad(this.#host.load())
-      this.#recoveringRooms.tick(nowMs)
+      this.#recoveringRoomListings.tick(nowMs)
       this.#compareClocks(nowMs)
       this.#peerLatency.tick(this.#clock, this.view, nowMs)
       if (this.#isDraining && this.#mover.isEmpty && this.#host.isWatched?.() !== true) this.leave(nowMs)
@@ -345,9 +345,9 @@ export class ClusterNode {
     const { takeoverFromMs } = this.#membership
     this.#addresses.viewInstalled(membership)
     this.versions.viewInstalled(membership)
-    const gone = this.#recoveringRooms.ownersGone(membership, before)
+    const gone = this.#recoveringRoomListings.ownersGone(membership, before)
     this.lobby.viewInstalled(membership, before, nowMs)
-    this.#recoveringRooms.viewInstalled(membership, gone, takeoverFromMs, nowMs)
+    this.#recoveringRoomListings.viewInstalled(membership, gone, takeoverFromMs, nowMs)
     this.rooms.viewInstalled(membership, before, takeoverFromMs, nowMs, gone)
     this.rooms.ownersGone(gone)
     this.standby.viewInstalled(membership, nowMs)

@@ -1,6 +1,6 @@
 /** Calls between shards, and matchmaking. Only one shard of the cluster makes the matches. */
 
-import type { Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import { type MatchHost, Matchmaker } from '../matchmaking/matchmaker.ts'

@@ -3,7 +3,7 @@
  * the load.
  */
 
-import type { Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { Lobby } from '../lobby/lobby.ts'
 import type { Membership } from '../membership/membership.ts'

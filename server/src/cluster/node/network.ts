@@ -5,7 +5,7 @@
 import { parseClockMessage } from '../clock-sync/clock-sync-messages.ts'
 import type { ClusterClock } from '../clock-sync/cluster-clock.ts'
 import type { MembershipProtocol } from '../consensus/protocol.ts'
-import type { Protocol } from '../core/protocol.ts'
+import type { Protocol } from '../core/protocol-interface.ts'
 import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 import type { Swim } from '../gossip/swim.ts'
 import type { Lobby } from '../lobby/lobby.ts'
@@ -20,8 +20,8 @@ import { parseStandbyMessage } from '../standby/standby-messages.ts'
 import type { ClusterNodeHost, ClusterNodeOptions, PeerEnvelope } from './cluster-node-api.ts'
 import type { MatchmakingService } from './matchmaking-service.ts'
 import type { Mover } from './mover.ts'
-import { NODE_RULES } from './node-rules.ts'
 import type { ShardAddresses } from './shard-addresses.ts'
+import { NODE_RULES } from './split-brain-rules.ts'
 
 const MAX_SEEDS = 264
 

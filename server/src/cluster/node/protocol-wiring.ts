@@ -8,7 +8,7 @@ import { encodeTags, tagsFit } from '../gossip/tags.ts'
 import type { Lobby } from '../lobby/lobby.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
 import type { ClusterNodeHost, ClusterNodeOptions } from './cluster-node-api.ts'
-import type { RecoveringRooms } from './recovering-rooms.ts'
+import type { RecoveringRoomListings } from './recovering-room-listings.ts'
 
 /** The state of a shard, as it tells others by gossip. */
 export type TagStatus = 'joining' | 'ready' | 'draining' | 'leaving'
@@ -60,7 +60,7 @@ export function listingCallbacks(
   host: ClusterNodeHost,
   lobby: Lobby,
   shardId: ShardId,
-  recoveringRooms: RecoveringRooms,
+  recoveringRoomListings: RecoveringRoomListings,
   nowMs: () => number,
 ): OwnershipCallbacks {
   return {
@@ -76,7 +76,7 @@ export function listingCallbacks(
     },
     takeOver: (id, epoch) => {
       if (!host.takeOver(id, epoch)) return false
-      recoveringRooms.takenOver(id, epoch)
+      recoveringRoomListings.takenOver(id, epoch)
       return true
     },
     prepare: (id, maxMs) => host.prepare?.(id, maxMs) !== false,
@@ -84,7 +84,7 @@ export function listingCallbacks(
     outdated: (id, epoch) => host.outdated?.(id, epoch),
     holds: () => host.holds(),
     lost: (id, epoch) => {
-      recoveringRooms.lost(id, epoch, nowMs())
+      recoveringRoomListings.lost(id, epoch, nowMs())
       host.lost(id, epoch)
     },
     close: (id, why) => {

@@ -3,7 +3,7 @@
  * coordinator: the shard that knows who runs the room (its owner), and assigns the next owner.
  */
 
-import type { CopyClaim } from '../../journal/epoch.ts'
+import type { CopyClaim } from '../../journal/owner-epoch.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 

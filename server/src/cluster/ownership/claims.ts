@@ -13,6 +13,7 @@ import { CHUNK_ROOMS, type RoomMessageBody } from './messages.ts'
 /** How many parts of a report may be on their way to one coordinator, without an acknowledgement. */
 const WINDOW = 8
 
+/** Keys on the wire: `rooms` run on the sender, `held` are its copies, `gone` are ownerless, and `over` have ended. */
 export type ClaimChunk = Pick<Extract<RoomMessageBody, { readonly t: 'claims' }>, 'rooms' | 'held' | 'gone' | 'over'>
 
 /** A report to which rooms can be added. */
@@ -25,7 +26,7 @@ export function noClaims(): GrowingClaims {
 interface Report {
   readonly chunks: readonly ClaimChunk[]
   /** Indexes of the parts that were sent, and are not acknowledged yet. */
-  readonly out: Set<number>
+  readonly unacked: Set<number>
   /** Index of the next part that was not sent yet. */
   next: number
   dueMs: number
@@ -45,7 +46,7 @@ export class OutgoingClaims {
     this.#reports = new Map(
       [...claims].map(([coordinator, claim]) => [
         coordinator,
-        { chunks: chunksOf(claim), out: new Set(), next: 0, dueMs: Number.POSITIVE_INFINITY, retryMs: RETRY_MS },
+        { chunks: chunksOf(claim), unacked: new Set(), next: 0, dueMs: Number.POSITIVE_INFINITY, retryMs: RETRY_MS },
       ]),
     )
   }
@@ -57,10 +58,10 @@ export class OutgoingClaims {
   /** Returns the content of the part that was acknowledged. Undefined if it was acknowledged before. */
   acknowledged(coordinator: ShardId, chunk: number, nowMs: number): ClaimChunk | undefined {
     const report = this.#reports.get(coordinator)
-    if (report === undefined || !report.out.delete(chunk)) return undefined
+    if (report === undefined || !report.unacked.delete(chunk)) return undefined
     report.retryMs = RETRY_MS
     this.#sendMore(coordinator, report, nowMs)
-    if (report.out.size === 0) this.#reports.delete(coordinator)
+    if (report.unacked.size === 0) this.#reports.delete(coordinator)
     return report.chunks[chunk]
   }
 
@@ -69,7 +70,7 @@ export class OutgoingClaims {
       if (nowMs < report.dueMs) continue
       report.retryMs = Math.min(report.retryMs * 2, MAX_RETRY_MS)
       report.dueMs = nowMs + report.retryMs
-      for (const chunk of report.out) this.#send(coordinator, report, chunk, nowMs)
+      for (const chunk of report.unacked) this.#send(coordinator, report, chunk, nowMs)
     }
   }
 
@@ -78,9 +79,9 @@ export class OutgoingClaims {
   }
 
   #sendMore(coordinator: ShardId, report: Report, nowMs: number): void {
-    while (report.out.size < WINDOW && report.next < report.chunks.length) {
+    while (report.unacked.size < WINDOW && report.next < report.chunks.length) {
       const chunk = report.next++
-      report.out.add(chunk)
+      report.unacked.add(chunk)
       report.dueMs = nowMs + report.retryMs
       this.#send(coordinator, report, chunk, nowMs)
     }
@@ -130,10 +131,10 @@ export class IncomingClaims {
   }
 
   received(from: ShardId, chunk: number, chunks: number): boolean {
-    const came = this.#waiting.get(from)
-    if (came === undefined || came.has(chunk)) return false
-    came.add(chunk)
-    if (came.size === chunks) this.#waiting.delete(from)
+    const arrived = this.#waiting.get(from)
+    if (arrived === undefined || arrived.has(chunk)) return false
+    arrived.add(chunk)
+    if (arrived.size === chunks) this.#waiting.delete(from)
     return true
   }
 

@@ -7,16 +7,18 @@ import type { EndedRooms } from './ended-rooms.ts'
 import type { VersionOf } from './game-versions.ts'
 import type { Ring, TextHash } from './hash-ring.ts'
 import type { RoomMessageBody } from './messages.ts'
-import type { RoomRules } from './ownership-rules.ts'
+import type { ownershipRules, RoomRules } from './ownership-rules.ts'
 
 export interface ClusterRoomsOptions {
   /** @internal How long a room without a copy waits for its removed shard to rejoin, before it is lost. */
   readonly returnMs?: number | undefined
+  /** This shard's id. */
   readonly life: ShardId
   /** The hash function XXH32. With another one, shards would disagree about which of them coordinates a room. */
   readonly hash: TextHash
   /** Returns 32 random bits. */
   readonly random: () => number
+  /** Whether this shard has a lease. */
   readonly mayAct: (nowMs: number) => boolean
   /** By default, all shards are assumed to run the same version of the game. */
   readonly versionOf?: VersionOf
@@ -39,8 +41,11 @@ export interface InstalledMembership {
   readonly lostFromMs: number
 }
 
-export interface OwnershipContext extends Required<Omit<ClusterRoomsOptions, 'life'>> {
+export interface OwnershipContext extends Required<Omit<ClusterRoomsOptions, 'life' | 'mayAct' | 'onOver' | 'rules'>> {
   readonly shardId: ShardId
+  readonly hasLease: (nowMs: number) => boolean
+  readonly onRoomEnded: (id: string, epoch: RoomEpoch) => void
+  readonly rules: ReturnType<typeof ownershipRules>
   readonly callbacks: OwnershipCallbacks
   /** Rooms that have ended, as far as this shard knows. */
   readonly ended: EndedRooms

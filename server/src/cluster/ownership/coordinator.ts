@@ -8,17 +8,17 @@ import type { ShardId } from '../core/shard-id.ts'
 import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import type { ClaimChunk } from './claims.ts'
 import type { InstalledMembership, OwnershipContext } from './context.ts'
-import { CoordinatedRooms } from './coordinated-rooms.ts'
+import { CoordinatorRoomTable } from './coordinator-room-table.ts'
 import type { CoordinatorAnswer, RoomClaim } from './messages.ts'
 import { BEING_TAKEN_OVER, OwnerAssignment } from './owner-assignment.ts'
-import { whyNot } from './ownership-rules.ts'
+import { whyUndecided } from './ownership-rules.ts'
 import { Reassignment } from './reassignment.ts'
 import type { RoomOwner } from './room-owner.ts'
 import { RoomRecovery } from './room-recovery.ts'
 import { SupersededOwners } from './superseded-owners.ts'
 
 export class Coordinator {
-  readonly rooms: CoordinatedRooms
+  readonly rooms: CoordinatorRoomTable
   readonly assignment: OwnerAssignment
   readonly reassignment: Reassignment
   readonly #recovery: RoomRecovery
@@ -35,12 +35,12 @@ export class Coordinator {
     before: Coordinator | undefined,
   ) {
     this.#context = context
-    this.rooms = new CoordinatedRooms(context, installed, before?.rooms)
+    this.rooms = new CoordinatorRoomTable(context, installed, before?.rooms)
     this.#superseded = new SupersededOwners(context.send)
     this.assignment = new OwnerAssignment(context, this.rooms, owner, {
       postponed: (id, left, nowMs) => this.#recovery.postponed(id, left, nowMs),
-      ownerless: (id, newest, nowMs) => {
-        this.rooms.lost.add(id, newest)
+      lost: (id, newest, nowMs) => {
+        this.rooms.ownerless.add(id, newest)
         // The room is lost for good. So no shard may resume it from a copy that turns up later.
         context.ended.note(id, newest, nowMs)
         this.#reportLost(nowMs)
@@ -60,16 +60,17 @@ export class Coordinator {
     { rooms, held: copies, gone, over: ended }: ClaimChunk,
     nowMs: number,
   ): void {
-    const { claims, lost, places } = this.rooms
+    const { claims, ownerless, locations } = this.rooms
     if (!claims.received(from, part.chunk, part.chunks)) return
     for (const { id, epoch } of rooms)
-      if (this.rooms.isOurs(id) && this.rooms.isPossible(epoch) && !claims.hasEnded(from, id))
+      if (this.rooms.coordinates(id) && this.rooms.isPlausibleEpoch(epoch) && !claims.hasEnded(from, id))
         this.#resolveClaim(from, id, epoch, nowMs)
-    for (const { id, epoch } of ended) if (this.rooms.isPossible(epoch)) this.#context.ended.note(id, epoch, nowMs)
-    for (const { id, epoch } of gone) if (!places.has(id)) lost.add(id, epoch)
+    for (const { id, epoch } of ended)
+      if (this.rooms.isPlausibleEpoch(epoch)) this.#context.ended.note(id, epoch, nowMs)
+    for (const { id, epoch } of gone) if (!locations.has(id)) ownerless.add(id, epoch)
     this.#recovery.claimedCopies(
       from,
-      copies.filter(({ epoch }) => this.rooms.isPossible(epoch)),
+      copies.filter(({ epoch }) => this.rooms.isPlausibleEpoch(epoch)),
     )
     if (!claims.isComplete) return
     this.rooms.allReported()
@@ -82,12 +83,12 @@ export class Coordinator {
   }
 
   /**
-   * `rooms` are the rooms of removed shards, as the lobby lists them. They count as lost until another shard takes them
+   * `rooms` are the rooms of removed shards, as the lobby lists them. They count as ownerless until another shard takes them
    * over.
    */
-  ownersGone(rooms: Iterable<RoomClaim>): void {
+  onOwnersRemoved(rooms: Iterable<RoomClaim>): void {
     for (const { id, epoch } of rooms)
-      if (this.rooms.isOurs(id) && !this.rooms.places.has(id)) this.rooms.lose(id, epoch)
+      if (this.rooms.coordinates(id) && !this.rooms.locations.has(id)) this.rooms.markOwnerless(id, epoch)
     this.#recovery.markDirty()
   }
 
@@ -96,24 +97,25 @@ export class Coordinator {
     this.#context.send(from, { t: 'found', request, answer: this.#answerFor(id, nowMs) }, nowMs)
   }
 
-  create(from: ShardId, asked: Parameters<OwnerAssignment['make']>[1], nowMs: number): void {
-    const isKnown = this.rooms.places.has(asked.id) || this.#recovery.has(asked.id) || this.#mayReturn(asked.id, nowMs)
-    this.assignment.make(from, asked, isKnown ? this.#answerFor(asked.id, nowMs) : undefined, nowMs)
+  create(from: ShardId, asked: Parameters<OwnerAssignment['create']>[1], nowMs: number): void {
+    const isKnown =
+      this.rooms.locations.has(asked.id) || this.#recovery.has(asked.id) || this.#ownerMayRejoin(asked.id, nowMs)
+    this.assignment.create(from, asked, isKnown ? this.#answerFor(asked.id, nowMs) : undefined, nowMs)
   }
 
   /** A shard reports that it no longer runs a room. */
   ended(from: ShardId, id: string, epoch: RoomEpoch, nowMs: number): void {
-    const { claims, places, lost } = this.rooms
+    const { claims, locations, ownerless } = this.rooms
     claims.ended(from, id)
     this.#superseded.closed(from, id)
-    const known = places.get(id)
+    const known = locations.get(id)
     const ranNext = this.reassignment.ended(from, id, epoch)
     // Perhaps the sender has closed the room only because another shard runs it now. Then the room has not ended.
     if (ranNext || known === undefined || known.owner === from) {
       this.#context.ended.note(id, epoch, nowMs)
-      lost.delete(id)
+      ownerless.delete(id)
     }
-    if (ranNext || (known?.owner === from && isSameEpoch(known.epoch, epoch))) places.delete(id)
+    if (ranNext || (known?.owner === from && isSameEpoch(known.epoch, epoch))) locations.delete(id)
     else this.assignment.ended(from, epoch, nowMs)
     this.#context.send(from, { t: 'noted', id, epoch }, nowMs)
     this.#recovery.markDirty()
@@ -131,29 +133,31 @@ export class Coordinator {
 
   #answerFor(id: string, nowMs: number): CoordinatorAnswer {
     const { rules } = this.#context
-    const knows = this.rooms.knows(nowMs)
-    const place = this.rooms.places.get(id)
-    if (place !== undefined && rules.maySay(knows)) return { kind: 'at', owner: place.owner, epoch: place.epoch }
-    if (place !== undefined || !rules.mayName(knows)) return { kind: 'unknown', why: whyNot(knows) }
-    const why = this.assignment.whyOpening(id)
+    const knowledge = this.rooms.knowledge(nowMs)
+    const place = this.rooms.locations.get(id)
+    if (place !== undefined && rules.mayReportOwner(knowledge))
+      return { kind: 'at', owner: place.owner, epoch: place.epoch }
+    if (place !== undefined || !rules.mayAssignOwner(knowledge))
+      return { kind: 'unknown', why: whyUndecided(knowledge) }
+    const why = this.assignment.whyPending(id)
     if (why !== undefined || this.#recovery.has(id)) return { kind: 'unknown', why: why ?? BEING_TAKEN_OVER }
-    if (this.#mayReturn(id, nowMs))
+    if (this.#ownerMayRejoin(id, nowMs))
       return { kind: 'unknown', why: 'its shard has stopped, and may return with its journal' }
-    return this.rooms.lost.has(id) ? { kind: 'lost' } : { kind: 'none' }
+    return this.rooms.ownerless.has(id) ? { kind: 'lost' } : { kind: 'none' }
   }
 
   /** Whether the room has no copy in the cluster, but its shard may still rejoin with one. */
-  #mayReturn(id: string, nowMs: number): boolean {
-    const { lost, installed } = this.rooms
-    if (nowMs >= installed.lostFromMs || !lost.has(id)) return false
+  #ownerMayRejoin(id: string, nowMs: number): boolean {
+    const { ownerless, installed } = this.rooms
+    if (nowMs >= installed.lostFromMs || !ownerless.has(id)) return false
     const ended = this.#context.ended.epochOf(id)
-    return ended === undefined || !lost.isLostSince(id, ended)
+    return ended === undefined || !ownerless.isOwnerlessSince(id, ended)
   }
 
   /** If two shards run the same room, the shard with the greater epoch keeps it, and the other must close it. */
   #resolveClaim(owner: ShardId, id: string, epoch: RoomEpoch, nowMs: number): void {
-    const known = this.rooms.places.get(id)
-    const isNewer = known === undefined || known.owner === owner || this.#context.rules.isOutranked(known.epoch, epoch)
+    const known = this.rooms.locations.get(id)
+    const isNewer = known === undefined || known.owner === owner || this.#context.rules.isSuperseded(known.epoch, epoch)
     if (isNewer) this.rooms.register(id, owner, epoch)
     if (known === undefined || known.owner === owner) return
     if (isNewer) this.#superseded.add(known.owner, id, epoch, nowMs)
@@ -167,13 +171,13 @@ export class Coordinator {
   #reportLost(nowMs: number): void {
     const { lostFromMs } = this.rooms.installed
     if (nowMs < lostFromMs) this.#reportMs = lostFromMs
-    const { lost, places } = this.rooms
+    const { ownerless, locations } = this.rooms
     const isFinal = (id: string) =>
-      this.rooms.isOurs(id) &&
-      !this.#mayReturn(id, nowMs) &&
-      !places.has(id) &&
+      this.rooms.coordinates(id) &&
+      !this.#ownerMayRejoin(id, nowMs) &&
+      !locations.has(id) &&
       !this.#recovery.has(id) &&
-      this.assignment.whyOpening(id) === undefined
-    for (const { id, epoch } of lost.takeUnreported(isFinal)) this.#context.callbacks.lost(id, epoch)
+      this.assignment.whyPending(id) === undefined
+    for (const { id, epoch } of ownerless.takeUnreported(isFinal)) this.#context.callbacks.lost(id, epoch)
   }
 }

@@ -127,11 +127,11 @@ class HashRing implements Ring {
 
   *membersFor(roomId: string): Iterable<Member> {
     const place = this.#placeOf(roomId)
-    const home = this.#memberAt(place).zone
+    const coordinatorZone = this.#memberAt(place).zone
     const found = new Set<Member>()
     const zones = new Set<string>()
-    const elsewhere: Member[] = []
-    const atHome: Member[] = []
+    const otherZones: Member[] = []
+    const sameZone: Member[] = []
     for (let i = 0; i < this.#points.length && found.size < this.#members.length; i++) {
       const member = this.#memberAt((place + i) % this.#points.length)
       if (found.has(member)) continue
@@ -139,11 +139,11 @@ class HashRing implements Ring {
       if (!zones.has(member.zone)) {
         zones.add(member.zone)
         yield member
-      } else if (member.zone === home) atHome.push(member)
-      else elsewhere.push(member)
+      } else if (member.zone === coordinatorZone) sameZone.push(member)
+      else otherZones.push(member)
     }
-    yield* elsewhere
-    yield* atHome
+    yield* otherZones
+    yield* sameZone
   }
 
   /** Index of the point on the circle whose member coordinates the room. */

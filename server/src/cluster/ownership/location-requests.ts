@@ -53,7 +53,7 @@ export class LocationRequests {
   #lastNumber = 0
   /** The open requests by number, the lowest first. */
   readonly #open = new Map<number, Request>()
-  readonly #places = new Map<string, { readonly place: RoomPlace; readonly untilMs: number }>()
+  readonly #cache = new Map<string, { readonly place: RoomPlace; readonly untilMs: number }>()
 
   constructor(context: OwnershipContext, owner: RoomOwner) {
     this.#context = context
@@ -68,8 +68,8 @@ export class LocationRequests {
     return firstDue(this.#open)
   }
 
-  forgetPlaces(): void {
-    this.#places.clear()
+  clearCache(): void {
+    this.#cache.clear()
   }
 
   /** Sends all open requests again, after the membership has changed: their rooms may have other coordinators now. */
@@ -82,7 +82,7 @@ export class LocationRequests {
   }
 
   locate(id: string, nowMs: number, done: (answer: LocateAnswer) => void): void {
-    const known = this.#places.get(id)
+    const known = this.#cache.get(id)
     if (known !== undefined && nowMs < known.untilMs) done({ kind: 'there', place: known.place })
     else this.#begin({ id, create: undefined, done, endMs: nowMs + LOCATE_MS }, nowMs)
   }
@@ -91,7 +91,7 @@ export class LocationRequests {
     this.#begin({ id: create.id ?? '', create, done, endMs: nowMs + CREATE_MS }, nowMs)
   }
 
-  found(from: ShardId, number: number, answer: CoordinatorAnswer, nowMs: number): void {
+  onAnswer(from: ShardId, number: number, answer: CoordinatorAnswer, nowMs: number): void {
     const request = this.#open.get(number)
     const { installed, shardId: self } = this.#context
     if (request === undefined || installed?.ring.coordinatorOf(request.id) !== from) return
@@ -103,7 +103,7 @@ export class LocationRequests {
       const url = memberOf(installed.membership, owner)?.url
       if (url === undefined) return
       const place = { id, owner, url, epoch }
-      this.#keep(place, nowMs)
+      this.#cacheLocation(place, nowMs)
       return this.#finish(request, { kind: 'there', place })
     }
     const mine = this.#owner.owned.get(id)
@@ -124,7 +124,7 @@ export class LocationRequests {
 
   stop(why: string): void {
     for (const request of [...this.#open.values()]) this.#finish(request, { kind: 'unknown', why })
-    this.#places.clear()
+    this.#cache.clear()
   }
 
   #begin(asked: Pick<Request, 'id' | 'create' | 'done' | 'endMs'>, nowMs: number): void {
@@ -197,11 +197,11 @@ export class LocationRequests {
     if (this.#open.delete(request.number)) request.done(answer)
   }
 
-  #keep(place: RoomPlace, nowMs: number): void {
-    setBounded(this.#places, place.id, { place, untilMs: nowMs + PLACE_KEPT_MS }, MAX_PLACES)
-    for (const [id, { untilMs }] of this.#places) {
+  #cacheLocation(place: RoomPlace, nowMs: number): void {
+    setBounded(this.#cache, place.id, { place, untilMs: nowMs + PLACE_KEPT_MS }, MAX_PLACES)
+    for (const [id, { untilMs }] of this.#cache) {
       if (nowMs < untilMs) break
-      this.#places.delete(id)
+      this.#cache.delete(id)
     }
   }
 }

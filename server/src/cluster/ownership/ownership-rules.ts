@@ -1,6 +1,6 @@
 /**
- * The decisions that keep a room from having two owners, as pure functions. Each new owner of a room gets an epoch, a
- * number that is greater than that of the owner before.
+ * The decisions that keep a room from having two owners, as pure functions. Each new owner of a room gets a greater
+ * epoch than the owner before. An epoch is a triple: cluster generation, membership number, and a counter.
  *
  * Tests replace one function at a time by a wrong one, and check that the simulation finds the fault.
  */
@@ -21,7 +21,8 @@ export interface CoordinatorKnowledge {
 }
 
 /** A shard with a copy of a room. The copy has all ticks up to `tick`, and comes from the owner with this epoch. */
-export interface CopyOwner {
+export interface StandbyCandidate {
+  /** The standby's shard id. */
   readonly life: ShardId
   readonly epoch: RoomEpoch
   readonly tick: number
@@ -33,21 +34,23 @@ export interface CopyOwner {
  * The coordinator has reserved this epoch for the room's next owner, the shard `to`. That shard has not reported yet
  * that it runs the room.
  */
-export interface ReassignmentCheck {
+export interface ReservedEpoch {
   readonly asker: ShardId
   readonly to: ShardId
   readonly epoch: RoomEpoch
 }
 
 /** A coordinator has assigned a room to this shard. */
-interface GrantFacts {
+interface AssignmentFacts {
   readonly epoch: RoomEpoch
   readonly installed: MembershipId
   /** The coordinator waits for no answers any more to assignments with a lower `epoch.k`. */
   readonly settled: number
   /** Whether this shard has answered the assignment already. */
   readonly seen: boolean
+  /** The sender is the room's coordinator. */
   readonly isFromHome: boolean
+  /** This shard has a lease. */
   readonly mayAct: boolean
 }
 
@@ -60,13 +63,14 @@ interface RoomEpochs {
 
 /** The shard `asker` wants to reserve an epoch for the room's next owner. */
 interface ReassignmentFacts {
+  /** What the coordinator knows. */
   readonly home: CoordinatorKnowledge
   readonly asker: ShardId
   /** The epoch with which the asker runs the room. */
   readonly under: RoomEpoch
   readonly owner: { readonly owner: ShardId; readonly epoch: RoomEpoch } | undefined
   readonly toIsMember: boolean
-  readonly before: ReassignmentCheck | undefined
+  readonly before: ReservedEpoch | undefined
 }
 
 export const ROOM_RULES = {
@@ -83,14 +87,14 @@ export const ROOM_RULES = {
     claimsComplete && mayAct && nowMs >= takeoverFromMs,
   /** Whether a coordinator may say which shard runs a room. Without a lease, the room may have another owner by now. */
   maySay: ({ mayAct }: CoordinatorKnowledge): boolean => mayAct,
-  /** `named`: how many epochs this coordinator has given out since the membership changed, including the new epoch. */
-  nextEpoch: ({ generation, number }: MembershipId, named: number): RoomEpoch => ({
+  /** `issued`: how many epochs this coordinator has given out since the membership changed, including the new epoch. */
+  nextEpoch: ({ generation, number }: MembershipId, issued: number): RoomEpoch => ({
     generation,
     view: number,
-    k: named,
+    k: issued,
   }),
   /** Whether a shard may start a room that a coordinator has assigned to it. */
-  mayOpen: ({ epoch, installed, settled, seen, isFromHome, mayAct }: GrantFacts): boolean =>
+  mayOpen: ({ epoch, installed, settled, seen, isFromHome, mayAct }: AssignmentFacts): boolean =>
     epoch.generation === installed.generation &&
     epoch.view === installed.number &&
     epoch.k >= settled &&
@@ -106,8 +110,8 @@ export const ROOM_RULES = {
    * Picks the best copy of a room: the one from the latest owner, and of several such copies the one with the latest
    * tick. If copies are equally good, the first in the list is taken.
    */
-  bestHolder(standbys: readonly CopyOwner[]): CopyOwner | undefined {
-    let best: CopyOwner | undefined
+  bestHolder(standbys: readonly StandbyCandidate[]): StandbyCandidate | undefined {
+    let best: StandbyCandidate | undefined
     for (const standby of standbys) {
       const order = best === undefined ? 1 : compareEpochs(standby.epoch, best.epoch) || standby.tick - best.tick
       if (order > 0) best = standby
@@ -131,14 +135,29 @@ export const ROOM_RULES = {
     isSameEpoch(owner.epoch, under) &&
     (before === undefined || before.asker === asker),
   /** Whether a shard becomes the room's registered owner when it reports that it runs the room after a migration. */
-  mayRegister: (from: ShardId, epoch: RoomEpoch, reserved: ReassignmentCheck | undefined): boolean =>
+  mayRegister: (from: ShardId, epoch: RoomEpoch, reserved: ReservedEpoch | undefined): boolean =>
     reserved?.to === from && isSameEpoch(reserved.epoch, epoch),
 }
 
 export type RoomRules = Readonly<typeof ROOM_RULES>
 
+/** The keys of `ROOM_RULES` are public, and cannot change. The protocol calls the rules by the glossary's words. */
+export function ownershipRules(rules: RoomRules = ROOM_RULES) {
+  return {
+    ...rules,
+    acceptsMembership: rules.acceptsView,
+    mayAssignOwner: rules.mayName,
+    mayReportOwner: rules.maySay,
+    mayReassign: rules.mayRename,
+    isSuperseded: rules.isOutranked,
+    needsNewOwner: rules.needsHeir,
+    bestStandby: rules.bestHolder,
+    claimsAsRunning: rules.isRun,
+  }
+}
+
 /** Explains to people why a coordinator cannot answer now. */
-export function whyNot({ claimsComplete, mayAct, nowMs, takeoverFromMs }: CoordinatorKnowledge): string {
+export function whyUndecided({ claimsComplete, mayAct, nowMs, takeoverFromMs }: CoordinatorKnowledge): string {
   if (!mayAct) return 'the coordinator of the room has no lease'
   if (!claimsComplete) return 'the coordinator of the room still waits for reports from other shards'
   return nowMs < takeoverFromMs

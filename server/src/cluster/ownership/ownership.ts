@@ -8,7 +8,7 @@
 
 import { assertPlain } from '@tickmesh/shared/internal'
 import { checkRoomId } from '../../connections/check-room-id.ts'
-import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol.ts'
+import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import {
   compareMemberships,
@@ -29,7 +29,7 @@ import { makeRing } from './hash-ring.ts'
 import { type RingSample, sampleRing } from './hash-ring-sample.ts'
 import { LocationRequests } from './location-requests.ts'
 import type { RoomClaim, RoomMessage, RoomMessageBody } from './messages.ts'
-import { ROOM_RULES } from './ownership-rules.ts'
+import { ownershipRules } from './ownership-rules.ts'
 import { ReassignmentRequests } from './reassignment-requests.ts'
 import { RoomOwner } from './room-owner.ts'
 
@@ -55,8 +55,9 @@ export class Ownership implements Protocol<RoomMessage> {
       ...options,
       shardId: options.life,
       returnMs: options.returnMs ?? 0,
-      rules: options.rules ?? ROOM_RULES,
-      onOver: options.onOver ?? (() => {}),
+      rules: ownershipRules(options.rules),
+      hasLease: options.mayAct,
+      onRoomEnded: options.onOver ?? (() => {}),
       versionOf: options.versionOf ?? (() => undefined),
       ended: new EndedRooms(),
       callbacks,
@@ -82,7 +83,7 @@ export class Ownership implements Protocol<RoomMessage> {
 
   /** The rooms that this shard coordinates, and where they run, by room id. */
   get homed(): ReadonlyMap<string, RoomPlace> {
-    return this.#coordinator?.rooms.places ?? new Map()
+    return this.#coordinator?.rooms.locations ?? new Map()
   }
 
   /** Number of requests, assignments and reports that are not answered yet. */
@@ -106,7 +107,7 @@ export class Ownership implements Protocol<RoomMessage> {
     )
   }
 
-  /** `gone`: the rooms of removed shards, as the lobby lists them. */
+  /** Call this when the membership has changed. `gone`: the rooms of removed shards, as the lobby lists them. */
   viewInstalled(
     membership: Membership,
     _before: Membership | undefined,
@@ -127,11 +128,11 @@ export class Ownership implements Protocol<RoomMessage> {
     this.#installed = installed
     const coordinator = new Coordinator(this.#context, installed, this.#owner, this.#coordinator)
     this.#coordinator = coordinator
-    this.#owner.viewInstalled()
-    this.#locations.forgetPlaces()
+    this.#owner.onMembershipChange()
+    this.#locations.clearCache()
     // The claims pass these rooms on to their new coordinators.
     for (const { id, epoch } of gone)
-      if (last !== undefined && isUnknownToCoordinator(id, last, installed)) coordinator.rooms.lose(id, epoch)
+      if (last !== undefined && isUnknownToCoordinator(id, last, installed)) coordinator.rooms.markOwnerless(id, epoch)
     this.#sendClaims(installed, coordinator, nowMs)
     this.#reassignments.stop()
     coordinator.recoverRooms(nowMs)
@@ -141,10 +142,10 @@ export class Ownership implements Protocol<RoomMessage> {
 
   /**
    * Call this right after a membership was installed. `rooms` are the rooms of removed shards, as the lobby lists them.
-   * They count as lost until another shard takes them over.
+   * They count as ownerless until another shard takes them over.
    */
   ownersGone(rooms: Iterable<RoomClaim>): void {
-    this.#coordinator?.ownersGone(rooms)
+    this.#coordinator?.onOwnersRemoved(rooms)
   }
 
   /**
@@ -234,7 +235,7 @@ export class Ownership implements Protocol<RoomMessage> {
    * move. It reports that to the room's coordinator.
    */
   runs(id: string, epoch: RoomEpoch, nowMs: number): void {
-    if (!this.#hasLeft) this.#owner.runs(id, epoch, nowMs)
+    if (!this.#hasLeft) this.#owner.migratedHere(id, epoch, nowMs)
   }
 
   /** Call this when another shard resumes a room that was stopped here for a migration. `epoch` is the new owner's. */
@@ -261,7 +262,7 @@ export class Ownership implements Protocol<RoomMessage> {
     if (installed === undefined || compareMemberships(message.view, installed.membership) > 0)
       this.#earlyClaims.keep(from, message)
     if (installed === undefined || !installed.shardIds.has(from)) return
-    if (!this.#context.rules.acceptsView(idOf(installed.membership), message.view)) return
+    if (!this.#context.rules.acceptsMembership(idOf(installed.membership), message.view)) return
     this.#receive(from, message, nowMs)
     this.#coordinator?.recoverRooms(nowMs)
   }
@@ -291,15 +292,15 @@ export class Ownership implements Protocol<RoomMessage> {
       case 'make':
         return coordinator.create(from, message, nowMs)
       case 'found':
-        return this.#locations.found(from, message.request, message.answer, nowMs)
+        return this.#locations.onAnswer(from, message.request, message.answer, nowMs)
       case 'open':
         return this.#owner.onAssigned(from, message, nowMs)
       case 'opened':
-        return coordinator.assignment.opened(from, message.k, message.isOpen, nowMs)
+        return coordinator.assignment.onAnswer(from, message.k, message.isOpen, nowMs)
       case 'ended':
         return coordinator.ended(from, message.id, message.epoch, nowMs)
       case 'noted':
-        return this.#owner.confirmed('ended', message.id, message.epoch)
+        return this.#owner.onReportAcked('ended', message.id, message.epoch)
       case 'rename':
         return coordinator.reassignment.reassign(from, message, nowMs)
       case 'renamed':
@@ -307,12 +308,12 @@ export class Ownership implements Protocol<RoomMessage> {
       case 'refused':
         return this.#reassignments.answered(from, message.request, undefined)
       case 'runs':
-        return coordinator.reassignment.runs(from, message.id, message.epoch, nowMs)
+        return coordinator.reassignment.confirmNewOwner(from, message.id, message.epoch, nowMs)
       case 'registered':
-        return this.#owner.confirmed('runs', message.id, message.epoch)
+        return this.#owner.onReportAcked('runs', message.id, message.epoch)
       case 'over':
         this.#context.callbacks.outdated?.(message.id, message.epoch)
-        return this.#context.onOver(message.id, message.epoch)
+        return this.#context.onRoomEnded(message.id, message.epoch)
       case 'taken':
         return this.#owner.onTakenOver(message.id, message.owner, message.epoch)
     }
@@ -329,8 +330,8 @@ export class Ownership implements Protocol<RoomMessage> {
     for (const claim of this.#owner.claims()) claimsFor(claim.id)?.rooms.push(claim)
     for (const { id, epoch, tick, mayBeStale } of callbacks.holds())
       if (!this.#owner.owned.has(id)) claimsFor(id)?.held.push({ id, epoch, tick, ...(mayBeStale && { mayBeStale }) })
-    for (const claim of coordinator.rooms.lost.claims())
-      if (!coordinator.rooms.isOurs(claim.id)) claimsFor(claim.id)?.gone.push(claim)
+    for (const claim of coordinator.rooms.ownerless.claims())
+      if (!coordinator.rooms.coordinates(claim.id)) claimsFor(claim.id)?.gone.push(claim)
     for (const claim of ended.recent(nowMs)) claimsFor(claim.id)?.over.push(claim)
     coordinator.onClaims(self, { chunk: 0, chunks: 1 }, claims.get(self) ?? noClaims(), nowMs)
     claims.delete(self)
@@ -339,8 +340,8 @@ export class Ownership implements Protocol<RoomMessage> {
   }
 
   #onClaimsAcked(from: ShardId, chunk: number, { rooms }: Coordinator, nowMs: number): void {
-    // The coordinator knows these lost rooms now, so this shard can forget them.
-    for (const { id } of this.#outgoingClaims.acknowledged(from, chunk, nowMs)?.gone ?? []) rooms.lost.delete(id)
+    // The coordinator knows these ownerless rooms now, so this shard can forget them.
+    for (const { id } of this.#outgoingClaims.acknowledged(from, chunk, nowMs)?.gone ?? []) rooms.ownerless.delete(id)
   }
 
   /** Adds the membership that this shard has installed. Receivers act on a message only if they have the same membership. */

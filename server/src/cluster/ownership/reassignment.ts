@@ -9,28 +9,28 @@
 import type { ShardId } from '../core/shard-id.ts'
 import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import type { OwnershipContext } from './context.ts'
-import type { CoordinatedRooms } from './coordinated-rooms.ts'
+import type { CoordinatorRoomTable } from './coordinator-room-table.ts'
 import type { RoomMessageBody } from './messages.ts'
-import type { ReassignmentCheck } from './ownership-rules.ts'
+import type { ReservedEpoch } from './ownership-rules.ts'
 
-interface Reserved extends ReassignmentCheck {
+interface Reserved extends ReservedEpoch {
   readonly request: number
 }
 
 export class Reassignment {
   readonly #context: OwnershipContext
-  readonly #rooms: CoordinatedRooms
+  readonly #rooms: CoordinatorRoomTable
   readonly #nextEpoch: () => RoomEpoch
   readonly #reserved = new Map<string, Reserved>()
 
-  constructor(context: OwnershipContext, rooms: CoordinatedRooms, nextEpoch: () => RoomEpoch) {
+  constructor(context: OwnershipContext, rooms: CoordinatorRoomTable, nextEpoch: () => RoomEpoch) {
     this.#context = context
     this.#rooms = rooms
     this.#nextEpoch = nextEpoch
   }
 
   reassign(asker: ShardId, asked: Extract<RoomMessageBody, { readonly t: 'rename' }>, nowMs: number): void {
-    const { request, id, epoch: under, to } = asked
+    const { request, id, epoch: askerEpoch, to } = asked
     const { rules, send } = this.#context
     const before = this.#reserved.get(id)
     if (before?.asker === asker && request <= before.request) {
@@ -38,10 +38,10 @@ export class Reassignment {
       if (request === before.request) send(asker, { t: 'renamed', request, epoch: before.epoch }, nowMs)
       return
     }
-    const home = this.#rooms.knows(nowMs)
-    const owner = this.#rooms.places.get(id)
+    const coordinator = this.#rooms.knowledge(nowMs)
+    const owner = this.#rooms.locations.get(id)
     const toIsMember = this.#rooms.installed.shardIds.has(to)
-    if (!rules.mayRename({ home, asker, under, owner, toIsMember, before }))
+    if (!rules.mayReassign({ home: coordinator, asker, under: askerEpoch, owner, toIsMember, before }))
       return send(asker, { t: 'refused', request }, nowMs)
     const epoch = this.#nextEpoch()
     this.#reserved.set(id, { asker, to, request, epoch })
@@ -49,16 +49,16 @@ export class Reassignment {
   }
 
   /** A shard reports that it runs a room with the epoch that was reserved for it. */
-  runs(from: ShardId, id: string, epoch: RoomEpoch, nowMs: number): void {
+  confirmNewOwner(from: ShardId, id: string, epoch: RoomEpoch, nowMs: number): void {
     const { rules, send } = this.#context
     const reserved = this.#reserved.get(id)
-    const known = this.#rooms.places.get(id)
+    const known = this.#rooms.locations.get(id)
     const ended = this.#context.ended.epochOf(id)
     const isKnown = known?.owner === from && isSameEpoch(known.epoch, epoch)
     const hasEnded = ended !== undefined && isSameEpoch(ended, epoch)
     if (!isKnown && !hasEnded) {
       if (!rules.mayRegister(from, epoch, reserved)) {
-        const newer = [known?.epoch, reserved?.epoch, ended].find((other) => other && rules.isOutranked(epoch, other))
+        const newer = [known?.epoch, reserved?.epoch, ended].find((other) => other && rules.isSuperseded(epoch, other))
         // Without a newer epoch, it is not certain whether the sender may run the room. It gets no answer, so that it
         // reports again later.
         return newer && send(from, { t: 'outranked', id, epoch: newer }, nowMs)

@@ -10,8 +10,8 @@ import { isSameEpoch, memberOf, type RoomEpoch } from '../membership/membership.
 import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
 import { runsVersion } from './game-versions.ts'
 import type { Attributes, RoomClaim } from './messages.ts'
-import { type ResponseCache, responseCacheFor, settle } from './response-cache.ts'
-import { type Grant, TakeoverQueue } from './takeover-queue.ts'
+import { type ResponseCache, responseCacheFor, settle } from './request-dedup-cache.ts'
+import { type Assignment, TakeoverQueue } from './takeover-queue.ts'
 
 /** The most answers to one coordinator, reports and rooms that have moved away that this shard remembers. */
 const MAX_KEPT = 20_000
@@ -33,7 +33,7 @@ export class RoomOwner {
   /** Rooms that were stopped for a migration, with this shard's epochs, until it knows that another shard runs them. */
   readonly #stopped = new Map<string, RoomEpoch>()
   /** Whether this shard has started the rooms that each coordinator has assigned to it, by the `k` of their epochs. */
-  readonly #grants = new Map<ShardId, ResponseCache<boolean>>()
+  readonly #assignmentAnswers = new Map<ShardId, ResponseCache<boolean>>()
   /** Reports that the coordinators have not confirmed yet. The key is made of the kind and the room id. */
   readonly #reports = new Map<string, Report>()
   /** The new owners' epochs of rooms that were moved away. The coordinator may not know of the migration yet. */
@@ -46,8 +46,8 @@ export class RoomOwner {
   }
 
   /** Forgets what concerns the coordinators of the earlier membership: all shards now report their rooms anyway. */
-  viewInstalled(): void {
-    this.#grants.clear()
+  onMembershipChange(): void {
+    this.#assignmentAnswers.clear()
     this.#reports.clear()
     this.#migratedEpochs.clear()
     this.#takeoverQueue.clear()
@@ -65,17 +65,17 @@ export class RoomOwner {
   *claims(): IterableIterator<RoomClaim> {
     const { rules } = this.#context
     for (const [id, epoch] of this.owned) yield { id, epoch }
-    for (const [id, epoch] of this.#stopped) if (rules.isRun({ halted: true })) yield { id, epoch }
+    for (const [id, epoch] of this.#stopped) if (rules.claimsAsRunning({ halted: true })) yield { id, epoch }
   }
 
   tick(nowMs: number): void {
     for (const report of [...this.#reports.values()]) if (nowMs >= report.dueMs) this.#send(report, nowMs)
     const next = this.#takeoverQueue.next(nowMs)
-    if (next !== undefined) this.onAssigned(next.coordinator, next.grant, nowMs)
+    if (next !== undefined) this.onAssigned(next.coordinator, next.assignment, nowMs)
   }
 
   /** Starts a new room. Returns false if this shard cannot run it. */
-  openOwn(id: string, epoch: RoomEpoch, attributes: Attributes, version?: string): boolean {
+  openNewRoom(id: string, epoch: RoomEpoch, attributes: Attributes, version?: string): boolean {
     if (this.owned.has(id) || this.#stopped.has(id) || !this.#context.callbacks.open(id, epoch, attributes, version))
       return false
     this.#acquire(id, epoch)
@@ -83,33 +83,33 @@ export class RoomOwner {
   }
 
   /** A coordinator asks this shard to start a new room, or to resume a room from its copy. */
-  onAssigned(coordinator: ShardId, grant: Grant, nowMs: number): void {
-    const { id, epoch, attributes, takeOver } = grant
+  onAssigned(coordinator: ShardId, assignment: Assignment, nowMs: number): void {
+    const { id, epoch, attributes, takeOver } = assignment
     const { installed, rules, send } = this.#context
     if (installed === undefined) return
-    const answers = responseCacheFor(this.#grants, coordinator, grant.settled)
+    const answers = responseCacheFor(this.#assignmentAnswers, coordinator, assignment.settled)
     const { settled, byRequest } = answers
     const { generation, number } = installed.membership
     const before = byRequest.get(epoch.k)
-    const mayAct = this.#context.mayAct(nowMs)
+    const hasLease = this.#context.hasLease(nowMs)
     // Without a lease, this shard must not start the room now. It does not refuse either, because it may have the only
     // copy, and the room would be lost. The coordinator will ask again.
-    if (takeOver && !mayAct && before === undefined) return
+    if (takeOver && !hasLease && before === undefined) return
     const mayOpen = rules.mayOpen({
       epoch,
       installed: { generation, number },
       settled,
       seen: before !== undefined,
       isFromHome: installed.ring.coordinatorOf(id) === coordinator,
-      mayAct,
+      mayAct: hasLease,
     })
     // This is an old message that arrives late. The coordinator no longer waits for an answer.
     if (!mayOpen && before === undefined && epoch.k < settled) return
     // Until the copy is ready, the coordinator gets no answer, and lets no other shard run the room.
-    if (takeOver && mayOpen && !this.#takeoverQueue.isReady({ coordinator, grant }, nowMs)) return
-    const fits = runsVersion(this.#context.shardId, grant.version, this.#context.versionOf)
+    if (takeOver && mayOpen && !this.#takeoverQueue.tryCatchUp({ coordinator, assignment }, nowMs)) return
+    const fits = runsVersion(this.#context.shardId, assignment.version, this.#context.versionOf)
     const open = () =>
-      takeOver ? this.#takeOver(id, epoch) : fits && this.openOwn(id, epoch, attributes, grant.version)
+      takeOver ? this.#takeOver(id, epoch) : fits && this.openNewRoom(id, epoch, attributes, assignment.version)
     const isOpen = mayOpen ? open() : (before ?? false)
     byRequest.set(epoch.k, isOpen)
     // If there are too many answers, forget the older half. Late repetitions of those assignments are then ignored, so
@@ -122,7 +122,7 @@ export class RoomOwner {
   superseded(id: string, epoch: RoomEpoch, nowMs: number): void {
     const mine = this.owned.get(id)
     if (mine !== undefined) {
-      if (!this.#context.rules.isOutranked(mine, epoch)) return
+      if (!this.#context.rules.isSuperseded(mine, epoch)) return
       this.#release(id)
       this.#context.callbacks.close(id, 'lost-ownership')
     } else if (this.#reports.size >= MAX_KEPT) return
@@ -145,9 +145,9 @@ export class RoomOwner {
   }
 
   /** This shard runs a room that was moved here, or resumes a room after a failed migration. */
-  runs(id: string, epoch: RoomEpoch, nowMs: number): void {
+  migratedHere(id: string, epoch: RoomEpoch, nowMs: number): void {
     const mine = this.owned.get(id)
-    if (mine !== undefined && !this.#context.rules.isOutranked(mine, epoch)) return
+    if (mine !== undefined && !this.#context.rules.isSuperseded(mine, epoch)) return
     this.#acquire(id, epoch)
     this.#report('runs', id, epoch, nowMs)
   }
@@ -163,7 +163,7 @@ export class RoomOwner {
     callbacks.continued?.(id)
     const mine = this.#stopped.get(id)
     const url = installed && memberOf(installed.membership, owner)?.url
-    if (mine === undefined || url === undefined || !rules.isOutranked(mine, epoch)) return
+    if (mine === undefined || url === undefined || !rules.isSuperseded(mine, epoch)) return
     this.#stopped.delete(id)
     callbacks.handedOver(id, owner, url, epoch)
   }
@@ -174,7 +174,7 @@ export class RoomOwner {
    */
   isMigrating(id: string, epoch: RoomEpoch): boolean {
     const given = this.#migratedEpochs.get(id)
-    return this.#stopped.has(id) || (given !== undefined && this.#context.rules.isOutranked(epoch, given))
+    return this.#stopped.has(id) || (given !== undefined && this.#context.rules.isSuperseded(epoch, given))
   }
 
   /** Tells the room's coordinator that this shard no longer runs the room with this epoch. */
@@ -183,7 +183,7 @@ export class RoomOwner {
   }
 
   /** The coordinator has confirmed a report. */
-  confirmed(t: Report['t'], id: string, epoch: RoomEpoch): void {
+  onReportAcked(t: Report['t'], id: string, epoch: RoomEpoch): void {
     const report = this.#reports.get(`${t} ${id}`)
     if (report !== undefined && isSameEpoch(report.epoch, epoch)) this.#reports.delete(`${t} ${id}`)
   }
@@ -193,7 +193,7 @@ export class RoomOwner {
     const ids = [...this.owned.keys(), ...this.#stopped.keys()]
     this.owned.clear()
     this.#stopped.clear()
-    this.viewInstalled()
+    this.onMembershipChange()
     for (const id of ids) this.#context.callbacks.close(id, 'removed')
   }
 

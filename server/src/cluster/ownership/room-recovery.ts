@@ -6,24 +6,24 @@
 import type { ShardId } from '../core/shard-id.ts'
 import type { CopyClaim } from './api.ts'
 import { LEASE_CHECK_MS, type OwnershipContext } from './context.ts'
-import type { CoordinatedRooms } from './coordinated-rooms.ts'
+import type { CoordinatorRoomTable } from './coordinator-room-table.ts'
 import type { OwnerAssignment } from './owner-assignment.ts'
-import type { CoordinatorKnowledge, CopyOwner } from './ownership-rules.ts'
+import type { CoordinatorKnowledge, StandbyCandidate } from './ownership-rules.ts'
 import type { SupersededOwners } from './superseded-owners.ts'
 
 export class RoomRecovery {
   readonly #context: OwnershipContext
-  readonly #rooms: CoordinatedRooms
+  readonly #rooms: CoordinatorRoomTable
   readonly #superseded: SupersededOwners
   readonly #assignment: OwnerAssignment
   /** Rooms that may need a new owner, with the shards that have copies of them. */
-  readonly #copies = new Map<string, readonly CopyOwner[]>()
+  readonly #copies = new Map<string, readonly StandbyCandidate[]>()
   /** When to try again to check all rooms. Undefined: nothing has changed since the last check. */
   #dueMs: number | undefined = Number.NEGATIVE_INFINITY
 
   constructor(
     context: OwnershipContext,
-    rooms: CoordinatedRooms,
+    rooms: CoordinatorRoomTable,
     superseded: SupersededOwners,
     assignment: OwnerAssignment,
   ) {
@@ -49,7 +49,7 @@ export class RoomRecovery {
 
   claimedCopies(shardId: ShardId, copies: readonly CopyClaim[]): void {
     for (const { id, ...copy } of copies) {
-      if (!this.#rooms.isOurs(id)) continue
+      if (!this.#rooms.coordinates(id)) continue
       const others = (this.#copies.get(id) ?? []).filter((standby) => standby.life !== shardId)
       this.#copies.set(id, [...others, { life: shardId, ...copy }])
     }
@@ -57,7 +57,7 @@ export class RoomRecovery {
   }
 
   /** No shard can be asked to resume the room now. `standbys`: the shards with a copy that were not asked yet. */
-  postponed(id: string, standbys: readonly CopyOwner[], nowMs: number): void {
+  postponed(id: string, standbys: readonly StandbyCandidate[], nowMs: number): void {
     this.#copies.set(id, standbys)
     this.#dueMs = nowMs + LEASE_CHECK_MS
   }
@@ -68,9 +68,9 @@ export class RoomRecovery {
    */
   assignOwners(nowMs: number): boolean {
     if (this.#dueMs === undefined) return false
-    const knows = this.#rooms.knows(nowMs)
-    if (!this.#context.rules.mayName(knows)) {
-      this.#dueMs = nextCheckMs(knows)
+    const knowledge = this.#rooms.knowledge(nowMs)
+    if (!this.#context.rules.mayAssignOwner(knowledge)) {
+      this.#dueMs = nextCheckMs(knowledge)
       return false
     }
     this.#dueMs = undefined
@@ -78,26 +78,26 @@ export class RoomRecovery {
     return true
   }
 
-  #recoverRoom(id: string, claimedCopies: readonly CopyOwner[], nowMs: number): void {
+  #recoverRoom(id: string, claimedCopies: readonly StandbyCandidate[], nowMs: number): void {
     const { rules } = this.#context
     if (this.#superseded.has(id)) return
-    // The end of a room is soon forgotten, but its loss is not. So a returning shard's copy counts only for a lost room.
+    // The end of a room is soon forgotten, but its loss is not. So a returning shard's copy counts only for an ownerless room.
     const stale = claimedCopies.filter(
-      ({ mayBeStale, epoch }) => mayBeStale && !this.#rooms.lost.isLostSince(id, epoch),
+      ({ mayBeStale, epoch }) => mayBeStale && !this.#rooms.ownerless.isOwnerlessSince(id, epoch),
     )
     for (const { life, epoch } of stale) this.#context.send(life, { t: 'over', id, epoch }, nowMs)
     const standbys = claimedCopies.filter((copy) => !stale.includes(copy))
-    const newest = rules.bestHolder(standbys)
+    const newest = rules.bestStandby(standbys)
     if (newest === undefined) return void this.#copies.delete(id)
-    const place = this.#rooms.places.get(id)
+    const place = this.#rooms.locations.get(id)
     const ended = this.#context.ended.epochOf(id)
-    if (rules.needsHeir({ held: newest.epoch, run: place?.epoch, over: ended })) {
+    if (rules.needsNewOwner({ held: newest.epoch, run: place?.epoch, over: ended })) {
       if (place === undefined) {
         this.#copies.delete(id)
         this.#assignment.takeOver(id, this.#inRingOrder(id, standbys), nowMs)
       } else {
         // The copy comes from a later owner than the shard that runs the room.
-        this.#rooms.places.delete(id)
+        this.#rooms.locations.delete(id)
         this.#superseded.add(place.owner, id, newest.epoch, nowMs)
       }
       return
@@ -111,10 +111,10 @@ export class RoomRecovery {
    * Sorts the shards that have a copy of a room: this coordinator first, then the others in the order of the hash ring.
    * If two copies are equally good, the first one is used.
    */
-  #inRingOrder(id: string, standbys: readonly CopyOwner[]): CopyOwner[] {
+  #inRingOrder(id: string, standbys: readonly StandbyCandidate[]): StandbyCandidate[] {
     if (standbys.length < 2) return [...standbys]
     const order = [this.#context.shardId, ...this.#rooms.installed.ring.successorsOf(id, Number.POSITIVE_INFINITY)]
-    const rank = (copy: CopyOwner) => (order.includes(copy.life) ? order.indexOf(copy.life) : order.length)
+    const rank = (copy: StandbyCandidate) => (order.includes(copy.life) ? order.indexOf(copy.life) : order.length)
     return [...standbys].sort((a, b) => rank(a) - rank(b))
   }
 }

@@ -10,16 +10,16 @@ const SLICE_MS = 4
 const PAUSE_MS = 1
 
 /** A coordinator asks this shard to run a room. */
-export type Grant = Extract<RoomMessageBody, { readonly t: 'open' }>
+export type Assignment = Extract<RoomMessageBody, { readonly t: 'open' }>
 
-interface AskedFor {
+interface QueuedTakeover {
   readonly coordinator: ShardId
-  readonly grant: Grant
+  readonly assignment: Assignment
 }
 
 export class TakeoverQueue {
   readonly #prepare: (id: string, maxMs: number) => boolean
-  readonly #waiting = new Map<string, AskedFor>()
+  readonly #waiting = new Map<string, QueuedTakeover>()
   /** The room whose ticks are being computed. The others wait until it is ready. */
   #current = ''
   #dueMs = Number.POSITIVE_INFINITY
@@ -33,31 +33,31 @@ export class TakeoverQueue {
     return this.#waiting.size === 0 ? Number.POSITIVE_INFINITY : this.#dueMs
   }
 
-  /** Returns whether the room can resume now. If not, `next` returns the request again after a pause. */
-  isReady(asked: AskedFor, nowMs: number): boolean {
-    const { id } = asked.grant
+  /** Computes a slice of ticks. Returns whether the room can resume now. If not, `next` returns it again after a pause. */
+  tryCatchUp(takeover: QueuedTakeover, nowMs: number): boolean {
+    const { id } = takeover.assignment
     if (this.#waiting.size === 0) this.#current = id
     if (this.#prepare(id, id === this.#current ? SLICE_MS : 0)) {
       this.#waiting.delete(id)
       return true
     }
-    this.#waiting.set(id, asked)
+    this.#waiting.set(id, takeover)
     this.#dueMs = nowMs + PAUSE_MS
     return false
   }
 
-  /** Takes the request whose turn it is off the list. */
-  next(nowMs: number): AskedFor | undefined {
+  /** Takes the takeover whose turn it is off the list. */
+  next(nowMs: number): QueuedTakeover | undefined {
     if (nowMs < this.nextMs) return undefined
     const next = this.#waiting.get(this.#current) ?? this.#mostUrgent()
     if (next === undefined) return undefined
-    this.#current = next.grant.id
+    this.#current = next.assignment.id
     this.#waiting.delete(this.#current)
     return next
   }
 
-  #mostUrgent(): AskedFor | undefined {
-    for (const asked of this.#waiting.values()) if (asked.grant.isWanted) return asked
+  #mostUrgent(): QueuedTakeover | undefined {
+    for (const takeover of this.#waiting.values()) if (takeover.assignment.isWanted) return takeover
     return this.#waiting.values().next().value
   }
 

@@ -9,9 +9,9 @@ import { RETRY_MS, type StandbyContext } from './standby-context.ts'
 import type { StandbyMessage } from './standby-messages.ts'
 
 /** Messages with a `done` do not count. There is at most one for each room of this shard. */
-const MAX_BRIEF = 20_000
+const MAX_EXPIRING = 20_000
 const MAX_RETRY_MS = 2_000
-const BRIEF_MS = 60_000
+const EXPIRY_MS = 60_000
 
 interface AckedMessage {
   readonly message: StandbyMessage
@@ -26,7 +26,7 @@ export class ReliableMessages {
   readonly #messages = new Map<string, AckedMessage>()
   readonly #context: Pick<StandbyContext, 'send' | 'members'>
   /** How many of the messages have no `done`. */
-  #brief = 0
+  #expiring = 0
   #nextMs = Number.POSITIVE_INFINITY
 
   constructor(context: Pick<StandbyContext, 'send' | 'members'>) {
@@ -44,13 +44,13 @@ export class ReliableMessages {
   send(message: StandbyMessage, to: Iterable<ShardId>, nowMs: number, done?: () => void): void {
     const shardIds = new Set(to)
     if (shardIds.size === 0) return done?.()
-    if (done === undefined && this.#brief >= MAX_BRIEF) this.#dropOldest()
-    const untilMs = done === undefined ? nowMs + BRIEF_MS : Number.POSITIVE_INFINITY
+    if (done === undefined && this.#expiring >= MAX_EXPIRING) this.#dropOldest()
+    const untilMs = done === undefined ? nowMs + EXPIRY_MS : Number.POSITIVE_INFINITY
     const entry: AckedMessage = { message, to: shardIds, done, untilMs, dueMs: nowMs, retryMs: RETRY_MS }
     const key = keyOf(message)
     this.#delete(key)
     this.#messages.set(key, entry)
-    if (done === undefined) this.#brief++
+    if (done === undefined) this.#expiring++
     this.#send(entry, nowMs)
     this.#nextMs = Math.min(this.#nextMs, entry.dueMs)
   }
@@ -61,7 +61,7 @@ export class ReliableMessages {
     if (entry?.to.delete(from)) this.#endIfDone(key, entry)
   }
 
-  viewInstalled(): void {
+  onMembershipChange(): void {
     for (const [key, entry] of [...this.#messages]) {
       for (const shardId of entry.to) if (!this.#context.members.has(shardId)) entry.to.delete(shardId)
       this.#endIfDone(key, entry)
@@ -91,7 +91,7 @@ export class ReliableMessages {
     const entry = this.#messages.get(key)
     if (entry === undefined) return
     this.#messages.delete(key)
-    if (entry.done === undefined) this.#brief--
+    if (entry.done === undefined) this.#expiring--
   }
 
   /** Gives up the message that was repeated for the longest time, and for whose answers nothing waits. */

@@ -16,14 +16,14 @@ import type { CopiedRoom } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'
 import {
   keyframeOf,
-  MAX_WHAT,
+  MAX_DIFF_LENGTH,
   type RecordsMessage,
   type ReplicateMessage,
   type StandbyMessage,
   totalOf,
 } from './standby-messages.ts'
 
-const MAX_HELD = 10_000
+const MAX_COPIES = 10_000
 const MAX_KNOWN = 20_000
 /** After this time without a message from the owner, the standby asks whether its copy is still needed. */
 const SILENT_MS = 10_000
@@ -40,7 +40,7 @@ const REPLAY_BUDGET_MS = 4
 /** One call of `replay` computes ticks of at most this many rooms. */
 const REPLAY_ROOMS = 2
 const REPLAY_PAUSE_MS = 1
-const SAY_DIVERGED_MS = 500
+const REPORT_DIVERGED_MS = 500
 
 type OfStream = { readonly room: string; readonly epoch: RoomEpoch; readonly line: number }
 type OfKeyframe = Pick<ReplicateMessage, 'epoch' | 'line' | 'tick' | 'sizes'> & { readonly owner: ShardId }
@@ -50,7 +50,7 @@ export class RoomCopies {
   readonly #copies = new Map<string, RoomCopy>()
   readonly #incoming = new ChunkedTransfers<OfKeyframe>()
   /** The greatest epoch that this shard knows for each room. Messages from owners with a smaller one are refused. */
-  readonly #known = new Map<string, RoomEpoch>()
+  readonly #newestEpochs = new Map<string, RoomEpoch>()
   readonly #context: StandbyContext
   #replayMs = Number.POSITIVE_INFINITY
 
@@ -58,7 +58,7 @@ export class RoomCopies {
     this.#context = context
   }
 
-  get held(): ReadonlyMap<string, CopiedRoom> {
+  get byRoom(): ReadonlyMap<string, CopiedRoom> {
     return this.#copies
   }
 
@@ -89,8 +89,8 @@ export class RoomCopies {
   /** Call this when a new owner of the room is known. From then on, data from earlier owners is refused. */
   fence(room: string, epoch: RoomEpoch, nowMs: number): void {
     const { rules } = this.#context
-    if (!rules.isRefused(epoch, this.#known.get(room))) setBounded(this.#known, room, epoch, MAX_KNOWN)
-    const newest = this.#known.get(room) ?? epoch
+    if (!rules.isRefused(epoch, this.#newestEpochs.get(room))) setBounded(this.#newestEpochs, room, epoch, MAX_KNOWN)
+    const newest = this.#newestEpochs.get(room) ?? epoch
     const copy = this.#copies.get(room)
     if (copy !== undefined && copy.fencedMs === Number.POSITIVE_INFINITY && rules.isRefused(copy.epoch, newest))
       copy.fencedMs = nowMs
@@ -102,7 +102,7 @@ export class RoomCopies {
    * Call this when the owner with this epoch has a standby. Deletes the copy if it comes from an earlier owner, because
    * the room must not be resumed from it any more.
    */
-  outdated(room: string, epoch: RoomEpoch, nowMs: number): void {
+  dropOutdated(room: string, epoch: RoomEpoch, nowMs: number): void {
     this.fence(room, epoch, nowMs)
     const copy = this.#copies.get(room)
     if (copy === undefined || !this.#context.rules.isRefused(copy.epoch, epoch)) return
@@ -117,12 +117,12 @@ export class RoomCopies {
   }
 
   /** Call this when the room has ended. Deletes the copy, unless it comes from an owner with a greater epoch. */
-  over(room: string, epoch: RoomEpoch): void {
+  onRoomEnded(room: string, epoch: RoomEpoch): void {
     const copy = this.#copies.get(room)
     if (copy !== undefined && compareEpochs(copy.epoch, epoch) <= 0) this.forget(room)
   }
 
-  hold(from: ShardId, message: ReplicateMessage, nowMs: number): void {
+  onKeyframeChunk(from: ShardId, message: ReplicateMessage, nowMs: number): void {
     const { room, epoch, line, tick, sizes, bytes, offset } = message
     const copy = this.#copies.get(room)
     if (this.#refuses(room, epoch)) return
@@ -134,7 +134,7 @@ export class RoomCopies {
     let arriving = this.#incoming.get(room)
     if (arriving === undefined || arriving.owner !== from || arriving.line < line) {
       if (offset > 0) return this.#context.send(from, { t: 'need', room, epoch, line: 0, tick: 0 })
-      const hasPlace = this.#copies.size < MAX_HELD || copy !== undefined
+      const hasPlace = this.#copies.size < MAX_COPIES || copy !== undefined
       arriving = hasPlace
         ? this.#incoming.begin(room, { owner: from, epoch, line, tick, sizes }, totalOf(sizes))
         : undefined
@@ -153,7 +153,7 @@ export class RoomCopies {
    * Stores ticks that the owner has sent, and acknowledges them immediately. They are computed later, so that the owner
    * does not have to wait for that.
    */
-  records(from: ShardId, message: RecordsMessage, nowMs: number): void {
+  onRecords(from: ShardId, message: RecordsMessage, nowMs: number): void {
     const { room, epoch, line, from: first, records, counts } = message
     if (this.#refuses(room, epoch)) return
     const copy = this.#copies.get(room)
@@ -167,24 +167,24 @@ export class RoomCopies {
     if (rules.fits(copy, offered) === 'refuse') return
     copy.heardMs = nowMs
     copy.isHolder ||= counts
-    let isWhole = true
+    let isContiguous = true
     let tick = first - 1
-    for (let i = 0; i + 1 < records.length && isWhole && !copy.isFull; i += 2) {
+    for (let i = 0; i + 1 < records.length && isContiguous && !copy.isFull; i += 2) {
       const fit = rules.fits(copy, { owner: from, epoch, line, tick: tick + 1 })
       const stillTicks = i === 0 ? message.stillTicks : undefined
       const restsUntil = i + 2 === records.length ? message.restsUntil : undefined
       tick += stillTicks ?? 1
       const [journal, session] = [records[i], records[i + 1]]
-      if (fit === 'gap' || journal === undefined || session === undefined) isWhole = false
+      if (fit === 'gap' || journal === undefined || session === undefined) isContiguous = false
       else if (fit === 'take') {
-        if (!copy.take({ tick, journal, session, stillTicks, restsUntil }))
+        if (!copy.append({ tick, journal, session, stillTicks, restsUntil }))
           return this.#context.send(from, { t: 'need', room, epoch, line: 0, tick: 0 })
         this.#context.counts.bytesReceived += journal.length + session.length
       }
     }
     // The few ticks of an idle room wait for `poll`, which saves a wake-up.
     if (!copy.isIdle) this.#planReplay(copy)
-    this.#context.send(from, isWhole ? acknowledgementOf(copy) : { t: 'need', ...streamOf(copy), tick: copy.tick })
+    this.#context.send(from, isContiguous ? acknowledgementOf(copy) : { t: 'need', ...streamOf(copy), tick: copy.tick })
   }
 
   /** Deletes the copy of a room because its owner says so, and confirms that. */
@@ -205,9 +205,9 @@ export class RoomCopies {
   /** Reports how this copy differs from the owner's state, at the tick where the two began to differ. */
   reportDivergence(from: ShardId, { room, line, tick, bytes }: StateMessage): void {
     const copy = this.#copies.get(room)
-    if (copy?.owner !== from || copy.line !== line || copy.hasExplained || copy.replica.diverged !== tick) return
-    copy.hasExplained = true
-    const what = copy.replica.explain(bytes).slice(0, MAX_WHAT)
+    if (copy?.owner !== from || copy.line !== line || copy.hasReportedDiff || copy.replica.diverged !== tick) return
+    copy.hasReportedDiff = true
+    const what = copy.replica.explain(bytes).slice(0, MAX_DIFF_LENGTH)
     this.#context.counts.diverged++
     this.#context.send(from, { t: 'explained', ...streamOf(copy), tick, what })
     this.#context.callbacks.diverged(room, tick, what)
@@ -270,7 +270,7 @@ export class RoomCopies {
     this.#copies.delete(copy.id)
     this.#copies.set(copy.id, copy)
     const { diverged } = copy.replica
-    if (diverged === undefined || copy.hasExplained || nowMs - copy.reportedDivergedMs < SAY_DIVERGED_MS) return
+    if (diverged === undefined || copy.hasReportedDiff || nowMs - copy.reportedDivergedMs < REPORT_DIVERGED_MS) return
     copy.reportedDivergedMs = nowMs
     this.#context.send(copy.owner, { t: 'diverged', ...streamOf(copy), tick: diverged })
   }
@@ -290,7 +290,7 @@ export class RoomCopies {
 
   #refuses(room: string, epoch: RoomEpoch): boolean {
     const { rules } = this.#context
-    return rules.isRefused(epoch, this.#known.get(room)) || rules.isRefused(epoch, this.#copies.get(room)?.epoch)
+    return rules.isRefused(epoch, this.#newestEpochs.get(room)) || rules.isRefused(epoch, this.#copies.get(room)?.epoch)
   }
 }
 

@@ -26,7 +26,7 @@ export class RoomCopy implements CopiedRoom, CopyPosition {
   replayMs: number
   /** When the owner was last told that this copy differs from its room. */
   reportedDivergedMs = Number.NEGATIVE_INFINITY
-  hasExplained = false
+  hasReportedDiff = false
   /**
    * Whether the owner has said that this copy is complete. Before that it may lack ticks that other standbys have, so
    * the room must not be resumed from it.
@@ -59,7 +59,7 @@ export class RoomCopy implements CopiedRoom, CopyPosition {
   }
 
   /** Adds a tick that the owner has sent. Returns false if its data are damaged. */
-  take(record: TickRecord): boolean {
+  append(record: TickRecord): boolean {
     this.isIdle = record.restsUntil !== undefined
     try {
       this.replica.append(record)

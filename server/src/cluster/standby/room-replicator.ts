@@ -14,7 +14,7 @@ import { firstTickOf, ReplicationLog } from './replication-log.ts'
 import type { JournalSource, ProtectedStatus } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'
 import { MAX_RECORD_BYTES, MAX_STATE_BYTES, type StandbyMessage } from './standby-messages.ts'
-import { StandbyShard } from './standby-shard.ts'
+import { StandbySender } from './standby-sender.ts'
 
 const MAX_LOG_BYTES = 8 * 1024 * 1024
 const MAX_LOG_MS = 5_000
@@ -33,7 +33,7 @@ const NOT_KEPT = 'the difference is unknown, because the two states could not be
 export class RoomReplicator {
   readonly id: string
   readonly epoch: RoomEpoch
-  readonly standbys = new Map<ShardId, StandbyShard>()
+  readonly standbys = new Map<ShardId, StandbySender>()
   /** The newest tick that all standbys have. Below 0: there is none yet. Infinity: the room needs no standby. */
   committedTick = -1
   readonly #source: JournalSource
@@ -56,7 +56,7 @@ export class RoomReplicator {
   #isIdle = false
   #mayIdle: boolean | undefined
   /** The standbys that must have a tick before it is committed. */
-  #required: readonly StandbyShard[] = []
+  #required: readonly StandbySender[] = []
   /**
    * Whether other shards have deleted the copies that they got from the room's earlier owners.
    * - `wanted`: they were not asked to yet. This happens as soon as the present owner has a standby.
@@ -68,18 +68,18 @@ export class RoomReplicator {
   constructor(
     context: StandbyContext,
     reliableMessages: ReliableMessages,
-    /** `isContinued`: whether the room had an earlier owner. */
+    /** `hadEarlierOwner`: whether the room had an earlier owner. */
     room: {
       readonly id: string
       readonly epoch: RoomEpoch
-      readonly isContinued: boolean
+      readonly hadEarlierOwner: boolean
       readonly isAudited: boolean
     },
     source: JournalSource,
   ) {
     this.id = room.id
     this.epoch = room.epoch
-    this.#fence = room.isContinued ? 'wanted' : 'done'
+    this.#fence = room.hadEarlierOwner ? 'wanted' : 'done'
     this.#source = source
     this.#mode = context.options.mode
     this.#preferredMode = room.isAudited ? 'inputs' : context.options.mode
@@ -107,7 +107,7 @@ export class RoomReplicator {
       if (record.mayWait === true && standby.isKnowing && !standby.role.isPinned) continue
       // The record of an idle period waits for the next tick, so that both share a message. An older shard cannot read it.
       if (record.stillTicks === undefined) standby.stream(nowMs)
-      else if (standby.said.takesRests !== true) standby.restart(nowMs)
+      else if (standby.capabilities.takesRests !== true) standby.restart(nowMs)
     }
     if (log.bytes > MAX_LOG_BYTES) this.#trimLog(nowMs)
   }
@@ -122,7 +122,7 @@ export class RoomReplicator {
     return true
   }
 
-  receive(standby: StandbyShard, message: StandbyMessage, nowMs: number): void {
+  receive(standby: StandbySender, message: StandbyMessage, nowMs: number): void {
     if (message.t === 'fence' || message.t === 'fenced') return
     if (message.t === 'explained') return this.#reportDivergence(message.tick, message.what)
     if (message.t === 'dropped') {
@@ -133,10 +133,10 @@ export class RoomReplicator {
       // The standby has no usable copy. It gets a new keyframe, unless one is being sent already.
       if (standby.isOpen) standby.restart(nowMs)
     } else if (this.#context.rules.counts(message.line, standby.line)) this.#answered(standby, message, nowMs)
-    this.#settle(nowMs)
+    this.#update(nowMs)
   }
 
-  viewInstalled(nowMs: number): void {
+  onMembershipChange(nowMs: number): void {
     for (const [shardId, standby] of this.standbys) {
       if (this.#context.members.has(shardId)) continue
       standby.endTransfer()
@@ -154,12 +154,12 @@ export class RoomReplicator {
     for (const standby of this.standbys.values()) {
       if (standby.lagMs(nowMs) > RECORD_WAITS_MS) standby.stream(nowMs)
       if (!standby.poll(nowMs)) this.#avoid(standby, nowMs)
-      if (standby.role.isCore && this.#isSlow(standby, nowMs)) this.#mustChoose = true
+      if (standby.role.isRegular && this.#isSlow(standby, nowMs)) this.#mustChoose = true
     }
     this.#trimLog(nowMs)
     const diverged = this.#diverged
     if (diverged !== undefined && nowMs >= diverged.explainByMs) this.#reportDivergence(diverged.tick, NOT_KEPT)
-    this.#settle(nowMs)
+    this.#update(nowMs)
   }
 
   /** Makes the shard a standby because a planned migration needs it. */
@@ -167,7 +167,7 @@ export class RoomReplicator {
     const standby = this.standbys.get(shardId)
     if (standby === undefined) this.#add(shardId, false, nowMs)
     else standby.role.isPinned = true
-    this.#settle(nowMs)
+    this.#update(nowMs)
   }
 
   unpin(shardId: ShardId, nowMs: number): void {
@@ -175,7 +175,7 @@ export class RoomReplicator {
     if (standby === undefined) return
     standby.role.isPinned = false
     this.#mustChoose = true
-    this.#settle(nowMs)
+    this.#update(nowMs)
   }
 
   /** Call this when the room does not run here any more. Its standbys get nothing more from this shard. */
@@ -196,10 +196,10 @@ export class RoomReplicator {
     return { id, epoch, mode: this.#mode, tick: Math.max(0, this.#log.newest), heldTick, holders }
   }
 
-  #answered(standby: StandbyShard, message: StandbyMessage, nowMs: number): void {
+  #answered(standby: StandbySender, message: StandbyMessage, nowMs: number): void {
     switch (message.t) {
       case 'got':
-        this.#mustReport ||= standby.said.build !== message.build
+        this.#mustReport ||= standby.capabilities.build !== message.build
         return standby.acknowledged(message, nowMs)
       case 'held':
       case 'need':
@@ -218,24 +218,25 @@ export class RoomReplicator {
    * Call this when a standby's state may have changed. Replaces standbys if necessary, and finds out which tick all of
    * them have by now. Called for every answer of a standby, so it must be fast when nothing has changed.
    */
-  #settle(nowMs: number): void {
+  #update(nowMs: number): void {
     this.#promote(nowMs)
     if (this.#mustChoose) {
-      this.#dismiss(nowMs)
-      this.#choose(nowMs)
+      this.#removeSurplus(nowMs)
+      this.#chooseStandbys(nowMs)
     }
     if (this.#mustReport) this.#report(nowMs)
     this.#commit(nowMs)
-    let mayRest = true
+    let mayIdle = true
     for (const standby of this.standbys.values()) {
       if (standby.wantsKeyframe) this.#sendKeyframe(standby, nowMs)
       if (this.#isIdle) standby.confirm(nowMs)
-      if (standby.state !== 'leaving' && (standby.said.takesRests === false || standby.role.isPinned)) mayRest = false
+      if (standby.state !== 'leaving' && (standby.capabilities.takesRests === false || standby.role.isPinned))
+        mayIdle = false
     }
-    if (mayRest === this.#mayIdle) return
-    this.#mayIdle = mayRest
+    if (mayIdle === this.#mayIdle) return
+    this.#mayIdle = mayIdle
     // This comes last, because a room that wakes up calls `append`.
-    this.#context.callbacks.mayRestChanged?.(this.id, mayRest)
+    this.#context.callbacks.mayRestChanged?.(this.id, mayIdle)
   }
 
   /**
@@ -248,7 +249,7 @@ export class RoomReplicator {
     const { rules, callbacks } = this.#context
     if (this.#fence === 'wanted' && this.#required.length > 0) this.#fenceOthers(nowMs)
     let tick = rules.heldTick(this.#required)
-    if (!rules.maySayHeld(this.#required, this.#fence === 'done') && this.#wanted() > 0)
+    if (!rules.maySayHeld(this.#required, this.#fence === 'done') && this.#wantedCount() > 0)
       tick = Math.min(this.committedTick, this.#log.newest)
     if (tick === this.committedTick) return
     this.committedTick = tick
@@ -294,66 +295,66 @@ export class RoomReplicator {
    * If there are more standbys with complete copies than needed, removes the slowest ones, but none that a planned migration
    * needs.
    */
-  #dismiss(nowMs: number): void {
+  #removeSurplus(nowMs: number): void {
     for (;;) {
-      const holding = this.#core().filter(({ state }) => state === 'holding')
-      const free = holding.filter(({ role }) => !role.isPinned)
-      if (holding.length <= this.#wanted() || free.length === 0) return
+      const inSync = this.#regularStandbys().filter(({ state }) => state === 'holding')
+      const free = inSync.filter(({ role }) => !role.isPinned)
+      if (inSync.length <= this.#wantedCount() || free.length === 0) return
       const worst = free.reduce((a, b) => (this.#lagScore(b, nowMs) >= this.#lagScore(a, nowMs) ? b : a))
       const isSlow = this.#lagScore(worst, nowMs) > SLOW_MS
-      if (!this.#leave(worst, nowMs)) return
+      if (!this.#removeStandby(worst, nowMs)) return
       if (isSlow) this.#context.counts.replaced++
     }
   }
 
   /** The standby's lag in ms, plus a penalty if its shard drains, or a smaller one if it is in this shard's zone. */
-  #lagScore(standby: StandbyShard, nowMs: number): number {
+  #lagScore(standby: StandbySender, nowMs: number): number {
     if (!this.#isEligible(standby.shardId)) return standby.lagMs(nowMs) + SLOW_MS
     return standby.lagMs(nowMs) + (this.#context.zoneOf(standby.shardId) === 'same' ? SLOW_MS / 2 : 0)
   }
 
-  #isSlow(standby: StandbyShard, nowMs: number): boolean {
+  #isSlow(standby: StandbySender, nowMs: number): boolean {
     return standby.state === 'holding' && !standby.role.isPinned && standby.lagMs(nowMs) > SLOW_MS
   }
 
   /** Whether there is no reason to look for a better standby. */
-  #isFit(standby: StandbyShard, nowMs: number): boolean {
+  #isFit(standby: StandbySender, nowMs: number): boolean {
     const { shardId } = standby
     return !this.#isSlow(standby, nowMs) && this.#context.zoneOf(shardId) !== 'same' && this.#isEligible(shardId)
   }
 
   /** Returns false if the standby must stay. `unfit`: it cannot keep a copy. */
-  #leave(standby: StandbyShard, nowMs: number, unfit = false): boolean {
+  #removeStandby(standby: StandbySender, nowMs: number, unfit = false): boolean {
     if (standby.state === 'leaving') return false
-    const others = this.#core().filter((other) => other !== standby && other.state === 'holding').length
+    const others = this.#regularStandbys().filter((other) => other !== standby && other.state === 'holding').length
     const { wasRequired } = standby
-    if (!this.#context.rules.mayLeave({ wasRequired, others, wanted: this.#wanted(), unfit })) return false
+    if (!this.#context.rules.mayLeave({ wasRequired, others, wanted: this.#wantedCount(), unfit })) return false
     standby.leave(nowMs)
     this.#changed()
     return true
   }
 
   /** Finds out how many standbys are missing, and chooses shards for them. */
-  #choose(nowMs: number): void {
+  #chooseStandbys(nowMs: number): void {
     this.#mustChoose = false
     this.#releaseUnpinned(nowMs)
-    const core = this.#core()
-    if (core.length >= this.#context.options.holders && core.every((standby) => this.#isFit(standby, nowMs))) {
+    const regular = this.#regularStandbys()
+    if (regular.length >= this.#context.options.holders && regular.every((standby) => this.#isFit(standby, nowMs))) {
       this.#leaveZoneMs = undefined
       return
     }
     const eligible = [...this.#eligible()]
     let others = eligible.filter((shardId) => {
       const known = this.standbys.get(shardId)
-      return known === undefined || (!known.role.isCore && known.state !== 'leaving')
+      return known === undefined || (!known.role.isRegular && known.state !== 'leaving')
     })
-    let missing = this.#wanted() - core.length
-    const elsewhere = this.#inOtherZone(core, others, nowMs)
-    if (missing === 0 && elsewhere !== undefined) return this.#makeCore(elsewhere, nowMs)
+    let missing = this.#wantedCount() - regular.length
+    const elsewhere = this.#inOtherZone(regular, others, nowMs)
+    if (missing === 0 && elsewhere !== undefined) return this.#makeRegular(elsewhere, nowMs)
     // If this shard or the next standby is slow, too, a new copy would only add to the overload.
-    if (missing <= 0 && core.every(({ shardId }) => eligible.includes(shardId)))
+    if (missing <= 0 && regular.every(({ shardId }) => eligible.includes(shardId)))
       others = others.filter((shardId) => this.#context.slackMs(shardId) === 0)
-    if (missing <= 0 && others.length > 0 && this.#shouldReplace(core, eligible, nowMs)) {
+    if (missing <= 0 && others.length > 0 && this.#shouldReplace(regular, eligible, nowMs)) {
       // Slow standbys are replaced one at a time, with a pause in between. If the last replacement was too recent,
       // check again later.
       this.#mustChoose = nowMs - this.#replacedMs < REPLACE_EVERY_MS
@@ -361,19 +362,19 @@ export class RoomReplicator {
       this.#replacedMs = nowMs
       missing = 1
     }
-    for (const shardId of others.slice(0, Math.max(0, missing))) this.#makeCore(shardId, nowMs)
+    for (const shardId of others.slice(0, Math.max(0, missing))) this.#makeRegular(shardId, nowMs)
   }
 
-  #makeCore(shardId: ShardId, nowMs: number): void {
+  #makeRegular(shardId: ShardId, nowMs: number): void {
     const known = this.standbys.get(shardId)
     if (known === undefined) this.#add(shardId, true, nowMs)
-    else known.role.isCore = true
+    else known.role.isRegular = true
   }
 
   /** Returns the shard in another zone that should now replace a standby in this shard's zone, if there is one. */
-  #inOtherZone(core: readonly StandbyShard[], others: readonly ShardId[], nowMs: number): ShardId | undefined {
+  #inOtherZone(regular: readonly StandbySender[], others: readonly ShardId[], nowMs: number): ShardId | undefined {
     const { zoneOf, slackMs } = this.#context
-    const sharesZone = core.some(({ shardId, role }) => !role.isPinned && zoneOf(shardId) === 'same')
+    const sharesZone = regular.some(({ shardId, role }) => !role.isPinned && zoneOf(shardId) === 'same')
     const elsewhere = sharesZone ? others.filter((shardId) => zoneOf(shardId) === 'other') : []
     if (elsewhere.length === 0) this.#leaveZoneMs = undefined
     else this.#leaveZoneMs ??= nowMs + LEAVE_ZONE_MS
@@ -386,9 +387,9 @@ export class RoomReplicator {
    * Whether a standby is slow, or its shard should not be a standby any more. False while another standby is still
    * getting its copy.
    */
-  #shouldReplace(core: readonly StandbyShard[], eligible: readonly ShardId[], nowMs: number): boolean {
-    if (core.some(({ state }) => state === 'joining')) return false
-    return core.some(
+  #shouldReplace(regular: readonly StandbySender[], eligible: readonly ShardId[], nowMs: number): boolean {
+    if (regular.some(({ state }) => state === 'joining')) return false
+    return regular.some(
       (standby) => this.#isSlow(standby, nowMs) || (!standby.role.isPinned && !eligible.includes(standby.shardId)),
     )
   }
@@ -399,19 +400,19 @@ export class RoomReplicator {
    */
   #releaseUnpinned(nowMs: number): void {
     for (const standby of this.standbys.values()) {
-      if (standby.role.isCore || standby.role.isPinned || standby.state === 'leaving') continue
-      if (this.#core().length < this.#wanted()) standby.role.isCore = true
-      else this.#leave(standby, nowMs)
+      if (standby.role.isRegular || standby.role.isPinned || standby.state === 'leaving') continue
+      if (this.#regularStandbys().length < this.#wantedCount()) standby.role.isRegular = true
+      else this.#removeStandby(standby, nowMs)
     }
   }
 
-  #avoid(standby: StandbyShard, nowMs: number, unfit = false): void {
+  #avoid(standby: StandbySender, nowMs: number, unfit = false): void {
     this.#avoided.set(standby.shardId, nowMs + AVOID_MS)
-    this.#leave(standby, nowMs, unfit)
+    this.#removeStandby(standby, nowMs, unfit)
   }
 
-  #core(): StandbyShard[] {
-    return [...this.standbys.values()].filter(({ role, state }) => role.isCore && state !== 'leaving')
+  #regularStandbys(): StandbySender[] {
+    return [...this.standbys.values()].filter(({ role, state }) => role.isRegular && state !== 'leaving')
   }
 
   *#eligible(): Iterable<ShardId> {
@@ -427,7 +428,7 @@ export class RoomReplicator {
   }
 
   /** How many standbys the room should have: as many as configured, or fewer if there are not enough other shards. */
-  #wanted(): number {
+  #wantedCount(): number {
     const { holders } = this.#context.options
     const shardIds = new Set<ShardId>()
     for (const { shardId, state } of this.standbys.values()) if (state !== 'leaving') shardIds.add(shardId)
@@ -436,20 +437,20 @@ export class RoomReplicator {
     return shardIds.size
   }
 
-  #add(shardId: ShardId, isCore: boolean, nowMs: number): void {
+  #add(shardId: ShardId, isRegular: boolean, nowMs: number): void {
     const { members, options } = this.#context
     if (!members.has(shardId) || shardId === options.life) return
     const room = { room: this.id, epoch: this.epoch }
-    this.standbys.set(shardId, new StandbyShard(this.#context, room, this.#log, shardId, isCore, nowMs))
+    this.standbys.set(shardId, new StandbySender(this.#context, room, this.#log, shardId, isRegular, nowMs))
   }
 
-  #sendKeyframe(standby: StandbyShard, nowMs: number): void {
+  #sendKeyframe(standby: StandbySender, nowMs: number): void {
     const keyframe = this.#source.keyframe()
     if (keyframe.tick !== this.#log.newest) {
       this.#log.clear(keyframe.tick)
       for (const other of this.standbys.values()) if (other.isOpen) other.restart(nowMs)
     }
-    if (!standby.begin(keyframe, nowMs)) this.#avoid(standby, nowMs, true)
+    if (!standby.sendKeyframe(keyframe, nowMs)) this.#avoid(standby, nowMs, true)
   }
 
   /**
@@ -462,18 +463,18 @@ export class RoomReplicator {
     let needed = log.newest
     let isSendingKeyframe = false
     for (const standby of this.standbys.values()) {
-      needed = Math.min(needed, standby.behindFrom ?? needed)
-      if (!standby.isOpen && standby.behindFrom !== undefined) isSendingKeyframe = true
+      needed = Math.min(needed, standby.needsTicksAfter ?? needed)
+      if (!standby.isOpen && standby.needsTicksAfter !== undefined) isSendingKeyframe = true
     }
     log.deleteUpTo(needed)
     const oldestMs = log.timeOf(log.first) ?? nowMs
     if (log.bytes <= MAX_LOG_BYTES && (isSendingKeyframe || nowMs - oldestMs <= MAX_LOG_MS)) return
     log.clear(log.newest)
     for (const standby of this.standbys.values())
-      if ((standby.behindFrom ?? log.newest) < log.newest) standby.restart(nowMs)
+      if ((standby.needsTicksAfter ?? log.newest) < log.newest) standby.restart(nowMs)
   }
 
-  #onDivergence({ shardId, line }: StandbyShard, tick: number, nowMs: number): void {
+  #onDivergence({ shardId, line }: StandbySender, tick: number, nowMs: number): void {
     const bytes = this.#source.stateAt(tick)
     const isKept = bytes !== undefined && bytes.length <= MAX_STATE_BYTES
     const { id: room, epoch } = this
@@ -495,7 +496,7 @@ export class RoomReplicator {
 
   #modeNow(): StandbyMode {
     const { options } = this.#context
-    const isOther = ({ said: { build } }: StandbyShard) => build !== undefined && build !== options.build
+    const isOther = ({ capabilities: { build } }: StandbySender) => build !== undefined && build !== options.build
     return this.#diverged !== undefined || [...this.standbys.values()].some(isOther) ? 'states' : this.#preferredMode
   }
 

@@ -27,7 +27,7 @@ export interface StandbyContext {
   /** How much longer than usual a shard's answers may take, because that shard or this shard is slow. */
   slackMs(shardId: ShardId): number
   /** Returns the sequence number for the next keyframe that this shard sends. The numbers start at 1. */
-  nextLine(): number
+  nextKeyframeSeq(): number
 }
 
 /** Delay before an unanswered message is repeated for the first time, in ms. */

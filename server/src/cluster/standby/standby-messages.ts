@@ -15,7 +15,7 @@ import {
   where,
 } from '@tickmesh/shared/internal'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
-import { bytes, EPOCH, ROOM_ID, text, whole } from '../core/message-fields.ts'
+import { bytes, EPOCH, ROOM_ID, text, whole } from '../core/message-field-validators.ts'
 
 export type StandbyMessage = Validated<typeof MESSAGE>
 export type ReplicateMessage = Extract<StandbyMessage, { readonly t: 'hold' }>
@@ -26,12 +26,12 @@ type Sizes = readonly [about: number, journal: number, session: number, level?: 
 export const CHUNK_BYTES = 256 * 1024
 export const MAX_KEYFRAME_BYTES = 64 * 1024 * 1024
 /** The most bytes of a message with several ticks. A message with one tick can have up to `MAX_RECORD_BYTES`. */
-export const RUN_BYTES = 256 * 1024
-export const RUN_RECORDS = 1_024
+export const BATCH_BYTES = 256 * 1024
+export const BATCH_RECORDS = 1_024
 /** If a tick takes more bytes than this, it is not sent: standbys get a new keyframe instead. */
 export const MAX_RECORD_BYTES = 2 * 1024 * 1024
 export const MAX_STATE_BYTES = 2 * 1024 * 1024
-export const MAX_WHAT = 2_000
+export const MAX_DIFF_LENGTH = 2_000
 
 /** The greatest safe integer is refused, because the receiver may add 1 to the value. */
 const isCount = (value: unknown): value is number => isWhole(value, 0, Number.MAX_SAFE_INTEGER - 1)
@@ -43,7 +43,7 @@ const MARK: Validator<boolean> = (value) => value === true
 const SIZES = is(
   (value): value is Sizes => Array.isArray(value) && (value.length === 3 || value.length === 4) && value.every(isCount),
 )
-const RECORDS = where(listOf(bytes(MAX_RECORD_BYTES), 2 * RUN_RECORDS), ({ length }) => length % 2 === 0)
+const RECORDS = where(listOf(bytes(MAX_RECORD_BYTES), 2 * BATCH_RECORDS), ({ length }) => length % 2 === 0)
 const OF_ROOM = { room: ROOM_ID, epoch: EPOCH }
 /** `line`: the sequence number of the keyframe that the message is about. */
 const OF_STREAM = { ...OF_ROOM, line: COUNT }
@@ -91,7 +91,7 @@ const MESSAGE = kindsOf('t', {
   /** Owner to standby: the owner's result for a tick that the standby has computed differently. */
   state: { ...OF_STREAM, tick: COUNT, bytes: bytes(MAX_STATE_BYTES) },
   /** Standby to owner: what differed, as text for people. */
-  explained: { ...OF_STREAM, tick: COUNT, what: text(MAX_WHAT) },
+  explained: { ...OF_STREAM, tick: COUNT, what: text(MAX_DIFF_LENGTH) },
   /**
    * New owner to all other shards: accept nothing from earlier owners of this room. If `drops` is true, also delete the
    * copies from earlier owners, because the new owner has a standby now.

@@ -5,7 +5,7 @@
  */
 import type { StandbyReplica, TickRecord } from '../../room/match/standby-stream.ts'
 import { setBounded } from '../core/bounded-map.ts'
-import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareMemberships, isSameEpoch, type Membership, type RoomEpoch } from '../membership/membership.ts'
 import { ReliableMessages } from './reliable-messages.ts'
@@ -30,11 +30,11 @@ export class Standby implements Protocol<StandbyMessage> {
   /** The rooms that run here, with their standbys. */
   readonly #rooms = new Map<string, RoomReplicator>()
   /** The rooms whose timeouts must be checked. A room is left out while its standbys have all ticks. */
-  readonly #watched = new Set<RoomReplicator>()
+  readonly #polled = new Set<RoomReplicator>()
   readonly #copies: RoomCopies
   readonly #reliableMessages: ReliableMessages
   /** Rooms that this shard has just taken over, and does not copy to standbys yet. */
-  readonly #taken = new Set<string>()
+  readonly #takenOver = new Set<string>()
   #membership: Membership | undefined
   #members: ReadonlySet<ShardId> = new Set()
   #zones: ReadonlyMap<ShardId, string> = new Map()
@@ -43,7 +43,7 @@ export class Standby implements Protocol<StandbyMessage> {
    * owner may not have contacted them yet.
    */
   readonly #moved = new Map<string, { readonly epoch: RoomEpoch; readonly untilMs: number }>()
-  #line = 0
+  #keyframeSeq = 0
   #openedRooms = 0
   #hasLeft = false
   #nowMs = 0
@@ -74,7 +74,7 @@ export class Standby implements Protocol<StandbyMessage> {
         if (!this.#hasLeft) host.send(to, message, 'stream')
       },
       slackMs: options.slackMs ?? (() => 0),
-      nextLine: () => ++this.#line,
+      nextKeyframeSeq: () => ++this.#keyframeSeq,
     }
     this.#copies = new RoomCopies(this.#context)
     this.#reliableMessages = new ReliableMessages(this.#context)
@@ -82,7 +82,7 @@ export class Standby implements Protocol<StandbyMessage> {
 
   /** The rooms of which this shard has copies, by id. */
   get held(): ReadonlyMap<string, CopiedRoom> {
-    return this.#copies.held
+    return this.#copies.byRoom
   }
 
   get nextMs(): number {
@@ -97,9 +97,9 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#membership = membership
     this.#members = new Set(membership.members.map((member) => member.life))
     this.#zones = new Map(membership.members.map(({ life, zone }) => [life, zone]))
-    this.#reliableMessages.viewInstalled()
-    for (const id of this.#rooms.keys()) this.#monitor(id, nowMs)?.viewInstalled(nowMs)
-    this.#arm(nowMs)
+    this.#reliableMessages.onMembershipChange()
+    for (const id of this.#rooms.keys()) this.#monitor(id, nowMs)?.onMembershipChange(nowMs)
+    this.#schedulePolls(nowMs)
   }
 
   /**
@@ -115,12 +115,17 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#end(room)
     this.#copies.forget(room)
     this.#copies.fence(room, epoch, nowMs)
-    const isContinued = this.#taken.delete(room) || this.#moved.has(room)
+    const hadEarlierOwner = this.#takenOver.delete(room) || this.#moved.has(room)
     const { auditsDeterminism = false, holders } = this.#context.options
     const isAudited = auditsDeterminism && holders > 0 && ++this.#openedRooms % AUDIT_EVERY_ROOMS === 0
     this.#rooms.set(
       room,
-      new RoomReplicator(this.#context, this.#reliableMessages, { id: room, epoch, isContinued, isAudited }, source),
+      new RoomReplicator(
+        this.#context,
+        this.#reliableMessages,
+        { id: room, epoch, hadEarlierOwner, isAudited },
+        source,
+      ),
     )
     this.#monitor(room, nowMs)
     this.#pollMs = nowMs
@@ -134,7 +139,7 @@ export class Standby implements Protocol<StandbyMessage> {
     const stream = this.#rooms.get(room)
     stream?.append(record, nowMs)
     if (stream === undefined || stream.isQuiet) return false
-    const wasIdle = this.#watched.size === 0
+    const wasIdle = this.#polled.size === 0
     this.#monitor(room, nowMs)
     return wasIdle
   }
@@ -157,8 +162,8 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#end(room)
     const { epoch } = ending
     if (why === 'moved') setBounded(this.#moved, room, { epoch, untilMs: nowMs + MOVED_MS }, MAX_MOVED)
-    else this.#reliableMessages.send({ t: 'drop', room, epoch, line: this.#context.nextLine() }, standbys, nowMs)
-    this.#arm(nowMs)
+    else this.#reliableMessages.send({ t: 'drop', room, epoch, line: this.#context.nextKeyframeSeq() }, standbys, nowMs)
+    this.#schedulePolls(nowMs)
   }
 
   /** Makes another shard an additional standby of a room, because the room will move to that shard. */
@@ -200,10 +205,10 @@ export class Standby implements Protocol<StandbyMessage> {
   /** Like `takeOver`, for a room whose state this shard has got from the earlier owner, and not from a copy. */
   succeed(room: string, epoch: RoomEpoch, nowMs: number): void {
     if (this.#hasLeft) return
-    this.#taken.add(room)
+    this.#takenOver.add(room)
     const others = [...this.#members].filter((shardId) => shardId !== this.#context.options.life)
     this.#reliableMessages.send({ t: 'fence', room, epoch, drops: false }, others, nowMs)
-    this.#arm(nowMs)
+    this.#schedulePolls(nowMs)
   }
 
   /**
@@ -216,7 +221,7 @@ export class Standby implements Protocol<StandbyMessage> {
 
   /** Call this when the room has ended. Deletes the copy, unless it comes from an owner with a greater epoch. */
   over(room: string, epoch: RoomEpoch): void {
-    if (!this.#hasLeft) this.#copies.over(room, epoch)
+    if (!this.#hasLeft) this.#copies.onRoomEnded(room, epoch)
   }
 
   status(nowMs: number): StandbyStatus {
@@ -232,7 +237,7 @@ export class Standby implements Protocol<StandbyMessage> {
     if (this.#hasLeft) return
     this.#hasLeft = true
     this.#rooms.clear()
-    this.#watched.clear()
+    this.#polled.clear()
     this.#copies.stop()
   }
 
@@ -240,7 +245,7 @@ export class Standby implements Protocol<StandbyMessage> {
     if (this.#hasLeft || !this.#members.has(from)) return
     this.#nowMs = nowMs
     this.#receive(from, message, nowMs)
-    this.#arm(nowMs)
+    this.#schedulePolls(nowMs)
   }
 
   tick(nowMs: number): void {
@@ -254,27 +259,27 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#copies.replay(nowMs)
     if (nowMs >= this.#pollMs) {
       this.#pollMs = Number.POSITIVE_INFINITY
-      for (const room of this.#watched) {
+      for (const room of this.#polled) {
         room.poll(nowMs)
-        if (room.isQuiet) this.#watched.delete(room)
+        if (room.isQuiet) this.#polled.delete(room)
       }
     }
-    this.#arm(nowMs)
+    this.#schedulePolls(nowMs)
   }
 
   #receive(from: ShardId, message: StandbyMessage, nowMs: number): void {
     const { room, epoch } = message
     switch (message.t) {
       case 'hold':
-        return this.#copies.hold(from, message, nowMs)
+        return this.#copies.onKeyframeChunk(from, message, nowMs)
       case 'records':
-        return this.#copies.records(from, message, nowMs)
+        return this.#copies.onRecords(from, message, nowMs)
       case 'drop':
         return this.#copies.drop(from, message)
       case 'state':
         return this.#copies.reportDivergence(from, message)
       case 'fence':
-        if (message.drops) this.#copies.outdated(room, epoch, nowMs)
+        if (message.drops) this.#copies.dropOutdated(room, epoch, nowMs)
         else this.#copies.fence(room, epoch, nowMs)
         return this.#context.send(from, { ...message, t: 'fenced' })
       case 'fenced':
@@ -292,7 +297,7 @@ export class Standby implements Protocol<StandbyMessage> {
     if (message.t === 'dropped') this.#reliableMessages.answered(from, message)
     if (ours !== undefined && standby !== undefined && isSameEpoch(ours.epoch, epoch)) {
       this.#monitor(room, nowMs)?.receive(standby, message, nowMs)
-      if (ours.isQuiet) this.#watched.delete(ours)
+      if (ours.isQuiet) this.#polled.delete(ours)
       return
     }
     // The room was moved a short time ago, and its new owner may still need the sender's copy. So do not tell the
@@ -306,9 +311,9 @@ export class Standby implements Protocol<StandbyMessage> {
   /** Returns the room, whose timeouts are checked from now on. */
   #monitor(id: string, nowMs: number): RoomReplicator | undefined {
     const room = this.#rooms.get(id)
-    if (room === undefined || this.#watched.has(room)) return room
-    this.#watched.add(room)
-    this.#arm(nowMs)
+    if (room === undefined || this.#polled.has(room)) return room
+    this.#polled.add(room)
+    this.#schedulePolls(nowMs)
     return room
   }
 
@@ -316,12 +321,12 @@ export class Standby implements Protocol<StandbyMessage> {
     const room = this.#rooms.get(id)
     if (room === undefined) return
     this.#rooms.delete(id)
-    this.#watched.delete(room)
+    this.#polled.delete(room)
     room.end()
   }
 
-  #arm(nowMs: number): void {
-    this.#pollMs = this.#watched.size > 0 ? Math.min(this.#pollMs, nowMs + POLL_MS) : Number.POSITIVE_INFINITY
+  #schedulePolls(nowMs: number): void {
+    this.#pollMs = this.#polled.size > 0 ? Math.min(this.#pollMs, nowMs + POLL_MS) : Number.POSITIVE_INFINITY
     if (!this.#copies.isEmpty) this.#copiesPollMs = Math.min(this.#copiesPollMs, nowMs + COPIES_POLL_MS)
   }
 }

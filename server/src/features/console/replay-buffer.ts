@@ -3,9 +3,9 @@
  * none of the game's steps, which could change a variable that they share with the running match.
  */
 import { JournalStream, type KeyframeEncoder } from '@tickmesh/shared/internal'
-import { ChangeTracker } from '../../room/backup/change-tracker.ts'
+import { MetadataChangeTracker } from '../../room/backup/metadata-change-tracker.ts'
 import type { CopiedParts } from '../../room/backup/standby-recorder.ts'
-import type { Job, TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
+import type { TimeSlicedJob, TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
 
 export const REPLAY_SECONDS = 30
 const KEYFRAME_SECONDS = 10
@@ -30,11 +30,11 @@ export class ReplayBuffer {
   /** True if a keyframe does not fit into the memory. */
   isTooLarge = false
   /** The stretch whose keyframe is still being packed. Until then, the stretch before it gets its records, too. */
-  private next: (Omit<ReplaySegment, 'keyframe'> & { readonly job: Job<Uint8Array> }) | undefined
+  private next: (Omit<ReplaySegment, 'keyframe'> & { readonly job: TimeSlicedJob<Uint8Array> }) | undefined
   private readonly packer: KeyframeEncoder
   private readonly timeSlicedJobs: TimeSlicedJobs
   private readonly stream: JournalStream
-  private readonly taker: ChangeTracker
+  private readonly taker: MetadataChangeTracker
   private readonly tickRate: number
   private readonly maxBytes: number
 
@@ -44,7 +44,7 @@ export class ReplayBuffer {
     this.packer = packer
     this.timeSlicedJobs = parts.options.longWork
     this.stream = new JournalStream(sim, history)
-    this.taker = new ChangeTracker(parts)
+    this.taker = new MetadataChangeTracker(parts)
     this.tickRate = game.tickRate
     this.maxBytes = maxBytes
     this.lastTick = tick

@@ -15,7 +15,7 @@ import {
   Replica,
 } from '@tickmesh/shared/internal'
 import type { CopiedParts } from '../../room/backup/standby-recorder.ts'
-import type { Job } from '../../tick/time-sliced-jobs.ts'
+import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
 import type { ReplayBuffer, ReplaySegment } from './replay-buffer.ts'
 import type { Shot } from './shot-record.ts'
 
@@ -91,7 +91,7 @@ export class ReplayClip {
   }
 
   private async inSlices<Result>(work: IncrementalWork<Result>): Promise<Result> {
-    const job = await new Promise<Job<Result>>((done) => this.parts.options.longWork.start(work, done))
+    const job = await new Promise<TimeSlicedJob<Result>>((done) => this.parts.options.longWork.start(work, done))
     return job.result()
   }
 }

@@ -19,7 +19,7 @@ import {
   readRaw,
   type World,
 } from '@tickmesh/shared/internal'
-import { type Ground, type Outline, outlinesOf, rounded, standsOnXZ } from './entity-outlines.ts'
+import { type Ground, type Outline, outlinesOf, rounded, standsOnXZ } from './minimap-entity-outlines.ts'
 
 type Source = Pick<World, 'game' | 'ints' | 'blocks'>
 

@@ -1,15 +1,15 @@
 /** A room's ranked match: lets in only its roster, begins when all are there, and has at most one result. */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { RATE_EFFECT } from '../../room/api/reserved-names.ts'
+import { packedBytes } from '../../room/api/check-timer-and-effect-data.ts'
+import { RATE_EFFECT } from '../../room/api/ranked-reserved-names.ts'
 import { rankedListing } from '../../room/api/room-listing.ts'
 import type { Ranked } from '../../room/api/rules-api.ts'
-import { packedBytes } from '../../room/api/timer-and-effect-data.ts'
 import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { Hooks } from '../../room/rules/hooks.ts'
+import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { TickTimers } from '../../room/rules/tick-timers.ts'
 import { accountOf } from '../../store/account.ts'
 import { ForfeitTracker } from './forfeit-tracker.ts'
@@ -18,7 +18,7 @@ import { ARRIVAL_MS, type Member, type Roster } from './roster.ts'
 export interface RankedParts {
   readonly match: Match
   readonly players: readonly ServerPlayer[]
-  readonly hooks: Hooks
+  readonly hooks: HookRunner
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
   readonly end: { reason: CloseReason | undefined }

@@ -1,8 +1,8 @@
 /** `@tickmesh/server/ranking`: the ratings of a server. Only servers with a ranked queue load this file, and `openskill`. */
 
 import { rate, rating } from 'openskill'
-import type { EffectRules } from '../../room/api/effect-api.ts'
-import { MATCH_ID, RATE_EFFECT } from '../../room/api/reserved-names.ts'
+import { MATCH_ID, RATE_EFFECT } from '../../room/api/ranked-reserved-names.ts'
+import type { EffectRules } from '../../room/api/side-effect-api.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Database } from '../../store/database.ts'
 import type { LeaderboardCache } from '../../store/leaderboard-cache.ts'

@@ -4,7 +4,7 @@
  * roster, which is an object, and `creationOptions` sends it to none.
  */
 import { isRecord } from '@tickmesh/shared/internal'
-import { ROSTER } from '../../room/api/reserved-names.ts'
+import { ROSTER } from '../../room/api/ranked-reserved-names.ts'
 
 type Created = Readonly<Record<string, unknown>>
 

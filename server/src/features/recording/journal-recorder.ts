@@ -2,8 +2,8 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import { type JournalSink, JournalWriter } from '@tickmesh/shared/internal'
-import { failureLine } from '../../log/failure-line.ts'
-import { ChangeTracker } from '../../room/backup/change-tracker.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
+import { MetadataChangeTracker } from '../../room/backup/metadata-change-tracker.ts'
 import type { CopiedParts } from '../../room/backup/standby-recorder.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Stepper } from '../../room/match/match.ts'
@@ -21,7 +21,7 @@ export class JournalRecorder implements RoomFeature, Stepper {
   /** Runs the steps that this records. Undefined while a persistent room waits for its world. */
   private inner: Stepper | undefined
   /** Undefined before the recording begins, and after its end. */
-  private open: { readonly writer: JournalWriter; readonly taker: ChangeTracker } | undefined
+  private open: { readonly writer: JournalWriter; readonly taker: MetadataChangeTracker } | undefined
 
   constructor(parts: CopiedParts, recording: Recording) {
     this.parts = parts
@@ -39,7 +39,7 @@ export class JournalRecorder implements RoomFeature, Stepper {
     const { sink, startedAt } = this.recording
     const { secretSeed, id: room } = options
     const { sim, history } = match
-    const taker = new ChangeTracker(this.parts)
+    const taker = new MetadataChangeTracker(this.parts)
     const state = () => taker.state()
     this.open = { taker, writer: new JournalWriter({ sink, sim, history, secretSeed, room, startedAt, state }) }
     // Other features change the world in `beforeSteps` and `afterSteps`, and that must not count as the steps' work.

@@ -10,10 +10,10 @@ import {
   type SchemaConversion,
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
-import type { ReplicaStates } from '../../room/backup/replica-states.ts'
+import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
+import type { Rows } from '../../room/state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
-import type { Rows } from '../../room/state/state-owner.ts'
 import { splitKey } from '../../store/row-key.ts'
 import {
   type CharacterData,
@@ -24,10 +24,10 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
-import { heldBy, misfitOf } from './field-values.ts'
+import { heldBy, misfitOf } from './check-field-value.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored, storedText } from './stored-character.ts'
-import { partsOf, valueAt } from './walk-character-data.ts'
+import { partsOf, valueAt } from './traverse-character-data.ts'
 
 type CopiedMatch = Pick<Replica, 'sim' | 'book'>
 
@@ -161,13 +161,13 @@ export class ArrivingCharacters {
   }
 
   /** Puts the converted characters into the copy, whose fields are converted, too. */
-  keep(replicaStates: ReplicaStates): void {
-    for (const row of replicaStates.rowsOf(SAVED_ROWS)) {
+  keep(replicaStateTables: ReplicaStateTables): void {
+    for (const row of replicaStateTables.rowsOf(SAVED_ROWS)) {
       const next = { ...row, ...this.characters.get(row.key)?.content }
-      replicaStates.apply([SAVED_ROWS.noteOf(next.data === row.data ? next : { ...next, firstSave: undefined })])
+      replicaStateTables.apply([SAVED_ROWS.noteOf(next.data === row.data ? next : { ...next, firstSave: undefined })])
     }
-    for (const run of replicaStates.rowsOf(RUN))
-      replicaStates.apply([RUN.noteOf({ ...run, savedFields: this.#next.rules.savedFields })])
+    for (const run of replicaStateTables.rowsOf(RUN))
+      replicaStateTables.apply([RUN.noteOf({ ...run, savedFields: this.#next.rules.savedFields })])
   }
 }
 

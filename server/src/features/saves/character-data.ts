@@ -5,7 +5,7 @@ import { LimitError } from '../../room/api/limit-error.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import { playerKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
-import { heldBy, misfitOf } from './field-values.ts'
+import { heldBy, misfitOf } from './check-field-value.ts'
 import { MAX_BYTES, type SavedField } from './saved-fields.ts'
 import { REMOVED, readStored, storedText } from './stored-character.ts'
 

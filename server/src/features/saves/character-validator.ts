@@ -1,7 +1,7 @@
 /** Loads a stored character for an operator, and checks what the operator makes of it, with the code of joins and of `change`. */
 import { NetError } from '@tickmesh/shared'
 import type { Content } from '../../store/store-api.ts'
-import { type CharacterChange, differences, typosOf, withChanges } from './character-changes.ts'
+import { type CharacterChange, differences, typosOf, withChanges } from './admin-character-edits.ts'
 import {
   type CharacterData,
   CharacterRefusal,
@@ -11,7 +11,7 @@ import {
   packChange,
   unpackCharacter,
 } from './character-data.ts'
-import { dryRunCharacter } from './character-dry-run.ts'
+import { dryRunCharacter } from './character-load-dry-run.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored } from './stored-character.ts'
 

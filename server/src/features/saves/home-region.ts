@@ -1,7 +1,7 @@
 /** A persistent room runs in one region, its home: the one that the rules name, or else the first one that woke it. */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { REGION_NAME, REGION_NAMES } from '@tickmesh/shared/internal'
-import type { UntypedRules } from '../../room/api/rules.ts'
+import type { UntypedRules } from '../../room/api/check-rules.ts'
 
 /** Throws BAD_ARGUMENT. */
 export function namedHome({ homeRegion }: Pick<UntypedRules, 'homeRegion'>, room: string): string | undefined {

@@ -9,29 +9,29 @@ import {
   messageOf,
   packedLevelOf,
 } from '@tickmesh/shared/internal'
-import type { UntypedRules } from '../../room/api/rules.ts'
+import type { UntypedRules } from '../../room/api/check-rules.ts'
 import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
-import { packNotes } from '../../room/backup/state-note-codec.ts'
-import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-states.ts'
+import { packNotes } from '../../room/backup/state-change-codec.ts'
+import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-timers-and-effects.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
+import { ASIDE } from '../../room/state/orphaned-data-state.ts'
+import type { ConversionReport } from '../../room/state/replicated-state-api.ts'
+import type { ReplicatedStateRegistry } from '../../room/state/replicated-state-registry.ts'
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
-import { ASIDE } from '../../room/state/set-aside-state.ts'
-import type { ConversionReport } from '../../room/state/state-owner.ts'
-import type { StateRegistry } from '../../room/state/state-registry.ts'
 import type { Content } from '../../store/store-api.ts'
-import type { Job } from '../../tick/time-sliced-jobs.ts'
-import { removeInventory } from './inventory.ts'
+import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
 import { type SaveSessionWorld, WORLD_ROW, WORLD_SAVE_AFTER_MS } from './save-session.ts'
+import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
 import { bytesOfWorld, packWorld, withWayBack } from './stored-world.ts'
 
 export interface WorldParts {
   readonly match: Match
   readonly rules: UntypedRules
-  readonly kept: StateRegistry
+  readonly kept: ReplicatedStateRegistry
   readonly effects: SideEffectQueue
   readonly players: readonly unknown[]
   readonly end: RoomClosePolicy
@@ -75,7 +75,7 @@ export class PersistentWorld implements SaveSessionWorld {
   #hasWarned = false
   #last: IncrementalWork<Content> | 'unfit' | undefined
   #packer: KeyframeEncoder | undefined
-  #packing: Job<Content> | undefined
+  #packing: TimeSlicedJob<Content> | undefined
 
   constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[]) {
     this.key = key

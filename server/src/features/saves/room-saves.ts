@@ -4,15 +4,15 @@ import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS, type SavedRow, type SavesHead } from '../../room/state/save-session-state.ts'
-import type { ResumeContext, StateNote, StateOwner } from '../../room/state/state-owner.ts'
 import { worldKey } from '../../store/row-key.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { nameOf } from './character-data.ts'
-import { Characters } from './characters.ts'
 import { PersistentWorld, type WorldParts } from './persistent-world.ts'
-import type { RowLoader } from './row-loader.ts'
+import { RoomCharacters } from './room-characters.ts'
+import type { SaveRowLoader } from './save-row-loader.ts'
 import { NO_ROOM, type SaveSession } from './save-session.ts'
 import { savedFieldsOf } from './saved-fields.ts'
 import { type LoadingRoom, WorldLoader } from './world-loader.ts'
@@ -42,9 +42,9 @@ const PASSED_ON: CloseReason = { code: 'SERVER_STOPPING', message: 'This world m
 export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
-  readonly characters: Characters | undefined
+  readonly characters: RoomCharacters | undefined
   keepsOpen = false
-  readonly #loads: RowLoader
+  readonly #loads: SaveRowLoader
   readonly #parts: SavesParts
   readonly #region: string | undefined
   #world: PersistentWorld | undefined
@@ -55,7 +55,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
   constructor(
     run: SaveSession,
-    loads: RowLoader,
+    loads: SaveRowLoader,
     parts: SavesParts,
     claims: WorldTakeoverRequests | undefined,
     home?: string,
@@ -69,7 +69,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     const fields = savedFieldsOf({ game: match.game, rules })
     this.characters =
       rules.character &&
-      new Characters(rules.character.definition, { room: options.id, match, fields, run, loads, log, dismiss })
+      new RoomCharacters(rules.character.definition, { room: options.id, match, fields, run, loads, log, dismiss })
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),

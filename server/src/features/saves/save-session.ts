@@ -31,8 +31,8 @@
  * their effects must not.
  */
 import { NetError } from '@tickmesh/shared'
+import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
-import type { Rows, StateNote } from '../../room/state/state-owner.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
 
 export interface SaveSessionHost {

@@ -1,8 +1,8 @@
 /** Reads and checks `rules.savedFields`. */
 import { NetError } from '@tickmesh/shared'
 import type { CompiledEntity, CompiledField, CompiledGame } from '@tickmesh/shared/internal'
-import { functionsOf, type UntypedRules } from '../../room/api/rules.ts'
-import { listTypeOf, maxBytesOf } from './field-values.ts'
+import { functionsOf, type UntypedRules } from '../../room/api/check-rules.ts'
+import { listTypeOf, maxBytesOf } from './check-field-value.ts'
 
 export interface SavedField extends CompiledField {
   readonly type: CompiledEntity

@@ -6,9 +6,9 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
-import { isPersistent } from '../../room/api/rules.ts'
+import { isPersistent } from '../../room/api/check-rules.ts'
+import { AccountResolver, type IdentityParts } from '../../store/account-resolver.ts'
 import { Database } from '../../store/database.ts'
-import { Identities, type IdentityParts } from '../../store/identities.ts'
 import { LeaderboardCache } from '../../store/leaderboard-cache.ts'
 import type { Renewed, Silence, Store } from '../../store/store-api.ts'
 import { StoredBans } from '../../store/stored-bans.ts'
@@ -16,13 +16,13 @@ import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { Ranking } from '../ranked/ranking.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
-import { DatabaseClock, EvictionTimeout, RENEW_MS, SILENT_MS } from './eviction-timeout.ts'
 import { namedHome } from './home-region.ts'
+import { PrewarmedSaveSession } from './prewarmed-save-session.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
-import { type LoadHost, RowLoader } from './row-loader.ts'
+import { DatabaseClock, RENEW_MS, SaveLockTimeout, SILENT_MS } from './save-lock-timeout.ts'
+import { type LoadHost, SaveRowLoader } from './save-row-loader.ts'
 import { SaveSession } from './save-session.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
-import { SpareSaveSession } from './spare-save-session.ts'
 import { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
 export interface SavesOptions {
@@ -59,13 +59,13 @@ export class Saves {
   ranking: Ranking | undefined
   readonly #options: SavesOptions
   readonly #host: LoadHost
-  readonly #runs = new Map<SaveSession, RowLoader>()
+  readonly #runs = new Map<SaveSession, SaveRowLoader>()
   readonly #definitions = new Map<string, Definition>()
   /** The timers that have not run yet. Undefined once the server has stopped. */
   #timers: Set<() => void> | undefined = new Set()
   /** Only a server with a region has one, because its database may be far away. */
-  #spare: SpareSaveSession | undefined
-  readonly #evictionTimeout = new EvictionTimeout()
+  #spare: PrewarmedSaveSession | undefined
+  readonly #saveLockTimeout = new SaveLockTimeout()
   readonly #clock = new DatabaseClock()
   /** Until then, renewals go on without rows. Undefined before the first answer. */
   #watchUntilMs: number | undefined
@@ -76,7 +76,7 @@ export class Saves {
     this.database = new Database(store, timer, log)
     this.boards = new LeaderboardCache(this.database, timer)
     this.worlds = new WorldTakeoverRequests(options.passesWorlds === true, options.region)
-    if (options.region !== undefined) this.#spare = new SpareSaveSession(this.database)
+    if (options.region !== undefined) this.#spare = new PrewarmedSaveSession(this.database)
     this.#host = {
       database: this.database,
       region: options.region,
@@ -93,7 +93,7 @@ export class Saves {
 
   /** For `take`. */
   get silentMs(): number | undefined {
-    return this.#evictionTimeout.silentMs(this.#host.nowMs())
+    return this.#saveLockTimeout.silentMs(this.#host.nowMs())
   }
 
   /** @internal */
@@ -114,8 +114,8 @@ export class Saves {
   }
 
   /** The host gets this and the bans from here, so that servers without a database do not load their code. */
-  identities(parts: IdentityParts): Identities {
-    return new Identities(this.database, parts)
+  identities(parts: IdentityParts): AccountResolver {
+    return new AccountResolver(this.database, parts)
   }
 
   readBans(): StoredBans {
@@ -154,7 +154,7 @@ export class Saves {
     }
     if (parts.rules.character === undefined && !lasts) return undefined
     const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1))
-    const loads = new RowLoader(run, this.#host)
+    const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
     return new RoomSaves(run, loads, parts, lasts ? this.worlds : undefined, home)
   }
@@ -193,7 +193,7 @@ export class Saves {
     this.#after(RENEW_MS, () => this.#keepRenewing())
     for (const run of this.#runs.keys()) if (run.state === 'over' || run.state === 'lost') this.#runs.delete(run)
     const [nowMs, mayAct, isAway] = [this.#host.nowMs(), this.#host.mayAct(), this.database.problem !== undefined]
-    if (isAway || !mayAct) this.#evictionTimeout.cutOff(nowMs)
+    if (isAway || !mayAct) this.#saveLockTimeout.cutOff(nowMs)
     const isIdle = [...this.#runs].every(([run, loads]) => run.isEmpty && loads.isIdle)
     if (isIdle || isAway || !mayAct) this.#spare?.end()
     else this.#spare?.keep()
@@ -219,7 +219,7 @@ export class Saves {
 
   #renewed(byId: ReadonlyMap<string, SaveSession>, { missing, wanted, othersHold, rows = [], clockMs }: Renewed): void {
     const nowMs = this.#host.nowMs()
-    this.#evictionTimeout.renewed(nowMs)
+    this.#saveLockTimeout.renewed(nowMs)
     this.#clock.read(nowMs, clockMs)
     // The previous server may have crashed. So this server checks the silence of its save sessions now, and not at the first join.
     this.#watchUntilMs ??= nowMs + (othersHold === true ? SILENT_MS : 0)

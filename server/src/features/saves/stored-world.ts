@@ -27,10 +27,10 @@ import {
   originOf,
   upgradeReplica,
 } from '../../room/backup/upgrade-room.ts'
-import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-states.ts'
-import { EFFECTS } from '../../room/effects/effects-state.ts'
+import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-timers-and-effects.ts'
+import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
-import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-columns.ts'
+import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
 import type { Content } from '../../store/store-api.ts'
 

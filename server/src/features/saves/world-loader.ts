@@ -10,11 +10,11 @@ import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Seats } from '../../room/seats/seats.ts'
 import type { Taken } from '../../store/store-api.ts'
-import type { Job } from '../../tick/time-sliced-jobs.ts'
+import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
 import type { SpectatorFeed } from '../spectators/spectator-feed.ts'
 import { livesElsewhere } from './home-region.ts'
 import type { PersistentWorld } from './persistent-world.ts'
-import type { RowLoader } from './row-loader.ts'
+import type { SaveRowLoader } from './save-row-loader.ts'
 import { type SaveSession, WORLD_ROW } from './save-session.ts'
 import { readWorldInSteps } from './stored-world.ts'
 
@@ -27,7 +27,7 @@ export interface LoadingRoom extends NewRoom {
 type State =
   | { readonly name: 'new' | 'loading' }
   | { readonly name: 'loaded'; readonly row: Extract<Taken, { kind: 'taken' }> }
-  | { readonly name: 'reading'; readonly job: Job<RoomReplica> }
+  | { readonly name: 'reading'; readonly job: TimeSlicedJob<RoomReplica> }
   | { readonly name: 'refused'; readonly reason: CloseReason; readonly untilMs: number }
 
 /** This server's region, and the home that the rules name for the room. */
@@ -42,11 +42,11 @@ const RESET_IN_DEVELOPMENT =
 export class WorldLoader {
   readonly #world: PersistentWorld
   readonly #run: SaveSession
-  readonly #loads: RowLoader
+  readonly #loads: SaveRowLoader
   readonly #regions: Regions
   #state: State = { name: 'new' }
 
-  constructor(world: PersistentWorld, run: SaveSession, loads: RowLoader, regions: Regions) {
+  constructor(world: PersistentWorld, run: SaveSession, loads: SaveRowLoader, regions: Regions) {
     this.#regions = regions
     this.#world = world
     this.#run = run
@@ -103,7 +103,7 @@ export class WorldLoader {
     this.#run.finish('dropping')
   }
 
-  #wake(parts: LoadingRoom, job: Job<RoomReplica>): boolean {
+  #wake(parts: LoadingRoom, job: TimeSlicedJob<RoomReplica>): boolean {
     const { match, hooks, seats, options } = parts
     const { log, id: room, development, clock } = options
     const remedy = `To begin anew, ${development ? RESET_IN_DEVELOPMENT : RESET}.`

@@ -6,7 +6,7 @@
  * copies take too much memory, the past gets shorter.
  */
 import {
-  type BlockStore,
+  type CollectionBlockStore,
   type CompiledGame,
   EVENT_INDEX,
   EVENT_KEY,
@@ -26,7 +26,7 @@ export class DelayBuffer {
   /** The held buttons and directions of all players in each tick. */
   readonly held: SnapshotRing
   readonly events: EventLog
-  readonly blocks: BlockStore | undefined
+  readonly blocks: CollectionBlockStore | undefined
   /** The snapshots before this tick were dropped early, because their blocks took too much memory. */
   cutTick = 0
   private readonly game: CompiledGame
@@ -104,7 +104,7 @@ export class DelayBuffer {
     }
   }
 
-  private ageBlocks(blocks: BlockStore, world: Int32Array, tick: number): void {
+  private ageBlocks(blocks: CollectionBlockStore, world: Int32Array, tick: number): void {
     const { everyTicks } = this
     let keptTicks = Math.min(this.held.capacity, tick - this.cutTick)
     if (blocks.bytes > MAX_BLOCK_BYTES) {

@@ -16,11 +16,11 @@ import {
   type PlainObject,
   type Simulation,
 } from '@tickmesh/shared/internal'
-import { callGuarded } from '../../log/call-guarded.ts'
-import { failureLine } from '../../log/failure-line.ts'
-import { startFrom } from '../../room/connection/client-snapshots.ts'
+import { callGuarded } from '../../log/catch-game-errors.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
 import { packToClient } from '../../room/connection/player-connection.ts'
+import { startFrom } from '../../room/connection/snapshot-ack-tracker.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { RoomNotifier } from '../../room/output/room-notifier.ts'
 import { welcomeOf } from '../../room/output/welcome.ts'
@@ -31,8 +31,8 @@ import { joinPlayers, knownPlayer, partsOf } from '../../room/players/player-lis
 import type { Newcomer } from '../../room/players/resume-token.ts'
 import { TREND_TICKS } from '../../room/snapshots/baseline-selector.ts'
 import { type MotionMismatchListener, Replication } from '../../room/snapshots/replication.ts'
-import { BroadcastLog } from './broadcast-log.ts'
 import { DelayBuffer } from './delay-buffer.ts'
+import { DelayedBroadcastLog } from './delayed-broadcast-log.ts'
 import { type FeedParts, type SpectatedRoom, Spectator } from './spectator.ts'
 import { checkDelay, type SpectatorLimits } from './spectator-limits.ts'
 
@@ -76,7 +76,7 @@ export class SpectatorFeed {
   private readonly news: RoomNotifier
   private readonly limits: SpectatorLimits
   private readonly past: DelayBuffer
-  private readonly log: BroadcastLog
+  private readonly log: DelayedBroadcastLog
   private readonly audiences: Audience[] = []
   private readonly maxDelayTicks: number
   /** The past begins after this tick. It is above 0 if the room ran elsewhere before. */
@@ -104,7 +104,7 @@ export class SpectatorFeed {
     this.maxDelayTicks = this.ticksOf(limits.maxDelayMs)
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
     this.past = new DelayBuffer(game, sim, ticks)
-    this.log = new BroadcastLog(game.roomAttributes)
+    this.log = new DelayedBroadcastLog(game.roomAttributes)
     const { held, events, blocks } = this.past
     const world = {
       game,

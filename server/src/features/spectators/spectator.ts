@@ -1,12 +1,12 @@
 /** The connection of one spectator, and how far it has come in its room's broadcasts. */
 import type { CloseReason } from '@tickmesh/shared'
 import { readInputHead } from '@tickmesh/shared/internal'
-import { acknowledgeByPing } from '../../room/connection/client-snapshots.ts'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
+import { acknowledgeByPing } from '../../room/connection/snapshot-ack-tracker.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { Participant } from '../../room/seats/participant.ts'
+import type { Participant } from '../../room/seats/connection-handler-api.ts'
 import type { Replication } from '../../room/snapshots/replication.ts'
-import type { BroadcastLog } from './broadcast-log.ts'
+import type { DelayedBroadcastLog } from './delayed-broadcast-log.ts'
 
 /** What a spectator has who comes back over a new connection, perhaps from another shard. */
 export interface SpectatedRoom {
@@ -55,13 +55,13 @@ export class Spectator implements Participant {
   }
 
   /** Call this after the welcome, which shows the room as it was before the entry `next`. `said` is the first message to send. */
-  begin(log: BroadcastLog, next: number, said: number): void {
+  begin(log: DelayedBroadcastLog, next: number, said: number): void {
     for (const bytes of log.messagesBefore(next, said)) this.player.connection.send(bytes)
     this.nextEntry = next
   }
 
   /** Sends what the room has sent up to the tick `seen`. */
-  receive(log: BroadcastLog, seen: number): void {
+  receive(log: DelayedBroadcastLog, seen: number): void {
     const { connection } = this.player
     if (this.nextEntry < log.first) return connection.end(MISSED)
     for (let bytes = log.at(this.nextEntry, seen); bytes !== undefined; bytes = log.at(++this.nextEntry, seen))

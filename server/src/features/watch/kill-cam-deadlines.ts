@@ -6,7 +6,7 @@
  * - or it belongs to no particular watch, runs once, and its code has `.watch(undefined)`.
  */
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { Hooks } from '../../room/rules/hooks.ts'
+import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { Callback, CallbackObserver } from '../../room/rules/tick-timers.ts'
 
 /** Minifiers write `void 0`. */
@@ -15,14 +15,14 @@ const ENDS_A_WATCH = /\.watch\(\s*(undefined|void 0)\s*\)/
 export class KillCamDeadlines implements CallbackObserver {
   /** Set when a deadline may have changed. */
   hasChanged = false
-  readonly #hooks: Pick<Hooks, 'callId'>
+  readonly #hookRunner: Pick<HookRunner, 'callId'>
   /** The waiting callbacks that count, each with its watchers. An empty set stands for all. */
   readonly #watchersOf = new Map<Callback, Set<ServerPlayer>>()
   /** What the latest call of the rules has started. */
   readonly #call = { id: -1, watchers: new Set<ServerPlayer>(), callbacks: new Set<Callback>() }
 
-  constructor(hooks: Pick<Hooks, 'callId'>) {
-    this.#hooks = hooks
+  constructor(hookRunner: Pick<HookRunner, 'callId'>) {
+    this.#hookRunner = hookRunner
   }
 
   /** The tick in which the first callback that may end this player's watch is due. Infinite if there is none. */
@@ -70,8 +70,8 @@ export class KillCamDeadlines implements CallbackObserver {
 
   #currentCall() {
     const call = this.#call
-    if (call.id !== this.#hooks.callId) {
-      call.id = this.#hooks.callId
+    if (call.id !== this.#hookRunner.callId) {
+      call.id = this.#hookRunner.callId
       call.watchers.clear()
       call.callbacks.clear()
     }

@@ -9,11 +9,11 @@ import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { Hooks } from '../../room/rules/hooks.ts'
+import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { TickTimers } from '../../room/rules/tick-timers.ts'
 import { WATCHES } from '../../room/state/kill-cam-state.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
-import type { ResumeContext, StateNote, StateOwner } from '../../room/state/state-owner.ts'
 import { KillCamDeadlines } from './kill-cam-deadlines.ts'
 import { KillCamStream, type Watch } from './kill-cam-stream.ts'
 import { PlayerViewHistory, type Screen } from './player-view-history.ts'
@@ -21,7 +21,7 @@ import { PlayerViewHistory, type Screen } from './player-view-history.ts'
 interface WatchesParts {
   readonly match: Match
   readonly players: readonly ServerPlayer[]
-  readonly hooks: Hooks
+  readonly hooks: HookRunner
   readonly timers: TickTimers
 }
 

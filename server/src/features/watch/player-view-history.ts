@@ -3,7 +3,7 @@
  * predicted where it drew them, and all others as its view stamp says, from the snapshots that it was sent.
  */
 import {
-  type BlockStore,
+  type CollectionBlockStore,
   type CompiledEntity,
   type CompiledGame,
   copyRow,
@@ -76,7 +76,7 @@ export class PlayerViewHistory implements EventSource {
   acts = false
   /** The memory of the events. */
   readonly ints: Int32Array
-  readonly blocks: BlockStore | undefined
+  readonly blocks: CollectionBlockStore | undefined
   readonly #game: CompiledGame
   readonly #layout: SnapshotLayout
   readonly #sim: Simulation

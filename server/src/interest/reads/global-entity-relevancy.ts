@@ -6,7 +6,7 @@
 import { type CompiledEntity, type CompiledGame, copyWorld, HEADER_COUNTS } from '@tickmesh/shared/internal'
 import { addBit } from '../bit-set.ts'
 import type { CompiledInterest, InterestTable } from '../compiled-interest.ts'
-import { firstDifference } from './compare-tick-results.ts'
+import { firstDifference } from './diff-predicted-state.ts'
 import type { DryRunInputs, PredictionDryRun } from './prediction-dry-run.ts'
 import type { WorldReadTracker } from './world-read-tracker.ts'
 

@@ -1,6 +1,6 @@
 /** Computes a tick of the server again, as one player's client would predict it. The room's world does not change. */
 import { type CompiledEntity, SEAT_LEVELS, Simulation, saveWorld } from '@tickmesh/shared/internal'
-import { type Read, tracedSeen, tracedWorld } from './traced-world.ts'
+import { type Read, tracedSeen, tracedWorld } from './read-tracing-world.ts'
 
 export interface StepRead extends Read {
   /** The type of the entity whose step has read. Undefined for the game's own `step`. */

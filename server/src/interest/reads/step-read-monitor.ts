@@ -1,5 +1,5 @@
 /**
- * Watches what the steps of a room read, for `GlobalEntityRelevancy` and, in development, for `HiddenReadDetector`. Both compute a tick
+ * Watches what the steps of a room read, for `GlobalEntityRelevancy` and, in development, for `UnreplicatedReadDetector`. Both compute a tick
  * again for one player, which takes time. So the players take turns.
  */
 import { FULL_TEXTS, type Simulation } from '@tickmesh/shared/internal'
@@ -7,10 +7,10 @@ import type { Log } from '../../log/log-line.ts'
 import { ClientInterest } from '../client-interest.ts'
 import type { Interest } from '../interest.ts'
 import { VisibleSetFinder } from '../visible-set-finder.ts'
-import { farFrom } from './far-entities.ts'
+import { farFrom } from './entities-near-view-edge.ts'
 import type { GlobalEntityRelevancy, Reader } from './global-entity-relevancy.ts'
-import { HiddenReadDetector } from './hidden-read-detector.ts'
 import { PredictionDryRun } from './prediction-dry-run.ts'
+import { UnreplicatedReadDetector } from './unreplicated-read-detector.ts'
 import type { Sight } from './unreplicated-state.ts'
 import { WorldReadTracker } from './world-read-tracker.ts'
 
@@ -38,7 +38,7 @@ export function monitorStepReads(
   { id, log, development }: WatchOptions,
 ): StepReadMonitor | undefined {
   const warn = (event: string, message: string) => log({ level: 'warn', event, message, room: id })
-  const check = FULL_TEXTS && development ? new HiddenReadDetector(sim.game, interest?.setup, warn) : undefined
+  const check = FULL_TEXTS && development ? new UnreplicatedReadDetector(sim.game, interest?.setup, warn) : undefined
   const types = [...(interest?.roomState?.types ?? []), ...(check?.types ?? [])]
   if (types.length === 0 && !check?.guesses.secrets.length) return undefined
   const sightOf = check && sightFinder(sim, interest, room)
@@ -51,7 +51,7 @@ export function monitorStepReads(
 }
 
 interface Development {
-  readonly check: HiddenReadDetector
+  readonly check: UnreplicatedReadDetector
   /** Returns what each of the players sees of the world as it is now. */
   sightOf(players: readonly Reader[]): Sight[]
 }

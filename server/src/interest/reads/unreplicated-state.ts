@@ -9,7 +9,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { hasBit } from '../bit-set.ts'
 import type { CompiledInterest, InterestTable } from '../compiled-interest.ts'
-import type { IsFar } from './far-entities.ts'
+import type { IsFar } from './entities-near-view-edge.ts'
 
 export type HiddenPart =
   | { readonly kind: 'field'; readonly type: CompiledEntity; readonly field: CompiledField }

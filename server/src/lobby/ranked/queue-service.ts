@@ -13,7 +13,7 @@ import { type QueuesHost, RankedQueues } from '../../cluster/matchmaking/ranked-
 import type { MatchmakingService } from '../../cluster/node/matchmaking-service.ts'
 import { drawMatchId } from '../../features/ranked/ranking.ts'
 import { ARRIVAL_MS, type Member } from '../../features/ranked/roster.ts'
-import { ROSTER } from '../../room/api/reserved-names.ts'
+import { ROSTER } from '../../room/api/ranked-reserved-names.ts'
 import type { LobbyBackend } from '../lobby-service.ts'
 
 /** The next report follows soon, and a late report could revive a cancelled search. */

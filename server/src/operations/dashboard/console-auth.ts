@@ -4,8 +4,8 @@
  */
 import type { IncomingMessage } from 'node:http'
 import { NetError } from '@tickmesh/shared'
-import { AddressSet, originalAddress, withTrustedHeader } from '../../connections/address.ts'
-import { requestSourceOf } from '../../connections/request-source.ts'
+import { IpRangeSet, originalAddress, withTrustedHeader } from '../../connections/ip-range-set.ts'
+import { requestSourceOf } from '../../connections/request-ip-and-origin.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { DashboardOptions } from '../../shard/options.ts'
 import { isDirectRequest } from '../detect-proxy.ts'
@@ -31,7 +31,7 @@ export class ConsoleAuth {
   /** Guards the cluster's tables. Undefined on a single server, and if `cluster.dashboard` is false. */
   readonly tables: ProtectedRoute | undefined
   readonly #isUnderDev: boolean
-  readonly #proxies: AddressSet
+  readonly #proxies: IpRangeSet
   readonly #trustRealIp: boolean | undefined
   readonly #brake: BruteForceThrottle
 
@@ -42,7 +42,7 @@ export class ConsoleAuth {
     if (dashboard !== false)
       this.tables = new ProtectedRoute('the dashboard token', dashboard === true ? undefined : dashboard.token)
     this.#isUnderDev = options.isUnderDev === true
-    this.#proxies = new AddressSet(options.trustedProxies ?? [])
+    this.#proxies = new IpRangeSet(options.trustedProxies ?? [])
     this.#trustRealIp = options.trustRealIp
     this.#brake = new BruteForceThrottle(LOG_CLOCK, log)
   }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { MIN_TOKEN_LENGTH } from '../protected-route.ts'
-import type { Permission } from './action.ts'
+import type { Permission } from './admin-action.ts'
 
 interface NamedToken {
   /** Stands in the record of actions: up to 40 letters, digits and `._@-`. */

@@ -10,7 +10,7 @@ import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { HttpRoute } from '../../connections/http-route.ts'
 import { VERSION } from '../../platform/version.ts'
 import { answerPlainly } from '../protected-route.ts'
-import { type ActionRunner, argsOf, boundedJson } from './action-runner.ts'
+import { type AdminActionRunner, argsOf, boundedJson } from './admin-action-runner.ts'
 import { type ConsoleAuth, refuseOtherSites } from './console-auth.ts'
 import type { DashboardState } from './dashboard-state.ts'
 import { redactSecrets } from './redact-secrets.ts'
@@ -61,7 +61,7 @@ interface PageFile {
 export interface ConsoleSource {
   readonly hasCluster: boolean
   readonly hasDatabase: boolean
-  runner(): Promise<ActionRunner>
+  runner(): Promise<AdminActionRunner>
   /** Undefined while the shard is not in a cluster. */
   state(): DashboardState | undefined
 }

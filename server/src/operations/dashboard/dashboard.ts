@@ -2,14 +2,14 @@
 
 import { isPrivate } from '../../cluster/lobby/room-filters.ts'
 import type { HttpRoute } from '../../connections/http-route.ts'
-import { keepPast } from '../../features/console/room-replay.ts'
-import type { LineCounts } from '../../log/line-counts.ts'
+import { keepPast } from '../../features/console/replay-buffer-controller.ts'
+import type { LineCounts } from '../../log/log-level-counters.ts'
 import type { Log } from '../../log/log-line.ts'
 import { shardSummaryOf } from '../../shard/cluster-admin.ts'
 import type { ClusterServer } from '../../shard/cluster-server.ts'
 import type { ServerCluster } from '../../shard/options.ts'
-import type { ConsoleParts } from './action.ts'
-import { ActionRunner } from './action-runner.ts'
+import type { ConsoleParts } from './admin-action.ts'
+import { AdminActionRunner } from './admin-action-runner.ts'
 import { ConsoleAuth, type ConsoleAuthOptions } from './console-auth.ts'
 import { DashboardHistory } from './dashboard-history.ts'
 import { dashboardRoute } from './dashboard-route.ts'
@@ -59,7 +59,7 @@ export class Dashboard {
       outsideCluster: shard !== undefined && !shardSummaryOf(shard.operator).hasLease,
     })
     const runner = async () =>
-      new ActionRunner((await import('./action-table.ts')).ACTIONS, { ...source, health }, shard)
+      new AdminActionRunner((await import('./admin-action-table.ts')).ACTIONS, { ...source, health }, shard)
     if (shard !== undefined) shard.calls.answer = async (line) => (await runner()).answer(line, this.#door.tokens)
     if (!this.#isOn) return () => false
     if (this.#door.hasOperators) this.#repeat(NOTE_EVERY_MS, () => minute.note(performance.now()))

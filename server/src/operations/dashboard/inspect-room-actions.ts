@@ -1,9 +1,9 @@
 /** The actions that show a running room. */
 import { NetError } from '@tickmesh/shared'
-import { levelOutlines } from '../../features/console/level-outlines.ts'
+import { levelOutlines } from '../../features/console/minimap-level-outlines.ts'
 import { reportOf } from '../../features/console/room-report.ts'
 import { readInspectionQuery } from '../../features/console/tick-inspection.ts'
-import type { Actions, RoomContext } from './action.ts'
+import type { Actions, RoomContext } from './admin-action.ts'
 
 /** Looks in a gap between two ticks, so that the next one is not late. */
 export function betweenTicks<Result>({ chores, who }: RoomContext, look: () => Result): Promise<Result> {

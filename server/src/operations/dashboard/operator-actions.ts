@@ -3,7 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import type { ServerRoom } from '../../features/server-room.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import { accountOf } from '../../store/account.ts'
-import type { Actions, Args } from './action.ts'
+import type { Actions, Args } from './admin-action.ts'
 
 /** The status line is small, and covers the game. */
 const MAX_TEXT_LENGTH = 300

@@ -1,7 +1,7 @@
 /** The console's first page and its list of rooms. Both are for the whole cluster, and count people apart from bots. */
 import type { RoomHost } from '../../host/room-host.ts'
 import { isOverloaded, tickHealthOf } from '../../host/tick-health.ts'
-import type { ActionContext, Actions, Args, ShardAnswer } from './action.ts'
+import type { ActionContext, Actions, Args, ShardAnswer } from './admin-action.ts'
 
 const MAX_ROOMS = 200
 const MAX_EVENTS = 20

@@ -5,10 +5,10 @@
 import { NetError } from '@tickmesh/shared'
 import { checked, readAuditLog, readBans } from '../../database/account-context.ts'
 import type { Accounts } from '../../database/accounts.ts'
-import type { CharacterChange } from '../../features/saves/character-changes.ts'
+import type { CharacterChange } from '../../features/saves/admin-character-edits.ts'
 import { roomsOfAccount } from '../../host/list-rooms.ts'
 import type { BanOptions } from '../../store/stored-bans.ts'
-import type { Action, Actions, Args, ShardAnswer } from './action.ts'
+import type { Action, Actions, Args, ShardAnswer } from './admin-action.ts'
 
 const SHOWN_BANS = 200
 

@@ -1,12 +1,12 @@
 /** The actions that go back in time. `past.hold` names a clip, and the others read it. */
 import { NetError } from '@tickmesh/shared'
 import type { Replica } from '@tickmesh/shared/internal'
-import { pastOf } from '../../features/console/room-replay.ts'
+import { pastOf } from '../../features/console/replay-buffer-controller.ts'
 import { type Shot, seenTargets } from '../../features/console/shot-record.ts'
 import { inspectTick, readInspectionQuery } from '../../features/console/tick-inspection.ts'
 import { truncatedJson } from '../../features/console/truncated-json.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
-import type { Actions, Args } from './action.ts'
+import type { Actions, Args } from './admin-action.ts'
 import { betweenTicks } from './inspect-room-actions.ts'
 
 export type HeldReplay = ReturnType<typeof hold>

@@ -4,7 +4,7 @@
  */
 import type { LobbyAttributes } from '@tickmesh/shared'
 import { isLobbyAttributes, isRecord } from '@tickmesh/shared/internal'
-import { ROSTER } from './reserved-names.ts'
+import { ROSTER } from './ranked-reserved-names.ts'
 
 type Created = Readonly<Record<string, unknown>>
 

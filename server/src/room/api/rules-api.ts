@@ -23,9 +23,9 @@ import type {
   UpgradeFunctions,
 } from '@tickmesh/shared/internal'
 import type { InterestOf } from '../../interest/interest-api.ts'
-import type { EffectRules } from './effect-api.ts'
+import type { SuspicionKind } from './cheat-suspicion-kinds.ts'
 import type { RoomListing } from './room-listing.ts'
-import type { SuspicionKind } from './suspicion-kinds.ts'
+import type { EffectRules } from './side-effect-api.ts'
 
 /** A timer that the game's server code has started. */
 export interface Timer {

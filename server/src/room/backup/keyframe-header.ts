@@ -18,12 +18,12 @@ import {
   revisionNote,
   SERVER_CONTROL_LIMITS,
 } from '@tickmesh/shared/internal'
-import { functionsOf, type UntypedRules } from '../api/rules.ts'
+import { functionsOf, type UntypedRules } from '../api/check-rules.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { KeyframeUse } from '../match/standby-stream.ts'
-import { COUNT, NAME, WORD } from '../state/note-validators.ts'
 import { SAVES_HEAD, type SavesHead } from '../state/save-session-state.ts'
+import { COUNT, NAME, WORD } from '../state/state-change-validators.ts'
 
 /** The part of a room's complete copy (keyframe) that describes the room. Only `restsUntil` changes over time. */
 export interface StandbyHead {

@@ -5,22 +5,22 @@
 import { NetError } from '@tickmesh/shared'
 import { continueFrom, copySnapshots } from '@tickmesh/shared/internal'
 import { HAS_SHARDS } from '#shards'
-import type { Features } from '../extension/features.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOutput } from '../output/room-output.ts'
-import type { Hooks } from '../rules/hooks.ts'
-import type { StateRegistry } from '../state/state-registry.ts'
-import { unfit } from '../state/state-registry.ts'
+import type { HookRunner } from '../rules/hook-runner.ts'
+import type { ReplicatedStateRegistry } from '../state/replicated-state-registry.ts'
+import { unfit } from '../state/replicated-state-registry.ts'
 import type { RoomReplica } from './room-replica.ts'
 import { type NextVersion, refusalOf } from './upgrade-room.ts'
-import { returnCalls } from './upgrade-states.ts'
+import { returnCalls } from './upgrade-timers-and-effects.ts'
 
 export interface NewRoom {
   readonly match: Match
-  readonly hooks: Hooks
-  readonly kept: StateRegistry
+  readonly hooks: HookRunner
+  readonly kept: ReplicatedStateRegistry
   readonly output: RoomOutput
-  readonly features: Features
+  readonly features: FeatureRegistry
 }
 
 /** With `lasts: 'world'`, the room wakes, and keeps the players who wait in it. Throws MALFORMED or SCHEMA_MISMATCH. */

@@ -18,10 +18,10 @@ import {
 } from '@tickmesh/shared/internal'
 import { readLevel } from '../match/level-packing.ts'
 import type { Keyframe, StandbyReplica, TickRecord } from '../match/standby-stream.ts'
-import type { ConversionReport, StateNote } from '../state/state-owner.ts'
+import type { ConversionReport, StateNote } from '../state/replicated-state-api.ts'
 import { type StandbyHead, unpackHead } from './keyframe-header.ts'
-import { ReplicaStates } from './replica-states.ts'
-import { unpackNotes } from './state-note-codec.ts'
+import { ReplicaStateTables } from './replica-state-tables.ts'
+import { unpackNotes } from './state-change-codec.ts'
 
 interface Waiting {
   readonly tick: number
@@ -31,7 +31,7 @@ interface Waiting {
 }
 
 interface ReplicaParts {
-  readonly ledger?: ReplicaStates
+  readonly ledger?: ReplicaStateTables
   /** The match and its level, in place of those in the keyframe. */
   readonly match?: Replica
   /** If true, the constructor leaves the world and the level to `reading`. */
@@ -47,7 +47,7 @@ export class RoomReplica implements StandbyReplica {
   /** The match at the newest replayed tick. */
   readonly match: Replica
   /** The room's players, timers, effects and so on, at the newest replayed tick. */
-  readonly ledger: ReplicaStates
+  readonly ledger: ReplicaStateTables
   /** The first tick whose result differed from the owner's. Undefined: none did. */
   diverged: number | undefined
   /** True if a tick could not be read or computed. No room can be restored from this copy then. */
@@ -85,7 +85,7 @@ export class RoomReplica implements StandbyReplica {
     this.reading = this.read(keyframe)
     this.isRead = parts.match !== undefined
     if (!this.isRead && parts.readsLater !== true) runToCompletion(this.reading)
-    this.ledger = parts.ledger ?? new ReplicaStates()
+    this.ledger = parts.ledger ?? new ReplicaStateTables()
     const notes = unpackNotes(keyframe.session)
     if (notes === undefined || !this.ledger.apply(notes)) throw malformed('the list of players in a keyframe')
     this.newest = keyframe.tick

@@ -1,24 +1,24 @@
 /** Sends each tick to the room's standbys. Some changes may be sent twice, which does no harm. */
 
 import { JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
-import type { UntypedRules } from '../api/rules.ts'
-import type { Features } from '../extension/features.ts'
+import type { UntypedRules } from '../api/check-rules.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Stepper } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream } from '../match/standby-stream.ts'
 import { batchTicksOf } from '../output/tick-batching.ts'
-import type { StateNote } from '../state/state-owner.ts'
-import type { StateRegistry } from '../state/state-registry.ts'
-import { ChangeTracker, type TrackedParts } from './change-tracker.ts'
+import type { StateNote } from '../state/replicated-state-api.ts'
+import type { ReplicatedStateRegistry } from '../state/replicated-state-registry.ts'
 import { headOf, packHead } from './keyframe-header.ts'
-import { STATE_OF_KIND } from './room-states.ts'
-import { packNotes } from './state-note-codec.ts'
+import { MetadataChangeTracker, type TrackedParts } from './metadata-change-tracker.ts'
+import { STATE_OF_KIND } from './replicated-state-list.ts'
+import { packNotes } from './state-change-codec.ts'
 
 export interface CopiedParts extends TrackedParts {
   readonly options: RoomOptions
   readonly hooks: { readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'> }
-  readonly kept: StateRegistry
-  readonly features: Features
+  readonly kept: ReplicatedStateRegistry
+  readonly features: FeatureRegistry
 }
 
 interface PackedHead {
@@ -38,7 +38,7 @@ export class StandbyRecorder implements Stepper {
   private readonly standbyStream: StandbyStream
   private readonly inner: Stepper
   private readonly stream: JournalStream
-  private readonly taker: ChangeTracker
+  private readonly taker: MetadataChangeTracker
   private readonly notes: StateNote[] = []
   private head: PackedHead | undefined
   private level: object | undefined
@@ -54,7 +54,7 @@ export class StandbyRecorder implements Stepper {
     this.standbyStream = standbyStream
     this.inner = match.stepper
     this.stream = new JournalStream(match.sim, match.history)
-    this.taker = new ChangeTracker(parts)
+    this.taker = new MetadataChangeTracker(parts)
     this.isCopied = before?.isCopied === true
     this.level = before === undefined ? match.sim.world.level : {}
     // The first keyframe has all that has happened so far.

@@ -24,15 +24,22 @@ import {
   versionText,
 } from '@tickmesh/shared/internal'
 import { HAS_SHARDS } from '#shards'
-import { functionsOf, savesProblem, type UntypedRules } from '../api/rules.ts'
+import { functionsOf, savesProblem, type UntypedRules } from '../api/check-rules.ts'
 import { AttributeSet } from '../match/attribute-set.ts'
 import type { Keyframe, TickRecord } from '../match/standby-stream.ts'
 import { forgetSaid, SESSIONS } from '../players/session-state.ts'
 import { packHead, unpackHead } from './keyframe-header.ts'
 import { RoomReplica } from './room-replica.ts'
-import { packNotes } from './state-note-codec.ts'
+import { packNotes } from './state-change-codec.ts'
 import { upgradeLevel } from './upgrade-level.ts'
-import { asideOf, keepAside, MAX_WORLD_BYTES, tooLarge, upgradeCalls, worldNotesOf } from './upgrade-states.ts'
+import {
+  asideOf,
+  keepAside,
+  MAX_WORLD_BYTES,
+  tooLarge,
+  upgradeCalls,
+  worldNotesOf,
+} from './upgrade-timers-and-effects.ts'
 
 /** The version to which a room moves on. */
 export interface NextVersion {

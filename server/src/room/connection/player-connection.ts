@@ -6,7 +6,7 @@
 
 import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
 import { cutText, type Link, packControl, SERVER_CONTROL_LIMITS, type Travel } from '@tickmesh/shared/internal'
-import type { LevelUpload } from './level-upload.ts'
+import type { LevelSender } from './level-sender.ts'
 import { Outbox, type OutputCommit } from './output-commit.ts'
 import { QueuedMessages } from './queued-messages.ts'
 import { ResendBuffer } from './resend-buffer.ts'
@@ -45,7 +45,7 @@ interface ClientCapabilities {
   maySwitch?: boolean
   /** The server that has accepted this connection offers no WebRTC. */
   lacksWebRtc?: boolean
-  level?: LevelUpload | undefined
+  level?: LevelSender | undefined
   /** The connection works, but the client may doubt that, because this server has just stood still. */
   mayDoubt?: boolean
   /** When the client's last ping arrived. */

@@ -3,16 +3,16 @@
  * standbys have the tick that started it. If the game's function fails, it runs again after 1 s, 2 s, 4 s and so on,
  * with at most 30 s in between. After the room's end, the server tries for another 10 minutes.
  */
-import { isThenable } from '../../log/call-guarded.ts'
-import { failureLine } from '../../log/failure-line.ts'
-import type { EffectRules } from '../api/effect-api.ts'
-import { type CheckedData, packedBytes } from '../api/timer-and-effect-data.ts'
+import { isThenable } from '../../log/catch-game-errors.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
+import { type CheckedData, packedBytes } from '../api/check-timer-and-effect-data.ts'
+import type { EffectRules } from '../api/side-effect-api.ts'
 import type { RoomOptions } from '../match/room-options.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
-import type { ResumeContext, StateNote, StateOwner } from '../state/state-owner.ts'
-import { givenUpLine, tooManyEffects } from './effect-errors.ts'
-import { EFFECTS, type PendingEffect } from './effects-state.ts'
-import { KeyedEffectQueues, type UnfinishedEffect } from './keyed-effect-queues.ts'
+import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
+import { EFFECTS, type PendingEffect } from './replicated-side-effects.ts'
+import { givenUpLine, tooManyEffects } from './side-effect-errors.ts'
 
 /** Standbys accept 4,096. */
 const MAX_PENDING = 4_000
@@ -47,7 +47,7 @@ interface StandbyTime {
 
 export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'caller'> {
   /** The unfinished effects with a key of all rooms of the server. */
-  readonly effectKeys?: KeyedEffectQueues | undefined
+  readonly effectKeys?: KeyedSideEffectQueues | undefined
 }
 
 export class SideEffectQueue implements StateOwner {
@@ -56,7 +56,7 @@ export class SideEffectQueue implements StateOwner {
   bytes = 0
   private readonly rules: EffectRules
   private readonly options: EffectsOptions
-  private readonly keys: KeyedEffectQueues
+  private readonly keys: KeyedSideEffectQueues
   private readonly effects = new ReplicatedTable<PendingEffect, UnfinishedEffect>(EFFECTS)
   private tick = -1
   /** How many effects the newest tick has started. Makes the ids of its effects unique. */
@@ -70,7 +70,7 @@ export class SideEffectQueue implements StateOwner {
     this.rules = rules
     // Effects outlive their room. The other options would keep it in memory.
     this.options = { id, publicSeed, log, timer, caller }
-    this.keys = effectKeys ?? new KeyedEffectQueues()
+    this.keys = effectKeys ?? new KeyedSideEffectQueues()
   }
 
   get pending(): readonly PendingEffect[] {

@@ -4,8 +4,8 @@ import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import type { PlayerWatches } from '../players/player-facade.ts'
 import type { RatedTeams } from '../players/player-team.ts'
-import type { PlayerWatches } from '../players/rules-player.ts'
 import type { SavesHead } from '../state/save-session-state.ts'
 
 /** The phases of a tick, in their order. Their handlers must not allocate. */

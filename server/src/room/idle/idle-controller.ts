@@ -4,30 +4,30 @@
  * (docs/decisions/033-still-rooms-rest.md).
  */
 import { LOCKED_IDLE, UNLOCKED } from '@tickmesh/shared/internal'
-import type { UntypedRules } from '../api/rules.ts'
+import type { UntypedRules } from '../api/check-rules.ts'
 import type { StandbyBackup } from '../backup/standby-backup.ts'
-import type { Features } from '../extension/features.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { RoomClosePolicy } from '../lifecycle/room-close-policy.ts'
 import type { Match } from '../match/match.ts'
-import type { RoomTime } from '../match/room-time.ts'
+import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { RoomNotifier } from '../output/room-notifier.ts'
 import type { RoomOutput } from '../output/room-output.ts'
-import { assumeSnapshotsAcked, beginIdle, endIdle, mayIdle } from '../players/idle-player.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import { assumeSnapshotsAcked, beginIdle, endIdle, mayIdle } from '../players/player-idle-mode.ts'
 import type { Seats } from '../seats/seats.ts'
-import type { StateRegistry } from '../state/state-registry.ts'
+import type { ReplicatedStateRegistry } from '../state/replicated-state-registry.ts'
 import { IdleDetector, WORLD_CHANGES } from './idle-detector.ts'
 
 export interface IdleParts {
   readonly match: Match
-  readonly time: RoomTime
+  readonly time: RoomTickClock
   readonly rules: UntypedRules
   readonly seats: Seats
-  readonly kept: StateRegistry
+  readonly kept: ReplicatedStateRegistry
   readonly news: RoomNotifier
   readonly output: RoomOutput
   readonly backup: StandbyBackup
-  readonly features: Features
+  readonly features: FeatureRegistry
   readonly end: RoomClosePolicy
 }
 

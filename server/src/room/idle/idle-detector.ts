@@ -6,7 +6,7 @@
  */
 import { hasPrivateChanges, isSameWorld, layoutOf, type SnapshotLayout } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
-import { seatInput } from '../match/seat-columns.ts'
+import { seatInput } from '../match/seat-presence.ts'
 import { differInPublic, hasSecrets } from '../snapshots/public-state.ts'
 
 export const WORLD_CHANGES = 'the world changes'

@@ -1,6 +1,6 @@
 /** Measures for how long a player has not changed what it holds, and has not pressed anything. */
 import type { CompiledGame, Simulation } from '@tickmesh/shared/internal'
-import { seatInput } from '../match/seat-columns.ts'
+import { seatInput } from '../match/seat-presence.ts'
 
 export class AfkTimer {
   /** True if the player has changed or pressed something in the newest tick. Private inputs do not count. */

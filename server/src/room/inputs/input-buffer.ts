@@ -18,11 +18,16 @@ import {
   TICK_STAMP,
   usesOwnHeldInputs,
 } from '@tickmesh/shared/internal'
-import { batchEndOf } from '../../tick/batch-end.ts'
-import { seatInput } from '../match/seat-columns.ts'
-import { dropInputsFrom } from './drop-inputs.ts'
-import type { ViewStampValidator, ViewTiming } from './lag-compensation.ts'
-import { PRESS_REFUSED, PRESS_TOO_FAST, STAMP_CLAMPED, type SuspicionCounters } from './suspicion-counters.ts'
+import { batchEndOf } from '../../tick/tick-batch-end.ts'
+import { seatInput } from '../match/seat-presence.ts'
+import {
+  type CheatSuspicionCounters,
+  PRESS_REFUSED,
+  PRESS_TOO_FAST,
+  STAMP_CLAMPED,
+} from './cheat-suspicion-counters.ts'
+import { dropInputsFrom } from './drop-future-inputs.ts'
+import type { ViewStampValidator, ViewTiming } from './view-stamp-validator.ts'
 
 export interface InputBufferOptions {
   /** Presses that arrive more than this many ms late are refused. */
@@ -79,7 +84,7 @@ export class InputBuffer {
   /** Up to this tick, the client leaves out unchanged inputs. */
   unchangedUntilTick = -1
   private readonly game: CompiledGame
-  private readonly suspicionCounters: SuspicionCounters
+  private readonly suspicionCounters: CheatSuspicionCounters
   private readonly tickMs: number
   private readonly maxRewindTicks: number
   private readonly repeatTicks: number
@@ -107,7 +112,7 @@ export class InputBuffer {
     game: CompiledGame,
     computedTick: number,
     options: InputBufferOptions,
-    suspicionCounters: SuspicionCounters,
+    suspicionCounters: CheatSuspicionCounters,
   ) {
     this.game = game
     this.suspicionCounters = suspicionCounters

@@ -6,20 +6,20 @@ import {
   type Simulation,
   THROTTLED_TICKS,
 } from '@tickmesh/shared/internal'
-import type { ClientSnapshots } from '../connection/client-snapshots.ts'
 import type { GameCodecs } from '../connection/game-codecs.ts'
+import type { SnapshotAckTracker } from '../connection/snapshot-ack-tracker.ts'
 import type { RewindWindow } from '../match/match.ts'
 import { AfkTimer } from './afk-timer.ts'
-import type { DirectBotInput } from './direct-bot-input.ts'
-import { InputBuffer, type InputBufferOptions } from './input-buffer.ts'
-import { MAX_TRUSTED_JITTER_MS, ViewStampValidator, type ViewTiming } from './lag-compensation.ts'
 import {
   ACK_IMPOSSIBLE,
+  CheatSuspicionCounters,
   DELAY_TOO_LONG,
   INPUT_CONTRADICTS,
   INPUT_IGNORED,
-  SuspicionCounters,
-} from './suspicion-counters.ts'
+} from './cheat-suspicion-counters.ts'
+import type { DirectBotInput } from './direct-bot-input.ts'
+import { InputBuffer, type InputBufferOptions } from './input-buffer.ts'
+import { MAX_TRUSTED_JITTER_MS, ViewStampValidator, type ViewTiming } from './view-stamp-validator.ts'
 
 export interface PlayerInputOptions extends InputBufferOptions {
   /** The newest tick that has run. */
@@ -41,7 +41,7 @@ interface Schedule {
 export class PlayerInput {
   readonly buffer: InputBuffer
   readonly idle: AfkTimer
-  readonly plausibility: SuspicionCounters
+  readonly plausibility: CheatSuspicionCounters
   /** Which moment of the match the player's screen showed at each input. */
   readonly stamps: ViewStampValidator
   readonly timing: ViewTiming = { lagMs: 0, marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
@@ -53,7 +53,7 @@ export class PlayerInput {
   hasStopped = false
   /** Set for a server bot, whose inputs bypass the buffer. */
   direct: DirectBotInput | undefined = undefined
-  private readonly snapshots: ClientSnapshots
+  private readonly snapshots: SnapshotAckTracker
   /** The newest tick in the client's last input message; -1: none. */
   private receivedTick = -1
   /** When the message that `receivedTick` belongs to has arrived. */
@@ -63,11 +63,11 @@ export class PlayerInput {
   private isThrottled = false
   private readonly neverRepeats: boolean
 
-  constructor(game: CompiledGame, snapshots: ClientSnapshots, options: PlayerInputOptions, nowMs: number) {
+  constructor(game: CompiledGame, snapshots: SnapshotAckTracker, options: PlayerInputOptions, nowMs: number) {
     this.snapshots = snapshots
     this.neverRepeats = game.tickRate > MAX_REPEATING_RATE
     this.receivedAtMs = nowMs
-    this.plausibility = new SuspicionCounters(game.tickRate, game.presses.length)
+    this.plausibility = new CheatSuspicionCounters(game.tickRate, game.presses.length)
     this.buffer = new InputBuffer(game, options.tick, options, this.plausibility)
     this.idle = new AfkTimer(game)
     this.stamps = new ViewStampValidator(snapshots.sent, options.window, 1000 / game.tickRate, 1000 / game.snapshotRate)

@@ -1,7 +1,8 @@
 /** Tells the copies that the match ends with this tick. No shard plays it on then, but its effects still have to run. */
-import { NAME } from '../state/note-validators.ts'
+
+import type { StateOwner } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
-import type { StateOwner } from '../state/state-owner.ts'
+import { NAME } from '../state/state-change-validators.ts'
 import type { RoomClosePolicy } from './room-close-policy.ts'
 
 export const CLOSING = table<{ message: string }>({

@@ -12,18 +12,18 @@
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type EpochTriple, hashTick } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/call-guarded.ts'
-import type { Features } from '../extension/features.ts'
+import { isThenable } from '../../log/catch-game-errors.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import type { RoomTime } from '../match/room-time.ts'
+import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { RoomNotifier } from '../output/room-notifier.ts'
 import type { RoomOutput } from '../output/room-output.ts'
 import { packMigrationInputs } from '../players/migration-inputs.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { UpgradeInputBarrier } from '../players/upgrade-input-barrier.ts'
-import type { Hooks } from '../rules/hooks.ts'
+import type { HookRunner } from '../rules/hook-runner.ts'
 import type { Seats } from '../seats/seats.ts'
 
 /** The state of a room at the moment when it was stopped for a migration. */
@@ -37,13 +37,13 @@ export interface StoppedRoom {
 
 export interface LifecycleParts {
   readonly match: Match
-  readonly time: RoomTime
-  readonly hooks: Hooks
+  readonly time: RoomTickClock
+  readonly hooks: HookRunner
   readonly seats: Seats
   readonly arrived: InputPacketQueue
   readonly output: RoomOutput
   readonly news: RoomNotifier
-  readonly features: Features
+  readonly features: FeatureRegistry
   readonly rest: { readonly isOn: boolean; readonly awakeBecause: string; wakeAll(): void }
 }
 

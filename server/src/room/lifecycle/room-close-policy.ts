@@ -12,7 +12,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { TickHandle } from '../../tick/tick-loop.ts'
-import type { Features } from '../extension/features.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import { type Seats, UNPLAYED_MS } from '../seats/seats.ts'
 
@@ -88,9 +88,9 @@ export class RoomClosePolicy {
   }
 
   /** Decides whether this tick is the last. Call this before the tick goes to the standbys, so that they learn it. */
-  endTick(tick: number, seats: Seats, handle: TickHandle, features: Features): void {
+  endTick(tick: number, seats: Seats, handle: TickHandle, featureRegistry: FeatureRegistry): void {
     if (tick >= LAST_TICK) this.reason ??= OUT_OF_TICKS
-    if (this.reason === undefined) this.endIfIdle(seats, handle, features)
+    if (this.reason === undefined) this.endIfIdle(seats, handle, featureRegistry)
     if (this.reason !== undefined) this.lastTick = tick
   }
 
@@ -102,17 +102,21 @@ export class RoomClosePolicy {
     if (isCommitted || tick - this.lastTick > (tickRate * MAX_COMMIT_MS) / 1000) onEnd(this.reason)
   }
 
-  private endIfIdle({ players, disconnected, hasPlayed, free }: Seats, handle: TickHandle, features: Features): void {
+  private endIfIdle(
+    { players, disconnected, hasPlayed, free }: Seats,
+    handle: TickHandle,
+    featureRegistry: FeatureRegistry,
+  ): void {
     const { idleMs } = this.options
     this.emptyTicks = players.length > disconnected.count ? 0 : this.emptyTicks + 1
     this.isAwaited = this.remainsAwaited(players)
     const emptyMs = (this.emptyTicks * 1000) / handle.rate
     const dozeMs = hasPlayed && emptyMs < DOZE_AFTER_MS ? 0 : DOZE_MS
-    if (this.emptyTicks > 0 && !features.services.spectators?.count)
+    if (this.emptyTicks > 0 && !featureRegistry.services.spectators?.count)
       handle.markEmpty(Math.max(1, Math.floor((dozeMs * handle.rate) / 1000)))
     const maxMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
     const leftMs = (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) - emptyMs
-    if (leftMs < 0 && free.taken === 0 && !features.keepsOpen) this.reason = NOBODY_LEFT
+    if (leftMs < 0 && free.taken === 0 && !featureRegistry.keepsOpen) this.reason = NOBODY_LEFT
     this.ticksLeft = this.emptyTicks === 0 || leftMs < 0 ? NEVER : Math.floor((leftMs * handle.rate) / 1000)
   }
 

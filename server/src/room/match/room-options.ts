@@ -3,7 +3,7 @@ import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
-import type { Caller } from '../api/late-call-guard.ts'
+import type { Caller } from '../api/departed-player-guard.ts'
 import type { StandbyStream } from './standby-stream.ts'
 
 export interface RoomOptions {

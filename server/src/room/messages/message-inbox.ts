@@ -5,14 +5,14 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { requestOf } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/call-guarded.ts'
-import { failureLine } from '../../log/failure-line.ts'
+import { isThenable } from '../../log/catch-game-errors.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
 import { LimitError } from '../api/limit-error.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import type { RoomTime } from '../match/room-time.ts'
+import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import type { Hooks } from '../rules/hooks.ts'
+import type { HookRunner } from '../rules/hook-runner.ts'
 import { type Changes, RpcResponder } from './rpc-responder.ts'
 
 /** What the connection of a player may do: how many of its messages may wait, and how fast they are applied. */
@@ -55,9 +55,9 @@ export class MessageInbox {
   /** How many messages of all players were applied. */
   applied = 0
   private readonly match: Match
-  private readonly hooks: Hooks
+  private readonly hookRunner: HookRunner
   private readonly rpcResponder: RpcResponder
-  private readonly time: RoomTime
+  private readonly time: RoomTickClock
   private readonly options: RoomOptions
   private readonly maxPerTick: number
   private messages: WaitingMessage[] = []
@@ -70,10 +70,10 @@ export class MessageInbox {
   /** For each kind of message that has come: whether the rules have ever handled such a message by an `async` function. */
   private readonly isAsync: boolean[] = []
 
-  constructor(match: Match, hooks: Hooks, time: RoomTime, changes: Changes, options: RoomOptions) {
-    this.rpcResponder = new RpcResponder(match, hooks, changes)
+  constructor(match: Match, hookRunner: HookRunner, time: RoomTickClock, changes: Changes, options: RoomOptions) {
+    this.rpcResponder = new RpcResponder(match, hookRunner, changes)
     this.match = match
-    this.hooks = hooks
+    this.hookRunner = hookRunner
     this.time = time
     this.options = options
     this.maxPerTick = Math.ceil(MAX_PER_SECOND / match.game.tickRate)
@@ -118,7 +118,7 @@ export class MessageInbox {
       const { messages } = this
       const later = messages.findIndex((message) => message.tick > tick)
       this.messages = later < 0 ? [] : messages.splice(later)
-      for (const message of this.hooks.calls.areAwaited ? this.holdAsync(messages) : messages) {
+      for (const message of this.hookRunner.calls.areAwaited ? this.holdAsync(messages) : messages) {
         message.player.messages.due--
         this.apply(message)
       }
@@ -205,25 +205,25 @@ export class MessageInbox {
     this.applied++
     player.messages.unconfirmed += message.byteLength + MESSAGE_COST
     if (!player.seated || player.messages.areIgnored) return
-    const { running } = this.hooks.calls
+    const { running } = this.hookRunner.calls
     this.call(player, index, values)
-    this.isAsync[index] ||= this.hooks.calls.running > running
+    this.isAsync[index] ||= this.hookRunner.calls.running > running
   }
 
   private call(player: ServerPlayer, index: number, values: Readonly<Record<string, unknown>>): void {
-    const { hooks, options } = this
-    const { rules, room, checks } = hooks
+    const { hookRunner, options } = this
+    const { rules, room, checks } = hookRunner
     const declared = this.match.game.toServer[index]
     const name = declared?.name ?? ''
-    hooks.tap?.('from', player.seat, name, values)
+    hookRunner.tap?.('from', player.seat, name, values)
     const request = requestOf(declared)
     if (request !== undefined) return this.rpcResponder.handle(player, name, request, values)
     const handle = rules.messages?.[name]
     if (!handle) return this.warnOfUnhandled(name)
-    const before = hooks.enter(player)
+    const before = hookRunner.enter(player)
     try {
       const result = handle.call(rules.messages, room, player.forRules, values)
-      if (isThenable(result)) hooks.watch(result, `messages.${name}`, player)
+      if (isThenable(result)) hookRunner.watch(result, `messages.${name}`, player)
     } catch (error) {
       if (error instanceof LimitError) return checks.caught(`messages.${name}`, error, player.id)
       // If the game's function throws, only the sender loses its seat. The match continues for all others.
@@ -242,7 +242,7 @@ export class MessageInbox {
         message: `The game's server code failed on the message "${name}". Join again.`,
       })
     } finally {
-      hooks.exit(before)
+      hookRunner.exit(before)
     }
   }
 

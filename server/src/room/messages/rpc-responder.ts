@@ -12,13 +12,13 @@ import {
   type RequestField,
   TOO_MANY,
 } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/call-guarded.ts'
+import { isThenable } from '../../log/catch-game-errors.ts'
 import { LimitError } from '../api/limit-error.ts'
 import { packToClient } from '../connection/player-connection.ts'
 import type { Match } from '../match/match.ts'
-import { endIdle } from '../players/idle-player.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import type { Hooks } from '../rules/hooks.ts'
+import { endIdle } from '../players/player-idle-mode.ts'
+import type { HookRunner } from '../rules/hook-runner.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -40,30 +40,30 @@ const MAX_REFUSAL_LENGTH = 1_000
 
 export class RpcResponder {
   private readonly match: Match
-  private readonly hooks: Hooks
+  private readonly hookRunner: HookRunner
   private readonly changes: Changes
 
-  constructor(match: Match, hooks: Hooks, changes: Changes) {
+  constructor(match: Match, hookRunner: HookRunner, changes: Changes) {
     this.match = match
-    this.hooks = hooks
+    this.hookRunner = hookRunner
     this.changes = changes
   }
 
   handle(player: ServerPlayer, name: string, request: RequestField, received: Values): void {
-    const { hooks } = this
+    const { hookRunner } = this
     const { [REQUEST_NUMBER]: number, ...values } = received
     const asked = { player, name, request, number }
     // A client's own limit does not count the requests that have timed out, and other clients may have no limit.
     if (player.messages.unanswered >= MAX_WAITING_REQUESTS) return this.send(asked, TOO_MANY)
-    const before = hooks.enter(player)
+    const before = hookRunner.enter(player)
     try {
-      const result = hooks.rules.messages?.[name]?.(hooks.room, player.forRules, values)
-      if (isThenable(result)) hooks.watch(this.answerLater(asked, result), `messages.${name}`, player)
+      const result = hookRunner.rules.messages?.[name]?.(hookRunner.room, player.forRules, values)
+      if (isThenable(result)) hookRunner.watch(this.answerLater(asked, result), `messages.${name}`, player)
       else this.answer(asked, result)
     } catch (error) {
       this.fail(asked, error)
     } finally {
-      hooks.exit(before)
+      hookRunner.exit(before)
     }
   }
 
@@ -92,22 +92,22 @@ export class RpcResponder {
         `Return { ${names.join(', ')} }, or throw new NetError('REQUEST_REFUSED', why).`,
       )
     this.send(asked, ANSWERED, names.length === 0 ? [] : request.answerCoding.encode(result, `${name}.answer`))
-    this.hooks.tap?.('to', player.seat, `${name} (answer)`, names.length === 0 ? undefined : result)
+    this.hookRunner.tap?.('to', player.seat, `${name} (answer)`, names.length === 0 ? undefined : result)
   }
 
   /** Only a refusal reaches the client with its text. Any other error may contain secrets, and goes to the log. */
   private fail(asked: Asked, error: unknown): void {
     const { player, name } = asked
-    this.hooks.tap?.('to', player.seat, `${name} (error)`, messageOf(error))
+    this.hookRunner.tap?.('to', player.seat, `${name} (error)`, messageOf(error))
     if (error instanceof NetError && error.code === 'REQUEST_REFUSED')
       return this.send(asked, REFUSED, cutText(String(error.text), MAX_REFUSAL_LENGTH))
-    if (error instanceof LimitError) this.hooks.checks.caught(`messages.${name}`, error, player.id)
-    else this.hooks.failed(`messages.${name}`, error, player)
+    if (error instanceof LimitError) this.hookRunner.checks.caught(`messages.${name}`, error, player.id)
+    else this.hookRunner.failed(`messages.${name}`, error, player)
     this.send(asked, FAILED)
   }
 
   private canReach({ stay }: ServerPlayer): boolean {
-    return stay.state === 'here' && !this.hooks.isElsewhere
+    return stay.state === 'here' && !this.hookRunner.isElsewhere
   }
 
   private send({ player, number }: Asked, outcome: number, content: unknown = null): void {

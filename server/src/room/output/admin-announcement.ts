@@ -4,9 +4,9 @@
  */
 
 import { packToClient } from '../connection/player-connection.ts'
-import type { RoomTime } from '../match/room-time.ts'
-import { NAME, TIME } from '../state/note-validators.ts'
+import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
+import { NAME, TIME } from '../state/state-change-validators.ts'
 
 /** `untilMs` is in cluster time. */
 export const ANNOUNCEMENT = table<{ message: string; untilMs: number }>({
@@ -20,10 +20,10 @@ export const ANNOUNCEMENT = table<{ message: string; untilMs: number }>({
 
 export class AdminAnnouncement {
   readonly kept = new ReplicatedTable(ANNOUNCEMENT)
-  readonly #time: RoomTime
+  readonly #time: RoomTickClock
   readonly #tellAll: (notice: object) => void
 
-  constructor(time: RoomTime, tellAll: (notice: object) => void) {
+  constructor(time: RoomTickClock, tellAll: (notice: object) => void) {
     this.#time = time
     this.#tellAll = tellAll
   }

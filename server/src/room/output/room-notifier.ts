@@ -5,10 +5,10 @@
 
 import type { WelcomeMessage } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
-import type { Features } from '../extension/features.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import type { RoomTime } from '../match/room-time.ts'
+import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { AttributeBroadcast } from '../players/attribute-broadcast.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { AdminAnnouncement } from './admin-announcement.ts'
@@ -24,10 +24,10 @@ interface Reconnect {
 
 export interface NotifierParts {
   readonly match: Match
-  readonly time: RoomTime
+  readonly time: RoomTickClock
   readonly players: readonly ServerPlayer[]
   readonly changes: AttributeBroadcast
-  readonly features: Features
+  readonly features: FeatureRegistry
   readonly groups?: TickBatching
 }
 

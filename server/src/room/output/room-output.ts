@@ -9,21 +9,21 @@ import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, MAX_WINDOW_TICKS } from '@tickmesh/shared/internal'
 import type { OutputCommit } from '../connection/output-commit.ts'
 import { packToClient } from '../connection/player-connection.ts'
-import type { Features } from '../extension/features.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import type { RoomTime } from '../match/room-time.ts'
+import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Replication } from '../snapshots/replication.ts'
 import type { RoomNotifier } from './room-notifier.ts'
 
 export interface OutputParts {
   readonly match: Match
-  readonly time: RoomTime
+  readonly time: RoomTickClock
   readonly players: readonly ServerPlayer[]
   readonly news: RoomNotifier
   readonly replication: Replication
-  readonly features: Features
+  readonly features: FeatureRegistry
   /** Undefined in a room without standbys. */
   readonly commit: OutputCommit | undefined
   /** `reason` is set if the room ends after this tick. */

@@ -5,7 +5,7 @@
  */
 import { type CompiledGame, MAX_BATCH_TICKS } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
-import type { RoomTime } from '../match/room-time.ts'
+import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
 
 /** The first tick of a batch waits at most this long for the last one. */
@@ -53,7 +53,7 @@ export class TickBatching {
   private calmTicks = 0
   private readonly size: number
   private readonly tickRate: number
-  private readonly time: RoomTime
+  private readonly time: RoomTickClock
   private readonly players: readonly ServerPlayer[]
   /** Counts the game's messages. Undefined if the room has batches however many there are. */
   private readonly inbox: { readonly applied: number } | undefined
@@ -63,7 +63,7 @@ export class TickBatching {
   /** `size` is the number of ticks in a batch. With 1, the room never batches its ticks. */
   constructor(
     size: number,
-    time: RoomTime,
+    time: RoomTickClock,
     players: readonly ServerPlayer[],
     inbox: TickBatching['inbox'],
     game: CompiledGame,

@@ -13,7 +13,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { SentSnapshots } from '../connection/sent-snapshots.ts'
 import type { InputBuffer, InputBufferState } from '../inputs/input-buffer.ts'
-import type { StampOrder } from '../inputs/lag-compensation.ts'
+import type { StampOrder } from '../inputs/view-stamp-validator.ts'
 import type { ServerPlayer } from './player.ts'
 
 export interface MigratingPlayer {

@@ -5,10 +5,10 @@
 import { NetError } from '@tickmesh/shared'
 import { is, MAX_TEAM, type World } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
-import type { Stay } from '../api/late-call-guard.ts'
-import { isName, isSeat } from '../state/note-validators.ts'
+import type { Stay } from '../api/departed-player-guard.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
-import type { ResumeContext, StateNote, StateOwner } from '../state/state-owner.ts'
+import { isName, isSeat } from '../state/state-change-validators.ts'
 
 /** The roster of a ranked match. */
 export interface RatedTeams {

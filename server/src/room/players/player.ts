@@ -4,21 +4,21 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame, Link } from '@tickmesh/shared/internal'
-import type { LateCallGuard, Stay } from '../api/late-call-guard.ts'
+import type { DepartedPlayerGuard, Stay } from '../api/departed-player-guard.ts'
 import type { Player } from '../api/rules-api.ts'
-import { ClientSnapshots } from '../connection/client-snapshots.ts'
 import { type ConnectionOptions, PlayerConnection } from '../connection/player-connection.ts'
-import { ReceivedMessages } from '../connection/received-messages.ts'
+import { ReceivedMessageCounter } from '../connection/received-message-counter.ts'
+import { SnapshotAckTracker } from '../connection/snapshot-ack-tracker.ts'
 import { PlayerInput, type PlayerInputOptions } from '../inputs/player-input.ts'
 import { AttributeSet } from '../match/attribute-set.ts'
+import { PlayerFacade, type PlayerWatches } from './player-facade.ts'
 import type { PlayerTeams } from './player-team.ts'
 import type { Newcomer, Reservation } from './resume-token.ts'
-import { type PlayerWatches, RulesPlayer } from './rules-player.ts'
 import type { ReplicatedSession } from './session-state.ts'
 
 export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
   /** Undefined for spectators. */
-  readonly lateCalls?: LateCallGuard
+  readonly lateCalls?: DepartedPlayerGuard
   /** Undefined for spectators. */
   readonly teams?: PlayerTeams
   /** Undefined for spectators, and unless the game is `watchable`. */
@@ -34,9 +34,9 @@ export class ServerPlayer {
   readonly attributes: AttributeSet
   readonly connection: PlayerConnection
   readonly input: PlayerInput
-  readonly snapshots: ClientSnapshots
+  readonly snapshots: SnapshotAckTracker
   /** The game's messages from this player. */
-  readonly messages = new ReceivedMessages()
+  readonly messages = new ReceivedMessageCounter()
   /**
    * What clients know. `isListed`: the others know of this player. `isAway`: they know that its connection is lost.
    * `changes`: how many changes of attributes and players this client has got.
@@ -56,7 +56,7 @@ export class ServerPlayer {
   away = false
   /** For how many ticks the player has been away. `DisconnectedPlayers` sets it. */
   awayTicks = 0
-  /** The first tick that may carry out the player's pending join or leave. See `RoomTime.tickOfArrival`. */
+  /** The first tick that may carry out the player's pending join or leave. See `RoomTickClock.tickOfArrival`. */
   changeTick = 0
   /** Why the player has to give up its seat. Undefined while it may keep the seat. */
   leaveReason: CloseReason | undefined
@@ -76,9 +76,9 @@ export class ServerPlayer {
     }
     this.attributes = new AttributeSet(game.playerAttributes)
     this.connection = new PlayerConnection(link, options)
-    this.snapshots = new ClientSnapshots(options.tick, nowMs)
+    this.snapshots = new SnapshotAckTracker(options.tick, nowMs)
     this.input = new PlayerInput(game, this.snapshots, options, nowMs)
-    this.forRules = new RulesPlayer(this, options.clock, game.tickRate, options.teams, options.watches)
+    this.forRules = new PlayerFacade(this, options.clock, game.tickRate, options.teams, options.watches)
   }
 
   /** Restores what another shard knew about this player. The client connects later. */

@@ -1,7 +1,7 @@
 /** What a copy of a room knows of each player's session. Their attributes are in the journal instead. */
 import { isCount, isRecord } from '@tickmesh/shared/internal'
-import { isHash, isName, isSeat, isTime } from '../state/note-validators.ts'
-import type { RoomState, Version } from '../state/state-owner.ts'
+import type { RoomState, Version } from '../state/replicated-state-api.ts'
+import { isHash, isName, isSeat, isTime } from '../state/state-change-validators.ts'
 import type { SecretHashes } from './resume-token.ts'
 
 /** Describes a player who has joined. The journal contains only the player's id. */

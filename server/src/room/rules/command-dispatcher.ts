@@ -3,19 +3,19 @@
  * class passes the commands to the game's server code, and adds the events that this code emits to the tick.
  */
 import { NetError } from '@tickmesh/shared'
-import { isThenable } from '../../log/call-guarded.ts'
+import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Match } from '../match/match.ts'
-import type { Hooks } from './hooks.ts'
+import type { HookRunner } from './hook-runner.ts'
 
 export class CommandDispatcher {
   private readonly match: Match
-  private readonly hooks: Hooks
+  private readonly hookRunner: HookRunner
   private events: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> }[] = []
   private inCommands = false
 
-  constructor(match: Match, hooks: Hooks) {
+  constructor(match: Match, hookRunner: HookRunner) {
     this.match = match
-    this.hooks = hooks
+    this.hookRunner = hookRunner
   }
 
   /** Adds an event to the current tick. Between two ticks, the event is added to the next one. */
@@ -34,8 +34,8 @@ export class CommandDispatcher {
 
   /** Calls the game's server code for each command of this tick. Call this after the steps of each tick. */
   run(): void {
-    const { hooks } = this
-    const { rules, room, checks } = hooks
+    const { hookRunner } = this
+    const { rules, room, checks } = hookRunner
     const { sim } = this.match
     this.inCommands = true
     if (this.events.length > 0) {
@@ -47,10 +47,10 @@ export class CommandDispatcher {
       const command = commands[i]
       if (command === undefined) continue
       const { name } = game.commands[command.index] ?? { name: '' }
-      hooks.nextCall()
+      hookRunner.nextCall()
       try {
         const result = rules.commands?.[name]?.(room, command.values)
-        if (isThenable(result)) hooks.watch(result, `commands.${name}`)
+        if (isThenable(result)) hookRunner.watch(result, `commands.${name}`)
       } catch (error) {
         checks.caught(`commands.${name}`, error)
       }

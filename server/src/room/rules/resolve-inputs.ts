@@ -3,13 +3,17 @@
  * `onSuspicion`, at most once per tick, player and kind.
  */
 
+import { SUSPICION_KINDS } from '../api/cheat-suspicion-kinds.ts'
 import type { Suspicion } from '../api/rules-api.ts'
-import { SUSPICION_KINDS } from '../api/suspicion-kinds.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import type { Hooks } from './hooks.ts'
+import type { HookRunner } from './hook-runner.ts'
 
-export function resolveInputs(players: readonly ServerPlayer[], { sim, tick, origins }: Match, hooks: Hooks): void {
+export function resolveInputs(
+  players: readonly ServerPlayer[],
+  { sim, tick, origins }: Match,
+  hookRunner: HookRunner,
+): void {
   sim.inputs.clear()
   const { drawsPast, slides } = sim.inputs
   for (let i = 0; i < players.length; i++) {
@@ -19,13 +23,13 @@ export function resolveInputs(players: readonly ServerPlayer[], { sim, tick, ori
     if (slides !== undefined) slides[player.seat] = player.connection.client.slides === true ? 1 : 0
     const inputTick = player.input.resolve(tick, player.seat, sim)
     origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)
-    if (player.input.plausibility.raised !== 0) raiseSuspicions(hooks, player, tick)
+    if (player.input.plausibility.raised !== 0) raiseSuspicions(hookRunner, player, tick)
   }
 }
 
-function raiseSuspicions(hooks: Hooks, player: ServerPlayer, tick: number): void {
+function raiseSuspicions(hookRunner: HookRunner, player: ServerPlayer, tick: number): void {
   const { plausibility } = player.input
-  if (hooks.rules.onSuspicion === undefined) return plausibility.clearRaised()
+  if (hookRunner.rules.onSuspicion === undefined) return plausibility.clearRaised()
   const { raised } = plausibility
   const suspicions: Suspicion[] = []
   for (const [index, kind] of SUSPICION_KINDS.entries()) {
@@ -36,5 +40,5 @@ function raiseSuspicions(hooks: Hooks, player: ServerPlayer, tick: number): void
   plausibility.clearRaised()
   for (const what of suspicions)
     if (!player.connection.isEnding)
-      hooks.call('onSuspicion', player, (rules, room) => rules.onSuspicion?.(room, player.forRules, what))
+      hookRunner.call('onSuspicion', player, (rules, room) => rules.onSuspicion?.(room, player.forRules, what))
 }

@@ -4,21 +4,21 @@
  * still waits.
  */
 import { type AttributePatch, type CompiledGame, equalPlain, FULL_TEXTS, MAX_COMMANDS } from '@tickmesh/shared/internal'
-import { failureLine } from '../../log/failure-line.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
 import { LimitError } from '../api/limit-error.ts'
 import type { AttributeSet } from '../match/attribute-set.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { HookOverlapDetector } from './hook-overlap-detector.ts'
+import { AsyncHookOverlapDetector } from './async-hook-overlap-detector.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
 export class RulesDiagnostics {
   private readonly game: CompiledGame
   private readonly options: RoomOptions
-  private readonly overlaps: HookOverlapDetector | undefined
+  private readonly overlaps: AsyncHookOverlapDetector | undefined
   /** What was logged: the names of places, and entity types. */
   private readonly logged = new Set<string | object>()
   private overflows = 0
@@ -28,7 +28,7 @@ export class RulesDiagnostics {
     this.game = game
     this.options = options
     if (!development) return
-    this.overlaps = new HookOverlapDetector(id, log)
+    this.overlaps = new AsyncHookOverlapDetector(id, log)
     if (FULL_TEXTS)
       for (const { code, where, problem, remedy } of game.advice ?? [])
         if (code === 'SNAPSHOT_RATE') this.warn(where, 'game-advice', `${problem} ${remedy}`)

@@ -5,14 +5,14 @@
  */
 import { hash32, NetError } from '@tickmesh/shared'
 import { cutText, equalPlain } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/call-guarded.ts'
+import { isThenable } from '../../log/catch-game-errors.ts'
 import { LimitError } from '../api/limit-error.ts'
 import type { Timer } from '../api/rules-api.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import { ANY_DATA, COUNT, NAME } from '../state/note-validators.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
-import type { ResumeContext, StateNote, StateOwner } from '../state/state-owner.ts'
-import type { Hooks } from './hooks.ts'
+import { ANY_DATA, COUNT, NAME } from '../state/state-change-validators.ts'
+import type { HookRunner } from './hook-runner.ts'
 
 /** A timer that runs a function of `rules.timers`. */
 export interface NamedTimer {
@@ -72,7 +72,7 @@ export class TickTimers implements StateOwner {
   private readonly waiting: Waiting[] = []
   private readonly named = new ReplicatedTable<NamedTimer, Waiting>(TIMERS)
   private readonly tickRate: number
-  private readonly hooks: Hooks
+  private readonly hookRunner: HookRunner
   private readonly room: { wake(): void }
   private readonly options: TimersOptions
   private draws = 0
@@ -80,10 +80,10 @@ export class TickTimers implements StateOwner {
   /** `kept`: the room has stopped here, but its named timers go on in its copy or its saved world. */
   private phase: 'running' | 'kept' | 'ended' = 'running'
 
-  constructor(tickRate: number, hooks: Hooks, room: { wake(): void }, options: TimersOptions) {
+  constructor(tickRate: number, hookRunner: HookRunner, room: { wake(): void }, options: TimersOptions) {
     this.room = room
     this.tickRate = tickRate
-    this.hooks = hooks
+    this.hookRunner = hookRunner
     this.options = options
   }
 
@@ -157,15 +157,15 @@ export class TickTimers implements StateOwner {
   }
 
   private perform(timer: Waiting): void {
-    const { hooks } = this
-    hooks.nextCall()
+    const { hookRunner } = this
+    hookRunner.nextCall()
     try {
       const result = timer.run()
       if (!isThenable(result)) return
-      const done = hooks.ended(result, nameOf(timer))
-      if (timer.everyTicks > 0) hooks.checks.repeated(timer, done, () => functionOf(timer))
+      const done = hookRunner.ended(result, nameOf(timer))
+      if (timer.everyTicks > 0) hookRunner.checks.repeated(timer, done, () => functionOf(timer))
     } catch (error) {
-      hooks.checks.caught(nameOf(timer), error)
+      hookRunner.checks.caught(nameOf(timer), error)
     }
   }
 
@@ -184,8 +184,8 @@ export class TickTimers implements StateOwner {
   }
 
   private startNamed(timer: NamedTimer): Timer {
-    const { hooks } = this
-    return this.start(timer, () => hooks.rules.timers?.[timer.name]?.(hooks.room, timer.data))
+    const { hookRunner } = this
+    return this.start(timer, () => hookRunner.rules.timers?.[timer.name]?.(hookRunner.room, timer.data))
   }
 
   private start({ id, dueTick, everyTicks, name, data }: NamedTimer, run: () => unknown): Timer {

@@ -4,7 +4,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { ServerPlayer } from '../players/player.ts'
-import type { Hooks } from '../rules/hooks.ts'
+import type { HookRunner } from '../rules/hook-runner.ts'
 
 export interface Disconnection {
   readonly reason: CloseReason
@@ -24,11 +24,11 @@ interface Change {
 export class DisconnectedPlayers {
   private readonly disconnections = new Map<ServerPlayer, Disconnection>()
   private readonly changes = new Map<ServerPlayer, Change>()
-  private readonly hooks: Hooks
+  private readonly hookRunner: HookRunner
   private readonly clock: { nowMs(): number }
 
-  constructor(hooks: Hooks, clock: { nowMs(): number }) {
-    this.hooks = hooks
+  constructor(hookRunner: HookRunner, clock: { nowMs(): number }) {
+    this.hookRunner = hookRunner
     this.clock = clock
   }
 
@@ -112,10 +112,11 @@ export class DisconnectedPlayers {
 
   // A function of its own: with its closures, `report` would allocate memory in every tick.
   private callHooks(player: ServerPlayer, { wasConnected, lost }: Change): void {
-    const { hooks } = this
+    const { hookRunner } = this
     const isLost = () =>
-      hooks.call('onDisconnect', player, (rules, room) => rules.onDisconnect?.(room, player.forRules, lost))
-    const isBack = () => hooks.call('onReconnect', player, (rules, room) => rules.onReconnect?.(room, player.forRules))
+      hookRunner.call('onDisconnect', player, (rules, room) => rules.onDisconnect?.(room, player.forRules, lost))
+    const isBack = () =>
+      hookRunner.call('onReconnect', player, (rules, room) => rules.onReconnect?.(room, player.forRules))
     if (wasConnected) isLost()
     if (!player.away) isBack()
     if (!wasConnected && player.away) {

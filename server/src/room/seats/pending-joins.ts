@@ -4,7 +4,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { ServerPlayer } from '../players/player.ts'
-import type { Hooks } from '../rules/hooks.ts'
+import type { HookRunner } from '../rules/hook-runner.ts'
 
 interface Join {
   readonly player: ServerPlayer
@@ -24,11 +24,11 @@ const MAX_JOIN_MS = 10_000
 
 export class PendingJoins {
   private joins: Join[] = []
-  private readonly hooks: Hooks
+  private readonly hookRunner: HookRunner
   private readonly outcome: JoinOutcome
 
-  constructor(hooks: Hooks, outcome: JoinOutcome) {
-    this.hooks = hooks
+  constructor(hookRunner: HookRunner, outcome: JoinOutcome) {
+    this.hookRunner = hookRunner
     this.outcome = outcome
   }
 
@@ -55,12 +55,12 @@ export class PendingJoins {
       player.stay.isJoining = false
       player.stay.runningHooks--
     }
-    this.hooks.count(result).then(
+    this.hookRunner.count(result).then(
       () => done(),
       (error: unknown) => {
         done(error ?? new Error('rules.onJoin was rejected without a reason'))
         // The player has left, so there is no refusal that could log the error.
-        if (!player.connection.isOpen) this.hooks.failed('onJoin', error, player)
+        if (!player.connection.isOpen) this.hookRunner.failed('onJoin', error, player)
       },
     )
   }

@@ -3,7 +3,7 @@
  * `async` functions of the rules still run are given away last, because these functions may change what belongs to the seat.
  */
 import { NetError } from '@tickmesh/shared'
-import { LateCallError, type LateCallGuard, type Stay } from '../api/late-call-guard.ts'
+import { type DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Newcomer, Reservation } from '../players/resume-token.ts'
 
@@ -15,18 +15,18 @@ export class SeatAllocator {
   private readonly room: { readonly seats: number }
   private readonly players: readonly ServerPlayer[]
   private readonly clock: { nowMs(): number }
-  private readonly lateCallGuard: LateCallGuard
+  private readonly departedPlayerGuard: DepartedPlayerGuard
 
   constructor(
     room: { readonly seats: number },
     players: readonly ServerPlayer[],
     clock: { nowMs(): number },
-    lateCallGuard: LateCallGuard,
+    departedPlayerGuard: DepartedPlayerGuard,
   ) {
     this.room = room
     this.players = players
     this.clock = clock
-    this.lateCallGuard = lateCallGuard
+    this.departedPlayerGuard = departedPlayerGuard
   }
 
   get taken(): number {
@@ -137,7 +137,7 @@ export class SeatAllocator {
    * empty. Call this between two ticks: only then can such a function be at work.
    */
   refuseLateOwner(seat: number): void {
-    const asking = this.lateCallGuard.callingStay
+    const asking = this.departedPlayerGuard.callingStay
     const present = this.players.find((player) => player.seat === seat)
     const suspected = asking ?? present?.stay ?? this.lastStays.get(seat)
     if (suspected?.seat === seat && isLate(suspected)) throw new LateCallError('room.spawn')

@@ -5,29 +5,29 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/call-guarded.ts'
-import { turnedAway } from '../../log/failure-line.ts'
+import { isThenable } from '../../log/catch-game-errors.ts'
+import { turnedAway } from '../../log/game-error-log-line.ts'
 import { zeroGameplayCounters } from '../../log/gameplay-counters.ts'
 import type { Player } from '../api/rules-api.ts'
 import type { OutputCommit } from '../connection/output-commit.ts'
 import { NO_LINK, packToClient, RECONNECTABLE_CODES } from '../connection/player-connection.ts'
-import type { Features } from '../extension/features.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import type { RoomTime } from '../match/room-time.ts'
-import { continuePresses, releaseEntities, setPresent } from '../match/seat-columns.ts'
+import type { RoomTickClock } from '../match/room-tick-clock.ts'
+import { continuePresses, releaseEntities, setPresent } from '../match/seat-presence.ts'
 import type { MessageInbox } from '../messages/message-inbox.ts'
 import type { RoomNotifier } from '../output/room-notifier.ts'
 import { ServerPlayer } from '../players/player.ts'
 import type { PlayerTeams } from '../players/player-team.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { ReplicatedSession } from '../players/session-state.ts'
-import type { Hooks } from '../rules/hooks.ts'
+import type { HookRunner } from '../rules/hook-runner.ts'
 import { DisconnectedPlayers, type Disconnection } from './disconnected-players.ts'
 import { PendingJoins } from './pending-joins.ts'
 import { ReconnectingPlayers } from './reconnecting-players.ts'
-import { addPlayer } from './room-counts.ts'
+import { addPlayer } from './room-stat-totals.ts'
 import { noSeat, SeatAllocator } from './seat-allocator.ts'
 
 /**
@@ -45,13 +45,13 @@ const STALL_MS = 200
 
 export interface SeatsParts {
   readonly match: Match
-  readonly time: RoomTime
-  readonly hooks: Hooks
+  readonly time: RoomTickClock
+  readonly hooks: HookRunner
   readonly arrived: InputPacketQueue
   readonly inbox: MessageInbox
   readonly news: RoomNotifier
   readonly teams: PlayerTeams
-  readonly features: Features
+  readonly features: FeatureRegistry
   /** Undefined in a room without standbys. */
   readonly commit: OutputCommit | undefined
 }

@@ -1,6 +1,6 @@
 import type { Link } from '@tickmesh/shared/internal'
-import { endIdle } from '../players/idle-player.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import { endIdle } from '../players/player-idle-mode.ts'
 import { REPLACED, type SeatsParts } from './seats.ts'
 
 /**

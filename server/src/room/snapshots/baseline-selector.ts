@@ -3,8 +3,8 @@
  * client that does not acknowledge them gets few or none, and the next one covers what it has missed.
  */
 import { type CompiledGame, MAX_WINDOW_TICKS, type SnapshotSource } from '@tickmesh/shared/internal'
-import { FULL, NO_SNAPSHOT } from '../connection/client-snapshots.ts'
 import type { FragmentSender } from '../connection/fragment-sender.ts'
+import { FULL, NO_SNAPSHOT } from '../connection/snapshot-ack-tracker.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 

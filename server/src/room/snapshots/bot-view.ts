@@ -21,7 +21,7 @@ import {
 import type { Interest } from '../../interest/interest.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { TableComposer } from './table-composer.ts'
+import { EntityTableMerger } from './entity-table-merger.ts'
 
 /** Higher than any entity's id. */
 const NO_MORE = 0x7fff_ffff
@@ -29,7 +29,7 @@ const NO_MORE = 0x7fff_ffff
 /** Memory that `update` needs only while it runs, so all bots of a game share it. */
 interface Scratch {
   readonly past: World
-  readonly plan: TableComposer
+  readonly plan: EntityTableMerger
 }
 const scratches = new WeakMap<CompiledGame, Scratch>()
 
@@ -58,7 +58,7 @@ export class BotView {
     this.#secrets = game.entities.map(({ fields }) => fields.filter(({ field }) => field.visibility !== 'public'))
     this.#scratch = scratches.get(game) ?? {
       past: makePastWorld(game, false, true),
-      plan: new TableComposer(game),
+      plan: new EntityTableMerger(game),
     }
     scratches.set(game, this.#scratch)
   }

@@ -1,8 +1,8 @@
 /** What the encoder reads to encode a snapshot. One object is reused for all snapshots. */
 import type {
-  BlockStore,
   BodyInput,
   BodyPart,
+  CollectionBlockStore,
   EventLog,
   EventSource,
   SnapshotSource,
@@ -32,7 +32,7 @@ export class EncoderInput implements BodyInput {
   plainTypes: Uint8Array
   readonly events: EventSource
   readonly part: BodyPart | undefined
-  readonly blocks: BlockStore | undefined
+  readonly blocks: CollectionBlockStore | undefined
   private readonly held: SnapshotSource
 
   constructor({ held, events, interest, world }: ReplicationSources, plainTypes: Uint8Array) {

@@ -20,12 +20,12 @@ import {
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
-import { FULL, NO_SNAPSHOT } from '../connection/client-snapshots.ts'
 import type { CompressionPriorLearner } from '../connection/compression-prior-learner.ts'
 import { type FragmentedPacket, FragmentSender } from '../connection/fragment-sender.ts'
 import type { GameCodecs } from '../connection/game-codecs.ts'
 import { BODY_AT, type PacketBuffer } from '../connection/packet-buffer.ts'
 import type { RemoteInputSender } from '../connection/remote-input-sender.ts'
+import { FULL, NO_SNAPSHOT } from '../connection/snapshot-ack-tracker.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { BaselineSelector } from './baseline-selector.ts'

@@ -1,7 +1,7 @@
 /** What the copies of a room know of `player.watch`. */
 import { flag, optional } from '@tickmesh/shared/internal'
-import { COUNT, NAME } from './note-validators.ts'
 import { table } from './replicated-table.ts'
+import { COUNT, NAME } from './state-change-validators.ts'
 
 /** Players are named by id, because a seat may change hands. */
 export interface WatchRow {

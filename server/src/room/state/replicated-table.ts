@@ -1,6 +1,6 @@
 /** The usual kind of a room's state: a table of rows. A copy keeps it by `table`, and the room itself in `ReplicatedTable`. */
 import { readerOf, record } from '@tickmesh/shared/internal'
-import type { ResumeContext, RoomState, StateNote, StateOwner } from './state-owner.ts'
+import type { ResumeContext, RoomState, StateNote, StateOwner } from './replicated-state-api.ts'
 
 interface TableOptions<Row extends object>
   extends Pick<RoomState<Row>, 'lasts' | 'isEarly' | 'isVital' | 'mayWait' | 'refusal'> {

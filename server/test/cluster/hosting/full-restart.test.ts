@@ -3,7 +3,7 @@ import { runToCompletion } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import type { KeptHost } from '../../../src/cluster/hosting/api.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
-import { StoredRooms } from '../../../src/journal/stored-rooms.ts'
+import { RoomsAwaitingResume } from '../../../src/journal/rooms-awaiting-resume.ts'
 import { TestServer } from '../../raw-client.ts'
 import { makeWalkers, walkerRules } from '../../test-game.ts'
 import { RestartRig, savedMatch, TestJournals } from './restart-rig.ts'
@@ -54,7 +54,7 @@ it('a match that cannot continue from memory continues from its journal', () => 
   const { host } = new TestServer(makeWalkers(), walkerRules)
   const store = new TestJournals()
   const notes: string[] = []
-  const rooms = new StoredRooms({
+  const rooms = new RoomsAwaitingResume({
     host: host as unknown as KeptHost,
     nowMs: () => 0,
     refused: (id) => notes.push(id),

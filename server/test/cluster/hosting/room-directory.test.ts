@@ -9,8 +9,8 @@ import type { HostOptions, RoomHost } from '../../../src/advanced.ts'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
 import { RoomGate } from '../../../src/cluster/hosting/room-directory.ts'
 import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
-import { AddressLimits } from '../../../src/connections/address-limits.ts'
 import { DEFAULT_LIMITS } from '../../../src/connections/limits.ts'
+import { PerIpLimits } from '../../../src/connections/per-ip-limits.ts'
 import { otherVersion } from '../../../src/connections/version-mismatch.ts'
 import type { PeerInfo } from '../../../src/host/peer-info.ts'
 import { makeTickets, type Rules } from '../../../src/index.ts'
@@ -163,7 +163,7 @@ it('players with another build of the game get to its shards, and are refused if
 
 it('a room that the cluster could not create does not count for the address of the player', async () => {
   const near = shard()
-  const budget = new AddressLimits({ ...DEFAULT_LIMITS, connectionsPerAddress: 4, roomsPerMinute: 0.001 }, 0)
+  const budget = new PerIpLimits({ ...DEFAULT_LIMITS, connectionsPerAddress: 4, roomsPerMinute: 0.001 }, 0)
   near.refusal.answer = { kind: 'unknown', why: 'all shards are full' }
   expect((await come(near, { room: 'a' }, PATIENCE_MS + 200, { budget })).closed?.code).toBe('NOT_READY')
   near.refusal.answer = { kind: 'unknown', why: 'none', code: 'SCHEMA_MISMATCH' }

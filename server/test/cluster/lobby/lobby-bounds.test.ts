@@ -1,10 +1,10 @@
 import type { LobbyFilter } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
+import { LOBBY_RULES } from '../../../src/cluster/lobby/convergence-rules.ts'
 import { ShardEntries } from '../../../src/cluster/lobby/crdt/shard-entries.ts'
 import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
-import { LOBBY_RULES } from '../../../src/cluster/lobby/lobby-rules.ts'
-import { TopRooms } from '../../../src/lobby/top-rooms.ts'
+import { SortedRoomPage } from '../../../src/lobby/sorted-room-page.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
 
 const ROOMS = rounds(20_000, 200_000)
@@ -115,7 +115,7 @@ describe('the list of rooms', () => {
       lobby.put(roomOf(`room-${i}`, i, { mode: i % 2 === 0 ? 'duel' : 'team', code: `AB${i}` }))
     const version = lobby.version
     const listRooms = (filter: LobbyFilter) => {
-      const best = new TopRooms(filter)
+      const best = new SortedRoomPage(filter)
       best.readAll(lobby.rooms(), () => true)
       return best.shown
     }

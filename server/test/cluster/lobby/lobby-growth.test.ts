@@ -1,12 +1,12 @@
 /** What the lobby's replication costs in a large cluster. With pushes to 3 members at a time, 13 shards are large. */
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
+import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits } from '../../../src/cluster/lobby/convergence-rules.ts'
 import { CrdtState } from '../../../src/cluster/lobby/crdt/crdt-state.ts'
 import { DotStore } from '../../../src/cluster/lobby/crdt/dot-store.ts'
 import { MerkleTree } from '../../../src/cluster/lobby/crdt/merkle-tree.ts'
 import { ReplicatedShardEntries } from '../../../src/cluster/lobby/crdt/replicated-shard-entries.ts'
 import type { LobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
-import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits } from '../../../src/cluster/lobby/lobby-rules.ts'
 import { Parties } from '../../../src/cluster/lobby/parties.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf, testHash } from './lobby-net.ts'
 

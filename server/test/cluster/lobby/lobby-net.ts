@@ -7,10 +7,15 @@ import { expect } from 'vitest'
 import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
+import {
+  LOBBY_LIMITS,
+  LOBBY_RULES,
+  type LobbyLimits,
+  type LobbyRules,
+} from '../../../src/cluster/lobby/convergence-rules.ts'
 import { Lobby } from '../../../src/cluster/lobby/lobby.ts'
 import type { OwnRoom } from '../../../src/cluster/lobby/lobby-api.ts'
 import { type LobbyMessage, parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
-import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits, type LobbyRules } from '../../../src/cluster/lobby/lobby-rules.ts'
 import type { Membership } from '../../../src/cluster/membership/membership.ts'
 
 /** FNV-1a with a final mixing step, good enough to tell texts apart in tests. */

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { Bans } from '../../../src/cluster/lobby/bans.ts'
+import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/cluster/lobby/convergence-rules.ts'
 import { CrdtState } from '../../../src/cluster/lobby/crdt/crdt-state.ts'
 import type { OperationBody } from '../../../src/cluster/lobby/crdt/operation.ts'
 import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
-import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/cluster/lobby/lobby-rules.ts'
 import { Parties } from '../../../src/cluster/lobby/parties.ts'
-import { Settings } from '../../../src/cluster/lobby/settings.ts'
+import { ReplicatedSettings } from '../../../src/cluster/lobby/replicated-settings.ts'
 import { lifeOf, testHash } from './lobby-net.ts'
 
 const options = { shardId: lifeOf(1), hash: testHash, limits: LOBBY_LIMITS, rules: LOBBY_RULES }
@@ -19,7 +19,7 @@ describe('settings', () => {
   it('are refused if they are too large, too many or not plain data', () => {
     const { settings, send } = stateWithSend()
     const small = { maxSettings: 2, maxValueBytes: 20 }
-    const all = new Settings(settings, { limits: small, rules: LOBBY_RULES }, send)
+    const all = new ReplicatedSettings(settings, { limits: small, rules: LOBBY_RULES }, send)
     expect(() => all.set('x'.repeat(257), 1)).toThrow('its key has 257 characters')
     expect(() => all.set('motd', 'x'.repeat(30))).toThrow('its data take 35 bytes')
     expect(() => all.set('motd', () => {})).toThrow('its data are not plain data')

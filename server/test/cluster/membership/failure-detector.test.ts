@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { FailureDetector } from '../../../src/cluster/membership/failure-detector.ts'
-import { LatenessTracker } from '../../../src/cluster/membership/lateness-tracker.ts'
 import type { Membership } from '../../../src/cluster/membership/membership.ts'
+import { SlowShardTracker } from '../../../src/cluster/membership/slow-shard-tracker.ts'
 
 const MEMBERS = ['aa', 'bb'].map((life) => ({ life })) as unknown as Membership['members']
 
 it('a member that has no lease for two seconds is new evidence, which makes voters tell each other at once', () => {
-  const detector = new FailureDetector('aa', { evidenceMs: 2_000, askEveryMs: 100 }, new LatenessTracker('aa'))
+  const detector = new FailureDetector('aa', { evidenceMs: 2_000, askEveryMs: 100 }, new SlowShardTracker('aa'))
   detector.setMembership({ cluster: 'c', generation: 1, number: 1, members: MEMBERS, voters: ['aa', 'bb'] }, 0)
   const ask = (seq: number, leaselessMs: number) => {
     const view = { generation: 1, number: 1 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { chosenRows } from '../../../../scripts/rigs/rounds.ts'
-import { MembershipHistory } from '../../../src/cluster/consensus/history.ts'
+import { MembershipHistory } from '../../../src/cluster/consensus/membership-history.ts'
 import { chooseVoters } from '../../../src/cluster/membership/choose-voters.ts'
 import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
 import { compareMemberships } from '../../../src/cluster/membership/membership.ts'
@@ -285,7 +285,7 @@ describe('the membership history', () => {
     chain.start({ cluster: 'c', generation: 1, number: 1, members: [member(1)], voters: [member(1).life] }, [])
     for (let i = 2; i <= 80; i++)
       chain.extend({ removals: [], joins: [member(i)], changes: [], voters: [member(1).life] })
-    for (const [index, number] of [16, 15, 80].entries()) chain.update(`${index}`, { generation: 1, number }, 5, 0)
+    for (const [index, number] of [16, 15, 80].entries()) chain.sendCatchUp(`${index}`, { generation: 1, number }, 5, 0)
     expect(sent).toMatchObject([{ kind: 'chain', restMs: 5, changes: { length: 64 } }, { kind: 'whole' }])
   })
 
@@ -294,7 +294,7 @@ describe('the membership history', () => {
     const chain = new MembershipHistory((to, { kind }) => sent.push(`${to} ${kind}`))
     chain.start({ cluster: 'c', generation: 1, number: 1, members: [member(1)], voters: [member(1).life] }, [])
     for (let nowMs = 0; nowMs <= 250; nowMs += 50) {
-      chain.update('a', undefined, 0, nowMs)
+      chain.sendCatchUp('a', undefined, 0, nowMs)
       chain.fetch('a', nowMs)
     }
     chain.fetch('b', 250)

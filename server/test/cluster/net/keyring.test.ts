@@ -1,11 +1,11 @@
 import { createCipheriv } from 'node:crypto'
 import { expect, test } from 'vitest'
+import { AntiReplayWindow } from '../../../src/cluster/net/anti-replay-window.ts'
 import { checkClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
 import { DatagramCipher } from '../../../src/cluster/net/datagram-cipher.ts'
 import { FrameDecoder } from '../../../src/cluster/net/frame-decoder.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import { packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
-import { ReplayWindow } from '../../../src/cluster/net/replay-window.ts'
 import { golden } from '../gossip/golden-vectors.ts'
 
 const goldenKey = Buffer.from(golden('key_hex')).toString('base64')
@@ -92,7 +92,7 @@ test('a datagram is accepted only once, and never by another cluster with the sa
 })
 
 test('the replay window refuses numbers that are too old to check', () => {
-  const window = new ReplayWindow()
+  const window = new AntiReplayWindow()
   expect(window.take(5)).toBe(true)
   expect(window.take(2000)).toBe(true)
   expect(window.take(976)).toBe(false)

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { COMMIT } from '../../../src/cluster/net/commit-codec.ts'
 import { PeerCodec, packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
+import { COMMIT } from '../../../src/cluster/net/tick-commit-codec.ts'
 import { parseStandbyMessage } from '../../../src/cluster/standby/standby-messages.ts'
 
 const [A, B] = ['a'.repeat(16), 'b'.repeat(16)]

@@ -8,7 +8,7 @@ import { eventually } from '../../../../scripts/rigs/eventually.ts'
 import { freePort } from '../../../../scripts/rigs/free-ports.ts'
 import { SOURCE_FLAGS } from '../../../../scripts/rigs/source-flags.ts'
 import { NO_HOSTING } from '../../../src/cluster/hosting/api.ts'
-import { PreRestartShards } from '../../../src/cluster/membership/pre-restart-shards.ts'
+import { PreviousGenerationShards } from '../../../src/cluster/membership/previous-generation-shards.ts'
 import { type ClusterOptions, checkClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import type { ClusterStatus } from '../../../src/cluster/node/cluster-node-api.ts'
@@ -137,7 +137,7 @@ export async function startShard(
   const { breaks = () => false, ...heard } = events
   const checked = checkClusterOptions({ cluster: 'serf-test', port: 0, found: 'alone', ...options })
   const keyring = new Keyring(checked.cluster, checked.keys)
-  const earlier = new PreRestartShards()
+  const earlier = new PreviousGenerationShards()
   let runtime: ClusterRuntime | undefined
   const finder = new RoomFinder(() => runtime, earlier)
   const load = (): number => {

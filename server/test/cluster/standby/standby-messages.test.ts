@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest'
 import { packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
 import {
+  BATCH_RECORDS,
   CHUNK_BYTES,
   MAX_RECORD_BYTES,
   MAX_STATE_BYTES,
   parseStandbyMessage,
-  RUN_RECORDS,
   type StandbyMessage,
 } from '../../../src/cluster/standby/standby-messages.ts'
 import { lifeOf } from '../ownership/test-membership.ts'
@@ -23,7 +23,7 @@ const MESSAGES: readonly StandbyMessage[] = [
   { t: 'got', ...of, bytes: 500, build: 'b' },
   { t: 'records', ...of, from: 10, records: [bytes(40), bytes(0), bytes(3), bytes(2)], counts: true },
   { t: 'records', ...of, from: 10, records: [bytes(MAX_RECORD_BYTES), bytes(0)], counts: true },
-  { t: 'records', ...of, from: 10, records: Array.from({ length: 2 * RUN_RECORDS }, () => bytes(1)), counts: true },
+  { t: 'records', ...of, from: 10, records: Array.from({ length: 2 * BATCH_RECORDS }, () => bytes(1)), counts: true },
   { t: 'records', ...of, from: 10, records: [], counts: true },
   { t: 'held', ...of, tick: 12, counts: false },
   { t: 'need', ...of, tick: 12 },
@@ -79,7 +79,7 @@ describe('standby messages', () => {
       { ...hold, build: 'x'.repeat(129) },
       { ...records, records: [bytes(1)] },
       { ...records, records: [bytes(1), 'x'] },
-      { ...records, records: Array.from({ length: 2 * RUN_RECORDS + 2 }, () => bytes(0)) },
+      { ...records, records: Array.from({ length: 2 * BATCH_RECORDS + 2 }, () => bytes(0)) },
       { t: 'state', ...of, tick: 1, bytes: bytes(MAX_STATE_BYTES + 1) },
       { t: 'explained', ...of, tick: 1, what: 'x'.repeat(2_001) },
       { t: 'refused', ...of, why: 'bored' },

@@ -4,7 +4,7 @@
  */
 import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
-import type { PeerLane } from '../../../src/cluster/core/protocol.ts'
+import type { PeerLane } from '../../../src/cluster/core/protocol-interface.ts'
 import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
 import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import { Standby } from '../../../src/cluster/standby/standby.ts'

@@ -1,7 +1,7 @@
 /** The one suite that every kind of authority must pass. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { shareUntilFailure } from '../../../../scripts/rigs/shared-set-up.ts'
-import { AUTHORITY_TIMEOUT_MS, type Stored } from '../../../src/cluster/membership/authority.ts'
+import { AUTHORITY_TIMEOUT_MS, type Stored } from '../../../src/cluster/membership/tie-breaker-api.ts'
 import type { Authority } from '../../../src/cluster/net/tie-breakers/store-api.ts'
 import { startFaultyProxy } from './faulty-proxy.ts'
 import type { StoreUnderTest } from './store-under-test.ts'

@@ -1,5 +1,9 @@
 /** An authority for the membership rig, in virtual time, with the faults of a real store. */
-import type { AuthorityAnswer, AuthorityLink, AuthorityRequest } from '../../../src/cluster/membership/authority.ts'
+import type {
+  AuthorityAnswer,
+  AuthorityLink,
+  AuthorityRequest,
+} from '../../../src/cluster/membership/tie-breaker-api.ts'
 import type { Machine, Rig } from '../membership/rig.ts'
 
 export class RigStore {

@@ -5,23 +5,23 @@ import { encodeControl } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
-import { ReplicaStates } from '../../../src/room/backup/replica-states.ts'
+import { ReplicaStateTables } from '../../../src/room/backup/replica-state-tables.ts'
+import { ALL_STATES } from '../../../src/room/backup/replicated-state-list.ts'
 import { RoomReplica } from '../../../src/room/backup/room-replica.ts'
-import { ALL_STATES } from '../../../src/room/backup/room-states.ts'
-import { packNotes, unpackNotes } from '../../../src/room/backup/state-note-codec.ts'
+import { packNotes, unpackNotes } from '../../../src/room/backup/state-change-codec.ts'
 import {
   MAX_HANDOFF_BYTES,
   packMigrationInputs,
   unpackMigrationInputs,
 } from '../../../src/room/players/migration-inputs.ts'
 import { SESSIONS } from '../../../src/room/players/session-state.ts'
-import type { StateNote } from '../../../src/room/state/state-owner.ts'
+import type { StateNote } from '../../../src/room/state/replicated-state-api.ts'
 import { makeWalkers } from '../../test-game.ts'
 import { LOST, protectedRoom } from './standby-rig.ts'
 
 const game = makeWalkers()
 const clock = { nowMs: () => 0 }
-const rowsOf = (replicaStates: ReplicaStates) => ALL_STATES.map((state) => replicaStates.of(state))
+const rowsOf = (replicaStateTables: ReplicaStateTables) => ALL_STATES.map((state) => replicaStateTables.of(state))
 
 /** Plays a short match that contains everything that standbys must know about the players' sessions. */
 function match() {
@@ -134,7 +134,7 @@ describe('the ledger', () => {
   it('gets the same state from packed notes, also if each comes twice', () => {
     fc.assert(
       fc.property(fc.array(note, { maxLength: 60 }), (notes) => {
-        const [ledger, again] = [new ReplicaStates(), new ReplicaStates()]
+        const [ledger, again] = [new ReplicaStateTables(), new ReplicaStateTables()]
         expect(ledger.apply(notes)).toBe(true)
         expect(again.apply(unpackNotes(packNotes(notes.flatMap((one) => [one, one]))) ?? [])).toBe(true)
         expect(rowsOf(again)).toEqual(rowsOf(ledger))
@@ -154,9 +154,9 @@ describe('the ledger', () => {
   })
 
   it('refuses more than 10,000 timers', () => {
-    const replicaStates = new ReplicaStates()
+    const replicaStateTables = new ReplicaStateTables()
     const timers = Array.from({ length: 10_001 }, (_, n): StateNote => ['timer', n, 5, 0, 'ring', null])
-    expect(replicaStates.apply(timers)).toBe(false)
+    expect(replicaStateTables.apply(timers)).toBe(false)
   })
 })
 

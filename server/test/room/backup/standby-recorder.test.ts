@@ -3,8 +3,8 @@ import { Replica } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
-import { packNotes, unpackNotes } from '../../../src/room/backup/state-note-codec.ts'
-import type { StateNote } from '../../../src/room/state/state-owner.ts'
+import { packNotes, unpackNotes } from '../../../src/room/backup/state-change-codec.ts'
+import type { StateNote } from '../../../src/room/state/replicated-state-api.ts'
 import { LOST, protectedRoom } from './standby-rig.ts'
 
 const kinds = (notes: readonly StateNote[]): string[] => notes.map(([kind]) => kind)

@@ -2,7 +2,11 @@ import { NetError } from '@tickmesh/shared'
 import { CONTROL, INPUT } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { type HostOptions, RoomHost } from '../../../src/advanced.ts'
-import { BroadcastLog, MAX_SAID_BYTES, MAX_SAID_MESSAGES } from '../../../src/features/spectators/broadcast-log.ts'
+import {
+  DelayedBroadcastLog,
+  MAX_SAID_BYTES,
+  MAX_SAID_MESSAGES,
+} from '../../../src/features/spectators/delayed-broadcast-log.ts'
 import { DEFAULT_SPECTATORS, type Rules } from '../../../src/index.ts'
 import { type RawClient, TestServer } from '../../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../../test-game.ts'
@@ -342,7 +346,7 @@ describe('the log of broadcasts', () => {
   const bytes = new Uint8Array(8)
 
   it('returns the attributes at any tick that it still covers', () => {
-    const log = new BroadcastLog({ map: 'plain', deep: { a: 1 } })
+    const log = new DelayedBroadcastLog({ map: 'plain', deep: { a: 1 } })
     log.add(10, bytes, { players: [[1, { set: { name: 'Ada' } }]] })
     log.add(20, bytes, { room: { in: { deep: { set: { a: 2 } } } }, players: [[1, { set: { points: 3 } }]] })
     log.add(20, bytes)
@@ -374,7 +378,7 @@ describe('the log of broadcasts', () => {
     'forgets the oldest entries when there are too many %s, but keeps the changes that they made',
     { tags: ['long'] },
     (_what, max, message) => {
-      const log = new BroadcastLog({ n: -1 })
+      const log = new DelayedBroadcastLog({ n: -1 })
       for (let n = 0; n < max * 3; n++) log.add(n, message, { room: { set: { n } }, players: [] })
       expect(log.first).toBe(max * 2)
       expect(log.at(log.first - 1, 1e9)).toBeUndefined()

@@ -2,7 +2,7 @@
 
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
-import type { BlockStore } from '../../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
 import type { Hit, HitFinder, Present, RayQuery, Target } from '../../collision/hit-finder.ts'
 import { checkRayStop } from '../../collision/ray-obstacles.ts'
 import { LOCKED_PAST, RowView } from '../../fields/row-view.ts'
@@ -88,7 +88,7 @@ export function makePastWorld(
   game: CompiledGame,
   strict: boolean,
   hidesServerFields: boolean,
-  blocks?: BlockStore,
+  blocks?: CollectionBlockStore,
 ): World {
   return new World(game, { strict, hidesServerFields, viewsLocked: LOCKED_PAST, blocks })
 }

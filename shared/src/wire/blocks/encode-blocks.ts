@@ -1,9 +1,9 @@
 /** Encodes blocks for snapshots and journals. Only servers load this file. Section 19 of PROTOCOL.md has the format. */
 
-import type { Block, BlockColumn } from '../../blocks/block.ts'
-import { BLOCK_MODELS } from '../../blocks/block-bit-models.ts'
-import type { BlockFieldRegistry } from '../../blocks/block-field-registry.ts'
-import type { BlockStore } from '../../blocks/block-store.ts'
+import { BLOCK_MODELS } from '../../blocks/block-entropy-models.ts'
+import type { BlockColumn, CollectionBlock } from '../../blocks/collection-block.ts'
+import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
+import type { CollectionFieldRegistry } from '../../blocks/collection-field-registry.ts'
 import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { RangeEncoder } from '../../bytes/range-coder.ts'
 import { encodeResidual } from '../../bytes/residual-coder.ts'
@@ -19,7 +19,13 @@ import { GridChunkType, PACKED_LENGTH_BITS } from './grid-chunk-type.ts'
 const MIN_PACKED_BYTES = 96
 
 /** Encodes how `next` differs from `old`. They must differ. */
-export function encodeBlock(sink: BitSink, models: ModelTable, base: number, old: Block, next: Block): void {
+export function encodeBlock(
+  sink: BitSink,
+  models: ModelTable,
+  base: number,
+  old: CollectionBlock,
+  next: CollectionBlock,
+): void {
   if (!(next.type instanceof GridChunkType)) return encodeList(sink, models, base, old, next)
   const length = old.handle === 0 ? packWhole(next) : 0
   const isPacked = length >= MIN_PACKED_BYTES && length < 1 << PACKED_LENGTH_BITS
@@ -34,8 +40,8 @@ export function encodePublicBlocks(
   sink: BitSink,
   models: ModelTable,
   base: number,
-  { columns }: BlockFieldRegistry,
-  store: BlockStore,
+  { columns }: CollectionFieldRegistry,
+  store: CollectionBlockStore,
   { baseline, current, part }: BodyInput,
 ): void {
   const before = part?.expected ?? baseline
@@ -68,7 +74,7 @@ class BlockDeltaEncoder {
   readonly #models = this.#start.slice()
 
   /** Returns how many of `bytes` it takes. */
-  pack(old: Block, next: Block): number {
+  pack(old: CollectionBlock, next: CollectionBlock): number {
     const encoder = this.#encoder
     const models = this.#models
     for (;;) {
@@ -89,7 +95,7 @@ class BlockDeltaEncoder {
 export const blockDeltaEncoder = /* @__PURE__ */ new BlockDeltaEncoder()
 
 /** Makes sure that `block.packed` has the block's difference from the initial contents. Returns its length. */
-export function packWhole(block: Block): number {
+export function packWhole(block: CollectionBlock): number {
   if (block.packedLength >= 0 || block.type === undefined) return block.packedLength
   const length = blockDeltaEncoder.pack(block.type.blank, block)
   keepPacked(block, blockDeltaEncoder.bytes, length)
@@ -97,14 +103,14 @@ export function packWhole(block: Block): number {
 }
 
 /** Lets a block remember that the first `length` of these bytes are its difference from the initial contents. */
-export function keepPacked(block: Block, bytes: Uint8Array, length: number): void {
+export function keepPacked(block: CollectionBlock, bytes: Uint8Array, length: number): void {
   if (block.packed.length < length) block.packed = new Uint8Array(2 ** (32 - Math.clz32(length)))
   for (let at = 0; at < length; at++) block.packed[at] = bytes[at] ?? 0
   block.packedLength = length
 }
 
 /** About how many bytes it takes to send `next` to a client that has `old`. This depends on their contents alone. */
-export function bytesBetween(old: Block, next: Block): number {
+export function bytesBetween(old: CollectionBlock, next: CollectionBlock): number {
   if (old === next) return 0
   if (old.handle === 0) return packWhole(next)
   // All stores share the initial contents, so that block cannot remember a handle.

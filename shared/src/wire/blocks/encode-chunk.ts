@@ -3,11 +3,11 @@
  * corners and slopes of areas take space. Section 19 of PROTOCOL.md has the format.
  */
 
-import type { Block } from '../../blocks/block.ts'
-import { BLOCK_MODELS } from '../../blocks/block-bit-models.ts'
+import { BLOCK_MODELS } from '../../blocks/block-entropy-models.ts'
+import type { CollectionBlock } from '../../blocks/collection-block.ts'
 import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { encodeResidual } from '../../bytes/residual-coder.ts'
-import { UNCHANGED } from './cell-predictor.ts'
+import { UNCHANGED } from './grid-cell-predictor.ts'
 import type { GridChunkType } from './grid-chunk-type.ts'
 
 /** So few changed cells are never smaller as a picture. */
@@ -20,7 +20,13 @@ const MISS_BITS = 10
 const changed = new Uint16Array(64 * 64)
 
 /** The two chunks must differ. */
-export function encodeChanges(sink: BitSink, models: ModelTable, base: number, old: Block, next: Block): void {
+export function encodeChanges(
+  sink: BitSink,
+  models: ModelTable,
+  base: number,
+  old: CollectionBlock,
+  next: CollectionBlock,
+): void {
   const type = next.type as GridChunkType
   const count = findChanges(type, old.words, next.words)
   const isPicture = count > FEW_CELLS && drawPicture(type, next.words, count) * MISS_BITS < count * CELL_BITS

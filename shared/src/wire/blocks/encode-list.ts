@@ -3,21 +3,27 @@
  * adding or removing an item anywhere takes a few bytes. Section 19 of PROTOCOL.md has the format.
  */
 
-import type { Block } from '../../blocks/block.ts'
-import { BLOCK_MODELS } from '../../blocks/block-bit-models.ts'
+import { BLOCK_MODELS } from '../../blocks/block-entropy-models.ts'
+import type { CollectionBlock } from '../../blocks/collection-block.ts'
 import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { encodeNonZero, encodeResidual } from '../../bytes/residual-coder.ts'
 import { encodeValue, residualOf } from '../snapshots/field-residuals.ts'
 import { bitsFor, type ValuePlan } from '../snapshots/snapshot-layout.ts'
-import { type ListType, partModels } from './list-type.ts'
+import { type ListBlockType, partModels } from './list-block-type.ts'
 
 /** A jump must lead to this many equal items, or it would often cost more than a new item. */
 const ITEMS_FOR_JUMP = 3
 /** The whole old list is searched at most this often. That bounds the time for a list in which all is new. */
 const FULL_SEARCHES = 4
 
-export function encodeList(sink: BitSink, models: ModelTable, base: number, old: Block, next: Block): void {
-  const { width } = next.type as ListType
+export function encodeList(
+  sink: BitSink,
+  models: ModelTable,
+  base: number,
+  old: CollectionBlock,
+  next: CollectionBlock,
+): void {
+  const { width } = next.type as ListBlockType
   const count = next.length / width
   const known = old.length / width
   encodeResidual(sink, models, base + BLOCK_MODELS.length, count - known)
@@ -50,8 +56,8 @@ function encodeRun(sink: BitSink, models: ModelTable, base: number, run: number,
 }
 
 /** How many of the next `max` items are equal in both lists. */
-function equalItems(old: Block, from: number, next: Block, index: number, max: number): number {
-  const { width } = next.type as ListType
+function equalItems(old: CollectionBlock, from: number, next: CollectionBlock, index: number, max: number): number {
+  const { width } = next.type as ListBlockType
   let words = 0
   while (words < max * width && old.words[from * width + words] === next.words[index * width + words]) words++
   return (words - (words % width)) / width
@@ -61,8 +67,8 @@ function equalItems(old: Block, from: number, next: Block, index: number, max: n
  * Returns the index in `old` of the item that `next` has at `index`, or -1. It tries three likely places: the same
  * distance from the list's end, one after `from`, and one before `from`.
  */
-function findNear(old: Block, from: number, next: Block, index: number): number {
-  const { width } = next.type as ListType
+function findNear(old: CollectionBlock, from: number, next: CollectionBlock, index: number): number {
+  const { width } = next.type as ListBlockType
   const left = next.length / width - index
   const known = old.length / width
   for (let n = 0; n < 3; n++) {
@@ -73,8 +79,8 @@ function findNear(old: Block, from: number, next: Block, index: number): number 
   return -1
 }
 
-function findAnywhere(old: Block, next: Block, index: number): number {
-  const { width } = next.type as ListType
+function findAnywhere(old: CollectionBlock, next: CollectionBlock, index: number): number {
+  const { width } = next.type as ListBlockType
   if (next.length / width - index < ITEMS_FOR_JUMP) return -1
   for (let at = 0; at + ITEMS_FOR_JUMP <= old.length / width; at++)
     if (equalItems(old, at, next, index, ITEMS_FOR_JUMP) === ITEMS_FOR_JUMP) return at
@@ -86,12 +92,12 @@ function encodeItem(
   sink: BitSink,
   models: ModelTable,
   base: number,
-  old: Block,
+  old: CollectionBlock,
   from: number,
-  next: Block,
+  next: CollectionBlock,
   index: number,
 ): void {
-  const { width, plans, items } = next.type as ListType
+  const { width, plans, items } = next.type as ListBlockType
   let near = index === 0 ? items.initial : next.words
   let at = Math.max(0, index - 1) * width
   if (from * width < old.length) {
@@ -107,8 +113,8 @@ function encodeItem(
 }
 
 /** About how many bits an item takes as a difference from the item at `near[at]`. */
-function distance(next: Block, index: number, near: Int32Array, at: number): number {
-  const { width, plans } = next.type as ListType
+function distance(next: CollectionBlock, index: number, near: Int32Array, at: number): number {
+  const { width, plans } = next.type as ListBlockType
   let bits = 0
   for (let n = 0; n < width; n++) {
     const residual = residualOf(plans[n] as ValuePlan, next.words[index * width + n] ?? 0, near[at + n] ?? 0)

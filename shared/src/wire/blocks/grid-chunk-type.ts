@@ -3,16 +3,16 @@
  * the field's lowest. Section 19 of PROTOCOL.md has the format on the wire.
  */
 
-import { type Block, type BlockColumn, blankBlock } from '../../blocks/block.ts'
-import { BLOCK_MODELS } from '../../blocks/block-bit-models.ts'
-import { BlockFieldRegistry, READ_AHEAD } from '../../blocks/block-field-registry.ts'
+import { BLOCK_MODELS } from '../../blocks/block-entropy-models.ts'
+import { type BlockColumn, blankBlock, type CollectionBlock } from '../../blocks/collection-block.ts'
+import { CollectionFieldRegistry, READ_AHEAD } from '../../blocks/collection-field-registry.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
 import { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeResidual } from '../../bytes/residual-coder.ts'
 import type { BlockFieldHooks } from '../../fields/block-field-hooks.ts'
 import type { AnyField } from '../../fields/field.ts'
 import { bitsFor } from '../snapshots/snapshot-layout.ts'
-import { CellPredictor, UNCHANGED } from './cell-predictor.ts'
+import { GridCellPredictor, UNCHANGED } from './grid-cell-predictor.ts'
 
 /** The length of a packed chunk is written with this many bits. */
 export const PACKED_LENGTH_BITS = 14
@@ -20,7 +20,7 @@ export const PACKED_LENGTH_BITS = 14
 const EXTRA_BITS = 4
 
 export class GridChunkType implements BlockFieldHooks {
-  readonly blank: Block
+  readonly blank: CollectionBlock
   readonly cell: AnyField
   /** A chunk has 2^`shift` cells on each side. */
   readonly shift: number
@@ -29,7 +29,7 @@ export class GridChunkType implements BlockFieldHooks {
   readonly values: number
   readonly bits: number
   readonly maxBits: number
-  readonly guesses: CellPredictor
+  readonly guesses: GridCellPredictor
   /** A word has 2^`wordShift` cells. */
   readonly wordShift: number
   readonly #mask: number
@@ -49,7 +49,7 @@ export class GridChunkType implements BlockFieldHooks {
     this.wordShift = 5 - bitsFor(this.bits)
     this.#mask = (1 << (32 >> this.wordShift)) - 1
     this.#size = size
-    this.guesses = new CellPredictor(this)
+    this.guesses = new GridCellPredictor(this)
     const words = new Int32Array(this.cells >> this.wordShift)
     for (let index = 0; index < this.cells; index++) this.write(words, index, cell.initial - cell.rawMin)
     this.blank = blankBlock(this, words)
@@ -73,8 +73,8 @@ export class GridChunkType implements BlockFieldHooks {
   /** Game code never sees a chunk as an entity. */
   define(): void {}
 
-  compile(columns: readonly BlockColumn[]): BlockFieldRegistry {
-    return new BlockFieldRegistry(columns)
+  compile(columns: readonly BlockColumn[]): CollectionFieldRegistry {
+    return new CollectionFieldRegistry(columns)
   }
 
   decodeLength(): number {
@@ -82,7 +82,13 @@ export class GridChunkType implements BlockFieldHooks {
   }
 
   /** The reverse of `encodeBlock`. */
-  decode(decoder: RangeDecoder, models: ModelTable, base: number, old: Block, draft: Block): boolean {
+  decode(
+    decoder: RangeDecoder,
+    models: ModelTable,
+    base: number,
+    old: CollectionBlock,
+    draft: CollectionBlock,
+  ): boolean {
     if (decoder.decodeBit(models, base + BLOCK_MODELS.isPacked) === 0)
       return this.#decodeChanges(decoder, models, base, draft.words)
     const length = decoder.decodeDirect(PACKED_LENGTH_BITS)

@@ -9,7 +9,7 @@ import type { CompiledGame } from '../../game/compiled-game.ts'
 import { InputEncoder, LONG_GROWTH } from './input-encoder.ts'
 import { copyInputHead, createInputHead, type InputMessageHead, MAX_RECORDS, readInputHead } from './input-header.ts'
 import { type InputRing, STAMP_INTS, TICK_STAMP } from './input-ring.ts'
-import { PressValuesReader } from './press-values-reader.ts'
+import { PressPayloadReader } from './press-payload-reader.ts'
 import { readOrigins } from './shot-origin-codec.ts'
 import { ViewStampReader } from './view-stamp-codec.ts'
 
@@ -36,7 +36,7 @@ export class InputCodec extends InputEncoder {
   private readonly present = new Uint8Array(MAX_RECORDS)
   private readonly rows: Int32Array
   private readonly stamps: Int32Array
-  private readonly pressValues: PressValuesReader
+  private readonly pressValues: PressPayloadReader
 
   constructor(game: CompiledGame) {
     super(game)
@@ -51,7 +51,7 @@ export class InputCodec extends InputEncoder {
     this.neutral = Int32Array.from(levels, ({ field }) => field.initial)
     this.stampsIn = new ViewStampReader(game)
     this.readHead = createInputHead(game)
-    this.pressValues = new PressValuesReader(game)
+    this.pressValues = new PressPayloadReader(game)
     this.rows = new Int32Array(MAX_RECORDS * this.width)
     this.stamps = new Int32Array(MAX_RECORDS * this.stampWidth)
   }

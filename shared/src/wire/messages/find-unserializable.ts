@@ -19,7 +19,7 @@ const MAX_DEPTH = 100
 const SIMPLE_PLACE = /^[A-Za-z_$][\w$]*$/
 
 /** The classes of entities, their parts, inputs and players. */
-const OF_TICKMESH = /^(?:EntityRow|Flags|ListView|Table|Input|Parts|RulesPlayer)$/
+const OF_TICKMESH = /^(?:EntityRow|Flags|ListView|Table|Input|Parts|PlayerFacade)$/
 
 const REMEDIES: Readonly<Record<string, string>> = {
   Date: 'Use its getTime().',

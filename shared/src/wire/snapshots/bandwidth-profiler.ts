@@ -2,7 +2,7 @@
  * Says which fields take the bytes of a snapshot. It encodes the snapshot once more, and charges the information in each bit to
  * what the bit's model belongs to.
  */
-import { BLOCK_MODELS } from '../../blocks/block-bit-models.ts'
+import { BLOCK_MODELS } from '../../blocks/block-entropy-models.ts'
 import { type BitSink, type ModelTable, modelProbability } from '../../bytes/bit-model.ts'
 import { RangeEncoder } from '../../bytes/range-coder.ts'
 import type { CompiledEntity } from '../../game/compiled-game.ts'

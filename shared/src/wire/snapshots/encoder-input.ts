@@ -1,5 +1,5 @@
 /** The input for encoding the public part (the body) of a snapshot message. */
-import type { BlockStore } from '../../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
 import type { EventSource } from './snapshot-events.ts'
 
 /**
@@ -40,7 +40,7 @@ export interface BodyInput {
   /** 1 for each entity type that is encoded without predicting its movement. */
   readonly plainTypes: Uint8Array
   /** The store to which the handles in these snapshots belong. Needed if the game has lists, texts or grids. */
-  readonly blocks?: BlockStore | undefined
+  readonly blocks?: CollectionBlockStore | undefined
 }
 
 /** Additional input for a client that sees only a part of the world. */

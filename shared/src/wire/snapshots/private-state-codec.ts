@@ -3,7 +3,7 @@
  * is in the player's team, and how often the player has pressed each button.
  * It takes no bytes if nothing changed, and otherwise ends with a 16-bit check.
  */
-import type { BlockStore } from '../../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
 import type { BitSink } from '../../bytes/bit-model.ts'
 import { hashFinish, hashStep } from '../../bytes/hash.ts'
 import type { RangeDecoder } from '../../bytes/range-coder.ts'
@@ -79,7 +79,7 @@ export function encodePrivateFields(
   seat: number,
   baseline: Int32Array | undefined,
   current: Int32Array,
-  blocks?: BlockStore,
+  blocks?: CollectionBlockStore,
 ): void {
   models.beginTail()
   const { table, tailBase } = models
@@ -129,7 +129,7 @@ export function decodePrivateFields(
   seat: number,
   baseline: Int32Array | undefined,
   out: Int32Array,
-  blocks?: BlockStore,
+  blocks?: CollectionBlockStore,
 ): 'ok' | 'malformed' | 'check-failed' {
   models.beginTail()
   const { table, tailBase } = models

@@ -4,7 +4,7 @@
  */
 
 import { FULL_TEXTS } from '#texts'
-import type { BlockStore } from '../../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
 import { hashStep } from '../../bytes/hash.ts'
 import { RangeDecoder } from '../../bytes/range-coder.ts'
@@ -33,7 +33,7 @@ import {
   TREND_BITS,
   type TypePlan,
 } from './snapshot-layout.ts'
-import { decodeHeldInputs, decodePresence } from './snapshot-seats.ts'
+import { decodeHeldInputs, decodePresence } from './snapshot-seats-codec.ts'
 import { decodeKey } from './spawn-key-codec.ts'
 import { TREND_MODES, TrendPredictor } from './trend-predictor.ts'
 
@@ -74,7 +74,7 @@ export class SnapshotDecoder {
   /** @internal The room's revision of the physics, for the same functions; that of a new room by default. */
   physicsRevision: number | undefined
   /** Has the lists, texts and grids of the decoded snapshots. Call its `age` with each snapshot that you keep. */
-  readonly blocks: BlockStore | undefined
+  readonly blocks: CollectionBlockStore | undefined
   /**
    * 1 for each entity type whose movement was predicted in the last snapshot. After `check-failed`, the client reports
    * these types to the server. Read it at once: the next snapshot of any decoder of this game overwrites it.

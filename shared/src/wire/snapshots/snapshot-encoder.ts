@@ -6,7 +6,7 @@
  * The public part (the body) is encoded once for all clients that have the same baseline and see the same part of the
  * world. Each client's private fields follow in a part of their own (the tail).
  */
-import type { BlockStore } from '../../blocks/block-store.ts'
+import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
 import { RangeEncoder } from '../../bytes/range-coder.ts'
 import { NetError } from '../../errors/error.ts'
@@ -64,7 +64,12 @@ export class SnapshotEncoder {
    * Encodes the private part of a snapshot message for one player. The result is empty if nothing is new. The next call
    * overwrites it.
    */
-  encodeTail(seat: number, baseline: Int32Array | undefined, current: Int32Array, blocks?: BlockStore): Uint8Array {
+  encodeTail(
+    seat: number,
+    baseline: Int32Array | undefined,
+    current: Int32Array,
+    blocks?: CollectionBlockStore,
+  ): Uint8Array {
     for (;;) {
       const end = this.writeTail(seat, baseline, current, this.bytes, 0, blocks)
       if (end >= 0) return this.bytes.subarray(0, end)
@@ -93,7 +98,7 @@ export class SnapshotEncoder {
     current: Int32Array,
     into: Uint8Array,
     offset: number,
-    blocks?: BlockStore,
+    blocks?: CollectionBlockStore,
   ): number {
     if (!hasPrivateChanges(this.layout, seat, baseline, current)) return offset
     this.range.start(into, offset)

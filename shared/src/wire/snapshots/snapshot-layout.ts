@@ -5,7 +5,7 @@
  * numbers in the interfaces below, such as `fresh` and `moved`, are indexes in this list. Sections 10 and 11 of
  * PROTOCOL.md say what each bit model is for.
  */
-import type { BlockType } from '../../blocks/block.ts'
+import type { BlockType } from '../../blocks/collection-block.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
 import { EntropyContexts } from '../../bytes/entropy-contexts.ts'
 import type { AnyField } from '../../fields/field.ts'

@@ -29,7 +29,7 @@ import {
   TREND_BITS,
   type TypePlan,
 } from './snapshot-layout.ts'
-import { encodeHeldInputs, encodePresence } from './snapshot-seats.ts'
+import { encodeHeldInputs, encodePresence } from './snapshot-seats-codec.ts'
 import { encodeKey } from './spawn-key-codec.ts'
 import { TREND_MODES, TrendPredictor } from './trend-predictor.ts'
 

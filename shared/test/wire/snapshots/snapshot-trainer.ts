@@ -2,7 +2,7 @@
  * Trains a game's prior, which makes its snapshots smaller. Give it the frames of a test match, and commit the result
  * of `build()` as the game's `prior`.
  */
-import type { BlockStore } from '../../../src/blocks/block-store.ts'
+import type { CollectionBlockStore } from '../../../src/blocks/collection-block-store.ts'
 import type { CompiledGame } from '../../../src/game/compiled-game.ts'
 import type { BodyInput } from '../../../src/wire/snapshots/encoder-input.ts'
 import { encodePrivateFields } from '../../../src/wire/snapshots/private-state-codec.ts'
@@ -27,7 +27,7 @@ export class SnapshotTrainer {
     this.trainer.endFrame()
   }
 
-  tail(seat: number, baseline: Int32Array | undefined, current: Int32Array, blocks?: BlockStore): void {
+  tail(seat: number, baseline: Int32Array | undefined, current: Int32Array, blocks?: CollectionBlockStore): void {
     encodePrivateFields(this.trainer, this.writer.models, this.layout, seat, baseline, current, blocks)
     this.trainer.endFrame()
   }

@@ -7,7 +7,7 @@ import type { BotPlayer, Bots } from '../../bots/define-bots.ts'
 import type { GameModule } from '../../project/game-module.ts'
 import { sendRandomMessages } from '../../testing/random-messages.ts'
 import { randomPlayer } from '../../testing/random-player.ts'
-import { gameErrors } from './game-worker.ts'
+import { gameErrorCollector } from './game-worker.ts'
 
 /** What the author chose on the command line. */
 export interface PlayChoices {
@@ -70,7 +70,7 @@ export interface PlayerPlace {
 export function benchPlayer({ game, bots }: GameModule, choices: PlayChoices, place: PlayerPlace): BenchPlayer {
   const { index, seed, scheduler } = place
   const random = new SeededRandom(seed)
-  const setting = { scheduler, random: () => random.next(), report: gameErrors.add }
+  const setting = { scheduler, random: () => random.next(), report: gameErrorCollector.add }
   const hands = bots && !choices.isRandom ? new BotController(game, thinking(bots, place), index, setting) : undefined
   const sample = hands?.sample ?? (randomPlayer(game, seed) as () => InputSample<Shape['inputs']>)
   const { auth } = choices

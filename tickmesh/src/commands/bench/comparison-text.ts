@@ -1,6 +1,6 @@
 /** Prints what `--compare` has found. */
 import { styleText } from 'node:util'
-import type { Comparison } from './compare.ts'
+import type { Comparison } from './compare-results.ts'
 import { formatValue, withUnit } from './report-page/format.ts'
 import { heading } from './terminal.ts'
 

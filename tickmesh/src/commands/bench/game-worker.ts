@@ -3,25 +3,25 @@
 import { type Functions, ProcessRpc } from '../../processes/process-rpc.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { RUNS_FROM_SOURCES } from '../../project/runs-from-sources.ts'
-import { GameErrors } from '../../testing/game-errors.ts'
+import { GameErrorCollector } from '../../testing/game-error-collector.ts'
 import { explainError } from '../../vite/explain-error.ts'
 import { Worker } from './workers.ts'
 
 /** The errors that the game's code has thrown in this process. */
-export const gameErrors = new GameErrors()
+export const gameErrorCollector = new GameErrorCollector()
 
 /** Call this in the worker. A task fails if the game's code has thrown since the last answer. */
 export function answerTasks<Tasks extends Record<keyof Tasks, (given: never) => Promise<unknown>>>(tasks: Tasks): void {
   // Errors then name the author's files and lines.
   process.setSourceMapsEnabled(true)
-  process.on('uncaughtException', gameErrors.add)
+  process.on('uncaughtException', gameErrorCollector.add)
   process.on('disconnect', () => process.exit())
   const watched = (name: string) => (given: never) => tasks[name as keyof Tasks](given).finally(throwGameError)
   new ProcessRpc(process, Object.fromEntries(Object.keys(tasks).map((name) => [name, watched(name)])), failureOf)
 }
 
 function throwGameError(): void {
-  const error = gameErrors.take()
+  const error = gameErrorCollector.take()
   if (error !== undefined) throw error
 }
 

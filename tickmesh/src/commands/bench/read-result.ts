@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises'
 import { NetError } from '@tickmesh/shared'
 import { isRecord, parseJson } from '@tickmesh/shared/internal'
-import type { GameResult } from './grid/game-result.ts'
 import type { LoadResult } from './load/load-result.ts'
-import type { CellCondition } from './report-page/condition.ts'
+import type { GameResult } from './network-grid/game-result.ts'
+import type { CellCondition } from './report-page/network-condition-labels.ts'
 
 /** Parses a JSON file. If the file is the whole output of a bench, parses its last line. */
 export async function readJson(file: string): Promise<unknown> {

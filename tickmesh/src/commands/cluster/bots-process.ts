@@ -8,8 +8,8 @@ import { join } from '@tickmesh/client'
 import { messageOf } from '@tickmesh/shared/internal'
 import { realTime } from '../../platform/real-time.ts'
 import { benchPlayer } from '../bench/bench-player.ts'
-import { gameCopy } from '../bench/game-copy.ts'
-import { gameErrors } from '../bench/game-worker.ts'
+import { gameErrorCollector } from '../bench/game-worker.ts'
+import { gameCopy } from '../bench/load-game-in-worker.ts'
 import type { SwarmPlan } from './bot-swarm.ts'
 
 const RETRY_MS = 2000
@@ -80,7 +80,7 @@ process.on('SIGTERM', end).once('disconnect', end)
 process.on('SIGINT', () => {})
 if (!process.connected) process.exit(0)
 setInterval(() => {
-  const error = gameErrors.take()
+  const error = gameErrorCollector.take()
   if (error !== undefined) complain(`\`play\` threw an error: ${error.message}`)
 }, ERROR_POLL_MS)
 process.once('message', async (first: SwarmPlan) => {

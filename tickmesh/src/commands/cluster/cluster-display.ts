@@ -1,7 +1,7 @@
 /** What `tickmesh cluster` shows: the table, the latest messages, and the keys. */
 import { styleText } from 'node:util'
 import type { ShardRow } from '../../supervisor/shard-process.ts'
-import { type Commands, KEYS_HELP } from './commands.ts'
+import { type Commands, KEYS_HELP } from './keyboard-commands.ts'
 import { tableOf } from './status-table.ts'
 import { TerminalScreen } from './terminal-screen.ts'
 

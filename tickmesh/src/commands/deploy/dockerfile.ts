@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { LOCK_FILES } from '@tickmesh/server/internal'
 import { ProjectError } from '../../project/project-error.ts'
 import { KEPT_NOTE } from './previous-deployment.ts'
-import type { PackageFile, Project } from './project.ts'
+import type { PackageFile, Project } from './read-project.ts'
 
 export const DOCKERIGNORE = `.git
 .yarn/cache

@@ -2,11 +2,11 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { zipSync } from 'fflate'
-import { BUILT_PAGE } from '../../project/built-files.ts'
+import { BUILT_PAGE } from '../../project/build-output-paths.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { buildGame } from '../../vite/build-game.ts'
 import { type Flags, readDomain, readName } from './plan.ts'
-import type { Project } from './project.ts'
+import type { Project } from './read-project.ts'
 
 /** Writes the zip file, and returns its path and the remaining steps. */
 export async function zipPage(project: Project, flags: Flags): Promise<{ file: string; steps: string[] }> {

@@ -4,9 +4,9 @@ import { readSettings } from '@tickmesh/server/authors'
 import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../../project/project-error.ts'
-import { isLostFile } from './author-settings.ts'
+import { isLostFile } from './forwarded-settings.ts'
 import { POSTGRES, readHostFile } from './previous-deployment.ts'
-import type { Project } from './project.ts'
+import type { Project } from './read-project.ts'
 
 export interface Flags {
   readonly name?: string

@@ -1,5 +1,5 @@
 /** Reads what the files of an earlier run give to the server, so that new files do not cut it off from its data. */
-import { startVariables } from './start-script.ts'
+import { startVariables } from './parse-start-script.ts'
 
 type Texts = Readonly<Record<string, string>>
 

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { BUILT_SERVER } from '../../project/built-files.ts'
+import { BUILT_SERVER } from '../../project/build-output-paths.ts'
 import { findPackage } from '../../project/find-package.ts'
 
 interface Manifest {

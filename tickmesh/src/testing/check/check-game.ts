@@ -4,13 +4,13 @@ import type { GameWithRules, Rules } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { checkNamesOf, checkOptions } from '@tickmesh/shared/internal'
 import type { Bots } from '../../bots/define-bots.ts'
-import { adviseOnDefinition, USES_DATE } from './definition-advice.ts'
-import { findServerVariable, findUnsentState } from './external-state.ts'
-import { findIdleBlockers } from './idle-blockers.ts'
-import { type Problem, Problems } from './problem.ts'
+import { findIdleBlockers } from './find-room-idle-blockers.ts'
+import { findServerVariable, findUnsentState } from './find-state-outside-world.ts'
+import { adviseOnDefinition, USES_DATE } from './lint-definition.ts'
+import { type Problem, ProblemCollector } from './problem.ts'
 import { RandomMatch } from './random-match.ts'
 import { type Copies, RoomIsolationCheck, type RoomIsolationOptions } from './room-isolation-check.ts'
-import type { RoomOptions } from './scratch-room.ts'
+import type { RoomOptions } from './throwaway-match.ts'
 import { withUnknownOptions } from './unknown-options.ts'
 
 /** A game can work in spite of these, so they must not fail its tests. */
@@ -68,40 +68,46 @@ export async function checkWithCopies(
   options: CheckOptions,
   isCommand = true,
 ): Promise<readonly Problem[]> {
-  const problems = new Problems()
-  adviseOnDefinition(game, rules, problems)
+  const problemCollector = new ProblemCollector()
+  adviseOnDefinition(game, rules, problemCollector)
   let where = 'rules'
   try {
     // The match gets wrapped hooks, so its server cannot read their code.
-    checkNamesOf({ game, rules }, true, (found) => problems.warn(found.code, found.where, found.problem, found.remedy))
+    checkNamesOf({ game, rules }, true, (found) =>
+      problemCollector.warn(found.code, found.where, found.problem, found.remedy),
+    )
     const { seed = 1, source } = options
     const roomOptions = [options.roomOptions ?? []].flat()
-    const match = new RandomMatch({ game, rules, games }, problems, seed, roomOptions[0])
+    const match = new RandomMatch({ game, rules, games }, problemCollector, seed, roomOptions[0])
     where = 'match'
     const { seconds = 15, notes = source !== undefined } = options
     await match.play(bots, { seconds, source, notes, screens: isCommand })
     // A motion that disagrees is often a sign of state outside the world. Other errors would only mislead the search.
-    const isBroken = problems.list.some(
+    const isBroken = problemCollector.list.some(
       ({ level, where, stack, message }) =>
         (level === 'error' && (stack !== undefined || !where.endsWith('.motion'))) || message === USES_DATE,
     )
     const { moments } = match
     if (!isBroken && moments.length > 0)
-      await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problems)
-    if (isCommand && !problems.hasErrors) {
+      await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problemCollector)
+    if (isCommand && !problemCollector.hasErrors) {
       const note = await findIdleBlockers({ game, rules, page: game, seed, id: 'idle', roomOptions: roomOptions[0] })
-      if (note !== undefined) problems.add(note)
+      if (note !== undefined) problemCollector.add(note)
     }
   } catch (error) {
-    problems.threw(where, error, { level: 'error', remedy: 'Fix the code that the stack trace points to.' })
+    problemCollector.threw(where, error, { level: 'error', remedy: 'Fix the code that the stack trace points to.' })
   }
-  return problems.list
+  return problemCollector.list
 }
 
 /** Stops at the first finding, because the later tests would find the same mistake again. */
-async function findOutsideState(game: Game, options: RoomIsolationOptions, problems: Problems): Promise<void> {
+async function findOutsideState(
+  game: Game,
+  options: RoomIsolationOptions,
+  problemCollector: ProblemCollector,
+): Promise<void> {
   const { copies, moments } = options
   const problem = findUnsentState(game, moments) ?? findServerVariable(game, await copies.forPage(), moments)
-  if (problem === undefined) await new RoomIsolationCheck(options, problems).check()
-  else problems.add(problem)
+  if (problem === undefined) await new RoomIsolationCheck(options, problemCollector).check()
+  else problemCollector.add(problem)
 }

@@ -1,6 +1,6 @@
 /** Makes up options for a second room, because what rules keep in a module often comes from `room.options`. */
 import type { Rules } from '@tickmesh/server/host'
-import type { RoomOptions } from './scratch-room.ts'
+import type { RoomOptions } from './throwaway-match.ts'
 
 const MAX_ROOMS = 16
 const MAX_TEXTS = 4

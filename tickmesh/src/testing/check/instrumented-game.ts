@@ -5,7 +5,7 @@
 import type { Room, Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared/authors'
 import { requestOf } from '@tickmesh/shared/internal'
-import type { Problems, Verdict } from './problem.ts'
+import type { ProblemCollector, Verdict } from './problem.ts'
 
 type AnyFunction = (...args: never[]) => unknown
 type Motion = (entity: object, held: object, dt: number, level?: unknown) => void
@@ -30,13 +30,13 @@ export class InstrumentedGame {
   serverMs = 0
   /** How to report errors that do not say themselves what to do. */
   verdict: Verdict = MEND
-  readonly #problems: Problems
+  readonly #problemCollector: ProblemCollector
   readonly #requests: ReadonlySet<string>
   // In a step, `performance.now` throws.
   readonly #now = performance.now.bind(performance)
 
-  constructor(game: Game, rules: Rules, problems: Problems) {
-    this.#problems = problems
+  constructor(game: Game, rules: Rules, problemCollector: ProblemCollector) {
+    this.#problemCollector = problemCollector
     this.#requests = new Set(game.toServer.filter(requestOf).map(({ name }) => name))
     const entities = game.entities.map((entity) => ({
       ...entity,
@@ -138,7 +138,7 @@ export class InstrumentedGame {
       const result = run()
       if (!(result instanceof Promise)) return
       result.catch(() => {})
-      this.#problems.warn(
+      this.#problemCollector.warn(
         'ASYNC',
         where,
         'This function returns a promise, but a tick never waits.',
@@ -151,7 +151,7 @@ export class InstrumentedGame {
 
   #threw(where: string, error: unknown, outcome: string): void {
     const remedy = `${MEND.remedy} In a match, this error ${outcome}`
-    this.#problems.threw(where, error, this.verdict === MEND ? { ...MEND, remedy } : this.verdict)
+    this.#problemCollector.threw(where, error, this.verdict === MEND ? { ...MEND, remedy } : this.verdict)
   }
 
   /** In this match, the server computes each step twice. */

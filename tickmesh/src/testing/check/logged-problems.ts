@@ -1,6 +1,6 @@
 /** Makes problems of what the server logs: errors that it catches itself, and differences that it finds. */
 import type { LogLine } from '@tickmesh/server/host'
-import type { Problems } from './problem.ts'
+import type { ProblemCollector } from './problem.ts'
 
 /** Where the cause of the server's log lines is. */
 const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effects', 'room-failed': 'step' }
@@ -17,10 +17,10 @@ const WARNINGS: Readonly<Record<string, { readonly code: string; readonly where?
   'command-dropped': { code: 'LIMIT_REACHED', where: 'commands' },
 }
 
-export function addLoggedProblem({ event, message, stack }: LogLine, problems: Problems): void {
+export function addLoggedProblem({ event, message, stack }: LogLine, problemCollector: ProblemCollector): void {
   const type = /"(\w+)"/.exec(message)?.[1]
   if (event === 'hidden-read' || event === 'hidden-guess')
-    return problems.add({
+    return problemCollector.add({
       ...(event === 'hidden-read'
         ? { level: 'error', code: 'HIDDEN_READ' }
         : { level: 'warning', code: 'HIDDEN_GUESS' }),
@@ -29,16 +29,21 @@ export function addLoggedProblem({ event, message, stack }: LogLine, problems: P
     })
   const warning = WARNINGS[event]
   if (warning !== undefined)
-    return problems.add({ level: 'warning', where: message.split(' ')[0] ?? 'rules', ...warning, ...split(message, 1) })
+    return problemCollector.add({
+      level: 'warning',
+      where: message.split(' ')[0] ?? 'rules',
+      ...warning,
+      ...split(message, 1),
+    })
   if (event === 'entity-not-spawned')
-    return problems.add({
+    return problemCollector.add({
       level: 'warning',
       code: 'TOO_MANY_ENTITIES',
       where: `entities.${type}`,
       ...split(message, 1),
     })
   if (event === 'motion-disagrees')
-    return problems.add({
+    return problemCollector.add({
       level: 'error',
       code: 'NON_DETERMINISTIC',
       where: `entities.${type}.motion`,
@@ -47,7 +52,7 @@ export function addLoggedProblem({ event, message, stack }: LogLine, problems: P
     })
   if (stack === undefined) return
   const [, code = 'ERROR', text = message] = /\b([A-Z]+_[A-Z_]+): (.*)$/s.exec(message) ?? []
-  problems.add({ level: 'error', code, where: PLACES[event] ?? 'match', message: text, remedy: '', stack })
+  problemCollector.add({ level: 'error', code, where: PLACES[event] ?? 'match', message: text, remedy: '', stack })
 }
 
 /** The first `count` sentences of a warning say what is wrong. The others are the remedy. */

@@ -4,9 +4,9 @@ import type { RoomStats } from '@tickmesh/client'
 import type { Room } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { median } from '../statistics.ts'
-import type { Played } from './input-advice.ts'
+import type { Played } from './diagnose-dead-inputs.ts'
 import type { InstrumentedGame } from './instrumented-game.ts'
-import type { Problems } from './problem.ts'
+import type { ProblemCollector } from './problem.ts'
 
 /** A game is called slow if its own code takes more than this share of a tick. */
 const SLOW_SHARE = 0.5
@@ -68,11 +68,11 @@ export class MatchStatistics {
     return { readers, moved, owned: this.#owned, changed: this.#changed }
   }
 
-  advise({ player, source }: MatchEnd, problems: Problems): void {
-    if (source !== undefined) this.#adviseOnUnused(source, problems)
+  advise({ player, source }: MatchEnd, problemCollector: ProblemCollector): void {
+    if (source !== undefined) this.#adviseOnUnused(source, problemCollector)
     const [tickMs, maxMs] = [median(this.#tickMs), (SLOW_SHARE * 1000) / this.#game.tickRate]
     if (tickMs > maxMs)
-      problems.warn(
+      problemCollector.warn(
         'SLOW_TICKS',
         'step',
         `The game's code takes ${tickMs.toFixed(1)} ms of each tick, and a tick has only ${(2 * maxMs).toFixed(1)} ms.`,
@@ -80,7 +80,7 @@ export class MatchStatistics {
       )
     const share = player.ownCorrections / Math.max(1, player.frames)
     if (share > CORRECTED_SHARE)
-      problems.warn(
+      problemCollector.warn(
         'MISPREDICTED',
         'rules.onTick',
         `On a good network, ${Math.round(100 * share)} % of the snapshots corrected the player's own entities, so they stutter.`,
@@ -91,10 +91,10 @@ export class MatchStatistics {
   }
 
   /** Random players do not get everywhere, so what the source uses somewhere is not called unused. */
-  #adviseOnUnused(source: string, problems: Problems): void {
+  #adviseOnUnused(source: string, problemCollector: ProblemCollector): void {
     for (const { name, grid } of this.#game.entities)
       if (grid === undefined && !this.#spawned.has(name) && !new RegExp(`['"\`]${name}['"\`]`).test(source))
-        problems.warn(
+        problemCollector.warn(
           'NEVER_SPAWNED',
           `entities.${name}`,
           `Nothing spawns a "${name}".`,

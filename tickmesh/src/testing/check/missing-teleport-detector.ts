@@ -1,6 +1,6 @@
 /** Finds entities that jump on the server without `teleported()`, so that a screen draws them on the way. */
 import type { Game } from '@tickmesh/shared/authors'
-import type { Problems } from './problem.ts'
+import type { ProblemCollector } from './problem.ts'
 import { distance, distanceText, type PlacedType, type Point, stepsOf, type Trajectory } from './trajectories.ts'
 
 /** A jump is this many times longer than the steps before and after it. */
@@ -42,12 +42,12 @@ export class MissingTeleportDetector {
     }
   }
 
-  advise(problems: Problems): void {
+  advise(problemCollector: ProblemCollector): void {
     for (const [of, jump] of this.#jumps) {
       const topSpeed = (this.#topSteps.get(of) ?? 0) * this.#tickRate
       const isFar = jump > (topSpeed > 0 ? FAR_SECONDS * topSpeed : FAR_SHARE * distance(this.#low, this.#high))
       if (isFar)
-        problems.warn(
+        problemCollector.warn(
           'SLIDES_ACROSS_JUMP',
           `entities.${of.type.name}`,
           `An entity of type "${of.type.name}" jumped by ${distanceText(jump)} units in one tick, and a screen drew it sliding there.`,

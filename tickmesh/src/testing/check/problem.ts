@@ -33,7 +33,7 @@ export function errorsFirst(a: Pick<Problem, 'level'>, b: Pick<Problem, 'level'>
 }
 
 /** Collects problems, each kind of them once for each place in the game. */
-export class Problems {
+export class ProblemCollector {
   readonly #found = new Map<string, Problem>()
   /** Errors that were thrown before, by their texts. */
   readonly #known = new Set<string>()

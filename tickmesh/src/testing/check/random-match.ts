@@ -12,15 +12,15 @@ import { InterruptibleConnection } from '../interruptible-connection.ts'
 import { Lab, type LabPlayerOptions, type Path } from '../lab.ts'
 import { sendRandomMessages } from '../random-messages.ts'
 import { randomPlayer } from '../random-player.ts'
-import { adviseOnBounds } from './field-range-advice.ts'
-import { adviseOnInputs } from './input-advice.ts'
+import { adviseOnInputs } from './diagnose-dead-inputs.ts'
 import { InstrumentedGame } from './instrumented-game.ts'
+import { adviseOnBounds } from './lint-field-ranges.ts'
+import { adviseOnRounding } from './lint-quantization-loss.ts'
 import { addLoggedProblem } from './logged-problems.ts'
 import { MatchStatistics } from './match-statistics.ts'
-import type { Problems, Verdict } from './problem.ts'
-import { RenderMonitor } from './render-monitor.ts'
-import { adviseOnRounding } from './rounding-advice.ts'
-import type { RoomOptions } from './scratch-room.ts'
+import type { ProblemCollector, Verdict } from './problem.ts'
+import { RenderVsServerComparer } from './render-vs-server-comparer.ts'
+import type { RoomOptions } from './throwaway-match.ts'
 import { findUndeclaredFields } from './undeclared-fields.ts'
 import { WorldCheckpoint } from './world-checkpoint.ts'
 
@@ -64,26 +64,26 @@ export class RandomMatch {
   /** More moments, at which inputs are tried. At some, a match may stand still. */
   readonly #samples: WorldCheckpoint[] = []
   readonly #game: Game
-  readonly #problems: Problems
+  readonly #problemCollector: ProblemCollector
   readonly #gameCoverage: GameCoverage<Shape>
   readonly #watched: InstrumentedGame
   readonly #lab: Lab<Shape>
   readonly #random: SeededRandom
   readonly #players: RandomPlayer[] = []
-  #screens: RenderMonitor | undefined
+  #screens: RenderVsServerComparer | undefined
 
   constructor(
     { game, rules, games }: MatchGame,
-    problems: Problems,
+    problemCollector: ProblemCollector,
     seed: number,
     roomOptions: RoomOptions | undefined,
   ) {
     this.#game = game
-    this.#problems = problems
+    this.#problemCollector = problemCollector
     this.#gameCoverage = new GameCoverage(game, rules)
-    this.#watched = new InstrumentedGame(game, this.#gameCoverage.rules, problems)
+    this.#watched = new InstrumentedGame(game, this.#gameCoverage.rules, problemCollector)
     this.#random = new SeededRandom(seed)
-    const log = (line: LogLine) => addLoggedProblem(line, problems)
+    const log = (line: LogLine) => addLoggedProblem(line, problemCollector)
     this.#lab = new Lab({
       keepsPlayers: true,
       games,
@@ -97,7 +97,7 @@ export class RandomMatch {
   }
 
   async play(bots: Bots<Shape> | undefined, { seconds, source, notes, screens }: Play): Promise<void> {
-    if (screens) this.#screens = new RenderMonitor(this.#game, this.#watched.rules, () => this.#world)
+    if (screens) this.#screens = new RenderVsServerComparer(this.#game, this.#watched.rules, () => this.#world)
     const record = new MatchStatistics(this.#watched)
     const part = (seconds * this.#game.tickRate) / 3
     for (const [n, path] of PATHS.entries()) {
@@ -122,15 +122,15 @@ export class RandomMatch {
     await this.#run(part, record)
     this.#keepMoment()
     const end = { player: first.room.stats, source }
-    if (!this.#problems.hasErrors) {
+    if (!this.#problemCollector.hasErrors) {
       const played = { ...record.played, moments: [...this.moments, ...this.#samples] }
-      const idle = source === undefined ? [] : adviseOnInputs(this.#game, played, this.#problems)
+      const idle = source === undefined ? [] : adviseOnInputs(this.#game, played, this.#problemCollector)
       if (source !== undefined) {
-        adviseOnRounding(this.#game, played.moments, this.#problems)
-        adviseOnBounds(this.#game, played.moments[0]?.level, this.#problems)
+        adviseOnRounding(this.#game, played.moments, this.#problemCollector)
+        adviseOnBounds(this.#game, played.moments[0]?.level, this.#problemCollector)
       }
-      record.advise(end, this.#problems)
-      this.#screens?.advise(this.#problems)
+      record.advise(end, this.#problemCollector)
+      this.#screens?.advise(this.#problemCollector)
       if (notes) this.#noteUnreached(idle)
     }
     this.#watched.verdict = NO_OPTIONS
@@ -151,7 +151,7 @@ export class RandomMatch {
   #noteUnreached(idleInputs: readonly string[]): void {
     const unreached = [...this.#gameCoverage.unreached, ...idleInputs.map((name) => `an effect of input.${name}`)]
     if (unreached.length === 0) return
-    this.#problems.add({
+    this.#problemCollector.add({
       level: 'note',
       code: 'NOT_REACHED',
       where: 'match',
@@ -164,7 +164,7 @@ export class RandomMatch {
     return {
       scheduler: this.#lab.scheduler,
       random: () => this.#random.next(),
-      report: (error) => this.#problems.threw('bots.play', error, this.#watched.verdict),
+      report: (error) => this.#problemCollector.threw('bots.play', error, this.#watched.verdict),
     }
   }
 
@@ -190,7 +190,7 @@ export class RandomMatch {
   ): Promise<Room<Shape> | undefined> {
     const wire = new InterruptibleConnection(path)
     const { tapClient, redials } = wire
-    const { report } = this.#problems
+    const { report } = this.#problemCollector
     try {
       const room = await this.#lab.join({ path, tapClient, redials, report, ...play, ...(options && { options }) })
       this.#players.push({ room, path: wire })
@@ -200,7 +200,7 @@ export class RandomMatch {
     } catch (error) {
       if (!(error instanceof NetError && REFUSALS.has(error.code))) throw error
       if (this.#players.length > 0) return undefined
-      this.#problems.warn(
+      this.#problemCollector.warn(
         'CANNOT_JOIN',
         'rules.onJoin',
         `A player with the options { name: 'Player' } was refused, so only the definition was checked: ${error.text}`,
@@ -223,7 +223,7 @@ export class RandomMatch {
       record.look(room)
       this.#screens?.look()
       const world = this.#world
-      if (world !== undefined) findUndeclaredFields(world, this.#problems)
+      if (world !== undefined) findUndeclaredFields(world, this.#problemCollector)
       if (tick === Math.floor(ticks / 2)) this.#keepMoment(this.#samples)
     }
   }

@@ -1,6 +1,6 @@
 /** Finds entities that jump on a screen, while their path on the server is continuous. */
 import type { Game } from '@tickmesh/shared/authors'
-import type { Problems } from './problem.ts'
+import type { ProblemCollector } from './problem.ts'
 import { distanceText, type PlacedType, stepsOf, type Trajectory } from './trajectories.ts'
 
 /** A jump is this many times longer than the entity's steps on the server, and than those of the frames around it. */
@@ -34,12 +34,12 @@ export class RenderJumpDetector {
     }
   }
 
-  advise(problems: Problems): void {
+  advise(problemCollector: ProblemCollector): void {
     for (const [of, jumps] of this.#jumps) {
       const where = `entities.${of.type.name}`
-      const stutters = problems.list.some((problem) => problem.code === 'STUTTERS' && problem.where === where)
+      const stutters = problemCollector.list.some((problem) => problem.code === 'STUTTERS' && problem.where === where)
       if (jumps.length < MIN_CLIPS || stutters) continue
-      problems.warn(
+      problemCollector.warn(
         'JUMPS_ON_SCREEN',
         where,
         `On a good network, a screen drew an entity of type "${of.type.name}" jumping by up to ${distanceText(Math.max(...jumps))} units in one frame. It made no such jump on the server.`,

@@ -4,10 +4,10 @@
  */
 import type { Rules } from '@tickmesh/server/host'
 import type { Game } from '@tickmesh/shared/authors'
-import { detectOtherRooms } from './external-state.ts'
+import { detectOtherRooms } from './find-state-outside-world.ts'
 import { guessOptions } from './generate-room-options.ts'
-import type { Problems } from './problem.ts'
-import { type RoomOptions, type RoomState, ScratchRoom } from './scratch-room.ts'
+import type { ProblemCollector } from './problem.ts'
+import { type RoomOptions, type RoomState, ThrowawayMatch } from './throwaway-match.ts'
 import type { Difference, WorldCheckpoint } from './world-checkpoint.ts'
 
 /** Gives the game as a process that has just started would have it, if it can. */
@@ -42,19 +42,19 @@ type Compare = (trace: Trace, expected: Trace) => Difference | undefined
 
 export class RoomIsolationCheck {
   readonly #options: RoomIsolationOptions
-  readonly #problems: Problems
+  readonly #problemCollector: ProblemCollector
   /** The options of the other rooms. They are known once the first room has shown which options its rules read. */
   #others: readonly (RoomOptions | undefined)[] | undefined
 
-  constructor(options: RoomIsolationOptions, problems: Problems) {
+  constructor(options: RoomIsolationOptions, problemCollector: ProblemCollector) {
     this.#options = options
-    this.#problems = problems
+    this.#problemCollector = problemCollector
   }
 
   async check(): Promise<void> {
     const alone = await this.#play('alone')
     const beside = await this.#play('beside others')
-    if (this.#problems.has('MODULE_STATE')) return
+    if (this.#problemCollector.has('MODULE_STATE')) return
     for (const compare of [compareWorlds, compareAttributes]) {
       const difference = compare(beside, alone)
       if (difference === undefined) continue
@@ -72,7 +72,7 @@ export class RoomIsolationCheck {
   }
 
   #warn({ where, text }: Difference): void {
-    this.#problems.warn(
+    this.#problemCollector.warn(
       'ROOMS_SHARE_STATE',
       where,
       `The same match went another way when other rooms opened beside it: ${text}. The rules use a variable of a module, which all rooms share.`,
@@ -83,8 +83,8 @@ export class RoomIsolationCheck {
   async #play(how: 'alone' | 'beside others'): Promise<Trace> {
     const { copies, seed, roomOptions, source, moments } = this.#options
     const [page, { game, rules }] = [await copies.forPage(), await copies.forServer()]
-    const report = this.#others === undefined ? this.#problems.report : undefined
-    const first = new ScratchRoom({ game, rules, page, seed, id: 'main', roomOptions: roomOptions[0], report })
+    const report = this.#others === undefined ? this.#problemCollector.report : undefined
+    const first = new ThrowawayMatch({ game, rules, page, seed, id: 'main', roomOptions: roomOptions[0], report })
     const rooms = [first]
     const trace: (RoomState | undefined)[] = []
     try {
@@ -98,7 +98,7 @@ export class RoomIsolationCheck {
       for (const [n, options] of this.#others.entries()) {
         if (how === 'beside others') {
           const findChange = detectOtherRooms(game, n === 0 ? moments : moments.slice(-1))
-          const other = new ScratchRoom({
+          const other = new ThrowawayMatch({
             game,
             rules,
             page,
@@ -112,7 +112,7 @@ export class RoomIsolationCheck {
           await other.run(n === 0 ? LONG_S : SHORT_S, MANY_MESSAGES)
           const problem = findChange(`a second room${options ? ` with the options ${JSON.stringify(options)}` : ''}`)
           if (problem !== undefined) {
-            this.#problems.add(problem)
+            this.#problemCollector.add(problem)
             return trace
           }
         }

@@ -1,7 +1,7 @@
 /** Finds entities that move evenly on the server, but stop and dart on a screen. */
 import type { Rules } from '@tickmesh/server/host'
 import type { Game } from '@tickmesh/shared/authors'
-import type { Problems } from './problem.ts'
+import type { ProblemCollector } from './problem.ts'
 import { type PlacedType, stepsOf, type Trajectory } from './trajectories.ts'
 
 /** On the server, the shortest step of an even movement is at least this share of the longest. */
@@ -55,13 +55,13 @@ export class StutterDetector {
     }
   }
 
-  advise(problems: Problems): void {
+  advise(problemCollector: ProblemCollector): void {
     for (const tally of this.#tallies.values()) {
       const { of, isOwn, clips, stuttering, uneven } = tally
       if (stuttering < Math.max(MIN_CLIPS, STUTTER_SHARE * clips)) continue
       // That warning already names this stutter, and its cause.
-      if (isOwn && problems.has('MISPREDICTED')) continue
-      problems.warn(
+      if (isOwn && problemCollector.has('MISPREDICTED')) continue
+      problemCollector.warn(
         'STUTTERS',
         `entities.${of.type.name}`,
         `An entity of type "${of.type.name}" moves evenly on the server, but on a good network it stands still or darts in ${Math.round((100 * uneven) / stuttering)} % of a screen's frames.`,

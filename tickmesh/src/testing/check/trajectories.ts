@@ -85,7 +85,7 @@ interface Columns {
 }
 
 /** The positions of the server's entities in the last few seconds. */
-export class ServerPositions {
+export class ServerPositionHistory {
   readonly #types: readonly PlacedType[]
   readonly #keptTicks: number
   readonly #ticks = new Map<number, ReadonlyMap<PlacedType, Columns>>()

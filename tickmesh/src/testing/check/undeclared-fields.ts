@@ -1,17 +1,17 @@
 /** Finds properties that game code has added to entities. JavaScript allows that, but only fields are replicated. */
 import type { World } from '@tickmesh/shared/internal'
-import type { Problems } from './problem.ts'
+import type { ProblemCollector } from './problem.ts'
 
 /** The entities of a larger table take turns. */
 const MAX_PER_TICK = 32
 
-export function findUndeclaredFields({ tables, tick }: World, problems: Problems): void {
+export function findUndeclaredFields({ tables, tick }: World, problemCollector: ProblemCollector): void {
   for (const { type, views } of tables) {
     if (type.grid !== undefined) continue
     const stride = Math.ceil(views.length / MAX_PER_TICK)
     for (let row = tick % stride; row < views.length; row += stride)
       for (const place of undeclaredIn(views[row], type.name))
-        problems.warn(
+        problemCollector.warn(
           'UNDECLARED_FIELD',
           `entities.${place}`,
           `${place} was written, but is not declared. Clients never receive it, and a migration or failover loses it.`,

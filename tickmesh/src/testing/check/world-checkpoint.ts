@@ -2,8 +2,8 @@
 
 import { SeededRandom } from '@tickmesh/shared'
 import {
-  type BlockStore,
   COLUMN_ID,
+  type CollectionBlockStore,
   type CompiledEntity,
   type CompiledGame,
   copyBlocks,
@@ -29,7 +29,7 @@ export class WorldCheckpoint {
   readonly level: object | undefined
   readonly #game: CompiledGame
   readonly #ints: Int32Array
-  readonly #blocks: BlockStore | undefined
+  readonly #blocks: CollectionBlockStore | undefined
   readonly #opaque: Uint8Array | undefined
 
   constructor({ game, world, context }: Simulation) {

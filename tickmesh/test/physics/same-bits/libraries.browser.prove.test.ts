@@ -2,7 +2,7 @@
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../../scripts/rigs/launch-chromium.ts'
 import { evaluateIn, inOtherBrowsers } from '../../../../scripts/rigs/launch-other-browser.ts'
-import { OPAQUE_MATH } from '../../../src/vite/math-import-hoister.ts'
+import { OPAQUE_MATH } from '../../../src/vite/deterministic-math-hoister.ts'
 import { expectAtLeast, expectSameBits, firstDifference } from './compare.ts'
 import { libraryHashes, WITH_LIBRARIES } from './libraries.ts'
 import { jsonOf, pageScript } from './page-script.ts'

@@ -1,7 +1,7 @@
 /** Plays the playground on a cluster, with kills and moves, and notes the hash of each tick wherever it is computed. */
 import { SeededRandom } from '@tickmesh/shared'
 import { hashTick, Simulation } from '@tickmesh/shared/internal'
-import { RollbackPrediction } from '../../../../client-sdk/src/prediction/rollback-prediction.ts'
+import { RollbackPrediction } from '../../../../client-sdk/src/prediction/rollback-reconciliation.ts'
 import { Cluster, ROOM, type Watcher } from './cluster.ts'
 import { makePlayground, playgroundRules, scriptedInput } from './playground.ts'
 import { hashEntities, hashStart } from './recompute.ts'

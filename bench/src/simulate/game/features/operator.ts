@@ -7,7 +7,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { characterEdits } from '../../../../../server/src/database/character-edits.ts'
-import type { CharacterChange } from '../../../../../server/src/features/saves/character-changes.ts'
+import type { CharacterChange } from '../../../../../server/src/features/saves/admin-character-edits.ts'
 import type { SavingGame } from '../../../../../server/src/features/saves/saved-fields.ts'
 import { Database } from '../../../../../server/src/store/database.ts'
 import { purseIn } from '../../../saves/coins/coin-census.ts'

@@ -5,7 +5,7 @@
 import type { Room } from '@tickmesh/server'
 import { drawMatchId } from '../../../../../server/src/features/ranked/ranking.ts'
 import type { Roster } from '../../../../../server/src/features/ranked/roster.ts'
-import { MATCH_ID, ROSTER } from '../../../../../server/src/room/api/reserved-names.ts'
+import { MATCH_ID, ROSTER } from '../../../../../server/src/room/api/ranked-reserved-names.ts'
 import type { Match } from '../../play/match.ts'
 import type { MakeFeature } from '../feature.ts'
 import { type Sim, teamOf } from '../schema.ts'

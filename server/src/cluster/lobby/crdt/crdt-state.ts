@@ -5,7 +5,7 @@
  */
 import type { ShardId } from '../../core/shard-id.ts'
 import { ChatLines, lineText, type StampedLine } from '../chat.ts'
-import type { LobbyLimits, LobbyRules } from '../lobby-rules.ts'
+import type { LobbyLimits, LobbyRules } from '../convergence-rules.ts'
 import { CausalLog } from './causal-log.ts'
 import { type DotEntry, DotStore, entryText } from './dot-store.ts'
 import { HybridClock } from './hybrid-clock.ts'

@@ -8,7 +8,7 @@
  * Source: Almeida, Shoker, Baquero: Delta state replicated data types (2018).
  */
 import type { ShardId } from '../../core/shard-id.ts'
-import { canonical, type Plain } from '../plain-data.ts'
+import { canonical, type Plain } from '../validate-plain-data.ts'
 import { compareStamps, type Stamp } from './hybrid-clock.ts'
 import type { Leaf, MerkleTree } from './merkle-tree.ts'
 import type { OperationBody, StoreName } from './operation.ts'

@@ -3,8 +3,8 @@
  * delivered in causal order.
  */
 import { flag, is, kindsOf, listOf, oneOf, record, shape, type Validated, where } from '@tickmesh/shared/internal'
-import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../../core/message-fields.ts'
-import { isPlain } from '../plain-data.ts'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../../core/message-field-validators.ts'
+import { isPlain } from '../validate-plain-data.ts'
 import type { Stamp } from './hybrid-clock.ts'
 import type { Dot } from './version-vector.ts'
 

@@ -5,8 +5,8 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { ShardId } from '../../core/shard-id.ts'
-import type { LobbyRules } from '../lobby-rules.ts'
-import { canonical, type Plain } from '../plain-data.ts'
+import type { LobbyRules } from '../convergence-rules.ts'
+import { canonical, type Plain } from '../validate-plain-data.ts'
 import type { TextHash } from './merkle-tree.ts'
 import { type MapChunk, type MapEntry, type MapVersion, ShardEntries } from './shard-entries.ts'
 

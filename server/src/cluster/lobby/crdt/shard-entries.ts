@@ -7,8 +7,8 @@
  */
 import { firstNotBefore } from '../../core/binary-search.ts'
 import type { ShardId } from '../../core/shard-id.ts'
-import type { LobbyRules } from '../lobby-rules.ts'
-import { canonical, type Plain, packedSize } from '../plain-data.ts'
+import type { LobbyRules } from '../convergence-rules.ts'
+import { canonical, type Plain, packedSize } from '../validate-plain-data.ts'
 import { type Leaf, MerkleTree, type TextHash } from './merkle-tree.ts'
 
 /**

@@ -1,9 +1,9 @@
 /** Keeps the authority's text under one key of Consul's KV store. */
 import { randomInt } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import type { Stored } from '../../membership/authority.ts'
+import type { Stored } from '../../membership/tie-breaker-api.ts'
 import type { Authority } from './store-api.ts'
-import { type StoreAnswer, StoreHttp, type StoreRequest } from './store-http.ts'
+import { type StoreAnswer, StoreHttpClient, type StoreRequest } from './store-http-client.ts'
 import { storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost, type StoreUrl } from './store-url.ts'
 import { readTokenFile } from './token-file.ts'
@@ -28,7 +28,7 @@ export async function openConsul(text: string, env = process.env): Promise<Autho
   const token = tokenOf(url, env)
   // A missing file stops the shard's start.
   await token()
-  return new ConsulAuthority(url, new StoreHttp(await storeTlsOf(url.parameters)), token)
+  return new ConsulAuthority(url, new StoreHttpClient(await storeTlsOf(url.parameters)), token)
 }
 
 /** The URL counts before the environment. In the environment, as for Consul's own programs, the file counts first. */
@@ -42,13 +42,13 @@ function tokenOf(url: StoreUrl, env: NodeJS.ProcessEnv): Token {
 class ConsulAuthority implements Authority {
   readonly name: string
   readonly #url: StoreUrl
-  readonly #http: StoreHttp
+  readonly #http: StoreHttpClient
   readonly #token: Token
   readonly #key: string
   /** The agent that gets the requests, until a request fails. */
   #agent: StoreHost
 
-  constructor(url: StoreUrl, http: StoreHttp, token: Token) {
+  constructor(url: StoreUrl, http: StoreHttpClient, token: Token) {
     this.name = url.name
     this.#url = url
     this.#http = http

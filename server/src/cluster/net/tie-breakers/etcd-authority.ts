@@ -2,9 +2,9 @@
 
 import { NetError } from '@tickmesh/shared'
 import { parseJson } from '@tickmesh/shared/internal'
-import type { Stored } from '../../membership/authority.ts'
+import type { Stored } from '../../membership/tie-breaker-api.ts'
 import type { Authority } from './store-api.ts'
-import { type StoreAnswer, StoreHttp } from './store-http.ts'
+import { type StoreAnswer, StoreHttpClient } from './store-http-client.ts'
 import { storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost, type StoreUrl } from './store-url.ts'
 
@@ -28,19 +28,19 @@ export async function openEtcd(text: string): Promise<Authority> {
   const url = parseStoreUrl(text, FORM)
   if (url.path === '') throw badStoreUrl('has no prefix for the key', FORM)
   if (url.user !== undefined && url.password === undefined) throw badStoreUrl('has a user but no password', FORM)
-  return new EtcdAuthority(url, new StoreHttp(await storeTlsOf(url.parameters)))
+  return new EtcdAuthority(url, new StoreHttpClient(await storeTlsOf(url.parameters)))
 }
 
 class EtcdAuthority implements Authority {
   readonly name: string
   readonly #url: StoreUrl
-  readonly #http: StoreHttp
+  readonly #http: StoreHttpClient
   readonly #key: string
   /** The member that gets the requests, until a request fails. */
   #member: StoreHost
   #token: string | undefined
 
-  constructor(url: StoreUrl, http: StoreHttp) {
+  constructor(url: StoreUrl, http: StoreHttpClient) {
     this.name = url.name
     this.#url = url
     this.#http = http

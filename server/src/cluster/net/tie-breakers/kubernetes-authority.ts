@@ -3,10 +3,10 @@
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { parseJson } from '@tickmesh/shared/internal'
-import type { Stored } from '../../membership/authority.ts'
+import type { Stored } from '../../membership/tie-breaker-api.ts'
 import { type KubernetesAccess, kubernetesAccessOf, type Pod } from './kubernetes-access.ts'
 import type { Authority } from './store-api.ts'
-import { StoreHttp, type StoreRequest } from './store-http.ts'
+import { StoreHttpClient, type StoreRequest } from './store-http-client.ts'
 import { badStoreUrl, formatHost, parseStoreUrl } from './store-url.ts'
 import { readTokenFile } from './token-file.ts'
 
@@ -52,7 +52,7 @@ class KubernetesAuthority implements Authority {
   readonly #namespace: string
   readonly #lease: string
   readonly #access: KubernetesAccess
-  readonly #http: StoreHttp
+  readonly #http: StoreHttpClient
   /** The path of all Leases in the namespace. */
   readonly #leases: string
 
@@ -61,7 +61,7 @@ class KubernetesAuthority implements Authority {
     this.#namespace = namespace
     this.#lease = lease
     this.#access = access
-    this.#http = new StoreHttp(access.tls)
+    this.#http = new StoreHttpClient(access.tls)
     this.#leases = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`
   }
 

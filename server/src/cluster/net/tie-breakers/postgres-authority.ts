@@ -1,7 +1,7 @@
 /** Keeps the authority's text in one row of the table `tickmesh_authority` in PostgreSQL. */
 import { randomUUID } from 'node:crypto'
-import { AUTHORITY_TIMEOUT_MS, type Stored } from '../../membership/authority.ts'
-import { closeToPublic } from './postgres-grants.ts'
+import { AUTHORITY_TIMEOUT_MS, type Stored } from '../../membership/tie-breaker-api.ts'
+import { closeToPublic } from './postgres-revoke-public.ts'
 import { postgresAt, postgresProblem, sqlStateOf } from './postgres-url.ts'
 import type { Authority } from './store-api.ts'
 

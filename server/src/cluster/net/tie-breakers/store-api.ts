@@ -1,5 +1,5 @@
 /** What a store must do to be the authority of a cluster. */
-import type { Stored } from '../../membership/authority.ts'
+import type { Stored } from '../../membership/tie-breaker-api.ts'
 
 /**
  * A store for `cluster.authority`. Its functions reject if the store does not answer, refuses, or `signal` aborts. The

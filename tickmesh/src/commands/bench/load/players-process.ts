@@ -6,8 +6,8 @@ import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/sha
 import { realTime } from '../../../platform/real-time.ts'
 import { percentile, sum } from '../../../testing/statistics.ts'
 import { benchPlayer, factsOf, type GameFacts, type PlayChoices } from '../bench-player.ts'
-import { gameCopy } from '../game-copy.ts'
 import { answerTasks } from '../game-worker.ts'
+import { gameCopy } from '../load-game-in-worker.ts'
 import { shareOut } from '../workers.ts'
 
 export interface WantedRoom {

@@ -9,12 +9,12 @@ import type { ServeOptions } from '@tickmesh/server/authors'
 import { examineSettings, serverNeedsDatabase } from '@tickmesh/server/internal'
 import { gamesOf } from '../../../project/game-module.ts'
 import { serveGame } from '../../../project/serve-game.ts'
+import { startVariables } from '../../deploy/parse-start-script.ts'
 import { featuresOf } from '../../deploy/plan.ts'
-import type { PackageFile } from '../../deploy/project.ts'
-import { startVariables } from '../../deploy/start-script.ts'
+import type { PackageFile } from '../../deploy/read-project.ts'
 import { factsOf, type PlayChoices } from '../bench-player.ts'
-import { gameCopy } from '../game-copy.ts'
-import { answerTasks, gameErrors } from '../game-worker.ts'
+import { answerTasks, gameErrorCollector } from '../game-worker.ts'
+import { gameCopy } from '../load-game-in-worker.ts'
 import type { Features } from './load-result.ts'
 
 interface Start {
@@ -75,7 +75,7 @@ answerTasks<ServerTasks>({
       roomIdleMs: 500,
       limits: { ...limits, ...Object.fromEntries(RAISED.map((name) => [name, NO_LIMIT])), maxBusyShare: 1 },
       ops: { metrics: { token } },
-      log: gameErrors.log,
+      log: gameErrorCollector.log,
       keepsPlayers: true,
       roomOptions: choices.roomOptions,
       ...(hasWebRtc && { webrtc: await localWebRtc(project.options), isRtcOptional: true }),

@@ -2,14 +2,14 @@
  * The section that lists what changed since an older result: first what got worse, then what got better, each with the
  * largest change first.
  */
-import type { Change, Comparison } from '../compare.ts'
+import type { Change, Comparison } from '../compare-results.ts'
 import { formatValue, withUnit } from './format.ts'
-import { type Html, html } from './html.ts'
+import { html, type SafeHtml } from './safe-html.ts'
 
 /** The page shows this many changes at first. The reader can unfold the rest. */
 const SHOWN = 12
 
-export function comparisonSection(comparison: Comparison | undefined): Html | undefined {
+export function comparisonSection(comparison: Comparison | undefined): SafeHtml | undefined {
   if (comparison === undefined) return undefined
   const { kind, changes, unchanged, missing, added, notCompared, settings } = comparison
   const worse = changes.filter(({ better }) => !better)
@@ -22,7 +22,7 @@ ${changesTable('Worse', worse)}${changesTable('Better', better)}
 ${named('Only in the old result', missing)}${named('Only in the new result', added)}${named('No value in one of the results', notCompared)}</section>`
 }
 
-function byFigure(changes: readonly Change[]): Html | undefined {
+function byFigure(changes: readonly Change[]): SafeHtml | undefined {
   const figures = [...new Set(changes.map(({ figure }) => figure))].sort()
   const items = figures.map((figure) => {
     const of = changes.filter((change) => change.figure === figure)
@@ -33,7 +33,7 @@ function byFigure(changes: readonly Change[]): Html | undefined {
   return items.length === 0 ? undefined : html`<dl class="facts">${items}</dl>`
 }
 
-function changesTable(title: string, changes: readonly Change[]): Html {
+function changesTable(title: string, changes: readonly Change[]): SafeHtml {
   if (changes.length === 0) return html`<h3>${title}</h3><p>None.</p>`
   const rest = changes.slice(SHOWN)
   const folded =
@@ -41,7 +41,7 @@ function changesTable(title: string, changes: readonly Change[]): Html {
   return html`<h3>${title}</h3>${rowsOf(changes.slice(0, SHOWN))}${folded}`
 }
 
-function rowsOf(changes: readonly Change[]): Html {
+function rowsOf(changes: readonly Change[]): SafeHtml {
   const rows = changes.map(({ figure, unit, digits, cell, old, now, better, weight }) => {
     const difference = now - old
     const signed = `${difference > 0 ? '+' : ''}${formatValue(difference, digits)}`
@@ -51,7 +51,7 @@ function rowsOf(changes: readonly Change[]): Html {
   return html`<table class="list dense"><thead><tr><th scope="col">figure</th><th scope="col" class="number">old</th><th scope="col" class="number">new</th><th scope="col" class="number">change</th><th scope="col" class="number">size</th><th scope="col">condition</th></tr></thead><tbody>${rows}</tbody></table>`
 }
 
-function named(title: string, names: readonly string[]): Html | undefined {
+function named(title: string, names: readonly string[]): SafeHtml | undefined {
   if (names.length === 0) return undefined
   return html`<details><summary>${title}: ${names.length}</summary><ul>${names.map((name) => html`<li>${name}</li>`)}</ul></details>`
 }

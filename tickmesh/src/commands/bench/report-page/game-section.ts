@@ -1,13 +1,13 @@
 /** The report on an author's game: advice, costs, a heat map for each figure, and the details of one network. */
-import { COST_FIGURES, GAME_FIGURES, NO_ADVICE, notesOn } from '../grid/game-metrics.ts'
-import type { GameResult } from '../grid/game-result.ts'
+import { COST_FIGURES, GAME_FIGURES, NO_ADVICE, notesOn } from '../network-grid/game-metrics.ts'
+import type { GameResult } from '../network-grid/game-result.ts'
+import { runSection } from './condition-picker-section.ts'
 import { formatValue, withUnit } from './format.ts'
 import { heatMap } from './heat-map.ts'
-import { fact, type Html, html } from './html.ts'
 import { isMeasured } from './metric.ts'
-import { runSection } from './run-section.ts'
+import { fact, html, type SafeHtml } from './safe-html.ts'
 
-export function gameHead(result: GameResult): Html {
+export function gameHead(result: GameResult): SafeHtml {
   const { game, roomSize, playedBy, secondsPerCell, tickRate, snapshotRate, seed, costs, advice } = result
   const facts = [
     fact('players', `${roomSize} ${playedBy}`),
@@ -28,7 +28,7 @@ ${rows.length === 0 ? html`<p>${NO_ADVICE}</p>` : html`<table class="list"><tbod
 <dl class="facts">${COST_FIGURES.map(({ name, read, digits, unit }) => fact(name, withUnit(formatValue(read(costs), digits), unit)))}</dl></section>`
 }
 
-export function gameSection(result: GameResult): Html {
+export function gameSection(result: GameResult): SafeHtml {
   const { cells, networkModel } = result
   const maps = GAME_FIGURES.filter((figure) => isMeasured(figure, cells)).map((figure) => heatMap(figure, cells))
   return html`<section id="quality"><h2>What players feel</h2>

@@ -7,10 +7,10 @@
 import { median } from '../../../testing/statistics.ts'
 import type { Condition } from '../../../traces/network-conditions.ts'
 import { LINKS } from '../../../traces/network-conditions.ts'
-import { conditionKey, conditionLabel, levels } from './condition.ts'
 import { formatShort, formatValue, withUnit } from './format.ts'
-import { type Html, html } from './html.ts'
 import { figureText, keepsLimit, type MappedFigure, type TargetScope } from './metric.ts'
+import { conditionKey, conditionLabel, levels } from './network-condition-labels.ts'
+import { html, type SafeHtml } from './safe-html.ts'
 
 type Shade = 'within' | 'miss' | 'beyond'
 
@@ -68,7 +68,7 @@ function shadeOf<Cell extends Condition>(figure: MappedFigure<Cell>, cell: Cell,
   return { shade: figure.target?.covers(cell) ? 'miss' : 'beyond', depth: depth * 100 }
 }
 
-export function heatMap<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readonly Cell[]): Html {
+export function heatMap<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readonly Cell[]): SafeHtml {
   const scale = scaleOf(figure, cells)
   const panels = LINKS.flatMap((link) => {
     const ofLink = cells.filter((cell) => cell.link === link)
@@ -89,7 +89,7 @@ function everywhere<Cell extends Condition>(
   figure: MappedFigure<Cell>,
   cells: readonly Cell[],
   { max, values }: Scale,
-): Html {
+): SafeHtml {
   const value = withUnit(formatValue(max, Number.isInteger(max) ? 0 : figure.digits), figure.unit)
   const where =
     values === cells.length
@@ -98,7 +98,7 @@ function everywhere<Cell extends Condition>(
   return html`<p class="everywhere"><b>${value}</b> ${where}.</p>`
 }
 
-function panel<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readonly Cell[], scale: Scale): Html {
+function panel<Cell extends Condition>(figure: MappedFigure<Cell>, cells: readonly Cell[], scale: Scale): SafeHtml {
   const link = cells[0]?.link ?? ''
   const jitters = levels(cells.map((cell) => cell.jitterMs))
   const losses = levels(cells.map((cell) => cell.lossPct))
@@ -131,7 +131,7 @@ function heatCell<Cell extends Condition>(
   cell: Cell | undefined,
   scale: Scale,
   first: boolean,
-): Html {
+): SafeHtml {
   const group = first ? ' group' : ''
   if (cell === undefined) return html`<td class="none${group}"></td>`
   const value = figure.read(cell)
@@ -157,7 +157,7 @@ function legend<Cell extends Condition>(
   figure: MappedFigure<Cell>,
   cells: readonly Cell[],
   scale: Scale,
-): Html | undefined {
+): SafeHtml | undefined {
   const [min, max] = [scale.min, scale.max].map((value) => withUnit(cellText(figure, value), figure.unit))
   const [good, bad] = figure.better === 'lower' ? [min, max] : [max, min]
   if (figure.target !== undefined) return targetLegend(figure, figure.target, cells, scale, bad ?? '')
@@ -174,7 +174,7 @@ function targetLegend<Cell extends Condition>(
   cells: readonly Cell[],
   scale: Scale,
   worst: string,
-): Html {
+): SafeHtml {
   const covered = cells.filter((cell) => target.covers(cell))
   const shadesOf = (some: readonly Cell[]) =>
     some.flatMap((cell) => {

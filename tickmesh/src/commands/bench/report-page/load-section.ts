@@ -1,8 +1,8 @@
 /** The report on a load test: the verdict, and each step with a bar for the server's CPU time. */
 import { type LoadResult, STEP_COLUMNS, serverText, verdictOf } from '../load/load-result.ts'
-import { fact, type Html, html } from './html.ts'
+import { fact, html, type SafeHtml } from './safe-html.ts'
 
-export function loadSection(result: LoadResult): Html {
+export function loadSection(result: LoadResult): SafeHtml {
   const { game, roomSize, playedBy, secondsPerStep, steps, end } = result
   const facts = [
     fact('server', serverText(result)),

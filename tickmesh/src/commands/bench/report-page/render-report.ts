@@ -7,13 +7,13 @@ import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { build, type Rolldown } from 'vite'
 import { RUNS_FROM_SOURCES } from '../../../project/runs-from-sources.ts'
-import type { Comparison } from '../compare.ts'
-import type { GameResult } from '../grid/game-result.ts'
+import type { Comparison } from '../compare-results.ts'
 import type { LoadResult } from '../load/load-result.ts'
+import type { GameResult } from '../network-grid/game-result.ts'
 import { comparisonSection } from './comparison-section.ts'
 import { gameHead, gameSection } from './game-section.ts'
-import { dataBlock, type Html, html, scriptBlock, styleBlock } from './html.ts'
 import { loadSection } from './load-section.ts'
+import { dataBlock, html, type SafeHtml, scriptBlock, styleBlock } from './safe-html.ts'
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:"
 
@@ -21,7 +21,7 @@ const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsaf
 const STYLES = ['colours', 'page', 'heat-maps', 'details', 'media']
 
 interface Report {
-  readonly sections: readonly (Html | undefined)[]
+  readonly sections: readonly (SafeHtml | undefined)[]
   /** What the script reads. */
   readonly data: object
   readonly script: URL

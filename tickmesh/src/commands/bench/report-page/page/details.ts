@@ -1,6 +1,6 @@
 /** Connects the heat maps and the choices of a report with the details of a network condition. */
 import type { QualitySeries } from '../../plot-data.ts'
-import { conditionKey } from '../condition.ts'
+import { conditionKey } from '../network-condition-labels.ts'
 import { element } from './dom.ts'
 import { connectHeatMaps } from './heat-maps.ts'
 import type { Destroy } from './plots.ts'

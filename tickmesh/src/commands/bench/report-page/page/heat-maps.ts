@@ -1,6 +1,6 @@
 /** Makes the heat maps interactive: tooltips, clicks and arrow keys. */
 
-import { conditionLabel } from '../condition.ts'
+import { conditionLabel } from '../network-condition-labels.ts'
 import { element } from './dom.ts'
 import type { DetailedCell } from './quality-detail.ts'
 import { factList } from './quality-detail.ts'

@@ -1,6 +1,6 @@
 /** The script of the report page. It reads the result from the page itself and loads nothing. */
-import { GAME_FIGURES } from '../../grid/game-metrics.ts'
-import type { GameCell, GameResult } from '../../grid/game-result.ts'
+import { GAME_FIGURES } from '../../network-grid/game-metrics.ts'
+import type { GameCell, GameResult } from '../../network-grid/game-result.ts'
 import { figureText } from '../metric.ts'
 import { connectCells, startPage } from './details.ts'
 import type { CellFact } from './quality-detail.ts'

@@ -5,7 +5,7 @@
 
 import type { Condition } from '../../../../traces/network-conditions.ts'
 import type { Histograms, QualitySeries } from '../../plot-data.ts'
-import { conditionLabel } from '../condition.ts'
+import { conditionLabel } from '../network-condition-labels.ts'
 import { element } from './dom.ts'
 import { type Destroy, histogramPlot, type TimePlot, timePlot } from './plots.ts'
 

@@ -1,0 +1,102 @@
+/** Decides which moment a display frame shows: the present of what is predicted, and the past of all others. */
+import {
+  type CollectionBlockStore,
+  type CompiledGame,
+  type KillCamPlayback,
+  type NearDrawing,
+  nearPredictionOf,
+  type SnapshotRing,
+} from '@tickmesh/shared/internal'
+import type { InputAccumulator } from '../input/input-accumulator.ts'
+import { drawnOrigin } from '../input/shot-origin.ts'
+import type { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
+import { FrameInterpolator } from '../interpolation/frame-interpolator.ts'
+import { InterpolationClock } from '../interpolation/interpolation-clock.ts'
+import { PredictedToInterpolatedBlend } from '../interpolation/predicted-to-interpolated-blend.ts'
+import type { RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
+
+export class FramePresenter {
+  declare readonly playback: InterpolationClock
+  declare readonly screen: FrameInterpolator
+  declare readonly smoothing: CorrectionSmoothing
+  /** The moment at which predicted entities were drawn last, in ticks. */
+  drawnTick = 0
+  declare readonly snapshots: SnapshotRing
+  declare readonly prediction: RollbackPrediction
+  /** Draws children, and the bodies of a game with `predict: 'near'`. Spectators see everything in the past, and have none. */
+  declare readonly near: NearDrawing | undefined
+  /** The screen of another player. Undefined unless the game is `watchable`. */
+  watched: KillCamPlayback | undefined
+  advancedMs = Number.NaN
+
+  /** With `strict`, writing to a drawn entity throws an error. */
+  constructor(
+    game: CompiledGame,
+    snapshots: SnapshotRing & { readonly blocks?: CollectionBlockStore | undefined },
+    prediction: RollbackPrediction,
+    smoothing: CorrectionSmoothing,
+    strict: boolean,
+  ) {
+    this.snapshots = snapshots
+    this.prediction = prediction
+    this.smoothing = smoothing
+    this.playback = new InterpolationClock(game.tickRate, game.snapshotRate)
+    this.screen = new FrameInterpolator(
+      game,
+      (view, world) => prediction.predicts(view, world),
+      strict,
+      snapshots.blocks,
+    )
+    if (prediction.seat !== 0) {
+      const near = nearPredictionOf(game)?.screenFor(game, prediction.seat)
+      const [live] = prediction.worlds
+      this.near = game.attachments?.screenFor(this, near) ?? near
+      this.screen.leaving = new PredictedToInterpolatedBlend(game, this)
+      this.screen.drawBodies = (next) => {
+        live?.riders?.draw(this)
+        this.near?.draw(this.screen.world, this, next)
+      }
+    }
+  }
+
+  /** Call this before the first snapshot, if the game has a level. */
+  useLevel(level: object): void {
+    for (const world of [...this.screen.worlds, ...this.prediction.worlds]) world.level = level
+  }
+
+  /** Moves on to local time `nowMs` without drawing. Returns false until there is something to draw. */
+  advance(serverTick: number, nowMs: number): boolean {
+    if (!this.playback.advance(serverTick, nowMs)) return false
+    this.smoothing.decay(nowMs - this.advancedMs || 0)
+    this.advancedMs = nowMs
+    this.playback.stamp.origin = undefined
+    return true
+  }
+
+  /** Draws predicted entities as they are at `presentTick`. Returns false if a snapshot is missing. */
+  draw(presentTick: number, accumulator: InputAccumulator): boolean {
+    const { tick, present } = this.prediction
+    // Never draw an earlier moment than in the last frame, even if the server's time stands still.
+    const fraction = Math.min(1, Math.max(0, presentTick - tick, this.drawnTick - tick))
+    return this.#compose(fraction, present, this.prediction.tentative(accumulator, this.playback.stamp))
+  }
+
+  /**
+   * Composes a frame for a program that plays without a display. It acts at once on what it sees, so the next tick, whose
+   * inputs may still change, must not be shown.
+   */
+  drawNewestTick(): boolean {
+    const { prediction } = this
+    let { present } = prediction
+    if (prediction.backlog && prediction.isLate) present = prediction.backlog.shown(present, prediction.tick)
+    return this.#compose(0, present, present)
+  }
+
+  #compose(fraction: number, present: Int32Array, next: Int32Array): boolean {
+    this.drawnTick = this.prediction.tick + fraction
+    const { stamp } = this.playback
+    const isDrawn = this.screen.compose(this.snapshots, stamp, present, next, fraction, this.smoothing)
+    if (isDrawn) stamp.origin = drawnOrigin(this.screen.world, this.prediction.seat, present, next)
+    return isDrawn
+  }
+}

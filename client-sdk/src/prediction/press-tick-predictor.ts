@@ -1,0 +1,51 @@
+/** Predicts in which tick the server applies a press: if it reaches the server late, in a later one. */
+import { type CompiledGame, type InputRing, pressOffset, type Simulation, TICK_STAMP } from '@tickmesh/shared/internal'
+
+export class PressTickPredictor {
+  readonly #game: CompiledGame
+  readonly #inputs: InputRing
+  readonly #seat: number
+
+  constructor(game: CompiledGame, inputs: InputRing, seat: number) {
+    this.#game = game
+    this.#inputs = inputs
+    this.#seat = seat
+  }
+
+  /** The index of the oldest input whose presses `world`, the state before `tick`, does not have yet; -1 if none. */
+  slotFor(tick: number, world: Int32Array): number {
+    const inputs = this.#inputs
+    let first = -1
+    for (let at = tick; at > tick - inputs.capacity && at >= 0; at--) {
+      const slot = inputs.find(at)
+      if (slot < 0) continue
+      if (this.#firstNew(slot, world) < 0) break
+      first = at
+    }
+    return inputs.find(first)
+  }
+
+  /** Applies the new presses of the input at `row[at]` for `tick`, with the age of the oldest. Returns their number. */
+  apply(sim: Simulation, tick: number, row: Int32Array, at: number): number {
+    const slot = this.slotFor(tick, sim.world.ints)
+    sim.inputs.lateTicks[this.#seat] = slot < 0 ? 0 : tick - (this.#inputs.ticks[slot] ?? tick)
+    return sim.applyPresses(this.#seat, row, at, false, this.#inputs.pressLog)
+  }
+
+  /** Returns the first kind of press whose counter is higher in this input than in `world`, or -1. */
+  #firstNew(slot: number, world: Int32Array): number {
+    const { rows, levels, presses, width } = this.#inputs
+    for (let press = 0; press < presses; press++) {
+      const applied = world[pressOffset(this.#game, press) + this.#seat] ?? 0
+      if ((rows[slot * width + levels + press] ?? 0) > applied) return press
+    }
+    return -1
+  }
+
+  /** Returns the index in `inputs.stamps` of what the screen showed at the first press that is not applied yet. */
+  stampOf(slot: number, world: Int32Array): number {
+    const inputs = this.#inputs
+    const at = inputs.stampOffset(slot, 1 + this.#firstNew(slot, world))
+    return inputs.stamps[at] === -1 ? inputs.stampOffset(slot, TICK_STAMP) : at
+  }
+}

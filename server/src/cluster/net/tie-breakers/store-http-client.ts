@@ -1,0 +1,73 @@
+/** Sends HTTP requests to a store. It does not use `fetch`, which takes no custom CA or client certificate. */
+import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http'
+import { Agent as TlsAgent } from 'node:https'
+import { NetError } from '@tickmesh/shared'
+import { connectionError } from './connection-error.ts'
+import { readStoreTls, type StoreTls } from './store-tls.ts'
+import { formatHost, type StoreHost } from './store-url.ts'
+
+/** The stored text has at most 16 kB. This leaves room for any encoding of it. */
+const MAX_ANSWER_BYTES = 1 << 20
+
+export interface StoreRequest {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH'
+  /** With the query, and already encoded. */
+  readonly path: string
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: string
+}
+
+export interface StoreAnswer {
+  readonly status: number
+  readonly headers: IncomingHttpHeaders
+  readonly text: string
+}
+
+/** Keeps connections open between requests. Idle ones do not keep the process alive. */
+export class StoreHttpClient {
+  private readonly tls: StoreTls | undefined
+  private readonly agent: Agent
+
+  constructor(tls: StoreTls | undefined) {
+    this.tls = tls
+    const options = { keepAlive: true, maxFreeSockets: 2 }
+    this.agent = tls === undefined ? new Agent(options) : new TlsAgent(options)
+  }
+
+  /**
+   * Resolves for any status, and rejects with a NetError if no whole answer comes. It never repeats a request, since
+   * the first may have been carried out, and follows no redirect, which would take the credentials elsewhere.
+   */
+  async request(at: StoreHost, { body, ...head }: StoreRequest, signal: AbortSignal): Promise<StoreAnswer> {
+    try {
+      const secure = this.tls === undefined ? {} : { protocol: 'https:', ...(await readStoreTls(this.tls)) }
+      signal.throwIfAborted()
+      const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+        request({ ...head, ...secure, host: at.host, port: at.port, agent: this.agent, signal }, resolve)
+          .on('error', reject)
+          .end(body)
+      })
+      return { status: answer.statusCode ?? 0, headers: answer.headers, text: await readText(at, answer) }
+    } catch (error) {
+      throw connectionError(at, error, signal)
+    }
+  }
+
+  close(): void {
+    this.agent.destroy()
+  }
+}
+
+async function readText(at: StoreHost, answer: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of answer) {
+    bytes += chunk.length
+    if (bytes > MAX_ANSWER_BYTES) {
+      const problem = `The answer of ${formatHost(at)} has more than ${MAX_ANSWER_BYTES} bytes.`
+      throw new NetError('TOO_LARGE', problem, 'Check that the URL names the store, and a key that nothing else uses.')
+    }
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString('utf8')
+}

@@ -1,0 +1,148 @@
+/** An SQLite file that only this command uses: the copy of a backup or of a database. */
+import { randomUUID } from 'node:crypto'
+import {
+  closeSync,
+  createReadStream,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { columnsOf, type Table, type Tables } from './copy-tables.ts'
+import { loadSqlite, type Sqlite } from './sqlite-driver.ts'
+import { SqliteStore } from './sqlite-store.ts'
+import type { Row, Value } from './transaction.ts'
+
+const BATCH_ROWS = 2_000
+const BATCH_CHARACTERS = 2_000_000
+const READ_COLUMNS = `SELECT tables.name AS name, json_group_array(columns.name) AS columns
+  FROM sqlite_master AS tables, pragma_table_info(tables.name) AS columns
+  WHERE tables.type = 'table' AND tables.name GLOB 'tickmesh_*' GROUP BY tables.rowid ORDER BY tables.rowid`
+
+export class SqliteBackupFile implements Tables {
+  readonly path: string
+  readonly store: SqliteStore
+  /** In the order of their creation, which the foreign keys allow. */
+  readonly tables: readonly Table[]
+  readonly #sqlite: Sqlite
+  #isOpen = true
+
+  private constructor(path: string, sqlite: Sqlite) {
+    this.path = path
+    this.#sqlite = sqlite
+    this.store = new SqliteStore(sqlite, { nowMs: Date.now, drawId: randomUUID })
+    this.tables = this.store
+      .query(READ_COLUMNS)
+      .map(({ name, columns }) => ({ name: String(name), columns: JSON.parse(String(columns)) }))
+  }
+
+  static async create(path: string): Promise<SqliteBackupFile> {
+    if (path !== ':memory:') writeFileSync(path, '', { mode: 0o600 })
+    return new SqliteBackupFile(path, await openFile(path))
+  }
+
+  /** Brings the tables up to date. Throws unless the file is one of Tickmesh. */
+  static async open(path: string): Promise<SqliteBackupFile> {
+    await runAlone(path, 'SELECT 1 FROM tickmesh_meta, tickmesh_saved LIMIT 0')
+    return new SqliteBackupFile(path, await openFile(path))
+  }
+
+  /** Throws if the file's structure is damaged. SQLite has no checksums, so it cannot see a changed letter. */
+  async check(): Promise<void> {
+    const verdict = String(this.store.query('PRAGMA integrity_check(1)')[0]?.integrity_check)
+    if (verdict !== 'ok') throw new Error(verdict.replaceAll('\n', ' '))
+    const blank = await SqliteBackupFile.create(':memory:')
+    blank.close()
+    for (const { name, columns } of blank.tables) this.#sqlite.exec(`SELECT ${columns} FROM ${name} LIMIT 0`)
+  }
+
+  /** Reads row by row, because a single row may have megabytes. Rows may be deleted meanwhile. */
+  *batches(table: Table): Generator<readonly Row[]> {
+    const sql = `SELECT rowid AS rowid, ${columnsOf(table)} FROM main."${table.name}" WHERE rowid > ? ORDER BY rowid LIMIT 1`
+    const statement = this.#sqlite.prepare(sql)
+    try {
+      let [row] = statement.all([Number.MIN_SAFE_INTEGER])
+      while (row !== undefined) {
+        const rows: Row[] = []
+        for (let size = 0; row !== undefined && size < BATCH_CHARACTERS && rows.length < BATCH_ROWS; ) {
+          rows.push(row)
+          size += Object.values(row).join().length
+          row = statement.all([Number(row.rowid)])[0]
+        }
+        yield rows
+      }
+    } finally {
+      statement.free()
+    }
+  }
+
+  insert(table: Table, rows: readonly Row[]): void {
+    const { name, columns } = table
+    const statement = this.#sqlite.prepare(
+      `INSERT INTO "${name}" (${columnsOf(table)}) VALUES (${columns.map(() => '?')})`,
+    )
+    try {
+      this.#sqlite.exec('BEGIN')
+      for (const row of rows) statement.all(columns.map((column) => row[column] as Value))
+      this.#sqlite.exec('COMMIT')
+    } finally {
+      statement.free()
+    }
+  }
+
+  close(): void {
+    if (this.#isOpen) this.store.close()
+    this.#isOpen = false
+  }
+}
+
+async function openFile(path: string): Promise<Sqlite> {
+  // Some versions of Node warn that their SQLite is experimental.
+  process.removeAllListeners('warning')
+  return (await loadSqlite())(path)
+}
+
+/** The build for WebAssembly reads a file with a write-ahead log only under an exclusive lock. */
+export async function runAlone(path: string, sql: string): Promise<void> {
+  const sqlite = await openFile(path)
+  try {
+    sqlite.exec(`PRAGMA locking_mode = EXCLUSIVE; ${sql}`)
+  } finally {
+    sqlite.close()
+  }
+}
+
+/** After a crash, the newest saves are only in the write-ahead log, so this copies that, too. */
+export async function copyFile(from: string, to: string): Promise<void> {
+  for (const part of existsSync(`${from}-wal`) ? ['', '-wal'] : [''])
+    await writeFile(to + part, createReadStream(from + part), { mode: 0o600, flush: true })
+}
+
+/** Gives `work` an empty private folder, and removes it afterwards. What a killed command has left there is deleted. */
+export async function inFolder<Result>(folder: string, work: (folder: string) => Promise<Result>): Promise<Result> {
+  const remove = () => rmSync(folder, { recursive: true, force: true })
+  remove()
+  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  return work(folder).finally(remove)
+}
+
+/** Gives a closed file its name, so that a power cut leaves either all of it, or what had that name before. */
+export function putInPlace(from: string, to: string): void {
+  flush(from, 'r+')
+  renameSync(from, to)
+  if (process.platform !== 'win32') flush(dirname(to), 'r')
+}
+
+function flush(path: string, flags: string): void {
+  const file = openSync(path, flags)
+  try {
+    fsyncSync(file)
+  } finally {
+    closeSync(file)
+  }
+}

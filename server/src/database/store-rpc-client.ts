@@ -1,0 +1,84 @@
+/** A store in another thread or process. If the channel to it breaks, a later request opens a new one. */
+import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
+import { failure, type Outcome, type Reply, type Request } from './thread-messages.ts'
+
+export interface Channel {
+  send(request: Request): void
+  close(): Promise<void>
+}
+
+export type OpenChannel = (receive: (reply: Reply) => void, broken: (cause: unknown) => void) => Promise<Channel>
+
+/** Further requests fail at once. */
+const MAX_WAITING = 4_096
+/** Rooms repeat their saves, so more requests to a store that hangs would only fill the memory. */
+const STUCK_MS = 15_000
+const REOPEN_MS = 1_000
+
+export class StoreRpcClient implements Store {
+  readonly #openChannel: OpenChannel
+  readonly #waiting = new Map<number, (outcome: Outcome) => void>()
+  #channel: Promise<Channel> | undefined
+  #refusal: { readonly outcome: Outcome; readonly untilMs: number } | undefined
+  #silentSinceMs = 0
+  #ids = 0
+
+  constructor(openChannel: OpenChannel) {
+    this.#openChannel = openChannel
+  }
+
+  async open(): Promise<this> {
+    await this.#connect()
+    return this
+  }
+
+  ask<Name extends Operation>(name: Name, given: Given<Name>, done: (answer: Answer<Name>) => void): void {
+    this.#send(name, given, done as (outcome: Outcome) => void)
+  }
+
+  /** Has the owner of an SQLite file copy it to this absolute path. */
+  backUp(copy: string): Promise<Outcome> {
+    return new Promise((resolve) => this.#send('backUp', copy, resolve))
+  }
+
+  async close(): Promise<void> {
+    this.#refusal = { outcome: failure('the server has stopped'), untilMs: Number.POSITIVE_INFINITY }
+    await (await this.#channel?.catch(() => undefined))?.close()
+  }
+
+  #send(name: Request['name'], given: unknown, done: (outcome: Outcome) => void): void {
+    const nowMs = performance.now()
+    const { size } = this.#waiting
+    if (this.#refusal !== undefined && nowMs < this.#refusal.untilMs) return done(this.#refusal.outcome)
+    if (size === 0) this.#silentSinceMs = nowMs
+    if (size >= MAX_WAITING || nowMs - this.#silentSinceMs > STUCK_MS)
+      return done(failure(`${size} requests wait for it already`))
+    const id = ++this.#ids
+    this.#waiting.set(id, done)
+    this.#connect()
+      .then((channel) => channel.send({ id, name, given }))
+      .catch((error: unknown) => this.#receive({ id, outcome: failure(error) }))
+  }
+
+  #connect(): Promise<Channel> {
+    if (this.#channel !== undefined) return this.#channel
+    const broken = (cause: unknown): void => {
+      if (this.#channel !== channel) return
+      const outcome = failure(cause)
+      this.#channel = undefined
+      this.#refusal = { outcome, untilMs: Math.max(this.#refusal?.untilMs ?? 0, performance.now() + REOPEN_MS) }
+      for (const id of this.#waiting.keys()) this.#receive({ id, outcome })
+    }
+    const channel = this.#openChannel((reply) => this.#receive(reply), broken)
+    this.#channel = channel
+    channel.catch(broken)
+    return channel
+  }
+
+  #receive({ id, outcome }: Reply): void {
+    const done = this.#waiting.get(id)
+    this.#waiting.delete(id)
+    this.#silentSinceMs = performance.now()
+    done?.(outcome)
+  }
+}

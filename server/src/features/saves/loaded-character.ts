@@ -1,0 +1,113 @@
+/** The character of one player, from its load until the player has left. */
+import type { CloseReason, NetError } from '@tickmesh/shared'
+import type { Log, LogLine } from '../../log/log-line.ts'
+import type { ServerPlayer } from '../../room/players/player.ts'
+import type { Hold } from '../../store/store-api.ts'
+import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
+import type { SaveSession } from './save-session.ts'
+import type { Owner } from './saved-field-sync.ts'
+import { type Copier, TruncatedValueTracker } from './truncated-value-tracker.ts'
+
+export interface SlotParts {
+  readonly definition: Definition
+  readonly run: SaveSession
+  readonly log: Log
+  warn(event: string, message: string): void
+  /** Removes a player for good. */
+  dismiss(player: ServerPlayer, reason: CloseReason): void
+}
+
+/** The characters for which the log has explained that scores stay. */
+const explained = new WeakSet<Definition>()
+
+export class LoadedCharacter implements Owner, Copier {
+  readonly player: ServerPlayer
+  readonly cuts = new TruncatedValueTracker()
+  data: CharacterData
+  isLeft = false
+  /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */
+  loaded: (Hold & { readonly isChanged: boolean }) | undefined
+  /** Undefined for a bot, whose character is not saved. */
+  readonly #key: string | undefined
+  readonly #parts: SlotParts
+  #refusal: CharacterRefusal | undefined
+
+  constructor(player: ServerPlayer, key: string | undefined, data: CharacterData, parts: SlotParts) {
+    this.player = player
+    this.data = data
+    this.#key = key
+    this.#parts = parts
+  }
+
+  get value(): Values {
+    return this.data.value
+  }
+
+  /** Returns false if the data is the same. */
+  set(data: CharacterData): boolean {
+    if (data.content.data === this.data.content.data) return false
+    const before = Object.keys(this.data.content.boards?.scores ?? {})
+    this.data = data
+    this.checkBoards(before)
+    this.#write()
+    return true
+  }
+
+  #write(): void {
+    this.loaded = undefined
+    if (this.#key !== undefined) this.#parts.run.write(this.#key, this.data.content)
+  }
+
+  /** `before` names the leaderboards in which the character had a score. */
+  checkBoards(before: readonly string[]): void {
+    if (this.#key === undefined) return
+    const { boardProblem, content } = this.data
+    if (boardProblem !== undefined)
+      return this.#parts.warn('score-left-out', `the row "${this.#key}" is saved without a score: ${boardProblem}`)
+    const { scores = {}, deleted } = content.boards ?? {}
+    const kept = before.find((board) => !Object.hasOwn(scores, board) && deleted?.includes(board) === false)
+    if (kept === undefined || explained.has(this.#parts.definition)) return
+    explained.add(this.#parts.definition)
+    const message = `\`boards\` no longer returns a player's score in "${kept}", so the entry stays. To delete it, return null as the score.`
+    this.#parts.log({ level: 'warn', event: 'score-kept', message })
+  }
+
+  take(values: Values): void {
+    this.set(packCharacter(this.#parts.definition, { ...this.value, ...values }, this.data.removed))
+  }
+
+  /** Another shard reads the fields of the players who are in the room, but not of those who are still joining. */
+  mayWait(): boolean {
+    if (this.#key !== undefined) this.#parts.run.write(this.#key)
+    return this.player.seated
+  }
+
+  joined(): NetError | undefined {
+    if (this.#refusal !== undefined) return this.#refusal
+    if (this.loaded?.isChanged === true) this.#write()
+    this.loaded = undefined
+    return undefined
+  }
+
+  suspect(cause: string): void {
+    if (this.#key === undefined) return
+    this.#parts.warn('character-may-be-cut', `the row "${this.#key}" has lost data if ${cause}.`)
+  }
+
+  refuse(cause: string): void {
+    if (this.#refusal !== undefined || this.#key === undefined) return
+    this.#refusal = new CharacterRefusal(cause)
+    this.#parts.log(refusedLine(this.#key, this.player, this.#refusal))
+    if (this.player.hasSat) this.#parts.dismiss(this.player, this.#refusal.reason)
+  }
+
+  leave(): void {
+    this.isLeft = true
+    if (this.loaded !== undefined) this.#parts.run.add(this.loaded)
+    this.loaded = undefined
+  }
+}
+
+export function refusedLine(key: string, { id }: ServerPlayer, error: unknown): LogLine {
+  return { level: 'error', event: 'character-refused', message: `the row "${key}" was refused: ${error}`, player: id }
+}

@@ -1,0 +1,295 @@
+/** The characters of a room's players: loads each before `onJoin`, lets the rules change it, and frees it after `onLeave`. */
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import { CHARACTERS, type CharacterAccess, equalPlain, type WriteObserver } from '@tickmesh/shared/internal'
+import { isThenable } from '../../log/catch-game-errors.ts'
+import type { Log } from '../../log/log-line.ts'
+import { LateCallError } from '../../room/api/departed-player-guard.ts'
+import { LimitError } from '../../room/api/limit-error.ts'
+import type { RoomFeature } from '../../room/extension/room-feature.ts'
+import type { Match } from '../../room/match/match.ts'
+import type { ServerPlayer } from '../../room/players/player.ts'
+import type { SavedRow } from '../../room/state/save-session-state.ts'
+import { accountOf } from '../../store/account.ts'
+import { hasScores } from '../../store/leaderboard-cache.ts'
+import {
+  type CharacterData,
+  characterKey,
+  type Definition,
+  definitionIn,
+  nameAtJoin,
+  packChange,
+  unpackCharacter,
+  type Values,
+} from './character-data.ts'
+import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
+import type { SaveRowLoader } from './save-row-loader.ts'
+import { SaveTruncationGuard } from './save-truncation-guard.ts'
+import { SavedFieldSync } from './saved-field-sync.ts'
+import type { SavedField } from './saved-fields.ts'
+import { findTruncations, trackCopies } from './truncated-value-tracker.ts'
+
+export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
+  readonly room: string
+  readonly match: Match
+  readonly fields: readonly SavedField[]
+  readonly loads: SaveRowLoader
+}
+
+/** One character within a call of `change`. */
+interface Edit {
+  readonly slot: LoadedCharacter
+  readonly before: Values
+  readonly copy: Record<string, unknown>
+  readonly back: SaveTruncationGuard | undefined
+}
+
+const REPLACED: CloseReason = {
+  code: 'REPLACED',
+  message: 'You play with this account somewhere else now, perhaps in another tab. Continue there.',
+}
+const NO_ACCOUNT: CloseReason = {
+  code: 'UNAUTHENTICATED',
+  message:
+    'This game saves its players, but you have no account. The identity, or its `id`, must be a number, or a string of 1 to 200 characters.',
+}
+const NOT_LOADED: CloseReason = { code: 'ROOM_LOST', message: 'The game saves its players from now on. Join again.' }
+
+export class RoomCharacters implements CharacterAccess, RoomFeature {
+  readonly definition: Definition
+  /** Undefined if the rules have no saved fields. */
+  readonly belongings: SavedFieldSync | undefined
+  readonly #parts: CharacterParts & SlotParts
+  /** By the `player` of the rules. A slot outlasts the stay, so that an `async` `onLeave` can still read it. */
+  readonly #slots = new WeakMap<object, LoadedCharacter>()
+  readonly #bySeat: (LoadedCharacter | undefined)[] = []
+  /** By key: the players who have their character, and those who wait for it. */
+  readonly #holders = new Map<string, ServerPlayer>()
+  readonly #waiting = new Map<string, ServerPlayer>()
+  readonly #watch: WriteObserver
+  #isEditing = false
+
+  constructor(definition: Definition, parts: CharacterParts) {
+    const { match, fields, log } = parts
+    this.definition = definition
+    this.#parts = { ...parts, definition: definitionIn(parts.match.game, definition), warn: onceInRoom(log) }
+    this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields, this.#parts.warn)
+    this.#watch = trackCopies(match.game, (seat) => this.#copierOf(seat))
+    match.sim.world.watchWrite = this.#watch
+  }
+
+  /** Undefined if the identity has no account. */
+  keyOf(identity: unknown): string | undefined {
+    return characterKey(this.definition, identity)
+  }
+
+  /** The name under which the character is saved, and which operators search for. */
+  savedName({ forRules }: ServerPlayer): string | undefined {
+    return this.#slots.get(forRules)?.data.content.boards?.name
+  }
+
+  /** Throws UNAUTHENTICATED if a person cannot have a character. */
+  checkAccount(identity: unknown): void {
+    if (this.keyOf(identity) === undefined) throw new NetError(NO_ACCOUNT.code, NO_ACCOUNT.message, '')
+  }
+
+  /** Removes the players of this account. Returns whether there was such a player. */
+  replace(key: string | undefined, reason = REPLACED): boolean {
+    const earlier = [this.#holders, this.#waiting].flatMap((players) => players.get(key ?? '') ?? [])
+    for (const player of earlier) this.#parts.dismiss(player, reason)
+    return earlier.length > 0
+  }
+
+  admitted(player: ServerPlayer): void {
+    const { run, loads, log, dismiss, fields } = this.#parts
+    const { identity, isBot } = player.who
+    const key = isBot ? undefined : this.keyOf(identity)
+    if (key === undefined) return void this.#give(player)
+    this.replace(key)
+    this.#waiting.set(key, player)
+    const failed = ({ reason }: NetError) => dismiss(player, reason)
+    loads.start({
+      key,
+      account: accountOf(identity),
+      name: nameAtJoin(this.definition, player.who),
+      room: this.#parts.room,
+      failed,
+      taken: ({ hold, version, data, scores = [] }) => {
+        try {
+          const loaded = unpackCharacter(this.#parts.definition, version, data, fields)
+          run.add({ key, hold }, loaded.content)
+          this.#waiting.delete(key)
+          const isChanged =
+            loaded.content.data !== data || loaded.content.version !== version || !hasScores(loaded.content, scores)
+          const slot = this.#give(player, key, loaded)
+          slot.loaded = { key, hold, isChanged }
+          slot.checkBoards(scores.map(({ board }) => board))
+        } catch (error) {
+          run.add({ key, hold })
+          log(refusedLine(key, player, error))
+          failed(error instanceof NetError ? error : new NetError('INTERNAL', 'the game has an error.', ''))
+        }
+      },
+    })
+  }
+
+  delaysJoin({ forRules }: ServerPlayer): boolean {
+    return !this.#slots.has(forRules)
+  }
+
+  #give(player: ServerPlayer, key?: string, saved?: CharacterData): LoadedCharacter {
+    const { forRules, seat } = player
+    const data = saved ?? unpackCharacter(this.#parts.definition, 0, null, this.#parts.fields)
+    const slot = new LoadedCharacter(player, key, data, this.#parts)
+    this.#slots.set(forRules, slot)
+    this.#bySeat[seat] = slot
+    Object.defineProperty(forRules, CHARACTERS, { value: this })
+    if (key !== undefined) this.#holders.set(key, player)
+    return slot
+  }
+
+  beforeJoin({ seat, forRules }: ServerPlayer): void {
+    const slot = this.#slots.get(forRules)
+    if (slot !== undefined) this.belongings?.add(seat, slot)
+  }
+
+  confirmJoin({ forRules }: ServerPlayer): NetError | undefined {
+    return this.#slots.get(forRules)?.joined()
+  }
+
+  left(player: ServerPlayer): void {
+    const key = this.keyOf(player.who.identity) ?? ''
+    const slot = this.#slots.get(player.forRules)
+    if (slot !== undefined && this.#bySeat[player.seat] === slot) {
+      const { match, run } = this.#parts
+      // `onDispose` sees the values of the last tick. But a world that is saved afterwards must have no copy of them.
+      this.belongings?.remove(player.seat, !match.isOver || run.world !== undefined)
+      this.#bySeat[player.seat] = undefined
+    }
+    slot?.leave()
+    if (this.#waiting.get(key) === player && this.#waiting.delete(key)) this.#parts.loads.cancel(key)
+    if (this.#holders.get(key) === player && this.#holders.delete(key)) this.#parts.run.release(key)
+  }
+
+  /** Gives the players of another shard their characters, and frees the characters whose players were still joining. */
+  restore(
+    players: readonly ServerPlayer[],
+    rows: ReadonlyMap<unknown, SavedRow>,
+    characters: ReadonlyMap<string, CharacterData>,
+  ): void {
+    for (const player of players) {
+      const key = player.who.isBot ? undefined : this.keyOf(player.who.identity)
+      if (rows.get(key ?? '')?.isLeft === false) {
+        const slot = this.#give(player, key, characters.get(key ?? ''))
+        this.belongings?.add(player.seat, slot)
+      } else if (player.who.isBot && player.leaveReason === undefined) {
+        // A copy has no characters of bots, so only their saved fields remain.
+        const slot = this.#give(player)
+        this.belongings?.adopt(player.seat, slot)
+      } else {
+        // This character begins anew, and its player leaves soon. Until then, the entity keeps its values.
+        this.#give(player)
+        if (!player.who.isBot) this.#parts.dismiss(player, NOT_LOADED)
+      }
+    }
+    for (const key of characters.keys()) if (!this.#holders.has(key)) this.#parts.run.release(key)
+    for (const { seat } of players) {
+      const copier = this.#copierOf(seat)
+      if (copier !== undefined) findTruncations(this.#parts.match.sim.world, seat, copier)
+    }
+  }
+
+  /** A bot has no save to protect. */
+  #copierOf(seat: number): LoadedCharacter | undefined {
+    const slot = this.#bySeat[seat]
+    return slot?.player.who.isBot ? undefined : slot
+  }
+
+  /** Steps cannot read characters, so what they clamp is no copy. */
+  beforeSteps(): void {
+    this.belongings?.beforeSteps()
+    this.#parts.match.sim.world.watchWrite = undefined
+  }
+
+  afterSteps(): void {
+    this.belongings?.afterSteps()
+    this.#parts.match.sim.world.watchWrite = this.#watch
+  }
+
+  beforeStore(): void {
+    this.belongings?.endTick()
+  }
+
+  read(player: object): object {
+    return this.#refreshed(player).value
+  }
+
+  change(players: readonly object[], edit: (...data: never[]) => unknown): unknown {
+    const slots = players.map((player) => this.#refreshed(player))
+    const { state } = this.#parts.run
+    if (slots.some(({ isLeft }) => isLeft) || state === 'ending' || state === 'over') throw new LateCallError('change')
+    // Two copies of one character would let a player trade with itself, and keep both sides.
+    if (new Set(slots).size < slots.length) wrong('change got the same player twice.', 'Check that the players differ.')
+    if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
+    const edits = slots.map((slot): Edit => {
+      const copy = JSON.parse(slot.data.json)
+      const back = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy, this.definition.initial) : undefined
+      return { slot, before: slot.value, copy, back }
+    })
+    this.#isEditing = true
+    try {
+      const result = edit(...(edits.map(({ copy }) => copy) as never[]))
+      if (isThenable(result)) {
+        result.then(undefined, () => {})
+        wrong('the function of change is async.', 'Wait first, and then call change.')
+      }
+      const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one) }))
+      for (const { slot, data } of changed) if (slot.set(data)) this.belongings?.write(slot.player.seat)
+      return result
+    } finally {
+      this.#isEditing = false
+    }
+  }
+
+  #packEdit({ slot, before, copy, back }: Edit): CharacterData {
+    const { fields, match } = this.#parts
+    const losses = back?.mend(match.sim.world, slot.player.seat) ?? []
+    const certain = losses.find(({ isCertain }) => isCertain)
+    if (certain !== undefined) {
+      // Nothing that this player does could be saved any more.
+      slot.refuse(certain.cause)
+      throw new LimitError('OUT_OF_RANGE', `the character stays as it is, because ${certain.cause}.`)
+    }
+    for (const { cause } of losses) slot.suspect(cause)
+    // The function may have changed the entity, too.
+    const now = this.#refreshed(slot.player.forRules).value
+    for (const { name, type } of fields) {
+      if (equalPlain(copy[name], before[name])) copy[name] = now[name]
+      else if (!equalPlain(now[name], before[name]) && !equalPlain(now[name], copy[name]))
+        wrong(
+          `the function of change has changed both its ${name} and ${type.name}.${name}.`,
+          'Change only one: they are the same.',
+        )
+    }
+    return packChange(this.#parts.definition, fields, slot.data, copy)
+  }
+
+  #refreshed(player: object): LoadedCharacter {
+    const slot =
+      this.#slots.get(player) ??
+      wrong('change got something that is no player of this room.', 'Pass only players of one room.')
+    if (!slot.isLeft) this.belongings?.refresh(slot.player.seat)
+    return slot
+  }
+}
+
+function onceInRoom(log: Log): SlotParts['warn'] {
+  const logged = new Set<string>()
+  return (event, message) => {
+    if (!logged.has(event)) log({ level: 'warn', event, message: `${message} This is logged once in a room.` })
+    logged.add(event)
+  }
+}
+
+function wrong(problem: string, remedy: string): never {
+  throw new NetError('BAD_ARGUMENT', problem, remedy)
+}

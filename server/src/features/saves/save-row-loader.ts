@@ -1,0 +1,158 @@
+/** Takes rows for a save session. If another room holds a row, it asks again until that room has saved and freed it. */
+import { NetError } from '@tickmesh/shared'
+import { inRegion } from '../../store/row-key.ts'
+import { databaseUnavailable, type Silence, type Take, type Taken, type Wanted } from '../../store/store-api.ts'
+import type { SaveSession, SaveSessionHost } from './save-session.ts'
+
+export interface LoadHost extends SaveSessionHost {
+  readonly region?: string | undefined
+  silence(): Silence
+  /** Returns the id of an empty save session that the caller may keep, if one is ready. */
+  spareRun?(): string | undefined
+  /** Called when a row is busy. A room of this server then learns at once that it is wanted. */
+  wants(key: string): void
+}
+
+export interface RowRequest extends Pick<Take, 'key' | 'account' | 'name' | 'room' | 'region' | 'movesHome'> {
+  /** Must add the row to the save session. */
+  taken(row: Extract<Taken, { kind: 'taken' }>): void
+  failed(error: NetError): void
+  /** Only for a request with a `region`: the world's home is another one. */
+  elsewhere?(home: string): void
+}
+
+interface Load extends RowRequest {
+  isAsking: boolean
+  /** Whether the newest answer said that another room has the row. */
+  isBusy: boolean
+  waitMs: number
+}
+
+const LOAD_MS = 4_000
+const FIRST_WAIT_MS = 10
+const MAX_WAIT_MS = 250
+const SETTLE_MS = 1_000
+
+export class SaveRowLoader {
+  /** False if the save session may hold a row unawares: an answer may have got lost, here or on the room's previous server. */
+  isChecked = false
+  readonly #run: SaveSession
+  readonly #host: LoadHost
+  readonly #loads = new Map<string, Load>()
+  #isOpening = false
+  /** How many requests for rows are under way, also for loads that were cancelled. */
+  #taking = 0
+
+  constructor(run: SaveSession, host: LoadHost) {
+    this.#run = run
+    this.#host = host
+  }
+
+  get size(): number {
+    return this.#loads.size
+  }
+
+  get isIdle(): boolean {
+    return this.#loads.size === 0 && this.#taking === 0
+  }
+
+  /** Replaces an earlier request for the same row. */
+  start(request: RowRequest): void {
+    const load = { ...request, isAsking: false, isBusy: false, waitMs: FIRST_WAIT_MS }
+    this.#loads.set(load.key, load)
+    this.#host.after(LOAD_MS, () => {
+      if (this.#isCurrent(load) && this.#loads.delete(load.key))
+        load.failed(load.isBusy ? stillHeld() : databaseUnavailable())
+    })
+    this.#ask(load)
+  }
+
+  cancel(key: string): void {
+    this.#loads.delete(key)
+  }
+
+  /** Makes `region` the home of a world that the save session holds already. Tries until the database has answered. */
+  settle(key: string, region: string): void {
+    const { id, state } = this.#run
+    const again = () => this.#host.after(SETTLE_MS, () => this.settle(key, region))
+    if (state === 'inherited' || state === 'doubted') return again()
+    if (state !== 'open' || id === undefined) return
+    this.#host.database.ask('take', { run: id, key, region }, ({ ok }) => ok || again())
+  }
+
+  /** Call this when a save is confirmed, because loads may wait for it. */
+  goOn(): void {
+    if (this.#loads.size > 0) for (const load of [...this.#loads.values()]) this.#ask(load)
+  }
+
+  /** A row that is being loaded must not be freed: the answer with this hold may be on its way. */
+  wanted(hold: Omit<Wanted, 'run'>): void {
+    if (!this.#loads.has(hold.key) && this.#run.state === 'open') this.#run.wanted(hold)
+  }
+
+  #isCurrent(load: Load): boolean {
+    return this.#loads.get(load.key) === load
+  }
+
+  #ask(load: Load): void {
+    const [run, host] = [this.#run, this.#host]
+    const { key, account, name, region, movesHome } = load
+    const room = load.room && inRegion(load.room, host.region)
+    // A player who has just left gets its row from the database again, because another room may have had it since.
+    if (!this.#isCurrent(load) || load.isAsking || run.state !== 'open' || run.has(key)) return
+    if (run.id === undefined) return this.#open()
+    load.isAsking = true
+    this.#taking++
+    this.isChecked = false
+    const take = { run: run.id, key, account, name, room, region, movesHome, ...host.silence() }
+    host.database.ask('take', take, (answer) => {
+      this.#taking--
+      const taken = answer.ok ? answer.result : undefined
+      if (taken?.kind === 'lost') run.doubt()
+      if (run.state !== 'open') return this.#askLater(load, false)
+      if (taken?.kind === 'elsewhere' && this.#isCurrent(load) && this.#loads.delete(key))
+        return load.elsewhere?.(taken.region)
+      if (taken?.kind !== 'taken') return this.#askLater(load, taken !== undefined)
+      if (this.#isCurrent(load) && this.#loads.delete(key)) load.taken(taken)
+      else if (!run.has(key)) this.wanted({ key, hold: taken.hold })
+    })
+  }
+
+  #askLater(load: Load, isBusy: boolean): void {
+    if (isBusy && !load.isBusy) this.#host.wants(load.key)
+    load.isBusy = isBusy
+    this.#host.after(load.waitMs, () => {
+      load.isAsking = false
+      this.#ask(load)
+    })
+    load.waitMs = Math.min(MAX_WAIT_MS, load.waitMs * 2)
+  }
+
+  #open(): void {
+    if (this.#isOpening) return
+    const spare = this.#host.spareRun?.()
+    if (spare !== undefined) {
+      this.#run.id = spare
+      return this.goOn()
+    }
+    this.#isOpening = true
+    const goOn = (): void => {
+      this.#isOpening = false
+      this.goOn()
+    }
+    this.#host.database.ask('openRun', null, (answer) => {
+      if (!answer.ok) return this.#host.after(MAX_WAIT_MS, goOn)
+      if (this.#run.state === 'open') this.#run.id = answer.result
+      else this.#host.database.ask('endRun', { run: answer.result, save: '' }, () => {})
+      goOn()
+    })
+  }
+}
+
+function stillHeld(): NetError {
+  return new NetError(
+    'NOT_READY',
+    'another room still has the saved data.',
+    'Try again. After a crash, this can take 15 s.',
+  )
+}

@@ -1,0 +1,55 @@
+/** Finds out who a new client is, and refuses a banned client. The order: ticket, login or guest, `authenticate`. */
+import { hashOf } from '#secret-hash'
+import type { AdmissionGrant } from '../connections/admission-grant.ts'
+import { type AuthRequest, identify } from '../connections/authentication.ts'
+import type { Limits } from '../connections/limits.ts'
+import type { Ticket } from '../connections/tickets.ts'
+import type { AccountResolver, Credentials } from '../store/account-resolver.ts'
+import type { Bans } from './bans.ts'
+import type { HostOptions } from './host-options.ts'
+
+type Options = Pick<HostOptions, 'authenticate' | 'development' | 'loginCheck' | 'saves' | 'timer'> &
+  Required<Pick<HostOptions, 'entropy' | 'log'>>
+
+/** A client waits for the database for this share of `limits.handshakeMs`, so that the refusal can name the cause. */
+const WAIT_SHARE = 0.8
+
+export class ClientAuthenticator {
+  readonly #bans: Bans
+  readonly #options: Options
+  readonly #waitMs: number
+  readonly #accountResolver: AccountResolver | undefined
+
+  constructor(bans: Bans, { handshakeMs }: Limits, options: Options) {
+    const { authenticate, loginCheck, saves } = options
+    this.#bans = bans
+    this.#options = options
+    this.#waitMs = handshakeMs * WAIT_SHARE
+    if (authenticate === undefined || loginCheck !== undefined)
+      this.#accountResolver = saves?.identities({ ...options, hashOf })
+  }
+
+  /** False if a client without a ticket may enter at once, and has no identity. */
+  get isNeeded(): boolean {
+    return this.#options.authenticate !== undefined || this.#accountResolver !== undefined || this.#bans.areUnknown
+  }
+
+  /** Rejects with a NetError for the client. The hook gets `request`, so it never sees the guest secret. */
+  async run(shown: Credentials, request: AuthRequest, signal: AbortSignal, ticket?: Ticket): Promise<AdmissionGrant> {
+    const { authenticate, log, timer } = this.#options
+    const identities = this.#accountResolver
+    const patience = { timer, signal, untilMs: timer.nowMs() + this.#waitMs }
+    if (this.#bans.areUnknown) await this.#bans.stored?.whenRead(patience)
+    this.#bans.refuse(request.address)
+    if (ticket !== undefined && (ticket.identity !== undefined || identities === undefined)) {
+      if (identities !== undefined) await identities.checkTicket(ticket.identity, patience)
+      this.#bans.refuse(ticket.identity)
+      return { ticket, identity: ticket.identity }
+    }
+    const known = identities && (await identities.identify(shown, patience))
+    const asked = known === undefined ? request : { ...request, identity: known.identity }
+    const identity = authenticate === undefined ? known?.identity : await identify(authenticate, asked, signal, log)
+    this.#bans.refuse(identity)
+    return { ...known, identity, ...(ticket && { ticket }) }
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * In development, finds the secrets that a client would need to predict the entities of others: their hidden fields,
+ * private inputs and teams. It computes a tick as the client would, with and without each secret.
+ */
+import { type CompiledField, type CompiledGame, copyWorld, heldInputOffset } from '@tickmesh/shared/internal'
+import { firstDifference } from './diff-predicted-state.ts'
+import type { PredictionDryRun } from './prediction-dry-run.ts'
+import { describe } from './unreplicated-read-warning.ts'
+import { type HiddenPart, hide, type Sight } from './unreplicated-state.ts'
+
+/** A prime, so that in most rooms every player gets a turn. */
+const EVERY_TICKS = 7
+
+interface Secret {
+  readonly part?: HiddenPart
+  /** Begins with the place in the game. `tickmesh check` relies on that. */
+  readonly lack: string
+  readonly remedy: string
+  /** Chooses the fields in which a difference counts. */
+  matters(field: CompiledField): boolean
+  /** Returns false if the world has not changed. */
+  remove(sight: Sight, ints: Int32Array): boolean
+}
+
+const isPublic = ({ field }: CompiledField) => field.visibility === 'public'
+
+export class PrivateStateReadDetector {
+  /** Those that were not reported yet. */
+  secrets: readonly Secret[]
+  readonly #game: CompiledGame
+  readonly #outOfView: readonly HiddenPart[]
+  readonly #warn: (message: string) => void
+  #worlds: Readonly<Record<'seen' | 'right' | 'lacking', Int32Array>> | undefined
+  #ticks = 0
+
+  constructor(game: CompiledGame, parts: readonly HiddenPart[], warn: (message: string) => void) {
+    this.#game = game
+    this.#warn = warn
+    this.#outOfView = parts.filter(({ kind }) => kind === 'entities')
+    this.secrets = game.predict === 'own' ? [] : [...fieldsOf(game, parts), ...inputsOf(game), ...teamsOf(game)]
+  }
+
+  forget(part: HiddenPart): void {
+    this.secrets = this.secrets.filter((secret) => secret.part !== part)
+  }
+
+  /** Call this once after the steps of each tick. */
+  examine(sight: Sight, predictionDryRun: PredictionDryRun): void {
+    if (this.secrets.length === 0 || ++this.#ticks % EVERY_TICKS !== 0) return
+    const game = this.#game
+    const world = () => new Int32Array(game.worldInts)
+    this.#worlds ??= { seen: world(), right: world(), lacking: world() }
+    const { seen, right, lacking } = this.#worlds
+    copyWorld(game, predictionDryRun.before, seen)
+    for (const part of this.#outOfView) hide(game, part, sight, seen)
+    predictionDryRun.playAs(sight.seat, 'real')
+    const result = predictionDryRun.run(seen)
+    if (result === undefined) return
+    copyWorld(game, result, right)
+    // With 'near', the entities of others are drawn from snapshots, unless they are bodies.
+    const isDrawn = ({ index }: { readonly index: number }, owner: number) =>
+      game.predict !== 'near' || owner === sight.seat || game.physics?.bodies[index] !== undefined
+    const effectOf = (from: Int32Array, { matters }: Secret) => {
+      const other = predictionDryRun.run(from)
+      return other === undefined ? 'throws' : firstDifference(game, isDrawn, right, other, matters)
+    }
+    for (const secret of this.secrets) {
+      copyWorld(game, seen, lacking)
+      const effect = secret.remove(sight, lacking) ? effectOf(lacking, secret) : undefined
+      // If the same world gives two results, the step is not deterministic, which the sync test reports.
+      if (effect === undefined || effectOf(seen, secret) !== undefined) continue
+      this.secrets = this.secrets.filter((other) => other !== secret)
+      this.#warn(
+        `${secret.lack}, but other clients predict a step that needs it. So ${describe(effect)}. ${secret.remedy} Or set \`predict\` so that only the owner's client runs that step.`,
+      )
+    }
+  }
+}
+
+function fieldsOf(game: CompiledGame, parts: readonly HiddenPart[]): Secret[] {
+  return parts.flatMap((part) => {
+    if (part.kind !== 'field') return []
+    const wrapper = `${part.field.field.visibility}Only`
+    return {
+      part,
+      lack: `entities.${part.type.name}.fields.${part.field.name} is ${wrapper}`,
+      remedy: `If it is no secret, remove ${wrapper}.`,
+      matters: isPublic,
+      remove: (sight, ints) => hide(game, part, sight, ints),
+    }
+  })
+}
+
+function inputsOf(game: CompiledGame): Secret[] {
+  const hidden = game.levels.filter((level) => level.private)
+  return [...new Set(hidden.map(({ name }) => name))].map((name) => ({
+    lack: `input.${name} is a privateInput`,
+    remedy: 'If it is no secret, remove privateInput.',
+    // A state that shows a little late, as after a press, is the usual price of a private input.
+    matters: (field) => isPublic(field) && field.field.smooth,
+    remove: ({ seat }, ints) =>
+      hidden
+        .filter((level) => level.name === name)
+        .map(({ index, field }) =>
+          reset(game, ints, heldInputOffset(game, index), field.initial, (other) => other === seat),
+        )
+        .includes(true),
+  }))
+}
+
+function teamsOf(game: CompiledGame): Secret[] {
+  const { teams } = game
+  if (teams === undefined) return []
+  return [
+    {
+      lack: "ctx.areTeammates knows a team only on its members' clients",
+      remedy: 'Keep the team in a public field, too, and compare that.',
+      matters: isPublic,
+      remove: ({ seat }, ints) => reset(game, ints, teams.base, 0, (other) => teams.together(ints, seat, other)),
+    },
+  ]
+}
+
+/** Resets a column of the players' table. Returns true if that has changed a value. */
+function reset(
+  { seatRows }: CompiledGame,
+  ints: Int32Array,
+  column: number,
+  initial: number,
+  isKnown: (seat: number) => boolean,
+): boolean {
+  let hasChanged = false
+  for (let seat = 1; seat < seatRows; seat++) {
+    if (isKnown(seat)) continue
+    hasChanged ||= ints[column + seat] !== initial
+    ints[column + seat] = initial
+  }
+  return hasChanged
+}

@@ -1,0 +1,30 @@
+/** Orders the owners of a room, and the copies that they leave. */
+
+/** Each owner of a room has an epoch. A new owner always has a greater epoch than the owner before. */
+export interface RoomEpoch {
+  /** Grows when the cluster is bootstrapped anew. Epochs are compared field by field, in this order. */
+  readonly generation: number
+  /** The number of the membership. */
+  readonly view: number
+  /** Counts the epochs that the coordinator has issued under that membership. */
+  readonly k: number
+}
+
+/** A room of which this shard has a copy with all ticks up to `tick`, from the owner with this epoch. */
+export interface CopyClaim {
+  readonly id: string
+  readonly epoch: RoomEpoch
+  readonly tick: number
+  /** @internal The cluster has run without this copy's shard, so it may have continued or ended the room meanwhile. */
+  readonly mayBeStale?: boolean | undefined
+}
+
+/** Whether `copy` is from a later owner than `other`, or has more ticks of the same one. */
+export function isNewer(copy: CopyClaim, other: CopyClaim | undefined): boolean {
+  return other === undefined || (compareEpochs(copy.epoch, other.epoch) || copy.tick - other.tick) > 0
+}
+
+/** Returns a negative number if `a` is older than `b`. */
+export function compareEpochs(a: RoomEpoch, b: RoomEpoch): number {
+  return a.generation - b.generation || a.view - b.view || a.k - b.k
+}

@@ -1,0 +1,184 @@
+/**
+ * Offers a shard's stored rooms to the cluster. Each room's coordinator then asks the shard with the newest copy to resume
+ * it, and tells the others that theirs are no longer needed.
+ */
+import { type IncrementalWork, messageOf, UpgradeRefusal } from '@tickmesh/shared/internal'
+import { RoomReplica } from '../room/backup/room-replica.ts'
+import type { StandbyReplica } from '../room/match/standby-stream.ts'
+import type { NoteJournal } from './journal-store.ts'
+import { type CopyClaim, compareEpochs, isNewer, type RoomEpoch } from './owner-epoch.ts'
+import { UnsafeResumeError } from './resume-journal.ts'
+import { RoomsAwaitingResume, type StoredOptions } from './rooms-awaiting-resume.ts'
+
+const OFFER_MS = 60_000
+/** Further replicas are not kept. */
+const MAX_REPLICAS = 20_000
+
+interface OfferOptions extends Omit<StoredOptions, 'refused'> {
+  readonly note: NoteJournal
+}
+
+interface Offer {
+  readonly claim: CopyClaim
+  readonly sinceMs: number
+  /** Whether the match may exist nowhere else, so that an unused journal is set aside. */
+  isNeeded: boolean
+  replay?: {
+    readonly work: IncrementalWork<RoomReplica | undefined>
+    step?: IteratorResult<number, RoomReplica | undefined>
+  }
+}
+
+export class StoredRoomRecovery {
+  readonly stored: RoomsAwaitingResume
+  readonly #options: OfferOptions
+  readonly #offers = new Map<string, Offer>()
+  /** The copies of a standby that has left the cluster. They count only if the cluster starts anew. */
+  readonly #replicas = new Map<string, { readonly claim: CopyClaim; readonly replica: RoomReplica }>()
+  /** Rooms that the other shards may have continued when they removed this one, even if they have restarted since. */
+  readonly #replaced = new Set<string>()
+  /** Rooms wait for each other, so no offer expires while one resumes. */
+  #busyMs = Number.NEGATIVE_INFINITY
+
+  constructor(options: OfferOptions) {
+    this.#options = options
+    this.stored = new RoomsAwaitingResume({ ...options, refused: (...given) => this.#refused(...given) })
+  }
+
+  /** Returns false if the caller must close the copy. */
+  putReplica({ id, epoch, tick }: CopyClaim, replica: StandbyReplica): boolean {
+    const [claim, known] = [{ id, epoch, tick }, this.#replicas.get(id)]
+    if (!(replica instanceof RoomReplica)) return false
+    if (known === undefined ? this.#replicas.size >= MAX_REPLICAS : isNewer(known.claim, claim)) return false
+    this.#closeReplica(id)
+    this.#replicas.set(id, { claim, replica })
+    return true
+  }
+
+  #closeReplica(id: string): void {
+    this.#replicas.get(id)?.replica.close()
+    this.#replicas.delete(id)
+  }
+
+  /** Returns the newest copy of each room, for a cluster of this generation. */
+  claims(generation: number): CopyClaim[] {
+    const claims = new Map(this.stored.claims.map((claim) => [claim.id, claim]))
+    for (const [id, { claim }] of this.#replicas) {
+      if (claim.epoch.generation < generation && isNewer(claim, claims.get(id))) claims.set(id, claim)
+      else this.#closeReplica(id)
+    }
+    for (const id of this.stored.suspended.keys()) claims.delete(id)
+    for (const id of this.#offers.keys()) if (!claims.has(id)) this.#offers.delete(id)
+    return [...claims.values()].flatMap(
+      (claim) => this.#offer(claim, claim.epoch.generation < generation && !this.#replaced.has(claim.id)) ?? [],
+    )
+  }
+
+  #offer(claim: CopyClaim, isOfEarlierCluster: boolean): CopyClaim | undefined {
+    const { store, upgrader, nowMs } = this.#options
+    const { id } = claim
+    const orphan = store?.isOrphan?.(id) === true ? store.load(id) : undefined
+    const needsUpgrade = orphan !== undefined && upgrader?.isNeeded(orphan.keyframe) === true
+    if (needsUpgrade && !upgrader.isAllowed) return undefined
+    if (isNewer(claim, this.#offers.get(id)?.claim))
+      this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded: isOfEarlierCluster || orphan !== undefined })
+    // All siblings offer an orphan. Those of its own version are asked first.
+    if (needsUpgrade) return { ...claim, tick: 0 }
+    return isOfEarlierCluster || orphan !== undefined ? claim : { ...claim, mayBeStale: true }
+  }
+
+  epochOf(id: string): RoomEpoch | undefined {
+    return this.#offers.get(id)?.claim.epoch
+  }
+
+  /** Call this a few times a second. */
+  expire(): void {
+    const beforeMs = this.#options.nowMs() - OFFER_MS
+    if (this.#busyMs > beforeMs) return
+    for (const [id, { sinceMs }] of this.#offers)
+      if (sinceMs < beforeMs) this.withdraw(id, 'no shard has asked for it within a minute')
+  }
+
+  /** Another shard resumes this room. A journal of this shard stays for now, in case that one dies at once. */
+  continued(id: string): void {
+    const offer = this.#offers.get(id)
+    if (offer !== undefined) offer.isNeeded = false
+    if (this.#options.store?.isOrphan?.(id) === true) this.#drop(id)
+  }
+
+  /** Copies up to this epoch are out of date. */
+  outdated(id: string, epoch: RoomEpoch): void {
+    const own = this.epochOf(id)
+    if (own !== undefined && compareEpochs(own, epoch) <= 0) this.#drop(id)
+  }
+
+  /** The match does not resume here. */
+  withdraw(id: string, why: string): void {
+    // A sibling may have taken the file.
+    this.#options.store?.adopt?.(id)
+    if (this.#offers.get(id)?.isNeeded !== false) this.stored.giveUp(id, new UnsafeResumeError(why))
+    this.#drop(id)
+  }
+
+  #drop(id: string): void {
+    this.resumed(id)
+    this.stored.drop(id)
+  }
+
+  /** Call this when the room runs here. */
+  resumed(id: string): void {
+    this.#offers.delete(id)
+    this.#closeReplica(id)
+    this.#replaced.delete(id)
+    this.stored.resumed(id)
+  }
+
+  /** The tick after which this shard must compute the room again. */
+  tickOf(id: string): number | undefined {
+    return this.#replicas.get(id)?.replica.replayed ?? this.stored.load(id)?.keyframe.tick
+  }
+
+  /** Computes ticks that the room still lacks, for up to `maxMs`. Returns whether `take` would return without delay. */
+  prepare(id: string, maxMs: number): boolean {
+    const { nowMs } = this.#options
+    const [offer, kept] = [this.#offers.get(id), this.#replicas.get(id)]
+    this.#busyMs = nowMs()
+    if (offer === undefined || kept !== undefined) return kept?.replica.catchUp(maxMs) ?? true
+    offer.replay ??= { work: this.stored.replay(id) }
+    const { replay } = offer
+    while (replay.step?.done !== true && nowMs() < this.#busyMs + maxMs) replay.step = replay.work.next()
+    return replay.step?.done === true
+  }
+
+  /** Returns the room's copy, and whether that is from the journal on disk. */
+  take(id: string): { readonly replica: RoomReplica | undefined; readonly isOnDisk: boolean } {
+    this.prepare(id, Number.POSITIVE_INFINITY)
+    const [step, kept] = [this.#offers.get(id)?.replay?.step, this.#replicas.get(id)]
+    this.#offers.delete(id)
+    this.#replicas.delete(id)
+    if (kept !== undefined) return { replica: kept.replica, isOnDisk: false }
+    return { replica: step?.done === true ? step.value : undefined, isOnDisk: this.stored.isOnDisk(id) }
+  }
+
+  /** Call this when the shard has left the cluster. `isReplaced`: the cluster runs on without it. */
+  left(isReplaced: boolean): void {
+    if (isReplaced) for (const id of this.#replicas.keys()) this.#closeReplica(id)
+    if (isReplaced && this.#options.store === undefined) for (const { id } of this.stored.claims) this.#replaced.add(id)
+    this.#offers.clear()
+    this.stored.suspended.clear()
+  }
+
+  #refused(id: string, error: unknown, aside: string | undefined): void {
+    const { note } = this.#options
+    const match = `the saved match in the room "${id}"`
+    const why = messageOf(error) + (aside === undefined ? '' : `. Its journal stays on disk as ${aside}`)
+    if (error instanceof UnsafeResumeError) note('room-not-restored', `${match} does not come back from here: ${why}`)
+    else if (error instanceof UpgradeRefusal)
+      note('room-not-restored', `${match} is of another version of the game, and this one cannot take it: ${why}`)
+    else
+      note(
+        aside === undefined ? 'replay-failed' : 'journal-unreadable',
+        `cannot restore the room "${id}" from this shard's copy. Another shard continues the room if it has one. The cause: ${why}`,
+      )
+  }
+}

@@ -1,4 +1,0 @@
-/** Browsers get this instead of `shards-node.ts`, so that their bundles lack the code that replicates and converts matches. */
-export const HAS_SHARDS: boolean = false
-/** A server in a page has no other rooms that could wait for a level, so it packs that at once. */
-export const LEVEL_STEPS: typeof import('./shards-node.ts').LEVEL_STEPS = undefined

@@ -1,0 +1,171 @@
+/** `Rules` without type parameters, for the server's own code. Game authors use the typed `Rules`. */
+
+import type { CloseReason } from '@tickmesh/shared'
+import {
+  type CharacterDefinition,
+  type CompiledGame,
+  describeGame,
+  isText,
+  MAX_BUILD_NAME,
+  namesOf,
+  renamesProblem,
+  requestOf,
+  type UntypedUpgrade,
+} from '@tickmesh/shared/internal'
+import type { UntypedInterest } from '../../interest/interest-api.ts'
+import type { SavedFieldNames, SavesHead } from '../state/save-session-state.ts'
+import { MATCH_ID } from './ranked-reserved-names.ts'
+import type { Rules, Suspicion } from './rules-api.ts'
+import type { EffectRules } from './side-effect-api.ts'
+
+type Values = Readonly<Record<string, unknown>>
+
+const MAX_WATCHED_BYTES = 256 * 1024 * 1024
+
+export interface UntypedRules {
+  onCreate?(room: object): unknown
+  onJoin?(room: object, player: object): unknown
+  onLeave?(room: object, player: object, reason: CloseReason): unknown
+  onDisconnect?(room: object, player: object, reason: CloseReason): unknown
+  onReconnect?(room: object, player: object): unknown
+  onDispose?(room: object): unknown
+  onDrain?(room: object, ms: number, why: { readonly newVersion: boolean }): unknown
+  onRankedStart?(room: object): unknown
+  onForfeit?(room: object, winner: number): unknown
+  onTick?(room: object): unknown
+  onSuspicion?(room: object, player: object, what: Suspicion): unknown
+  readonly commands?: Readonly<Record<string, ((room: object, values: Values) => unknown) | undefined>>
+  readonly messages?: Readonly<Record<string, ((room: object, player: object, values: Values) => unknown) | undefined>>
+  onRestore?(room: object): unknown
+  readonly timers?: Readonly<Record<string, ((room: object, data: unknown) => unknown) | undefined>>
+  readonly effects?: EffectRules
+  readonly character?: { readonly definition: CharacterDefinition<object> }
+  readonly savedFields?: SavedFieldNames
+  readonly lasting?: boolean | ((room: string) => boolean)
+  readonly homeRegion?: string | ((room: string) => string | undefined)
+  readonly rests?: boolean
+  readonly keepEntities?: boolean
+  readonly groupsTicks?: boolean
+  readonly interest?: UntypedInterest
+  readonly upgrade?: boolean | UntypedUpgrade
+}
+
+/** Throws if the rules handle something that the game does not declare, or miss a declared command or request. */
+export function checkedRules(
+  game: CompiledGame,
+  typed: Rules,
+  refuse: (problem: string, remedy: string) => Error,
+): UntypedRules {
+  const rules = typed as unknown as UntypedRules
+  for (const { name } of game.commands) {
+    if (rules.commands?.[name] === undefined) {
+      throw refuse(
+        `${game.id} declares the command "${name}", but the rules do not handle it.`,
+        `Add the function rules.commands.${name}.`,
+      )
+    }
+  }
+  const unanswered = game.toServer.filter(requestOf).find(({ name }) => rules.messages?.[name] === undefined)
+  if (unanswered !== undefined)
+    throw refuse(
+      `${game.id} declares the request "${unanswered.name}", but the rules do not answer it.`,
+      `Add the function rules.messages.${unanswered.name}, and return the answer from it.`,
+    )
+  checkNames('commands', rules.commands, game.commands, refuse)
+  checkNames('messages', rules.messages, game.toServer, refuse)
+  if (!['undefined', 'boolean', 'function'].includes(typeof rules.lasting))
+    throw refuse(
+      `rules.lasting is ${JSON.stringify(rules.lasting)}.`,
+      "Use true, or a function: (id) => id === 'town'.",
+    )
+  checkUpgrade(game, rules, refuse)
+  checkWatchedPast(game, refuse)
+  return rules
+}
+
+/** Throws if `maxMsAgo` needs too much memory: a room keeps a whole world for each tick that `player.watch` can show. */
+function checkWatchedPast(
+  { id, watch, worldInts, tickRate }: CompiledGame,
+  refuse: (problem: string, remedy: string) => Error,
+): void {
+  const maxMs = Math.floor((MAX_WATCHED_BYTES / 4 / worldInts / tickRate) * 1000)
+  if (watch !== undefined && watch.maxMsAgo > maxMs)
+    throw refuse(
+      `${id} would keep more than ${MAX_WATCHED_BYTES} bytes of its past in each room, for watchable({ maxMsAgo: ${watch.maxMsAgo} }).`,
+      `Lower maxMsAgo to ${maxMs}, or lower \`max\` of the entity types.`,
+    )
+}
+
+function checkUpgrade(
+  game: CompiledGame,
+  rules: UntypedRules,
+  refuse: (problem: string, remedy: string) => Error,
+): void {
+  const upgrade = functionsOf(rules)
+  const { back, renamedFrom, dropped = [] } = upgrade
+  for (const list of ['entities', 'grids'] as const) {
+    const declared = game.entities.filter(({ grid }) => (grid === undefined) === (list === 'entities'))
+    checkNames(`upgrade.${list}`, upgrade[list], declared, refuse)
+    checkNames(`upgrade.back.${list}`, back?.[list], declared, refuse)
+  }
+  const problem = renamedFrom && renamesProblem(namesOf(describeGame(game), rules), renamedFrom)
+  if (problem)
+    throw refuse(`in rules.upgrade.renamedFrom, ${problem}.`, "Write `{ 'box.coins': 'gold' }` if coins was gold.")
+  if (!Array.isArray(dropped) || dropped.some((place) => typeof place !== 'string'))
+    throw refuse(`rules.upgrade.dropped is ${JSON.stringify(dropped)}.`, "List places: ['ghost', 'box.weight'].")
+  if (back !== undefined && !isText(back.to, MAX_BUILD_NAME))
+    throw refuse(
+      `rules.upgrade.back.to is ${JSON.stringify(back.to)}, which is no build name.`,
+      'Set it to the name of the earlier build, which `tickmesh diff` shows.',
+    )
+}
+
+/** Whether the server must give these rules a database. */
+export function needsDatabase(
+  rules: Partial<Readonly<Record<'character' | 'savedFields' | 'lasting', unknown>>>,
+): boolean {
+  return Boolean(rules.character ?? rules.savedFields ?? rules.lasting)
+}
+
+export function isPersistent({ lasting }: Pick<UntypedRules, 'lasting'>, room: string): boolean {
+  // No player can enter a ranked room after its match, so its world would only fill the database.
+  if (MATCH_ID.test(room)) return false
+  return Boolean(typeof lasting === 'function' ? lasting(room) : lasting)
+}
+
+/** Returns why these rules cannot continue the saves of another shard's room, or undefined. */
+export function savesProblem(
+  rules: Pick<UntypedRules, 'character' | 'lasting'>,
+  { character, world }: SavesHead = {},
+): string | undefined {
+  if (world !== undefined && !isPersistent(rules, world)) return 'its world lasts, but not by these rules'
+  if (character === undefined) return undefined
+  const { name = 'main', migrations = [] } = rules.character?.definition ?? { name: '' }
+  if (name !== character.name) return `it saves the character "${character.name}", which these rules do not have`
+  if (character.version <= migrations.length) return undefined
+  return `its characters have version ${character.version}, but these rules know only up to ${migrations.length}`
+}
+
+export function functionsOf({ upgrade }: Pick<UntypedRules, 'upgrade'>): UntypedUpgrade {
+  return (typeof upgrade === 'object' && upgrade) || {}
+}
+
+interface Named {
+  readonly name: string
+}
+
+function checkNames(
+  what: string,
+  there: object | undefined,
+  declared: readonly Named[],
+  refuse: (problem: string, remedy: string) => Error,
+): void {
+  for (const name of Object.keys(there ?? {})) {
+    if (declared.some((known) => known.name === name)) continue
+    const names = declared.map((known) => known.name).join(', ')
+    throw refuse(
+      `rules.${what}.${name} matches nothing that the game declares.`,
+      `Rename or remove it. The game declares: ${names === '' ? 'none' : names}.`,
+    )
+  }
+}

@@ -1,0 +1,35 @@
+/** A copy's states of a room, made from notes. With the world, they are all that a match needs to resume. */
+import type { RoomState, Rows, StateNote, Version } from '../state/replicated-state-api.ts'
+import { ALL_STATES, STATE_OF_KIND } from './replicated-state-list.ts'
+
+export class ReplicaStateTables implements Rows {
+  readonly #states = new Map<RoomState, Map<unknown, unknown>>()
+
+  of<Row>(state: RoomState<Row>): Map<unknown, Row> {
+    const rows = this.#states.get(state) ?? new Map()
+    this.#states.set(state, rows)
+    return rows as Map<unknown, Row>
+  }
+
+  rowsOf<Row>(state: RoomState<Row>): Row[] {
+    return [...this.of(state).values()]
+  }
+
+  /** Returns false if no room can have this state. After that, the ledger must not be used any more. */
+  apply(notes: readonly StateNote[]): boolean {
+    for (const note of notes) {
+      const state = STATE_OF_KIND.get(note[0])
+      if (state?.fold(this.of(state), note) === false) return false
+    }
+    return true
+  }
+
+  /** Returns why the match cannot go on under this version, or undefined. */
+  refusal(next: Version): string | undefined {
+    for (const state of ALL_STATES) {
+      const why = state.refusal?.(this.rowsOf(state), next)
+      if (why !== undefined) return why
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,40 @@
+/** All states of a room. A new room adopts them in this order, so a part may use those above it. */
+import { EFFECTS } from '../effects/replicated-side-effects.ts'
+import { CLOSING } from '../lifecycle/closing-state.ts'
+import { LISTING, RANDOM } from '../match/replicated-match-state.ts'
+import { ANNOUNCEMENT } from '../output/admin-announcement.ts'
+import { TEAMS } from '../players/player-team.ts'
+import { IDLE_TIMES } from '../players/replicated-afk-time.ts'
+import { SESSIONS } from '../players/session-state.ts'
+import { TIMERS } from '../rules/tick-timers.ts'
+import { DEPARTURES, DUE_TRAVELS } from '../seats/outgoing-player-transfers.ts'
+import { RESERVATIONS } from '../seats/replicated-reservations.ts'
+import { WATCHES } from '../state/kill-cam-state.ts'
+import { ASIDE } from '../state/orphaned-data-state.ts'
+import type { RoomState } from '../state/replicated-state-api.ts'
+import { RUN, SAVED_ROWS } from '../state/save-session-state.ts'
+
+export const ROOM_STATES = {
+  LISTING,
+  RANDOM,
+  TIMERS,
+  EFFECTS,
+  ASIDE,
+  SESSIONS,
+  TEAMS,
+  IDLE_TIMES,
+  RUN,
+  SAVED_ROWS,
+  RESERVATIONS,
+  CLOSING,
+  DEPARTURES,
+  DUE_TRAVELS,
+  ANNOUNCEMENT,
+  WATCHES,
+} satisfies Record<string, RoomState>
+
+export const ALL_STATES: readonly RoomState[] = Object.values(ROOM_STATES)
+
+export const STATE_OF_KIND: ReadonlyMap<string, RoomState> = new Map(
+  ALL_STATES.flatMap((state) => Object.keys(state.checks).map((kind) => [kind, state])),
+)

@@ -1,0 +1,56 @@
+/** Turns notes into bytes, and back. A reader skips the kinds that it does not know, because a later release wrote them. */
+import { ByteReader, ByteWriter, decodeControl, encodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
+import type { StateNote } from '../state/replicated-state-api.ts'
+import { STATE_OF_KIND } from './replicated-state-list.ts'
+
+/** Size limits of one note. They are large because a `said` note contains a whole message. */
+const NOTE_LIMITS = { ...SERVER_CONTROL_LIMITS, maxBytes: 327_680, maxStringBytes: 270_336 }
+const MAX_NOTES = 262_144
+const NOTHING = new Uint8Array(0)
+
+/** Releases up to b2cfbdd0 refuse a copy with any other kind of note. Never add to this list. */
+const FIRST_KINDS = new Set([
+  ...['who', 'gone', 'secrets', 'away', 'played', 'heard', 'said', 'travel', 'reserve', 'unreserve'],
+  ...['timer', 'timer-off', 'effect', 'effect-done', 'random', 'listing', 'closing', 'run', 'row', 'row-off'],
+])
+/** So later kinds follow these values. To those releases, they say that an effect is done which never existed. */
+const WRAPPER = ['effect-done', ''] as const
+
+/** Throws BAD_ARGUMENT if a note contains something other than plain data. */
+export function packNotes(notes: readonly StateNote[]): Uint8Array {
+  if (notes.length === 0) return NOTHING
+  const packed = notes.map((note) => {
+    const isBare = FIRST_KINDS.has(note[0]) || STATE_OF_KIND.get(note[0])?.isVital
+    return encodeControl(isBare ? note : [...WRAPPER, ...note], NOTE_LIMITS)
+  })
+  const bytes = new Uint8Array(packed.reduce((sum, { length }) => sum + length + 5, 5))
+  const writer = new ByteWriter().start(bytes)
+  writer.varint(packed.length)
+  for (const one of packed) {
+    writer.varint(one.length)
+    writer.raw(one)
+  }
+  return bytes.slice(0, writer.position)
+}
+
+/** Returns undefined if the bytes are damaged. The notes are copies, so `bytes` can be reused afterwards. */
+export function unpackNotes(bytes: Uint8Array): StateNote[] | undefined {
+  const notes: StateNote[] = []
+  if (bytes.length === 0) return notes
+  const reader = new ByteReader().start(bytes)
+  const count = reader.varint()
+  if (!reader.ok || count > MAX_NOTES) return undefined
+  for (let i = 0; i < count; i++) {
+    const length = reader.varint()
+    if (!reader.ok || length > reader.left) return undefined
+    const decoded = decodeControl(reader.raw(length), NOTE_LIMITS)
+    if (!decoded.ok || !Array.isArray(decoded.value)) return undefined
+    const all: unknown[] = decoded.value
+    const [kind, ...values] = WRAPPER.every((value, at) => all[at] === value) ? all.slice(WRAPPER.length) : all
+    if (typeof kind !== 'string') return undefined
+    const isValid = STATE_OF_KIND.get(kind)?.checks[kind]?.(values)
+    if (isValid === false) return undefined
+    if (isValid) notes.push([kind, ...values])
+  }
+  return reader.ok && reader.left === 0 ? notes : undefined
+}

@@ -1,0 +1,28 @@
+/** What the copies of a room know of its effects. */
+import { optional } from '@tickmesh/shared/internal'
+import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
+import { table } from '../state/replicated-table.ts'
+import { ANY_DATA, COUNT, NAME } from '../state/state-change-validators.ts'
+
+/** An effect that is not done yet, as standbys know it. */
+export interface PendingEffect {
+  readonly id: string
+  /** The tick that started the effect. The effect runs once all standbys have this tick. */
+  readonly tick: number
+  readonly name: string
+  readonly data: unknown
+  /** Effects with the same name and key run one after the other, and newer effects replace those that wait. */
+  readonly key?: string | undefined
+}
+
+export const EFFECTS = table<PendingEffect>({
+  kind: 'effect',
+  off: 'effect-done',
+  lasts: 'world',
+  fields: { id: NAME, tick: COUNT, name: NAME, data: ANY_DATA, key: optional(NAME) },
+  max: 4_096,
+  refusal(effects, { rules }) {
+    const name = effects.find(({ name }) => rules.effects?.[name] === undefined && name !== RATE_EFFECT)?.name
+    return name && `the effect "${name}" is not done, but there is no rules.effects.${name} any more`
+  },
+})

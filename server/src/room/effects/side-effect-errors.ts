@@ -1,0 +1,38 @@
+/** The texts that say which effects are lost, and which hold up the others. */
+import type { LogLine } from '../../log/log-line.ts'
+import { LimitError } from '../api/limit-error.ts'
+import type { UnfinishedEffect } from './keyed-side-effect-queues.ts'
+import type { PendingEffect } from './replicated-side-effects.ts'
+
+/** The log never leaves out lines with this event, because each has data that exist nowhere else. */
+export const GIVEN_UP = 'effects-given-up'
+
+type LostEffect = Pick<PendingEffect, 'name' | 'data'> & { readonly id?: string }
+
+/** This log line has everything that an operator needs to do the effect's work by hand. */
+export function givenUpLine(room: string, { id, name, data }: LostEffect, why: string): LogLine {
+  const which = id === undefined ? name : `${name} (${id})`
+  const message = `rules.effects.${which} was given up, because ${why}. See whether it was done, and if not, do it by hand. Its data: ${JSON.stringify(data ?? null)}`
+  return { level: 'error', event: GIVEN_UP, message, room }
+}
+
+/** `oldest` is the effect that has been unfinished for the longest time. */
+export function tooManyEffects(
+  name: string,
+  how: string,
+  oldest: UnfinishedEffect | undefined,
+  nowMs: number,
+): LimitError {
+  const problem = `this room already has ${how} unfinished effects, so it cannot start "${name}".${oldest === undefined ? '' : ` The oldest is rules.effects.${oldest.name}, which ${stateOf(oldest, nowMs)}.`}`
+  return new LimitError(
+    'BAD_STATE',
+    problem,
+    'Give what it waits for a time limit. For saves, pass a `key` to room.effect: a newer save then replaces those that wait.',
+  )
+}
+
+function stateOf({ running, startedMs, failures }: UnfinishedEffect, nowMs: number): string {
+  if (running) return `has been running for ${Math.round((nowMs - startedMs) / 1000)} s`
+  if (failures > 0) return `has failed ${failures} times. The log says why: look for "effect-failed"`
+  return 'waits for its turn'
+}

@@ -1,0 +1,50 @@
+/** The features that are plugged into one room. They get each event in the order in which they were added. */
+import type { NetError } from '@tickmesh/shared'
+import type { ServerPlayer } from '../players/player.ts'
+import type { RoomEvents, RoomFeature, Services } from './room-feature.ts'
+
+type Handlers = Partial<Record<keyof RoomEvents, (a: unknown, b: unknown, c: unknown) => void>>
+
+export class FeatureRegistry {
+  readonly all: RoomFeature[] = []
+  services: Services = {}
+
+  /** Returns the feature. Undefined stands for one that this room does not use. */
+  add<Feature extends RoomFeature | undefined>(feature: Feature): Feature {
+    if (feature !== undefined) this.all.push(feature)
+    return feature
+  }
+
+  emit<Name extends keyof RoomEvents>(name: Name, ...args: Parameters<RoomEvents[Name]>): void
+  // A rest parameter would allocate an array in each call.
+  emit(name: keyof RoomEvents, a?: unknown, b?: unknown, c?: unknown): void {
+    for (let i = 0; i < this.all.length; i++) (this.all[i] as Handlers)[name]?.(a, b, c)
+  }
+
+  /** Why the room must not go idle now; '' if it may. */
+  get busyBecause(): string {
+    for (let i = 0; i < this.all.length; i++) {
+      const why = this.all[i]?.busyBecause
+      if (why !== undefined) return why
+    }
+    return ''
+  }
+
+  get keepsOpen(): boolean {
+    for (let i = 0; i < this.all.length; i++) if (this.all[i]?.keepsOpen === true) return true
+    return false
+  }
+
+  delaysJoin(player: ServerPlayer): boolean {
+    return this.all.some((feature) => feature.delaysJoin?.(player))
+  }
+
+  /** Returns the first refusal, if there is one. */
+  confirmJoin(player: ServerPlayer): NetError | undefined {
+    for (const feature of this.all) {
+      const refusal = feature.confirmJoin?.(player)
+      if (refusal !== undefined) return refusal
+    }
+    return undefined
+  }
+}

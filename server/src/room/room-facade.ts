@@ -1,0 +1,344 @@
+/** The `room` object that the game's server code gets. */
+
+import { type Board, NetError } from '@tickmesh/shared'
+import {
+  advise,
+  checkOptions,
+  encodeMessage,
+  FULL_TEXTS,
+  nameHabits,
+  type PlainObject,
+  type View,
+} from '@tickmesh/shared/internal'
+import type { EntityViewers } from '../interest/entity-viewers.ts'
+import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
+import { noLeaderboards } from '../store/leaderboards-unavailable.ts'
+import type { TickHandle } from '../tick/tick-loop.ts'
+import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
+import { optionsForRules } from './api/creation-options.ts'
+import { withinLimits } from './api/limit-error.ts'
+import { checkedListing, type RoomListing, withSeats } from './api/room-listing.ts'
+import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
+import { packToClient } from './connection/player-connection.ts'
+import type { SideEffectQueue } from './effects/side-effect-queue.ts'
+import type { FeatureRegistry } from './extension/feature-registry.ts'
+import type { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
+import type { Match } from './match/match.ts'
+import { levelOf, setLevel } from './match/room-level.ts'
+import type { RoomOptions } from './match/room-options.ts'
+import type { RoomOutput } from './output/room-output.ts'
+import type { AttributeBroadcast } from './players/attribute-broadcast.ts'
+import type { ServerPlayer } from './players/player.ts'
+import { PlayerFacade } from './players/player-facade.ts'
+import { checkOwnEntity, typeOfLive } from './rules/check-entity-argument.ts'
+import type { CommandDispatcher } from './rules/command-dispatcher.ts'
+import type { HookRunner } from './rules/hook-runner.ts'
+import type { TickTimers } from './rules/tick-timers.ts'
+import type { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
+import type { Seats } from './seats/seats.ts'
+
+type Values = Readonly<Record<string, unknown>>
+
+const NO_EXCEPT = {
+  code: 'UNKNOWN_OPTION',
+  where: 'room.broadcast.except',
+  problem: 'except is no option of room.broadcast, so all players get the message.',
+  remedy: 'Call room.send for each of the others.',
+} as const
+
+export interface RulesParts {
+  readonly match: Match
+  readonly hooks: HookRunner
+  readonly seats: Seats
+  readonly departures: OutgoingPlayerTransfers
+  readonly events: CommandDispatcher
+  readonly timers: TickTimers
+  readonly effects: SideEffectQueue
+  readonly boards?: LeaderboardCache | undefined
+  readonly output: RoomOutput
+  readonly changes: AttributeBroadcast
+  readonly features: FeatureRegistry
+  readonly end: RoomClosePolicy
+  readonly handle: TickHandle
+  /** Undefined without interest management. */
+  readonly onlookers?: EntityViewers | undefined
+  stats(): RoomStats
+}
+
+export class RoomFacade {
+  readonly id: string
+  readonly world: object
+  readonly players: ReadonlyMap<number, Player>
+  readonly options: Values
+  readonly #parts: RulesParts
+  readonly #options: RoomOptions
+  #warned = false
+
+  constructor(parts: RulesParts, options: RoomOptions) {
+    this.#parts = parts
+    this.#options = options
+    this.id = options.id
+    this.options = optionsForRules(options.created)
+    this.world = parts.match.sim.world.byName
+    this.players = parts.seats.seated
+  }
+
+  get joining(): readonly Player[] {
+    const { players } = this.#parts.seats.pendingJoins
+    return players.flatMap(({ stay, forRules }) => (stay.state === 'here' ? [forRules] : []))
+  }
+
+  /** The parts, for a call that changes the room. It may come at any time, so the room may be idle. */
+  get #awake(): RulesParts {
+    this.#parts.handle.wake()
+    return this.#parts
+  }
+
+  get tick(): number {
+    const { match, handle } = this.#parts
+    return Math.max(match.tick, handle.lastIdleTick)
+  }
+
+  get attributes(): Readonly<PlainObject> {
+    return this.#parts.match.attributes.forRules
+  }
+
+  get stats(): RoomStats {
+    return this.#parts.stats()
+  }
+
+  get level(): unknown {
+    return levelOf(this.#parts.match)
+  }
+
+  setLevel(data: unknown): void {
+    setLevel(this.#awake.match, data)
+  }
+
+  setAttributes(patch: Values): void {
+    this.#awake.match.attributes.merge(patch)
+  }
+
+  list(listing: RoomListing): void {
+    if (this.#options.development) checkOptions('room.list', listing)
+    const { match } = this.#awake
+    match.listing = checkedListing(match.listing, listing)
+  }
+
+  get seats(): number {
+    return this.#parts.match.seats
+  }
+
+  setSeats(count: number): void {
+    const { match, seats } = this.#awake
+    match.listing = withSeats(match.listing, count, match.game.maxPlayers)
+    // These seats were reserved while a slow `onCreate` ran. The room has never had them.
+    if (match.tick === 0) seats.free.releaseAbove(count)
+  }
+
+  spawn(type: string, fields: Values = {}): View {
+    const { match, seats } = this.#awake
+    const { world } = match.sim
+    const table = world.byName[type]
+    if (table?.type === undefined) {
+      const declared = Object.keys(world.byName).join(', ')
+      throw new NetError(
+        'BAD_ARGUMENT',
+        `there is no entity type "${type}".`,
+        `Use a type that the game declares: ${declared}.`,
+      )
+    }
+    const owner = (fields.owner ?? 0) as number
+    if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
+    return world.initialize(world.spawnByRules(table.type.index, world.takeId(), owner), fields)
+  }
+
+  despawn(entity: View): void {
+    const { world } = this.#awake.match.sim
+    checkOwnEntity(world, entity, 'room.despawn')
+    world.despawn(entity)
+  }
+
+  find(id: number): View | undefined {
+    return this.#parts.match.sim.world.find(id)
+  }
+
+  emit(event: string, fields?: Values): void {
+    this.#awake.events.emit(event, fields)
+  }
+
+  send(player: Player, message: string, values?: Values): void {
+    if (typeof player === 'string')
+      throw new NetError(
+        'BAD_ARGUMENT',
+        'room.send got no player.',
+        'Use room.send(player, name, values), or room.broadcast.',
+      )
+    const bytes = this.#pack(message, values)
+    const to = this.#addressed(player, 'room.send')
+    to?.connection.sendMessage(bytes)
+    if (to !== undefined) this.#parts.hooks.tap?.('to', to.seat, message, values)
+  }
+
+  broadcast(message: string, values?: Values, options?: { readonly except?: unknown }): void {
+    if (options?.except !== undefined && this.#options.development) advise(NO_EXCEPT)
+    const bytes = this.#pack(message, values)
+    const { changes, seats, features } = this.#awake
+    changes.tellAll()
+    for (const { seated, connection } of seats.players) if (seated) connection.sendMessage(bytes)
+    features.emit('broadcast', bytes)
+    this.#parts.hooks.tap?.('to', 'all', message, values)
+  }
+
+  sendToViewers(entity: View, message: string, values?: Values): void {
+    const bytes = this.#pack(message, values)
+    const { match, changes, seats, features, onlookers } = this.#awake
+    const { index, max } = typeOfLive(match.sim.world, entity, 'room.sendToViewers')
+    // `spawn` returns this row if the table is full. No client ever gets it.
+    if (entity.row === max) return
+    const seated = seats.players.filter((player) => player.seated)
+    changes.tellAll()
+    for (const { connection } of onlookers?.among(seated, index, entity) ?? seated) connection.sendMessage(bytes)
+    features.emit('broadcast', bytes)
+    this.#parts.hooks.tap?.('to', `viewers of entity ${entity.id}`, message, values)
+  }
+
+  after(ms: number, run: () => void): Timer {
+    this.#warnOfClosure()
+    return this.#awake.timers.after(this.tick, ms, run)
+  }
+
+  every(ms: number, run: () => void): Timer {
+    this.#warnOfClosure()
+    return this.#awake.timers.every(this.tick, ms, run)
+  }
+
+  schedule(name: string, ms: number, data?: unknown): Timer {
+    return this.#schedule(name, ms, data, false)
+  }
+
+  scheduleEvery(name: string, ms: number, data?: unknown): Timer {
+    return this.#schedule(name, ms, data, true)
+  }
+
+  unschedule(name: string, data?: unknown): boolean {
+    const { timers, hooks } = this.#awake
+    checkedData('timers', hooks.rules.timers, name, data)
+    return timers.unschedule(name, data)
+  }
+
+  effect(name: string, data?: unknown, options: { readonly key?: string | undefined } = {}): void {
+    if (this.#options.development) checkOptions('room.effect', options)
+    const { key } = options
+    const { effects, hooks, match } = this.#awake
+    const checked = checkedData('effects', hooks.rules.effects, name, data)
+    effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key))
+  }
+
+  effectsDone(key: string): Promise<void> {
+    return this.#parts.effects.whenDone(checkedKey(key))
+  }
+
+  save(): Promise<void> {
+    const { saves } = this.#parts.features.services
+    if (saves === undefined)
+      throw new NetError(
+        'BAD_STATE',
+        'this room has nothing to save.',
+        'Give the rules a `character`, or make it `lasting`.',
+      )
+    const saved = saves.whenSaved()
+    // Rules may call this without waiting. A failure must not end the process then.
+    saved.catch(() => {})
+    return saved
+  }
+
+  async board(name: string, options: { readonly limit?: number; readonly player?: Player } = {}): Promise<Board> {
+    if (this.#options.development) checkOptions('room.board', options)
+    const { limit, player } = options
+    const { boards } = this.#parts
+    if (boards === undefined) throw noLeaderboards()
+    return boards.read(name, player?.identity, limit)
+  }
+
+  get ranked(): Ranked | undefined {
+    return this.#parts.features.services.ranked?.forRules
+  }
+
+  rate(places: readonly number[]): boolean {
+    return this.#awake.features.services.ranked?.rate(places) ?? false
+  }
+
+  random(): number {
+    return this.#awake.match.random.next()
+  }
+
+  warn(player: Player, message: string): void {
+    this.#addressed(player, 'room.warn')?.connection.warn(message)
+  }
+
+  kick(player: Player, message: string): void {
+    const kicked = this.#addressed(player, 'room.kick')
+    const { match, output, handle } = this.#awake
+    // Between two ticks, what the player has sent arrived before the kick, so it still counts.
+    if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
+    if (kicked !== undefined) output.dismiss(kicked, { code: 'KICKED', message })
+    handle.markActive()
+  }
+
+  travel(player: Player, destination: Destination): boolean {
+    if (this.#options.development) checkOptions('room.travel', destination)
+    const leaving = this.#addressed(player, 'room.travel')
+    const { match, departures, handle } = this.#awake
+    if (leaving === undefined || match.isOver || !departures.begin(leaving, destination)) return false
+    if (match.inTick) leaving.messages.areIgnored = true
+    handle.markActive()
+    return true
+  }
+
+  close(message = 'The game closed the room.'): void {
+    this.#awake.end.reason = { code: 'ROOM_CLOSED', message }
+    this.#awake.handle.markActive()
+  }
+
+  #schedule(name: string, ms: number, data: unknown, again: boolean): Timer {
+    const { timers, hooks } = this.#awake
+    const { data: plain } = checkedData('timers', hooks.rules.timers, name, data)
+    return timers.schedule(this.tick, ms, again, name, plain)
+  }
+
+  /** Warns once that another process could not continue the timers of `after` and `every`. */
+  #warnOfClosure(): void {
+    const { development, standby, restartMs, log } = this.#options
+    if (this.#warned || (restartMs === undefined && (!development || standby === undefined))) return
+    this.#warned = true
+    const message =
+      'the callbacks of room.after and room.every are lost when this match resumes in another process. Use room.schedule with a function in rules.timers instead, or start them again in onRestore.'
+    log({ level: 'warn', event: 'timer-does-not-survive', message, room: this.id })
+  }
+
+  /** Finds the player for a message, and first sends it everything that has changed before this message. */
+  #addressed(player: Player, call: string): ServerPlayer | undefined {
+    PlayerFacade.checkPresence(player, call)
+    const { seats, changes } = this.#awake
+    const found = seats.players.find(({ forRules }) => forRules === player)
+    if (found !== undefined) changes.tell(found)
+    return found
+  }
+
+  #pack(message: string, values?: Values): Uint8Array {
+    const { toClient } = this.#parts.match.game
+    const declared = toClient.find(({ name }) => name === message)
+    if (declared === undefined) {
+      const names = toClient.map(({ name }) => name).join(', ')
+      throw new NetError(
+        'BAD_ARGUMENT',
+        `there is no message "${message}" to clients.`,
+        `Use a message that the game declares under \`toClient\`: ${names}.`,
+      )
+    }
+    return withinLimits(() => packToClient({ t: 'msg', i: declared.index, v: encodeMessage(declared, values) }))
+  }
+}
+
+if (FULL_TEXTS) nameHabits(RoomFacade.prototype, 'the rules', 'room')

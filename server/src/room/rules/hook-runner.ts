@@ -1,0 +1,154 @@
+/**
+ * Calls the game's server code, its rules. Their functions may be `async`, for example to wait for a database. The tick
+ * does not wait for them. If such a function fails later, the log says so, and the match goes on.
+ */
+import { isThenable } from '../../log/catch-game-errors.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
+import type { UntypedRules } from '../api/check-rules.ts'
+import { DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import { PendingAsyncHooks } from './pending-async-hooks.ts'
+import type { RulesDiagnostics } from './rules-diagnostics.ts'
+
+export class HookRunner {
+  readonly rules: UntypedRules
+  room: object = {}
+  readonly checks: RulesDiagnostics
+  readonly lateCalls: DepartedPlayerGuard
+  /** True once another shard runs the room. */
+  isElsewhere = false
+  readonly calls = new PendingAsyncHooks()
+  /** Tells one call of the rules from the next. It wraps around, and so stays a small integer. */
+  callId = 0
+  /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
+  tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
+  private readonly options: RoomOptions
+
+  constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions) {
+    this.rules = rules
+    this.checks = checks
+    this.options = options
+    this.lateCalls = new DepartedPlayerGuard(options)
+  }
+
+  nextCall(): void {
+    this.callId = (this.callId + 1) & 0x3fff_ffff
+  }
+
+  onTick(): void {
+    const { rules, room, checks } = this
+    this.nextCall()
+    this.calls.hasEnded = false
+    try {
+      const result = rules.onTick?.(room)
+      if (isThenable(result)) checks.repeated(rules, this.ended(result, 'onTick'), () => 'rules.onTick')
+    } catch (error) {
+      checks.caught('onTick', error)
+    }
+  }
+
+  onDrain(ms: number, newVersion: boolean): void {
+    try {
+      const result = this.asRoom(() => this.rules.onDrain?.(this.room, ms, { newVersion }))
+      if (isThenable(result)) this.watch(result, 'onDrain')
+    } catch (error) {
+      this.checks.caught('onDrain', error)
+    }
+  }
+
+  /** For a function that may run outside a tick, and is about no player. */
+  asRoom<Result>(run: () => Result): Result {
+    const { caller, id } = this.options
+    caller?.running(id)
+    try {
+      return run()
+    } finally {
+      caller?.running()
+    }
+  }
+
+  /** Call this before a function about a player, to recognize its late calls. Pass the result to `exit` after it. */
+  enter(player: ServerPlayer | undefined): Stay | undefined {
+    const { caller, id } = this.options
+    const before = caller?.stay
+    caller?.running(id)
+    this.callFor(player?.stay)
+    return before
+  }
+
+  exit(before: Stay | undefined): void {
+    this.callFor(before)
+    this.options.caller?.running()
+  }
+
+  /** Sets the player who causes the following hook calls. */
+  callFor(stay: Stay | undefined): void {
+    const { caller } = this.options
+    this.nextCall()
+    if (caller !== undefined && caller.stay !== stay) caller.stay = stay
+  }
+
+  /** Calls a function such as `onLeave`, without which the match can go on. If it throws, that is only logged. */
+  call(name: string, player: ServerPlayer | undefined, run: (rules: UntypedRules, room: object) => unknown): void {
+    const before = this.enter(player)
+    try {
+      const result = run(this.rules, this.room)
+      if (isThenable(result)) this.watch(result, name, player)
+    } catch (error) {
+      this.failed(name, error, player)
+    } finally {
+      this.exit(before)
+    }
+  }
+
+  /** Call this with what an `async` function of the rules returned. `name` is its name, such as `onLeave`. */
+  watch(result: PromiseLike<unknown>, name: string, player?: ServerPlayer): void {
+    void this.ended(result, name, player)
+  }
+
+  /** Like `watch`. Resolves when the function is over, even if it has failed. */
+  ended(result: PromiseLike<unknown>, name: string, player?: ServerPlayer): Promise<void> {
+    if (player !== undefined) player.stay.runningHooks++
+    const done = (): void => {
+      if (player !== undefined) player.stay.runningHooks--
+      if (this.isElsewhere) this.tooLate(name, player)
+    }
+    return this.count(result).then(done, (error: unknown) => {
+      done()
+      this.failed(name, error, player)
+    })
+  }
+
+  /** Counts a function as running until its promise is settled, which this returns. */
+  count(result: PromiseLike<unknown>): Promise<unknown> {
+    return this.calls.add(result, this.options.clock.nowMs())
+  }
+
+  failed(name: string, error: unknown, player: ServerPlayer | undefined): void {
+    const { log } = this.options
+    const where = this.where(player)
+    if (error instanceof LateCallError)
+      return log({
+        level: 'info',
+        event: 'hook-too-late',
+        message: `rules.${name} ended early: ${error.text}`,
+        ...where,
+      })
+    const event = name === 'onJoin' ? 'join-rule-failed' : isMessage(name) ? 'message-rule-failed' : 'hook-failed'
+    log(failureLine(event, `rules.${name} failed. The match continues, but fix the function. The cause`, error, where))
+  }
+
+  private tooLate(name: string, player: ServerPlayer | undefined): void {
+    const message = `the room moved to another shard while rules.${name} was waiting. What the function did to the room after that is lost. Use room.effect for what must not get lost.`
+    this.options.log({ level: 'warn', event: 'hook-outlived-room', message, ...this.where(player) })
+  }
+
+  private where(player: ServerPlayer | undefined): { room: string; player?: string } {
+    return { room: this.options.id, ...(player === undefined ? {} : { player: player.id }) }
+  }
+}
+
+function isMessage(name: string): boolean {
+  return name.startsWith('messages.')
+}

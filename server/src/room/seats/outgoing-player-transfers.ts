@@ -1,0 +1,144 @@
+/** The players that the rules send to another room. Standbys learn of each in the tick in which it leaves. */
+import { is, isRecord, isTravel, type Travel } from '@tickmesh/shared/internal'
+import type { Destination } from '../api/rules-api.ts'
+import { RECONNECTABLE_CODES, travelReason } from '../connection/player-connection.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import type { RoomOutput } from '../output/room-output.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { Newcomer, SecretHashes } from '../players/resume-token.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
+import { ReplicatedTable, table } from '../state/replicated-table.ts'
+import { isHash, isName, isTime, NAME } from '../state/state-change-validators.ts'
+
+/** A player who went to another room. Its resume token gets the destination until `untilMs`, in cluster time. */
+export interface Departure extends SecretHashes {
+  readonly player: string
+  readonly to: Travel
+  readonly untilMs: number
+}
+
+/** A room and its standbys keep this many of the newest departures. */
+const MAX_DEPARTURES = 1_000
+
+export const DEPARTURES = table<{ readonly departure: Departure }>({
+  kind: 'travel',
+  lasts: 'session',
+  fields: { departure: is(isDeparture) },
+  keyOf: ({ departure }) => departure.player,
+  max: MAX_DEPARTURES,
+  forgetsOldest: true,
+})
+
+export const DUE_TRAVELS = table<{ readonly player: string; readonly to: Travel }>({
+  kind: 'due-travel',
+  lasts: 'session',
+  fields: { player: NAME, to: is(isTravel) },
+  max: 1_000,
+})
+
+export interface TravelService {
+  /** Returns what the client needs; undefined for a bot, or while the database is away. Throws if there can be no such room. */
+  book(who: Newcomer, from: Travel, to: Destination): Travel | undefined
+  /** `untilMs` is on the server's own clock. If the departure `isNew`, its seat may not be reserved yet. */
+  remember(departure: Departure, untilMs: number, isNew: boolean): void
+}
+
+type Options = RoomOptions & { readonly travels?: TravelService }
+
+/** A client tries to resume for the grace time, and at most this much longer. */
+const SLACK_MS = 30_000
+/** An owner that ran this long after a departure has asked for the seat. To ask again could reserve a used one anew. */
+const ASKED_MS = 1_000
+
+export class OutgoingPlayerTransfers implements StateOwner {
+  readonly state = DEPARTURES
+  /** Players who leave as soon as their client has the room. Before that, `join` would only reject. */
+  readonly due = new ReplicatedTable(DUE_TRAVELS)
+  readonly #players: readonly ServerPlayer[]
+  readonly #game: string
+  readonly #output: Pick<RoomOutput, 'dismiss'>
+  readonly #options: Options
+  /** Only in a room with standbys. The oldest comes first. */
+  readonly #recent = new ReplicatedTable(DEPARTURES)
+
+  constructor(game: string, players: readonly ServerPlayer[], output: Pick<RoomOutput, 'dismiss'>, options: Options) {
+    this.#game = game
+    this.#players = players
+    this.#output = output
+    this.#options = options
+  }
+
+  /** See `room.travel`. */
+  begin(player: ServerPlayer, destination: Destination): boolean {
+    if (!isStaying(player) || this.due.get(player.id) !== undefined) return false
+    const to = this.#options.travels?.book(player.who, { game: this.#game, room: this.#options.id }, destination)
+    if (to === undefined) return false
+    if (isArriving(player)) this.due.set({ player: player.id, to })
+    else this.#depart(player, to)
+    return true
+  }
+
+  /** Call this before the tick goes to the standbys. */
+  endTick(): void {
+    if (this.due.size === 0) return
+    for (const { player: id, to } of this.due.values()) {
+      const player = this.#playerOf(id)
+      if (player !== undefined && isArriving(player)) continue
+      this.due.delete(id)
+      if (player !== undefined && isStaying(player)) this.#depart(player, to)
+    }
+  }
+
+  #playerOf(id: string): ServerPlayer | undefined {
+    return this.#players.find((player) => player.id === id)
+  }
+
+  #depart(player: ServerPlayer, to: Travel): void {
+    const { known = null, newest = null } = player.who.pass?.secrets() ?? {}
+    this.#keep({ player: player.id, known, newest, to, untilMs: this.#clusterMs + this.#options.graceMs + SLACK_MS })
+    this.#output.dismiss(player, travelReason(to))
+  }
+
+  #keep(departure: Departure, isNew = true): void {
+    const { travels, standby, clusterOffsetMs = 0 } = this.#options
+    travels?.remember(departure, departure.untilMs - clusterOffsetMs, isNew)
+    if (standby === undefined) return
+    for (const { departure: earlier } of this.#recent.values()) {
+      if (this.#recent.size < MAX_DEPARTURES && earlier.untilMs > this.#clusterMs) break
+      this.#recent.delete(earlier.player)
+    }
+    this.#recent.set({ departure })
+  }
+
+  note(notes: StateNote[], which: 'changes' | 'all'): void {
+    this.#recent.note(notes, which)
+  }
+
+  /** Also removes the players who have left, but still have their seats in the copy. */
+  adopt({ ledger, match }: ResumeContext): void {
+    const lastTickMs = match.book.epochMs + (match.tick * 1000) / match.sim.game.tickRate
+    for (const { departure } of ledger.rowsOf(DEPARTURES)) {
+      const leftMs = departure.untilMs - this.#options.graceMs - SLACK_MS
+      this.#keep(departure, leftMs > lastTickMs - ASKED_MS)
+      this.#playerOf(departure.player)?.connection.end(travelReason(departure.to))
+    }
+  }
+
+  get #clusterMs(): number {
+    return this.#options.clock.nowMs() + (this.#options.clusterOffsetMs ?? 0)
+  }
+}
+
+function isDeparture(value: unknown): value is Departure {
+  if (!isRecord(value)) return false
+  const { player, known, newest, to, untilMs } = value
+  return isName(player) && isHash(known) && isHash(newest) && isTravel(to) && isTime(untilMs)
+}
+
+function isStaying({ stay, connection: { endReason } }: ServerPlayer): boolean {
+  return stay.state === 'here' && (endReason === undefined || RECONNECTABLE_CODES.has(endReason.code))
+}
+
+function isArriving({ connection, input, snapshots }: ServerPlayer): boolean {
+  return connection.isOpen && !input.hasPlayed && snapshots.ackTick < 0
+}

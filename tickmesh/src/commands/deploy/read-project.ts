@@ -1,0 +1,84 @@
+/** Reads what the files for a host must know about the game in this folder: its package, options and `.env` files. */
+import { existsSync, readFileSync } from 'node:fs'
+import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server/authors'
+import { namesInEnvFiles } from '@tickmesh/server/internal'
+import { resolveConfig } from 'vite'
+import { findGameFile } from '../../project/game-module.ts'
+import { ProjectError } from '../../project/project-error.ts'
+import { isServerDefault } from '../../project/restart-persistence-default.ts'
+import { whyOneProcess } from '../../supervisor/shard-count.ts'
+import { envFilesOf } from '../../vite/env-and-settings.ts'
+import { loadGame } from '../../vite/load-game.ts'
+import { type AuthorSettings, sortSettings } from './forwarded-settings.ts'
+import { startVariables } from './parse-start-script.ts'
+import type { Image } from './previous-deployment.ts'
+
+type Texts = Readonly<Record<string, string>>
+
+export interface PackageFile {
+  readonly name?: string
+  readonly packageManager?: string
+  readonly scripts?: Texts
+  readonly dependencies?: Texts
+  readonly optionalDependencies?: Texts
+  readonly devDependencies?: Texts
+}
+
+export interface Project {
+  readonly folder: string
+  readonly packageFile: PackageFile
+  /** The options of the game's code, with the author's settings for production on top. */
+  readonly options: ServeOptions
+  /** The `.env` files for production, also those that do not exist. */
+  readonly envFiles: readonly string[]
+  /** The variables of these files that the build puts into the page. */
+  readonly publicValues: Texts
+  /** All their other variables, and those of the script `start`. */
+  readonly settings: AuthorSettings
+  /** The option `database` of the game's code. */
+  readonly ownDatabase?: string | undefined
+  /** The game's edition turns `keepMatches` on. */
+  readonly keepsByDefault?: boolean
+  readonly whyOneProcess?: string | undefined
+}
+
+/** `image` is what an earlier run has written. */
+export async function readProject(image?: Image): Promise<Project> {
+  const folder = process.cwd()
+  findGameFile(folder)
+  if (!existsSync('package.json')) throw new ProjectError('The game has no package.json. Create one: npm init')
+  // This also makes NODE_ENV production, if it is not set. A dev server that came first would make it development.
+  const config = await resolveConfig({ logLevel: 'silent' }, 'build', 'production', 'production')
+  const game = await loadGame(folder, 'production')
+  await game.close()
+  const envFiles = envFilesOf(config, '.')
+  for (const warning of loadEnvFiles(envFiles)) console.warn(warning)
+  const names = namesInEnvFiles(envFiles)
+  const isPublic = (name: string) => [config.envPrefix ?? 'VITE_'].flat().some((prefix) => name.startsWith(prefix))
+  const valuesOf = (some: string[]) => Object.fromEntries(some.map((name) => [name, process.env[name] ?? '']))
+  // Some editors of Windows begin a file with a byte order mark.
+  const packageFile: PackageFile = JSON.parse(readFileSync('package.json', 'utf8').trimStart())
+  const settings = sortSettings(
+    {
+      ofFiles: valuesOf(names.filter((name) => !isPublic(name))),
+      forProduction: namesInEnvFiles(envFiles.filter((file) => /\.production(?:\.local)?$/.test(file))),
+      ofScript: startVariables(packageFile.scripts?.start) ?? {},
+      ownDatabase: game.options.database,
+    },
+    image,
+  )
+  const options = readSettings([], settings.effective, game.options)
+  const publicValues = valuesOf(names.filter(isPublic))
+  loadEnvFiles([])
+  return {
+    folder,
+    packageFile,
+    options,
+    envFiles,
+    publicValues,
+    settings,
+    ownDatabase: game.options.database,
+    keepsByDefault: isServerDefault(game, 'keepMatches'),
+    whyOneProcess: whyOneProcess(game, options),
+  }
+}

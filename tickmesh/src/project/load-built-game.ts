@@ -1,0 +1,68 @@
+/** Loads a game that `tickmesh build` has built, and the options with which `tickmesh start` serves it. */
+import { existsSync, readFileSync } from 'node:fs'
+import { isAbsolute, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server/authors'
+import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, COPY_OF } from './build-output-paths.ts'
+import { loadBuiltEnv } from './env-files.ts'
+import { type GameModule, gameModule } from './game-module.ts'
+import { nodeModule } from './node-module-compat.ts'
+import { ProjectError } from './project-error.ts'
+
+const DEFAULT_PORT = 8080
+
+/** The two folders that `tickmesh build` writes. */
+export interface BuiltFolders {
+  readonly server: string
+  readonly page: string
+}
+
+/** Finds the build of the project in `root`. Throws if there is none. */
+export function builtFolders(root = ''): BuiltFolders {
+  const folders = { server: join(root, BUILT_SERVER), page: builtPage(root) }
+  for (const needed of [join(folders.server, BUILT_GAME), join(folders.page, 'index.html')]) {
+    if (!existsSync(needed)) throw new ProjectError(`${needed} is missing. Run "npx tickmesh build" first.`)
+  }
+  return folders
+}
+
+/** Loads a built game, by default from the folder `dist` of the current project. */
+export async function loadBuiltGame({ server } = builtFolders()): Promise<GameModule> {
+  const file = join(server, BUILT_GAME)
+  loadBuiltEnv(server)
+  return gameModule(await import(pathToFileURL(file).href).catch(explainMissingFile), file)
+}
+
+/** Loads it for a server in this process: in production mode, and with errors that name the author's files and lines. */
+export function loadToServe(build?: BuiltFolders): Promise<GameModule> {
+  process.env.NODE_ENV ??= 'production'
+  process.setSourceMapsEnabled(true)
+  // Node would read the source map of each package at once, and Rapier's has megabytes.
+  const nodeFlags = `${process.execArgv} ${process.env.NODE_OPTIONS}`
+  nodeModule.setSourceMapsSupport?.(true, { nodeModules: nodeFlags.includes('--enable-source-maps') })
+  return loadBuiltGame(build)
+}
+
+/** The build cannot copy a file that server code names by a plain path, such as `maps/arena.json`. */
+function explainMissingFile(error: NodeJS.ErrnoException): never {
+  if (error?.code !== 'ENOENT' || error.path === undefined || isAbsolute(error.path)) throw error
+  throw new ProjectError(
+    `The game's server code needs "${error.path}", which is not in ${process.cwd()}. Copy it there. ` +
+      "Or name it as in new URL('../maps/arena.json', import.meta.url): the build then copies it into dist.",
+  )
+}
+
+/** The folder of the page: that of `build.outDir`, unless only `dist` was brought to this machine. */
+export function builtPage(root = ''): string {
+  const copy = join(root, BUILT_PAGE)
+  const note = join(copy, COPY_OF)
+  if (!existsSync(note)) return copy
+  const named = readFileSync(note, 'utf8')
+  const original = isAbsolute(named) ? named : join(root, named)
+  return existsSync(join(original, 'index.html')) ? original : copy
+}
+
+/** The options that `src/server.ts` exports, with what the operator set by flags and variables on top. */
+export function startOptions(own: ServeOptions, args: readonly string[], variables: Variables): ServeOptions {
+  return readSettings(args, variables, { ...own, port: own.port ?? DEFAULT_PORT })
+}

@@ -1,0 +1,90 @@
+/** A short match beside the main one of `checkGame`. Its errors are ignored, and its effects do nothing. */
+import type { JoinOverOptions, Room } from '@tickmesh/client'
+import type { Rules } from '@tickmesh/server/host'
+import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared/authors'
+import { Lab } from '../lab.ts'
+import { sendRandomMessages } from '../random-messages.ts'
+import { randomPlayer } from '../random-player.ts'
+import { WorldCheckpoint } from './world-checkpoint.ts'
+
+export type RoomOptions = Readonly<Record<string, unknown>>
+
+export interface ScratchRoomOptions {
+  readonly game: Game
+  readonly rules: Rules
+  /** The copy of the game that its players run. */
+  readonly page: Game
+  readonly seed: number
+  readonly id: string
+  readonly roomOptions: RoomOptions | undefined
+  readonly report?: JoinOverOptions<Shape>['report']
+}
+
+export interface RoomState {
+  readonly world: WorldCheckpoint
+  readonly attributes: string
+}
+
+export class ThrowawayMatch {
+  /** The names that the rules have looked for in `room.options`. */
+  readonly optionsRead = new Set<string>()
+  readonly #options: ScratchRoomOptions
+  readonly #lab: Lab<Shape>
+  readonly #random: SeededRandom
+  readonly #players: Room<Shape>[] = []
+
+  constructor(options: ScratchRoomOptions) {
+    const { game, rules, seed, roomOptions } = options
+    this.#options = options
+    this.#random = new SeededRandom(seed)
+    this.#lab = new Lab({ keepsPlayers: true, game, rules: this.#quiet(rules), seed, roomOptions, development: false })
+  }
+
+  #quiet(rules: Rules): Rules {
+    const effects = Object.fromEntries(Object.keys(rules.effects ?? {}).map((name) => [name, () => {}]))
+    const onCreate: Rules['onCreate'] = (room) => {
+      const get = (target: RoomOptions, name: string | symbol): unknown => {
+        if (typeof name === 'string') this.optionsRead.add(name)
+        return Reflect.get(target, name)
+      }
+      Object.assign(room, { options: new Proxy(room.options, { get }) })
+      return rules.onCreate?.(room)
+    }
+    return Object.assign(Object.create(Object.getPrototypeOf(rules)), rules, { effects, onCreate })
+  }
+
+  /** A player who `plays` makes random inputs, and others make none. */
+  async join(name: string, plays = true): Promise<void> {
+    const { page, id, report } = this.#options
+    const sample = randomPlayer(page, this.#random.int(0, 1_000_000)) as () => InputSample<Shape['inputs']>
+    const player = { room: id, options: { name }, path: { rttMs: 20 }, displayHz: 0, ...(plays && { sample }), report }
+    try {
+      this.#players.push(await this.#lab.join(player, page))
+    } catch (error) {
+      if (!(error instanceof NetError)) throw error
+    }
+  }
+
+  /** `talks`: players send this many times more messages than usual. */
+  async run(seconds: number, talks = 1): Promise<void> {
+    const { page } = this.#options
+    for (let tick = 0; tick < seconds * page.tickRate; tick++) {
+      for (let n = 0; n < talks; n++) sendRandomMessages(page, this.#players, this.#random)
+      await this.#lab.run(1000 / page.tickRate)
+    }
+  }
+
+  /** Undefined if the room is not open. */
+  get room(): ReturnType<Lab<Shape>['host']['runner']['roomNamed']> {
+    return this.#lab.host.runner.rooms.get(this.#options.id)
+  }
+
+  get state(): RoomState | undefined {
+    const { room } = this
+    return room && { world: new WorldCheckpoint(room.match.sim), attributes: JSON.stringify(room.forRules.attributes) }
+  }
+
+  close(): void {
+    this.#lab.host.close()
+  }
+}

@@ -1,0 +1,117 @@
+/** How Vite loads the server side of a game: in an environment of its own, beside the one of the page. */
+import {
+  type BuildEnvironmentOptions,
+  createServerModuleRunner,
+  type DevEnvironment,
+  defaultClientConditions,
+  defaultExternalConditions,
+  defaultServerConditions,
+  type EnvironmentOptions,
+  type ViteDevServer,
+} from 'vite'
+import type { ModuleEvaluator, ModuleRunner } from 'vite/module-runner'
+import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
+import { findGameFile, type GameModule, gameModule } from '../project/game-module.ts'
+import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
+
+/** The name of the environment among Vite's `environments`. */
+export const GAME_ENVIRONMENT = 'game'
+
+/** Node loads these itself, so that the game and the server share one copy of each. */
+const FRAMEWORK = ['tickmesh', '@tickmesh/client', '@tickmesh/server', '@tickmesh/shared']
+export const IN_FRAMEWORK = /^(tickmesh|@tickmesh\/\w+)(\/|$)/
+
+/** The options of both environments: the game's and the page's. `input` is the game's file, if it will be built. */
+export function environments(
+  input: string | undefined,
+  pageOutput: BuildEnvironmentOptions,
+): Record<string, EnvironmentOptions> {
+  const game = { consumer: 'server', resolve: { external: FRAMEWORK }, build: serverBuild(input) } as const
+  const client = { build: { ...pageOutput, chunkSizeWarningLimit: 4000 } }
+  if (!RUNS_FROM_SOURCES) return { client, [GAME_ENVIRONMENT]: game }
+  return {
+    client: { ...client, resolve: { conditions: ['source', ...defaultClientConditions] } },
+    [GAME_ENVIRONMENT]: {
+      ...game,
+      resolve: {
+        // Vite compiles an entry that is a TypeScript file itself, unless the list has its whole name.
+        external: [...FRAMEWORK, 'tickmesh/physics2d', 'tickmesh/physics3d', 'tickmesh/deterministic-math'],
+        conditions: ['source', ...defaultServerConditions],
+        externalConditions: ['source', ...defaultExternalConditions],
+      },
+    },
+  }
+}
+
+/** The server's code is not minified, so that its errors can be read. A project's target and format are for its page. */
+function serverBuild(input: string | undefined): BuildEnvironmentOptions {
+  return {
+    outDir: BUILT_SERVER,
+    emptyOutDir: true,
+    copyPublicDir: false,
+    sourcemap: true,
+    minify: false,
+    target: 'node20.19',
+    ...(input === undefined
+      ? {}
+      : {
+          rollupOptions: {
+            input,
+            external: IN_FRAMEWORK,
+            output: { entryFileNames: BUILT_GAME, chunkFileNames: '[name]-[hash].mjs', format: 'es' },
+          },
+        }),
+  }
+}
+
+export function gameEnvironmentOf(vite: ViteDevServer): DevEnvironment {
+  const environment = vite.environments[GAME_ENVIRONMENT]
+  if (environment === undefined)
+    throw new Error(`Vite has no environment "${GAME_ENVIRONMENT}". Is tickmesh() missing?`)
+  return environment
+}
+
+/** The runners whose code may still be in use, for each environment. */
+const runnersOf = new WeakMap<DevEnvironment, ModuleRunner[]>()
+/**
+ * One runner each for the running server, the new server, and the server before, which starts again if the new server
+ * fails.
+ */
+const KEPT_RUNNERS = 3
+
+/** Closes the oldest runner, since each one listens to Vite. */
+function keep(environment: DevEnvironment, runner: ModuleRunner): void {
+  const runners = runnersOf.get(environment) ?? []
+  runnersOf.set(environment, runners)
+  runners.push(runner)
+  if (runners.length > KEPT_RUNNERS) void runners.shift()?.close()
+}
+
+/**
+ * Loads the game's current code. Each call runs all its modules anew, so the code of a server that still runs does not
+ * change.
+ */
+export function importGame(environment: DevEnvironment, evaluator?: ModuleEvaluator): Promise<GameModule> {
+  const file = findGameFile(environment.config.root)
+  return importAnew(environment, file, (exported) => gameModule(exported, file), evaluator)
+}
+
+/** Runs a file of the project anew, with all its modules. Returns what `read` makes of its exports. */
+export async function importAnew<T>(
+  environment: DevEnvironment,
+  file: string,
+  read: (exported: Readonly<Record<string, unknown>>) => T,
+  evaluator?: ModuleEvaluator,
+): Promise<T> {
+  // Otherwise the first runner turns source maps on, and off for all others when it closes.
+  process.setSourceMapsEnabled(true)
+  const runner = createServerModuleRunner(environment, { hmr: false, ...(evaluator && { evaluator }) })
+  try {
+    const module = read(await runner.import<Record<string, unknown>>(`/${file}`))
+    keep(environment, runner)
+    return module
+  } catch (error) {
+    await runner.close()
+    throw error
+  }
+}

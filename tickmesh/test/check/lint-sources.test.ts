@@ -1,0 +1,78 @@
+import { defineGame, defineRules } from 'tickmesh'
+import { expect, it } from 'vitest'
+import { adviseOnKeys, adviseOnSource } from '../../src/commands/check/lint-sources.ts'
+import { checkGame } from '../../src/testing/check/check-game.ts'
+
+const adviceOn = (text: string) => adviseOnSource([{ name: 'src/server.ts', text }], ['score', 'chat'])
+
+it.each([
+  ['function end(room: Room) { setTimeout(() => begin(room), 9) }', 'GLOBAL_TIMER end'],
+  ['const rules = { onJoin(room) { setInterval(tell, 9, room) } }', 'GLOBAL_TIMER onJoin'],
+  ['let worth = 0; const offer = (room) => { worth = roll(room); worth++ }', 'ROOMS_SHARE_STATE worth'],
+  ['export var n; defineGame({ step() { n += 1 } }); function other() { let n }', 'ROOMS_SHARE_STATE n'],
+  ['let begun; function begin(room) { if (!begun) begun = true }', 'ROOMS_SHARE_STATE begun'],
+  [
+    'function a(room) { room.attributes.score += 1; room.setAttributes({ chat }) }',
+    'ATTRIBUTE_NOT_SET room.attributes.score',
+  ],
+  [
+    'function a(p) { p.attributes.score++ } function b(p) { p.setAttributes({ score }) }',
+    'ATTRIBUTE_NOT_SET player.attributes.score',
+  ],
+  ['function a(room) { room.attributes.chat.push(1) }', 'ATTRIBUTE_NOT_SET room.attributes.chat'],
+  ['function a(room) { room.attributes.chat[0].line = 1 }', 'ATTRIBUTE_NOT_SET room.attributes.chat'],
+  ['defineRules(game, { character: defineCharacter({}) })', 'UNUSED_CHARACTER rules.character'],
+])('the source shows the mistake in: %s', (text, found) => {
+  expect(adviceOn(text).map(({ code, where }) => `${code} ${where}`)).toEqual([found])
+})
+
+it.each([
+  'setInterval(report, 9); async function a(room) { await new Promise((go) => setTimeout(go, room.tick)) }',
+  'function a(room) { setTimeout(() => request.abort(), 9) }',
+  'let paths, map; function a(room) { paths ??= find(); if (!map) map = load() }',
+  'let db; db = 1; function connect() { db = open() }',
+  'let n; function a(room) { let n; n = 1 } function b(room, n) { n++ } function c(room) { for (let n = 0; ; n++); }',
+  'function a(room) { room.attributes.chat.push(1) } function b(room) { room.setAttributes({ chat: room.attributes.chat }) }',
+  'function a(room) { room.attributes.score++; room.setAttributes(room.attributes) }',
+  'mesh.attributes.position.needsUpdate = true',
+  'defineRules(game, { character: defineCharacter({}), savedFields })',
+  'const hero = defineCharacter({}); hero.change(player, edit)',
+])('the source shows no mistake in: %s', (text) => {
+  expect(adviceOn(text)).toEqual([])
+})
+
+it('a finding has its line and column, also behind letters of several bytes', () => {
+  expect(adviceOn('// 🙂 é\n  room.attributes.score = 1')).toMatchObject([{ place: 'src/server.ts:2:3' }])
+})
+
+it('checkGame names what development warns of', { tags: ['long'] }, async () => {
+  const attributes = { room: { chat: [] as string[], score: 0 } }
+  const game = defineGame({ id: 'warned', tickRate: 10, input: {}, entities: {}, attributes })
+  const rules = defineRules(game, {
+    onJoin(room) {
+      room.attributes.chat.push('hello')
+      room.setAttributes({ score: 'one' as never })
+      if (room.tick < 0) setTimeout(() => {})
+    },
+    // This must compile, too.
+    timers: { respawn: (_room, { id }: { id: number }) => id },
+  })
+  const problems = await checkGame({ game, rules }, { seconds: 1 })
+  expect(problems.map(({ code, where }) => `${code} ${where}`).sort()).toEqual([
+    'ATTRIBUTE_NOT_SET room.attributes.chat',
+    'GLOBAL_TIMER rules.onJoin',
+    'WRONG_ATTRIBUTE attributes.room.score',
+  ])
+})
+
+it.each([
+  ["controls({ buttons: { bomb: { keys: ['Space', 'b'], label: 'b' } } })", ['KeyB']],
+  ["useControls({ keys: { 'up': ['UP'] as const } })", ['ArrowUp']],
+  ["const buttons = { bomb: { keys: ['1'] } }; controls({ buttons })", ['Digit1']],
+  ["netGraph(room, { key: 'g' })", ['KeyG']],
+  ["const keys = ['b']; other({ keys: { up: keys } }); controls({ keys: { up: [codeOf('w')] }, stick: 'both' })", []],
+  ["const up = ['w']; controls({ keys: { up: ['KeyW'], down: up.map(codeOf) } })", []],
+])('the source of a page shows which keys are wrong in: %s', (code, meant) => {
+  const found = adviseOnKeys([{ name: 'src/page.ts', text: `import 'tickmesh/controls'; ${code}` }])
+  expect(found.map(({ remedy }) => remedy)).toEqual(meant.map((key) => `Write "${key}".`))
+})
