@@ -46,7 +46,7 @@ const INPUT_HISTORY_S = 2
 const SPARE_TICKS = 8
 const MIN_ROLLBACK_TICKS = 64
 
-/** Returns how many ticks may be resimulated: by default half a second, but at least 64 ticks. */
+/** Returns how many ticks may be resimulated: by default half a second, but at least 64. The history limits it. */
 function rollbackTicks(tickRate: number, delayTicks: number, asked: number | undefined): number {
   const wanted = asked ?? Math.max(MIN_ROLLBACK_TICKS, Math.ceil(tickRate / 2))
   return Math.max(1, Math.min(HISTORY_TICKS - SPARE_TICKS - delayTicks, Math.floor(wanted)))
@@ -163,7 +163,7 @@ export class RollbackPrediction {
         const { Unpredictable } = field as HiddenField
         if (Unpredictable) this.#unpredictable ??= new Unpredictable(this.#sim)
       }
-    // Bodies meet others without a look at the world.
+    // Physics bodies collide without querying the world, so remote entities cannot be skipped then.
     this.#skipRemotes(game.predict === 'own' && seat !== 0 && !game.physics)
     this.inputs = new InputRing(
       game,
@@ -283,8 +283,8 @@ export class RollbackPrediction {
   }
 
   /**
-   * After a stall, adds an input for a tick that was skipped, with no new presses. If the server has missed earlier ones,
-   * it learns of them by this input. That is too late, so it refuses them, instead of applying them now.
+   * After a stall, adds an input for a tick that was skipped, with no new presses. Its counters reveal any presses
+   * that the server has missed, which the server then refuses as too late.
    */
   fillIn(tick: number, levels: Int32Array): void {
     const { inputs } = this
@@ -402,7 +402,7 @@ export class RollbackPrediction {
 
   #reconcile(tick: number, snapshot: Int32Array): void {
     const confirmed = this.#snapshots.find(this.#reconciledTick)
-    // A correction also slides if the tick's result was not kept, as when snapshots go back after a failover.
+    // Smooth the correction even if the history lacks this tick, as when a failover resumes from an earlier one.
     const wasSimulated = tick <= this.tick && tick > this.tick - HISTORY_TICKS
     this.#reconciledTick = tick
     this.history.neededFrom = tick - SPARE_TICKS

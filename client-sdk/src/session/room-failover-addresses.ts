@@ -1,6 +1,6 @@
 /**
  * Knows the addresses at which a room may be found, and the newest epoch that the client has seen. The epoch is a
- * number that grows when another server takes over the room. The client follows at most five redirects in a row, and
+ * triple that grows when another server takes over the room. The client follows at most five redirects in a row, and
  * never one from wss: to ws:.
  */
 import { type EpochTriple, isStaleEpoch, type ServerMessage, type Travel } from '@tickmesh/shared/internal'

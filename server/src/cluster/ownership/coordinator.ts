@@ -13,15 +13,15 @@ import type { CoordinatorAnswer, RoomClaim } from './messages.ts'
 import { BEING_TAKEN_OVER, OwnerAssignment } from './owner-assignment.ts'
 import { whyUndecided } from './ownership-rules.ts'
 import { Reassignment } from './reassignment.ts'
+import { RoomFailover } from './room-failover.ts'
 import type { RoomOwner } from './room-owner.ts'
-import { RoomRecovery } from './room-recovery.ts'
 import { SupersededOwners } from './superseded-owners.ts'
 
 export class Coordinator {
   readonly rooms: CoordinatorRoomTable
   readonly assignment: OwnerAssignment
   readonly reassignment: Reassignment
-  readonly #recovery: RoomRecovery
+  readonly #failover: RoomFailover
   readonly #superseded: SupersededOwners
   readonly #context: OwnershipContext
   /** When to report the rooms whose shards have not returned. */
@@ -38,7 +38,7 @@ export class Coordinator {
     this.rooms = new CoordinatorRoomTable(context, installed, before?.rooms)
     this.#superseded = new SupersededOwners(context.send)
     this.assignment = new OwnerAssignment(context, this.rooms, owner, {
-      postponed: (id, left, nowMs) => this.#recovery.postponed(id, left, nowMs),
+      postponed: (id, left, nowMs) => this.#failover.postponed(id, left, nowMs),
       lost: (id, newest, nowMs) => {
         this.rooms.ownerless.add(id, newest)
         // The room is lost for good. So no shard may resume it from a copy that turns up later.
@@ -47,11 +47,11 @@ export class Coordinator {
       },
     })
     this.reassignment = new Reassignment(context, this.rooms, () => this.assignment.nextEpoch())
-    this.#recovery = new RoomRecovery(context, this.rooms, this.#superseded, this.assignment)
+    this.#failover = new RoomFailover(context, this.rooms, this.#superseded, this.assignment)
   }
 
   get nextMs(): number {
-    return Math.min(this.assignment.nextMs, this.#recovery.nextMs, this.#superseded.nextMs, this.#reportMs)
+    return Math.min(this.assignment.nextMs, this.#failover.nextMs, this.#superseded.nextMs, this.#reportMs)
   }
 
   onClaims(
@@ -68,18 +68,18 @@ export class Coordinator {
     for (const { id, epoch } of ended)
       if (this.rooms.isPlausibleEpoch(epoch)) this.#context.ended.note(id, epoch, nowMs)
     for (const { id, epoch } of gone) if (!locations.has(id)) ownerless.add(id, epoch)
-    this.#recovery.claimedCopies(
+    this.#failover.claimedCopies(
       from,
       copies.filter(({ epoch }) => this.rooms.isPlausibleEpoch(epoch)),
     )
     if (!claims.isComplete) return
     this.rooms.allReported()
-    this.#recovery.markDirty()
+    this.#failover.markDirty()
   }
 
   /** Assigns owners to rooms that have none, if it is certain that no other shard still runs them. */
   recoverRooms(nowMs: number): void {
-    if (this.#recovery.assignOwners(nowMs)) this.#reportLost(nowMs)
+    if (this.#failover.assignOwners(nowMs)) this.#reportLost(nowMs)
   }
 
   /**
@@ -89,7 +89,7 @@ export class Coordinator {
   onOwnersRemoved(rooms: Iterable<RoomClaim>): void {
     for (const { id, epoch } of rooms)
       if (this.rooms.coordinates(id) && !this.rooms.locations.has(id)) this.rooms.markOwnerless(id, epoch)
-    this.#recovery.markDirty()
+    this.#failover.markDirty()
   }
 
   find(from: ShardId, request: number, id: string, nowMs: number): void {
@@ -99,7 +99,7 @@ export class Coordinator {
 
   create(from: ShardId, asked: Parameters<OwnerAssignment['create']>[1], nowMs: number): void {
     const isKnown =
-      this.rooms.locations.has(asked.id) || this.#recovery.has(asked.id) || this.#ownerMayRejoin(asked.id, nowMs)
+      this.rooms.locations.has(asked.id) || this.#failover.has(asked.id) || this.#ownerMayRejoin(asked.id, nowMs)
     this.assignment.create(from, asked, isKnown ? this.#answerFor(asked.id, nowMs) : undefined, nowMs)
   }
 
@@ -118,13 +118,13 @@ export class Coordinator {
     if (ranNext || (known?.owner === from && isSameEpoch(known.epoch, epoch))) locations.delete(id)
     else this.assignment.ended(from, epoch, nowMs)
     this.#context.send(from, { t: 'noted', id, epoch }, nowMs)
-    this.#recovery.markDirty()
+    this.#failover.markDirty()
   }
 
   tick(nowMs: number): void {
     if (nowMs >= this.#reportMs) {
       this.#reportMs = Number.POSITIVE_INFINITY
-      this.#recovery.markDirty()
+      this.#failover.markDirty()
     }
     this.recoverRooms(nowMs)
     this.assignment.tick(nowMs)
@@ -140,7 +140,7 @@ export class Coordinator {
     if (place !== undefined || !rules.mayAssignOwner(knowledge))
       return { kind: 'unknown', why: whyUndecided(knowledge) }
     const why = this.assignment.whyPending(id)
-    if (why !== undefined || this.#recovery.has(id)) return { kind: 'unknown', why: why ?? BEING_TAKEN_OVER }
+    if (why !== undefined || this.#failover.has(id)) return { kind: 'unknown', why: why ?? BEING_TAKEN_OVER }
     if (this.#ownerMayRejoin(id, nowMs))
       return { kind: 'unknown', why: 'its shard has stopped, and may return with its journal' }
     return this.rooms.ownerless.has(id) ? { kind: 'lost' } : { kind: 'none' }
@@ -176,7 +176,7 @@ export class Coordinator {
       this.rooms.coordinates(id) &&
       !this.#ownerMayRejoin(id, nowMs) &&
       !locations.has(id) &&
-      !this.#recovery.has(id) &&
+      !this.#failover.has(id) &&
       this.assignment.whyPending(id) === undefined
     for (const { id, epoch } of ownerless.takeUnreported(isFinal)) this.#context.callbacks.lost(id, epoch)
   }

@@ -44,7 +44,7 @@ export interface ReservedEpoch {
 interface AssignmentFacts {
   readonly epoch: RoomEpoch
   readonly installed: MembershipId
-  /** The coordinator waits for no answers any more to assignments with a lower `epoch.k`. */
+  /** Assignments with a lower `epoch.k` are settled, and need no answer. */
   readonly settled: number
   /** Whether this shard has answered the assignment already. */
   readonly seen: boolean

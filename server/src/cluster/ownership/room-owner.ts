@@ -13,7 +13,7 @@ import type { Attributes, RoomClaim } from './messages.ts'
 import { type ResponseCache, responseCacheFor, settle } from './request-dedup-cache.ts'
 import { type Assignment, TakeoverQueue } from './takeover-queue.ts'
 
-/** The most answers to one coordinator, reports and rooms that have moved away that this shard remembers. */
+/** Caps the cached answers per coordinator, the epochs of migrated rooms, and repeated reports of closed rooms. */
 const MAX_KEPT = 20_000
 const NO_EPOCH = { generation: 0, view: 0, k: 0 }
 

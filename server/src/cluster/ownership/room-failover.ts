@@ -11,7 +11,7 @@ import type { OwnerAssignment } from './owner-assignment.ts'
 import type { CoordinatorKnowledge, StandbyCandidate } from './ownership-rules.ts'
 import type { SupersededOwners } from './superseded-owners.ts'
 
-export class RoomRecovery {
+export class RoomFailover {
   readonly #context: OwnershipContext
   readonly #rooms: CoordinatorRoomTable
   readonly #superseded: SupersededOwners
@@ -81,7 +81,7 @@ export class RoomRecovery {
   #recoverRoom(id: string, claimedCopies: readonly StandbyCandidate[], nowMs: number): void {
     const { rules } = this.#context
     if (this.#superseded.has(id)) return
-    // The end of a room is soon forgotten, but its loss is not. So a returning shard's copy counts only for an ownerless room.
+    // A returning shard's copy could revive a room that has ended. So it counts only if the room is recorded as ownerless.
     const stale = claimedCopies.filter(
       ({ mayBeStale, epoch }) => mayBeStale && !this.#rooms.ownerless.isOwnerlessSince(id, epoch),
     )
