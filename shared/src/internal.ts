@@ -278,7 +278,6 @@ export {
   writeKillCamHeader,
 } from './watch/kill-cam-packet.ts'
 export { type KillCamPlayback, killCamPlaybackOf } from './watch/kill-cam-playback.ts'
-export type { KillCamDeclaration } from './watch/watchable.ts'
 export { bytesBetween } from './wire/blocks/encode-blocks.ts'
 export type { GridChunkType } from './wire/blocks/grid-chunk-type.ts'
 export type { ListBlockType } from './wire/blocks/list-block-type.ts'

@@ -14,11 +14,5 @@ import { KillCamPlayback } from './kill-cam-playback.ts'
 export function watchable(options: { readonly maxMsAgo?: number } = {}): WatchDeclaration {
   checkOptions('watchable', options)
   const { maxMsAgo = 0 } = options
-  const declaration: KillCamDeclaration = { maxMsAgo, Screen: KillCamPlayback, Smoothing: KillCamSmoothing }
-  return declaration
-}
-
-/** The declaration brings the class, so that an offline game without kill cams does not load it. */
-export interface KillCamDeclaration extends WatchDeclaration {
-  readonly Smoothing: typeof KillCamSmoothing
+  return { maxMsAgo, Screen: KillCamPlayback, Smoothing: KillCamSmoothing }
 }

@@ -5,7 +5,16 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { checkOptions } from '../../../shared/src/options/check-options.ts'
 import { KNOWN_OPTIONS } from '../../../shared/src/options/known-options.ts'
 import { type Call, unknownOptions } from '../../../shared/src/options/unknown-options.ts'
-import { circle, defineBots, defineGame, defineRules, fixed, int, type RulesRoomOf } from '../../src/index.ts'
+import {
+  circle,
+  defineBots,
+  defineGame,
+  defineRules,
+  fixed,
+  int,
+  type RulesRoomOf,
+  watchable,
+} from '../../src/index.ts'
 
 const place = { x: fixed(0, 9, 1 / 16), y: fixed(0, 9, 1 / 16) }
 const messages = { toClient: { hello: {} } }
@@ -24,6 +33,10 @@ async function named(run: () => unknown): Promise<string[]> {
 afterEach(() => vi.restoreAllMocks())
 
 describe('an unknown name', () => {
+  it('is not found in what `watchable` returns', () => {
+    expect(unknownOptions('defineGame', { watch: watchable() })).toEqual([])
+  })
+
   it('is found for each option of each function, if a letter is doubled', { tags: ['long'] }, () => {
     for (const [key, names] of Object.entries(KNOWN_OPTIONS))
       for (const name of names.split(' ').filter((one) => one !== '*')) {
