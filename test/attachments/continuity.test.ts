@@ -1,10 +1,10 @@
 /** Whatever changes a player's parent or timeline, each screen draws a continuous path, in the right place. */
 
-import { KillCamSmoothing } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { float32 } from 'tickmesh'
 import { describe, expect, it, vi } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
+import { KillCamSmoothing } from '../../shared/src/attachments/kill-cam-smoothing.ts'
 import { longestStride, playCourse, RADIUS, RUN_STEP } from './course.ts'
 import { expectContinuous, LIFT_STEP, liftsGame, longestJump, MODES, playLifts, stepsOf } from './lifts.ts'
 
