@@ -1,13 +1,30 @@
 /** What the other entries of Tickmesh use of the client. Games cannot rely on it. */
 
-export { OneShotListeners } from './api/listeners.ts'
+export {
+  OneShotListeners,
+  /** @deprecated Use `OneShotListeners`. */
+  OneShotListeners as EndListeners,
+} from './api/listeners.ts'
 export { addStyle } from './browser/add-style.ts'
 export { realHost, takeFocus } from './browser/system-host.ts'
 export { readServerMessage } from './connection/read-server-message.ts'
-export { InputAccumulator } from './input/input-accumulator.ts'
+export {
+  InputAccumulator,
+  /** @deprecated Use `InputAccumulator`. */
+  InputAccumulator as InputLatch,
+} from './input/input-accumulator.ts'
 export { drawnOrigin } from './input/shot-origin.ts'
 export { regionForLink } from './join/join.ts'
 export type { WrapJoins } from './room/join-handshake.ts'
-export { GameMessageEncoder, undeclared } from './session/game-message-encoder.ts'
-export { ReliableSendQueue } from './session/reliable-send-queue.ts'
+export {
+  GameMessageEncoder,
+  /** @deprecated Use `GameMessageEncoder`. */
+  GameMessageEncoder as GameMessages,
+  undeclared,
+} from './session/game-message-encoder.ts'
+export {
+  ReliableSendQueue,
+  /** @deprecated Use `ReliableSendQueue`. */
+  ReliableSendQueue as MessagesToServer,
+} from './session/reliable-send-queue.ts'
 export { RoomAttributes } from './session/room-attributes.ts'

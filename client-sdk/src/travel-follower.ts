@@ -155,3 +155,8 @@ export class TravelFollower {
     }
   }
 }
+
+export {
+  /** @deprecated Use `TravelFollower`. */
+  TravelFollower as Journey,
+}

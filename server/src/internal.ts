@@ -16,7 +16,11 @@ export { serverNeedsDatabase } from './settings/needs-database.ts'
 export { examineSettings, readFlags } from './settings/read-settings.ts'
 export type { InnerOptions } from './settings/serve-options.ts'
 export { SETTINGS } from './settings/settings-table.ts'
-export { shardSummaryOf } from './shard/cluster-admin.ts'
+export {
+  shardSummaryOf,
+  /** @deprecated Use `shardSummaryOf`. */
+  shardSummaryOf as glanceAt,
+} from './shard/cluster-admin.ts'
 export { isPlayerKey } from './store/row-key.ts'
 export { portInUse } from './transport/listener.ts'
 export type { SharedPort } from './transport/shared-port.ts'
