@@ -1,7 +1,6 @@
 /** Copies a running match to its standbys, which can continue it. */
 
 import { NetError } from '@tickmesh/shared'
-import { HAS_SHARDS } from '#shards'
 import type { Stepper } from '../match/match.ts'
 import type { Keyframe, KeyframeUse } from '../match/standby-stream.ts'
 import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
@@ -33,7 +32,6 @@ export class StandbyBackup {
   start(): void {
     const { match, options } = this.parts
     if (options.standby === undefined) return
-    if (!HAS_SHARDS) throw new Error('a server in a page has no standbys.')
     this.standby = new StandbyRecorder(this.parts, options.standby, this.standby)
     match.stepper = this.standby
   }
