@@ -8,11 +8,8 @@ export {
 export { addStyle } from './browser/add-style.ts'
 export { realHost, takeFocus } from './browser/system-host.ts'
 export { readServerMessage } from './connection/read-server-message.ts'
-export {
-  InputAccumulator,
-  /** @deprecated Use `InputAccumulator`. */
-  InputAccumulator as InputLatch,
-} from './input/input-accumulator.ts'
+export { InputLatch } from './input/deprecated.ts'
+export { InputAccumulator } from './input/input-accumulator.ts'
 export { drawnOrigin } from './input/shot-origin.ts'
 export { regionForLink } from './join/join.ts'
 export type { WrapJoins } from './room/join-handshake.ts'
