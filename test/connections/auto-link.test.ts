@@ -27,6 +27,10 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
     expectNoWorse({ ...clean, uplink: 6_000, stallMs: 400, groupsTicks: false }),
   )
 
+  it('on a narrow, lossy uplink with a long round trip', { tags: ['long'] }, () =>
+    expectNoWorse({ ...clean, seed: 9987, rttMs: 195, loss: 0.05, uplink: 6_639, downlink: 12_932, groupsTicks: true }),
+  )
+
   it('with any delay, loss, stalls and bandwidth', { tags: ['long'] }, async () => {
     const bandwidth = fc.oneof(fc.constant(WIDE), fc.integer({ min: 6_000, max: 16_000 }))
     const network = fc.record({
@@ -44,6 +48,28 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
       endOnFailure: true,
     })
   })
+})
+
+it('jitter alone does not throttle inputs', async () => {
+  const lab = openLab(1, false)
+  let sent = 0
+  await lab.join({
+    path: { rttMs: 60, jitterMs: 40, loss: 0.05, ordered: false },
+    sample: () => ({ look: Math.sin(lab.scheduler.now()) }),
+    tapClient(link) {
+      const send = link.send.bind(link)
+      link.send = (lane, bytes) => {
+        sent++
+        send(lane, bytes)
+      }
+      return link
+    },
+  })
+  await lab.run(10_000)
+  sent = 0
+  await lab.run(10_000)
+  // With loss, each of the 600 inputs is sent twice.
+  expect(sent).toBeGreaterThan(1_100)
 })
 
 describe('the switch to WebRTC delivers each message once', () => {

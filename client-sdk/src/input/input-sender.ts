@@ -71,6 +71,7 @@ export class InputSender {
   #ackedInputTick = -1
   /** The uplink's shortest queue since it last grew. */
   #queueMs = QUEUE_STEP_MS
+  #lastWaitedMs = 0
   #throttledUntil = -1
   #throttledTicks = 0
   #isThrottled = false
@@ -105,13 +106,16 @@ export class InputSender {
   }
 
   /**
-   * An input has waited `queueMs` in the uplink. Datagrams repeat unacknowledged inputs, so they grow with a queue. Each
+   * An input has waited `waitedMs` in the uplink. Datagrams repeat unacknowledged inputs, so they grow with a queue. Each
    * time that the queue grows, the client throttles them for twice as long. A steady queue comes from other traffic.
    */
-  onQueue(queueMs: number): void {
+  onQueue(waitedMs: number): void {
     // A WebSocket also waits for retransmissions. At a low tick rate, datagrams are few, and three ticks are long.
     // A spectator has no inputs that could wait.
     if (this.#link.ordered || this.#isSpectator || this.#tickRate < 30) return
+    // Jitter delays single packets, but a queue delays all of them.
+    const queueMs = Math.min(waitedMs, this.#lastWaitedMs)
+    this.#lastWaitedMs = waitedMs
     if (queueMs > this.#queueMs + QUEUE_STEP_MS) {
       const isAgain = this.#receivedTick < this.#throttledUntil + RELAPSE_TICKS
       this.#throttledTicks = isAgain ? Math.min(MAX_THROTTLED_TICKS, 2 * (this.#throttledTicks + THROTTLED_TICKS)) : 0
@@ -192,6 +196,8 @@ export class InputSender {
     if (tick % THROTTLED_TICKS === 0)
       this.#isThrottled = !this.#link.ordered && this.#receivedTick < this.#throttledUntil
     if (this.#link.ordered || this.#isThrottled) return
+    // Repeats could flood a narrow uplink before the first report of its queue arrives.
+    if (this.#replacedTick >= 0 && tick < this.#replacedTick + this.#tickRate) return
     const tickMs = 1000 / this.#tickRate
     if (tickMs >= MIN_REPEATED_TICK_MS && this.#counts.lostShare > LOSSY_SHARE) this.repeatMs = nowMs + tickMs / 2
   }
