@@ -76,6 +76,11 @@ describe.skipIf(!hasLastRelease).each([OLDER_RELEASE, LAST_RELEASE])("with today
   it('recipes and guides compile, play and pass their tests', async () => {
     // The test only reads these sources, for the examples in their comments.
     const folder = unpackPrograms(release, [...PATHS, 'shared/src', 'client-sdk/src', 'tickmesh/src'])
+    // It also imports two inner files of `tickmesh check`, which must be today's, like the rest of the packages.
+    for (const file of ['check-game.ts', 'unknown-options.ts']) {
+      const today = new URL(`../../tickmesh/src/testing/check/${file}`, import.meta.url)
+      writeFileSync(join(folder, 'tickmesh/src/check', file), `export * from '${today}'`)
+    }
     const failure = await failureOf(release, folder, ['docs/test/guide.test.ts'])
     if (failure !== undefined) expect.fail(failure)
   })

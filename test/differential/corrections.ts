@@ -22,7 +22,14 @@ const OF_A_SHOT = /^(hero\.(viewTick|range|near)|event shot|hooks)$/
 
 const numbersIn = (json: string): number[] => (json.startsWith('[') ? JSON.parse(json) : [])
 
+const DATAGRAM_BATCHING: Correction = {
+  reason: 'One datagram player turned tick batching off for its room, so each input needed a message of its own.',
+  fields: /^bytes from a client$/,
+  applies: ({ match, before, now }) => match.network === 'datagrams' && Number(now) < Number(before),
+}
+
 export const OF_LAST_RELEASE: readonly Correction[] = [
+  DATAGRAM_BATCHING,
   {
     reason: 'A late press made an unrelated `ctx.random()` repeat the number of an earlier tick.',
     fields: /^hero\.tickRoll$/,
@@ -49,6 +56,7 @@ export const OF_LAST_RELEASE: readonly Correction[] = [
 ]
 
 export const OF_OLDER_RELEASE: readonly Correction[] = [
+  DATAGRAM_BATCHING,
   {
     reason: 'A late press got other random numbers than its client had shown.',
     fields: /^hero\.pressRoll$/,
