@@ -50,28 +50,6 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
   })
 })
 
-it('jitter alone does not throttle inputs', async () => {
-  const lab = openLab(1, false)
-  let sent = 0
-  await lab.join({
-    path: { rttMs: 60, jitterMs: 40, loss: 0.05, ordered: false },
-    sample: () => ({ look: Math.sin(lab.scheduler.now()) }),
-    tapClient(link) {
-      const send = link.send.bind(link)
-      link.send = (lane, bytes) => {
-        sent++
-        send(lane, bytes)
-      }
-      return link
-    },
-  })
-  await lab.run(10_000)
-  sent = 0
-  await lab.run(10_000)
-  // With loss, each of the 600 inputs is sent twice.
-  expect(sent).toBeGreaterThan(1_100)
-})
-
 describe('the switch to WebRTC delivers each message once', () => {
   const OPEN_MS = 1_000
   const often = Array.from({ length: 40 }, (_, n) => OPEN_MS - 100 + 30 * n)

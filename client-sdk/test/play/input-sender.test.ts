@@ -62,6 +62,20 @@ describe('the input sender', () => {
     expect(bench.counts.bytesOut).toBeGreaterThan(60)
   })
 
+  it('throttles datagrams if their queue grows, but not for single late packets', () => {
+    const messagesWith = (waitedMs: (tick: number) => number) => {
+      const bench = new Bench()
+      for (let tick = 0; tick < 120; tick++) {
+        bench.sender.received(tick, tick * TICK_MS)
+        bench.sender.onQueue(waitedMs(tick))
+        bench.tick(tick)
+      }
+      return bench.messages.length
+    }
+    expect(messagesWith((tick) => 10 * tick)).toBeLessThan(60)
+    expect(messagesWith((tick) => (tick % 10 === 0 ? 150 : 10))).toBe(120)
+  })
+
   it('sends all inputs over datagrams that the server does not have, at most 12, and none from before a gap', () => {
     const bench = new Bench()
     bench.firstInputTick = 10
