@@ -9,7 +9,7 @@
 #   kubectl -n tickmesh set image statefulset/tickmesh shard=registry.example/my-game:2
 #   kubectl -n tickmesh rollout undo statefulset/tickmesh
 #
-# autoscaling.yaml adds and removes shards as the load changes.
+# autoscaling-keda.yaml adds and removes shards as the load changes.
 #
 # The Secret is created by hand, so that no file has the key. secret.example.yaml shows its format.
 
@@ -57,7 +57,7 @@ metadata:
 spec:
   serviceName: tickmesh-cluster
   # Before the first start, list all shards in --found below. Shards that you add later join by themselves.
-  # With autoscaling.yaml, remove this line as that file describes.
+  # With autoscaling-keda.yaml, remove this line as that file describes.
   replicas: 3
   # A removed shard has given its matches away. Its saved membership would be outdated when the name is used again.
   persistentVolumeClaimRetentionPolicy: { whenScaled: Delete, whenDeleted: Retain }
@@ -97,7 +97,7 @@ spec:
             # Standbys and voters are spread over zones. A pod's host name is not that of its machine.
             - name: TICKMESH_ZONE
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
-            # Without this Secret, /metrics answers only requests from within the pod. autoscaling.yaml needs it.
+            # Without this Secret, /metrics answers only requests from within the pod. autoscaling-keda.yaml needs it.
             - name: TICKMESH_METRICS_TOKEN
               valueFrom: { secretKeyRef: { name: tickmesh-metrics, key: token, optional: true } }
           args:

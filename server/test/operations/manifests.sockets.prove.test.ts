@@ -73,12 +73,15 @@ describe.skipIf(apiServer === '' || etcd === '')('a real Kubernetes API server',
   })
 
   it('stores an autoscaler that keeps the founders, and removes a shard only after the one before has ended', async () => {
-    const { metadata, spec: scaled } = parse(readFileSync(new URL('autoscaling.yaml', folder), 'utf8'))
+    const { metadata, spec: scaled } = parse(readFileSync(new URL('autoscaling-keda.yaml', folder), 'utf8'))
     // KEDA would make this autoscaler.
     const { scaleTargetRef, minReplicaCount: minReplicas, maxReplicaCount: maxReplicas } = scaled
     const { behavior } = scaled.advanced.horizontalPodAutoscalerConfig
     const path = '/apis/autoscaling/v2/namespaces/tickmesh/horizontalpodautoscalers?fieldValidation=Strict'
-    const { spec } = await ask('POST', path, { metadata, spec: { scaleTargetRef, minReplicas, maxReplicas, behavior } })
+    const { spec } = await ask('POST', path, {
+      metadata: { ...metadata, name: 'by-keda' },
+      spec: { scaleTargetRef, minReplicas, maxReplicas, behavior },
+    })
     const { apiVersion, kind, name } = spec.scaleTargetRef
     const { spec: set } = await ask('GET', `/apis/${apiVersion}/namespaces/tickmesh/${kind.toLowerCase()}s/${name}`)
     const { containers, terminationGracePeriodSeconds } = set.template.spec

@@ -151,7 +151,7 @@ describe.skipIf(promtool === undefined)('promtool', () => {
   })
 
   it("the autoscaler's query adds up the load of running pods, and has no result without any", ({ onTestFinished }) => {
-    const manifest = readFileSync(new URL('../../../deploy/kubernetes/autoscaling.yaml', import.meta.url), 'utf8')
+    const manifest = readFileSync(new URL('../../../deploy/kubernetes/autoscaling-keda.yaml', import.meta.url), 'utf8')
     const [, expr] = /query: (.*)/.exec(manifest) ?? []
     const pod = (namespace: string, name: string, values: string) => ({
       series: `tickmesh_busy_ratio{namespace="${namespace}",pod="${name}"}`,
