@@ -7,7 +7,7 @@ export interface Visitor extends Pick<JoinOptions<never>, 'auth'> {
   readonly keeper: GuestSecretStore
 }
 
-/** Who got a place from a server with accounts. The player keeps that account when its ticket is used up. */
+/** The account for which a server reserved the seat. The player keeps that account after its ticket is used up. */
 export const VISITORS = new WeakMap<LobbyPlace, Visitor>()
 
 type Seat = Pick<LobbyPlace, 'room' | 'ticket'>

@@ -4,7 +4,7 @@ import { type Finding, ok, problem, warning } from './finding.ts'
 import type { HttpAnswer } from './network-queries.ts'
 
 export interface ClockReading {
-  /** Who answered. */
+  /** The server that reported its time. */
   readonly from: string
   /** The other machine's time, rounded down to a second. */
   readonly dateMs: number

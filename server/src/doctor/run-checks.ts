@@ -17,7 +17,7 @@ import { inspectWebRtc } from './webrtc.ts'
 
 export interface Examined {
   readonly options: ServeOptions
-  /** Where players reach the server. By default the URL in the cluster's options. */
+  /** The server's public URL. It defaults to the one in the cluster's options. */
   readonly publicUrl?: string | undefined
   /** Files with keys and tokens, which only the server should be able to read. */
   readonly secretFiles?: readonly SecretFile[]

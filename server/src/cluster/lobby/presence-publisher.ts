@@ -1,8 +1,7 @@
 /**
- * Decides which of this shard's lobby clients the other shards learn of. By default: all of them. In a large cluster, that
- * is most of the traffic, and a client sees only `MAX_PRESENT` people anyway. So with `samplePresence`, a shard publishes
- * only party members there, whom their friends' shards must know, and a sample of those who stay, while the list has
- * room for them.
+ * Chooses the lobby clients whose presence this shard publishes. It publishes all by default, but in a large cluster that
+ * is most of the traffic, and a client sees only `MAX_PRESENT` people. With `samplePresence`, a large cluster publishes party
+ * members, because their friends' shards need them, and a sample of long-connected clients until the list is full.
  */
 import type { ShardId } from '../core/shard-id.ts'
 import type { ReplicatedShardEntries } from './crdt/replicated-shard-entries.ts'
@@ -30,7 +29,7 @@ export interface PresencePublisherOptions {
 
 export class PresencePublisher {
   readonly #options: PresencePublisherOptions
-  /** The people whom only this shard knows, the earliest first. */
+  /** The clients that are not published, in order of arrival. */
   readonly #unpublished = new Map<string, { readonly presence: Presence; readonly sinceMs: number }>()
   /** The number of shards, if they are so many that only a sample is published. */
   #samplers: number | undefined

@@ -1,5 +1,5 @@
 /**
- * Who is connected to the lobby, as far as this shard knows. A person who changes the shard is listed by both for a
+ * Lists the lobby's users that this shard knows of. A user who moves between two shards is listed by both for a
  * moment, and counts as present if one of them says so.
  */
 import type { ShardId } from '../core/shard-id.ts'

@@ -100,7 +100,7 @@ export class OwnerAssignment {
 
   /**
    * Finds a shard that resumes the room. The shard with the best copy is asked first, then the others, one after
-   * another. Of equally good copies, the first in the list is preferred.
+   * another. If copies tie, the first in the list wins.
    */
   takeOver(id: string, standbys: readonly StandbyCandidate[], nowMs: number): void {
     this.#askNextStandby(this.#begin({ id, attributes: {} }, standbys), standbys, nowMs)
