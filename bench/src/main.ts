@@ -13,6 +13,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   gossip: () => import('./gossip/gossip.ts'),
   failover: () => import('./failover/failover.ts'),
   fights: () => import('./fights/fights.ts'),
+  figures: () => import('./published/main.ts'),
   interest: () => import('./interest/interest.ts'),
   handover: () => import('./restart/handover.ts'),
   hostile: () => import('./hostile/hostile.ts'),

@@ -7,6 +7,7 @@ function search(sharePerPlayer: number, maxPlayers = Number.POSITIVE_INFINITY) {
   const loadOf = (players: number): Load => ({
     players,
     cpuShare: 0.05 + players * sharePerPlayer,
+    cpuShares: [],
     memoryMb: 100,
     snapshotsPerSecond: 20,
     problem: overloadOf({ ...ALL, snapshots: players > maxPlayers ? 0.5 : 1 }),

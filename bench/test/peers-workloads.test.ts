@@ -84,7 +84,7 @@ function cost(changes: Partial<PlayersFigures> = {}, workload = DICE, cpuMicros 
   const wallMs = 10_000
   const counts = { cpuMicros: 50_000, bytesDown: 7000, bytesUp: 2000, states: 20_000, acts: 100, unseen: 0 }
   const played = { wallMs, ...counts, agesMs: [10, 20, 40], lateInputs: 0, timings: [], failure: undefined, ...changes }
-  return costOf(workload, LOAD, { wallMs, cpuMicros, clientTicks }, played)
+  return costOf(workload, LOAD, { wallMs, cpuMicros, clientTicks, rssMb: 80 }, played)
 }
 
 describe('the verdict on a workload', () => {
@@ -118,6 +118,18 @@ it('the table of a workload shows each ratio beside its goal, and says which goa
     '| peer | 100 | peer | 1.00 | 50 | 1.00 | 7.0 | 2.0 | 20 | 40 | passes |',
     '| ours | 120 (30 without rooms) | peer | 1.20 (goal 1, missed) | 50 | 1.00 (goal 3) | 7.0 | 2.0 | 20 | 40 | passes |',
     '| broken | - | peer | - | - | - | - | - | - | - | fails in 1 of 1: cannot start |',
+  ])
+})
+
+it('a failed round enters no median or ratio, but its unseen acts count', () => {
+  const failed = cost({ unseen: 1 }, DICE, 1000)
+  const all = [
+    { entry: { id: 'a', title: 'a', against: 'b' }, rounds: [failed, failed, cost({}, DICE, 200_000)] },
+    { entry: { id: 'b', title: 'b', against: 'a' }, rounds: [cost(), cost(), cost()] },
+  ]
+  expect(all.map((measured) => costRowOf(measured, all))).toMatchObject([
+    { serverMicros: 200, serverRatio: 2, actsUnseen: 2 },
+    { serverMicros: 100, serverRatio: 0.5 },
   ])
 })
 

@@ -24,6 +24,12 @@ async function bench<Row>(options: string): Promise<Row[]> {
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}').servers
 }
 
+/** On a busy machine a round may be late, and then has no medians. */
+function firstRound<Round>({ measurements: [round] }: { measurements: (Round | string)[] }): Round {
+  if (round === undefined || typeof round === 'string') throw new Error(`Nothing was measured: ${round}`)
+  return round
+}
+
 beforeAll(() => node(`--conditions=source --import ./scripts/load-sources.mjs --eval ${INSTALL}`), TIMEOUT_MS)
 
 it('on every server, real clients see all moves of the other players', { timeout: TIMEOUT_MS }, async () => {
@@ -35,8 +41,8 @@ it('on every server, real clients see all moves of the other players', { timeout
     expect(server.movesSeen, about).toBeGreaterThan(0)
     expect(server.movesUnseen, about).toBe(0)
     expect(server.problems, about).not.toContain('no motion seen')
-    expect(server.bytesPerClientPerSecond, about).toBeGreaterThan(0)
-    expect(server.vsHandWritten, about).toBeGreaterThan(0)
+    expect(firstRound(server).bytesPerClientPerSecond, about).toBeGreaterThan(0)
+    expect(firstRound(server).microsPerClientTick, about).toBeGreaterThan(0)
   }
 })
 
@@ -58,9 +64,10 @@ it.for([
     const about = JSON.stringify(server)
     expect(server.actsSeen, about).toBeGreaterThan(0)
     expect(server.actsUnseen, about).toBe(0)
-    const bytes = server.id === 'tickmesh-deployed' ? [] : [server.bytesDown, server.bytesUp]
-    for (const figure of [server.serverRatio, server.clientRatio, ...bytes]) expect(figure, about).toBeGreaterThan(0)
-    expect(server.idleMicros !== null, about).toBe(server.id === 'tickmesh-standbys')
+    const round = firstRound(server)
+    const bytes = server.id === 'tickmesh-deployed' ? [] : [round.bytesDown, round.bytesUp]
+    for (const figure of [round.serverMicros, round.clientMicros, ...bytes]) expect(figure, about).toBeGreaterThan(0)
+    expect(round.idleMicros !== null, about).toBe(server.id === 'tickmesh-standbys')
   }
 })
 

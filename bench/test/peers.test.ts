@@ -133,7 +133,14 @@ describe('the table of peers', () => {
     expect(standing).toMatchObject({ microsPerClientTick: 60, vsHandWritten: 3, problems: [] })
   })
 
-  it('shows a server that fails, with the figures that it has', () => {
+  it('takes no median or ratio from a failed round, be it its own or that of the baseline', () => {
+    const failed = turn({ states: 0 }, 4000)
+    const lazy = { id: 'lazy', title: 'Lazy', rounds: [failed, failed, ...costing(40)] }
+    expect(standingOf(lazy, baseline)).toMatchObject({ microsPerClientTick: 40, vsHandWritten: 2 })
+    expect(standingOf(baseline, lazy).vsHandWritten).toBe(0.5)
+  })
+
+  it('shows a server that fails, with the figures of its valid rounds', () => {
     const late = { id: 'late', title: 'Late', rounds: [turn(), turn(seen([400])), 'a connection ended'] }
     const broken = { id: 'broken', title: 'Broken', rounds: ['cannot start'] }
     const rows = markdownTable([baseline, late, broken].map((outcome) => standingOf(outcome, baseline)))
@@ -141,7 +148,7 @@ describe('the table of peers', () => {
       .map((line) => line.replaceAll(/ +/g, ' '))
     expect(rows.slice(2)).toEqual([
       '| by hand | 20.0 | 1.00 | 1,200 | 80 | 2.0 | 30 | 50 | passes |',
-      '| Late | 30.0 | 0.75 | 1,200 | 80 | 2.0 | 30 | 50 | fails in 2 of 3: moves late; a connection ended |',
+      '| Late | 30.0 | 3.00 | 1,200 | 80 | 2.0 | 30 | 50 | fails in 2 of 3: moves late; a connection ended |',
       '| Broken | - | - | - | - | - | - | - | fails in 1 of 1: cannot start |',
     ])
   })

@@ -28,6 +28,12 @@ import { type CpuRow, cpuTable, measureCpu, SETUPS, type Setup } from './cpu.ts'
 import { type FaultPlan, playThroughFaults } from './faults.ts'
 import { EDITS, StarterGame } from './starter-game.ts'
 
+export interface StarterResult {
+  readonly cpu: readonly CpuRow[]
+  readonly faults: Awaited<ReturnType<typeof playThroughFaults>> | undefined
+  readonly load: number
+}
+
 const GOALS = { pauseMs: 400 }
 const PARTS = option.list(['cpu', 'faults'], ['cpu'])
 
@@ -49,7 +55,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const plan = { ...given, warmUpSeconds: warmUp, node: node.path }
   progress('packing and installing Tickmesh')
   const packed = await PackedPackage.install('tickmesh-cores-')
-  const results: Record<string, { cpu: CpuRow[]; faults: object | undefined; load: number }> = {}
+  const results: Record<string, StarterResult> = {}
   try {
     progress('building the starters')
     for (const game of await shareOut(cpus(), starters, (_core, name) => StarterGame.create(packed, name))) {

@@ -104,7 +104,7 @@ export async function measureCpu(game: StarterGame, setup: Setup, plan: CpuPlan)
   }
 }
 
-const UNKNOWN = { cpuShare: Number.NaN, memoryMb: Number.NaN, snapshotsPerSecond: Number.NaN }
+const UNKNOWN = { cpuShare: Number.NaN, cpuShares: [], memoryMb: Number.NaN, snapshotsPerSecond: Number.NaN }
 
 async function loadOf(url: string, crowd: LightweightClients, game: CompiledGame, seconds: number): Promise<Load> {
   const totals = async () => {
@@ -113,8 +113,14 @@ async function loadOf(url: string, crowd: LightweightClients, game: CompiledGame
     return { ...metrics, ...crowd.counts }
   }
   const before = await totals()
-  await wait(seconds * 1000)
-  const after = await totals()
+  const cpuShares: number[] = []
+  let after = before
+  while (cpuShares.length < 3) {
+    await wait((seconds * 1000) / 3)
+    const last = after
+    after = await totals()
+    cpuShares.push((1000 * (after.cpuSeconds - last.cpuSeconds)) / (after.atMs - last.atMs))
+  }
   crowd.throwFailure()
   const { atMs, cpuSeconds, ticks, lostTicks, states, lateStates, inputs } = grown(before, after)
   const { length: players } = crowd.players
@@ -122,6 +128,7 @@ async function loadOf(url: string, crowd: LightweightClients, game: CompiledGame
   return {
     players,
     cpuShare: (1000 * cpuSeconds) / atMs,
+    cpuShares,
     memoryMb: after.memoryBytes / 1e6,
     snapshotsPerSecond: states / playerSeconds,
     problem: overloadOf({

@@ -4,6 +4,8 @@ export interface Load {
   readonly players: number
   /** The CPU time of all threads and processes, as a share of one core. */
   readonly cpuShare: number
+  /** The same for each third of the measurement. */
+  readonly cpuShares: readonly number[]
   readonly memoryMb: number
   readonly snapshotsPerSecond: number
   /** Why the figures do not count. */

@@ -103,9 +103,9 @@ async function measure(plan: Options<typeof OPTIONS>) {
   }
 }
 
-type Result = Awaited<ReturnType<typeof measure>>
+export type FailoverResult = Awaited<ReturnType<typeof measure>>
 
-function show(result: Result): void {
+function show(result: FailoverResult): void {
   heading(
     `${result.kills} shards lost (${result.fault}), ${result.matches} matches of ${result.bots} bots, ${result.shards} shards`,
   )

@@ -203,6 +203,8 @@ function agePercentile({ ages }: Staleness, q: number): number {
   return 0
 }
 
+export type RoomCost = ReturnType<typeof common>
+
 function common(measured: Measured) {
   const { figures, bytesPerSecond, framesPerSecond, inputsShare, loadCpu, othersCpu } = measured
   return {

@@ -8,9 +8,9 @@
  * tickmesh-ws, hand-written-uws, tickmesh-uws, colyseus, socket-io and nengi.
  *
  * Each server is compiled, and has a process of its own. In each round, the players join over loopback, play for 3 s,
- * are measured, and leave. Figures are medians of the rounds, and ratios are taken within each round. The first and the
- * last room have the framework's real client. The other players decode no states, so that this process is not the
- * limit.
+ * are measured, and leave. Figures are medians of the valid rounds, and ratios are taken within each round. The first and
+ * the last room have the framework's real client. The other players decode no states, so that this process is not
+ * the limit.
  *
  * - CPU is the user and system time of the server process, and memory its resident set.
  * - Bytes are the WebSocket payload that a real client receives.

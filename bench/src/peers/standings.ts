@@ -12,16 +12,17 @@ export interface Outcome {
   perCore?: PerCore
 }
 
-/** The figures are medians of the rounds, or null if no round was measured. */
+/** The figures are medians of the rounds that passed the check, or null if none did. */
 export type Standing = ReturnType<typeof standingOf>
 
 export function standingOf({ id, title, rounds, perCore }: Outcome, baseline: Outcome | undefined) {
   const turns = rounds.filter((turn) => typeof turn !== 'string')
   const of = (figure: keyof Turn, digits: number) =>
     middle(
-      turns.map((turn) => turn[figure]),
+      rounds.map((turn) => validFigure(turn, figure)),
       digits,
     )
+  const microsOf = (turn: Turn | string | undefined) => validFigure(turn, 'microsPerClientTick')
   const ratios = rounds.map((turn, index) => microsOf(turn) / microsOf(baseline?.rounds[index]))
   return {
     id,
@@ -40,12 +41,15 @@ export function standingOf({ id, title, rounds, perCore }: Outcome, baseline: Ou
     /** One reason for each round that failed the check. */
     problems: rounds.flatMap((turn) => (typeof turn === 'string' ? turn : (problemOf(turn) ?? []))),
     rounds: rounds.length,
+    /** Each round as measured, including those that failed. */
+    measurements: rounds,
     perCore: perCore ?? null,
   }
 }
 
-function microsOf(turn: Turn | string | undefined): number {
-  return typeof turn === 'object' ? turn.microsPerClientTick : Number.NaN
+/** NaN for a failed round, in which the server may have saved CPU time by doing less. */
+function validFigure(turn: Turn | string | undefined, name: keyof Turn): number {
+  return typeof turn === 'object' && problemOf(turn) === undefined ? turn[name] : Number.NaN
 }
 
 const COLUMNS: readonly Column<Standing>[] = [

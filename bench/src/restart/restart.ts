@@ -31,6 +31,10 @@ import { loadStarter, STARTERS } from './starter.ts'
 type Sample = () => InputSample<Shape['inputs']>
 type Start = (name: string, hasBots: boolean, options?: object) => Promise<ServerChild<RestartServer>>
 
+export type RestartPauses = Partial<
+  Awaited<ReturnType<typeof measureVolume>> & Awaited<ReturnType<typeof measureOverlap>>
+>
+
 const SCRIPT = new URL('./server-process.ts', import.meta.url)
 const PLAY_MS = 1_500
 const WARM_UP_MS = 45_000
@@ -54,7 +58,7 @@ export async function run(args: readonly string[]): Promise<void> {
     return server
   }
   try {
-    const pauses = {
+    const pauses: RestartPauses = {
       ...(restarts > 0 && hosts.includes('volume') && (await measureVolume(game, start, restarts))),
       ...(restarts > 0 && hosts.includes('overlap') && (await measureOverlap(game, start, restarts))),
     }

@@ -10,16 +10,20 @@ export interface Measured {
   readonly rounds: (Cost | string)[]
 }
 
-type Figure = Exclude<keyof Cost, 'problem'>
+export type CostFigure = Exclude<keyof Cost, 'problem'>
 
-/** The figures are medians of the rounds, or null if there is none. Ratios are taken within each round. */
+/** NaN for a failed round, in which the server may have saved CPU time by doing less. */
+export function validFigure(round: Cost | string | undefined, name: CostFigure): number {
+  return typeof round === 'object' && round.problem === undefined ? round[name] : Number.NaN
+}
+
+/** The figures are medians of the valid rounds, or null if there is none. Ratios are taken within each round. */
 export function costRowOf({ entry, rounds }: Measured, all: readonly Measured[]) {
   const roundsOf = (id: string) => all.find((other) => other.entry.id === id)?.rounds
-  const read = (round: Cost | string | undefined, name: Figure) =>
-    typeof round === 'object' ? round[name] : Number.NaN
-  const values = (name: Figure) => rounds.map((round) => read(round, name))
-  const ratios = (name: Figure, against = entry.against) =>
-    values(name).map((value, round) => value / read(roundsOf(against)?.[round], name))
+  const values = (name: CostFigure) => rounds.map((round) => validFigure(round, name))
+  const total = (name: CostFigure) => sum(rounds.map((round) => (typeof round === 'object' ? round[name] : 0)))
+  const ratios = (name: CostFigure, against = entry.against) =>
+    values(name).map((value, round) => value / validFigure(roundsOf(against)?.[round], name))
   return {
     id: entry.id,
     title: entry.title,
@@ -40,10 +44,12 @@ export function costRowOf({ entry, rounds }: Measured, all: readonly Measured[])
     snapshotLatenessMs: middle(values('snapshotLatenessMs'), 1),
     interpolationDelayMs: middle(values('interpolationDelayMs'), 1),
     lateInputsPct: middle(values('lateInputsPct'), 2),
-    actsSeen: sum(values('actsSeen').filter(Number.isFinite)),
-    actsUnseen: sum(values('actsUnseen').filter(Number.isFinite)),
+    actsSeen: total('actsSeen'),
+    actsUnseen: total('actsUnseen'),
     problems: rounds.flatMap((round) => (typeof round === 'string' ? round : (round.problem ?? []))),
     rounds: rounds.length,
+    /** Each round as measured, including those that failed. */
+    measurements: rounds,
   }
 }
 

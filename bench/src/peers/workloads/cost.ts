@@ -36,6 +36,7 @@ export function costOf(workload: Rules, load: Load, served: Served, played: Play
     serverMicros: each(served.cpuMicros, served),
     /** The part of `serverMicros` that a cluster also takes without any room. NaN for a single server. */
     idleMicros: idle === undefined ? Number.NaN : each(idle.cpuMicros, idle),
+    rssMb: served.rssMb,
     clientMicros: each(played.cpuMicros, played),
     bytesDown: each(played.bytesDown, played),
     bytesUp: each(played.bytesUp, played),

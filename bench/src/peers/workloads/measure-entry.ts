@@ -41,7 +41,7 @@ export async function measureEntry(workload: Workload, entry: Entry, pace: Pace,
     await wait(pace.measureMs)
     const [after, figures] = await Promise.all([servers.spent(), players.ask('figures')])
     await servers.settled(ids)
-    return costOf(workload, pace, grown(before, after), figures, idle)
+    return costOf(workload, pace, { ...grown(before, after), rssMb: after.rssMb }, figures, idle)
   } finally {
     await players?.stop()
     await servers.stop()

@@ -6,7 +6,7 @@
  *   all                  --rounds 1   --only a,b
  *
  * Each measurement starts a new server and a new process with all clients. Both are compiled, and talk over loopback.
- * Figures are medians of the rounds, and ratios are taken within each round.
+ * Figures are medians of the rounds that pass the check, and ratios are taken within each round.
  *
  * - CPU is the user and system time of whole processes. That of the clients includes the bench's own timers.
  * - Bytes are the payload of TCP, so they include WebSocket headers and pings. Those of WebRTC are not counted.
@@ -22,9 +22,16 @@ import { problemText } from '../../problem-text.ts'
 import { finish, heading, progress } from '../../report.ts'
 import { buildPeers } from '../build-peers.ts'
 import { machineText } from '../markdown-table.ts'
-import { costRowOf, costTable, type Measured, timingTable } from './cost-table.ts'
+import { type CostRow, costRowOf, costTable, type Measured, timingTable } from './cost-table.ts'
 import { measureEntry, type Pace } from './measure-entry.ts'
 import type { Builds, Workload } from './workload.ts'
+
+export interface WorkloadResult extends Pace {
+  readonly workload: string
+  readonly players: number
+  readonly machine: string
+  readonly servers: readonly CostRow[]
+}
 
 const OUR_PROGRAMS = [
   'workloads/players-process',
@@ -85,5 +92,5 @@ export async function runWorkload(workload: Workload, args: readonly string[]): 
   console.log(
     `CPU and bytes for each player and second.${rolls} Medians of ${rounds} × ${pace.measureMs / 1000} s, on ${machine}.`,
   )
-  finish(args, { workload: workload.id, players, ...pace, machine, servers })
+  finish(args, { workload: workload.id, players, ...pace, machine, servers } satisfies WorkloadResult)
 }

@@ -11,6 +11,8 @@ export interface Served {
   readonly cpuMicros: number
   /** Counted only in the workloads whose players move. */
   readonly clientTicks: number
+  /** Resident memory. NaN for a cluster. */
+  readonly rssMb: number
 }
 
 export interface Servers {
@@ -55,7 +57,12 @@ export async function startCluster(script: URL, hz: number): Promise<Servers> {
       }, 250)
       await shards.settled(rooms).finally(() => clearInterval(asking))
     },
-    spent: async () => ({ cpuMicros: sum(await askAll('cpuMicros')), wallMs: performance.now(), clientTicks: 0 }),
+    spent: async () => ({
+      cpuMicros: sum(await askAll('cpuMicros')),
+      wallMs: performance.now(),
+      clientTicks: 0,
+      rssMb: Number.NaN,
+    }),
     stop: () => shards.end(),
   }
 }

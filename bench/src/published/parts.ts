@@ -1,0 +1,58 @@
+/** The bench commands behind the published figures. Together they must fit into an hour on two cores. */
+
+interface Part {
+  readonly command: string
+  /** Further options of a real run, and of `--quick`. */
+  readonly full: string
+  readonly quick: string
+  /** How often the command runs, if the bench has no rounds of its own. */
+  readonly rounds?: number
+}
+
+export const STARTERS = ['dots', 'crates', 'land', 'party', 'racers', 'quest', 'strike', 'football'] as const
+export type Starter = (typeof STARTERS)[number]
+
+function cores(options: string): Part {
+  return { command: `cores --starters ${options}`, full: '--seconds 6', quick: '--usual-only --warm-up 2 --seconds 1' }
+}
+
+const PARTS = {
+  peers: {
+    command: 'peers --workload defaults --only hand-written-ws,tickmesh-ws,tickmesh-deployed,colyseus,socket-io,nengi',
+    full: '--rounds 3 --seconds 5',
+    quick: '--warm-up 1 --seconds 2',
+  },
+  waiting: {
+    command: 'peers --workload waiting --only colyseus,tickmesh-60',
+    full: '--rounds 3 --seconds 6',
+    quick: '--warm-up 1 --seconds 3',
+  },
+  dots: cores('dots'),
+  crates: cores('crates'),
+  land: cores('land'),
+  party: cores('party'),
+  racers: cores('racers'),
+  quest: cores('quest'),
+  strike: cores('strike'),
+  football: cores('football'),
+  // These are compared with the part before them, so they follow it directly.
+  setups: cores('football --setups plain,shards,standbys --usual-only'),
+  'shard-kills': { command: 'cores --starters football --only faults', full: '--kills 5', quick: '--kills 1' },
+  failover: { command: 'failover', full: '--kills 6', quick: '--kills 2 --matches 3' },
+  vanish: { command: 'failover --fault vanish', full: '--kills 3', quick: '--kills 1 --matches 3' },
+  restart: { command: 'restart --seconds 0', full: '--restarts 3', quick: '--restarts 1' },
+  'large-room': { command: 'interest', full: '--seconds 5', quick: '--seconds 2', rounds: 3 },
+} satisfies Record<string, Part>
+
+export type PartName = keyof typeof PARTS
+export const PART_NAMES = Object.keys(PARTS) as PartName[]
+
+export function commandOf(name: PartName, isQuick: boolean): string {
+  const { command, full, quick } = PARTS[name]
+  return `${command} ${isQuick ? quick : full}`
+}
+
+export function roundsOf(name: PartName): number {
+  const { rounds = 1 }: Part = PARTS[name]
+  return rounds
+}

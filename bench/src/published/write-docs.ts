@@ -1,0 +1,58 @@
+/** Writes each table between `<!-- figures NAME -->` and `<!-- /figures -->` on its page, and draws the chart. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { largeRoomTable, setupsTable, startersTables } from './capacity-tables.ts'
+import { headlinesTable } from './headlines.ts'
+import { PART_NAMES } from './parts.ts'
+import { failoverTable, restartTable, shardKillsTable } from './pause-tables.ts'
+import { peersTables } from './peer-tables.ts'
+import { peersChart } from './peers-chart.ts'
+import type { Results } from './results.ts'
+import { Sources } from './sources.ts'
+
+const BLOCKS: readonly (readonly [file: string, name: string, render: (sources: Sources) => string])[] = [
+  ['README.md', 'headlines', headlinesTable],
+  ['docs/benchmarks/servers.md', 'peers', (sources) => peersTables(sources, 'peers')],
+  ['docs/benchmarks/servers.md', 'large-room', largeRoomTable],
+  ['docs/benchmarks/servers.md', 'restart', restartTable],
+  ['docs/benchmarks/workloads.md', 'waiting', (sources) => peersTables(sources, 'waiting')],
+  ['docs/benchmarks/starters.md', 'starters', startersTables],
+  ['docs/benchmarks/cluster.md', 'failover', failoverTable],
+  ['docs/benchmarks/cluster.md', 'shard-kills', shardKillsTable],
+  ['docs/benchmarks/cluster.md', 'setups', setupsTable],
+]
+const END = '<!-- /figures -->'
+
+/** Omits blocks that need an unmeasured part, so that `--only` in a fresh clone erases no published figure. */
+export function renderBlocks(results: Results) {
+  const all = BLOCKS.map(([file, name, render]) => {
+    const sources = new Sources(results)
+    const tables = render(sources).trim()
+    const command = file === 'README.md' ? '' : `, by \`npm run bench -- figures --only ${sources.parts}\``
+    const text = [tables, ...sources.notes, `Measured on ${sources.machine}${command}.`].join('\n\n')
+    return { file, name, text, sources }
+  })
+  return {
+    blocks: all.filter(({ sources }) => sources.missing.length === 0),
+    missing: PART_NAMES.filter((part) => results[part] === undefined),
+    invalid: PART_NAMES.filter((part) => all.some(({ sources }) => sources.invalid.has(part))),
+  }
+}
+
+export function writeDocs(root: URL, results: Results): void {
+  for (const { file, name, text } of renderBlocks(results).blocks)
+    writeFileSync(new URL(file, root), pageWith(root, file, name, text))
+  if (results.peers) writeFileSync(new URL('docs/pictures/peers.svg', root), peersChart(new Sources(results)))
+}
+
+/** Throws if a page has lost a marker. */
+export function checkMarkers(root: URL): void {
+  for (const [file, name] of BLOCKS) pageWith(root, file, name, '')
+}
+
+function pageWith(root: URL, file: string, name: string, text: string): string {
+  const start = `<!-- figures ${name} -->`
+  const [before, rest = '', ...more] = readFileSync(new URL(file, root), 'utf8').split(start)
+  const after = rest.slice(rest.indexOf('<!--'))
+  if (more.length > 0 || !after.startsWith(END)) throw new Error(`${file} must have ${start} once, followed by ${END}.`)
+  return `${before}${start}\n\n${text}\n\n${after}`
+}

@@ -1,0 +1,134 @@
+/** Tests how `npm run bench -- figures` turns raw results into the docs. All numbers here are made up. */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { pathToFileURL } from 'node:url'
+import { expect, it, onTestFinished } from 'vitest'
+import { starters } from '../../tickmesh/src/cli/starters.ts'
+import { PART_NAMES, type PartName, STARTERS } from '../src/published/parts.ts'
+import { type Results, readResults, saveResults } from '../src/published/results.ts'
+import { checkMarkers, renderBlocks, writeDocs } from '../src/published/write-docs.ts'
+
+type Outputs = Partial<Record<PartName, (object | string)[]>>
+
+const SERVERS = 'docs/benchmarks/servers.md'
+const CHART = 'docs/pictures/peers.svg'
+
+/** Parts without an output have crashed. */
+function resultsOf(outputs: Outputs, parts = PART_NAMES): Results {
+  const about = { command: '', machine: 'an abacus', date: '2000-01-01', seconds: 1 }
+  return Object.fromEntries(parts.map((part) => [part, { ...about, outputs: outputs[part] ?? ['crashed'] }]))
+}
+
+const block = (name: string, outputs: Outputs) =>
+  renderBlocks(resultsOf(outputs)).blocks.find((one) => one.name === name)?.text
+
+function copyOfDocs() {
+  const root = pathToFileURL(`${mkdtempSync(`${tmpdir()}/tickmesh-figures-`)}/`)
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  for (const path of ['README.md', 'docs/benchmarks', CHART])
+    cpSync(new URL(`../../${path}`, import.meta.url), new URL(path, root), { recursive: true })
+  return { root, read: (path: string) => readFileSync(new URL(path, root), 'utf8') }
+}
+
+function server(id: string, ...rounds: (readonly [value: number, problem?: string])[]) {
+  const measurements = rounds.map(([value, problem]) => ({
+    serverMicros: value,
+    ageP50Ms: value,
+    rssMb: null,
+    problem,
+  }))
+  return {
+    id,
+    title: id,
+    measurements,
+    rounds: rounds.length,
+    problems: rounds.flatMap(([, problem]) => problem ?? []),
+  }
+}
+
+const servers = [
+  server('tickmesh-ws', [900], [1, 'ticks missing\n  at a stack'], [1100]),
+  server('colyseus', [3000], [2000], [1900]),
+  server('nengi', [5, 'dashes late']),
+]
+const peers = [{ players: 128, measureMs: 5000, warmUpMs: 10_000, servers }]
+
+it('the page, the README and the chart show the same valid rounds, their machine, and what is left out', () => {
+  const { root, read } = copyOfDocs()
+  writeDocs(root, resultsOf({ peers }))
+  expect(read(SERVERS)).toContain('| tickmesh-ws | 1,000 (900–1,100) | 0.50 | no figure |')
+  expect(read(SERVERS)).toContain('| nengi | no figure | no figure |')
+  expect(read('README.md')).toMatch(/1,000 \(900–1,100\) on WebSocket.*Colyseus 2,000 \(1,900–3,000\)/)
+  expect(read(CHART)).toMatch(/tickmesh-ws\*<.*width="45".*>1,000<.*width="90".*>2,000</s)
+  for (const page of [SERVERS, 'README.md'])
+    expect(read(page)).toContain('1 of 3 rounds of tickmesh-ws (ticks missing).')
+  for (const file of [SERVERS, 'README.md', CHART]) expect(read(file)).toContain('an abacus')
+})
+
+it('a crashed part is named in each of its tables, and listed for repeating', () => {
+  const { blocks, invalid } = renderBlocks(resultsOf({}))
+  expect(invalid).toEqual(PART_NAMES)
+  for (const { text } of blocks) {
+    expect(text).toContain('the bench failed')
+    expect(text).not.toMatch(/NaN|undefined|Infinity/)
+  }
+})
+
+it('the saved result of one part rewrites only its own block, however often', () => {
+  const { root, read } = copyOfDocs()
+  const rest = () => read('README.md') + read(SERVERS).replace(/<!-- figures peers -->.*?<!--/s, '')
+  const before = rest()
+  const file = new URL('new/figures.json', root)
+  saveResults(file, resultsOf({ peers }, ['peers']))
+  writeDocs(root, readResults(file))
+  writeDocs(root, readResults(file))
+  expect(read(SERVERS).match(/abacus/g)).toHaveLength(1)
+  expect(rest()).toBe(before)
+})
+
+it.each([
+  ['<!-- figures peers -->', ''],
+  ['<!-- figures peers -->', '$&<!-- /figures -->$&'],
+  ['<!-- /figures -->', ''],
+])('a page whose %s has become "%s" is refused', (marker, edit) => {
+  const { root, read } = copyOfDocs()
+  writeFileSync(new URL(SERVERS, root), read(SERVERS).replace(marker, edit))
+  expect(() => checkMarkers(root)).toThrow(`${SERVERS} must have <!-- figures peers -->`)
+})
+
+it('an overloaded starter has no figure, and one that did not fill a core shows the load that it held', () => {
+  const usual = { setup: 'deployed', load: 'usual', players: 24, cpuShare: 0.2, cpuShares: [0.1, 0.1, 0.4] }
+  const high = { ...usual, load: 'near a full core', players: 80, problem: 'the core is not full' }
+  const outputs = {
+    strike: [{ strike: { cpu: [usual, high] } }],
+    quest: [{ quest: { cpu: [{ ...usual, problem: 'overload' }] } }],
+  }
+  expect(block('starters', outputs)).toContain('| 24 | 20 (10–40) | no figure | 120 |')
+  expect(block('starters', outputs)).toContain('| `quest` | no figure | no figure | no figure |')
+  expect(block('headlines', outputs)).toMatch(/`strike`: 80 at 20 .*not full.*`quest`, deployed \(overload\)/s)
+})
+
+it('pauses count only if all players came back, and lost inputs are published', () => {
+  const run = { withoutWord: { gapMsP50: 700, gapMsMax: 900 }, problems: [], presses: 8, messages: 2, inputsLost: 3 }
+  const text = block('failover', { failover: [run], vanish: [{ ...run, clientsWithoutFrames: 4 }] })
+  expect(text).toMatch(/supervisor \| 700 \| 900 .*vanishes \| no figure.*Of 10 inputs, 3 were lost.*not resume: 4/s)
+  const faults = { kill: { medianMs: 700 }, wrong: { seatsLost: 1 } }
+  expect(block('shard-kills', { 'shard-kills': [{ football: { faults } }] })).toMatch(
+    /killed \| no figure.*seats lost: 1/s,
+  )
+})
+
+it('a disturbed round of the large room is left out', () => {
+  const good = { cpu: 0.3, bytesPerClientPerSecond: 1000, disturbed: null }
+  const rounds = [
+    { ...good, withoutInterest: { failed: 'no start' } },
+    { ...good, cpu: 0.1, disturbed: 'busy', withoutInterest: good },
+  ]
+  expect(block('large-room', { 'large-room': rounds })).toMatch(
+    /with `interest` \| 30 \| 1.0 .*\(busy\).*\(no start\)/s,
+  )
+})
+
+it('every starter is measured', () => {
+  expect(new Set(STARTERS)).toEqual(new Set(starters().map(({ name }) => name)))
+})
