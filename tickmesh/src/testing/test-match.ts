@@ -67,6 +67,9 @@ export function testMatch<S extends Shape>(
   rules: Rules<S>,
   options: TestMatchOptions<S> = {},
 ): TestMatch<S> {
+  // Vitest checks no types, and an import that a file does not export is undefined there.
+  if (!game || !rules)
+    throw new TypeError(`testMatch got no ${game ? 'rules' : 'game'}. Check the import: are both in src/server.ts now?`)
   checkOptions('testMatch', options)
   return new TestMatch(game, rules, options)
 }

@@ -247,3 +247,8 @@ describe('testMatch', () => {
     expect(() => testMatch(game, rules).state('dot')).toThrow(/begins when the first player joins/)
   })
 })
+
+it('testMatch names a missing import', () => {
+  expect(() => testMatch(game, undefined)).toThrow('testMatch got no rules')
+  expect(() => testMatch(undefined, {})).toThrow('testMatch got no game')
+})

@@ -105,7 +105,7 @@ test('a crash doubles nothing when only the buyer has left', async () => {
   const before = await withOffer()
   await before.accept(5)
   await before.ann.request('dropParcel', { item: 'potion' })
-  before.bob.leave()
+  await before.bob.leave()
   await before.match.run(2_000)
   const { match } = await twoHeroes({}, before.match.database)
   expect(match.state('hero')).toMatchObject([
