@@ -143,17 +143,25 @@ async function startHost(target: string, own: Readonly<Record<string, string>>) 
   return host
 }
 
+/** If the server comes up just after a WebSocket has failed, the client returns by WebRTC alone. */
+const REPORT_WEBRTC = `globalThis.RTCPeerConnection = class extends RTCPeerConnection {
+  createDataChannel(label, options) {
+    const channel = super.createDataChannel(label, options)
+    if (label === 'reliable')
+      channel.addEventListener('message', ({ data }) => receivedByWebRtc(new TextDecoder('latin1').decode(data)))
+    return channel
+  }
+}`
+
 async function openPlayer(url: string) {
   const page = await browser.newPage({ ignoreHTTPSErrors: true })
   onTestFinished(() => page.close())
   /** The player's id in each welcome. */
   const ids: string[] = []
-  page.on('websocket', (socket) =>
-    socket.on(
-      'framereceived',
-      ({ payload }) => void ids.push(...(/(?<=playerId.)[\da-f]{8}/.exec(payload.toString('latin1')) ?? [])),
-    ),
-  )
+  const received = (text: string) => void ids.push(...(/(?<=playerId.)[\da-f]{8}/.exec(text) ?? []))
+  page.on('websocket', (socket) => socket.on('framereceived', ({ payload }) => received(payload.toString('latin1'))))
+  await page.exposeFunction('receivedByWebRtc', received)
+  await page.addInitScript(REPORT_WEBRTC)
   await page.goto(url, PATIENT)
   const status = () => page.locator('tickmesh-status span').textContent(PATIENT)
   return { page, ids, status }
