@@ -32,14 +32,16 @@ export function importsMath(code: string): boolean {
 }
 
 export function asksForMath(root: string): boolean {
-  return sourceFiles(root).some((file) => {
-    try {
-      return importsMath(readFileSync(file, 'utf8'))
-    } catch {
-      // An editor's lock file may be a broken link, and a file may vanish while it is saved.
-      return false
-    }
-  })
+  return sourceFiles(root).some(fileImportsMath)
+}
+
+function fileImportsMath(file: string): boolean {
+  try {
+    return importsMath(readFileSync(file, 'utf8'))
+  } catch {
+    // An editor's lock file may be a broken link, and a file may vanish while it is saved.
+    return false
+  }
 }
 
 export class DeterministicMathHoister {
@@ -99,7 +101,9 @@ export class DeterministicMathHoister {
 
   /** Node loads a package only once, so an edit cannot reach what the package has taken from `Math`. */
   fileChanged({ file, server }: HotUpdateOptions): void {
-    if (!SCRIPT.test(file) || this.#hasImport === asksForMath(this.#root)) return
+    if (!SCRIPT.test(file) || this.#hasImport === fileImportsMath(file)) return
+    // Another file may have the import, or this one may be outside of `src`.
+    if (this.#hasImport === asksForMath(this.#root)) return
     this.#hasImport = !this.#hasImport
     this.#isOn = true
     for (const { moduleGraph } of Object.values(server.environments)) moduleGraph.invalidateAll()
