@@ -13,7 +13,7 @@ export class AsyncCallContext implements Caller {
   readonly #storage = new AsyncLocalStorage<Stay | undefined>()
   /** The players for whom the rules were called since the last check. */
   readonly #called = new Set<Stay>()
-  /** True once a check has found a waiting function. To follow it longer would keep its room in memory if it never ends. */
+  /** True once a check has found a waiting function. Tracking one that never ends would keep its room in memory. */
   #staysEnabled = false
 
   get stay(): Stay | undefined {

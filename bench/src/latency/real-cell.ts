@@ -49,7 +49,7 @@ export async function playReal(condition: Condition, plan: CellPlan): Promise<re
     const random = new SeededRandom(plan.seed)
     for (let index = 0; index < PLAYERS; index++) {
       for (const time of pressTimes(random, now(), plan.measuredMs))
-        setTimeout(() => follower.press(index), time - now())
+        setTimeout(() => follower.press(index), Math.max(0, time - now()))
     }
     await wait(plan.measuredMs + DRAIN_MS)
   } finally {

@@ -158,7 +158,7 @@ export class HandWrittenRooms {
     // Spreads the rooms evenly over the tick interval (by the golden ratio), so that they do not all compute at once.
     const room = new HandWrittenRoom(performance.now() + (1000 / this.hz) * ((this.rooms.size * 0.618_034) % 1))
     this.rooms.set(name, room)
-    setTimeout(() => this.run(name, room), room.dueMs - performance.now())
+    setTimeout(() => this.run(name, room), Math.max(0, room.dueMs - performance.now()))
     return room
   }
 

@@ -71,7 +71,7 @@ export async function playRush(stage: Stage, name: string, rush: Rush, held: num
   const untilMs = performance.now() + rush.length * ms
   await newcomers.ask('offer', { urls, name, count: offered - staying, withinMs: rush.arrivesWithin * ms })
   const returns = cutUntil(residents, untilMs)
-  await wait(untilMs - performance.now())
+  await wait(Math.max(0, untilMs - performance.now()))
   const freeCore = await taken
   freeCore()
 

@@ -8,6 +8,7 @@
  *
  * The exit code is 1 if a part has failed, or has an invalid measurement. The tables then say so, too.
  */
+import { ensureServers } from '../../../scripts/install/servers.mjs'
 import { option, readOptions } from '../options.ts'
 import { machineText } from '../peers/markdown-table.ts'
 import { problemText } from '../problem-text.ts'
@@ -30,6 +31,8 @@ export async function run(args: readonly string[]): Promise<void> {
   const results = readResults(new URL(path, ROOT))
   if (writeOnly && Object.keys(results).length === 0) throw new Error(`${path} has no results. Leave out --write-only.`)
   checkMarkers(ROOT)
+  if (!writeOnly && only.includes('restart') && ensureServers(['postgres']).length === 0)
+    throw new Error('The part "restart" needs PostgreSQL. Install it, or leave that part out with --only.')
   for (const name of writeOnly ? [] : only) {
     const result = await measure(name, quick)
     results[name] = result

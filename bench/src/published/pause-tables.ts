@@ -82,7 +82,7 @@ export function restartTable(sources: Sources): string {
     numberText(figures?.undoneMsMax),
   ]
   return tableText(
-    [...HEADINGS, 'most play time lost, ms'],
+    ['event', 'pause after the new server is ready, median, ms', 'longest, ms', 'most play time lost, ms'],
     [
       row('the host stops the server, and starts another on the same volume', deploy),
       row('the host kills the server, and starts another on the same volume', kill),

@@ -35,7 +35,7 @@ export async function startDicePlayers(setup: PlayersSetup, onEnd: (why: string)
       const nowMs = performance.now()
       for (dueMs = Math.max(dueMs, nowMs - roomMs); dueMs <= nowMs + 1; dueMs += stepMs)
         roll(tables[next++ % tables.length])
-      timer = setTimeout(run, dueMs - nowMs)
+      timer = setTimeout(run, Math.max(0, dueMs - nowMs))
     }
     run()
   }

@@ -52,7 +52,7 @@ class DrivingPlayer implements ClientUser {
       input = read()
       if (!client.serverHoldsInput || isNews(input, last)) client.sendInput?.()
       dueMs = Math.max(dueMs + TICK_MS, performance.now() - 4 * TICK_MS)
-      setTimeout(run, dueMs - performance.now())
+      setTimeout(run, Math.max(0, dueMs - performance.now()))
     }
     setTimeout(run, phase * TICK_MS)
   }

@@ -68,7 +68,7 @@ interface Question {
 interface Callee {
   /** By id, oldest first. */
   readonly open: Map<number, Question>
-  /** Undefined until its first reply. */
+  /** Whether the shard discards its replies to settled requests. Undefined until its first reply. */
   forgets: boolean | undefined
   /** When the latest requests were sent, oldest first. Not kept for a shard that forgets. */
   readonly sentMs: number[]
