@@ -4,7 +4,7 @@
 #   kubectl -n tickmesh create secret generic tickmesh-cluster-key --from-literal=cluster.key="$(openssl rand -base64 32)"
 #   kubectl -n tickmesh apply -f deploy/kubernetes/tickmesh.yaml
 #
-# A new version replaces one shard after the other (docs/operations/releases.md). The second command goes back:
+# A new version replaces one shard after the other (docs/operations/rolling-updates.md). The second command goes back:
 #
 #   kubectl -n tickmesh set image statefulset/tickmesh shard=registry.example/my-game:2
 #   kubectl -n tickmesh rollout undo statefulset/tickmesh

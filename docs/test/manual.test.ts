@@ -34,11 +34,11 @@ const RULES = 'server/src/room/api/rules-api.ts'
 test.each([
   ['definition', 'Options of `defineGame`', DEFINITION, 'GameDefinition'],
   ['definition', 'Options of an entity type', DEFINITION, 'EntityDefinition'],
-  ['definition', 'What every entity has', SHAPE, 'EntityBase'],
-  ['definition', 'What every entity has', SHAPE, 'EntityTable'],
-  ['definition', 'What a step can use', SHAPE, 'StepContext'],
-  ['definition', 'What a step can use', SHAPE, 'SeenWorld'],
-  ['definition', 'What a step can use', SHAPE, 'RayOptions'],
+  ['entities', 'What every entity has', SHAPE, 'EntityBase'],
+  ['entities', 'What every entity has', SHAPE, 'EntityTable'],
+  ['steps', 'Steps', SHAPE, 'StepContext'],
+  ['hitboxes', 'Queries', SHAPE, 'SeenWorld'],
+  ['hitboxes', 'Queries', SHAPE, 'RayOptions'],
   ['rules', 'Hooks', RULES, 'Rules'],
   ['rules', 'What `room` offers', RULES, 'Room'],
   ['rules', 'What `player` offers', RULES, 'Player'],
@@ -49,16 +49,16 @@ test.each([
 })
 
 test.each([
-  ['Field types', 'fields/field.ts'],
-  ['Field types', 'definition/visibility-modifiers.ts'],
-  ['Field types', 'definition/message-field-types.ts'],
-  ['Inputs', 'game/input.ts'],
-  ['Motion', 'game/motion.ts'],
-  ['Hitboxes', 'collision/hitbox.ts'],
-  ['Hitboxes', 'collision/hitbox-parts.ts'],
-])('definition.md, "%s", has all public functions of %s', (heading, path) => {
+  ['definition', 'Field types', 'fields/field.ts'],
+  ['definition', 'Field types', 'definition/visibility-modifiers.ts'],
+  ['definition', 'Field types', 'definition/message-field-types.ts'],
+  ['definition', 'Inputs', 'game/input.ts'],
+  ['definition', 'Motion', 'game/motion.ts'],
+  ['hitboxes', 'Hitboxes and rays', 'collision/hitbox.ts'],
+  ['hitboxes', 'Hitboxes and rays', 'collision/hitbox-parts.ts'],
+])('%s.md, "%s", has all public functions of %s', (page, heading, path) => {
   const functions = namesIn(read(`shared/src/${path}`), /^export function (\w+)/gm).filter((name) => name in tickmesh)
-  expect(missing(functions, 'definition', heading)).toEqual([])
+  expect(missing(functions, page, heading)).toEqual([])
 })
 
 test.each([

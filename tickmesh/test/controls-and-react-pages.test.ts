@@ -36,7 +36,7 @@ const CONFIG = {
   include: ['*'],
 }
 
-it('the examples in docs/manual/controls.md and docs/manual/react.md have right types', () => {
+it('the examples of the manual for controls, sprites and React have right types', () => {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   writeFileSync(`${folder}game.ts`, GAME)
@@ -45,7 +45,7 @@ it('the examples in docs/manual/controls.md and docs/manual/react.md have right 
   writeFileSync(`${folder}package.json`, '{ "type": "module" }')
   writeFileSync(`${folder}tsconfig.json`, JSON.stringify(CONFIG))
   let examples = 0
-  for (const page of ['controls', 'react']) {
+  for (const page of ['controls', 'sprites', 'react']) {
     const text = readFileSync(`${root}docs/manual/${page}.md`, 'utf8')
     for (const [, kind, code = ''] of text.matchAll(/^```(tsx?)\n(.*?)^```$/gms))
       writeFileSync(`${folder}${page}-${++examples}.${kind}`, code)

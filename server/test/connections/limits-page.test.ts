@@ -57,7 +57,7 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
     ['| `max` |', 'shared/src/definition/check-definition.ts', 'MAX_ROWS ='],
     ['| `textField(', 'shared/src/definition/check-collections.ts', 'MAX_TEXT_LENGTH ='],
   ],
-  'manual/rules.md': [
+  'manual/hook-timing.md': [
     ['| `onJoin` |', 'server/src/room/seats/pending-joins.ts', 'MAX_JOIN_MS =', 1000],
     ['| `onCreate`, `onRestore` |', 'server/src/room/lifecycle/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
   ],
@@ -66,7 +66,7 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
     ['A room may have', 'server/src/room/api/room-listing.ts', 'MAX_ATTRIBUTES ='],
     ['A room may have', 'server/src/room/api/room-listing.ts', 'MAX_BYTES ='],
   ],
-  'recipes/saving.md': [
+  'manual/effects.md': [
     ['The server tries until', 'server/src/room/effects/side-effect-queue.ts', 'AFTERLIFE_MS =', 60_000],
     ['An effect without a time limit', 'server/src/room/effects/side-effect-queue.ts', 'HANG_MS =', 1000],
     ['`await room.effectsDone', 'server/src/room/effects/keyed-side-effect-queues.ts', 'MAX_WAIT_MS =', 1000],

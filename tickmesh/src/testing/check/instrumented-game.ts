@@ -186,7 +186,7 @@ export class InstrumentedGame {
   }
 }
 
-/** What the server does about an error of the rules: see the table in docs/manual/rules.md. */
+/** What the server does about an error of the rules: see the table in docs/manual/hook-timing.md. */
 function outcomeOf(where: string, refusal: NetErrorCode | undefined, isAsync: boolean): string {
   if (refusal !== undefined)
     return `${refusal === 'JOIN_REFUSED' ? 'keeps the player out' : 'fails the request'}. To refuse on purpose, throw new NetError('${refusal}', why).`
