@@ -65,14 +65,10 @@ jobs:
       - uses: actions/download-artifact@v5
         with:
           name: packages
-      # npm needs the token only until both packages exist and trust this workflow.
+      # Both packages name this workflow as their trusted publisher, so it needs no token.
       # A published package is skipped, so that the job can run again after a failure. npm refuses other contents for its version.
       - id: publish
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
-          registry=$(npm config get registry)
-          [ -z "$NPM_TOKEN" ] || npm config set "${registry#*:}:_authToken" "$NPM_TOKEN"
           version=${GITHUB_REF_NAME#v}
           for name in tickmesh create-tickmesh; do
             if [ "$(npm view "$name@$version" dist.shasum 2>/dev/null)" = "$(sha1sum "$name-$version.tgz" | cut -d ' ' -f 1)" ]; then

@@ -1,7 +1,9 @@
 /** Writes what VitePress builds the site from: the pages, the reference, and the games that play in the pages. */
+
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { asPublished } from '../../scripts/release/release.ts'
 import { docsFiles } from './files.ts'
 import { llmsTxt } from './llms.ts'
 import { ASSISTANTS, HOME, type LinkTargets, PICTURE, sitePath, withSiteBlocks, withSiteLinks } from './pages.ts'
@@ -29,7 +31,7 @@ export async function writeSite(): Promise<ReadonlyMap<string, string>> {
   const folder = join(cache, 'projects')
   writeProjects(folder, projects)
   await buildStages(folder, projects, join(site, 'public/play'))
-  plain.set('llms.txt', llmsTxt(reference))
+  plain.set('llms.txt', forThisBuild(llmsTxt(reference)))
   return plain
 }
 
@@ -41,7 +43,7 @@ export function writePages(): Map<string, string> {
   const plain = new Map<string, string>()
   for (const file of files) {
     const page = sitePath(file)
-    const markdown = withSiteLinks(file, read(file), targets)
+    const markdown = withSiteLinks(file, forThisBuild(read(file)), targets)
     plain.set(page, markdown)
     write(join(site, page), withSiteBlocks(page, markdown))
   }
@@ -53,6 +55,11 @@ export function writePages(): Map<string, string> {
 function repository(): string | undefined {
   const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name, GITHUB_REF_NAME: tag } = process.env
   return server && name && tag ? `${server}/${name}/blob/${tag}/` : undefined
+}
+
+/** The site of a tag is deployed only after its packages are published. */
+function forThisBuild(page: string): string {
+  return process.env.GITHUB_REF_TYPE === 'tag' ? asPublished(page) : page
 }
 
 function read(file: string): string {

@@ -3,10 +3,10 @@
  * `create-tickmesh`. It publishes nothing, and does not change the checkout.
  */
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { packageReadme, readRelease } from './release.ts'
+import { asPublished, packageReadme, readRelease } from './release.ts'
 
 function pack(folder: string, manifest: object, readme: string, destination: string): void {
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
@@ -24,6 +24,8 @@ function packBoth(main: string, creator: string, destination: string): void {
   const repository = { type: 'git', url: `git+${release.repository}.git` }
   for (const field of ['scripts', 'workspaces', 'devDependencies', 'packageManager', 'allowScripts'])
     delete manifest[field]
+  for (const page of readdirSync(join(main, 'docs'), { recursive: true, encoding: 'utf8' }))
+    if (page.endsWith('.md')) writeFileSync(join(main, 'docs', page), asPublished(read(`docs/${page}`)))
   pack(main, { ...manifest, repository }, packageReadme(read('README.md'), release), destination)
 
   const name = 'create-tickmesh'

@@ -14,15 +14,24 @@ export function readRelease(env: NodeJS.ProcessEnv, version: string, changelog: 
   return { repository: `${server}/${name}`, tag }
 }
 
+const NOT_ON_NPM = /Tickmesh is not on npm yet[^.]*\. ?/g
+
+/** A page that says so in the repository starts its readers from a clone. In a release, it starts them from npm. */
+export function asPublished(page: string): string {
+  if (page.search(NOT_ON_NPM) < 0) return page
+  return page
+    .replaceAll(NOT_ON_NPM, '')
+    .replaceAll('npm run new --', 'npm create tickmesh@latest --')
+    .replaceAll('../my-game', 'my-game')
+}
+
 /** Code comes first, so that no link is found in it. */
 const CODE_OR_RELATIVE_LINK = /^```[\s\S]*?^```|`[^`\n]*`|\]\((?!#|\w+:)([^)\s]+)\)/gm
 
 /** A package page has no files beside its README. So links and pictures lead to the release's tag. */
 export function packageReadme(readme: string, { repository, tag }: Release): string {
-  return readme
-    .replace(/Tickmesh is not on npm yet[^.]*\./, 'Without a clone, begin with `npm create tickmesh@latest`.')
-    .replaceAll(CODE_OR_RELATIVE_LINK, (code, path?: string) => {
-      if (path === undefined) return code
-      return `](${repository}/${/\.(gif|jpg|png|svg|webp)$/.test(path) ? 'raw' : 'blob'}/${tag}/${path})`
-    })
+  return asPublished(readme).replaceAll(CODE_OR_RELATIVE_LINK, (code, path?: string) => {
+    if (path === undefined) return code
+    return `](${repository}/${/\.(gif|jpg|png|svg|webp)$/.test(path) ? 'raw' : 'blob'}/${tag}/${path})`
+  })
 }

@@ -1,6 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { packageReadme, readRelease } from '../release/release.ts'
+import { docsFiles } from '../../docs/.vitepress/files.ts'
+import { llmsTxt } from '../../docs/.vitepress/llms.ts'
+import { asPublished, packageReadme, readRelease } from '../release/release.ts'
 
 const ENV = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'a/b', GITHUB_REF_NAME: 'v1.2.3' }
 const release = readRelease(ENV, '1.2.3', '# Changelog\n\n## 1.2.3\n')
@@ -27,4 +29,14 @@ it('the README of the package page has no relative link, and names the command t
   const paths = readme.match(/(?<=\/v1\.2\.3\/)[^)#]+/g) ?? []
   expect(paths).toContain('docs/guide/index.md')
   expect(paths.filter((path) => !existsSync(new URL(path, root)))).toEqual([])
+})
+
+it('the docs of a release start a game from npm, and none says that it is not there', () => {
+  const read = (file: string) => readFileSync(new URL(`../../docs/${file}`, import.meta.url), 'utf8')
+  expect(read('guide/index.md')).toContain('not on npm yet')
+  expect(asPublished(read('guide/index.md'))).toContain(
+    'npm create tickmesh@latest -- my-game --starter dots\ncd my-game',
+  )
+  const pages = [...docsFiles(/\.md$/).map(read), read('.vitepress/home.md'), llmsTxt(new Map())]
+  expect(pages.flatMap((page) => asPublished(page).match(/.*(on npm yet|is on npm).*/) ?? [])).toEqual([])
 })

@@ -72,13 +72,17 @@ export class OwnRegistry {
     return run(cwd, ['env', '-i', ...variables.map((pair) => pair.join('=')), ...command])
   }
 
-  /** Runs a shell script that publishes with `NPM_TOKEN`, unless npm would use another registry. */
+  /** Runs a shell script that publishes as a new user, unless npm would use another registry. */
   async publish(cwd: string, script: string, variables: Readonly<Record<string, string>>): Promise<string> {
     const used = (await this.run(cwd, ['npm', 'config', 'get', 'registry'], variables)).trim()
     if (used !== this.url) throw new Error(`Nothing was published: ${used} is not this test's registry.`)
     // The last flag wins, also over `publishConfig`. Provenance would be written to a public log.
     const pinned = `npm() { command npm "$@" --registry=${this.url} --provenance=false; }`
-    return this.run(cwd, ['bash', '-ec', `${pinned}\n${script}`], { ...variables, NPM_TOKEN: await this.#newToken() })
+    const login = `npm config set ${this.url.slice('http:'.length)}:_authToken "$TOKEN"`
+    return this.run(cwd, ['bash', '-ec', [pinned, login, script].join('\n')], {
+      ...variables,
+      TOKEN: await this.#newToken(),
+    })
   }
 
   stop(): void {

@@ -112,6 +112,8 @@ it('both packages name their repository, and a second run skips them', async () 
   }
   const list = (file: string) => run(folder, ['tar', '-tzf', file])
   expect(await list(`packages/tickmesh-${version}.tgz`)).toBe(await list(tarball))
+  const guide = await run(folder, ['tar', '-xOzf', `packages/tickmesh-${version}.tgz`, 'package/docs/guide/index.md'])
+  expect(guide).toContain('npm create tickmesh@latest')
 })
 
 it.each([
@@ -126,10 +128,8 @@ it.each([
       verdaccio.run(cwd, [...program, ...args], { npm_config_yes: 'true' })
     // Otherwise `create` could run a stranger's package.
     expect(await manager(verdaccio.variables.HOME, 'info', 'create-tickmesh', 'dist.tarball')).toContain(verdaccio.url)
-    const flags = [...(name === 'npm' ? ['--'] : []), '--starter', starter]
-    expect(await manager(folder, 'create', 'tickmesh@latest', starter, ...flags)).toContain(
-      `  ${name.toLowerCase()} install`,
-    )
+    const args = [...(name === 'npm' ? ['--'] : []), starter, '--starter', starter]
+    expect(await manager(folder, 'create', 'tickmesh@latest', ...args)).toContain(`  ${name.toLowerCase()} install`)
     const game = join(folder, starter)
     expect(JSON.parse(await read(game, 'package.json')).dependencies.tickmesh).toBe(`^${version}`)
     await manager(game, 'install')
