@@ -42,7 +42,7 @@ describe('the starters', () => {
   it('keep the key of a cluster and the settings of a machine out of Git', () => {
     for (const { folder: starter } of starters()) {
       const ignored = readFileSync(join(starter, 'gitignore'), 'utf8').split('\n')
-      expect(ignored).toEqual(expect.arrayContaining(['*.key', '.env']))
+      expect(ignored).toEqual(expect.arrayContaining(['*.key', '*.view.json', '.env']))
     }
   })
 
