@@ -38,9 +38,12 @@ export async function run(given: readonly string[]): Promise<number> {
   if (shards !== undefined) {
     const { serveOnAllCores } = await import('../supervisor/serve-on-all-cores.ts')
     stopWithNpm()
-    // The supervisor does not pass on its shards' start lines.
-    console.log(`This is Tickmesh ${installedVersion()}.`)
-    return serveOnAllCores(shards, args, sayWhere, share)
+    const ready: typeof sayWhere = (page, host) => {
+      // The supervisor does not pass on its shards' start lines.
+      console.log(`This is Tickmesh ${installedVersion()}.`)
+      sayWhere(page, host)
+    }
+    return serveOnAllCores(shards, args, ready, share)
   }
   let host: string | undefined
   let pageOptions: PageOptions = {}
