@@ -1,14 +1,13 @@
 /** Each starter's matches survive a deploy of a changed game, under a plain `tickmesh start`. */
-import { readdirSync } from 'node:fs'
 import { join } from 'tickmesh/client'
 import { expect, it, onTestFinished } from 'vitest'
+import { starters } from '../../src/cli/starters.ts'
 import { SampleProject } from './sample-project.ts'
 
 const STARTERS = new URL('../../../examples/starters/', import.meta.url)
 const PACKAGES = ['@dimforge', 'three', 'navcat', 'vite', '@vitejs', 'react', 'react-dom']
-const starters = readdirSync(STARTERS, { withFileTypes: true }).filter((entry) => entry.isDirectory())
 
-it.each(starters.map(({ name }) => name))(
+it.each(starters().map(({ name }) => name))(
   'a match of %s resumes in a new version',
   { timeout: 180_000 },
   async (name) => {
