@@ -62,14 +62,16 @@ function watchJumps(room: Room<Bumper>, predict: (typeof MODES)[number][1]): { w
   let starvedFrames = 0
   let starvedLast = false
   room.onFrame((view, { tick }) => {
-    const { offsetOf } = clientOf(room)
+    const { offsetOf, presentWorld } = clientOf(room)
+    // A client decides by its simulated positions, from which the drawn ones can be far.
+    const present = typeof predict === 'function' ? presentWorld() : view
     const starved = room.stats.starvedFrames !== starvedFrames
     starvedFrames = room.stats.starvedFrames
     for (const table of [view.player, view.ball]) {
       for (const entity of table) {
         const { id, x, y } = entity
         const last = before.get(id)
-        const predicted = predicts(entity, view)
+        const predicted = predicts(present[entity.type].get(id) ?? entity, present)
         const pastJumps = !predicted && (starved || starvedLast)
         if (last !== undefined && (predicted || last.predicted) && !pastJumps) {
           const seconds = Math.max(1, tick - last.tick) / 60
@@ -100,7 +102,7 @@ for (const [linkName, path] of LINKS.slice(0, rounds(1, LINKS.length))) {
         const { lab, rooms, pilots } = await match(41, path, makeBumper(predict))
         await lab.run(5_000)
         const jumps = rooms.map((room) => watchJumps(room, predict))
-        await lab.run(30_000)
+        await lab.run(rounds(30_000, 60_000))
         for (const { stop } of pilots) stop()
         const server = [...lab.host.rooms.values()][0]
         const bumps = [...(server?.world.player ?? [])].reduce((sum, player) => sum + player.bumps, 0)
