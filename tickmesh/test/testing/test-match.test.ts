@@ -249,6 +249,6 @@ describe('testMatch', () => {
 })
 
 it('testMatch names a missing import', () => {
-  expect(() => testMatch(game, undefined)).toThrow('testMatch got no rules')
-  expect(() => testMatch(undefined, {})).toThrow('testMatch got no game')
+  expect(() => testMatch(game, undefined as never)).toThrow('testMatch got no rules')
+  expect(() => testMatch(undefined as never, rules)).toThrow('testMatch got no game')
 })
