@@ -10,7 +10,7 @@ export interface Spread {
   readonly max: number
 }
 
-/** The median and range of the finite values. Of two middle values it takes the mean, since the lower would flatter. */
+/** The median and range of the finite values. With an even count, the median is the mean of the middle two. */
 export function spreadOf(values: readonly number[]): Spread | undefined {
   const sorted = values.filter(Number.isFinite).sort((a, b) => a - b)
   if (sorted.length === 0) return undefined

@@ -14,7 +14,7 @@ function pauseRow(event: string, pause: Pause | undefined): string[] {
 }
 
 function lossText(made: number, lost: number, twice: number): string {
-  return `Of ${numberText(made)} inputs, ${numberText(lost)} were lost and ${numberText(twice)} applied twice.`
+  return `Of ${numberText(made)} inputs, ${numberText(lost)} were lost and ${numberText(twice)} were applied twice.`
 }
 
 /** Names the counts that are not zero. */
@@ -36,7 +36,7 @@ export function clusterPauses(sources: Sources, part: 'failover' | 'vanish') {
   return {
     supervised: pauseOf(run.withWord),
     unsupervised: pauseOf(run.withoutWord),
-    summary: `${run.killed} shards ${part === 'vanish' ? 'vanished' : 'were killed'}, and no match was lost. ${losses}`,
+    summary: `The bench ${part === 'vanish' ? 'silenced' : 'killed'} ${run.killed} shards, and every match continued. ${losses}`,
   }
 }
 
