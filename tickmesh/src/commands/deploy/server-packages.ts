@@ -17,6 +17,8 @@ interface Manifest {
 
 /** Tickmesh's server loads its other optional peers on demand. */
 const PEERS_OUTSIDE_SERVER = ['react', 'vite']
+/** Tickmesh never loads this dependency. It stays because earlier games may import it without declaring it. */
+const UNUSED_DEPENDENCY = 'prom-client'
 /** The bundler writes each static import on one line. */
 const IMPORTED_PACKAGE = /(?<=^(?:import|(?:import|export) .* from) ["'])(?:@[\w.-]+\/)?\w[\w.-]*(?=["'/])/gm
 
@@ -63,6 +65,8 @@ function neededBy(folder: string): string[] {
       ? !PEERS_OUTSIDE_SERVER.includes(peer)
       : !manifest.peerDependenciesMeta?.[peer]?.optional,
   )
-  const names = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })
+  const names = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies }).filter(
+    (name) => manifest.name !== 'tickmesh' || name !== UNUSED_DEPENDENCY,
+  )
   return [...names, ...peers].filter((name) => !name.startsWith('@types/'))
 }
