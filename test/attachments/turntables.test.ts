@@ -40,7 +40,7 @@ it('edition 2 keeps its drift, and warns of it if the disc turns slowly', async 
   await drift({ edition: 2, turn: 2 })
   expect(warn).not.toHaveBeenCalled()
   expect(await drift({ edition: 2 })).toBeGreaterThan(0.5)
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 3')]])
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 4')]])
   warn.mockRestore()
 })
 
@@ -76,7 +76,7 @@ it('a parent with a quaternion warns of drift too, unless a step places the chil
   )
   expect(warn).not.toHaveBeenCalled()
   await afterSixSeconds(carousel(2))
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 3')]])
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 4')]])
   warn.mockRestore()
 })
 
@@ -128,7 +128,7 @@ it("a rider's quaternion turns smoothly as it boards, is corrected and leaves", 
   const at = { x: part, y: part, z: part }
   const game = defineGame({
     id: 'carousel',
-    edition: 3,
+    edition: 4,
     input: { use: press() },
     entities: {
       disc: {

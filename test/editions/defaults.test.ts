@@ -24,7 +24,7 @@ describe('an edition', () => {
   })
 
   it.each([
-    [4, 'is 4'],
+    [5, 'is 5'],
     [0, 'is 0'],
     [2.5, 'is 2.5'],
     [2026, 'is 2026'],
@@ -34,7 +34,7 @@ describe('an edition', () => {
     ['constructor', 'is the string "constructor"'],
   ])('%j is refused, with the editions that exist', (edition, text) => {
     expect(() => gameOf(edition)).toThrow(
-      `pond.edition ${text}, but this release of Tickmesh has the editions 1, 2, 3.`,
+      `pond.edition ${text}, but this release of Tickmesh has the editions 1, 2, 3, 4.`,
     )
   })
 

@@ -236,7 +236,7 @@ type None = Record<never, never>
  *
  *     export const game = defineGame({
  *       id: 'hello',
- *       edition: 3,
+ *       edition: 4,
  *       input: { move: stick() },
  *       entities: {
  *         hero: {

@@ -84,8 +84,12 @@ const THIRD: EditionDefaults = {
   batchesDatagrams: true,
 }
 
-/** Editions 1 and 2 have the defaults of the releases 22f92827 and be14f7d3. */
-export const EDITIONS: Readonly<Record<number, EditionDefaults>> = { 1: FIRST, 2: SECOND, 3: THIRD }
+const FOURTH: EditionDefaults = {
+  ...THIRD,
+}
+
+/** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */
+export const EDITIONS: Readonly<Record<number, EditionDefaults>> = { 1: FIRST, 2: SECOND, 3: THIRD, 4: FOURTH }
 
 /** The edition of a game that names none. */
 export const IMPLIED_EDITION = 2

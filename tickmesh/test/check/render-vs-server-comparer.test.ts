@@ -263,6 +263,6 @@ function boarding(edition: 2 | 3) {
 }
 
 it('a jump that only a screen has is reported, and a slide is not', async () => {
-  expect(await findings(boarding(2))).toMatchObject(warning('JUMPS_ON_SCREEN', 'hero', 'edition: 3'))
+  expect(await findings(boarding(2))).toMatchObject(warning('JUMPS_ON_SCREEN', 'hero', 'edition: 4'))
   expect(await findings(boarding(3))).toEqual([])
 })

@@ -6,7 +6,7 @@ const bag = defineCharacter({ initial: { crops: 0 } })
 
 export const game = defineGame({
   id: 'farm',
-  edition: 3,
+  edition: 4,
   build: 'one',
   tickRate: 20,
   input: {},

@@ -8,7 +8,7 @@ const bag = defineCharacter({ initial: { gems: 0 } })
 
 export const game = defineGame({
   id: 'mine',
-  edition: 3,
+  edition: 4,
   build: 'one',
   tickRate: 20,
   input: {},

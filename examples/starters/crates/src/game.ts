@@ -32,7 +32,7 @@ const metres = fixed(-60, 60, 1 / 1024)
 
 export const game = defineGame({
   id: 'crates',
-  edition: 3,
+  edition: 4,
   up: 'y',
   tickRate: TICKS,
   snapshotRate: 20,

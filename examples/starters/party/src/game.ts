@@ -35,7 +35,7 @@ export interface ChatLine {
 
 export const game = defineGame({
   id: 'party',
-  edition: 3,
+  edition: 4,
   tickRate: TICKS,
   snapshotRate: 20,
   maxPlayers: SEATS,

@@ -49,7 +49,7 @@ export const NAME_LENGTH = 24
 
 export const game = defineGame({
   id: 'quest',
-  edition: 3,
+  edition: 4,
   tickRate: SECOND,
   maxPlayers: 24,
   level: level<TiledMap>(),

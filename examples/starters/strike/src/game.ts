@@ -50,7 +50,7 @@ const [team, seat, weapon] = [enumeration(...TEAMS), int(0, 255), enumeration('r
 
 export const game = defineGame({
   id: 'strike',
-  edition: 3,
+  edition: 4,
   up: 'y',
   maxPlayers: 12,
   level: level<GltfLevel>(),
