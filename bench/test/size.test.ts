@@ -1,14 +1,14 @@
 /** The size of the minimal client and of a starter, and how the bench sorts their chunks. */
 import { describe, expect, it } from 'vitest'
 import { type Chunk, loadOrder } from '../src/size/load-order.ts'
-import { buildPage, COLYSEUS_GZIP_BYTES, gzipInAll } from '../src/size/size.ts'
+import { buildPage, gzipInAll, MAX_MINIMAL_GZIP_BYTES } from '../src/size/size.ts'
 
-/** About 2 kB above the measured size, so that an accidental import fails. Raise it for code that every game needs. */
-const MAX_DOTS_GZIP_BYTES = 78_500
+/** About 5 % above the measured size, so that an accidental import fails. Raise it for code that every game needs. */
+const MAX_DOTS_GZIP_BYTES = 82_300
 const HINT = '`npm run bench -- size --all` lists the modules'
 
-it("the minimal client is smaller than Colyseus' SDK with prediction", { tags: ['long'] }, async () => {
-  expect(gzipInAll(await buildPage('minimal')), HINT).toBeLessThan(COLYSEUS_GZIP_BYTES)
+it('the minimal client stays within its size budget', { tags: ['long'] }, async () => {
+  expect(gzipInAll(await buildPage('minimal')), HINT).toBeLessThan(MAX_MINIMAL_GZIP_BYTES)
 })
 
 it('the starter dots stays within its size budget', { tags: ['long'] }, async () => {

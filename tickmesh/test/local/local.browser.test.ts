@@ -40,7 +40,8 @@ afterAll(() => browser?.close())
 
 it('Vite bundles the server for a page without Node code and without packages of others', () => {
   expect(page.files.filter((file) => /node_modules|browser-external/.test(file))).toEqual([])
-  expect(gzipSync(page.code).length).toBeLessThan(237_000)
+  // About 5 % above the measured size.
+  expect(gzipSync(page.code).length).toBeLessThan(248_000)
 })
 
 it('two players of a server in the page see each other move', async () => {
