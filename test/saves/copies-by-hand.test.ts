@@ -4,18 +4,25 @@ import { knights, MENDABLE, NARROWED, NEW, RICH, stored } from './knights.ts'
 import { byHand, character, copyBack, type KnightRules, knightsLab, withAnn } from './knights-lab.ts'
 
 const LONG = { tags: ['long'] }
-const CUTTING = Object.entries({ ...NARROWED, ...MENDABLE, 'a smaller part': { home: record({ x: int(0, 2) }) } })
+const CUTS = { ...NARROWED, ...MENDABLE, 'a smaller part': { home: record({ x: int(0, 2) }) } }
+const cutsOf = (...kinds: (keyof typeof CUTS)[]) => kinds.map((kind) => [kind, CUTS[kind]] as const)
+const NAMES = cutsOf('an unknown name', 'an unknown name in a list', 'an unknown flag')
+const RESTORED = [...NAMES, ...cutsOf('a shorter text')]
+const DROPPED = cutsOf('a shorter list', 'an unknown part in a list', 'an unknown part', 'a smaller part')
 const { onLeave: _, ...showsOnly } = byHand()
 const empty: KnightRules = { character, onJoin: (room, { seat }) => room.spawn('knight', { owner: seat }) }
 
-it.each(CUTTING)('with %s, the player plays, and the save keeps what the field has cut', async (_, changed) => {
-  const { join, stop, database } = knightsLab(byHand(), withAnn(RICH), knights(changed))
-  ;(await join('ann')).knight().luck = 0.25
-  await stop()
-  expect(stored(database, 'ann')).toEqual({ ...RICH, luck: 0.25 })
-})
+it.each(RESTORED)(
+  'up to edition 3, with %s, the player plays, and the save keeps what the field has cut',
+  async (_, changed) => {
+    const { join, stop, database } = knightsLab(byHand(), withAnn(RICH), knights(changed))
+    ;(await join('ann')).knight().luck = 0.25
+    await stop()
+    expect(stored(database, 'ann')).toEqual({ ...RICH, luck: 0.25 })
+  },
+)
 
-it.each(CUTTING)('so it does with %s and a copy in each tick', LONG, async (_, changed) => {
+it.each(RESTORED)('so it does with %s and a copy in each tick', LONG, async (_, changed) => {
   const onTick: KnightRules['onTick'] = (room) => {
     for (const player of room.players.values()) copyBack(character, room, player)
   }
@@ -25,6 +32,67 @@ it.each(CUTTING)('so it does with %s and a copy in each tick', LONG, async (_, c
   expect(closed).toEqual([])
   await stop()
   expect(stored(database, 'ann')).toEqual(RICH)
+})
+
+it.each([
+  ...DROPPED.map((cut) => [3, ...cut] as const),
+  ...[...DROPPED, ...NAMES].map((cut) => [4, ...cut] as const),
+  [
+    4,
+    'an unknown name behind a clamped count',
+    { bag: list(record({ item: enumeration('potion', 'sword'), count: int(1, 9) }), 3) },
+  ] as const,
+])('in edition %d, a copy back from %s fails as a whole', async (edition, _, changed) => {
+  const { join, stop, database, events } = knightsLab(byHand(), withAnn(RICH), knights(changed, 'one', edition))
+  ;(await join('ann')).knight().luck = 0.25
+  await stop()
+  expect(stored(database, 'ann')).toEqual(RICH)
+  expect(events()).toContain('character-refused')
+})
+
+it.each([
+  [3, 'a smaller range', { gold: 999 }],
+  [3, 'a smaller range in a list', { bag: [{ item: 'potion', count: 9 }, RICH.bag[1]] }],
+  [4, 'a shorter text', { name: 'Ann' }],
+] as const)('in edition %d, a copy back from %s counts, and is logged', async (edition, kind, cut) => {
+  const { join, stop, database, events } = knightsLab(byHand(), withAnn(RICH), knights(CUTS[kind], 'one', edition))
+  await join('ann')
+  await stop()
+  expect(stored(database, 'ann')).toEqual({ ...RICH, ...cut })
+  expect(events()).toContain('character-may-be-cut')
+})
+
+it.each([1, 2, 3, 4] as const)(
+  'in edition %d, a player spends the coin that a field does not show',
+  async (edition) => {
+    const { join } = knightsLab(showsOnly, withAnn(RICH), knights(CUTS['a smaller range'], 'one', edition))
+    const [ann, bob] = [await join('ann'), await join('bob')]
+    const gold = character.of(ann.player).gold - 1
+    character.change([ann.player, bob.player], (from, to) => {
+      from.gold = gold
+      to.gold++
+    })
+    expect([ann, bob].map(({ player }) => character.of(player).gold)).toEqual([999, NEW.gold + 1])
+  },
+)
+
+it.each(Object.entries(CUTS))('a trade of what %s has cut changes both sides or neither', async (kind, changed) => {
+  const { join } = knightsLab(showsOnly, withAnn(RICH), knights(changed))
+  const [ann, bob] = [await join('ann'), await join('bob')]
+  const shown = JSON.parse(JSON.stringify(ann.knight()))
+  const rest = Object.fromEntries(Object.keys(changed).map((name) => [name, shown[name]]))
+  const trade = () =>
+    character.change([ann.player, bob.player], (from, to) => {
+      Object.assign(from, rest)
+      to.isNoble = true
+    })
+  const counts = /range|text/.test(kind)
+  if (counts) trade()
+  else expect(trade).toThrow('the character stays as it is')
+  expect([character.of(ann.player), character.of(bob.player).isNoble]).toEqual([
+    { ...RICH, ...(counts && rest) },
+    counts,
+  ])
 })
 
 it('a field that only shows a saved value neither refuses the player nor stops a change', async () => {
@@ -69,7 +137,6 @@ it.each<[string, object, Edit, object]>([
 })
 
 it.each<[string, object, (knight: Knight) => unknown]>([
-  ['number', NARROWED['a smaller range'], (knight) => knight.gold--],
   ['list', NARROWED['an unknown name in a list'], (knight) => knight.bag.removeAt(0)],
   ['name', NARROWED['an unknown name'], (knight) => Object.assign(knight, { weapon: 'axe' })],
 ])('a cut %s that has changed in play is not saved, and its player is removed', LONG, async (_, changed, play) => {
@@ -84,9 +151,9 @@ it.each<[string, object, (knight: Knight) => unknown]>([
 })
 
 it('nor is it saved when the player leaves', LONG, async () => {
-  const { lab, join, database, events } = knightsLab(byHand(), withAnn(RICH), knights(NARROWED['a smaller range']))
+  const { lab, join, database, events } = knightsLab(byHand(), withAnn(RICH), knights(NARROWED['a shorter list']))
   const [ann, bob] = [await join('ann'), await join('bob')]
-  ann.knight().gold--
+  ann.knight().bag.clear()
   void ann.page.leave()
   await lab.run(500)
   expect([stored(database, 'ann'), bob.closed]).toEqual([RICH, []])
@@ -102,28 +169,25 @@ it('a new text replaces the saved one', LONG, async () => {
 })
 
 it.each(['an unknown name in a list', 'a shorter list'] as const)(
-  'a copy item by item into %s is kept',
+  'a copy item by item into %s loses no item',
   LONG,
   async (kind) => {
-    const { room, join } = knightsLab(empty, withAnn(RICH), knights(NARROWED[kind]))
+    const { room, join } = knightsLab(empty, withAnn(RICH), knights(NARROWED[kind], 'one', 4))
     const { player, knight } = await join('ann')
     for (const { item, count } of character.of(player).bag) knight().bag.push({ item: item as 'gem', count })
-    copyBack(character, room(), player)
+    expect(() => copyBack(character, room(), player)).toThrow('knight.bag')
     expect(character.of(player).bag).toEqual(RICH.bag)
   },
 )
 
-it('a cut number is kept after a change of the character, and after a respawn', LONG, async () => {
-  const { lab, room, join } = knightsLab(showsOnly, withAnn(RICH), knights(NARROWED['a smaller range']))
+it('a cut list is protected after a change of the character, and after a despawn', LONG, async () => {
+  const { lab, room, join } = knightsLab(showsOnly, withAnn(RICH), knights(NARROWED['a shorter list']))
   const { player, knight } = await join('ann')
   character.change(player, (data) => void data.gold++)
   const old = knight()
   room().despawn(old)
   await lab.run(100)
-  character.change(player, (data) => Object.assign(data, { gold: old.gold }))
-  room().spawn('knight', { owner: player.seat, gold: 500 })
-  expect(character.of(player).gold).toBe(1_001)
-  expect(() => character.change(player, (data) => Object.assign(data, { gold: knight().gold }))).toThrow('knight.gold')
+  expect(() => character.change(player, (data) => Object.assign(data, { bag: toPlain(old.bag) }))).toThrow('knight.bag')
 })
 
 it('a number of another name may be equal by chance, so it is only logged', LONG, async () => {
@@ -137,12 +201,14 @@ it('a number of another name may be equal by chance, so it is only logged', LONG
 
 it('a list is protected under any name, and in any shape', LONG, async () => {
   const hero = defineCharacter({ initial: { rolls: [3, 12, 15], pets: [{ kind: 'cat' }, { kind: 'owl' }] } })
-  const game = knights({ dice: list(int(0, 9), 3), kinds: list(enumeration('dog', 'cat'), 2) })
+  const game = knights({ dice: list(int(0, 19), 2), kinds: list(enumeration('dog', 'cat'), 2) })
   const { join } = knightsLab({ ...empty, character: hero }, undefined, game)
   const { player, knight } = await join('ann')
   const { rolls, pets } = hero.of(player)
   const fields = Object.assign(knight(), { dice: rolls, kinds: pets.map(({ kind }) => kind) })
-  hero.change(player, (data) => Object.assign(data, { rolls: toPlain(fields.dice) }))
+  expect(() => hero.change(player, (data) => Object.assign(data, { rolls: toPlain(fields.dice) }))).toThrow(
+    'knight.dice',
+  )
   const copyPets = () =>
     hero.change(player, (data) => data.pets.splice(0, 2, ...fields.kinds.map((kind) => ({ kind }))))
   expect(copyPets).toThrow('knight.kinds')
@@ -151,7 +217,7 @@ it('a list is protected under any name, and in any shape', LONG, async () => {
 
 it('two new players with the same initial value are both protected', LONG, async () => {
   const hero = defineCharacter({ initial: RICH })
-  const { join, stop, database } = knightsLab(byHand(hero), undefined, knights(NARROWED['a smaller range']))
+  const { join, stop, database } = knightsLab(byHand(hero), undefined, knights(NARROWED['an unknown name']))
   for (const account of ['ann', 'bob']) (await join(account)).knight().luck = 0
   await stop()
   for (const account of ['ann', 'bob']) expect(stored(database, account)).toEqual({ ...RICH, luck: 0 })

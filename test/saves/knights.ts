@@ -52,9 +52,17 @@ export const NARROWED = {
 export const MENDABLE = { 'an unknown flag': { marks: flags('brave') }, 'a shorter text': { name: textField(3) } }
 
 /** The type stays that of the usual fields. */
-export function knights(changed: object = {}, build = 'one') {
+export function knights(changed: object = {}, build = 'one', edition: 1 | 2 | 3 | 4 = 2) {
   const fields = { ...FIELDS, hp: int(0, 100), ...changed }
-  return defineGame({ id: 'knights', build, tickRate: 20, maxPlayers: 4, input: {}, entities: { knight: { fields } } })
+  return defineGame({
+    id: 'knights',
+    build,
+    edition,
+    tickRate: 20,
+    maxPlayers: 4,
+    input: {},
+    entities: { knight: { fields } },
+  })
 }
 
 export function storedRow(database: MemoryStore, account: string) {

@@ -2,7 +2,7 @@ import { defineCharacter, int, toPlain } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { ResumeRig } from '../resume/resume-rig.ts'
 import { ALL, knights, MENDABLE, NARROWED, NEW, RICH, store, stored } from './knights.ts'
-import { byHand, declared, type KnightRoom, type KnightRules } from './knights-lab.ts'
+import { byHand, character, declared, type KnightRoom, type KnightRules } from './knights-lab.ts'
 
 const tenth = defineCharacter({ initial: NEW, migrations: [(old: typeof NEW) => ({ ...old, gold: old.gold / 10 })] })
 
@@ -96,12 +96,36 @@ it('after a move, a text or flag that a copy by hand has cut is still put back',
   expect([hasMoved(), saved()]).toEqual([true, RICH])
 })
 
-it.each(Object.entries(NARROWED))('so is what a field with %s has cut', { tags: ['long'] }, async (_, changed) => {
-  const game = knights(changed)
-  const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
-  yard.move()
-  expect([hasMoved(), saved()]).toEqual([true, RICH])
-})
+it.each(['an unknown name', 'an unknown name in a list'] as const)(
+  'after a move, %s is still not lost',
+  { tags: ['long'] },
+  async (kind) => {
+    const game = knights(NARROWED[kind])
+    const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
+    yard.move()
+    expect([hasMoved(), saved()]).toEqual([true, RICH])
+  },
+)
+
+it.each([
+  ['a smaller range', { gold: 999 }],
+  ['a shorter list', { bag: RICH.bag.slice(0, 1) }],
+  ['an unknown part', { home: { x: 3 } }],
+] as const)(
+  'after a move, a player sells what the rules have left out of %s',
+  { tags: ['long'] },
+  async (kind, rest) => {
+    const game = knights(NARROWED[kind])
+    const rules: KnightRules = {
+      character,
+      onJoin: (room, { seat }) => room.spawn('knight', { ...(rest as object), owner: seat }),
+      onLeave: (_, player) => void character.change(player, (data) => Object.assign(data, rest, { luck: 1 })),
+    }
+    const { yard, hasMoved, saved } = await release(rules, rules, game, RICH, game)
+    yard.move()
+    expect([hasMoved(), saved()]).toEqual([true, { ...RICH, ...rest, luck: 1 }])
+  },
+)
 
 const inHp: KnightRules = {
   ...byHand(),

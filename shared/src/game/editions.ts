@@ -39,6 +39,8 @@ export interface EditionDefaults {
   readonly replicatesPhysicsState: boolean
   /** A room batches its ticks with datagram players, even if that delays the game's messages. */
   readonly batchesDatagrams: boolean
+  /** A `change` of one character keeps a string's end, a flag or an enumeration value that a copy in a field has lost. */
+  readonly restoresCutValues: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -58,6 +60,7 @@ const FIRST: EditionDefaults = {
   failsOverByDisk: false,
   replicatesPhysicsState: false,
   batchesDatagrams: false,
+  restoresCutValues: true,
 }
 
 const SECOND: EditionDefaults = {
@@ -86,6 +89,7 @@ const THIRD: EditionDefaults = {
 
 const FOURTH: EditionDefaults = {
   ...THIRD,
+  restoresCutValues: false,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

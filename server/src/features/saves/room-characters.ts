@@ -40,7 +40,7 @@ interface Edit {
   readonly slot: LoadedCharacter
   readonly before: Values
   readonly copy: Record<string, unknown>
-  readonly back: SaveTruncationGuard | undefined
+  readonly guard: SaveTruncationGuard | undefined
 }
 
 const REPLACED: CloseReason = {
@@ -232,8 +232,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
-      const back = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy, this.definition.initial) : undefined
-      return { slot, before: slot.value, copy, back }
+      const guard = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy) : undefined
+      return { slot, before: slot.value, copy, guard }
     })
     this.#isEditing = true
     try {
@@ -242,7 +242,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         result.then(undefined, () => {})
         wrong('the function of change is async.', 'Wait first, and then call change.')
       }
-      const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one) }))
+      const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one, edits.length > 1) }))
       for (const { slot, data } of changed) if (slot.set(data)) this.belongings?.write(slot.player.seat)
       return result
     } finally {
@@ -250,14 +250,14 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     }
   }
 
-  #packEdit({ slot, before, copy, back }: Edit): CharacterData {
+  #packEdit({ slot, before, copy, guard }: Edit, isTrade: boolean): CharacterData {
     const { fields, match } = this.#parts
-    const losses = back?.mend(match.sim.world, slot.player.seat) ?? []
-    const certain = losses.find(({ isCertain }) => isCertain)
-    if (certain !== undefined) {
+    const losses = guard?.losses(match.sim.world, slot.player.seat, isTrade) ?? []
+    const fatal = losses.find(({ failsChange }) => failsChange)
+    if (fatal !== undefined) {
       // Nothing that this player does could be saved any more.
-      slot.refuse(certain.cause)
-      throw new LimitError('OUT_OF_RANGE', `the character stays as it is, because ${certain.cause}.`)
+      slot.refuse(fatal.cause)
+      throw new LimitError('OUT_OF_RANGE', `the character stays as it is, because ${fatal.cause}.`)
     }
     for (const { cause } of losses) slot.suspect(cause)
     // The function may have changed the entity, too.

@@ -1,19 +1,18 @@
 /**
- * Keeps one `change` from overwriting a saved value with what a field has made of it. A value counts as copied back if it
- * equals the field's. Numbers, lists and records can be equal by chance, so they count only if the edit has not read the
- * saved one.
+ * Notices when one `change` overwrites a saved value with what a field has made of it. The two can be equal by chance: a
+ * player with 100 potions gives one away, and a badge stops at 99. So the change counts or fails as a whole.
  */
 import { toPlain } from '@tickmesh/shared'
 import { type AnyField, equalPlain, isRecord, type World } from '@tickmesh/shared/internal'
 import type { Values } from './character-data.ts'
-import { isTruncationOf, listTypeOf, type Misfit, misfitOf } from './check-field-value.ts'
+import { isTruncationOf, listTypeOf, type Misfit, misfitOf, misfitOfItem } from './check-field-value.ts'
+import { restoreCutValue } from './older-editions/restore-cut-value.ts'
 import { partsOf, valueAt } from './traverse-character-data.ts'
-import { type Copier, hasNameOf, type Place, type TruncatedCopy } from './truncated-value-tracker.ts'
+import type { Copier, Place, TruncatedCopy } from './truncated-value-tracker.ts'
 
-/** A loss that `mend` could not undo. */
 export interface Loss {
-  /** False if the edit may have computed the value from the saved one, or if the values may be equal by chance. */
-  readonly isCertain: boolean
+  /** If false, the change counts, and the server only warns. */
+  readonly failsChange: boolean
   readonly cause: string
 }
 
@@ -21,53 +20,51 @@ export class SaveTruncationGuard {
   readonly #copier: Copier
   readonly #before: Values
   readonly #copy: Values
-  readonly #initial: object
   /** The cuts whose saved value does not fit now. */
   readonly #cuts: (TruncatedCopy & { readonly misfit: Misfit })[] = []
   /** For each saved value's path: whether the edit has read that value. */
   readonly #reads = new Map<string, ReadBeforeWriteTracker>()
 
   /** Call this before the edit gets `copy`. */
-  constructor(copier: Copier, copy: Values, initial: object) {
-    this.#initial = initial
+  constructor(copier: Copier, copy: Values) {
     this.#copier = copier
     this.#before = copier.value
     this.#copy = copy
     for (const [id, cut] of copier.cuts.all) {
-      const { path, place, hasUnknownName } = cut
+      const { path, place } = cut
       const saved = valueAt(this.#before, path)
       if (saved === undefined) copier.cuts.all.delete(id)
       const misfit = saved === undefined ? undefined : misfitOf(place.field, '', saved, true)
       if (misfit === undefined) continue
       this.#cuts.push({ ...cut, misfit })
       const key = path.join(' ')
-      const mayBeChance = !hasUnknownName && !['textField', 'flags'].includes(place.field.kind)
-      if (mayBeChance && !this.#reads.has(key)) this.#reads.set(key, new ReadBeforeWriteTracker(copy, path))
+      if (!this.#reads.has(key)) this.#reads.set(key, new ReadBeforeWriteTracker(copy, path))
     }
     // A watch has read its way to its value, perhaps through another watch.
     for (const watch of this.#reads.values()) watch.wasRead = false
   }
 
-  /** Call this after the edit. Puts back what the fields have cut, where that undoes nothing that the player has done. */
-  mend(world: World, seat: number): Loss[] {
+  /** Call this after the edit. `isTrade` says that it had several characters. */
+  losses(world: World, seat: number, isTrade: boolean): Loss[] {
     for (const watch of this.#reads.values()) watch.end()
-    return this.#cuts.flatMap(({ path, place, misfit }) => {
+    return this.#cuts.flatMap((cut) => {
+      const { path, place, misfit, wasSeen, hasUnknownName } = cut
       const [saved, next] = [valueAt(this.#before, path), valueAt(this.#copy, path)]
       if (equalPlain(saved, next) || !this.#isInField(next, place, world, seat)) return []
-      const { field } = place
-      const remedy = 'Let the field hold that, convert it in a migration, or cut it in the rules'
-      const cause = `the rules copy its ${path.join('.')} into ${place.id}, which ${misfit.problem}, and back. ${remedy}`
-      const isNumber = typeof saved === 'number'
-      // Rules that reset a number, as for a new season, set the field and the character alike.
-      const isReset = next === 0 || next === valueAt(this.#initial, path)
-      const mayBeChance = isNumber && (!hasNameOf(place, path) || (isReset && !isTruncationOf(saved, next, field)))
-      if (this.#reads.get(path.join(' '))?.wasRead || mayBeChance) return { isCertain: false, cause }
-      if (isRecord(saved) && isRecord(next)) Object.assign(next, unknownKeys(saved, field))
-      else if (isTruncationOf(saved, next, field))
-        Reflect.set(Object(valueAt(this.#copy, path.slice(0, -1))), path.at(-1) ?? '', thawed(saved))
-      // A new text replaces the saved one on purpose.
-      else if (field.kind !== 'textField') return { isCertain: true, cause }
-      return []
+      const isText = place.field.kind === 'textField'
+      if (isText && !isTruncationOf(saved, next, place.field)) return []
+      const wasRead = this.#reads.get(path.join(' '))?.wasRead === true
+      const isPlainCopy = !wasRead && !isTrade
+      if (world.game.defaults.restoresCutValues && isPlainCopy && restoreCutValue(cut, saved, this.#copy)) return []
+      // Fields clamp numbers and shorten strings in working games, so neither is a reason to fail.
+      const misfits = isText ? [] : [misfit, ...misfitsOfItems(place.field, saved)]
+      const losesName = hasUnknownName || misfits.some((one) => isValueOfType(one, 'string'))
+      const losesItems = misfits.some((one) => !isValueOfType(one, 'number'))
+      const remedy = 'Use savedFields, let the field hold that, or convert it in a migration'
+      return {
+        failsChange: losesName ? wasSeen || isPlainCopy : losesItems && wasSeen && !wasRead,
+        cause: `the rules copy its ${path.join('.')} into ${place.id}, which ${misfit.problem}, and back. ${remedy}`,
+      }
     })
   }
 
@@ -76,7 +73,7 @@ export class SaveTruncationGuard {
     return [...owned, this.#copier.cuts.entities.get(type)].some((entity) => {
       const held = entity && toPlain(valueAt(entity, path))
       if (Array.isArray(held)) return Array.isArray(value) && hasSameItems(value, held)
-      // `mend` may have put a part of a record back already.
+      // A record's parts have cuts of their own, so only its keys count here.
       if (isRecord(held) && field.kind === 'record') return isRecord(value) && equalPlain(keysOf(value), keysOf(held))
       return entity !== undefined && equalPlain(value, held)
     })
@@ -111,20 +108,17 @@ class ReadBeforeWriteTracker {
   }
 }
 
-/** The parts that a record field lacks, or the flags that are on and that a field of flags lacks. */
-function unknownKeys(saved: Values, field: AnyField): Values {
-  const known = listTypeOf(field)?.items.parts.map(({ name }) => name)
-  const entries = Object.entries(thawed(saved))
-  return Object.fromEntries(
-    entries.filter(([key, value]) => (known ? !known.includes(key) : value && !field.names.includes(key))),
-  )
+/** `misfitOf` stops at the first, so a clamped count would hide an unknown item behind it. */
+function misfitsOfItems(field: AnyField, saved: unknown): Misfit[] {
+  const list = listTypeOf(field)
+  if (list === undefined) return []
+  return (Array.isArray(saved) ? saved : [saved])
+    .slice(0, list.max)
+    .flatMap((item) => (isRecord(item) ? Object.entries(item).map((part) => Object.fromEntries([part])) : [item]))
+    .flatMap((part) => misfitOfItem(list, '', part, true) ?? [])
 }
 
-/** A character's data is frozen JSON. */
-function thawed<Value>(value: Value): Value {
-  return JSON.parse(JSON.stringify(value))
-}
-
+const isValueOfType = ({ kind, value }: Misfit, type: 'number' | 'string') => kind === 'value' && typeof value === type
 const keysOf = (record: object): string[] => Object.keys(record).sort()
 
 /** The rules may have sorted the items, or given them another shape. */

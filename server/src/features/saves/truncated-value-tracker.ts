@@ -30,8 +30,10 @@ export interface Place {
 export interface TruncatedCopy {
   readonly path: readonly string[]
   readonly place: Place
-  /** True if the field lacks one of its enumeration values. No edit replaces such a value by chance. */
+  /** True if the field lacks one of its enumeration values. */
   readonly hasUnknownName: boolean
+  /** True if this room saw the write. False if `findTruncations` only suspects one. */
+  readonly wasSeen: boolean
 }
 
 export class TruncatedValueTracker {
@@ -43,11 +45,11 @@ export class TruncatedValueTracker {
   readonly #searched = new Map<string, unknown>()
   #data: Values | undefined
 
-  add(path: readonly string[], place: Place, misfit?: Misfit): void {
+  add(path: readonly string[], place: Place, misfit?: Misfit, wasSeen = true): void {
     const key = [place.id, ...path].join(' ')
-    const isName = misfit?.kind === 'value' && typeof misfit.value === 'string'
+    const isName = misfit?.kind === 'value' && typeof misfit.value === 'string' && place.field.kind !== 'textField'
     if (path.length > 0)
-      this.all.set(key, { path, place, hasUnknownName: isName || this.all.get(key)?.hasUnknownName === true })
+      this.all.set(key, { path, place, wasSeen, hasUnknownName: isName || this.all.get(key)?.hasUnknownName === true })
   }
 
   /** False if the last search for this write was the same. */
@@ -89,7 +91,7 @@ function placesOf(game: CompiledGame): Map<string, Place> {
   return places
 }
 
-export function hasNameOf(place: Place, path: readonly string[]): boolean {
+function hasNameOf(place: Place, path: readonly string[]): boolean {
   return path.findLast((key) => !/^\d+$/.test(key)) === place.path.at(-1)
 }
 
@@ -157,7 +159,7 @@ export function findTruncations(world: World, seat: number, copier: Copier): voi
       const isAlike =
         path.at(-1) === inEntity.at(-1) || (isList(field) && Array.isArray(value) && isTruncationOf(value, held, field))
       const misfit = isAlike ? misfitOf(field, '', value, true) : undefined
-      if (misfit !== undefined) copier.cuts.add(path, place, misfit)
+      if (misfit !== undefined) copier.cuts.add(path, place, misfit, false)
     }
   }
 }

@@ -608,10 +608,9 @@ export type Rules<S extends Shape = Shape> = {
    *
    * If your rules copy a character into fields or attributes by hand, the server guards only what it can see:
    *
-   * - A field of the player's entity may be unable to hold a copy. If `change` writes the cut value back, the character
-   *   keeps the saved one. If the field has changed since, `change` throws, and the player is removed.
-   * - If that `change` has read the saved number, list or record, or if a number's field has another name, the server
-   *   only logs `character-may-be-cut`.
+   * - A field of the player's entity may be unable to hold a copy. If `change` writes a clamped number or a shortened
+   *   string back, the server logs `character-may-be-cut`.
+   * - If it would lose an item, a flag or an enumeration value that way, `change` throws, and the player is removed.
    * - If a deploy would make a property differ from a field or attribute with the same name or value, the match ends on
    *   the old version.
    *

@@ -84,6 +84,13 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     before: 'Each bot runs a complete client, which costs more CPU, unless you set `direct: true`.',
     after: 'Bots read the room directly, cost less CPU and keep it from going idle, unless you set `direct: false`.',
   },
+  restoresCutValues: {
+    matters: ({ rules }) => rules.character !== undefined,
+    before:
+      'If you copy a field into a character, the save keeps a string, flag or name that the field could not hold.',
+    after:
+      'If you copy a field into a character, a cut string is saved, and a lost flag or name fails the change. Use `savedFields`.',
+  },
   strictEdits: {
     matters: ({ rules }) => rules.character !== undefined,
     before: "An operator's edit may add an item that is unlike the others in its list, unless it is `strict`.",
