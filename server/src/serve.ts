@@ -36,7 +36,9 @@ import { MatchRecordingFiles } from './operations/match-recording-files.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { checkRuntime } from './platform/detect-js-runtime.ts'
+import { announceHangLimit, checkHangMs } from './platform/hang-limit.ts'
 import { VERSION } from './platform/version.ts'
+import { limitHangs } from './platform/watchdog.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Rules } from './room/api/rules-api.ts'
 import { ServerBans } from './server-bans.ts'
@@ -67,6 +69,7 @@ export async function serve<S extends Shape>(
 ): Promise<Server<S>> {
   checkRuntime(options)
   checkRegion(options.region)
+  checkHangMs(options.ops?.hangMs)
   const opened: Opened = []
   return assemble(game, rules, options, opened).catch(async (error: unknown) => {
     for (const part of opened.reverse()) await part?.close()
@@ -84,7 +87,7 @@ async function assemble<S extends Shape>(
   opened: Opened,
 ): Promise<Server<S>> {
   const { attachTo, sharedPort, onClosed }: InnerOptions = options
-  const { path = '/tickmesh', tls, handleRequest = notFound, wrapLink = (link) => link } = options
+  const { path = '/tickmesh', tls, handleRequest = notFound } = options
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = monitoredLog(options)
   opened.push(dashboard)
@@ -94,7 +97,7 @@ async function assemble<S extends Shape>(
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const { keepPast } = dashboard
   const rooms = await openRooms(game, rules, options, { log, limits, development, opened, keepPast })
-  const { host, cluster, kept, ownLobby, database, bans, accounts, record } = rooms
+  const { host, cluster, kept, ownLobby, database, bans, accounts, record, accept } = rooms
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   let isClosed = false
@@ -132,7 +135,7 @@ async function assemble<S extends Shape>(
     onDefect,
     log,
     whenTime: (address, go) => chores.when(address, go),
-    accept: (link, entry) => host.accept(wrapLink(link), { transport: 'webrtc', ...entry }),
+    accept: (link, entry) => accept(link, { transport: 'webrtc', ...entry }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
   const routes = [...operations.routes, rtc.take, originRoute(path, guard), new RequestEchoRoute(path, options).take]
@@ -152,7 +155,7 @@ async function assemble<S extends Shape>(
     knock,
     ask,
     whenTime: (address, go) => pages.when(address, go),
-    accept: (link, entry, more) => host.accept(wrapLink(link), { transport: carrier, ...entry, ...more }),
+    accept: (link, entry, more) => accept(link, { transport: carrier, ...entry, ...more }),
     handleRequest:
       app === undefined ? guardedHandler(routes, page, log, findFile) : guardedHandler(routes, turnedOff, log),
     onDefect,
@@ -221,11 +224,18 @@ async function openRooms<S extends Shape>(
   const bans = await ServerBans.start(host.bans, options, log, record)
   opened.push(bans)
   const accounts = database?.openAccounts(host, record, kept?.hostOptions.keeper)
-  return { host, cluster, kept, ownLobby, database, bans, files, accounts, record }
+  const hangLimit = limitHangs(options.ops?.hangMs, () => host.isEmpty)
+  opened.push(hangLimit)
+  const accept: RoomHost['accept'] = (link, info) => {
+    host.accept(options.wrapLink?.(link) ?? link, info)
+    // The first client's join may already hang.
+    announceHangLimit()
+  }
+  return { host, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
 }
 
 async function closeRooms<S extends Shape>(
-  { host, cluster, kept, ownLobby, files }: Awaited<ReturnType<typeof openRooms<S>>>,
+  { host, cluster, kept, ownLobby, files, hangLimit }: Awaited<ReturnType<typeof openRooms<S>>>,
   effectsMs: number | undefined,
 ): Promise<void> {
   const storing = kept?.close() ?? cluster?.stopping()
@@ -234,7 +244,7 @@ async function closeRooms<S extends Shape>(
   ownLobby?.close()
   host.close()
   await host.finished(effectsMs)
-  await Promise.all([files?.close(), cluster?.close()])
+  await Promise.all([files?.close(), cluster?.close()]).finally(hangLimit.close)
 }
 
 interface Starting<S extends Shape> extends Pick<ServerParts<S>, 'url' | 'front' | 'host' | 'operations'> {

@@ -3,7 +3,7 @@ import { defineGame } from 'tickmesh'
 import { join } from 'tickmesh/client'
 import { serve } from 'tickmesh/server'
 
-const [matchesDir = '', place = '', fault = ''] = process.argv.slice(2)
+const [matchesDir = '', place = '', fault = '', options = '{}'] = process.argv.slice(2)
 const block = (ms?: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 const faults: Record<string, () => unknown> = {
   exits: () => process.exit(1),
@@ -35,6 +35,7 @@ const server = await serve(
     matchesDir,
     limits: { maxBusyShare: 1 },
     log: ({ event, room = '', message }) => void process.stdout.write(`${event} ${room} ${message}\n`),
+    ...JSON.parse(options),
   },
 )
 for (const room of ['good', 'bad']) await join(game, server.url, { room, retryMs: 30_000 })

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
+import { WebSocket } from 'ws'
 import { chosenRows } from '../../scripts/rigs/rounds.ts'
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { parseServerFile } from '../../server/src/journal/crash-count-file.ts'
@@ -81,8 +82,46 @@ it.skipIf(!hasNamespaces).each(['hang', 'deadline'])('the first process of a con
   expect([await ended, text()]).toEqual([1, expect.stringContaining('the process is killed')])
 })
 
-it('a process that can be debugged may stand still', async () => {
-  expect(await run(WATCHED, ['hang', '1500'], [process.execPath, '--inspect=127.0.0.1:0']).ended).toBe(0)
+it.each([true, false])('ops.hangMs ends a server whose join hangs, with keepMatches: %s', async (keepMatches) => {
+  const { ended, text } = machine().start('onJoin', 'hangs', JSON.stringify({ keepMatches, ops: { hangMs: 4_000 } }))
+  expect([await ended, text()]).toEqual(['SIGKILL', expect.stringContaining('blocked for 4 s')])
+})
+
+it.each(['empty', 'off', 'late inspector'])('a process may be blocked beyond the usual limit: %s', async (kind) => {
+  expect(await run(WATCHED, [kind, '1500']).ended).toBe(0)
+})
+
+it("the watchdog's thread runs no preloaded script", async () => {
+  const { ended, text } = run(WATCHED, ['preload', '0'])
+  await soon(text).toBe('watched\n')
+  expect(await ended).toBe(0)
+})
+
+it("a failure of the watchdog's thread is only a warning", async () => {
+  const { ended, text } = run(WATCHED, ['failure', '0'])
+  expect([await ended, text()]).toEqual([0, expect.stringMatching(/the watchdog failed.*out of memory/)])
+})
+
+it.each(['hang', 'native'])('a process that can be debugged may stand still: %s', async (kind) => {
+  expect(await run(WATCHED, [kind, '1500'], [process.execPath, '--inspect=127.0.0.1:0']).ended).toBe(0)
+})
+
+it('a debugger can pause a process for longer than the limit, again and again', async () => {
+  const { text } = run(WATCHED, ['idle'], [process.execPath, '--inspect=127.0.0.1:0'])
+  await soon(text).toContain('watched')
+  const socket = new WebSocket(/ws:\S+/.exec(text())[0]).on('error', () => {})
+  await once(socket, 'open')
+  let event = ''
+  socket.on('message', (data) => (event = /"Debugger\.(paused|resumed)"/.exec(data)?.[1] ?? event))
+  const send = (method) => socket.send(JSON.stringify({ id: 1, method: `Debugger.${method}` }))
+  send('enable')
+  for (let round = 0; round < 3; round++) {
+    send('pause')
+    await soon(() => event).toBe('paused')
+    await wait(1_000)
+    send('resume')
+    await soon(() => event).toBe('resumed')
+  }
 })
 
 it('a paused process does not count as hung', async () => {

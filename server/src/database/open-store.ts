@@ -29,14 +29,15 @@ export function openStore(
     const thread = startThread({ ...opening, where, endsRuns: opening.endsRuns && starts++ === 0 })
     const ended = new Promise((resolve) => thread.once('exit', resolve))
     await new Promise<void>((resolve, reject) => {
-      thread.on('error', reject).on('message', (reply: Reply | string) => {
+      thread.on('error', (error) => reject(withPreloadHint(error)))
+      thread.on('message', (reply: Reply | string) => {
         if (typeof reply === 'string') warn(reply)
         else if (reply.id !== OPENED) receive(reply)
         else if (reply.outcome.ok) resolve()
         else reject(new Error(reply.outcome.problem))
       })
     })
-    thread.on('error', broken).on('exit', () => broken('its thread has ended'))
+    thread.on('error', (error) => broken(withPreloadHint(error))).on('exit', () => broken('its thread has ended'))
     return {
       send: (request) => thread.postMessage(request),
       async close() {
@@ -46,6 +47,13 @@ export function openStore(
     }
   })
   return store.open().catch((error: unknown) => Promise.reject(unusable(where, error)))
+}
+
+/** The thread keeps NODE_OPTIONS, because Yarn finds packages through it, and tracing tools instrument `pg`. */
+function withPreloadHint(error: Error): Error {
+  if (!/(^|\s)(-r|--require|--import)\b/.test(process.env.NODE_OPTIONS ?? '')) return error
+  const hint = "The scripts in NODE_OPTIONS also run in the database's thread. Let them check isMainThread"
+  return new Error(`${failure(error).problem}. ${hint}`, { cause: error })
 }
 
 /** Reaches a file that another process owns. Throws BAD_STATE. */

@@ -34,6 +34,12 @@ export interface OpsOptions {
    * it only on a host that starts the server for the next request. The default, 0, means never.
    */
   readonly sleepAfterMs?: number
+  /**
+   * The process is killed if its event loop is blocked for this long, in ms: at least 3,000, or 0 for never. An empty
+   * server gets at least five minutes, and one with an open inspector is never killed. The default is 17,000 with
+   * `keepMatches` or `--shards`, and otherwise never.
+   */
+  readonly hangMs?: number
 }
 
 type OperatedShard = Pick<

@@ -4,17 +4,20 @@
  */
 import { writeSync } from 'node:fs'
 import { Worker } from 'node:worker_threads'
+import { messageOf } from '@tickmesh/shared/internal'
 import { otherRuntime } from './detect-js-runtime.ts'
+import { addHangLimit, announceHangLimit, DEFAULT_HANG_MS, isDebuggable, onHangLimit } from './hang-limit.ts'
 
 /** The thread counts its looks, and not the time, so that a paused machine does not seem to hang. */
 const POLL_MS = 250
-/** `end` is a second later than a supervisor kills a shard, so that the supervisor logs the cause. */
-const LOOKS = { interrupt: 3, print: 40, end: 68 }
+const INTERRUPT_LOOKS = 3
+/** The blocking code is printed after this share of the limit. */
+const PRINT_SHARE = 0.55
 const CALLS = 'tickmesh.watchdog'
 
 const THREAD = `
   const { parentPort, workerData } = require('node:worker_threads')
-  const { missed, afterMs, lookMs, message, canInterrupt } = workerData
+  const { missed, limit, debuggable, afterMs, lookMs, message, canInterrupt } = workerData
   let isInterrupting = false
   function interrupt(call) {
     if (!canInterrupt || isInterrupting) return
@@ -26,7 +29,7 @@ const THREAD = `
       setImmediate(() => session.disconnect())
     })
   }
-  function end() {
+  function end(message) {
     try {
       require('node:fs').writeSync(2, message)
     } catch {}
@@ -36,12 +39,15 @@ const THREAD = `
   }
   function look() {
     const looks = Atomics.add(missed, 0, 1)
+    const maxLooks = Atomics.load(limit, 0)
     if (looks === 0) parentPort.postMessage(0)
-    else if (looks === ${LOOKS.end}) end()
-    else if (looks >= ${LOOKS.interrupt} && looks < ${LOOKS.end}) interrupt('blocked()')
+    else if (Atomics.load(debuggable, 0) === 1) return
+    else if (maxLooks > 0 && looks >= maxLooks) {
+      clearInterval(timer)
+      end('The event loop was blocked for ' + (looks * lookMs) / 1000 + ' s, so the process is killed. ' + message)
+    } else if (looks >= ${INTERRUPT_LOOKS}) interrupt('blocked()')
   }
-  if (missed === undefined) setTimeout(end, afterMs)
-  else setInterval(look, lookMs)`
+  const timer = missed === undefined ? setTimeout(end, afterMs, message) : setInterval(look, lookMs)`
 
 /** What the thread can call in the main thread. */
 const calls = {
@@ -50,49 +56,93 @@ const calls = {
   exit: () => process.removeAllListeners('exit').exit(1),
 }
 
-function startThread(task: object): Worker {
+function warnOfFailure(error: unknown): void {
+  process.stderr.write(`Warning: the watchdog failed, so it cannot end this process if it hangs: ${messageOf(error)}\n`)
+}
+
+function startThread(task: object, onMessage = () => {}): Worker | undefined {
   Reflect.set(globalThis, Symbol.for(CALLS), calls)
   const canInterrupt = otherRuntime() === undefined && process.features.inspector
-  return new Worker(THREAD, { eval: true, workerData: { ...task, canInterrupt }, execArgv: [] })
+  try {
+    // With the flags or the NODE_OPTIONS of the process, the thread would run its preloaded scripts again.
+    const thread = new Worker(THREAD, { eval: true, workerData: { ...task, canInterrupt }, execArgv: [], env: {} })
+    thread.on('error', warnOfFailure).on('message', onMessage).unref()
+    return thread
+  } catch (error) {
+    return void warnOfFailure(error)
+  }
 }
 
 /** Ends the process after `afterMs`, unless it has ended before. */
 export function endProcessAfter(afterMs: number, message: string): void {
-  startThread({ afterMs, message }).unref()
+  startThread({ afterMs, message })
 }
 
-export interface HangWatchdog {
+export interface HangObserver {
   /** Runs four times a second while the event loop is blocked, in the middle of the code that blocks it. */
-  blocked(): void
+  blocked?(): void
   /** Runs four times a second otherwise. */
-  alive(): void
+  alive?(): void
 }
 
-/** Ends the process if it hangs while no debugger can attach. Start only one at a time. Returns a function that stops it. */
-export function endProcessIfHung(watch: HangWatchdog, lookMs = POLL_MS): () => void {
+/** All observers share one thread. */
+const observers = new Set<HangObserver>()
+let stopThread = () => {}
+
+/** Ends the process if it is blocked for `hangLimitMs`. Returns a function that stops the watch. */
+export function endProcessIfHung(observer: HangObserver, lookMs = POLL_MS): () => void {
+  if (observers.size === 0) stopThread = watchEventLoop(lookMs)
+  observers.add(observer)
+  return () => {
+    if (observers.delete(observer) && observers.size === 0) stopThread()
+  }
+}
+
+/** Applies a server's `ops.hangMs` until `close`. Without that option, only its journals start the watchdog. */
+export function limitHangs(hangMs: number | undefined, isEmpty: () => boolean): { close(): Promise<void> } {
+  const remove = addHangLimit({ hangMs: hangMs ?? DEFAULT_HANG_MS, isEmpty })
+  const stop = hangMs ? endProcessIfHung({}) : undefined
+  return {
+    async close() {
+      stop?.()
+      remove()
+    },
+  }
+}
+
+function watchEventLoop(lookMs: number): () => void {
   const missed = new Int32Array(new SharedArrayBuffer(4))
+  const limit = new Int32Array(new SharedArrayBuffer(4))
+  /** While this is 1, the thread does not interrupt, because its inspector session would disturb the debugger's. */
+  const debuggable = new Int32Array(new SharedArrayBuffer(4))
+  const noteDebugger = (): boolean => Atomics.store(debuggable, 0, Number(isDebuggable())) === 1
+  noteDebugger()
   let isPrinted = false
-  // Other runtimes can be debugged only from their start.
-  if (otherRuntime() !== undefined && process.execArgv.some((flag) => flag.startsWith('--inspect'))) return () => {}
-  const inspector = otherRuntime() === undefined ? loadInspector() : undefined
+  const unlisten = onHangLimit((limitMs) => {
+    // The time at a breakpoint, or in an empty server's job, must not count against a shorter limit.
+    Atomics.store(missed, 0, 0)
+    Atomics.store(limit, 0, Math.ceil(limitMs / POLL_MS))
+  })
   calls.blocked = () => {
-    if (inspector?.url() !== undefined) return void Atomics.store(missed, 0, 1)
-    watch.blocked()
-    if (isPrinted || Atomics.load(missed, 0) < LOOKS.print) return
+    // SIGUSR1 opens the inspector even while the event loop is blocked.
+    if (noteDebugger()) return announceHangLimit()
+    for (const observer of observers) observer.blocked?.()
+    const maxLooks = Atomics.load(limit, 0)
+    if (isPrinted || maxLooks === 0 || Atomics.load(missed, 0) < PRINT_SHARE * maxLooks) return
     isPrinted = true
     writeSync(2, `${new Error('The event loop is blocked by this code').stack}\n`)
   }
-  const message = `The event loop was blocked for ${(LOOKS.end * lookMs) / 1_000} s, so the process is killed. Look for an endless loop in the game's code.\n`
+  const message = "Look for an endless loop in the game's code, or raise --hang-ms.\n"
   // The thread asks for each sign of life, because a test may have replaced the timers of the main thread.
-  const thread = startThread({ missed, lookMs, message }).on('message', () => {
+  const thread = startThread({ missed, limit, debuggable, lookMs, message }, () => {
     Atomics.store(missed, 0, 0)
     isPrinted = false
-    watch.alive()
+    noteDebugger()
+    announceHangLimit()
+    for (const observer of observers) observer.alive?.()
   })
-  thread.unref()
-  return () => void thread.terminate()
-}
-
-function loadInspector(): { url(): string | undefined } | undefined {
-  return process.features.inspector ? process.getBuiltinModule('node:inspector') : undefined
+  return () => {
+    unlisten()
+    void thread?.terminate()
+  }
 }

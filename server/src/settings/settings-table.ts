@@ -2,11 +2,13 @@
  * All options of `serve` as flags and environment variables. The help texts and the programs that start servers go by
  * this table. An option that is missing here does not compile.
  */
+
 import { REGION_NAME, REGION_NAMES } from '@tickmesh/shared/internal'
 import type { Authority } from '../cluster/net/tie-breakers/store-api.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { DEFAULT_SPECTATORS } from '../features/spectators/spectator-limits.ts'
 import { AGONES_IDLE_MS } from '../operations/agones/agones.ts'
+import { DEFAULT_HANG_MS, MAX_HANG_MS } from '../platform/hang-limit.ts'
 import type { ServeOptions } from './serve-options.ts'
 import {
   choice,
@@ -281,6 +283,11 @@ const operations = {
     'sleep-after-ms',
     ms(86_400_000),
     'exits after this long without clients, for a host that wakes the server; 0 is never',
+  ),
+  'ops.hangMs': setting(
+    'hang-ms',
+    ms(MAX_HANG_MS),
+    `kills a process that is blocked for this long; 0 is never; ${DEFAULT_HANG_MS} with kept matches or shards`,
   ),
   agones: setting('agones', onOrOff, 'tells the Agones sidecar when the server is ready, healthy, allocated and done'),
   'agones.port': setting(

@@ -119,7 +119,7 @@ export const KNOWN_OPTIONS = {
   'serve>lobby>queues': '*',
   'serve>lobby>queues>*': 'game size teams',
   'serve>logins': 'algorithms anonymousAsGuests audience audienceClaim claims guests ignoredIssuers issuer jwksUrl publicKey secret storedAs verify',
-  'serve>ops': 'drainMs health metrics sleepAfterMs',
+  'serve>ops': 'drainMs hangMs health metrics sleepAfterMs',
   'serve>ops>metrics': 'token',
   'serve>record': 'dir',
   'serve>spectators': 'max maxDelayMs minDelayMs',

@@ -42,6 +42,8 @@ export interface ShardHeartbeat {
   readonly drainMs: number
   readonly keepsMatches?: boolean
   readonly maySleep?: boolean
+  /** How long the shard may be blocked from now on, or 0 for ever. Shards up to 0.6.0 omit it. */
+  readonly hangMs?: number
 }
 
 /** For the live table. A shard with a port of its own sends it with each pulse. */

@@ -10,6 +10,7 @@ import type { MachineSettings } from './ipc-messages.ts'
 import { lockJournals } from './journal-lock.ts'
 import { mergedMetrics } from './merged-metrics.ts'
 import type { ShardProcess } from './shard-process.ts'
+import { silenceLimitMs } from './silence-limit.ts'
 import { Supervisor } from './supervisor.ts'
 
 export interface ShardedServerOptions {
@@ -32,8 +33,6 @@ const SILENT_MS = 1_000
  * back.
  */
 const SLOW_MS = 3_000
-/** A shard hangs if it is silent at this many looks in a row: for 15 s, or for two minutes while it starts. */
-const HANGING_POLLS = { running: 60, starting: 480 }
 const METRICS_MS = 2_000
 const PROBE = /^\w+ \/(?:healthz|readyz|metrics)[ ?]/
 
@@ -173,8 +172,9 @@ export class ShardedServer {
     this.#watched.set(shard, watched)
     // Looks count, and not the time: after a pause of the whole machine, all shards seem silent for a moment.
     watched.silentLooks = shard.silentMs > SILENT_MS ? watched.silentLooks + 1 : 0
-    if (watched.silentLooks === HANGING_POLLS[pulse === undefined ? 'starting' : 'running']) {
-      const message = `${name} does not answer, so it is killed. Look for an endless loop in the game's code.`
+    if (SILENT_MS + watched.silentLooks * POLL_MS >= silenceLimitMs(shard, this.supervisor.shards)) {
+      watched.silentLooks = 0
+      const message = `${name} does not answer, so it is killed. Look for an endless loop in the game's code, or raise --hang-ms.`
       this.log({ level: 'error', event: 'shard-killed', message })
       void shard.kill()
     }

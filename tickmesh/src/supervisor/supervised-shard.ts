@@ -3,7 +3,7 @@
 import { Socket } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Authority, Log, Server, Variables } from '@tickmesh/server/authors'
-import { shardSummaryOf } from '@tickmesh/server/internal'
+import { announceHangLimit, DEFAULT_HANG_MS, onHangLimit, shardSummaryOf } from '@tickmesh/server/internal'
 import { Impairment } from '@tickmesh/shared'
 import { impairLink, type Link, messageOf } from '@tickmesh/shared/internal'
 import { realTime } from '../platform/real-time.ts'
@@ -99,6 +99,7 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
   const { cluster: shard, url, drainMs } = server
   if (shard === undefined) throw new Error('A supervised server needs the flag --cluster.')
   const page = pageUrl(url, build.page)
+  let hangMs = DEFAULT_HANG_MS
   const pulse = (): void => {
     const { rooms, players, tickLatenessP99Ms } = server.stats
     const both = { page, address: shard.address, players }
@@ -109,10 +110,16 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
     }
     const { shardId, hasLease, knownMembers } = shardSummaryOf(shard)
     const maySleep = server.maySleep?.() === true
-    void say({ t: 'pulse', ...both, life: shardId, hasLease, knownMembers, drainMs, keepsMatches, maySleep })
+    void say({ t: 'pulse', ...both, life: shardId, hasLease, knownMembers, drainMs, keepsMatches, maySleep, hangMs })
   }
-  pulse()
-  setInterval(pulse, PULSE_MS)
+  onHangLimit((limitMs) => {
+    hangMs = limitMs
+    pulse()
+  })
+  setInterval(() => {
+    announceHangLimit()
+    pulse()
+  }, PULSE_MS)
   control.on('message', (message: SupervisorMessage) => {
     if (message.t === 'ended') shard.endProven(message.life)
     else if (message.t === 'drain' && message.allStop === true && keepsMatches)
