@@ -29,6 +29,7 @@ describe('an edition', () => {
       replicatesPhysicsState: [false, false, true],
       batchesDatagrams: [false, false, true],
       link: ['websocket', 'websocket', 'auto'],
+      watchAfterMove: ['ends', 'continues', 'endsWithCallback'],
       restoresCutValues: [true, true, true],
     }
     const columns = Object.keys(EDITIONS[1]).map((name) => [name, [1, 2, 3].map((edition) => EDITIONS[edition][name])])

@@ -81,14 +81,15 @@ const LASTING: Record<string, Calls> = {
 type Way = Exclude<keyof typeof WAYS, 'waking'>
 
 /** Returns for how many ticks Ann has watched. Infinite if she still does long after a peek would have ended. */
-async function watchedTicks(calls: Calls, ...ways: readonly Way[]): Promise<number> {
+async function watchedTicks(edition: 1 | 2 | 3 | 4, calls: Calls, ...ways: readonly Way[]): Promise<number> {
   let lastTick = -1
   const rules = {
     onTick(room: Room) {
       if (room.players.get(1)?.watching !== undefined) lastTick = room.tick
     },
   }
-  const resumeRig = new ResumeRig(WAYS[ways[0] ?? 'move'].game, rules, { game: yardGame(), rules })
+  const next = yardGame({ edition, build: ways[0] === 'upgrade' ? 'two' : 'one' })
+  const resumeRig = new ResumeRig(next, rules, { game: yardGame({ edition }), rules })
   const { player: ann } = await resumeRig.join('ann')
   const { player: bob } = await resumeRig.join('bob')
   const { room } = resumeRig
@@ -104,18 +105,27 @@ async function watchedTicks(calls: Calls, ...ways: readonly Way[]): Promise<numb
 
 const [PEEK = []] = Object.values(PEEKS)
 
-it('a peek that room.after would end is over on time after two migrations', async () => {
-  expect(await watchedTicks(PEEK, 'move', 'move')).toBe(PEEK_TICKS)
+it('in edition 3, a peek that room.after would end is over on time after two migrations', async () => {
+  expect(await watchedTicks(3, PEEK, 'move', 'move')).toBe(PEEK_TICKS)
 })
 
 describe.each(['move', 'failover', 'upgrade', 'restart'] as const)('by %s, a watch', (way) => {
   const isChosen = (_: unknown, at: number) => way === 'failover' || at === 0
 
-  it.each(chosenRows(Object.entries(PEEKS), isChosen))('ends when %s was due', async (_, calls) => {
-    expect(await watchedTicks(calls, way)).toBe(PEEK_TICKS)
+  it('of edition 1 ends', async () => {
+    expect(await watchedTicks(1, [({ ann, bob }) => ann.watch(bob)], way)).toBeLessThan(PEEK_TICKS)
   })
 
-  it.each(chosenRows(Object.entries(LASTING), isChosen))('goes on despite %s', async (_, calls) => {
-    expect(await watchedTicks(calls, way)).toBe(Number.POSITIVE_INFINITY)
+  it.each([2, 4] as const)('of edition %d continues, whatever callbacks were lost', async (edition) => {
+    const calls = [...PEEK, ...(PEEKS['a callback of a later call'] ?? [])]
+    expect(await watchedTicks(edition, calls, way)).toBe(Number.POSITIVE_INFINITY)
+  })
+
+  it.each(chosenRows(Object.entries(PEEKS), isChosen))('of edition 3 ends when %s was due', async (_, calls) => {
+    expect(await watchedTicks(3, calls, way)).toBe(PEEK_TICKS)
+  })
+
+  it.each(chosenRows(Object.entries(LASTING), isChosen))('of edition 3 goes on despite %s', async (_, calls) => {
+    expect(await watchedTicks(3, calls, way)).toBe(Number.POSITIVE_INFINITY)
   })
 })

@@ -5,11 +5,12 @@ import type { ServerRoom } from '../../server/src/features/server-room.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
 
-export function yardGame({ build = 'one', hasTeams = false } = {}) {
+export function yardGame({ build = 'one', hasTeams = false, edition = 2 as 1 | 2 | 3 | 4 } = {}) {
   const fields = { size: hasTeams ? teamOnly(int(0, 9)) : int(0, 9) }
   return defineGame({
     id: 'yard',
     build,
+    edition,
     tickRate: 20,
     maxPlayers: 4,
     input: {},

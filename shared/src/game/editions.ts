@@ -41,6 +41,8 @@ export interface EditionDefaults {
   readonly batchesDatagrams: boolean
   /** A `change` of one character keeps a string's end, a flag or an enumeration value that a copy in a field has lost. */
   readonly restoresCutValues: boolean
+  /** What a `player.watch` does when its match resumes from a copy, which lacks the callbacks of `room.after`. */
+  readonly watchAfterMove: 'ends' | 'continues' | 'endsWithCallback'
 }
 
 const FIRST: EditionDefaults = {
@@ -61,6 +63,7 @@ const FIRST: EditionDefaults = {
   replicatesPhysicsState: false,
   batchesDatagrams: false,
   restoresCutValues: true,
+  watchAfterMove: 'ends',
 }
 
 const SECOND: EditionDefaults = {
@@ -70,6 +73,7 @@ const SECOND: EditionDefaults = {
   raysStartAtHitbox: true,
   keepsOmittedScores: true,
   budgetSparesMovement: true,
+  watchAfterMove: 'continues',
 }
 
 const THIRD: EditionDefaults = {
@@ -85,11 +89,13 @@ const THIRD: EditionDefaults = {
   failsOverByDisk: true,
   replicatesPhysicsState: true,
   batchesDatagrams: true,
+  watchAfterMove: 'endsWithCallback',
 }
 
 const FOURTH: EditionDefaults = {
   ...THIRD,
   restoresCutValues: false,
+  watchAfterMove: 'continues',
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

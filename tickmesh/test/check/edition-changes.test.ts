@@ -1,4 +1,4 @@
-import { bool, circle, defineBots, defineCharacter, defineGame, entityRef, fixed, int } from 'tickmesh'
+import { bool, circle, defineBots, defineCharacter, defineGame, entityRef, fixed, int, watchable } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { expect, it } from 'vitest'
 import { editionChange, offeredEditions } from '../../src/commands/check/edition-changes.ts'
@@ -36,6 +36,19 @@ it.each([
   const { effects } = editionChange(project(parts), 1, 3)
   // The options of `join` are in the client's code, which the server does not load. Nor does it know the flags.
   expect(effects.filter((effect) => !/you (join|start) with/.test(effect))).toEqual(
+    expected.map((text) => expect.stringContaining(text)),
+  )
+})
+
+it.each([
+  [2, 1, ['ends when its match']],
+  [2, 3, ['ends when a callback']],
+  [3, 4, ['survives']],
+  [2, 4, []],
+])('from edition %d to %d, a default with several values is described by its new one', (from, to, expected) => {
+  const game = defineGame({ id: 'pond', watch: watchable(), input: {}, entities: {} })
+  const { effects } = editionChange({ ...project(), game }, from, to)
+  expect(effects.filter((effect) => effect.includes('player.watch'))).toEqual(
     expected.map((text) => expect.stringContaining(text)),
   )
 })

@@ -14,8 +14,8 @@ import type { TickTimers } from '../../room/rules/tick-timers.ts'
 import { WATCHES } from '../../room/state/kill-cam-state.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
-import { KillCamDeadlines } from './kill-cam-deadlines.ts'
 import { KillCamStream, type Watch } from './kill-cam-stream.ts'
+import { KillCamDeadlines } from './older-editions/kill-cam-deadlines.ts'
 import { PlayerViewHistory, type Screen } from './player-view-history.ts'
 
 interface WatchesParts {
@@ -33,7 +33,7 @@ export class KillCams implements RoomFeature, StateOwner {
   readonly #tools: GameCodecs
   readonly #interest: Interest | undefined
   readonly #screens: PlayerViewHistory
-  readonly #deadlines: KillCamDeadlines
+  readonly #deadlines: KillCamDeadlines | undefined
   readonly #streams: KillCamStream[] = []
   /** The first tick that has run in this process; -1: none yet. */
   #firstTick = -1
@@ -44,7 +44,7 @@ export class KillCams implements RoomFeature, StateOwner {
     this.#tools = tools
     this.#interest = interest
     this.#screens = new PlayerViewHistory(match.game, match.sim, match.watchedTicks, interest)
-    this.#deadlines = new KillCamDeadlines(hooks)
+    if (match.game.defaults.watchAfterMove === 'endsWithCallback') this.#deadlines = new KillCamDeadlines(hooks)
     timers.observer = this.#deadlines
   }
 
@@ -74,7 +74,7 @@ export class KillCams implements RoomFeature, StateOwner {
     const lastTick = from + Math.round((forMs * game.tickRate) / 1000)
     // Interest management decides which events a player gets when it sends the next snapshot.
     const ticksAgo = Math.max(game.ticksPerSnapshot, openTick - Math.max(from, this.#firstTickOf(watched)))
-    if (lastTick >= LAST_TICK) this.#deadlines.watchBegan(watcher)
+    if (lastTick >= LAST_TICK) this.#deadlines?.watchBegan(watcher)
     this.#begin(watcher, { watched, msAgo: Math.ceil(msAgo), ticksAgo, secrets, lastTick })
   }
 
@@ -104,7 +104,9 @@ export class KillCams implements RoomFeature, StateOwner {
   }
 
   #keep(watcher: ServerPlayer, { watched, msAgo, ticksAgo, secrets, lastTick }: Omit<Watch, keyof Screen>): void {
-    const endTick = lastTick < LAST_TICK ? lastTick : this.#deadlines.tickOf(watcher) - ticksAgo
+    if (this.#match.game.defaults.watchAfterMove === 'ends') return
+    const endTick =
+      lastTick < LAST_TICK || this.#deadlines === undefined ? lastTick : this.#deadlines.tickOf(watcher) - ticksAgo
     const limit = endTick < LAST_TICK ? Math.max(0, endTick) : undefined
     this.#kept.set({ watcher: watcher.id, watched: watched.id, msAgo, ticksAgo, secrets, lastTick: limit })
   }
@@ -113,11 +115,11 @@ export class KillCams implements RoomFeature, StateOwner {
     this.#screens.release(stream.watch)
     stream.watch = undefined
     this.#kept.delete(stream.watcher.id)
-    this.#deadlines.watchEnded(stream.watcher)
+    this.#deadlines?.watchEnded(stream.watcher)
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {
-    if (this.#deadlines.hasChanged) {
+    if (this.#deadlines?.hasChanged) {
       this.#deadlines.hasChanged = false
       for (const { watcher, watch } of this.#streams)
         if (watch !== undefined && watch.lastTick >= LAST_TICK) this.#keep(watcher, watch)
@@ -131,6 +133,7 @@ export class KillCams implements RoomFeature, StateOwner {
    */
   adopt({ ledger }: ResumeContext): void {
     const { tick, game } = this.#match
+    if (game.defaults.watchAfterMove === 'ends') return
     for (const { lastTick = Number.POSITIVE_INFINITY, msAgo, ticksAgo, secrets, ...ids } of ledger.rowsOf(WATCHES)) {
       const watcher = this.#players.find(({ id }) => id === ids.watcher)
       const watched = this.#players.find(({ id }) => id === ids.watched)

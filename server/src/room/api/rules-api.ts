@@ -202,8 +202,8 @@ export interface Player<S extends Shape = Shape> {
    *   picture freezes while the watched player has no connection.
    * - A watch continues after a live migration, a failover or an upgrade. The replay buffer starts empty there, so a
    *   delayed watch pauses for `msAgo`. If less than `msAgo` is left to show, as in a kill cam, it ends.
-   * - Callbacks of `room.after` and `room.every` are lost there. So a watch without `forMs` that was started together
-   *   with such a callback then ends when the callback was due.
+   * - Callbacks of `room.after` and `room.every` are lost there. So end a watch with `forMs` or `room.schedule`.
+   *   Editions 1 and 3 may also end it there by themselves.
    * - A watch sends a snapshot per tick, at most 128 KiB a second. Delivery is reliable, so a lost packet briefly
    *   freezes the picture.
    * - Remote entities that the watched client predicted appear with the view lag, if the game has `interest` or

@@ -23,6 +23,11 @@ interface Column {
   readonly after: string
 }
 
+/** A default that has changed more than once. */
+interface ColumnByValue<Value> extends Pick<Column, 'matters'> {
+  readonly byValue: Readonly<Record<Value & string, string>>
+}
+
 const has = ({ fields }: CompiledEntity, ...names: string[]) =>
   names.every((name) => fields.some((field) => field.name === name))
 const canWalk = (type: CompiledEntity) => has(type, 'x', 'y', 'z', 'vx', 'vy', 'vz', 'grounded')
@@ -38,7 +43,7 @@ function hasHitboxElsewhere(type: CompiledEntity): boolean {
   return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
 }
 
-const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
+const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValue<EditionDefaults[Name]> } = {
   jumpsUphill: {
     matters: ({ game }) => game.entities.some(canWalk),
     before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
@@ -91,6 +96,16 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
     after:
       'If you copy a field into a character, a cut string is saved, and a lost flag or name fails the change. Use `savedFields`.',
   },
+  watchAfterMove: {
+    matters: ({ game }) => game.watch !== undefined,
+    byValue: {
+      ends: 'A `player.watch` ends when its match migrates or restarts.',
+      continues:
+        'A `player.watch` survives a migration or restart, but `room.after` does not. End it with `forMs` or `room.schedule`.',
+      endsWithCallback:
+        'After a migration or restart, a `player.watch` ends when a callback that began with it was due.',
+    },
+  },
   strictEdits: {
     matters: ({ rules }) => rules.character !== undefined,
     before: "An operator's edit may add an item that is unlike the others in its list, unless it is `strict`.",
@@ -139,7 +154,12 @@ const COLUMNS: Readonly<Record<keyof EditionDefaults, Column>> = {
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
   const effects = (Object.keys(COLUMNS) as (keyof EditionDefaults)[])
     .filter((name) => EDITIONS[from]?.[name] !== EDITIONS[to]?.[name] && COLUMNS[name].matters(game))
-    .map((name) => COLUMNS[name][to > from ? 'after' : 'before'])
+    .flatMap((name) => {
+      const column: Column | ColumnByValue<string> = COLUMNS[name]
+      return 'byValue' in column
+        ? (column.byValue[String(EDITIONS[to]?.[name])] ?? [])
+        : column[to > from ? 'after' : 'before']
+    })
   return { from, to, effects }
 }
 

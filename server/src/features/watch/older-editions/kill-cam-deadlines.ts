@@ -1,13 +1,15 @@
 /**
+ * Only edition 3 runs this, because the manual of 0.6.0 promises it.
+ *
  * A watch survives a migration, but a callback of `room.after` or `room.every` that would end it does not. So the copies
  * of a room get that callback's due tick as the end of the watch. A callback counts as ending a player's watch if:
  *
  * - the same call of the rules has started both, or a callback that counts has started it;
  * - or it belongs to no particular watch, runs once, and its code has `.watch(undefined)`.
  */
-import type { ServerPlayer } from '../../room/players/player.ts'
-import type { HookRunner } from '../../room/rules/hook-runner.ts'
-import type { Callback, CallbackObserver } from '../../room/rules/tick-timers.ts'
+import type { ServerPlayer } from '../../../room/players/player.ts'
+import type { HookRunner } from '../../../room/rules/hook-runner.ts'
+import type { Callback, CallbackObserver } from '../../../room/rules/tick-timers.ts'
 
 /** Minifiers write `void 0`. */
 const ENDS_A_WATCH = /\.watch\(\s*(undefined|void 0)\s*\)/
