@@ -1,6 +1,6 @@
 /** The table of editions, and the defaults that no other test file has a rig for. */
 import { codeFingerprint, EDITIONS } from '@tickmesh/shared/internal'
-import { bool, defineBots, defineCharacter, defineGame, fixed, int, level } from 'tickmesh'
+import { bool, defineBots, defineCharacter, defineGame, fixed, int, level, press } from 'tickmesh'
 import { testMatch, testUpgrade } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
 
@@ -30,6 +30,7 @@ describe('an edition', () => {
       batchesDatagrams: [false, false, true],
       link: ['websocket', 'websocket', 'auto'],
       watchAfterMove: ['ends', 'continues', 'endsWithCallback'],
+      pressRolls: ['currentTick', 'pressTick', 'pressTickOnceRead'],
       restoresCutValues: [true, true, true],
     }
     const columns = Object.keys(EDITIONS[1]).map((name) => [name, [1, 2, 3].map((edition) => EDITIONS[edition][name])])
@@ -60,12 +61,13 @@ describe('an edition', () => {
   it('changes no schema, and the fingerprint only if a replay would differ', () => {
     const walkers = { level: level(), entities: { hero: { fields: { grounded: bool() } } } }
     const distinct = (more, of) => {
-      const all = [undefined, 2, 3, 1].map((edition) => of(gameOf(edition, more)))
+      const all = [undefined, 2, 3, 1, 4].map((edition) => of(gameOf(edition, more)))
       return all.map((one) => all.indexOf(one))
     }
-    expect(distinct(walkers, (game) => game.schemaHash)).toEqual([0, 0, 0, 0])
-    expect(distinct({}, codeFingerprint)).toEqual([0, 0, 0, 0])
-    expect(distinct(walkers, codeFingerprint)).toEqual([0, 0, 0, 3])
+    expect(distinct(walkers, (game) => game.schemaHash)).toEqual([0, 0, 0, 0, 0])
+    expect(distinct({}, codeFingerprint)).toEqual([0, 0, 0, 0, 0])
+    expect(distinct(walkers, codeFingerprint)).toEqual([0, 0, 0, 3, 0])
+    expect(distinct({ input: { fire: press() } }, codeFingerprint)).toEqual([0, 0, 0, 0, 4])
   })
 })
 

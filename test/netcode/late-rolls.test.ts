@@ -11,7 +11,10 @@ interface Input {
 type Step = (input: Input, roll: (purpose: 'idle' | 'shot') => void, tick: number) => unknown
 
 /** Presses `fire` eight times, four of them while the uplink is stalled. Returns what server and client rolled. */
-async function play(step: Step, { syncTest = false, isGameStep = false, presses = true } = {}) {
+async function play(
+  step: Step,
+  { syncTest = false, isGameStep = false, presses = true, edition = 3 as 1 | 2 | 3 | 4 } = {},
+) {
   const server = { idle: new Map<number, number>(), shot: new Map<number, number>() }
   const predicted = new Set<number>()
   const run = (input: Input, ctx: { random(): number; tick: number; predicting: boolean }) =>
@@ -25,6 +28,7 @@ async function play(step: Step, { syncTest = false, isGameStep = false, presses 
     )
   const game = defineGame({
     id: 'rolls',
+    edition,
     predict: isGameStep ? 'all' : 'own',
     input: { fire: press(), wave: press() },
     entities: {
@@ -79,7 +83,7 @@ const rollThenShoot: Step = ({ fire }, roll) => {
   if (fire) roll('shot')
 }
 
-it('a late press keeps the numbers of its shot, and leaves the other rolls of the step alone', async () => {
+it('in edition 3, a late press keeps the numbers of its shot, and leaves the other rolls of the step alone', async () => {
   expect(await outcome(rollThenShoot)).toEqual({ repeats: 0, changedIdleRolls: 0, predictedShots: 8 })
 })
 
@@ -93,10 +97,25 @@ it.for<[string, Step]>([
   ['reads another press', ({ wave }, roll) => wave || roll('idle')],
   ['reads the press before its roll', (input, roll) => [input.fire, roll('idle')]],
   ['reads the press after its roll', (input, roll) => [roll('idle'), input.fire]],
-])('a step that %s rolls as if no press were late', { tags: ['long'] }, async ([, step]) => {
+])('in edition 3, a step that %s rolls as if no press were late', { tags: ['long'] }, async ([, step]) => {
   expect(await outcome(step)).toMatchObject({ repeats: 0, changedIdleRolls: 0 })
 })
 
-it('a shot does not get the number that its step has used for another roll', { tags: ['long'] }, async () => {
+it('in edition 3, a shot does not get the number that its step has used for another roll', {
+  tags: ['long'],
+}, async () => {
   expect(await outcome(({ fire }, roll) => [fire && roll('shot'), roll('idle')])).toMatchObject({ repeats: 0 })
 })
+
+it.for<[string, Step, object]>([
+  ['rolls and then shoots', rollThenShoot, {}],
+  ['shoots and then rolls', ({ fire }, roll) => [fire && roll('shot'), roll('idle')], {}],
+  ['runs in a sync test', rollThenShoot, { syncTest: true }],
+  ['is game-wide', rollThenShoot, { isGameStep: true }],
+])(
+  'in edition 4, a step that %s keeps its shots, and repeats no roll',
+  { tags: ['long'] },
+  async ([, step, options]) => {
+    expect(await outcome(step, { ...options, edition: 4 })).toMatchObject({ repeats: 0, predictedShots: 8 })
+  },
+)

@@ -43,6 +43,8 @@ export interface EditionDefaults {
   readonly restoresCutValues: boolean
   /** What a `player.watch` does when its match resumes from a copy, which lacks the callbacks of `room.after`. */
   readonly watchAfterMove: 'ends' | 'continues' | 'endsWithCallback'
+  /** Which numbers `ctx.random()` gives a player's steps in a tick that applies a press, perhaps late. */
+  readonly pressRolls: 'currentTick' | 'pressTick' | 'pressTickOnceRead' | 'own'
 }
 
 const FIRST: EditionDefaults = {
@@ -64,6 +66,7 @@ const FIRST: EditionDefaults = {
   batchesDatagrams: false,
   restoresCutValues: true,
   watchAfterMove: 'ends',
+  pressRolls: 'currentTick',
 }
 
 const SECOND: EditionDefaults = {
@@ -74,6 +77,7 @@ const SECOND: EditionDefaults = {
   keepsOmittedScores: true,
   budgetSparesMovement: true,
   watchAfterMove: 'continues',
+  pressRolls: 'pressTick',
 }
 
 const THIRD: EditionDefaults = {
@@ -90,12 +94,14 @@ const THIRD: EditionDefaults = {
   replicatesPhysicsState: true,
   batchesDatagrams: true,
   watchAfterMove: 'endsWithCallback',
+  pressRolls: 'pressTickOnceRead',
 }
 
 const FOURTH: EditionDefaults = {
   ...THIRD,
   restoresCutValues: false,
   watchAfterMove: 'continues',
+  pressRolls: 'own',
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

@@ -13,9 +13,10 @@ import { hasRevision } from './physics.ts'
  */
 export function codeFingerprint(game: CompiledGame): string {
   const code = [...game.code, ...(game.physics?.code ?? []), ...(game.up ? [game.up] : [])]
-  // Only these two defaults change the result of a replayed tick.
+  // Only these defaults change the result of a replayed tick.
   if (hasRevision(game) && !game.defaults.jumpsUphill) code.push('jumpsUphill: false')
   if (game.attachments && game.defaults.steadyRiders) code.push('steadyRiders')
+  if (game.presses.length > 0 && game.defaults.pressRolls === 'own') code.push('pressRolls')
   if (game.attachments) code.push(game.attachments.code)
   // Hitboxes of one shape are left out, because released games must keep their fingerprint.
   const parts = game.entities.flatMap(({ hitbox }) => (hitbox?.kind === 'parts' ? JSON.stringify(hitbox) : []))

@@ -14,6 +14,7 @@ import { makeKey, mixKey } from '../world/spawn-key.ts'
 import type { World } from '../world/world.ts'
 import { LagCompensation } from './lag-compensation/lag-compensation.ts'
 import type { RewoundWorld, SeatViews, SnapshotSource } from './lag-compensation/rewound-world.ts'
+import { type DrawnNumbers, rollTick } from './older-editions/roll-tick.ts'
 import type { StepObserver } from './step-observer.ts'
 import type { TickInputs } from './tick-inputs.ts'
 
@@ -56,8 +57,8 @@ export class SimulationContext {
   views: SeatViews | undefined
   /** On a server: the keys that new entities must not get, because something refers to an earlier entity by them. */
   referred: { has(key: number): boolean } | undefined
-  /** @internal On a server: decides from which tick's numbers a step draws, given those that a client would use. */
-  declare drawn: { take(seat: number, tick: number): number } | undefined
+  /** @internal */
+  declare drawn: DrawnNumbers | undefined
   readonly commands: QueuedCommand[] = []
   droppedCommands = 0
   /** @internal */
@@ -261,12 +262,23 @@ export class SimulationContext {
     return seen
   }
 
-  /** After a step has read a late press, it gets the numbers of the tick in which the client predicted that press. */
+  /**
+   * A press has numbers of its own, which depend on the tick in which the client predicted it. So a late press keeps
+   * them, and does not repeat those that the server drew in that tick without it.
+   */
   random(): number {
     this.unsteady = DRAWS
+    const inputs = this.#inputs
     const seat = this.seat || this.#readSeat
-    const tick = this.#tick - (this.#live.pressesRead & (1 << seat) && (this.#inputs.lateTicks[seat] ?? 0))
-    return hashRandom(this.#live.seed, this.drawn?.take(seat, tick) ?? tick, this.entityId, this.draws++)
+    let tick = this.#tick
+    let first = 0
+    if (this.game.defaults.pressRolls !== 'own') tick = rollTick(this.#live, inputs, seat, tick, this.drawn)
+    else if (inputs.hasPress(seat)) {
+      // No real tick is negative. The count tells apart presses that get the same tick, because they had to queue.
+      tick = ~(tick - inputs.useLateTicks(seat))
+      first = ((inputs.pressTotals[seat] ?? 0) & 0xff) << 20
+    }
+    return hashRandom(this.#live.seed, tick, this.entityId, first + this.draws++)
   }
 
   secretRandom(): number {

@@ -58,6 +58,13 @@ export class TickInputs {
     this.stamps[at + 2] = fraction
   }
 
+  /** @internal Returns `lateTicks` of a seat that has a press. Journals lack it, so they need the result of this tick. */
+  useLateTicks(seat: number): number {
+    const lateTicks = this.lateTicks[seat] ?? 0
+    if (lateTicks > 0) this.isRepeatable = false
+    return lateTicks
+  }
+
   hasPress(seat: number): boolean {
     for (let press = 0; press < this.#presses; press++)
       if ((this.pressed[seat * this.#presses + press] ?? 0) !== 0) return true

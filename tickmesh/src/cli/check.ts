@@ -140,7 +140,7 @@ function findingOf({ stack, ...problem }: Problem, root: string): Finding {
 
 function offerText(offer: Offer): string {
   const { game, from, to } = offer
-  const purpose = to < from ? 'If it was written for Tickmesh 22f92827, set' : 'For the best defaults, set'
+  const purpose = to < from ? 'If it was written for Tickmesh 0.4.0, set' : 'For the best defaults, set'
   const head = `"${game}" has edition ${from}. ${purpose} \`edition: ${to}\` in defineGame. That changes:`
   return [head, ...effectLines(offer)].join('\n')
 }

@@ -10,7 +10,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
-import { RngHistory } from './rng-history.ts'
+import { RngHistory } from './older-editions/rng-history.ts'
 import type { RoomOptions } from './room-options.ts'
 import { ShotOriginValidator } from './shot-origin-validator.ts'
 
@@ -77,7 +77,8 @@ export class Match {
     this.sim.publicSeed = publicSeed
     this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
     if (game.attachments !== undefined) this.sim.inputs.slides = new Uint8Array(game.seatRows)
-    if (game.presses.length > 0) this.sim.context.drawn = new RngHistory(this.sim, this.keptTicks)
+    if (game.presses.length > 0 && game.defaults.pressRolls === 'pressTickOnceRead')
+      this.sim.context.drawn = new RngHistory(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim

@@ -106,6 +106,15 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
         'After a migration or restart, a `player.watch` ends when a callback that began with it was due.',
     },
   },
+  pressRolls: {
+    matters: ({ game }) => game.presses.length > 0,
+    byValue: {
+      currentTick: 'A late press gets other numbers from `ctx.random()` than its client predicted.',
+      pressTick: "A late press keeps its numbers of `ctx.random()`, but makes the player's other rolls repeat.",
+      pressTickOnceRead: 'A late press keeps its numbers of `ctx.random()` only if the step reads the press first.',
+      own: 'A press has its own numbers of `ctx.random()`, and keeps them if it is late. Seeded matches play differently.',
+    },
+  },
   strictEdits: {
     matters: ({ rules }) => rules.character !== undefined,
     before: "An operator's edit may add an item that is unlike the others in its list, unless it is `strict`.",

@@ -1,4 +1,4 @@
-/** Remembers which numbers of `ctx.random()` each entity has drawn lately, so that a late press repeats none of them. */
+/** In edition 3: remembers the random numbers that each entity has drawn lately, so that a late press repeats none. */
 import { predictsAll, type Simulation } from '@tickmesh/shared/internal'
 
 /** An entry is an entity's id, how many of the tick's numbers it has drawn, and the tick in which it drew them. */

@@ -1,0 +1,34 @@
+import { readFileSync } from 'node:fs'
+import { openJournal, Replay } from '@tickmesh/shared'
+import { expect, it } from 'vitest'
+import { earlyRollGame, fireEarlyRolls } from './early-roll-game.ts'
+
+/** A replay throws if a tick's result differs from the recorded hash. */
+function replayedSpreads(recording: Uint8Array, game: ReturnType<typeof earlyRollGame>): unknown[] {
+  const replay = new Replay(openJournal(recording, game))
+  const spreads: unknown[] = []
+  while (replay.step())
+    for (const { shots, spread } of replay.world.byName.gun ?? [])
+      if (Number(shots) > spreads.length) spreads.push(spread)
+  return spreads
+}
+
+it.for([
+  [1, false],
+  [2, true],
+  [3, false],
+  [4, true],
+] as const)('in edition %d, a roll before a late press is as predicted: %s', async ([edition, isPredicted]) => {
+  const game = earlyRollGame(edition)
+  const { judged, shown, recording } = await fireEarlyRolls(game)
+  expect(new Set(judged).size).toBe(8)
+  expect(String(shown) === String(judged)).toBe(isPredicted)
+  expect(replayedSpreads(recording, game)).toEqual(judged)
+})
+
+it.for([1, 2, 3] as const)('a recording of edition %d from 0.6.0 replays with the rolls of that release', (edition) => {
+  const recording = new Uint8Array(readFileSync(new URL(`early-roll-${edition}.tickmesh`, import.meta.url)))
+  expect(replayedSpreads(recording, earlyRollGame(edition))).toEqual([
+    319673483, 459326554, 548874403, 808917824, 389684806, 719156210, 688595227, 780508763,
+  ])
+})
