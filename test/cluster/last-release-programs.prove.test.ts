@@ -5,17 +5,26 @@ import { join, posix } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { readSources, type Sources, testFilesIn } from '../../scripts/rigs/test-files.ts'
-import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, unpackPrograms } from './last-release/peers.ts'
+import {
+  hasLastRelease,
+  RELEASE_0_4,
+  RELEASE_0_5,
+  RELEASE_0_6,
+  RELEASES,
+  unpackPrograms,
+} from './last-release/peers.ts'
 
 const PATHS = ['README.md', 'docs', 'examples/starters', 'test', 'tickmesh/test']
 const IMPORT = /(?<=from '|import\(')[^']+/g
 /** Inner entries, and what tests use to start or bundle the repository's own files. */
 const NOT_PUBLIC = /^#|\/(internal|host)$|^@tickmesh\/(bench|example)|^(node:child_process|vite|esbuild)$/
+/** A mock has no effect here, because Node loads the packages. */
+const MOCKS_A_DEPENDENCY = 'the error says how to install .* if a file needs it'
 /** Names of tests, by release. Each needs a reason why no user's program is affected. */
 const OUTDATED: Record<string, readonly string[]> = {
-  // They mock a dependency of Tickmesh. That has no effect here, because Node loads the packages.
-  [LAST_RELEASE]: ['the error says how to install .* if a file needs it'],
-  [OLDER_RELEASE]: [
+  [RELEASE_0_6]: [MOCKS_A_DEPENDENCY],
+  [RELEASE_0_5]: [MOCKS_A_DEPENDENCY],
+  [RELEASE_0_4]: [
     // Its setup needs the jitter of one seed to make an input late. With today's input lead, none is late.
     'rests although an input once came late',
     // It holds a key for exactly 1/60 s from the edge of a tick, and expects that only one tick samples it.
@@ -72,14 +81,15 @@ function failureOf(release: string, folder: string, files: readonly string[]): P
   })
 }
 
-describe.skipIf(!hasLastRelease).each([OLDER_RELEASE, LAST_RELEASE])("with today's packages, %s's", (release) => {
+describe.skipIf(!hasLastRelease).each(RELEASES)("with today's packages, %s's", (release) => {
   it('recipes and guides compile, play and pass their tests', async () => {
     // The test only reads these sources, for the examples in their comments.
     const folder = unpackPrograms(release, [...PATHS, 'shared/src', 'client-sdk/src', 'tickmesh/src'])
     // It also imports two inner files of `tickmesh check`, which must be today's, like the rest of the packages.
+    const inner = [RELEASE_0_4, RELEASE_0_5].includes(release) ? 'check' : 'testing/check'
     for (const file of ['check-game.ts', 'unknown-options.ts']) {
       const today = new URL(`../../tickmesh/src/testing/check/${file}`, import.meta.url)
-      writeFileSync(join(folder, 'tickmesh/src/check', file), `export * from '${today}'`)
+      writeFileSync(join(folder, 'tickmesh/src', inner, file), `export * from '${today}'`)
     }
     const failure = await failureOf(release, folder, ['docs/test/guide.test.ts'])
     if (failure !== undefined) expect.fail(failure)
@@ -95,8 +105,9 @@ describe.skipIf(!hasLastRelease).each([OLDER_RELEASE, LAST_RELEASE])("with today
       )
       .map(({ path }) => path)
     expect(files.length).toBeGreaterThanOrEqual(20)
-    // A test that is the same in both releases runs only once.
-    const later: Sources = release === LAST_RELEASE ? new Map() : readSources(unpackPrograms(LAST_RELEASE, PATHS))
+    // A test that is the same in the next release runs only there.
+    const next = RELEASES[RELEASES.indexOf(release) + 1]
+    const later: Sources = next === undefined ? new Map() : readSources(unpackPrograms(next, PATHS))
     const own = files.filter((path) => publicCode(path, sources) !== publicCode(path, later))
     const failure = await failureOf(release, folder, own)
     if (failure !== undefined) expect.fail(failure)

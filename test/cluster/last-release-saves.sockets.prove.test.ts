@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { startPostgres } from '../stores/postgres-process.ts'
-import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, startPeer, unpackPeer } from './last-release/peers.ts'
+import { hasLastRelease, LAST_RELEASE, RELEASE_0_4, startPeer, unpackPeer } from './last-release/peers.ts'
 
 type Peer = ReturnType<typeof startPeer>
 
@@ -28,7 +28,7 @@ async function emptyDatabase(isPostgres: boolean): Promise<string> {
 it.runIf(hasLastRelease).for([
   { name: 'SQLite with a supervisor of the last release', supervisor: 'last' },
   { name: 'SQLite with a supervisor of this release', supervisor: 'this' },
-  { name: 'SQLite with a supervisor of an older release', supervisor: 'last', release: OLDER_RELEASE },
+  { name: 'SQLite with a supervisor of an older release', supervisor: 'last', release: RELEASE_0_4 },
   { name: 'PostgreSQL', supervisor: undefined },
 ])(
   'characters, a lasting world, leaderboards and bans survive an update of Tickmesh and its rollback, on $name',

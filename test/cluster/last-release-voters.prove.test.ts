@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { MembershipProtocol } from '../../server/src/cluster/consensus/protocol.ts'
 import { Rig } from '../../server/test/cluster/membership/rig.ts'
-import { folderOfRelease, hasLastRelease, LAST_RELEASE, OLDER_RELEASE } from './last-release/peers.ts'
+import { folderOfRelease, hasLastRelease, RELEASES } from './last-release/peers.ts'
 
 /** One shard for each letter, which names its zone. Capital letters run `release`, and `-` does so without a zone. */
 async function started(release: string, shards: string): Promise<Rig> {
@@ -20,7 +20,7 @@ async function started(release: string, shards: string): Promise<Rig> {
   return rig
 }
 
-describe.skipIf(!hasLastRelease).each([OLDER_RELEASE, LAST_RELEASE])('beside shards of %s', (release) => {
+describe.skipIf(!hasLastRelease).each(RELEASES)('beside shards of %s', (release) => {
   it.each(['aAAABBBBCCCC', 'AaAaBbBbCcCc', 'aAAABC', 'AaaaBc'])(
     'the voters spread, come to rest, and survive the loss of the first zone: %s',
     async (shards) => {

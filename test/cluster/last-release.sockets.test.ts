@@ -2,7 +2,7 @@
 /** Pages and shards of the last release of Tickmesh play together with today's, in both roles. */
 import { expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { hasLastRelease, LAST_RELEASE, OLDER_RELEASE, startPeer, unpackPeer } from './last-release/peers.ts'
+import { hasLastRelease, LAST_RELEASE, RELEASE_0_4, RELEASE_0_5, startPeer, unpackPeer } from './last-release/peers.ts'
 
 const PATIENCE = { timeout: 40_000, interval: 100 }
 const ROOM = 'duel'
@@ -53,10 +53,13 @@ async function useLobby(leader: Peer, friend: Peer, urls: readonly string[]): Pr
 const inEachRole = <Role>(...roles: Role[]) => roles.slice(0, rounds(1, roles.length))
 
 const TODAY = 'this release'
-const [LAST, OLDER] = [LAST_RELEASE.slice(0, 8), OLDER_RELEASE.slice(0, 8)]
+const [LAST, OLDER] = [LAST_RELEASE.slice(0, 8), RELEASE_0_4.slice(0, 8)]
+const WITHOUT_BINARY_COMMITS = RELEASE_0_5.slice(0, 8)
 const programOf = (release: string) => (release === TODAY ? undefined : unpackPeer(release))
 
-it.runIf(hasLastRelease).each(inEachRole([LAST, TODAY], [TODAY, LAST], [OLDER, TODAY]))(
+it
+  .runIf(hasLastRelease)
+  .each(inEachRole([LAST, TODAY], [TODAY, LAST], [OLDER, TODAY], [TODAY, WITHOUT_BINARY_COMMITS]))(
   'a shard of %s shares lobby and matches with two of %s, moves a match there and back, and is outlived by it',
   async (founder, joiner) => {
     const [one, other] = [programOf(founder), programOf(joiner)]

@@ -1,6 +1,6 @@
 /** Shows that the differential test works: between two releases, it finds the changes that broke games. */
 import { describe, expect, it } from 'vitest'
-import { hasLastRelease, OLDER_RELEASE } from '../cluster/last-release/peers.ts'
+import { hasLastRelease, RELEASE_0_4 } from '../cluster/last-release/peers.ts'
 import { OF_OLDER_RELEASE } from './corrections.ts'
 import { judge } from './judge.ts'
 import { generatedMatch } from './matches.ts'
@@ -21,7 +21,7 @@ const BREAKS: Record<string, [trait: string, field: RegExp]> = {
 
 describe('between 22f92827 and be14f7d3', async () => {
   if (!hasLastRelease) return void it.skip('needs the history of the repository')
-  const sides = await startSides(OLDER_RELEASE, { commit: BREAKING_RELEASE })
+  const sides = await startSides(RELEASE_0_4, { commit: BREAKING_RELEASE })
 
   it('the first generated games show each break', async () => {
     const found = new Set<string>()

@@ -2,7 +2,7 @@
 /** The differential test. CONTRIBUTING.md says how it works, and what to do if it fails. */
 import { describe } from 'vitest'
 import { chosenRows, searchSeed, searchSeeds } from '../../scripts/rigs/rounds.ts'
-import { LAST_RELEASE } from '../cluster/last-release/peers.ts'
+import { RELEASE_0_5 } from '../cluster/last-release/peers.ts'
 import { OF_LAST_RELEASE } from './corrections.ts'
 import { generatedMatch, releasedMatch } from './matches.ts'
 import { playsTheSame } from './round.ts'
@@ -13,7 +13,7 @@ const isInCi = (seedOrGame: unknown) => IN_CI.includes(seedOrGame)
 
 describe("today's code plays like the last release", () =>
   playsTheSame({
-    release: LAST_RELEASE,
+    release: RELEASE_0_5,
     corrections: OF_LAST_RELEASE,
     matches: (games) => [
       ...chosenRows(searchSeeds(21, 21, 210), isInCi).map((seed) => generatedMatch(seed)),

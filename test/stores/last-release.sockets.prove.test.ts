@@ -11,7 +11,7 @@ import { openPostgresStore } from '../../server/src/database/postgres-store.ts'
 import { openSqliteFile } from '../../server/src/database/sqlite-file.ts'
 import type { Backend, Opening, Outcome } from '../../server/src/database/thread-messages.ts'
 import { patient } from '../../server/test/cluster/tie-breaker/conformance.ts'
-import { folderOfRelease, hasLastRelease, LAST_RELEASE, OLDER_RELEASE } from '../cluster/last-release/peers.ts'
+import { folderOfRelease, hasLastRelease, RELEASES } from '../cluster/last-release/peers.ts'
 import { open as openAuthority } from './open-for-test.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { askerOf, written } from './store-suite.ts'
@@ -21,7 +21,7 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 90_000 })
 
 /** The first release with a database. Its tables lack later additions, and are open to the public roles. */
 const FIRST_RELEASE = 'b2cfbdd0b311918be31d0c6f3c785b7c21291857'
-const RELEASES = [FIRST_RELEASE, OLDER_RELEASE, LAST_RELEASE]
+const WITH_DATABASE = [FIRST_RELEASE, ...RELEASES]
 
 async function openerOf(release: string, file: string, name: string): Promise<Open> {
   return (await import(join(folderOfRelease(release), 'server/src/database', file)))[name]
@@ -84,7 +84,7 @@ async function updateAndRollBack(release: string, old: Open, today: Open, where:
   await store.close()
 }
 
-it.skipIf(!hasLastRelease).each(RELEASES)(
+it.skipIf(!hasLastRelease).each(WITH_DATABASE)(
   'an SQLite file goes through an update from %s and a rollback',
   async (release) => {
     const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
@@ -132,7 +132,7 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
     })
     afterAll(() => postgres.end())
 
-    it.each(RELEASES)('goes through an update from %s and a rollback', async (release) => {
+    it.each(WITH_DATABASE)('goes through an update from %s and a rollback', async (release) => {
       await updateAndRollBack(
         release,
         await openOld(release),
@@ -177,9 +177,7 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
 
     it.each([
       ['may create procedures', FIRST_RELEASE, 'creates'],
-      ['may create nothing', FIRST_RELEASE, 'uses'],
-      ['may create nothing', OLDER_RELEASE, 'uses'],
-      ['may create nothing', LAST_RELEASE, 'uses'],
+      ...WITH_DATABASE.map((release) => ['may create nothing', release, 'uses']),
       ['has no rights on the added tables', FIRST_RELEASE, 'migrated'],
     ])('a user that owns no table and %s saves after an upgrade from %s', async (_, release, kind) => {
       const name = `${kind}_${release}`

@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url'
 import {
   hasLastRelease,
   LAST_RELEASE,
-  OLDER_RELEASE,
+  RELEASE_0_4,
   unpackRelease,
 } from '../../../test/cluster/last-release/release-sources.ts'
 import { html } from '../../../tickmesh/src/commands/bench/report-page/safe-html.ts'
@@ -22,7 +22,7 @@ import { type Figures, rowsOf, type ScaleRun } from './scale-result.ts'
 
 const SIZES = [3, 10, 30, 100]
 const PHASES = ['steady', 'join', 'death', 'update', 'calls', 'ranked', 'crowd'] as const
-const RELEASES = { last: LAST_RELEASE, '22f92827': OLDER_RELEASE }
+const RELEASES = { last: LAST_RELEASE, '22f92827': RELEASE_0_4 }
 const OPTIONS = {
   shards: option.number(undefined, 3, 200),
   only: option.list(PHASES),

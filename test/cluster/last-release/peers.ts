@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
-import { extract, hasLastRelease, LAST_RELEASE, OLDER_RELEASE, unpackRelease } from './release-sources.ts'
+import { extract, unpackRelease } from './release-sources.ts'
 
-export { hasLastRelease, LAST_RELEASE, OLDER_RELEASE }
+export { hasLastRelease, LAST_RELEASE, RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASES } from './release-sources.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const today = fileURLToPath(new URL('peer.mjs', import.meta.url))

@@ -5,10 +5,15 @@ import { tmpdir } from 'node:os'
 import { dirname, join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** After a release, write its commit here. */
-export const LAST_RELEASE = 'be14f7d30274598b3f38e19d747232a168438e34'
 /** It has physics revision 3, does not spread voters over zones, and limits the requests of other shards. */
-export const OLDER_RELEASE = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
+export const RELEASE_0_4 = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
+/** Its shards do not read commits in their binary form. */
+export const RELEASE_0_5 = 'be14f7d30274598b3f38e19d747232a168438e34'
+export const RELEASE_0_6 = 'aa38c00e6987fa1b4f6b84d500fc91bedb4aea61'
+/** After a release, add its commit above, and name it here and in `RELEASES`. */
+export const LAST_RELEASE = RELEASE_0_6
+/** The releases that have defined an edition, the oldest first. */
+export const RELEASES = [RELEASE_0_4, RELEASE_0_5, RELEASE_0_6]
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const PACKAGES = { shared: 'shared', server: 'server', client: 'client-sdk' }
@@ -23,7 +28,7 @@ const MOVED_FILES = {
 }
 
 /** False in a clone that lacks the history of these releases. */
-export const hasLastRelease = spawnSync('git', ['cat-file', '-e', OLDER_RELEASE], { cwd: root }).status === 0
+export const hasLastRelease = spawnSync('git', ['cat-file', '-e', RELEASE_0_4], { cwd: root }).status === 0
 
 /** Returns a new folder with these paths of a commit. The caller deletes its parent folder. */
 export function extract(commit: string, paths: readonly string[]): string {
