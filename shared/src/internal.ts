@@ -14,7 +14,7 @@ export {
 } from '#check-options'
 export { IN_DEVELOPMENT } from '#development'
 export { FULL_TEXTS } from '#texts'
-export type { KillCamSmoothing } from './attachments/kill-cam-smoothing.ts'
+export { KillCamSmoothing } from './attachments/kill-cam-smoothing.ts'
 export { POSE_LENGTH, PoseFields, rotate } from './attachments/pose.ts'
 export type { BlockType } from './blocks/collection-block.ts'
 export type { CollectionBlockStore } from './blocks/collection-block-store.ts'
@@ -93,6 +93,7 @@ export type {
   ReadonlyAnyView,
   ReadonlyEntityView,
 } from './game/inferred-types.ts'
+export type { WatchedScreen } from './game/kill-cam-declaration.ts'
 export type { MessageField, RequestField } from './game/message-field.ts'
 export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
@@ -277,7 +278,6 @@ export {
   WATCH_ENDS,
   writeKillCamHeader,
 } from './watch/kill-cam-packet.ts'
-export { type KillCamPlayback, killCamPlaybackOf } from './watch/kill-cam-playback.ts'
 export { bytesBetween } from './wire/blocks/encode-blocks.ts'
 export type { GridChunkType } from './wire/blocks/grid-chunk-type.ts'
 export type { ListBlockType } from './wire/blocks/list-block-type.ts'

@@ -1,7 +1,6 @@
 /** Makes the full WebSocket URL of a server from what the author wrote, such as `/tickmesh` or `localhost:8080`. */
 
 import { NetError } from '@tickmesh/shared'
-import { FULL_TEXTS } from '@tickmesh/shared/internal'
 
 /** Browsers would take the host in front of the colon for a scheme, or all of it for a path. */
 const HOST_AND_PORT = /^([\w.-]+|\[[\da-f:]+\]):\d+(\/|$)/i
@@ -19,6 +18,6 @@ export function serverUrl(url: string, page = typeof location === 'undefined' ? 
   throw new NetError(
     'BAD_ARGUMENT',
     `${url} is not the URL of a server.`,
-    `Pass one like ws://localhost:8080.${FULL_TEXTS ? ' Only in a page may it leave out the host, as in /tickmesh.' : ''}`,
+    'Pass one like ws://localhost:8080. Only in a page may it leave out the host, as in /tickmesh.',
   )
 }

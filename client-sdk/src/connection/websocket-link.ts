@@ -91,11 +91,7 @@ export function connectWebSocket(url: string, options: ConnectOptions): Promise<
 }
 
 function cancelled(): NetError {
-  return new NetError(
-    'LEFT',
-    FULL_TEXTS ? 'connecting was cancelled by `signal`. Connect again with a new one.' : 'cancelled.',
-    '',
-  )
+  return new NetError('LEFT', 'connecting was cancelled by `signal`. Connect again with a new one.', '')
 }
 
 function open(url: string): WebSocketLike {
@@ -166,14 +162,14 @@ export class WebSocketLink implements Link {
     if (typeof data === 'string') {
       this.close({
         code: 'MALFORMED',
-        message: `the server sent text${FULL_TEXTS ? ', but Tickmesh servers send only binary messages' : ''}. Check the URL.`,
+        message: 'the server sent text, but Tickmesh servers send only binary messages. Check the URL.',
       })
       return
     }
     if (data.byteLength > this.#maxMessageBytes) {
       this.close({
         code: 'TOO_LARGE',
-        message: `the server sent a message of ${data.byteLength} bytes${FULL_TEXTS ? `; the limit is ${this.#maxMessageBytes}. Update Tickmesh on the server` : ''}.`,
+        message: `the server sent a message of ${data.byteLength} bytes; the limit is ${this.#maxMessageBytes}. Update Tickmesh on the server.`,
       })
       return
     }

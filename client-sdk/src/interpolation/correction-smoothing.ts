@@ -39,7 +39,7 @@ export class CorrectionSmoothing {
   /** How many of the player's own entities the last correction changed. */
   ownMoved = 0
   /** Also gets each correction, to smooth the places of children on their parents. */
-  declare onRiders: ((before: Int32Array, after: Int32Array, confirmed: Int32Array) => void) | undefined
+  onRiders: ((before: Int32Array, after: Int32Array, confirmed: Int32Array) => void) | undefined
   #maxCorrection = 0
   /** The share of each offset that the last `decay` has left. */
   #decayFactor = 1

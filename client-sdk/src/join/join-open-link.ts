@@ -1,6 +1,6 @@
 /** Joins over a link that the caller has opened: for `joinOver` and `spectateOver`. Clients that join at a URL drop this. */
 import type { Game, Shape } from '@tickmesh/shared'
-import { FULL_TEXTS, type Link } from '@tickmesh/shared/internal'
+import type { Link } from '@tickmesh/shared/internal'
 import type { Room } from '../api/room.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import {
@@ -20,8 +20,7 @@ interface OwnLinkOptions<S extends Shape> extends HandshakeOptions<S> {
   readonly where?: RoomFailoverAddresses
 }
 
-const noRedial: Redial = () =>
-  Promise.reject(new Error(FULL_TEXTS ? 'no `redial` function opens another link. Pass one.' : 'no `redial`'))
+const noRedial: Redial = () => Promise.reject(new Error('no `redial` function opens another link. Pass one.'))
 
 export function joinOpenLink<S extends Shape>(
   game: Game<S>,

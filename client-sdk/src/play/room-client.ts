@@ -2,7 +2,7 @@
  * The part of a room that runs in the client: runs its ticks, and receives the server's snapshots. Clock, timers and
  * display are passed in, so the same code runs in browsers, in bots and on virtual time.
  */
-import { type CompiledGame, type FrameHead, killCamPlaybackOf, packControl, type View } from '@tickmesh/shared/internal'
+import { type CompiledGame, type FrameHead, packControl, type View } from '@tickmesh/shared/internal'
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
 import { InputLeadController } from '../clock-sync/input-lead-controller.ts'
 import { ServerTickEstimator } from '../clock-sync/server-tick-estimator.ts'
@@ -38,16 +38,16 @@ const MAX_IDLE_RESERVE_MS = 5
 const NOTICE_MS = 300
 
 export class RoomClient {
-  declare readonly snapshots: SnapshotBuffer
-  declare readonly prediction: RollbackPrediction
-  declare readonly display: FramePresenter
+  readonly snapshots: SnapshotBuffer
+  readonly prediction: RollbackPrediction
+  readonly display: FramePresenter
   /** Undefined if the game has no events. */
-  declare readonly events: EventTracker | undefined
-  declare readonly latch: InputAccumulator
-  declare readonly pressClock: PressAgeClock
-  declare readonly lead: InputLeadController
-  declare readonly timeline: ServerTickEstimator
-  declare readonly idle: IdleMode
+  readonly events: EventTracker | undefined
+  readonly latch: InputAccumulator
+  readonly pressClock: PressAgeClock
+  readonly lead: InputLeadController
+  readonly timeline: ServerTickEstimator
+  readonly idle: IdleMode
   readonly counts: NetcodeCounters = createCounters()
   readonly #game: CompiledGame
   readonly #tickMs: number
@@ -75,7 +75,7 @@ export class RoomClient {
     this.timeline = new ServerTickEstimator(clock, options.epochMs, this.#tickMs)
     this.snapshots = new SnapshotBuffer(game, options.seat)
     const smoothing = new CorrectionSmoothing(game)
-    const watched = killCamPlaybackOf(game, options.events, options.development)
+    const watched = game.watch?.playbackFor(game, options.events, options.development)
     if (game.events.length > 0) {
       this.events = new EventTracker(game, watched ?? options.events)
       this.events.seat = options.seat
@@ -410,9 +410,7 @@ export class RoomClient {
     if (idle.isOn && !idle.isEndedBy(this.latch)) {
       prediction.advance(this.latch, this.display.playback.stamp)
       idle.inputTick = prediction.inputTick
-      // An idle player's input is never sent.
-      this.#sender.changes.mustSend(idle.inputTick)
-      return this.#sender.onInputAck(idle.inputTick)
+      return this.#sender.skipWhileIdle(idle.inputTick)
     }
     idle.end(prediction.inputTick)
     // A snapshot that has left late may come before the notice that the match has stood still for that long.

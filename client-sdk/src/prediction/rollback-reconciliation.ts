@@ -83,9 +83,9 @@ export interface PredictionOptions {
 const MAX_INPUT_DELAY_TICKS = 30
 
 export class RollbackPrediction {
-  declare readonly inputs: InputRing
+  readonly inputs: InputRing
   /** The world after simulated ticks, from a little before the newest snapshot on. See `#historyInterval`. */
-  declare readonly history: SnapshotRing
+  readonly history: SnapshotRing
   readonly counts: PredictionCounts = {
     rollbacks: 0,
     resimulatedTicks: 0,
@@ -102,7 +102,7 @@ export class RollbackPrediction {
   /** The client predicts at most this far ahead of the newest snapshot. Then it waits for the next one. */
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
-  declare readonly backlog: PendingPressPreview | undefined
+  readonly backlog: PendingPressPreview | undefined
   readonly #game: CompiledGame
   readonly #sim: Simulation
   readonly #tentativeSim: Simulation
@@ -493,8 +493,15 @@ export class RollbackPrediction {
     for (let i = 0; i < type.fields.length; i++) {
       const { field, offset } = type.fields[i] as CompiledField
       if (a[offset + rowA] === b[offset + rowB]) continue
-      if (field.visibility === 'public' || this.#unpredictable?.receives(field, type, b, rowB)) return true
+      if (this.#receives(field, b, b[type.base + COLUMN_OWNER * type.rows + rowB] ?? 0)) return true
     }
     return false
+  }
+
+  /** True if this client's snapshots have such a field of an entity of `owner`. */
+  #receives({ visibility }: CompiledField['field'], snapshot: Int32Array, owner: number): boolean {
+    if (visibility === 'public' || visibility === 'server') return visibility === 'public'
+    if (owner === this.seat) return true
+    return visibility === 'team' && this.#game.teams?.together(snapshot, this.seat, owner) === true
   }
 }

@@ -1,7 +1,7 @@
 /** Joins a room over an open link: says hello, and waits for the welcome and the first snapshot. */
 
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
-import { checkOptions, FULL_TEXTS, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { checkOptions, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { JoinedRoom, type RoomJoins } from './joined-room.ts'
 
 // These come after the room, so that similar code stays together in a bundle, which then compresses better.
@@ -221,14 +221,14 @@ function misfitOf({ seat, tickRate, maxPlayers }: Welcome, game: Game, isSpectat
   if ((seat === 0) !== isSpectator)
     return new NetError(
       'MALFORMED',
-      `the server gave seat ${seat}${FULL_TEXTS ? ', but spectators get 0 and players 1 or more' : ''}.`,
+      `the server gave seat ${seat}, but spectators get 0 and players 1 or more.`,
       'Update the server.',
     )
   if (maxPlayers === game.maxPlayers && tickRate === game.tickRate) return undefined
   return new NetError(
     'SCHEMA_MISMATCH',
-    `the server runs ${tickRate} ticks/s for ${maxPlayers} players${FULL_TEXTS ? `, this client ${game.tickRate} for ${game.maxPlayers}` : ''}.`,
-    FULL_TEXTS ? 'Reload the page, or deploy both from one build.' : 'Reload the page.',
+    `the server runs ${tickRate} ticks/s for ${maxPlayers} players, this client ${game.tickRate} for ${game.maxPlayers}.`,
+    'Reload the page, or deploy both from one build.',
   )
 }
 
@@ -306,9 +306,5 @@ export function rejoinOptions<S extends Shape>(
 }
 
 export function joinCancelled(): NetError {
-  return new NetError(
-    'LEFT',
-    FULL_TEXTS ? 'joining was cancelled by `signal`. Join again with a new one.' : 'cancelled.',
-    '',
-  )
+  return new NetError('LEFT', 'joining was cancelled by `signal`. Join again with a new one.', '')
 }

@@ -128,7 +128,7 @@ export class Handshake implements LinkReceiver {
         : 'the client may not follow'
       this.#end({
         code,
-        message: `the room is at ${message.url}${code === 'MOVED' ? '. Connect there' : `, but ${why}${FULL_TEXTS ? '. Check the URLs of the servers' : ''}`}.`,
+        message: `the room is at ${message.url}${code === 'MOVED' ? '. Connect there' : `, but ${why}. Check the URLs of the servers`}.`,
       })
     } else if (message.t === 'welcome') {
       if (!this.#where.arrive(this.url, message))

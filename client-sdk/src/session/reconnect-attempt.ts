@@ -4,7 +4,7 @@
  * attempt succeeded or failed, unless it was cancelled.
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { FULL_TEXTS, type Link } from '@tickmesh/shared/internal'
+import type { Link } from '@tickmesh/shared/internal'
 import type { ClientHost } from '../platform/client-host.ts'
 import { Handshake, type HandshakeOwner, type LinkOptions, type Welcome } from './handshake.ts'
 
@@ -72,7 +72,7 @@ export class ReconnectAttempt implements HandshakeOwner {
     this.#cancelLimit = host.at(host.now() + LIMIT_MS, () =>
       this.onEnd({
         code: 'TIMED_OUT',
-        message: FULL_TEXTS ? `no connection within ${LIMIT_MS} ms. The client tries again.` : '',
+        message: `no connection within ${LIMIT_MS} ms. The client tries again.`,
       }),
     )
     void this.#run()

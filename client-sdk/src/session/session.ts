@@ -5,7 +5,7 @@
  */
 
 import type { CloseReason } from '@tickmesh/shared'
-import { FULL_TEXTS, LEVEL_PIECE, type ServerMessage, SNAPSHOT_FRAGMENT } from '@tickmesh/shared/internal'
+import { LEVEL_PIECE, type ServerMessage, SNAPSHOT_FRAGMENT } from '@tickmesh/shared/internal'
 import type { ConnectionState } from '../api/room.ts'
 import type { LinkChoice } from '../connection/dial-options.ts'
 import { type OwnerChange, ReconnectCounters } from '../connection/reconnect-counters.ts'
@@ -84,7 +84,7 @@ const MOVED_MS = 1_000
 /** Why the client closes links that it no longer needs. The code is not LEFT, because the player stays in the room. */
 const NOT_NEEDED: CloseReason = {
   code: 'REPLACED',
-  message: FULL_TEXTS ? 'another link of this client is in use.' : '',
+  message: 'another link of this client is in use.',
 }
 /** Why the client closes its links when the browser keeps the page for later. The server then keeps the seat. */
 const PAGE_LEFT: CloseReason = { code: 'CONNECTION_LOST', message: 'the page was left. Join again.' }
@@ -427,7 +427,7 @@ export class Session {
     if (!this.#room.continueWith(welcome, handshake.sentMs, owner))
       return this.#room.end({
         code: 'RESUME_REFUSED',
-        message: `the server replaced this room${FULL_TEXTS ? ' with a new one' : ''}. Join again.`,
+        message: 'the server replaced this room with a new one. Join again.',
       })
     // A listener that was just called may have left the room.
     if (this.#handshake !== handshake) return
@@ -489,7 +489,7 @@ export class Session {
     if (this.#silence.doubt(this.#host.now()) === 'ask') return this.#room.ping()
     this.#begin({
       code: 'TIMED_OUT',
-      message: FULL_TEXTS ? 'the network was lost for a moment.' : 'the network was lost.',
+      message: 'the network was lost for a moment.',
     })
   }
 

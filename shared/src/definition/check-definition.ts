@@ -82,7 +82,7 @@ export function checkDefinition(definition: UntypedDefinition, tickRate: number,
       'Write `level: level<YourType>()`, and give the data to room.setLevel in rules.onCreate.',
     ])
   if (definition.watch !== undefined) {
-    if (typeof definition.watch?.Screen !== 'function')
+    if (typeof definition.watch?.playbackFor !== 'function')
       throw definitionError([`${id}.watch is not a declaration.`, 'Write `watch: watchable({ maxMsAgo: 3_000 })`.'])
     checkWhole(`${id}.watch.maxMsAgo`, definition.watch.maxMsAgo, 0, MAX_MS_AGO)
   }

@@ -3,7 +3,6 @@
  * error while a step runs. This cannot catch `**` and `new Date`. The functions of `tickmesh/deterministic-math` pass.
  */
 
-import { FULL_TEXTS } from '#texts'
 import { NetError } from '../errors/error.ts'
 import { hasOwn } from '../platform/has-own.ts'
 
@@ -41,7 +40,7 @@ function remedyFor(object: string, name: string, isMotion: boolean): string {
 
 function refusal(object: string, name: string, isMotion: boolean): NetError {
   const problem = `${object}.${name} was called inside a ${isMotion ? 'motion' : 'step'}, but its result may differ between machines.`
-  return new NetError('NON_DETERMINISTIC', problem, FULL_TEXTS ? remedyFor(object, name, isMotion) : '')
+  return new NetError('NON_DETERMINISTIC', problem, remedyFor(object, name, isMotion))
 }
 
 /** While `run` executes its callback, the forbidden functions throw an error. */

@@ -3,13 +3,7 @@
  * as a rival's `ownerOnly` goal. Most hidden fields do not affect movement, so it judges by results: it compares each
  * snapshot with the prediction. The entities are still simulated, which shows when prediction works again.
  */
-import {
-  COLUMN_OWNER,
-  type CompiledEntity,
-  type CompiledField,
-  HEADER_COUNTS,
-  HEADER_TICK,
-} from '../game/compiled-game.ts'
+import { type CompiledEntity, type CompiledField, HEADER_COUNTS, HEADER_TICK } from '../game/compiled-game.ts'
 import { findRow } from '../world/entity-rows.ts'
 import { heldInputOffset } from '../world/input-view.ts'
 import type { Simulation } from './simulation.ts'
@@ -62,14 +56,6 @@ export class UnpredictableEntities {
 
   has(id: number): boolean {
     return (this.#streaks.get(id) ?? 0) < 0
-  }
-
-  /** True if this client's snapshots have a hidden field of the entity in `row`. */
-  receives({ visibility }: CompiledField['field'], type: CompiledEntity, snapshot: Int32Array, row: number): boolean {
-    const { game, seat } = this.#sim
-    const owner = snapshot[type.base + COLUMN_OWNER * type.rows + row] ?? 0
-    if (owner === seat) return visibility !== 'server'
-    return visibility === 'team' && game.teams?.together(snapshot, seat, owner) === true
   }
 
   /** `predicted` is what the client has computed from the snapshot `previous`, for the tick of `snapshot`. */

@@ -7,6 +7,14 @@ import { ByteReader } from '../bytes/byte-reader.ts'
 import { fromRaw } from '../fields/quantize.ts'
 import { LOCKED_SHOWN } from '../fields/row-view.ts'
 import { type CompiledGame, HEADER_TICK } from '../game/compiled-game.ts'
+import type {
+  PlayedEvent,
+  ScreenListener,
+  Values,
+  WatchedFrame,
+  WatchedScreen,
+  Watching,
+} from '../game/kill-cam-declaration.ts'
 import { SnapshotDecoder } from '../wire/snapshots/snapshot-decoder.ts'
 import { SnapshotReassembler } from '../wire/snapshots/snapshot-reassembler.ts'
 import { saveWorld } from '../world/copy-and-compare.ts'
@@ -26,25 +34,6 @@ import {
   WATCH_BEGINS,
   WATCH_ENDS,
 } from './kill-cam-packet.ts'
-
-type Values = Readonly<Record<string, unknown>>
-
-interface PlayedEvent {
-  readonly predicted: boolean
-  readonly own: boolean
-  readonly tick: number
-  readonly watched?: true
-}
-
-export interface ScreenListener {
-  onEvent(name: string, values: Values, info: PlayedEvent): void
-  onWithdrawn(name: string, values: Values): void
-}
-
-interface Watching {
-  readonly seat: number
-  readonly msAgo: number
-}
 
 interface KillCamSnapshot {
   /** The same object in all snapshots of one watch. Undefined: the watch is over. */
@@ -71,14 +60,8 @@ const MIN_DISPLAY_HZ = 20
 const ticksBetween = (a: KillCamSnapshot, b: KillCamSnapshot): number =>
   Math.max(b.dueTick - a.dueTick, b.viewTick - a.viewTick)
 
-/** Returns undefined unless the game is `watchable`. */
-export function killCamPlaybackOf(game: CompiledGame, listener: ScreenListener, strict: boolean) {
-  return game.watch && new (game.watch.Screen as typeof KillCamPlayback)(game, listener, strict)
-}
-
-export class KillCamPlayback implements ScreenListener {
+export class KillCamPlayback implements WatchedScreen {
   readonly world: World
-  /** What `onFrame` gets in place of the client's own view. */
   readonly view: object
   readonly #game: CompiledGame
   readonly #listener: ScreenListener
@@ -115,12 +98,10 @@ export class KillCamPlayback implements ScreenListener {
     this.#blocks?.pin(this.world.ints)
   }
 
-  /** True while a watch is shown, or about to be. */
   get isOn(): boolean {
     return this.#shown?.watching !== undefined || this.#waiting.length > 0
   }
 
-  /** Takes a piece of a snapshot. Returns false if it is malformed. */
   receive(piece: Uint8Array): boolean {
     if ((piece[1] ?? 0) & FRAGMENT_FIRST) this.#pieces = new SnapshotReassembler()
     const bytes = this.#pieces.add(piece)
@@ -187,7 +168,6 @@ export class KillCamPlayback implements ScreenListener {
     })
   }
 
-  /** Passes the snapshots that are due when the client's own screen shows `viewTick`, and plays their events. */
   advance(viewTick: number): void {
     this.#viewTick = viewTick
     const wasActing = this.#acting
@@ -208,10 +188,7 @@ export class KillCamPlayback implements ScreenListener {
     if (this.#acting === wasActing) this.#acting = undefined
   }
 
-  /** Composes the display frame in `view`, and describes it. Returns undefined if the client shows its own view. */
-  draw():
-    | (Pick<KillCamSnapshot, 'tick' | 'viewTick'> & { readonly own: number; readonly watching: Watching })
-    | undefined {
+  draw(): WatchedFrame | undefined {
     const from = this.#acting ?? this.#shown
     if (from?.watching === undefined) return undefined
     const [next] = this.#waiting
@@ -229,7 +206,6 @@ export class KillCamPlayback implements ScreenListener {
     }
   }
 
-  /** Call this when the link or the room ends. If the watch goes on, the server begins it again on the next link. */
   clear(): void {
     this.#waiting.length = 0
     this.#newest = this.#earlier = this.#shown = this.#acting = undefined

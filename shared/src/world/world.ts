@@ -79,18 +79,18 @@ function viewClasses(game: CompiledGame): ViewClasses {
 }
 
 export class World implements TableHost {
-  declare readonly game: CompiledGame
-  declare readonly ints: Int32Array
-  declare readonly floats: Float32Array
-  declare readonly tables: readonly Table[]
+  readonly game: CompiledGame
+  readonly ints: Int32Array
+  readonly floats: Float32Array
+  readonly tables: readonly Table[]
   /** The world as game code gets it. A grid's name leads to the grid, and not to the table of its chunks. */
-  declare readonly byName: Readonly<Record<string, Table>>
+  readonly byName: Readonly<Record<string, Table>>
   readonly strict: boolean
   readonly hidesServerFields: boolean
   viewsLocked: number
   wake: (() => void) | undefined
   readonly lastSeat: number
-  declare readonly blocks: CollectionBlockStore | undefined
+  readonly blocks: CollectionBlockStore | undefined
   clamping = false
   /** The level of the room, for the game's code that runs on this world. */
   level: object | undefined
@@ -111,15 +111,15 @@ export class World implements TableHost {
   misused: string | undefined
   hasPlatforms: boolean | undefined
   /** @internal `walk` sets this if its mesh has platforms. */
-  declare riders: Riders | undefined
+  riders: Riders | undefined
   /** @internal Set in the world of a server's `ctx.seenBy`, where a table may be empty until this is called for it. */
-  declare rewindTable: ((index: number) => void) | undefined
+  rewindTable: ((index: number) => void) | undefined
   /** @deprecated Objects follow their entities by themselves. Called before and after entities get other rows. */
   rowWatcher: { beforeSettle(table: Table): void; afterSettle(table: Table): void } | undefined
   /** Number of spawns that failed because the table was full. */
   overflows = 0
   /** For each entity type, the number of spawns that failed. */
-  declare readonly overflowsOf: Int32Array
+  readonly overflowsOf: Int32Array
   readonly #settled: Int32Array
   readonly #dirty: Uint8Array
   readonly #inputViews: PlayerInputView[] = []

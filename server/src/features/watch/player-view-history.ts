@@ -16,7 +16,7 @@ import {
   HEADER_COUNTS,
   HEADER_SEED,
   interpolate,
-  type KillCamSmoothing,
+  KillCamSmoothing,
   layoutOf,
   lerpRow,
   MAX_ORIGIN_INTS,
@@ -169,9 +169,10 @@ export class PlayerViewHistory implements EventSource {
     const played = stamps[at + DRAWS_PAST] === 1 ? this.#seen.ints : this.#carryRiders(tick)
     if (typeof this.#predict === 'function') this.#present.load(truth)
     this.#copySeats(truth)
-    const Smoothing = this.#game.watch?.Smoothing as typeof KillCamSmoothing
     if (this.#game.attachments || this.#sim.world.riders || typeof this.#predict === 'function')
-      screen.slides ??= (this.#unusedSlides.pop() ?? new Smoothing(this.world, this.#sim.world)).start(screen.seat)
+      screen.slides ??= (this.#unusedSlides.pop() ?? new KillCamSmoothing(this.world, this.#sim.world)).start(
+        screen.seat,
+      )
     for (let index = 0; index < this.#layout.types.length; index++)
       this.#mergeTable(this.#layout.types[index] as TypePlan, truth, screen, tick)
     this.world.level = this.#seen.level

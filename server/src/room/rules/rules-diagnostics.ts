@@ -31,7 +31,7 @@ export class RulesDiagnostics {
     this.overlaps = new AsyncHookOverlapDetector(id, log)
     if (FULL_TEXTS)
       for (const { code, where, problem, remedy } of game.advice ?? [])
-        if (code === 'SNAPSHOT_RATE') this.warn(where, 'game-advice', problem, remedy)
+        if (code === 'SNAPSHOT_RATE') this.warn(where, 'game-advice', `${problem} ${remedy}`)
   }
 
   endTick({ sim, attributes }: Match, players: readonly ServerPlayer[]): void {
@@ -85,9 +85,7 @@ export class RulesDiagnostics {
       this.warn(
         type,
         'entity-not-spawned',
-        `an entity "${name}" was not spawned, because there were already ${max}, and its \`max\` is ${max}.`,
-        FULL_TEXTS &&
-          'Raise `max` in defineGame, or despawn one earlier. In a step, one that was despawned in the same tick still counts.',
+        `an entity "${name}" was not spawned, because there were already ${max}, and its \`max\` is ${max}. Raise \`max\` in defineGame, or despawn one earlier. In a step, one that was despawned in the same tick still counts.`,
       )
     }
   }
@@ -99,8 +97,7 @@ export class RulesDiagnostics {
     this.warn(
       place,
       'write-not-whole',
-      `${place} got a wrong index, a missing value, or more than it holds, so a write was ignored or cut.`,
-      FULL_TEXTS && 'Check `length` first. In development, an error names the line.',
+      `${place} got a wrong index, a missing value, or more than it holds, so a write was ignored or cut. Check \`length\` first. In development, an error names the line.`,
     )
   }
 
@@ -109,8 +106,7 @@ export class RulesDiagnostics {
     this.warn(
       'events',
       'event-dropped',
-      `an event "${this.game.events[index]?.name}" was dropped, because a tick has room for ${max} events.`,
-      FULL_TEXTS && 'Emit fewer at once, such as one event for several hits, or spread them over several ticks.',
+      `an event "${this.game.events[index]?.name}" was dropped, because a tick has room for ${max} events. Emit fewer at once, such as one event for several hits, or spread them over several ticks.`,
     )
   }
 
@@ -119,8 +115,7 @@ export class RulesDiagnostics {
     this.warn(
       'commands',
       'command-dropped',
-      `commands of steps were dropped, because a tick has room for ${MAX_COMMANDS}.`,
-      FULL_TEXTS && 'Send one command for several changes, or make the changes in the rules.',
+      `commands of steps were dropped, because a tick has room for ${MAX_COMMANDS}. Send one command for several changes, or make the changes in the rules.`,
     )
   }
 
@@ -130,8 +125,7 @@ export class RulesDiagnostics {
     this.warn(
       owner,
       'attributes-nearly-full',
-      `${owner}.attributes are nearly full: ${set.fullness}`,
-      FULL_TEXTS && 'Above the limit, setAttributes throws. Shorten it, such as a chat to its newest lines.',
+      `${owner}.attributes are nearly full: ${set.fullness} Above the limit, setAttributes throws. Shorten it, such as a chat to its newest lines.`,
     )
   }
 
@@ -143,8 +137,7 @@ export class RulesDiagnostics {
       this.warn(
         `write ${place}`,
         'attribute-not-set',
-        `${place} was changed, but players do not get the change.`,
-        FULL_TEXTS && `Call ${owner}.setAttributes({ ${name}: ${place} }) after it.`,
+        `${place} was changed, but players do not get the change. Call ${owner}.setAttributes({ ${name}: ${place} }) after it.`,
       )
     }
   }
@@ -160,16 +153,15 @@ export class RulesDiagnostics {
       const problem = isDeclared
         ? `${place} was set to a value of type ${typeOf(value)}, but its declared initial value is of type ${wanted}.`
         : `${place} was set, but the game does not declare it. An optional one is declared, too: \`${name}: undefined as string | undefined\`.`
-      const remedy = FULL_TEXTS && 'Correct the call of setAttributes, or the declaration in defineGame.'
-      this.warn(`type ${place}`, 'attribute-not-as-declared', problem, remedy)
+      const remedy = 'Correct the call of setAttributes, or the declaration in defineGame.'
+      this.warn(`type ${place}`, 'attribute-not-as-declared', `${problem} ${remedy}`)
     }
   }
 
-  /** Logs a problem, unless a problem at the same place was logged before. A built page has no remedies. */
-  private warn(place: string | object, event: string, problem: string, remedy: string | false): void {
+  /** Logs a problem, unless a problem at the same place was logged before. */
+  private warn(place: string | object, event: string, message: string): void {
     if (this.logged.has(place)) return
     this.logged.add(place)
-    const message = remedy ? `${problem} ${remedy}` : problem
     this.options.log({ level: 'warn', event, message, room: this.options.id })
   }
 }

@@ -120,9 +120,9 @@ export class RewoundWorld {
   declare viewer: View
   tick = 0
   /** @internal Returns one of the viewer's entities as its screen drew it. */
-  declare drawn: (entity: View) => View
+  drawn: (entity: View) => View
   /** @internal Undefined if the game has no hitbox. Its clients then do not load that code. */
-  declare finder: Finder | undefined
+  finder: Finder | undefined
   readonly #observers: readonly QueryObserver[]
   /** The callback of the innermost running `within`. */
   #visit: Visit | undefined
