@@ -34,6 +34,7 @@ export {
   NO_ENTITY,
   type NumberOptions,
 } from './fields/field.ts'
+export { groundedFlag } from './fields/grounded-flag.ts'
 export { type PlainOf, toPlain } from './fields/to-plain.ts'
 export type {
   EntityBase,

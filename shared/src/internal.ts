@@ -35,6 +35,7 @@ export { nameWithSameWords, nearestName } from './errors/did-you-mean.ts'
 export { assert, messageOf } from './errors/error.ts'
 export { usageError } from './errors/usage-error.ts'
 export type { AnyField } from './fields/field.ts'
+export { isGroundedFlag } from './fields/grounded-flag.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw, wrapRawAngle } from './fields/quantize.ts'
 export {
   LOCKED_GONE,
@@ -225,11 +226,11 @@ export {
   type NearPrediction,
   nearPredictionOf,
 } from './sim/near-prediction.ts'
+export { type UnpredictableEntities, unpredictableEntitiesOf } from './sim/older-editions/unpredictable-entities.ts'
 export { Simulation, type SimulationOptions } from './sim/simulation.ts'
 export { MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepObserver } from './sim/step-observer.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
-export type { HiddenField, UnpredictableEntities } from './sim/unpredictable-entities.ts'
 export { ClockDiscipline } from './time/clock-discipline.ts'
 export { type ClockEstimate, ClockFilter } from './time/clock-filter.ts'
 export { type IncrementalWork, runToCompletion } from './time/incremental-work.ts'

@@ -24,7 +24,7 @@ describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
     const property = fc.asyncProperty(
       actions,
       fc.constantFrom(100, 160, 40),
-      fc.constantFrom(3, 2),
+      fc.constantFrom(4, 3, 2),
       async (acts, rttMs, edition) => {
         const { lab, room, move, hopper, screens, truth } = await playLifts(liftsGame(mode, { edition }), rttMs)
         const hero = room.world.hero.ownedBy(1)
@@ -56,19 +56,25 @@ describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
       examples: [
         [TOUR, 100, 2],
         [TOUR, 100, 3],
+        [TOUR, 100, 4],
       ],
-      numRuns: searchRounds(3, 12, 300),
+      numRuns: searchRounds(4, 12, 300),
       endOnFailure: true,
     })
   })
 })
 
-describe.each(['lifts', 'own'])('on an obstacle course with %s predicted', (mode) => {
+describe.each([
+  ['lifts', 4],
+  ['own', 4],
+  ['lifts', 3],
+  ['own', 3],
+])('on an obstacle course with %s predicted, in edition %i', (mode, edition) => {
   it('a runner who leaps off any platform lands on the ground, without a skid, and is hit as drawn', LONG, async () => {
     const tenths = (max) => fc.integer({ min: -max, max }).map((value) => value / 10)
     const courses = fc.record({ spin: tenths(15), climb: tenths(20), rttMs: fc.constantFrom(100, 40, 160) })
     const property = fc.asyncProperty(courses, async (course) => {
-      const { lab, run, runner, rival, screens, judged } = await playCourse(mode, course)
+      const { lab, run, runner, rival, screens, judged } = await playCourse(mode, { edition, ...course })
       const drawn = []
       run(1)
       runner.press('jump')
@@ -95,7 +101,7 @@ describe.each(['lifts', 'own'])('on an obstacle course with %s predicted', (mode
   })
 
   it('a runner boards a fast disc without a lurch', LONG, async () => {
-    const { lab, run, screens } = await playCourse(mode, { spin: 1.5, from: RADIUS + 1 })
+    const { lab, run, screens } = await playCourse(mode, { edition, spin: 1.5, from: RADIUS + 1 })
     run(-1)
     await lab.run(1_000)
     const onServer = Math.hypot(RUN_STEP, (1.5 * RADIUS) / 60)
@@ -106,7 +112,7 @@ describe.each(['lifts', 'own'])('on an obstacle course with %s predicted', (mode
     ['inwards', RADIUS - 0.5, -1],
     ['outwards, as if to leave,', 0.5, 1],
   ])('a runner who jumps %s on a rising lift lands on its top', LONG, async (_, from, sign) => {
-    const { lab, run, runner, screens } = await playCourse(mode, { climb: 2, from })
+    const { lab, run, runner, screens } = await playCourse(mode, { edition, climb: 2, from })
     run(sign)
     runner.press('jump')
     await lab.run(500)

@@ -5,6 +5,7 @@ import {
   bool,
   defineGame,
   fixed,
+  groundedFlag,
   int,
   level,
   parentRef,
@@ -88,8 +89,8 @@ it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and 
 })
 
 /** A monster that only the server steps stands on the ferry, and wears a hat. Returns both as drawn and as judged. */
-async function shootAtMonster(revision?: number) {
-  const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) }
+async function shootAtMonster(revision?: number, edition = 2, grounded = bool()) {
+  const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded, tick: int(0, 1e9) }
   const stand = (entity, ctx) => {
     entity.tick = ctx.tick
     walk(entity, ctx.dt, solidMesh(ctx.level), { radius: 0.4, height: 1.8 })
@@ -100,6 +101,7 @@ async function shootAtMonster(revision?: number) {
     id: 'ferry',
     up: 'y',
     level: level(),
+    edition,
     input: { shoot: press() },
     entities: {
       monster: { fields: walker, step: (monster, _input, ctx) => stand(monster, ctx) },
@@ -132,6 +134,13 @@ async function shootAtMonster(revision?: number) {
   await lab.run(300)
   return { across, errors: drawn.map((x, n) => Math.abs(x - result.judged[n])) }
 }
+
+it('in edition 4, only a type with a groundedFlag rides, and both are hit as drawn', { tags: ['long'] }, async () => {
+  const declared = await shootAtMonster(undefined, 4, groundedFlag())
+  const named = await shootAtMonster(undefined, 4)
+  expect(declared.across - named.across).toBeGreaterThan(0.5)
+  expect(Math.max(...declared.errors, ...named.errors)).toBeLessThan(4 / 60)
+})
 
 it('a rider that no client predicts, and its child, are drawn and rewound on the platform', async () => {
   const { across, errors } = await shootAtMonster()

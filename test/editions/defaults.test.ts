@@ -20,6 +20,7 @@ describe('an edition', () => {
       budgetSparesMovement: [false, true, true],
       interpolatesHiddenMoves: [false, false, true],
       steadyRiders: [false, false, true],
+      guessesLandings: [false, false, true],
       directBots: [false, false, true],
       strictEdits: [false, false, true],
       resumeAfterReload: [false, false, true],

@@ -24,7 +24,7 @@ const place = fixed(0, 4000, 1 / 256)
 
 interface Setup {
   readonly by: 'open' | 'goal' | 'plan' | 'path' | 'order' | 'run' | 'areTeammates'
-  readonly predict?: 'own' | 'all' | (() => boolean)
+  readonly predict?: 'own' | 'all' | ((entity: { owner: number }, seat: number) => boolean)
   readonly edition?: number
   readonly isFloat?: boolean
   readonly hasHat?: boolean
@@ -102,7 +102,7 @@ async function play(setup: Setup) {
 }
 
 it.each<Setup>([
-  { by: 'goal', edition: 2 },
+  { by: 'goal' },
   { by: 'goal', predict: () => true },
   { by: 'goal', isFloat: true },
   { by: 'goal', hasHat: true },
@@ -114,14 +114,18 @@ it.each<Setup>([
   { by: 'order' },
   { by: 'run' },
   { by: 'areTeammates' },
-])('a rival is drawn on its true path, and the secret is named: %o', { tags: ['long'] }, async (setup) => {
-  const { warnings, errorAt, frames } = await play(setup)
-  expect(warnings).toEqual([expect.stringMatching(`^\\S+\\.${setup.by} .*wrong hero.x`)])
-  expect(errorAt('viewTick')).toBeLessThan(0.1)
-  if (setup.hasHat) expect(frames.at(-1)?.hat).toBeCloseTo(frames.at(-1)?.x ?? 0, 1)
-})
+])(
+  'in edition 3, a rival is drawn on its true path, and the secret is named: %o',
+  { tags: ['long'] },
+  async (setup) => {
+    const { warnings, errorAt, frames } = await play(setup)
+    expect(warnings).toEqual([expect.stringMatching(`^\\S+\\.${setup.by} .*wrong hero.x`)])
+    expect(errorAt('viewTick')).toBeLessThan(0.1)
+    if (setup.hasHat) expect(frames.at(-1)?.hat).toBeCloseTo(frames.at(-1)?.x ?? 0, 1)
+  },
+)
 
-it('a rival who stands at its hidden goal is drawn there', async () => {
+it('in edition 3, a rival who stands at its hidden goal is drawn there', async () => {
   expect((await play({ by: 'goal', goal: 500 })).frames.at(-1)?.x).toBeCloseTo(500, 1)
 })
 
@@ -134,9 +138,20 @@ it.each<Setup>([{ by: 'open' }, { by: 'plan', areMates: true }, { by: 'goal', pr
   },
 )
 
-it('edition 2 still draws the prediction of a rival that it predicts to stand', { tags: ['long'] }, async () => {
-  expect((await play({ by: 'path', edition: 2 })).errorAt('viewTick')).toBeGreaterThan(0.5)
-})
+it.each([1, 2, 4])(
+  'edition %i names the secret, and draws what `predict` says',
+  { tags: ['long'] },
+  async (edition) => {
+    for (const by of ['goal', 'plan', 'path'] as const) {
+      const { warnings, errorAt } = await play({ by, edition })
+      expect(warnings).toEqual([expect.stringContaining(`fields.${by} `)])
+      expect(errorAt('viewTick')).toBeGreaterThan(0.5)
+    }
+    const { warnings, errorAt } = await play({ by: 'goal', edition, predict: (hero, seat) => hero.owner === seat })
+    expect(warnings).toEqual([])
+    expect(errorAt('viewTick')).toBeLessThan(0.1)
+  },
+)
 
 it('a rival who joins the team is predicted again, without a jump', { tags: ['long'] }, async () => {
   const { lab, room, errorAt, frames } = await play({ by: 'plan' })
@@ -190,7 +205,8 @@ it('a rival who turns and dashes is drawn the same with an unrelated hidden fiel
 it.each([
   { edition: 2, gust: 1.2, recoveryMs: 0 },
   { edition: 3, gust: 1.2, recoveryMs: 0 },
-  { edition: 2, gust: 3, recoveryMs: 700 },
+  { edition: 2, gust: 3, recoveryMs: 0 },
+  { edition: 4, gust: 3, recoveryMs: 0 },
   { edition: 3, gust: 3, recoveryMs: 2800 },
 ])('a rival that the rules have held back is drawn in the present: %o', { tags: ['long'] }, async (setup) => {
   const game = defineGame({

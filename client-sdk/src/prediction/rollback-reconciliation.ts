@@ -16,7 +16,6 @@ import {
   firstDifference,
   HEADER_COUNTS,
   HEADER_TICK,
-  type HiddenField,
   InputRing,
   predictsAll,
   pressOffset,
@@ -27,6 +26,7 @@ import {
   saveWorld,
   TICK_STAMP,
   type UnpredictableEntities,
+  unpredictableEntitiesOf,
   usesOwnHeldInputs,
   type View,
   type World,
@@ -110,6 +110,7 @@ export class RollbackPrediction {
   readonly #nextInput: Int32Array
   readonly #events: EventTracker | undefined
   readonly #smoothing: CorrectionSmoothing
+  /** Only in edition 3. */
   readonly #unpredictable: UnpredictableEntities | undefined
   readonly #pressTickPredictor: PressTickPredictor
   /** The server refuses the presses of inputs up to this tick, if it has not applied them yet. */
@@ -158,11 +159,7 @@ export class RollbackPrediction {
     this.#sim.inputs.onOrigin = options.onOrigin
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat
-    for (const { fields } of game.entities)
-      for (const { field } of fields) {
-        const { Unpredictable } = field as HiddenField
-        if (Unpredictable) this.#unpredictable ??= new Unpredictable(this.#sim)
-      }
+    this.#unpredictable = unpredictableEntitiesOf(this.#sim)
     // Physics bodies collide without querying the world, so remote entities cannot be skipped then.
     this.#skipRemotes(game.predict === 'own' && seat !== 0 && !game.physics)
     this.inputs = new InputRing(

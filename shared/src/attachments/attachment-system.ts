@@ -1,22 +1,15 @@
 /** What a game with a `parentRef` brings along: the parts for its simulations, screens and lag compensation. */
 
-import { groundAxisOf, type Up } from '../fields/up-axis.ts'
-import type { CompiledEntity, PredictRule } from '../game/compiled-game.ts'
 import type { CompiledAttachments } from '../game/parent-field.ts'
 import type { NearDrawing } from '../sim/near-prediction.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { ChildLagCompensation } from './child-lag-compensation.ts'
 import { ChildRenderPoses } from './child-render-poses.ts'
 import { HierarchyPredictionPolicy } from './hierarchy-prediction-policy.ts'
-import { HierarchySchema } from './hierarchy-schema.ts'
 import type { AttachmentDisplay } from './render-frame-api.ts'
 import { TransformPropagator } from './transform-propagator.ts'
 
-export function attachmentsOf(entities: readonly CompiledEntity[], predict: PredictRule, up: Up): CompiledAttachments {
-  return new AttachmentSystem(new HierarchySchema(entities, up), predict, groundAxisOf(up))
-}
-
-class AttachmentSystem extends HierarchyPredictionPolicy implements CompiledAttachments {
+export class AttachmentSystem extends HierarchyPredictionPolicy implements CompiledAttachments {
   carrierFor({ world, context, inputs }: Simulation): TransformPropagator {
     context.observers.push(new ChildLagCompensation(this, world, inputs))
     return new TransformPropagator(

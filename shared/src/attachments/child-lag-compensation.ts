@@ -16,7 +16,9 @@ import type { WorldHierarchy } from './world-hierarchy.ts'
 export class ChildLagCompensation implements StepObserver {
   readonly #policy: HierarchyPredictionPolicy
   readonly #live: World
-  readonly #inputs: TickInputs
+  protected readonly inputs: TickInputs
+  /** How long before the tick of an input its screen was drawn. */
+  protected readonly frameTicks: number = FRAME_TICKS
   readonly #slides: MovingPlatformOffsets
   readonly #poseDelta = new PoseDelta()
   /** Has the entity that `seen.self` returns. Made for the first rewind. */
@@ -27,9 +29,14 @@ export class ChildLagCompensation implements StepObserver {
   #view: RewoundWorld | undefined
   #seat = 0
 
-  constructor(policy: HierarchyPredictionPolicy, live: World, inputs: TickInputs) {
-    this.#inputs = inputs
-    this.#slides = new MovingPlatformOffsets(policy.schema)
+  constructor(
+    policy: HierarchyPredictionPolicy,
+    live: World,
+    inputs: TickInputs,
+    slides = new MovingPlatformOffsets(policy.schema),
+  ) {
+    this.inputs = inputs
+    this.#slides = slides
     this.#policy = policy
     this.#live = live
   }
@@ -63,9 +70,12 @@ export class ChildLagCompensation implements StepObserver {
 
   /** Undefined if the client in `seat` draws by `parentRef` alone. A journal has the result of each tick that needs them. */
   #historiesFor(seat: number): ParentHistories | undefined {
-    const { isReplayed, drawsPast, slides } = this.#inputs
-    if (!this.#live.game.defaults.steadyRiders && slides?.[seat] !== 1) return undefined
-    return isReplayed || drawsPast?.[seat] === 1 ? undefined : this.#policy.historiesOf(this.#live)
+    const { isReplayed, drawsPast } = this.inputs
+    return isReplayed || drawsPast?.[seat] === 1 ? undefined : this.keptHistories(seat)
+  }
+
+  protected keptHistories(_seat: number): ParentHistories | undefined {
+    return this.#policy.historiesOf(this.#live)
   }
 
   #rewind(view: RewoundWorld, live: World, seat: number): void {
@@ -96,7 +106,7 @@ export class ChildLagCompensation implements StepObserver {
       if (histories === undefined || isAhead) continue
       this.#slides.tick = view.tick
       if (this.#slides.add(histories.past, kind, seen.ints, at - kind.first, policy.played, seen, this.#takeParent))
-        this.#inputs.isRepeatable = false
+        this.inputs.isRepeatable = false
     }
   }
 
@@ -106,7 +116,7 @@ export class ChildLagCompensation implements StepObserver {
     const kind = this.#policy.schema.kindOf(seen.ints, id)
     if (kind === undefined || !this.#liveIfAhead(id)) return
     this.#take(kind, id, seen, this.#seat)
-    this.#inputs.isRepeatable = false
+    this.inputs.isRepeatable = false
   }
 
   readonly #liveIfAhead = (id: number): Int32Array | undefined => {
@@ -125,15 +135,19 @@ export class ChildLagCompensation implements StepObserver {
 
   #take(kind: HierarchyType, id: number, seen: World, seat: number): void {
     const live = this.#live
-    const { defaults, inputDelayTicks } = live.game
-    const { played } = this.#policy
     const view = live.table(kind.type.index).get(id)
     const row = rowIn(kind, seen.ints, id)
     if (view === undefined || row < 0 || !this.#policy.isAhead(view, seat, live)) return
     copyRow(kind.type, live.ints, view.row, seen.ints, row)
-    if (!defaults.steadyRiders || this.#policy.seatOf(view) === seat) return
-    // The screen's present lay between its playback and this tick.
-    const back = (inputDelayTicks + FRAME_TICKS) / Math.max(1, live.tick - (this.#view as RewoundWorld).tick)
+    if (this.#policy.seatOf(view) !== seat) this.rewindToFrame(kind, view, seen, row)
+  }
+
+  /** The screen's present lay between its playback and this tick. */
+  protected rewindToFrame(kind: HierarchyType, view: View, seen: World, row: number): void {
+    const live = this.#live
+    const { played } = this.#policy
+    const back =
+      (live.game.inputDelayTicks + this.frameTicks) / Math.max(1, live.tick - (this.#view as RewoundWorld).tick)
     lerpRow(kind.type, live.ints, view.row, played, row, Math.round(Math.min(1, back) * FRACTION_ONE), seen.ints, row)
   }
 
@@ -169,9 +183,9 @@ export class ChildLagCompensation implements StepObserver {
     if (history?.of(entity.id) === undefined || seen === live || at < 0) return child
     const kind = this.#policy.schema.kindAt(at)
     if (child === undefined) copyRow(kind.type, live.ints, entity.row, out.ints, entity.row)
-    this.#slides.tick = live.tick - live.game.inputDelayTicks - (live.game.defaults.steadyRiders ? FRAME_TICKS : 0)
+    this.#slides.tick = live.tick - live.game.inputDelayTicks - this.frameTicks
     if (!this.#slides.add(history, kind, out.ints, entity.row, live.ints, seen, this.#liveIfAhead)) return child
-    this.#inputs.isRepeatable = false
+    this.inputs.isRepeatable = false
     return out.table(kind.type.index).viewAt(entity.row)
   }
 

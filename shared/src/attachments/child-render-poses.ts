@@ -55,7 +55,7 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     this.#near = near
     this.#poseDelta.keepsSign = true
     this.#riders = new PlatformRiderPoses(display)
-    if (screen.world.game.defaults.steadyRiders) this.#histories = policy.keepHistories(prediction.worlds)
+    this.#histories = policy.keepHistories(prediction.worlds)
     this.#fades = new MovingPlatformOffsets(policy.schema)
     this.#source = screen.past.ints
     this.#uncorrected = new Int32Array(screen.drawn.length)
@@ -149,7 +149,7 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     const id = links.idAt(at)
     const ref = refOf(kind, ints, at - kind.first) as ParentRefField
     const parent = parentIdOf(kind, ints, at - kind.first)
-    this.snaps = links.snaps(at)
+    this.snaps = this.#policy.snaps(links, at)
     this.support = supportOf(parent, ref.turns)
     if (this.timeline === PAST && this.#takeSource(screen.past.ints, kind, id, parent)) return
     // In the tick of a grab, the present still has the child on its way to the parent.

@@ -3,7 +3,13 @@
  * then puts each child on its parent: its place *on* the parent is from its own time, and the parent's place is as drawn.
  * Lag compensation, bots and kill cams do the same.
  */
-import { COLUMN_ID, type CompiledEntity, HEADER_COUNTS, type PredictRule } from '../game/compiled-game.ts'
+import {
+  COLUMN_ID,
+  type CompiledEntity,
+  type CompiledGame,
+  HEADER_COUNTS,
+  type PredictRule,
+} from '../game/compiled-game.ts'
 import { saveWorld } from '../world/copy-and-compare.ts'
 import type { Table, View, World } from '../world/world.ts'
 import {
@@ -25,6 +31,7 @@ export class HierarchyPredictionPolicy {
   readonly schema: HierarchySchema
   readonly #given: PredictRule
   readonly ground: string
+  protected readonly History = ParentHistory
   readonly #links = new WeakMap<object, WorldHierarchy>()
   readonly #histories = new WeakMap<object, ParentHistories>()
   readonly #poseDelta = new PoseDelta()
@@ -51,20 +58,21 @@ export class HierarchyPredictionPolicy {
     return links.refresh()
   }
 
-  /** Starts the histories that these simulated worlds share. Returns undefined if no type slides onto a parent. */
+  /** Starts the histories that these simulated worlds share. */
   keepHistories(worlds: readonly World[]): ParentHistories | undefined {
-    const game = worlds[0]?.game
-    const attachable = this.schema.attachable.filter(
-      ({ grounded }) => game?.defaults.steadyRiders || grounded !== undefined,
-    )
-    if (game === undefined || attachable.length === 0) return undefined
-    const start = (kinds: readonly HierarchyType[], interval: number) =>
-      new ParentHistory(this.schema, kinds, game, interval)
-    // With 'near', a free body is drawn at its own moment.
-    const played = attachable.filter(({ type }) => this.#given !== 'near' || !game.physics?.bodies[type.index])
-    const histories = { present: start(attachable, 1), past: start(played, game.ticksPerSnapshot) }
+    if (worlds[0] === undefined) return undefined
+    const histories = this.startHistories(this.schema.attachable, worlds[0].game)
     for (const world of worlds) this.#histories.set(world, histories)
     return histories
+  }
+
+  protected startHistories(kinds: readonly HierarchyType[], game: CompiledGame): ParentHistories {
+    // With 'near', a free body is drawn at its own moment.
+    const played = kinds.filter(({ type }) => this.#given !== 'near' || !game.physics?.bodies[type.index])
+    return {
+      present: new this.History(this.schema, kinds, game, 1),
+      past: new this.History(this.schema, played, game, game.ticksPerSnapshot),
+    }
   }
 
   historiesOf(live: object): ParentHistories | undefined {
@@ -141,11 +149,19 @@ export class HierarchyPredictionPolicy {
         const next = rowIn(kind, newer, columnOf(kind, COLUMN_ID, ints, row))
         if (next < 0 || parentIdOf(kind, newer, next) === ints[ref.offset + row]) continue
         ints[ref.offset + row] = 0
-        const { grounded } = kind
-        if (out.game.defaults.steadyRiders && grounded !== undefined && newer[grounded + next] === 0)
-          ints[grounded + row] = 0
+        if (kind.grounded !== undefined && newer[kind.grounded + next] === 0) this.takeOff(ints, kind.grounded + row)
       }
     }
+  }
+
+  protected takeOff(ints: Int32Array, groundedAt: number): void {
+    ints[groundedAt] = 0
+  }
+
+  /** True if screens show this child on a new parent at once, like an item that a player picks up. Others slide there. */
+  snaps(links: WorldHierarchy, at: number): boolean {
+    const isItem = this.schema.kindAt(at).grounded === undefined && links.ownerAt(at) === 0
+    return isItem && links.ownerAt(links.parents[at] as number) !== 0
   }
 
   /** Puts a child of `world` on its parent, as it stands there in `source`. Returns false if it does not. */

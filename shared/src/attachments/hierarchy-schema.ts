@@ -21,8 +21,10 @@ export interface HierarchyType {
   readonly pose: PoseFields
   /** The smooth fields among its position and rotation. */
   readonly sliding: readonly CompiledField[]
-  /** The offset of the public field `grounded`, which makes the type a character. */
+  /** The offset of the `groundedFlag`, which makes the type a character. */
   readonly grounded: number | undefined
+  /** The field that `platformRadius` names. */
+  readonly radiusField: CompiledField | undefined
 }
 
 export class HierarchySchema {
@@ -43,8 +45,9 @@ export class HierarchySchema {
       const known = type.fields.filter(({ field }) => field.visibility === 'public')
       const posed = [...pose.axes, ...pose.quaternion]
       const sliding = known.filter((one) => one.field.smooth && (one.field.kind === 'angle' || posed.includes(one)))
-      const grounded = known.find(({ name }) => name === 'grounded')?.offset
-      return { type, first: total - type.max, refs: refsOf(type), pose, sliding, grounded }
+      const grounded = known.find((one) => one === type.grounded)?.offset
+      const radiusField = known.find(({ name }) => name === type.platformRadius)
+      return { type, first: total - type.max, refs: refsOf(type), pose, sliding, grounded, radiusField }
     })
     this.attachable = this.kinds.filter(({ refs }) => refs.length > 0)
     this.total = total

@@ -93,15 +93,16 @@ export class KillCamSmoothing {
       const source = kind.grounded === undefined ? truth : present
       if (!(isPredicted && policy.put(world, links, at, source))) policy.put(world, links, at, past)
     }
-    const histories =
-      links.ownerAt(at) === 0 || !world.game.defaults.steadyRiders ? undefined : policy.historiesOf(this.#live)
+    const histories = links.ownerAt(at) === 0 ? undefined : policy.historiesOf(this.#live)
     const history = isAhead ? histories?.present : histories?.past
     this.#jumps.tick = isAhead ? this.presentTick : this.pastTick
     if (history !== undefined) this.#jumps.add(history, kind, world.ints, row, isAhead ? present : past, world)
     const isShifted =
       history?.of(links.idAt(at)) === undefined && this.#rides[2 * links.rootOf(at)] !== this.#rides[2 * at]
     const snaps =
-      isChild && links.snaps(at) && (links.ownerAt(at) === 0 || parentIn(kind, drawn, links.idAt(at)) !== parent)
+      isChild &&
+      policy.snaps(links, at) &&
+      (links.ownerAt(at) === 0 || parentIn(kind, drawn, links.idAt(at)) !== parent)
     this.#slide(kind, row, isShifted ? parent : 0, snaps)
   }
 

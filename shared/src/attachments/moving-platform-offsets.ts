@@ -3,12 +3,10 @@
  * parent fades into the next. Screens, lag compensation and kill cams all use this, so they agree.
  */
 import { COLUMN_ID, COLUMN_OWNER } from '../game/compiled-game.ts'
-import { exp } from '../math/exponential.ts'
 import { teleportsOf } from '../world/entity-rows.ts'
 import type { World } from '../world/world.ts'
 import { columnOf, type HierarchySchema, type HierarchyType, parentIdOf, refOf, rowIn } from './hierarchy-schema.ts'
 import { IN_AIR, PARENT, type ParentHistory, SINCE, SPAN, TELEPORTS, TURNS } from './parent-history.ts'
-import { MAX_SLIDE_MS, SLIDE_MS } from './platform-rider-poses.ts'
 import { PoseDelta } from './pose.ts'
 
 /** A fade has a constant speed. It is as slow as can still end within an ordinary jump. */
@@ -28,7 +26,7 @@ export class MovingPlatformOffsets {
   /** How far one parent shifts the entity. */
   readonly #byParent = new Float64Array(3)
   /** Each has a horizontal and a vertical share: how far a span has faded in, and the weight of the next parent. */
-  readonly #progress = new Float64Array(2)
+  protected readonly progress = new Float64Array(2)
   readonly #weights = new Float64Array(2)
 
   constructor(schema: HierarchySchema) {
@@ -49,8 +47,6 @@ export class MovingPlatformOffsets {
     elsewhere?: (parent: number) => Int32Array | undefined,
   ): boolean {
     const parent = parentIdOf(kind, out, row)
-    // Editions 1 and 2 repeat only the slide onto a parent.
-    if (parent === 0 && !shown.game.defaults.steadyRiders) return false
     const support = supportOf(parent, refOf(kind, out, row)?.turns === true)
     return (
       this.measure(history, kind, out, row, support, own, shown, elsewhere) && kind.pose.translate(out, row, this.shift)
@@ -75,7 +71,7 @@ export class MovingPlatformOffsets {
     const ownRow = spans === undefined ? -1 : rowIn(kind, own, id)
     if (history === undefined || spans === undefined || ownRow < 0) return false
     const { ints, end } = spans
-    const progress = this.#progress.fill(0)
+    const progress = this.progress.fill(0)
     const weights = this.#weights
     const teleports = teleportsOf(kind.type, out, row)
     let fades = false
@@ -83,7 +79,7 @@ export class MovingPlatformOffsets {
       if (ints[at + TELEPORTS] !== teleports) continue
       weights.set(progress)
       if (at + SPAN === end || ints[at + SPAN + TELEPORTS] !== teleports) progress.fill(1)
-      else this.#fadeIn(ints, at, history.interval, kind, shown)
+      else this.fadeIn(ints, at, history.interval, kind, shown)
       for (let n = 0; n < 2; n++) weights[n] = (progress[n] as number) - (weights[n] as number)
       this.#hash(ints[at + SINCE] as number)
       const other = ints[at + PARENT] as number
@@ -105,17 +101,11 @@ export class MovingPlatformOffsets {
     return fades
   }
 
-  /** Raises `#progress` to that of the span at `at`. */
-  #fadeIn(spans: Int32Array, at: number, interval: number, kind: HierarchyType, { game }: World): void {
-    const progress = this.#progress
+  /** Raises `progress` to that of the span at `at`. */
+  protected fadeIn(spans: Int32Array, at: number, interval: number, kind: HierarchyType, { game }: World): void {
+    const { progress } = this
     const tickMs = 1000 / game.tickRate
     const ticks = this.tick - (spans[at + SINCE] as number)
-    if (!game.defaults.steadyRiders) {
-      // There the screen's slide begins with the first frame of the span, on average half a tick late.
-      const ageMs = Math.max(0, ticks - 0.5) * tickMs
-      progress[0] = progress[1] = ageMs > MAX_SLIDE_MS ? 1 : 1 - exp(-ageMs / SLIDE_MS)
-      return
-    }
     const ageMs = (ticks + interval) * tickMs
     const stands = kind.grounded !== undefined && spans[at + IN_AIR] === 0
     const verticalMs = stands ? Math.max(LANDING_MS, interval * tickMs) : FADE_MS

@@ -1,11 +1,12 @@
 /**
  * Remembers which parents the players' entities had. A character that jumps off a parent keeps it here until it lands or
- * heads away, because screens go on drawing it relative to that parent. Clients and the server each keep a history.
+ * passes the parent's `platformRadius`, because screens go on drawing it relative to that parent. Clients and the server
+ * each keep a history.
  */
 import { COLUMN_ID, COLUMN_OWNER, type CompiledGame, HEADER_COUNTS } from '../game/compiled-game.ts'
 import { teleportsOf } from '../world/entity-rows.ts'
 import { columnOf, type HierarchySchema, type HierarchyType, refOf, rowIn } from './hierarchy-schema.ts'
-import { POSE_LENGTH } from './pose.ts'
+import { POSE_LENGTH, readField } from './pose.ts'
 
 /** A character that is in the air for longer has left its parent. */
 const MAX_JUMP_SECONDS = 2
@@ -20,18 +21,16 @@ export const PARENT = 1
 export const TURNS = 2
 export const TELEPORTS = 3
 export const IN_AIR = 4
-/** Its floats: the greatest horizontal distance from the parent's origin at which the entity has stood on it. */
-const REACH = 5
-/** That distance, and x, y and z, in the span's first tick. */
-const START_DISTANCE = 6
-const START = 7
+/** The rest of a span is for `noteSpan`. */
+export const SPARE = 5
 export const SPAN = 10
 
-/** The poses of an entity and of its parent, and their horizontal distance. */
-const DISTANCE = 2 * POSE_LENGTH
-const measured = /* @__PURE__ */ new Float64Array(DISTANCE + 1)
+/** The poses of an entity and of its parent, their horizontal distance, and the parent's radius. */
+export const DISTANCE = 2 * POSE_LENGTH
+const RADIUS = DISTANCE + 1
+export const measured = /* @__PURE__ */ new Float64Array(RADIUS + 1)
 
-class ParentTickRanges {
+export class ParentTickRanges {
   /** The newest span comes first. */
   readonly ints = new Int32Array(MAX_SPANS * SPAN)
   readonly floats = new Float32Array(this.ints.buffer)
@@ -62,7 +61,7 @@ export class ParentHistory {
     this.interval = interval
     this.#kinds = kinds
     this.#schema = schema
-    this.#maxJumpTicks = game.defaults.steadyRiders ? MAX_JUMP_SECONDS * game.tickRate : 0
+    this.#maxJumpTicks = MAX_JUMP_SECONDS * game.tickRate
     this.parentTypes = new Uint8Array(schema.kinds.length)
   }
 
@@ -90,26 +89,24 @@ export class ParentHistory {
 
   #noteRow(kind: HierarchyType, world: Int32Array, row: number): void {
     const spans = this.#spansBefore(columnOf(kind, COLUMN_ID, world, row))
-    const { ints, floats } = spans
+    const { ints } = spans
     const ref = refOf(kind, world, row)
     const teleports = teleportsOf(kind.type, world, row)
     const continues = spans.end > 0 && ints[TELEPORTS] === teleports
     const isInAir = ref === undefined && kind.grounded !== undefined && world[kind.grounded + row] === 0
     const inAir = isInAir ? 1 : 0
     let parent = ref === undefined ? 0 : (world[ref.offset + row] as number)
-    if (continues && isInAir && this.#keepsParent(ints, world)) parent = ints[PARENT] as number
+    if (continues && isInAir && this.keepsParent(ints, world)) parent = ints[PARENT] as number
     const parentKind = this.#schema.kindOf(world, parent)
     if (parentKind !== undefined) {
       measure(kind, row, parentKind, rowIn(parentKind, world, parent), world)
-      if (isInAir && ints[IN_AIR] === 1 && headsAway(kind, floats)) parent = 0
+      if (isInAir && this.hasLeft(parentKind, kind, spans)) parent = 0
     }
     const stays = continues && ints[PARENT] === parent
     const isSame = stays && ints[IN_AIR] === inAir
     if (!isSame) ints.copyWithin(SPAN, 0)
-    if (!isInAir) floats[REACH] = Math.max(stays ? (floats[REACH] as number) : 0, measured[DISTANCE] as number)
+    this.noteSpan?.(spans, !isSame, stays, isInAir)
     if (isSame) return
-    floats[START_DISTANCE] = measured[DISTANCE] as number
-    for (let axis = 0; axis < 3; axis++) floats[START + axis] = measured[axis] as number
     ints[SINCE] = spans.end === 0 ? LONG_AGO : this.#tick
     ints[PARENT] = parent
     ints[TELEPORTS] = teleports
@@ -119,8 +116,16 @@ export class ParentHistory {
     if (parentKind !== undefined) this.parentTypes[parentKind.type.index] = 1
   }
 
+  /** True if the `measured` jump is no longer relative to its parent. */
+  protected hasLeft(_parent: HierarchyType, _kind: HierarchyType, _spans: ParentTickRanges): boolean {
+    return (measured[DISTANCE] as number) > (measured[RADIUS] as number)
+  }
+
+  /** A subclass can add to the newest span. A new one begins as a copy of the one before. */
+  protected noteSpan?(spans: ParentTickRanges, isNew: boolean, hasSameParent: boolean, isInAir: boolean): void
+
   /** A character that another has thrown must not follow the thrower's moves. */
-  #keepsParent(newest: Int32Array, world: Int32Array): boolean {
+  protected keepsParent(newest: Int32Array, world: Int32Array): boolean {
     if ((newest[IN_AIR] === 1 ? this.#tick - (newest[SINCE] as number) : 0) >= this.#maxJumpTicks) return false
     const parent = this.#schema.kindOf(world, newest[PARENT] as number)
     return parent !== undefined && parent.grounded === undefined
@@ -149,22 +154,10 @@ function measure(kind: HierarchyType, row: number, parent: HierarchyType, parent
     if (axis !== kind.pose.upAxis) squares += gap * gap
   }
   measured[DISTANCE] = Math.sqrt(squares)
-}
-
-/**
- * Guesses that the `measured` jump will not end on its parent, whose size only the game's code knows. The character must
- * be farther out than it has stood, and neither just keep pace with the parent nor hop on the spot while that moves on.
- */
-function headsAway({ pose }: HierarchyType, span: Float32Array): boolean {
-  let squares = 0
-  for (let axis = 0; axis < 3; axis++) {
-    const gap = (measured[axis] as number) - (span[START + axis] as number)
-    if (axis !== pose.upAxis) squares += gap * gap
-  }
-  const flown = Math.sqrt(squares)
-  const distance = measured[DISTANCE] as number
-  const outwards = distance - (span[START_DISTANCE] as number)
-  return distance > (span[REACH] as number) && outwards > flown / 4 && flown > outwards / 8
+  const { platformRadius } = parent.type
+  if (typeof platformRadius === 'number') measured[RADIUS] = platformRadius
+  else if (platformRadius === undefined) measured[RADIUS] = Number.POSITIVE_INFINITY
+  else readField(parent.radiusField, world, parentRow, measured, RADIUS)
 }
 
 /** A screen sees each tick of what it predicts, but only the snapshots of the rest. */

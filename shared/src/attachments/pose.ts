@@ -188,11 +188,17 @@ export class PoseDelta {
   isTeleport = false
   /** Set this if the result is moved again and again, so that rounding errors would add up. */
   isReversible = false
-  /** Without this, a child's quaternion may change its sign, as it does in the ticks of editions 1 and 2. */
+  /** Without this, a child's quaternion may change its sign. */
   keepsSign = false
 }
 
-function readField(of: CompiledField | undefined, ints: Int32Array, row: number, out: Float64Array, at: number): void {
+export function readField(
+  of: CompiledField | undefined,
+  ints: Int32Array,
+  row: number,
+  out: Float64Array,
+  at: number,
+): void {
   if (of === undefined) return
   const raw = ints[of.offset + row] ?? 0
   if (of.field.kind === 'float32') out[at] = floatOfBits(raw)

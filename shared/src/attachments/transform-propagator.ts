@@ -11,7 +11,6 @@ import type { World } from '../world/world.ts'
 import { type HierarchySchema, type HierarchyType, parentIdOf, refOf } from './hierarchy-schema.ts'
 import type { ParentHistories } from './parent-history.ts'
 import { POSE_LENGTH, PoseDelta } from './pose.ts'
-import { RoundingDriftWarning } from './rounding-drift-warning.ts'
 import type { WorldHierarchy } from './world-hierarchy.ts'
 
 /** The integers of a note. Rows change when a world settles, so it has types and ids. */
@@ -37,9 +36,8 @@ export class TransformPropagator implements Propagator {
   readonly #order: Int32Array
   readonly #depths: Int32Array
   readonly #waits: Uint8Array
-  readonly #poseDelta = new PoseDelta()
+  protected readonly poseDelta = new PoseDelta()
   readonly #histories: ParentHistories | undefined
-  readonly #drift: RoundingDriftWarning | undefined
 
   /** The carrier fills the server's `histories`. A client's display fills its own. */
   constructor(schema: HierarchySchema, world: World, links: WorldHierarchy, histories: ParentHistories | undefined) {
@@ -48,9 +46,7 @@ export class TransformPropagator implements Propagator {
     this.#world = world
     this.#links = links
     this.#histories = histories
-    this.#poseDelta.isReversible = this.#poseDelta.keepsSign = world.game.defaults.steadyRiders
-    if (world.strict && !world.hidesServerFields && !this.#poseDelta.isReversible)
-      this.#drift = new RoundingDriftWarning(total)
+    this.poseDelta.isReversible = this.poseDelta.keepsSign = true
     this.#notes = new Int32Array(maxChildren * NOTE_LENGTH)
     this.#poses = new Float64Array(maxChildren * POSE_LENGTH)
     this.#order = new Int32Array(maxChildren)
@@ -125,10 +121,10 @@ export class TransformPropagator implements Propagator {
     for (let axis = 0; axis < 3; axis++) {
       const field = child.pose.axes[axis]
       if (field === undefined || ints[field.offset + row] === notes[at + PLACE + axis]) continue
-      this.#drift?.reset(child, row)
+      this.onPlaced?.(child, row)
       return
     }
-    const { from, to } = this.#poseDelta
+    const { from, to } = this.poseDelta
     parent.pose.read(ints, parentRow, notes[at + TURNS] === 1, to)
     let hasMoved = false
     for (let i = 0; i < POSE_LENGTH; i++) {
@@ -136,10 +132,14 @@ export class TransformPropagator implements Propagator {
       hasMoved ||= from[i] !== to[i]
     }
     if (!hasMoved) return
-    this.#drift?.look(child, parent, ints, row, this.#poseDelta)
-    child.pose.follow(parent.pose, ints, row, this.#poseDelta, ints, row)
+    this.beforeFollow?.(child, parent, ints, row)
+    child.pose.follow(parent.pose, ints, row, this.poseDelta, ints, row)
     table.places?.moved(row)
   }
+
+  /** A subclass can observe that game code has set a child's position, or that the child is about to follow. */
+  protected onPlaced?(child: HierarchyType, row: number): void
+  protected beforeFollow?(child: HierarchyType, parent: HierarchyType, ints: Int32Array, row: number): void
 
   #note(): void {
     const links = this.#links

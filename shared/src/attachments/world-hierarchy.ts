@@ -76,15 +76,6 @@ export class WorldHierarchy implements Hierarchy {
     return count
   }
 
-  /** True if screens show this child on a new parent at once, like an item that a player picks up. Others slide there. */
-  snaps(at: number): boolean {
-    const isCharacter = this.#schema.kindAt(at).grounded !== undefined
-    const isOwned = this.ownerAt(at) !== 0
-    // Lag compensation repeats only the slides of owned entities.
-    if (!this.#world.game.defaults.steadyRiders) return !(isCharacter && isOwned)
-    return !isCharacter && !isOwned && this.ownerAt(this.parents[at] as number) !== 0
-  }
-
   rootOf(at: number): number {
     let root = at
     while ((this.parents[root] ?? -1) >= 0) root = this.parents[root] as number

@@ -15,6 +15,7 @@ import {
   entriesOf,
 } from '../fields/definition-assertions.ts'
 import type { AnyField, FieldKind } from '../fields/field.ts'
+import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
 import { MAX_TICKS_PER_SNAPSHOT } from '../game/compiled-game.ts'
 import { EDITIONS } from '../game/editions.ts'
@@ -226,6 +227,33 @@ function checkEntity(place: string, entity: UntypedEntity, up: Up): void {
   checkIndex(place, entity, up)
   checkMotion(place, entity)
   checkBody(place, entity)
+  checkGroundedFlag(place, entity)
+  checkPlatformRadius(place, entity)
+}
+
+function checkGroundedFlag(place: string, { fields }: UntypedEntity): void {
+  const flags = Object.entries(fields).filter(([, field]) => isGroundedFlag(field))
+  if (flags.length > 1)
+    throw definitionError([
+      `${place} has more than one groundedFlag: ${flags.map(([name]) => name).join(', ')}.`,
+      'Keep one, and declare the others with bool().',
+    ])
+  for (const [name, { visibility }] of flags)
+    if (visibility !== 'public')
+      throw definitionError([
+        `${place}.fields.${name} is a groundedFlag that is ${visibility}Only, but every client needs it.`,
+        'Declare it as groundedFlag().',
+      ])
+}
+
+function checkPlatformRadius(place: string, entity: UntypedEntity): void {
+  const { platformRadius: radius } = entity
+  if (typeof radius === 'string') checkUse(place, 'platformRadius', entity, radius, ['int', 'fixed', 'float32'])
+  else if (radius !== undefined && !(typeof radius === 'number' && radius > 0))
+    throw definitionError([
+      `${place}.platformRadius is ${String(radius)}.`,
+      'Give a distance above 0, or the name of a field that has it.',
+    ])
 }
 
 /** The rest is checked by the code that made the body. */

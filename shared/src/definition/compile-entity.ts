@@ -1,6 +1,7 @@
 /** Gives each field of an entity type a place in a world's memory. */
 
 import type { AnyField } from '../fields/field.ts'
+import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
 import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
@@ -30,6 +31,8 @@ export function compileEntity(
     columns: BUILT_IN_COLUMNS + fields.length,
     fields,
     hitbox,
+    grounded: fields.find(({ field }) => isGroundedFlag(field)),
+    platformRadius: entity.platformRadius,
     placeIndex: entity.index?.on(up),
     motion:
       typeof motion === 'object' ? linearMotion(fields, linear) : (motion?.bind(entity) as CompiledEntity['motion']),

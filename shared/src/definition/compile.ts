@@ -16,6 +16,7 @@ import {
 } from '../game/compiled-game.ts'
 import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from '../game/editions.ts'
 import type { MessageField } from '../game/message-field.ts'
+import { withGroundedByName } from '../game/older-editions/grounded-by-name.ts'
 import { compileAttachments } from '../game/parent-field.ts'
 import type { TeamField, Teams } from '../game/teams.ts'
 import type { UntypedDefinition, UntypedEntity, UntypedRecords } from '../game/untyped-definition.ts'
@@ -30,6 +31,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
   const { id, tickRate = DEFAULT_TICK_RATE, snapshotRate = usualSnapshotRate(tickRate), maxPlayers = 16 } = given
   checkDefinition(given, tickRate, snapshotRate)
   const { edition = IMPLIED_EDITION } = given
+  const defaults = EDITIONS[edition] as EditionDefaults
   const definition = withBodies(given)
   const seatRows = maxPlayers + 1
   const { levels, presses, sticks, pressValues } = compileInputs(definition.input, seatRows)
@@ -39,16 +41,17 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
   const seatBase = HEADER_COUNTS + types.length
   const inputsEnd = seatBase + (SEAT_LEVELS + inputWidth) * seatRows
   const teams = teamsOf(types, inputsEnd, seatRows)
-  const { entities, worldInts } = compileEntities(types, teams ? inputsEnd + seatRows : inputsEnd, given.up)
+  const { entities: declared, worldInts } = compileEntities(types, teams ? inputsEnd + seatRows : inputsEnd, given.up)
+  const entities = defaults.declaresGrounded ? declared : declared.map(withGroundedByName)
   checkWorldSize(id, worldInts)
   const physics = definition.compilePhysics?.(entities)
   // Clients that compute the bodies of other players need all that these players hold.
   const sharesAll = physics !== undefined && definition.predict !== 'own'
-  const attachments = compileAttachments(entities, definition.predict ?? 'own', given.up)
+  const attachments = compileAttachments(entities, definition.predict ?? 'own', given.up, defaults)
   const unhashed = {
     id,
     edition,
-    defaults: EDITIONS[edition] as EditionDefaults,
+    defaults,
     build: definition.build,
     tickRate,
     snapshotRate,

@@ -78,6 +78,11 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
    * hitbox names others. For several shapes, such as a head and a body, use `parts`.
    */
   readonly hitbox?: Hitbox | HitboxParts
+  /**
+   * For a parent that players jump off: how far it reaches horizontally from its position, or the name of a field with
+   * that distance. A jump is rendered relative to the parent only within this radius. Unlimited by default.
+   */
+  readonly platformRadius?: number | (keyof F & string)
   /** A spatial index that speeds up `within` for many entities: `placeIndex(5)`, with the usual query radius. */
   readonly index?: PlaceIndex
   /** How the entity moves by itself in one tick: `linear(['x', 'vx'])`, or a function. */

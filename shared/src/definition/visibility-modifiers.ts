@@ -2,7 +2,7 @@
 
 import type { Field } from '../fields/field.ts'
 import { type TeamField, Teams } from '../game/teams.ts'
-import { type HiddenField, UnpredictableEntities } from '../sim/unpredictable-entities.ts'
+import { type HiddenField, UnpredictableEntities } from '../sim/older-editions/unpredictable-entities.ts'
 import { hideOnClients, type ServerField } from '../world/server-only-field.ts'
 
 /**

@@ -78,6 +78,10 @@ export interface CompiledEntity {
   readonly columns: number
   readonly fields: readonly CompiledField[]
   readonly hitbox: Hitbox | HitboxParts | undefined
+  /** @internal The `groundedFlag` field, which makes the type a character. */
+  readonly grounded?: CompiledField | undefined
+  /** @internal A number, or the name of the field that has it. */
+  readonly platformRadius?: number | string | undefined
   readonly placeIndex?: PlaceIndex | undefined
   readonly motion: ((entity: object, held: object, dt: number, level?: unknown) => void) | undefined
   /** The fields that a `linear(...)` motion uses, as indexes into `fields`. Empty for any other motion. */

@@ -17,10 +17,14 @@ export interface EditionDefaults {
   readonly keepsOmittedScores: boolean
   /** The default budget of `interest` does not delay movement that clients cannot extrapolate. */
   readonly budgetSparesMovement: boolean
-  /** A client interpolates a predicted entity with hidden fields that keeps moving while its prediction stands still. */
+  /** A client interpolates a rival with hidden fields while its predictions of it keep failing, whatever `predict` says. */
   readonly interpolatesHiddenMoves: boolean
   /** A child of a turning parent does not drift. Players slide onto a parent, and their jumps are drawn and hit relative to it. */
   readonly steadyRiders: boolean
+  /** Without a `platformRadius`, a jump that heads outwards counts as leaving its parent. */
+  readonly guessesLandings: boolean
+  /** Only a `groundedFlag` makes a type a character. The field name `grounded` decides neither that nor the revision of `walk`. */
+  readonly declaresGrounded: boolean
   /** The option `direct` of `defineBots`. */
   readonly directBots: boolean
   /** The option `strict` of `accounts.change`. */
@@ -55,6 +59,8 @@ const FIRST: EditionDefaults = {
   budgetSparesMovement: false,
   interpolatesHiddenMoves: false,
   steadyRiders: false,
+  guessesLandings: false,
+  declaresGrounded: false,
   directBots: false,
   strictEdits: false,
   link: 'websocket',
@@ -84,6 +90,7 @@ const THIRD: EditionDefaults = {
   ...SECOND,
   interpolatesHiddenMoves: true,
   steadyRiders: true,
+  guessesLandings: true,
   directBots: true,
   strictEdits: true,
   link: 'auto',
@@ -102,6 +109,9 @@ const FOURTH: EditionDefaults = {
   restoresCutValues: false,
   watchAfterMove: 'continues',
   pressRolls: 'own',
+  interpolatesHiddenMoves: false,
+  guessesLandings: false,
+  declaresGrounded: true,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

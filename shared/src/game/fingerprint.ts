@@ -4,6 +4,7 @@
  */
 import { hashText } from '../bytes/hash.ts'
 import type { CompiledGame } from './compiled-game.ts'
+import { fieldNamedGrounded } from './older-editions/grounded-by-name.ts'
 import { hasRevision } from './physics.ts'
 
 /**
@@ -18,6 +19,9 @@ export function codeFingerprint(game: CompiledGame): string {
   if (game.attachments && game.defaults.steadyRiders) code.push('steadyRiders')
   if (game.presses.length > 0 && game.defaults.pressRolls === 'own') code.push('pressRolls')
   if (game.attachments) code.push(game.attachments.code)
+  // Rewinds write a `groundedFlag`. It counts only if its name does not imply it, so released games keep their fingerprint.
+  for (const type of game.attachments ? game.entities : [])
+    if (type.grounded !== fieldNamedGrounded(type)) code.push(`${type.name} is grounded by ${type.grounded?.name}`)
   // Hitboxes of one shape are left out, because released games must keep their fingerprint.
   const parts = game.entities.flatMap(({ hitbox }) => (hitbox?.kind === 'parts' ? JSON.stringify(hitbox) : []))
   const sources = [game.schemaHash, ...code, ...parts, game.predict, ...Object.values(game.opaque ?? {})].map(String)

@@ -3,6 +3,7 @@
 import type { Up } from '../fields/up-axis.ts'
 import type { Attachments } from './attachments.ts'
 import type { CompiledEntity, PredictRule } from './compiled-game.ts'
+import type { EditionDefaults } from './editions.ts'
 
 /** `predict` is the game's, widened by what a player carries and steers. */
 export type CompiledAttachments = Attachments & { readonly predict: PredictRule }
@@ -11,7 +12,12 @@ export interface ParentField {
   readonly parent?: {
     readonly steers: boolean
     readonly turns: boolean
-    compile(entities: readonly CompiledEntity[], predict: PredictRule, up: Up): CompiledAttachments
+    compile(
+      entities: readonly CompiledEntity[],
+      predict: PredictRule,
+      up: Up,
+      defaults: EditionDefaults,
+    ): CompiledAttachments
   }
 }
 
@@ -19,11 +25,12 @@ export function compileAttachments(
   entities: readonly CompiledEntity[],
   predict: PredictRule,
   up: Up,
+  defaults: EditionDefaults,
 ): CompiledAttachments | undefined {
   for (const { fields } of entities)
     for (const { field } of fields) {
       const { parent } = field as ParentField
-      if (parent) return parent.compile(entities, predict, up)
+      if (parent) return parent.compile(entities, predict, up, defaults)
     }
   return undefined
 }

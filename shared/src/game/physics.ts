@@ -3,6 +3,8 @@
  * along with its bodies. So games without bodies load none of it.
  */
 import type { AnyField, EntityId } from '../fields/field.ts'
+import type { EditionDefaults } from './editions.ts'
+import { type GameParts, seemsToUsePhysics } from './older-editions/grounded-by-name.ts'
 
 /**
  * The revision of the physics that new rooms use. A fix that changes what a step computes applies only from a revision
@@ -15,20 +17,16 @@ export const WALK_REVISION = 4
 /** The revision of the world whose step or motion is running, and otherwise the newest. `walk` may get any object. */
 export const running = { physicsRevision: PHYSICS_REVISION }
 
-interface RevisedGame {
-  readonly physics?: unknown
-  readonly level?: unknown
-  readonly entities: readonly { readonly fields: readonly { readonly name: string }[] }[]
+interface RevisedGame extends GameParts {
+  readonly defaults: EditionDefaults
 }
 
-/** True for a game with bodies, and for one that is likely to call `walk`. Other games name no revision, and stay at 1. */
-export function hasRevision({ physics, level, entities }: RevisedGame): boolean {
-  return (
-    (physics ?? level) !== undefined || entities.some(({ fields }) => fields.some(({ name }) => name === 'grounded'))
-  )
+/** False only for some games of editions 1 to 3. These name no revision, and stay at 1. */
+export function hasRevision(game: RevisedGame): boolean {
+  return game.defaults.declaresGrounded || seemsToUsePhysics(game)
 }
 
-/** What the head of a journal and a welcome say of how a world's ticks are computed. Usually that is nothing. */
+/** What the head of a journal and a welcome say of how a world's ticks are computed. */
 export function revisionNote(world: {
   readonly game: RevisedGame
   readonly physicsRevision: number

@@ -18,6 +18,7 @@ export interface UntypedEntity {
   readonly fields: Readonly<Record<string, AnyField>>
   readonly max?: number
   readonly hitbox?: Hitbox | HitboxParts
+  readonly platformRadius?: number | string
   readonly index?: PlaceIndex
   readonly motion?: LinearMotion | AnyFunction
   readonly step?: (entity: object, input: object, ctx: object) => void

@@ -51,7 +51,7 @@ export function noteRider(
 
 class PlatformRiders implements Riders {
   readonly #world: World
-  /** By the index of the entity type. A client does not step all types that walk, so the fields decide which these are. */
+  /** By the index of the entity type. A client does not step all types that walk, so a `groundedFlag` says which these are. */
   readonly #types: readonly (WalkerType | undefined)[]
   #drawn: RenderedCharacters | undefined
 
@@ -203,7 +203,7 @@ function walkerTypeOf(type: CompiledEntity, solid: CollisionMesh): WalkerType | 
   const axes = ['x', 'y', 'z'].flatMap((axis) =>
     fields.filter(({ name, field }) => name === axis && field.kind === 'fixed'),
   )
-  const canWalk = axes.length === 3 && fields.some(({ name }) => name === 'grounded')
+  const canWalk = axes.length === 3 && type.grounded !== undefined
   const sliding = axes.filter(({ field }) => field.smooth)
   return canWalk ? { type, sliding, axes, hasWalked: false, solid, radius: 0.5, height: 0.5 } : undefined
 }

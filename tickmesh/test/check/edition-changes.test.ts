@@ -1,4 +1,17 @@
-import { bool, circle, defineBots, defineCharacter, defineGame, entityRef, fixed, int, watchable } from 'tickmesh'
+import {
+  bool,
+  circle,
+  defineBots,
+  defineCharacter,
+  defineGame,
+  entityRef,
+  fixed,
+  groundedFlag,
+  int,
+  ownerOnly,
+  parentRef,
+  watchable,
+} from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { expect, it } from 'vitest'
 import { editionChange, offeredEditions } from '../../src/commands/check/edition-changes.ts'
@@ -51,6 +64,19 @@ it.each([
   expect(effects.filter((effect) => effect.includes('player.watch'))).toEqual(
     expected.map((text) => expect.stringContaining(text)),
   )
+})
+
+it('edition 4 asks for the declarations that replace guesses', () => {
+  const told = (from, grounded) => {
+    const hero = { fields: { x: place, goal: ownerOnly(place), on: parentRef(), grounded } }
+    const game = defineGame({ id: 'pond', edition: from, predict: 'all', input: {}, entities: { hero } })
+    return editionChange({ game, rules: {} }, from, 4)
+      .effects.join()
+      .match(/out of `predict|Declare the parent|groundedFlag/g)
+  }
+  expect(told(3, bool())).toEqual(['out of `predict', 'Declare the parent', 'groundedFlag'])
+  expect(told(3, groundedFlag())).toEqual(['out of `predict', 'Declare the parent'])
+  expect(told(2, bool())).toEqual(['groundedFlag'])
 })
 
 it('going back describes the older behaviour', () => {

@@ -72,6 +72,8 @@ export function makeGame(
   ])
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
   const game = defineGame(definition as never) as unknown as Game<Sim>
-  // This default of edition 3 has no option.
-  return features.has('attachments') ? { ...game, defaults: { ...game.defaults, steadyRiders: true } } : game
+  if (!features.has('attachments')) return game
+  // The attachments of edition 3 have no option. The other defaults stay.
+  const steady = defineGame({ ...(definition as object), edition: 3 } as never) as unknown as Game<Sim>
+  return { ...steady, edition: game.edition, defaults: { ...game.defaults, steadyRiders: true } }
 }

@@ -12,6 +12,7 @@ import {
   defineGame,
   enumeration,
   fixed,
+  groundedFlag,
   hypot,
   int,
   level,
@@ -81,7 +82,7 @@ export const game = defineGame({
         ...aim,
         team,
         height: fixed(1, 2, 1 / 256, { initial: STANDING.height }),
-        grounded: bool(),
+        grounded: groundedFlag(),
         health: int(0, 100),
         /** After a start, nothing hurts the soldier for this many ticks. */
         shield: int(0, 120),

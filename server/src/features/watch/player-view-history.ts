@@ -384,9 +384,9 @@ export class PlayerViewHistory implements EventSource {
  * Of an entity with a hitbox, only the place is drawn between two ticks. Its other fields are those after the tick, because
  * a client turns its camera at once, and the tick has shot with that aim. A character has the parent that goes with its place.
  */
-function drawnFieldsOf({ fields, hitbox }: CompiledEntity): number[] {
+function drawnFieldsOf({ fields, hitbox, grounded }: CompiledEntity): number[] {
   const place = hitbox && [hitbox.x, hitbox.y, hitbox.dimensions === 3 ? hitbox.z : '']
-  const isCharacter = fields.some(({ name }) => name === 'grounded')
+  const isCharacter = grounded !== undefined
   return fields
     .filter(({ field }) => field.visibility === 'public')
     .filter(({ name, field }) => ('parent' in field ? isCharacter : field.smooth && (place?.includes(name) ?? true)))

@@ -7,6 +7,7 @@ import {
   predictsAll,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
+import { isUndeclaredRider } from '../../testing/check/lint-definition.ts'
 import { untyped } from './compare-versions.ts'
 
 export interface EditionChange {
@@ -18,7 +19,7 @@ export interface EditionChange {
 
 interface Column {
   matters(game: ProjectGame): boolean
-  /** The behaviour of the editions from before the default changed, and that of the later ones. */
+  /** The behaviour with edition 1's value, to which a later edition may return, and with the other value. */
   readonly before: string
   readonly after: string
 }
@@ -75,14 +76,24 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
       predict !== 'own' &&
       predict !== 'near' &&
       entities.some(({ fields }) => fields.some(({ field }) => ['owner', 'team'].includes(field.visibility))),
-    before: 'A predicted rival that only its hidden fields set in motion slides from snapshot to snapshot.',
-    after: 'A predicted rival that only its hidden fields set in motion is interpolated.',
+    before: 'A predicted rival that its hidden fields steer is drawn as predicted. Leave it out of `predict`.',
+    after: 'A predicted rival that its hidden fields steer is interpolated while its predictions fail.',
   },
   steadyRiders: {
     matters: ({ game }) => game.attachments !== undefined,
     before: 'A child drifts on a turning parent, and a player who jumps off a parent is drawn and hit apart from it.',
     after:
       'A child keeps its place on a turning parent. Players slide onto a parent, and their jumps are drawn and hit relative to it.',
+  },
+  guessesLandings: {
+    matters: ({ game }) => game.attachments !== undefined && game.entities.some(({ grounded }) => grounded),
+    before: "A jump that heads outwards does not count as leaving its parent. Declare the parent's `platformRadius`.",
+    after: 'A jump that heads outwards counts as leaving its parent, unless that has a `platformRadius`.',
+  },
+  declaresGrounded: {
+    matters: ({ game }) => game.entities.some((type) => isUndeclaredRider(type, game)),
+    before: 'Any field named `grounded` makes its entity a character on moving platforms.',
+    after: 'A field named `grounded` no longer makes its entity a character on moving platforms. Use `groundedFlag()`.',
   },
   directBots: {
     matters: ({ bots }) => bots !== undefined && bots.direct === undefined,
@@ -167,7 +178,7 @@ export function editionChange(game: ProjectGame, from: number, to: number): Edit
       const column: Column | ColumnByValue<string> = COLUMNS[name]
       return 'byValue' in column
         ? (column.byValue[String(EDITIONS[to]?.[name])] ?? [])
-        : column[to > from ? 'after' : 'before']
+        : column[EDITIONS[to]?.[name] === EDITIONS[1]?.[name] ? 'before' : 'after']
     })
   return { from, to, effects }
 }

@@ -1,7 +1,9 @@
 /** Finds mistakes that show in the definition itself. */
+
 import type { Rules } from '@tickmesh/server/host'
 import type { Game } from '@tickmesh/shared/authors'
 import type { AnyField, CompiledEntity } from '@tickmesh/shared/internal'
+import { isGroundedFlag } from '@tickmesh/shared/internal'
 import type { ProblemCollector } from './problem.ts'
 
 const COMMENTS_AND_TEXTS = /\/\*[\s\S]*?\*\/|\/\/.*|'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`(?:\\.|[^`\\])*`/g
@@ -15,6 +17,13 @@ export function adviseOnDefinition(game: Game, rules: Rules, problemCollector: P
   for (const { code, where, problem, remedy } of game.advice ?? [])
     if (code === 'SNAPSHOT_RATE') problemCollector.warn(code, where, problem, remedy)
   for (const entity of game.entities) {
+    if (isUndeclaredRider(entity, game) && entity.grounded === undefined)
+      problemCollector.warn(
+        'GROUNDED_NOT_DECLARED',
+        `entities.${entity.name}.fields.grounded`,
+        `This field is no groundedFlag, so clients do not render a "${entity.name}" as a character on moving platforms.`,
+        'Declare it with groundedFlag(). If it means something else, rename it.',
+      )
     for (const { name, field } of entity.fields) {
       if (ANGLE_NAME.test(name) && isPlainAngle(field))
         problemCollector.warn(
@@ -70,4 +79,14 @@ function adviseOnCode({ name, index }: CompiledEntity, game: Game, problemCollec
         part === 'motion' ? 'Count the time in a field: entity.age += dt.' : 'Use ctx.tick and ctx.dt.',
       )
   }
+}
+
+/** True if a plain field `grounded` seems meant for moving platforms. `walk` needs a field `tick` only for those. */
+export function isUndeclaredRider(
+  { fields }: Game['entities'][number],
+  { attachments }: Pick<Game, 'attachments'>,
+): boolean {
+  if (fields.some(({ field }) => isGroundedFlag(field))) return false
+  const names = fields.map(({ name }) => name)
+  return names.includes('grounded') && (attachments !== undefined || names.includes('tick'))
 }

@@ -2,13 +2,14 @@ import { readFileSync } from 'node:fs'
 import {
   codeFingerprint,
   headRecord,
+  PHYSICS_REVISION,
   packRecords,
   recordAt,
   recordsOf,
   Simulation,
   SnapshotDecoder,
 } from '@tickmesh/shared/internal'
-import { openJournal, Replay } from 'tickmesh'
+import { defineGame, openJournal, Replay } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { packHead, unpackHead } from '../../../../server/src/room/backup/keyframe-header.ts'
@@ -219,4 +220,9 @@ it('a game without bodies, a level or a field `grounded` names no revision', () 
   expect(unpackHead(room.backup.keyframe().about)).not.toHaveProperty('physicsRevision')
   expect(server.join().welcome).not.toHaveProperty('physicsRevision')
   expect([standbyBuild(game, undefined), standbyBuild(game, 'v7')]).toEqual([codeFingerprint(game), 'v7'])
+})
+
+it('in edition 4, a game has the newest revision whatever its fields are called', () => {
+  const game = defineGame({ id: 'plain', edition: 4, input: {}, entities: {} })
+  expect(new TestServer(game, {}).join().welcome).toHaveProperty('physicsRevision', PHYSICS_REVISION)
 })

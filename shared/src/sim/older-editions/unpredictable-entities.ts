@@ -1,12 +1,12 @@
 /**
- * Finds the predicted entities that a client should interpolate instead, because it lacks a field that moves them, such
+ * Edition 3 guesses which predicted entities a client should interpolate, because it lacks a field that moves them, such
  * as a rival's `ownerOnly` goal. Most hidden fields do not affect movement, so it judges by results: it compares each
  * snapshot with the prediction. The entities are still simulated, which shows when prediction works again.
  */
-import { type CompiledEntity, type CompiledField, HEADER_COUNTS, HEADER_TICK } from '../game/compiled-game.ts'
-import { findRow } from '../world/entity-rows.ts'
-import { heldInputOffset } from '../world/input-view.ts'
-import type { Simulation } from './simulation.ts'
+import { type CompiledEntity, type CompiledField, HEADER_COUNTS, HEADER_TICK } from '../../game/compiled-game.ts'
+import { findRow } from '../../world/entity-rows.ts'
+import { heldInputOffset } from '../../world/input-view.ts'
+import type { Simulation } from '../simulation.ts'
 
 /** Longer than a dash or a knockback. */
 const WRONG_SECONDS = 0.5
@@ -16,12 +16,23 @@ const MIN_SNAPSHOTS = 3
 /** A prediction is right if its error is at most this share of the entity's movement. */
 const TOLERANCE = 1 / 8
 
-/** `opposite`: the entity has not moved in the predicted direction at all. `useless`: no better than standing still. */
-type Verdict = 'opposite' | 'useless' | 'unclear' | 'right'
+/** `wrong`: the entity has not moved in the predicted direction, or the prediction is no better than standing still. */
+type Verdict = 'wrong' | 'unclear' | 'right'
 
 /** A field brings the class, so that games without hidden fields do not load it. */
 export interface HiddenField {
   readonly Unpredictable?: typeof UnpredictableEntities
+}
+
+/** Undefined in other editions, and in a game without hidden fields. */
+export function unpredictableEntitiesOf(sim: Simulation): UnpredictableEntities | undefined {
+  if (!sim.game.defaults.interpolatesHiddenMoves) return undefined
+  for (const { fields } of sim.game.entities)
+    for (const { field } of fields) {
+      const { Unpredictable } = field as HiddenField
+      if (Unpredictable) return new Unpredictable(sim)
+    }
+  return undefined
 }
 
 interface Candidate {
@@ -87,16 +98,15 @@ export class UnpredictableEntities {
   }
 
   #count(id: number, verdict: Verdict, holdsSame: boolean): void {
-    const { snapshotRate, defaults } = this.#sim.game
-    const isEager = defaults.interpolatesHiddenMoves
+    const { snapshotRate } = this.#sim.game
     const streaks = this.#streaks
     const streak = streaks.get(id) ?? 0
-    if (verdict === 'opposite' || (isEager && verdict === 'useless')) {
+    if (verdict === 'wrong') {
       // After a change of input, a wrong prediction is normal. It counts half, because some players aim all the time.
-      const score = streak + (holdsSame ? 2 : Number(isEager))
+      const score = streak + (holdsSame ? 2 : 1)
       const givesUp = streak < 0 || score >= 2 * Math.max(MIN_SNAPSHOTS, WRONG_SECONDS * snapshotRate)
       streaks.set(id, givesUp ? -Math.ceil(RIGHT_SECONDS * snapshotRate) : score)
-    } else if (streak > 0 || (streak < 0 && !isEager)) streaks.set(id, 0)
+    } else if (streak > 0) streaks.set(id, 0)
     else if (streak < 0 && verdict === 'right') streaks.set(id, streak + 1)
   }
 
@@ -136,10 +146,10 @@ export class UnpredictableEntities {
       along += ((values[1] ?? 0) - (values[0] ?? 0)) * ((values[2] ?? 0) - (values[0] ?? 0)) * field.step * field.step
       predictsMove ||= ints[0] !== ints[1]
     }
-    if (predictsMove && along <= 0) return 'opposite'
+    if (predictsMove && along <= 0) return 'wrong'
     // An entity that stands still proves nothing.
     if (moved === 0) return 'unclear'
-    if (error >= moved) return 'useless'
+    if (error >= moved) return 'wrong'
     return error <= moved * TOLERANCE ? 'right' : 'unclear'
   }
 }

@@ -1,7 +1,7 @@
 /** Editions 1 and 2 round each turn of a child by itself. This warns, in development, where that leaves the child behind. */
 import { advise } from '#check-options'
-import type { HierarchyType } from './hierarchy-schema.ts'
-import type { PoseDelta } from './pose.ts'
+import type { HierarchyType } from '../hierarchy-schema.ts'
+import type { PoseDelta } from '../pose.ts'
 
 /** Rounding may change a move of fewer steps than this by a quarter or more. */
 const SLOW_STEPS = 2
