@@ -175,12 +175,6 @@ export class InputSender {
     this.#send(tick, nowMs, 1)
   }
 
-  /** The input of `tick` is never sent, because the player is idle. */
-  skipWhileIdle(tick: number): void {
-    this.changes.mustSend(tick)
-    this.onInputAck(tick)
-  }
-
   /** Call this when the input of `tick` is made, before the tick is simulated. */
   made(tick: number, hasPress = false): void {
     // The server to which the room will move gets the same messages, and may know neither origins nor inputs that hold.

@@ -407,11 +407,7 @@ export class RoomClient {
   #runTick(nowMs: number): void {
     const { prediction, idle } = this
     this.#sampleInput(nowMs)
-    if (idle.isOn && !idle.isEndedBy(this.latch)) {
-      prediction.advance(this.latch, this.display.playback.stamp)
-      idle.inputTick = prediction.inputTick
-      return this.#sender.skipWhileIdle(idle.inputTick)
-    }
+    if (idle.isOn && !idle.isEndedBy(this.latch)) return this.#runIdleTick()
     idle.end(prediction.inputTick)
     // A snapshot that has left late may come before the notice that the match has stood still for that long.
     if (this.latch.stalled || this.latch.pressStamp())
@@ -422,6 +418,15 @@ export class RoomClient {
     // An input that is made before it is due has a longer lead.
     const aheadMs = (prediction.inputTick - this.timeline.tickAt(nowMs)) * this.#tickMs
     this.#sender.sendTick(prediction.inputTick, nowMs, Math.max(this.lead.leadMs, aheadMs))
+  }
+
+  /** An idle player's input is never sent, so it counts as acknowledged. */
+  #runIdleTick(): void {
+    const { prediction, idle } = this
+    prediction.advance(this.latch, this.display.playback.stamp)
+    idle.inputTick = prediction.inputTick
+    this.#sender.changes.mustSend(idle.inputTick)
+    this.#sender.onInputAck(idle.inputTick)
   }
 
   /** After an outage, lets the server refuse the presses that it may have missed. Otherwise it would apply them now. */

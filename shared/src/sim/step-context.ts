@@ -58,18 +58,18 @@ export class SimulationContext {
   /** On a server: the keys that new entities must not get, because something refers to an earlier entity by them. */
   referred: { has(key: number): boolean } | undefined
   /** @internal */
-  declare drawn: DrawnNumbers | undefined
+  drawn: DrawnNumbers | undefined
   readonly commands: QueuedCommand[] = []
   droppedCommands = 0
   /** @internal */
   readonly observers: StepObserver[] = []
-  declare readonly game: CompiledGame
+  readonly game: CompiledGame
   // Servers that keep a copy of the room need the next five values to go on with the same random numbers and ids.
   seat = 0
   draws = 0
   secretDraws = 0
-  declare readonly spawned: Uint8Array
-  declare readonly emitted: Uint8Array
+  readonly spawned: Uint8Array
+  readonly emitted: Uint8Array
   /** The entity whose step runs. */
   entityId = 0
   #tick = 0
@@ -85,7 +85,7 @@ export class SimulationContext {
   readonly #events: EventLog
   readonly #options: ContextOptions
   /** @internal Made when a step first needs it. A room sets its own. */
-  declare past: Pick<LagCompensation, keyof LagCompensation> | undefined
+  past: Pick<LagCompensation, keyof LagCompensation> | undefined
   readonly #eventIndex: ReadonlyMap<string, CompiledRecord>
   readonly #commandIndex: ReadonlyMap<string, CompiledRecord>
 

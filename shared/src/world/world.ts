@@ -102,7 +102,7 @@ export class World implements TableHost {
   loads = 0
   settles = 0
   /** @internal */
-  declare pressesRead: number
+  pressesRead = 0
   watchWrite: WriteObserver | undefined
   /** @internal If set, steps get these views of the inputs, by seat, which note what is read. */
   observedInputs: readonly PlayerInputView[] | undefined
