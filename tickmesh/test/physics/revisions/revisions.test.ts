@@ -67,6 +67,11 @@ describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
     expect([world.physicsRevision, tick > 120]).toEqual([4, true])
   })
 
+  it('of 0.6.0 replays in edition 3', { tags: ['long'] }, () => {
+    const { world, tick } = replayToEnd(released(dimensions, '0.6.0'), makeWorkshop(dimensions, 3).game)
+    expect([world.physicsRevision, tick > 120]).toEqual([4, true])
+  })
+
   it('of a new room replays with revision 4', { tags: ['long'] }, async () => {
     const { world } = replayToEnd(await recordWorkshop(dimensions), game)
     expect(world.physicsRevision).toBe(4)
@@ -89,6 +94,11 @@ describe('a game that calls walk', () => {
     const { world, tick } = replayToEnd(bytes, game)
     expect([world.physicsRevision, tick > 120, walked(world) < 5]).toEqual([1, true, true])
     expect(() => replayToEnd(withRevision(bytes, game, 4), game)).toThrow(/gave another result/)
+  })
+
+  it('replays a recording of 0.6.0 in edition 3', () => {
+    const { world } = replayToEnd(readFileSync(new URL('0.6.0-ravine.tickmesh', import.meta.url)), ravine.inEdition3)
+    expect([world.physicsRevision, walked(world) > 10]).toEqual([4, true])
   })
 
   it('replays a recording of be14f7d3 with revision 4', () => {

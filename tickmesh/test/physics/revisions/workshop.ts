@@ -23,7 +23,7 @@ function floors(dimensions: 2 | 3) {
   return { depth, gravity: point(0, -10), scenery: [...tiles, { shape: dimensions === 3 ? mesh : line }] }
 }
 
-export function makeWorkshop(dimensions: 2 | 3) {
+export function makeWorkshop(dimensions: 2 | 3, edition?: 3) {
   const { depth, ...options } = floors(dimensions)
   const physics = (dimensions === 3 ? physics3d : physics2d)(options)
   const { fields } = physics
@@ -32,6 +32,7 @@ export function makeWorkshop(dimensions: 2 | 3) {
   const round = { kind: dimensions === 3 ? 'sphere' : 'circle', radius: 0.1 }
   const game = defineGame({
     id: 'workshop',
+    edition,
     input: { move: stick() },
     entities: {
       walker: {

@@ -1,0 +1,63 @@
+// @module-tag long
+import { writeFileSync } from 'node:fs'
+import { join } from 'tickmesh/client'
+import { serve } from 'tickmesh/server'
+import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { findServer } from '../../scripts/install/servers.mjs'
+import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
+import { CHESTS, GUESTS, village, villageRules } from './games/village.ts'
+import { readStored, releasesSince, restoreDump, temporaryFolder } from './stored-files.ts'
+
+async function expectVillage(database: string): Promise<void> {
+  const server = await serve(village, villageRules, {
+    host: '127.0.0.1',
+    logLevel: 'silent',
+    limits: { maxBusyShare: 1 },
+    database,
+  })
+  onTestFinished(() => server.close())
+  const enter = (guest: string) => join(village, server.url, { room: 'town', guest, retryMs: 30_000 })
+  const clients = [await enter(GUESTS.ann), await enter(GUESTS.bob)]
+  const town = server.rooms.get('town')
+  assert(town !== undefined)
+  expect(clients.map(({ seat }) => town.players.get(seat)?.attributes)).toEqual([
+    { gold: 123, items: ['sword', 'Brötchen'] },
+    { gold: 77, items: ['shield'] },
+  ])
+  const { chest, ground } = town.world
+  expect(town.attributes).toEqual({ chests: 2 })
+  expect([...chest].map(({ x, label, inside }) => ({ x, label, inside: inside.toArray() }))).toEqual(CHESTS)
+  expect(Array.from({ length: ground.width }, (_, x) => ground.get(x, 33)).join('')).toMatch(/^1{5}4441{23}4441{36}$/)
+  expect((await town.board('richest')).top.slice(0, 2)).toMatchObject([
+    { rank: 1, name: 'Ann 🗡', score: 123 },
+    { rank: 2, name: "Bob 'B'", score: 77 },
+  ])
+  await expect(enter(GUESTS.cy)).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
+  await Promise.all(clients.map((client) => client.leave()))
+}
+
+function sqliteFile(release: string, name: string): string {
+  const file = `${temporaryFolder()}/village.db`
+  writeFileSync(file, readStored(release, name))
+  return file
+}
+
+it.each(releasesSince('0.3.0'))('a SQLite file of %s has its characters, world, leaderboard and ban', (release) =>
+  expectVillage(sqliteFile(release, 'village.db.gz')),
+)
+
+it.each(releasesSince('0.4.0'))('a world gets back what %s has set aside', (release) =>
+  expectVillage(sqliteFile(release, 'village-set-aside.db.gz')),
+)
+
+describe.skipIf(findServer('postgres') === undefined)('PostgreSQL', () => {
+  let postgres: PostgresProcess
+  beforeAll(async () => {
+    postgres = await startPostgres([])
+  })
+  afterAll(() => postgres?.end())
+
+  it.each(releasesSince('0.3.0'))('of %s has its characters, world, leaderboard and ban', async (release) =>
+    expectVillage(await restoreDump(postgres, readStored(release, 'village.sql.gz'))),
+  )
+})

@@ -1,0 +1,55 @@
+/** The files in `releases`. Each was written by the release that its folder names, and must never change. */
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { onTestFinished, vi } from 'vitest'
+import type { PostgresProcess } from '../stores/postgres-process.ts'
+import { openTab } from './browser-tab.ts'
+
+const ROOT = join(import.meta.dirname, 'releases')
+
+export function releasesSince(first: string): string[] {
+  return readdirSync(ROOT).filter((release) => release.localeCompare(first, 'en', { numeric: true }) >= 0)
+}
+
+export function readStored(release: string, name: string): Buffer {
+  const bytes = readFileSync(join(ROOT, release, name))
+  return name.endsWith('.gz') ? gunzipSync(bytes) : bytes
+}
+
+export function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-stored-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }))
+  return folder
+}
+
+export function unpackStored(release: string, name: string): string {
+  const folder = temporaryFolder()
+  execFileSync('tar', ['-xzf', join(ROOT, release, `${name}.tar.gz`), '-C', folder], { stdio: 'pipe' })
+  return folder
+}
+
+/** Until the test ends, this process is a tab that has the session of this folder. */
+export function restoreTab(folder: string, url: string): void {
+  const { globals } = openTab(url, readFileSync(join(folder, 'session.json'), 'utf8'))
+  for (const [name, value] of Object.entries(globals)) vi.stubGlobal(name, value)
+  onTestFinished(() => void vi.unstubAllGlobals())
+}
+
+let databases = 0
+
+/** Loads the output of `pg_dump` into a new database, and returns its URL. */
+export async function restoreDump(postgres: PostgresProcess, dump: Buffer): Promise<string> {
+  const name = `restored_${++databases}`
+  await postgres.sql(`CREATE DATABASE ${name}`)
+  // Only psql can send rows inline, so the server reads them from files.
+  const script = dump.toString().replace(/FROM stdin;\n(.*?)^\\\.$/gms, (_all, rows: string, at: number) => {
+    const file = join(postgres.dir, `${name}-${at}`)
+    writeFileSync(file, rows)
+    return `FROM '${file}';`
+  })
+  await postgres.sql(script, name)
+  return `postgres://admin@127.0.0.1:${postgres.port}/${name}?sslmode=disable`
+}
