@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto'
 import type { ResolvedConfig } from 'vite'
 import type { SharedModule } from './collect-game-modules.ts'
-import { withoutImpliedEdition } from './strip-default-edition.ts'
+import { withoutImpliedEdition } from './older-editions/strip-default-edition.ts'
 
 const HASH_DIGITS = 12
 

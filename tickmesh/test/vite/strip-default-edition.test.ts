@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withoutImpliedEdition } from '../../src/vite/strip-default-edition.ts'
+import { withoutImpliedEdition } from '../../src/vite/older-editions/strip-default-edition.ts'
 
 it.each([
   ["defineGame({\n  id: 'a',\n«  edition: 2,\n»  input: {},\n})"],

@@ -1,4 +1,7 @@
-/** Hides the implied edition from the build name, so that naming it does not make a new version of the game. */
+/**
+ * Hides the implied edition from the build name, so that naming it does not make a new version of the game. Any change
+ * here renames the builds of released games with `edition: 2`, which ends their running matches.
+ */
 import { IMPLIED_EDITION } from '@tickmesh/shared/internal'
 
 const COMMENTS_AND_STRINGS = /\/\*[\s\S]*?\*\/|\/\/.*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/g
