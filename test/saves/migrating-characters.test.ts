@@ -1,5 +1,6 @@
 import { defineCharacter, int, toPlain } from 'tickmesh'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { ReplicatedTruncations } from '../../server/src/features/saves/replicated-truncations.ts'
 import { ResumeRig } from '../resume/resume-rig.ts'
 import { ALL, knights, MENDABLE, NARROWED, NEW, RICH, store, stored } from './knights.ts'
 import { byHand, character, declared, type KnightRoom, type KnightRules } from './knights-lab.ts'
@@ -96,11 +97,24 @@ it('after a move, a text or flag that a copy by hand has cut is still put back',
   expect([hasMoved(), saved()]).toEqual([true, RICH])
 })
 
-it.each(['an unknown name', 'an unknown name in a list'] as const)(
-  'after a move, %s is still not lost',
+it.each(Object.entries(NARROWED).filter(([kind]) => !kind.includes('range')))(
+  'after a move, a field with %s loses nothing that is saved',
+  { tags: ['long'] },
+  async (_, changed) => {
+    const game = knights(changed)
+    const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
+    yard.move()
+    expect([hasMoved(), saved()]).toEqual([true, RICH])
+  },
+)
+
+it.each(['an unknown name in a list', 'a shorter text'] as const)(
+  'so it is with %s if the copy has no record of the cuts, as in 0.6.0',
   { tags: ['long'] },
   async (kind) => {
-    const game = knights(NARROWED[kind])
+    const note = vi.spyOn(ReplicatedTruncations.prototype, 'note').mockImplementation(() => {})
+    onTestFinished(() => note.mockRestore())
+    const game = knights({ ...NARROWED, ...MENDABLE }[kind])
     const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
     yard.move()
     expect([hasMoved(), saved()]).toEqual([true, RICH])
@@ -111,11 +125,14 @@ it.each([
   ['a smaller range', { gold: 999 }],
   ['a shorter list', { bag: RICH.bag.slice(0, 1) }],
   ['an unknown part', { home: { x: 3 } }],
+  ['an unknown name', { weapon: 'club' }],
+  ['an unknown flag', { marks: { brave: true } }],
+  ['a shorter text', { name: 'Ann' }],
 ] as const)(
   'after a move, a player sells what the rules have left out of %s',
   { tags: ['long'] },
   async (kind, rest) => {
-    const game = knights(NARROWED[kind])
+    const game = knights({ ...NARROWED, ...MENDABLE }[kind])
     const rules: KnightRules = {
       character,
       onJoin: (room, { seat }) => room.spawn('knight', { ...(rest as object), owner: seat }),

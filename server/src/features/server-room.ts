@@ -54,6 +54,7 @@ export class ServerRoom extends CoreRoom {
     const watches = features.add(kept.add(game.watch && new KillCams(this.core, tools, interest)))
     const saves = features.add(kept.add(options.saves?.forRoom(parts)))
     features.add(saves?.characters)
+    kept.add(saves?.characters?.truncations)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 
     features.services = { saves, ranked, watches, spectators: feed }

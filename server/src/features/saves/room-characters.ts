@@ -22,11 +22,12 @@ import {
   type Values,
 } from './character-data.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
+import { ReplicatedTruncations } from './replicated-truncations.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
 import { SaveTruncationGuard } from './save-truncation-guard.ts'
 import { SavedFieldSync } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
-import { findTruncations, trackCopies } from './truncated-value-tracker.ts'
+import { trackCopies } from './truncated-value-tracker.ts'
 
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
@@ -58,6 +59,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   readonly definition: Definition
   /** Undefined if the rules have no saved fields. */
   readonly belongings: SavedFieldSync | undefined
+  readonly truncations: ReplicatedTruncations
   readonly #parts: CharacterParts & SlotParts
   /** By the `player` of the rules. A slot outlasts the stay, so that an `async` `onLeave` can still read it. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
@@ -73,6 +75,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.definition = definition
     this.#parts = { ...parts, definition: definitionIn(parts.match.game, definition), warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields, this.#parts.warn)
+    this.truncations = new ReplicatedTruncations(match.sim.world, (seat) => this.#copierOf(seat))
     this.#watch = trackCopies(match.game, (seat) => this.#copierOf(seat))
     match.sim.world.watchWrite = this.#watch
   }
@@ -142,6 +145,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const slot = new LoadedCharacter(player, key, data, this.#parts)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
+    this.truncations.track(seat, slot)
     Object.defineProperty(forRules, CHARACTERS, { value: this })
     if (key !== undefined) this.#holders.set(key, player)
     return slot
@@ -192,10 +196,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
       }
     }
     for (const key of characters.keys()) if (!this.#holders.has(key)) this.#parts.run.release(key)
-    for (const { seat } of players) {
-      const copier = this.#copierOf(seat)
-      if (copier !== undefined) findTruncations(this.#parts.match.sim.world, seat, copier)
-    }
   }
 
   /** A bot has no save to protect. */

@@ -33,7 +33,7 @@ export class SaveTruncationGuard {
     for (const [id, cut] of copier.cuts.all) {
       const { path, place } = cut
       const saved = valueAt(this.#before, path)
-      if (saved === undefined) copier.cuts.all.delete(id)
+      if (saved === undefined) copier.cuts.delete(id)
       const misfit = saved === undefined ? undefined : misfitOf(place.field, '', saved, true)
       if (misfit === undefined) continue
       this.#cuts.push({ ...cut, misfit })

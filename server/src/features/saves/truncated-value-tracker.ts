@@ -32,7 +32,7 @@ export interface TruncatedCopy {
   readonly place: Place
   /** True if the field lacks one of its enumeration values. */
   readonly hasUnknownName: boolean
-  /** True if this room saw the write. False if `findTruncations` only suspects one. */
+  /** True if a room saw the write. False if `findTruncations` only suspects one. */
   readonly wasSeen: boolean
 }
 
@@ -41,15 +41,28 @@ export class TruncatedValueTracker {
   readonly all = new Map<string, TruncatedCopy>()
   /** By type: the entity that last got such a value. The rules can still read it after a despawn. */
   readonly entities = new Map<string, View>()
+  onChange: (() => void) | undefined
   /** By the name of a write: the last number or string that was looked for in `#data`, or `FULL`. */
   readonly #searched = new Map<string, unknown>()
   #data: Values | undefined
 
   add(path: readonly string[], place: Place, misfit?: Misfit, wasSeen = true): void {
-    const key = [place.id, ...path].join(' ')
-    const isName = misfit?.kind === 'value' && typeof misfit.value === 'string' && place.field.kind !== 'textField'
-    if (path.length > 0)
-      this.all.set(key, { path, place, wasSeen, hasUnknownName: isName || this.all.get(key)?.hasUnknownName === true })
+    const hasUnknownName =
+      misfit?.kind === 'value' && typeof misfit.value === 'string' && place.field.kind !== 'textField'
+    if (path.length > 0) this.set({ path, place, wasSeen, hasUnknownName })
+  }
+
+  set(cut: TruncatedCopy): void {
+    const key = [cut.place.id, ...cut.path].join(' ')
+    const known = this.all.get(key)
+    const hasUnknownName = cut.hasUnknownName || known?.hasUnknownName === true
+    if (known?.hasUnknownName === hasUnknownName && known.wasSeen === cut.wasSeen) return
+    this.all.set(key, { ...cut, hasUnknownName })
+    this.onChange?.()
+  }
+
+  delete(key: string): void {
+    if (this.all.delete(key)) this.onChange?.()
   }
 
   /** False if the last search for this write was the same. */
@@ -77,7 +90,7 @@ const FULL = Symbol()
 const indexes = new WeakMap<Values, Index>()
 
 /** By the name that a world gives to a write. A write to a part of a list's item leads to the list. */
-function placesOf(game: CompiledGame): Map<string, Place> {
+export function placesOf(game: CompiledGame): Map<string, Place> {
   const places = new Map<string, Place>()
   for (const { name: type, fields, grid } of game.entities)
     for (const { name, field } of grid === undefined ? fields : []) {
@@ -148,7 +161,7 @@ function note(copier: Copier, place: Place, misfit: Misfit | undefined): void {
   }
 }
 
-/** A room that continues a match has not seen the copies. It pairs a field with the parts of its name, and with arrays that it shows. */
+/** For a match that resumes without a record of its cuts: pairs a field with the parts of its name, and with arrays that it shows. */
 export function findTruncations(world: World, seat: number, copier: Copier): void {
   for (const place of new Set(placesOf(world.game).values())) {
     const { type, path: inEntity, field } = place

@@ -13,6 +13,7 @@ import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS } from '../state/save-session-state.ts'
+import { TRUNCATED_COPIES } from '../state/truncated-copies-state.ts'
 
 export const ROOM_STATES = {
   LISTING,
@@ -31,6 +32,7 @@ export const ROOM_STATES = {
   DUE_TRAVELS,
   ANNOUNCEMENT,
   WATCHES,
+  TRUNCATED_COPIES,
 } satisfies Record<string, RoomState>
 
 export const ALL_STATES: readonly RoomState[] = Object.values(ROOM_STATES)
