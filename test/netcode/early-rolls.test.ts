@@ -8,8 +8,8 @@ function replayedSpreads(recording: Uint8Array, game: ReturnType<typeof earlyRol
   const replay = new Replay(openJournal(recording, game))
   const spreads: unknown[] = []
   while (replay.step())
-    for (const { shots, spread } of replay.world.byName.gun ?? [])
-      if (Number(shots) > spreads.length) spreads.push(spread)
+    for (const gun of replay.world.byName.gun ?? [])
+      if (Reflect.get(gun, 'shots') > spreads.length) spreads.push(Reflect.get(gun, 'spread'))
   return spreads
 }
 
