@@ -21,7 +21,7 @@ it('tickmesh check names the author’s line, and fails if there is an error', a
   expect(code).toBe(1)
   expect(JSON.parse(output)).toMatchObject({
     ok: false,
-    editions: [{ from: 2, to: 3, effects: expect.arrayContaining([expect.stringContaining('`upgrade: false`')]) }],
+    editions: [{ from: 2, to: 4, effects: expect.arrayContaining([expect.stringContaining('`upgrade: false`')]) }],
     problems: [
       { code: 'NON_DETERMINISTIC', where: 'entities.dot.step', place: expect.stringMatching(/^src\/game\.ts:14:/) },
       { code: 'OUT_OF_RANGE', where: 'entities.dot.step', place: expect.stringMatching(/^src\/game\.ts:13:/) },
