@@ -26,8 +26,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          # The oldest supported version, and the only one on which the tests of uWebSockets.js run.
-          node-version: 20
+          # The version in the images of `tickmesh deploy`.
+          node-version: 24
           cache: npm
           # A test runs `npm run docs`, which has packages of its own.
           cache-dependency-path: |
@@ -36,6 +36,24 @@ jobs:
       - name: Install the npm that package.json names
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
       - run: .ci/run
+
+  # The oldest supported version, and the only one on which the tests of uWebSockets.js and all allocation tests run.
+  node-20:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+          cache: npm
+      - name: Install the npm that package.json names
+        run: npm install --global "$(node --print 'require("./package.json").packageManager')"
+      - run: npm test
+      - run: npm run test:long
 
   # The long tests need the signals and programs of Linux. Other systems run the quick tests, and make a game.
   other-systems:

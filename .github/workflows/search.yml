@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 24
           cache: npm
       - name: Install the npm that package.json names
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
