@@ -5,10 +5,10 @@
 import { cp, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { repository, run } from './commands.ts'
+import { run } from './commands.ts'
+import { nodeOf } from './other-node.ts'
 import { PackedPackage } from './packed-package.ts'
 
-const downloads = join(repository, 'node_modules', '.cache', 'tickmesh-node')
 const SLOW = 300_000
 /** The only release of uWebSockets.js on npm. It has native code up to Node 20. */
 const UWS = 'uWebSockets.js@npm:@trufflesuite/uws-js-unofficial@20.30.0-unofficial.0'
@@ -22,17 +22,6 @@ beforeAll(async () => {
 }, SLOW)
 
 afterAll(() => packed.remove())
-
-/** Returns the path of a Node of this major version. Throws if npm has none for this machine. */
-async function nodeOf(major: string): Promise<string> {
-  if (process.versions.node.startsWith(`${major}.`)) return process.execPath
-  const target = join(downloads, major)
-  await mkdir(target, { recursive: true })
-  // The package `node` would fetch this one by an install script, which newer versions of npm do not run.
-  const name = `node-${process.platform}-${process.arch}`
-  await run(target, ['npm', 'install', '--prefix', target, '--ignore-scripts', `${name}@${major}`])
-  return join(target, 'node_modules', name, 'bin', 'node')
-}
 
 /** A built game that says where its Tickmesh comes from, and visits its own server. */
 const BUILT_GAME = `import { defineGame } from 'tickmesh'

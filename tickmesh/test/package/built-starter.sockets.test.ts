@@ -1,0 +1,63 @@
+// @module-tag long
+/** Runs a starter as its image does, whichever version of Node runs the tests. */
+import { appendFile, cp } from 'node:fs/promises'
+import { join as pathOf } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import type * as Dots from '../../../examples/starters/dots/src/game.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import type * as Client from '../../src/client.ts'
+import { IMAGE_NODE_FLAGS, IMAGE_VARIABLES } from '../../src/commands/deploy/dockerfile.ts'
+import { run } from './commands.ts'
+import { nodeOf } from './other-node.ts'
+import { PackedPackage } from './packed-package.ts'
+
+const TICKMESH = 'node_modules/tickmesh/bin/tickmesh.js'
+const PATIENCE = { timeout: 60_000 }
+
+it('a built starter runs from lib/bundle on Node 24, and its match survives a kill', { timeout: 900_000 }, async () => {
+  const node = await nodeOf('24')
+  const packed = await PackedPackage.install('tickmesh-built-')
+  onTestFinished(() => packed.remove())
+  const [source, image] = [pathOf(packed.folder, 'source'), pathOf(packed.folder, 'image')]
+  await run(packed.folder, [node, TICKMESH, 'new', source, '--starter', 'dots'])
+  await run(source, ['npm', 'install'])
+  await run(source, [node, TICKMESH, 'build'])
+  await run(source, [node, TICKMESH, 'prune', image])
+  await cp(pathOf(source, 'dist'), pathOf(image, 'dist'), { recursive: true })
+  await appendFile(
+    pathOf(image, 'dist/server/game.mjs'),
+    "\nconsole.log(process.version, import.meta.resolve('tickmesh'))",
+  )
+
+  const port = await freePort()
+  const variables = Object.entries(IMAGE_VARIABLES).map((pair) => pair.join('='))
+  const start = [
+    'env',
+    ...variables,
+    node,
+    ...IMAGE_NODE_FLAGS,
+    TICKMESH,
+    'start',
+    '--host=127.0.0.1',
+    `--port=${port}`,
+  ]
+  const page = await packed.serve(image, port, start)
+  expect(packed.output()).toMatch(/v24\.\S+ \S+\/image\/node_modules\/tickmesh\/lib\/bundle\//)
+
+  const { join }: typeof Client = await import(pathOf(source, 'node_modules/tickmesh/lib/tickmesh/dist/client.js'))
+  const { game }: typeof Dots = await import(pathOf(source, 'dist/server/game.mjs'))
+  const move = { x: -1, y: 0 }
+  const room = await join(game, `ws://127.0.0.1:${port}`, { sample: () => ({ move }), retryMs: 60_000 })
+  onTestFinished(() => room.leave())
+  const ownDot = () => [...room.debug.server.dot].find(({ owner }) => owner === room.seat)
+  await expect.poll(() => ownDot()?.x, PATIENCE).toBe(0)
+  const id = ownDot()?.id
+
+  packed.stop()
+  await packed.serve(image, port, start)
+  const metrics = async () => (await fetch(`${page}/metrics`)).text()
+  await expect.poll(metrics, PATIENCE).toMatch(/^tickmesh_resumes_total\S* [1-9]/m)
+  move.x = 1
+  await expect.poll(() => ownDot()?.x, PATIENCE).toBe(1_000)
+  expect(ownDot()?.id).toBe(id)
+})
