@@ -224,7 +224,7 @@ async function openRooms<S extends Shape>(
   const bans = await ServerBans.start(host.bans, options, log, record)
   opened.push(bans)
   const accounts = database?.openAccounts(host, record, kept?.hostOptions.keeper)
-  const hangLimit = limitHangs(options.ops?.hangMs, () => host.isEmpty)
+  const hangLimit = limitHangs(options.ops?.hangMs, () => host.bots.seatsOfPeople === 0 && host.stats.connections === 0)
   opened.push(hangLimit)
   const accept: RoomHost['accept'] = (link, info) => {
     host.accept(options.wrapLink?.(link) ?? link, info)

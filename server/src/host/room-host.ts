@@ -151,11 +151,6 @@ export class RoomHost<S extends Shape = Shape> {
     return this.forRules as ReadonlyMap<string, unknown> as ReadonlyMap<string, Room<S>>
   }
 
-  /** @internal Whether no client is connected, and no seat waits for one. */
-  get isEmpty(): boolean {
-    return this.sessions.clients === 0 && this.bots.seatsOfPeople === 0
-  }
-
   /** Whether a client may be a player who returns to its seat, here or on another shard. */
   get expectsReturns(): boolean {
     return (this.options.directory ?? this.options.keeper) !== undefined || !this.admission.resumeTokens.isEmpty
