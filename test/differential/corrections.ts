@@ -3,7 +3,7 @@
  * An entry is asked about each tick in which a field differs, so let it check for the fault itself, not only for the game.
  */
 import { type Difference, stateAt } from './differences.ts'
-import type { Match } from './play/match.ts'
+import type { Match, Trace } from './play/match.ts'
 import type { Traces } from './sides.ts'
 
 export interface Correction {
@@ -21,60 +21,76 @@ const SHOWN_TICKS = 60 + MAX_REWIND_TICKS
 const OF_A_SHOT = /^(hero\.(viewTick|range|near)|event shot|hooks)$/
 
 const numbersIn = (json: string): number[] => (json.startsWith('[') ? JSON.parse(json) : [])
+const numbersAt = (trace: Trace, field: string, tick: number) => numbersIn(stateAt(trace, field, tick))
+const withoutGems = (json: string) => json.replaceAll(/(gems|minted)\\?":("[\d,]*"|\d+)/g, '')
 
-const DATAGRAM_BATCHING: Correction = {
-  reason: 'One datagram player turned tick batching off for its room, so each input needed a message of its own.',
+/** The pots that lose their carrier in the ticks that a drawn value shows. */
+function dropsShownAt(trace: Trace, tick: number): { at: number; carrier: number }[] {
+  const changes = (trace.states['pot.carrier'] ?? []).filter(([at]) => at <= tick && at > tick - SHOWN_TICKS)
+  return changes.flatMap(([at, json]) =>
+    numbersAt(trace, 'pot.carrier', at - 1).flatMap((carrier, pot) =>
+      carrier !== 0 && numbersIn(json)[pot] === 0 ? { at, carrier } : [],
+    ),
+  )
+}
+
+/**
+ * This also excuses a known fault. These networks have no queue, but a client whose clock is still off after its join
+ * reads that error as one. Delete this entry with that fault.
+ */
+const THROTTLED_INPUTS: Correction = {
+  reason: 'Input datagrams flooded an uplink whose queue grew. Clients now throttle them.',
   fields: /^bytes from a client$/,
   applies: ({ match, before, now }) => match.network === 'datagrams' && Number(now) < Number(before),
 }
 
-export const OF_LAST_RELEASE: readonly Correction[] = [
-  DATAGRAM_BATCHING,
+export const OF_0_6: readonly Correction[] = [
   {
-    reason: 'A late press made an unrelated `ctx.random()` repeat the number of an earlier tick.',
-    fields: /^hero\.tickRoll$/,
-    applies({ field, tick, before, now, replay }) {
-      const earlier = (replay.states[field] ?? []).flatMap(([at, json]) => (at < tick ? numbersIn(json) : []))
-      const idsAt = (at: number) => numbersIn(stateAt(replay, 'hero.id', at))
-      // A hero that was spawned after the press has not rolled in the press's tick.
-      const isNew = (hero: number) => !idsAt(tick - MAX_REWIND_TICKS).includes(idsAt(tick)[hero] ?? 0)
-      return numbersIn(before).every((roll, at) => roll === numbersIn(now)[at] || earlier.includes(roll) || isNew(at))
-    },
+    reason: "A guard took the giver's new count for a clamped copy, and undid that side of a trade.",
+    fields: /^(attribute (gems|minted)|hero\.gems|save player:.*|world after a restart)$/,
+    applies: ({ field, tick, before, now, release, replay }) =>
+      // A save is noted before its tick has ended.
+      stateAt(release, 'attribute minted', tick + 1) !== '0' &&
+      stateAt(replay, 'attribute minted', tick + 1) === '0' &&
+      (/gems|minted/.test(field) || withoutGems(before) === withoutGems(now)),
+  },
+]
+
+export const OF_0_5: readonly Correction[] = [
+  THROTTLED_INPUTS,
+  {
+    reason: 'A child jumped on the screen when its prediction was corrected, as when the server despawns its parent.',
+    fields: /^drawn pot, own: lags/,
+    applies: ({ tick, release }) =>
+      dropsShownAt(release, tick).some(({ at, carrier }) => !numbersAt(release, 'hero.id', at).includes(carrier)),
   },
   {
     reason: 'A child jumped on the screen when it left a parent that was drawn ahead of playback. It now slides.',
     fields: /^drawn pot, other: lags/,
-    applies({ match, tick, release }) {
-      const carriersAt = (at: number) => numbersIn(stateAt(release, 'pot.carrier', at))
-      const isDrop = (at: number) => carriersAt(at - 1).some((id, pot) => id !== 0 && carriersAt(at)[pot] === 0)
-      return (
-        match.traits.some((trait) => /^(platform|body.d)$/.test(trait)) &&
-        (release.states['pot.carrier'] ?? []).some(([at]) => at <= tick && at > tick - SHOWN_TICKS && isDrop(at))
-      )
-    },
+    applies: ({ match, tick, release }) =>
+      match.traits.some((trait) => /^(platform|body.d)$/.test(trait)) && dropsShownAt(release, tick).length > 0,
   },
 ]
 
-export const OF_OLDER_RELEASE: readonly Correction[] = [
-  DATAGRAM_BATCHING,
-  {
-    reason: 'A late press got other random numbers than its client had shown.',
-    fields: /^hero\.pressRoll$/,
-    applies: ({ match, tick, release, before, now }) =>
-      (match.network !== 'clean' || tick > release.calmUntilTick) &&
-      numbersIn(before).every((roll, hero) => !roll === !numbersIn(now)[hero]),
-  },
+export const OF_0_4: readonly Correction[] = [
+  THROTTLED_INPUTS,
   {
     reason: 'When latency changed, lag compensation clamped a view that the player really had.',
     fields: OF_A_SHOT,
-    applies: ({ match, tick, release, replay }) =>
-      match.network !== 'clean' && stateAt(release, 'hero.viewTick', tick) !== stateAt(replay, 'hero.viewTick', tick),
+    applies({ tick, release, replay }) {
+      const [before, now] = [numbersAt(release, 'hero.viewTick', tick), numbersAt(replay, 'hero.viewTick', tick)]
+      const gains = numbersAt(release, 'hero.shot', tick).flatMap((shot, hero) => {
+        const errorOf = (view = 0) => Math.min(...(release.views[shot] ?? []).map((real) => Math.abs(real - view)))
+        return before[hero] === now[hero] ? [] : errorOf(before[hero]) - errorOf(now[hero])
+      })
+      return gains.length > 0 && gains.every((gain) => gain > 0)
+    },
   },
   {
     reason: 'A delay that was no congestion made the server skip snapshots, so a shot was judged between distant ones.',
     fields: OF_A_SHOT,
     applies({ tick, release, replay }) {
-      const views = numbersIn(stateAt(release, 'hero.viewTick', tick))
+      const views = numbersAt(release, 'hero.viewTick', tick)
       const isOnlyInRelease = (skipped: number) => !replay.skippedTicks.includes(skipped)
       const isNearView = (skipped: number) =>
         views.some((view) => view > 0 && Math.abs(view - skipped) <= MAX_REWIND_TICKS)
@@ -85,7 +101,7 @@ export const OF_OLDER_RELEASE: readonly Correction[] = [
     reason: 'A character at the bottom of a gully fell for ever, and could neither walk nor jump.',
     fields: /^hero\.(y|vy|chestY|grounded)$/,
     applies: ({ match, tick, release }) =>
-      match.traits.includes('gully') && numbersIn(stateAt(release, 'hero.y', tick)).some((y) => y < -1),
+      match.traits.includes('gully') && numbersAt(release, 'hero.y', tick).some((y) => y < -1),
     spreads: true,
   },
 ]

@@ -8,12 +8,25 @@ const MATCH: Match = {
   traits: ['glides'],
   seed: 7,
   network: 'clean',
+  calmMs: 3000,
+  resumes: [],
+  keepsMatches: true,
   seconds: 5,
   development: false,
 }
 
 function traceOf(parts: Partial<Trace>): Trace {
-  return { states: {}, logs: {}, bytes: {}, drawn: {}, skippedTicks: [], calmUntilTick: 200, ...parts }
+  return {
+    states: {},
+    logs: {},
+    bytes: {},
+    drawn: {},
+    skippedTicks: [],
+    resumes: [],
+    views: {},
+    calmUntilTick: 200,
+    ...parts,
+  }
 }
 
 /** One value for each tick, from tick 1. */

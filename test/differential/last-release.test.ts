@@ -1,22 +1,10 @@
 // @module-tag long
 /** The differential test. CONTRIBUTING.md says how it works, and what to do if it fails. */
 import { describe } from 'vitest'
-import { chosenRows, searchSeed, searchSeeds } from '../../scripts/rigs/rounds.ts'
-import { RELEASE_0_5 } from '../cluster/last-release/peers.ts'
-import { OF_LAST_RELEASE } from './corrections.ts'
-import { generatedMatch, releasedMatch } from './matches.ts'
+import { EDITION_3 } from './editions.ts'
 import { playsTheSame } from './round.ts'
 
-/** Together these have most traits, and take little time. */
-const IN_CI: readonly unknown[] = [1, 3, 9, 'docs/recipes/saving/1']
-const isInCi = (seedOrGame: unknown) => IN_CI.includes(seedOrGame)
+/** With those of edition 2, these have most traits and each kind of resume. */
+const IN_CI = [16, 17, 'docs/recipes/saving/1']
 
-describe("today's code plays like the last release", () =>
-  playsTheSame({
-    release: RELEASE_0_5,
-    corrections: OF_LAST_RELEASE,
-    matches: (games) => [
-      ...chosenRows(searchSeeds(21, 21, 210), isInCi).map((seed) => generatedMatch(seed)),
-      ...chosenRows(games, isInCi).map((game, at) => releasedMatch(game, searchSeed(1 + at))),
-    ],
-  }))
+describe("with `edition: 3`, today's code plays like 0.6.0", () => playsTheSame(EDITION_3, IN_CI))

@@ -1,6 +1,14 @@
 /** Chooses the matches of a round. */
 import { SeededRandom } from 'tickmesh'
-import { type Match, NETWORKS } from './play/match.ts'
+import { type Match, NETWORKS, RESUMES } from './play/match.ts'
+
+/** What a release can play. */
+export interface Abilities {
+  /** The traits that it does not have, and perhaps `keepMatches`. */
+  readonly lacking?: readonly string[]
+  /** The edition of its generated games, if it knows editions. */
+  readonly namedEdition?: number
+}
 
 /** Traits that come together, and then their variants. */
 type Choice = readonly [traits: string, ...variants: string[]]
@@ -20,33 +28,71 @@ const OTHERS: readonly Choice[] = [
   ['darts'],
   ['attachments'],
   ['fields'],
-  ['dice', 'roll-each-tick'],
+  ['dice', 'roll-each-tick', 'roll-before-press'],
   ['saves', 'omitted-score', 'lasting', 'respawns'],
   ['interest', 'crowd'],
 ]
+/** What a resume must carry over. These are drawn more often, because faults need several of them at once. */
+const CARRIED: readonly Choice[] = [
+  ['timers'],
+  ['watches', 'ends-by-forMs', 'ends-by-schedule', 'ends-by-after'],
+  ['saves trades', 'narrow-field'],
+  ['late-presses'],
+]
+const CARRIED_CHANCE = 0.7
+/** After the calm, one player reconnects, and another leaves and comes back. Each resume makes the match longer, too. */
+const UNREST_SECONDS = 2
 const CHANCE = 0.5
 const NETWORK_NAMES = Object.keys(NETWORKS) as Match['network'][]
 
-function conditions(seed: number, seconds: number) {
+/** The first resume comes at any moment of the unrest, so it may find a player away. */
+function conditions(seed: number, calmSeconds: number, resumeCount: number, { lacking = [] }: Abilities) {
   const network = NETWORK_NAMES[seed % NETWORK_NAMES.length] ?? 'clean'
-  return { seed, network, seconds, development: seed % 4 === 0 }
+  const calmMs = calmSeconds * 1000
+  const firstMs = calmMs + 5 * new SeededRandom(seed).int(120, 360)
+  const resumes = Array.from({ length: resumeCount }, (_, at) => ({
+    how: RESUMES[(seed + at) % RESUMES.length] ?? 'restart',
+    atMs: firstMs + at * UNREST_SECONDS * 1000,
+  }))
+  const seconds = calmSeconds + UNREST_SECONDS * (1 + resumeCount)
+  return {
+    seed,
+    network,
+    calmMs,
+    resumes,
+    keepsMatches: !lacking.includes('keepMatches'),
+    seconds,
+    development: seed % 4 === 0,
+  }
 }
 
-/** Consecutive seeds take the movements and the networks in turn. `lacking`: traits that the release does not have. */
-export function generatedMatch(seed: number, lacking: readonly string[] = []): Match {
+/** Consecutive seeds take the movements, networks and resumes in turn. */
+export function generatedMatch(seed: number, release: Abilities): Match {
+  const { lacking = [], namedEdition: edition } = release
   const random = new SeededRandom(seed)
   const byChance = () => random.next() < CHANCE
-  const chosen = [...MOVEMENTS.filter((_, at) => at === seed % MOVEMENTS.length), ...OTHERS.filter(byChance)]
+  const chosen = [
+    ...MOVEMENTS.filter((_, at) => at === seed % MOVEMENTS.length),
+    ...OTHERS.filter(byChance),
+    ...CARRIED.filter(() => random.next() < CARRIED_CHANCE),
+  ]
   const traits = chosen.flatMap(([names, ...variants]) => [...names.split(' '), ...variants.filter(byChance)])
-  return { game: 'generated', traits: traits.filter((name) => !lacking.includes(name)), ...conditions(seed, 6) }
+  // Some matches stay on a plain server. A crowd takes long to play.
+  const resumeCount = seed % 8 === 7 ? 0 : traits.includes('crowd') ? 1 : 2
+  return {
+    game: 'generated',
+    edition,
+    traits: [...new Set(traits)].filter((name) => !lacking.includes(name)),
+    ...conditions(seed, 4, resumeCount, release),
+  }
 }
 
 /** Some starters begin with a countdown, so they play longer than recipes. */
-export function releasedMatch(game: string, seed: number): Match {
-  return { game, traits: [], ...conditions(seed, game.startsWith('starters/') ? 12 : 6) }
+export function releasedMatch(game: string, seed: number, release: Abilities): Match {
+  return { game, traits: [], ...conditions(seed, game.startsWith('starters/') ? 10 : 4, seed % 2, release) }
 }
 
-export function describeMatch({ game, traits, seed, network, development }: Match): string {
+export function describeMatch({ game, traits, seed, network, resumes, development }: Match): string {
   const name = traits.length > 0 ? `${game} (${traits.join(', ')})` : game
-  return `${name}, seed ${seed}, ${network} network${development ? ', in development' : ''}`
+  return `${name}, seed ${seed}, ${network} network${resumes.map(({ how }) => `, ${how}`).join('')}${development ? ', in development' : ''}`
 }

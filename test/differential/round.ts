@@ -1,29 +1,27 @@
 /** Declares one test for each match of a round. */
 import { expect, it } from 'vitest'
+import { chosenRows, searchSeed, searchSeeds } from '../../scripts/rigs/rounds.ts'
 import { hasLastRelease } from '../cluster/last-release/peers.ts'
-import type { Correction } from './corrections.ts'
+import type { Edition } from './editions.ts'
 import { describeFailure, judge } from './judge.ts'
-import { describeMatch } from './matches.ts'
-import type { Match } from './play/match.ts'
-import { type NewerSide, startSides } from './sides.ts'
+import { describeMatch, generatedMatch, releasedMatch } from './matches.ts'
+import { startSides } from './sides.ts'
 
-export interface Round extends NewerSide {
-  readonly release: string
-  readonly corrections: readonly Correction[]
-  /** Gets the names of the release's starters and recipes. */
-  matches(games: readonly string[]): Match[]
-}
-
-export async function playsTheSame(round: Round): Promise<void> {
+/** `inCi` has seeds of generated games, and names of starters and recipes. `npm run prove` plays all. */
+export async function playsTheSame(edition: Edition, inCi?: readonly (number | string)[]): Promise<void> {
   if (!hasLastRelease) return void it.skip('needs the history of the repository')
-  const sides = await startSides(round.release, round)
-  for (const match of round.matches(sides.games))
+  const sides = await startSides(edition.release, { edition: edition.addedEdition })
+  const isInCi = (seedOrGame: number | string) => inCi?.includes(seedOrGame) ?? true
+  const generated = chosenRows(searchSeeds(21, 21, 210), isInCi).map((seed) => generatedMatch(seed, edition))
+  const released = sides.games.map((game, at) => releasedMatch(game, searchSeed(1 + at), edition))
+  for (const match of [...generated, ...chosenRows(released, ({ game }) => isInCi(game))])
     it(describeMatch(match), async () => {
       const traces = await sides.play(match)
       // Two matches that both break down at once would be equal, too.
       expect(traces.release.logs.errors).toBeUndefined()
       expect(traces.release.calmUntilTick).toBeGreaterThan(0)
-      const unlisted = judge(match, traces, round.corrections)
+      expect(traces.release.resumes.map(({ players }) => players > 0)).toEqual(match.resumes.map(() => true))
+      const unlisted = judge(match, traces, edition.corrections)
       if (unlisted.length > 0) expect.fail(describeFailure(match, unlisted))
     })
 }

@@ -25,11 +25,11 @@ export interface Sides {
   play(match: Match): Promise<Traces>
 }
 
-export interface NewerSide {
+interface NewerSide {
   /** Today's code by default. */
   readonly commit?: string
   /** Is added to each game. */
-  readonly edition?: number
+  readonly edition?: number | undefined
 }
 
 /** Call this in a `describe`. The processes end with it. */

@@ -10,10 +10,9 @@ export const RELEASE_0_4 = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
 /** Its shards do not read commits in their binary form. */
 export const RELEASE_0_5 = 'be14f7d30274598b3f38e19d747232a168438e34'
 export const RELEASE_0_6 = 'aa38c00e6987fa1b4f6b84d500fc91bedb4aea61'
-/** After a release, add its commit above, and name it here and in `RELEASES`. */
-export const LAST_RELEASE = RELEASE_0_6
-/** The releases that have defined an edition, the oldest first. */
+/** The releases since 0.4.0, the oldest first. Add each new one. */
 export const RELEASES = [RELEASE_0_4, RELEASE_0_5, RELEASE_0_6]
+export const LAST_RELEASE = RELEASES.at(-1) ?? ''
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const PACKAGES = { shared: 'shared', server: 'server', client: 'client-sdk' }

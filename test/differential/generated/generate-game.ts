@@ -4,13 +4,29 @@ import type { Match } from '../play/match.ts'
 import type { Program } from '../play/play-match.ts'
 import { body2d, body3d } from './bodies.ts'
 import { glides, walks } from './movement.ts'
+import { timers, watches } from './rounds.ts'
 import { darts, rays } from './shooting.ts'
 import { dice, fields, saves } from './state.ts'
 import { attachments, interest } from './surroundings.ts'
-import { oneOf, type Setting, type Trait } from './trait.ts'
+import { merge, oneOf, type Setting, type Trait } from './trait.ts'
 
-/** In the order of their steps. The other traits of a match are variants of these. */
-const TRAITS = { glides, walks, body2d, body3d, rays, darts, attachments, fields, dice, saves, interest }
+/** In the order of their steps: `dice` can roll before any press is read. The other traits of a match are variants of these. */
+const TRAITS = {
+  dice,
+  glides,
+  walks,
+  body2d,
+  body3d,
+  rays,
+  darts,
+  attachments,
+  fields,
+  saves,
+  interest,
+  timers,
+  watches,
+}
+const ROUND_MS = 500
 
 export async function generateGame({ traits: names, seed }: Match, edition: number | undefined): Promise<Program> {
   const random = new SeededRandom(seed)
@@ -21,6 +37,7 @@ export async function generateGame({ traits: names, seed }: Match, edition: numb
     random,
     has,
     is3d,
+    views: {},
     position: { x: place, y: place, ...(is3d && { z: place }) },
     at: (x, across, height = 0) => (is3d ? { x, y: height, z: across } : { x, y: across }),
   }
@@ -32,10 +49,10 @@ export async function generateGame({ traits: names, seed }: Match, edition: numb
     ...(edition !== undefined && { edition }),
     id: 'generated',
     snapshotRate: oneOf(random, [15, 20, 30]),
-    attributes: { room: { luck: 0, seconds: 0 } },
+    attributes: { room: { luck: 0, round: 0, pulse: 0, notice: 0, gems: '', minted: 0 } },
     entities: { hero, ...entities },
   }
-  return { game: defineGame(definition as never), rules: rules as never }
+  return { game: defineGame(definition as never), rules: rules as never, views: setting.views }
 }
 
 /** Has all the hooks that run in these matches, so that their order is in the trace. */
@@ -44,20 +61,10 @@ function base({ at, has }: Setting): Trait {
   return {
     game: { input: { move: stick() } },
     rules: {
-      onCreate: (room) => room.scheduleEvery('second', 1000),
+      onCreate: (room) => room.scheduleEvery('round', ROUND_MS),
       onJoin: (room, { seat }) => room.spawn('hero', { owner: seat, ...at(0, 2.5 * seat - 3, has('walks') ? 2.5 : 1) }),
-      timers: { second: (room) => room.setAttributes({ seconds: Number(room.attributes.seconds) + 1 }) },
-      ...{ onTick: noted, onLeave: noted, onDisconnect: noted, onReconnect: noted, onDispose: noted },
+      timers: { round: (room) => room.setAttributes({ round: Number(room.attributes.round) + 1 }) },
+      ...{ onTick: noted, onLeave: noted, onDisconnect: noted, onReconnect: noted, onRestore: noted, onDispose: noted },
     },
   }
-}
-
-/** Two functions run one after the other, and two objects are merged. */
-function merge<Part>(first: Part, second: Part): Part {
-  if (typeof first === 'function' && typeof second === 'function')
-    return ((...given: unknown[]) => void [first(...given), second(...given)]) as Part
-  if (typeof first !== 'object' || first === null) return second
-  const merged: Record<string, unknown> = { ...(first as object) }
-  for (const [name, part] of Object.entries(second as object)) merged[name] = merge(merged[name], part)
-  return merged as Part
 }

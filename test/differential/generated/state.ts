@@ -15,7 +15,8 @@ import {
   serverOnly,
   textField,
 } from 'tickmesh'
-import { oneOf, type Setting, type Trait } from './trait.ts'
+import { FIRST_GEMS, trades } from './trades.ts'
+import { merge, oneOf, type Setting, type Trait } from './trait.ts'
 
 export function fields({ random }: Setting): Trait {
   const [max, trailLength] = [random.int(3, 3000), random.int(1, 9)]
@@ -57,9 +58,11 @@ export function dice({ has }: Setting): Trait {
   return {
     game: { input: { roll: press() } },
     hero: {
-      fields: { tickRoll: roll, pressRoll: roll, secretRoll: serverOnly(roll) },
+      fields: { tickRoll: roll, earlyRoll: roll, pressRoll: roll, secretRoll: serverOnly(roll) },
       step(hero, input, ctx) {
         if (has('roll-each-tick')) hero.tickRoll = rolled(ctx.random())
+        const early = has('roll-before-press') ? rolled(ctx.random()) : 0
+        hero.earlyRoll = input.roll ? early : 0
         hero.pressRoll = input.roll ? rolled(ctx.random()) : 0
         if (!ctx.predicting) hero.secretRoll = rolled(ctx.secretRandom())
       },
@@ -68,16 +71,17 @@ export function dice({ has }: Setting): Trait {
   }
 }
 
-export function saves({ random, has, at }: Setting): Trait {
+export function saves(setting: Setting): Trait {
+  const { random, has, at } = setting
   const character = defineCharacter({
-    initial: { gold: 0, choices: 0 },
+    initial: { gold: 0, choices: 0, gems: FIRST_GEMS },
     boards: ({ gold, choices }) => ({
       name: `chose ${choices}`,
       scores: { choices, ...(!(has('omitted-score') && gold > 30) && { gold }) },
     }),
   })
   const payTicks = random.int(4, 8)
-  return {
+  const trait: Trait = {
     game: {
       commands: { fell: { id: entityRef() } },
       messages: { toServer: { choose: { yes: bool() } }, toClient: { told: { gold: int(0, 100_000) } } },
@@ -112,4 +116,5 @@ export function saves({ random, has, at }: Setting): Trait {
       },
     },
   }
+  return has('trades') ? merge(trait, trades(setting, character)) : trait
 }

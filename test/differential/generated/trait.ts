@@ -1,6 +1,7 @@
 /** A generated game is a hero with some traits. Each trait adds inputs, fields, entities and rules. */
 import type { EntityDefinition, EntityId, Field, LevelMesh, List, Rules, SeededRandom, Shape } from 'tickmesh'
 import type { HeldInput, Press, PressWithValues } from '../../../shared/src/game/input.ts'
+import type { Trace } from '../play/match.ts'
 
 type Of<Value, Name extends string> = Record<Name, Field<Value, 'public'>>
 type Placed = Of<number, 'x' | 'y' | 'z' | 'vx' | 'vy' | 'vz'>
@@ -8,14 +9,14 @@ type Body = Placed & Of<number, 'angle' | 'spin' | 'calm' | 'qx' | 'qy' | 'qz' |
 
 /** All that any trait declares. A trait uses only its own part of it, and the hero's position. */
 export interface Generated extends Shape {
-  readonly inputs: Record<'jump' | 'throw' | 'grab' | 'roll' | 'wave', Press> & {
+  readonly inputs: Record<'jump' | 'throw' | 'grab' | 'roll' | 'wave' | 'offer', Press> & {
     move: HeldInput<{ x: number; y: number }, false>
     fire: PressWithValues<Of<number, 'aim'>>
   }
   readonly entities: {
     hero: Body &
-      Of<number, 'tick' | 'bumps' | 'chestX' | 'chestY' | 'range' | 'viewTick' | 'near' | 'gold'> &
-      Of<number, 'tickRoll' | 'pressRoll' | 'secretRoll' | 'whole' | 'coarse' | 'turn' | 'real'> &
+      Of<number, 'tick' | 'bumps' | 'chestX' | 'chestY' | 'shot' | 'range' | 'viewTick' | 'near' | 'gold' | 'gems'> &
+      Of<number, 'tickRoll' | 'earlyRoll' | 'pressRoll' | 'secretRoll' | 'whole' | 'coarse' | 'turn' | 'real'> &
       Of<boolean, 'grounded' | 'isOn'> &
       Of<string, 'mood' | 'label'> &
       Of<Record<'wet' | 'warm', boolean>, 'state'> &
@@ -28,7 +29,7 @@ export interface Generated extends Shape {
     midge: Placed
   }
   readonly events: { shot: Of<number, 'x' | 'y' | 'distance'> & Of<string, 'part'>; waved: Of<number, 'whole'> }
-  readonly commands: Record<'hit' | 'fell', Of<EntityId, 'id'>>
+  readonly commands: Record<'hit' | 'fell' | 'offered', Of<EntityId, 'id'>>
   readonly toServer: { choose: Of<boolean, 'yes'> }
   readonly toClient: { told: Of<number, 'gold'> }
   readonly level: LevelMesh
@@ -39,7 +40,7 @@ type WithAnyFields<Definition> = Omit<Definition, 'fields' | 'body'> & { fields:
 
 export interface Trait {
   readonly game?: { readonly up?: 'y' } & Partial<
-    Record<'level' | 'input' | 'events' | 'commands' | 'messages', object>
+    Record<'level' | 'input' | 'events' | 'commands' | 'messages' | 'watch', object>
   >
   /** Its `step` runs after the steps of earlier traits. */
   readonly hero?: Partial<WithAnyFields<Entity<'hero'>>>
@@ -54,6 +55,7 @@ export interface Setting {
   readonly random: SeededRandom
   readonly has: (trait: string) => boolean
   readonly is3d: boolean
+  readonly views: Trace['views']
   /** The position fields of anything but a body. */
   readonly position: object
   /** A position on the ground, or in 3D at a height above it. */
@@ -62,4 +64,14 @@ export interface Setting {
 
 export function oneOf<Choice>(random: SeededRandom, choices: readonly Choice[]): Choice {
   return choices[random.int(0, choices.length - 1)] as Choice
+}
+
+/** Two functions run one after the other, and two objects are merged. */
+export function merge<Part>(first: Part, second: Part): Part {
+  if (typeof first === 'function' && typeof second === 'function')
+    return ((...given: unknown[]) => void [first(...given), second(...given)]) as Part
+  if (typeof first !== 'object' || first === null) return second
+  const merged: Record<string, unknown> = { ...(first as object) }
+  for (const [name, part] of Object.entries(second as object)) merged[name] = merge(merged[name], part)
+  return merged as Part
 }

@@ -1,5 +1,6 @@
 /** The live clients of a match: players whose inputs are chosen by tick, a spectator, and the game's bots. */
 import { type FrameInfo, joinOver, type Room, spectateOver } from '@tickmesh/client'
+import type { RoomHost } from '@tickmesh/server/host'
 import { createLinkPair, type Link } from '@tickmesh/shared/internal'
 import { type Bots, type Game, SeededRandom, type Shape } from 'tickmesh'
 import { type Lab, type Path, randomPlayer } from 'tickmesh/testing/advanced'
@@ -51,12 +52,12 @@ export class Clients {
       pressedTick = tick
       return input
     }
-    const dial = () => this.#dial(account, NETWORKS[this.#match.network])
+    const dial = (url = '') => this.#dial(account, NETWORKS[this.#match.network], url)
     const { development } = this.#match
     const options = { auth: account, options: { name: account }, development, strictInputs: false, sample }
     joinOver(this.#game, dial(), this.#lab.clientHost(onFrame ? 60 : 0), {
       ...options,
-      redial: async () => dial(),
+      redial: async ({ url }) => dial(url),
     }).then(
       (own) => {
         room = own
@@ -86,13 +87,17 @@ export class Clients {
   }
 
   spectate(): Promise<Room<Shape>> {
-    const link = this.#dial('spectator', { rttMs: 0 })
-    return spectateOver(this.#game, link, this.#lab.clientHost(), { auth: 'spectator', delayMs: 0 })
+    const dial = (url = '') => this.#dial('spectator', { rttMs: 0 }, url)
+    return spectateOver(this.#game, dial(), this.#lab.clientHost(), {
+      auth: 'spectator',
+      delayMs: 0,
+      redial: async ({ url }) => dial(url),
+    })
   }
 
   /** Bots play over connections, so that they are recorded like players. */
-  addBots(bots: Bots<Shape>, report: (error: unknown) => void): void {
-    const { host, scheduler } = this.#lab
+  addBots(host: RoomHost, bots: Bots<Shape>, report: (error: unknown) => void): void {
+    const { scheduler } = this.#lab
     const accept = (link: Link) => this.#switchboard.connect('bot', link)
     const door = new Proxy(host.botDoor, {
       get(target, name) {
@@ -105,7 +110,7 @@ export class Clients {
     keepBots(this.#game, door, { ...bots, direct: false }, setting)
   }
 
-  #dial(name: string, { rttMs, jitterMs = 0, loss = 0, ordered = true }: Path): Link {
+  #dial(name: string, { rttMs, jitterMs = 0, loss = 0, ordered = true }: Path, url: string): Link {
     const direction = () => ({
       seed: this.#match.seed * 1000 + this.#connections++,
       delayMs: rttMs / 2,
@@ -113,7 +118,7 @@ export class Clients {
       loss,
     })
     const [near, far] = createLinkPair(this.#lab.scheduler, direction(), direction(), { ordered })
-    this.#switchboard.connect(name, far)
+    this.#switchboard.connect(name, far, url)
     this.#links.set(name, near)
     return near
   }

@@ -7,7 +7,7 @@ import type { Job } from './match.ts'
 import { type Program, playMatch } from './play-match.ts'
 
 async function programOf({ match, games, edition }: Job): Promise<Program> {
-  if (match.game === 'generated') return generateGame(match, edition)
+  if (match.game === 'generated') return generateGame(match, match.edition ?? edition)
   const server = join(games, match.game, 'src/server.ts')
   return import(pathToFileURL(existsSync(server) ? server : join(server, '../game.ts')).href)
 }

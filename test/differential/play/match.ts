@@ -8,13 +8,25 @@ export const NETWORKS = {
   datagrams: { rttMs: 60, jitterMs: 30, loss: 0.05, ordered: false },
 } satisfies Record<string, Path>
 
+/** A `restart` follows a clean stop. After a `crash`, the next server replays the journal's ticks. */
+export const RESUMES = ['restart', 'migration', 'failover', 'crash', 'failover by states'] as const
+export type Resume = (typeof RESUMES)[number]
+
 export interface Match {
   /** The folder of a starter or recipe, such as `starters/dots`, or `generated`. */
   readonly game: string
   /** What a generated game is made of. Empty for other games. */
   readonly traits: readonly string[]
+  /** The edition that a generated game names on both sides. */
+  readonly edition?: number | undefined
   readonly seed: number
   readonly network: keyof typeof NETWORKS
+  /** Until this time, no player leaves or loses its connection. */
+  readonly calmMs: number
+  /** When each server stops running the match, and how that resumes on the next. */
+  readonly resumes: readonly { readonly how: Resume; readonly atMs: number }[]
+  /** With `keepMatches`, a restarted room waits longer for its players than with `--journal-dir`. */
+  readonly keepsMatches: boolean
   readonly seconds: number
   readonly development: boolean
 }
@@ -33,7 +45,11 @@ export interface Trace {
   readonly drawn: Series<number>
   /** The ticks in which the server sent a player no snapshot, because of congestion. They are not compared. */
   readonly skippedTicks: number[]
-  /** Until this tick, no player leaves or loses its connection. */
+  /** The view ticks with which the live clients predicted their shots, by `hero.shot`. They are not compared. */
+  readonly views: Record<number, number[]>
+  /** For each resume: the last tick before it, and how many players were connected at once after it. */
+  readonly resumes: { readonly tick: number; players: number }[]
+  /** The tick at `calmMs`. */
   calmUntilTick: number
 }
 
@@ -44,7 +60,7 @@ export function append<Value>(series: Series<Value>, field: string, tick: number
 
 /** Something that has reached the server over a connection. */
 export type Arrival = { readonly step: number; readonly client: string } & (
-  | { readonly kind: 'open'; readonly ordered: boolean }
+  | { readonly kind: 'open'; readonly ordered: boolean; readonly url: string }
   | { readonly kind: 'message'; readonly lane: 'reliable' | 'datagram'; readonly base64: string }
   | { readonly kind: 'pong' }
   | { readonly kind: 'close'; readonly reason: CloseReason }

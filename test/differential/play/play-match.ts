@@ -5,22 +5,28 @@ import { accountFromAuth } from '@tickmesh/server/memory-saves'
 import { type Bots, type Game, physicsReady, type Rules, type Shape, toPlain } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { ACCOUNTS, Clients, randomInputs } from './clients.ts'
-import { type Arrival, append, type Job, type Played, type Trace } from './match.ts'
+import { type Arrival, append, type Job, type Match, type Played, type Trace } from './match.ts'
 import { RenderRecorder } from './render-recorder.ts'
 import { rowsOf, ServerRecorder } from './server-recorder.ts'
+import { PREPARE_MS, ROOM, Servers } from './servers.ts'
 import { Switchboard } from './switchboard.ts'
 
 export interface Program {
   readonly game: Game
   readonly rules: Rules
   readonly bots?: Bots<Shape>
+  /** A generated game fills this while it is played. */
+  readonly views?: Trace['views']
 }
 
 /** Arrivals wait for the end of a step. Longer steps would make inputs late on a clean network. */
 const STEP_MS = 0.5
 const PROMISES_EVERY_MS = 5
-/** In this last part of a match, one player reconnects, and another leaves and comes back. */
-const UNREST_MS = 2_000
+/** With the trait `late-presses`, what one player sends is held back this long: regularly, and before each resume. */
+const STALL_MS = 120
+const STALL_EVERY_MS = 450
+/** A tick is drawn at most this long after it has run. */
+const DRAWN_LATER_MS = 500
 /** The server has this long to stop and save. */
 const STOP_MS = 1_000
 
@@ -29,28 +35,48 @@ const isPlayer = (client: string) => !isBot(client) && !client.startsWith('spect
 /** Drawing is costly, so only one player has a screen. */
 const hasScreen = (client: string) => client.startsWith('ann')
 
-export async function playMatch({ game, rules, bots }: Program, { match, mode, recording }: Job): Promise<Played> {
+export async function playMatch(
+  { game, rules, bots, views = {} }: Program,
+  { match, mode, recording }: Job,
+): Promise<Played> {
   await physicsReady()
   const endMs = match.seconds * 1000
-  const calmMs = endMs - UNREST_MS
-  const trace: Trace = { states: {}, logs: {}, bytes: {}, drawn: {}, skippedTicks: [], calmUntilTick: 0 }
+  const { calmMs } = match
+  const trace: Trace = {
+    states: {},
+    logs: {},
+    bytes: {},
+    drawn: {},
+    skippedTicks: [],
+    resumes: [],
+    views,
+    calmUntilTick: 0,
+  }
   const server = new ServerRecorder(game, trace)
   const screens = new RenderRecorder(game)
-  const lab: Lab<Shape> = new Lab({
+  // Screens are compared only during the calm.
+  const isDrawn = () => lab.scheduler.now() <= calmMs + DRAWN_LATER_MS
+  const readFrame: typeof screens.readFrame = (view, frame) => void (isDrawn() && screens.readFrame(view, frame))
+  // The lab gives the clock, the database and the clients' timers. Its own server stays empty.
+  const lab = new Lab<Shape>({ game, rules, seed: match.seed, development: false })
+  const servers = new Servers({
     game,
     rules: server.withNotedHooks(rules),
-    seed: match.seed,
-    development: match.development,
-    authenticate: accountFromAuth,
-    spectators: { maxDelayMs: 0 },
-    log: server.log,
-    tapDatabase: server.tapDatabase,
-    tapTimer: (run) => () => {
-      run()
-      const room = lab.host.rooms.get('main')
+    match,
+    scheduler: lab.scheduler,
+    store: server.tapDatabase(lab.database),
+    host: {
+      development: match.development,
+      authenticate: accountFromAuth,
+      spectators: { maxDelayMs: 0 },
+      groupsTicks: false,
+      log: server.log,
+    },
+    afterTimer(host) {
+      const room = host.rooms.get(ROOM)
       if (room === undefined || room.tick === server.tick) return
       server.readRoom(room)
-      if (mode !== 'replay') screens.readServer(room.world, room.tick)
+      if (mode !== 'replay' && isDrawn()) screens.readServer(room.world, room.tick)
     },
   })
   const at = (ms: number, run: () => void) => lab.scheduler.at(ms, run)
@@ -60,7 +86,7 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
   const isReplayed = ({ client }: Arrival) => isBot(client) || (isPlayer(client) && !isLive(client))
   const switchboard = new Switchboard(
     {
-      accept: (client, link) => (isBot(client) ? lab.host.botDoor.accept(link) : lab.host.accept(link)),
+      accept: (client, link, url) => servers.accept(link, url, isBot(client)),
       sent(client, bytes) {
         if (!isPlayer(client)) return
         bytesDown += bytes.length
@@ -78,7 +104,7 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
   const clients = new Clients(lab, game, match, switchboard)
   const inputs = recording?.inputs ?? randomInputs(game, match)
   const join = (account: string) =>
-    clients.join(account, inputs[ACCOUNTS.indexOf(account)] ?? [], hasScreen(account) ? screens.readFrame : undefined)
+    clients.join(account, inputs[ACCOUNTS.indexOf(account)] ?? [], hasScreen(account) ? readFrame : undefined)
   const noteEvents = (room: Room<Shape>) => {
     for (const { name } of game.events)
       room.onEvent(name, (values, { tick }) => server.note(`event ${name}`, values, tick))
@@ -89,8 +115,16 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
     at(100 * index, () => join(account))
     clients.sendMessages(account)
   }
+  const noteError = (error: unknown) => server.note('errors', String(error))
+  const addBots = () => mode === 'record' && bots !== undefined && clients.addBots(servers.host, bots, noteError)
+  const resumed = () => {
+    trace.resumes.push({ tick: server.tick, players: 0 })
+    addBots()
+  }
+  addBots()
+  for (const { how, atMs } of match.resumes) at(atMs - PREPARE_MS, () => servers.resume(how).then(resumed, noteError))
   if (mode === 'record') {
-    if (bots !== undefined) clients.addBots(bots, (error) => server.note('errors', String(error)))
+    for (const ms of stallTimes(match)) at(ms, () => switchboard.stall('bob', STALL_MS / STEP_MS))
     at(calmMs, () => clients.cut('bob'))
     at(calmMs + 400, () => clients.leave('cy'))
     at(calmMs + 1000, () => join('cy'))
@@ -98,7 +132,7 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
   at(calmMs, () => {
     trace.calmUntilTick = server.tick
   })
-  at(endMs, () => lab.host.close())
+  at(endMs, () => servers.host.close())
 
   // A recipe may wait for a real timer, which would end in another tick each time.
   const { setTimeout } = globalThis
@@ -114,6 +148,13 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
   if (rules.lasting && mode !== 'live') server.note('world after a restart', await restoredWorld(game, rules, lab))
   screens.finish(trace.drawn)
   return mode === 'record' ? { trace, recording: { arrivals: switchboard.delivered, inputs } } : { trace }
+}
+
+function stallTimes({ traits, seconds, resumes }: Match): number[] {
+  if (!traits.includes('late-presses')) return []
+  const regular = Array.from({ length: (seconds * 1000) / STALL_EVERY_MS }, (_, at) => (at + 3) * STALL_EVERY_MS)
+  // These end just before the server does, so it still has late presses to apply.
+  return [...regular, ...resumes.map(({ atMs }) => atMs - STALL_MS - 5)]
 }
 
 function bytesFromScreen(arrivals: readonly Arrival[]): number {

@@ -50,7 +50,11 @@ export class ServerRecorder {
     const players = [...room.players.values()]
     const states = players.map(({ seat, team, connected, attributes }) => ({ seat, team, connected, attributes }))
     this.#noteChange('players', states)
-    this.#noteChange('attributes', room.attributes)
+    for (const { seat, watching } of players) this.#noteChange(`watch of seat ${seat}`, watching ?? 0)
+    for (const [name, value] of Object.entries(room.attributes)) this.#noteChange(`attribute ${name}`, value)
+    this.#noteChange('attributes', Object.keys(room.attributes))
+    const resume = this.#trace.resumes.at(-1)
+    if (resume) resume.players = Math.max(resume.players, players.filter((one) => one.connected && !one.isBot).length)
     const { framesSkipped } = room.stats
     if (framesSkipped > this.#framesSkipped) this.#trace.skippedTicks.push(room.tick)
     this.#framesSkipped = framesSkipped
