@@ -21,6 +21,7 @@ interface Setting {
   readonly dir: string
   /** Servers with the same name and database take each other's rooms. */
   readonly name: string
+  readonly codeHash?: string | undefined
   readonly host: () => KeepingHost
   readonly database: ServerDatabase | undefined
   readonly timer: TickTimer
@@ -44,7 +45,7 @@ const COLLECT_MS = 4_000
 export async function keepMatches(setting: Setting): Promise<KeptMatches | undefined> {
   const { dir, name, host, database, timer, log } = setting
   const shared = await sharedDatabase(setting)
-  const folder = await openJournalFolder(dir, timer, log).catch((error: unknown) => {
+  const folder = await openJournalFolder(dir, timer, log, setting.codeHash).catch((error: unknown) => {
     const ends = shared === undefined ? 'A restart' : 'A crash'
     const message = `cannot use ${dir} for journals: ${messageOf(error)}. ${ends} ends all matches. Give this server a writable folder of its own with --matches-dir.`
     return void log({ level: 'error', event: 'journal-failed', message })

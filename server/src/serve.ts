@@ -213,6 +213,7 @@ async function openRooms<S extends Shape>(
     ...outsideWorld(),
     timer: new RealTickTimer(),
     saves: database?.saves,
+    rewindsRooms: true,
     lacksWebRtc: options.webrtc === undefined,
     loginCheck,
     keepPast,
@@ -377,7 +378,8 @@ async function keptOf(
   if (dir === undefined || options.cluster !== undefined) return undefined
   const { keepMatches } = await import('./keep-matches-across-restarts.ts')
   const database = parts.database && options.keepsOnDiskOnly ? { ...parts.database, shared: undefined } : parts.database
-  return keepMatches({ ...parts, database, dir, name: deploymentOf(id, options), timer: outsideWorld().timer })
+  const [name, { codeHash }] = [deploymentOf(id, options), options]
+  return keepMatches({ ...parts, database, dir, name, codeHash, timer: outsideWorld().timer })
 }
 
 /** Regions share a database, and must not take over each other's matches. */
@@ -422,6 +424,7 @@ async function shardOf(
     isOneMachine,
     journalDir,
     keepMatches,
+    codeHash: server.codeHash,
     database: database?.saves.database,
     chat: chatOf(lobby),
     ...parts,

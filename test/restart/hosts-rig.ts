@@ -45,6 +45,7 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     const server = {
       index,
       files: disk.files,
+      volume: disk,
       links: [],
       isAlive: true,
       kill() {
@@ -69,7 +70,13 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     const keeper = new RestartCoordinator({
       ...{ timer, log, wallMs, host: () => host, database: saves.database },
       journals,
-      crashes: new CrashLoopGuard(disk.note, (note) => alive(() => Object.assign(disk, { note })), timer),
+      crashes: new CrashLoopGuard(
+        disk.note,
+        (note) => alive(() => Object.assign(disk, { note })),
+        timer,
+        undefined,
+        options.codeHash,
+      ),
       handover: sharesDatabase
         ? new DeployHandover(saves.database, timer, 'game', { volume: disk.id, startedMs })
         : undefined,

@@ -2,15 +2,19 @@
  * Rooms that have ended, but whose effects or `async` functions still run, for example to save scores. A server that
  * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound.
  */
+
 import type { Log } from '../log/log-line.ts'
 import type { SideEffectQueue } from '../room/effects/side-effect-queue.ts'
+import type { RoomEnding } from '../room/lifecycle/room-ending.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { UPDATING } from './quiesce-rooms.ts'
 
-type EndedEffects = Pick<SideEffectQueue, 'size' | 'bytes' | 'hurry' | 'makeWay' | 'giveUp' | 'leaveToStandbys'>
+type EndedEffects = Pick<SideEffectQueue, 'size' | 'bytes' | 'hurry' | 'giveUp' | 'leaveToStandbys'>
 
 interface UnfinishedRoom {
   readonly id: string
   readonly effects: EndedEffects
+  readonly ending?: RoomEnding | undefined
   /** Undefined once all `async` functions are done, or have taken too long. */
   hooks: { readonly running: number } | undefined
   readonly hooksUntilMs: number
@@ -39,8 +43,8 @@ export class ClosingRooms {
     this.log = log
   }
 
-  add({ id, hooks, effects }: Omit<UnfinishedRoom, 'hooksUntilMs'>): void {
-    this.rooms.add({ id, effects, hooks, hooksUntilMs: this.timer.nowMs() + MAX_HOOKS_MS })
+  add({ id, hooks, effects, ending }: Omit<UnfinishedRoom, 'hooksUntilMs'>): void {
+    this.rooms.add({ id, effects, ending, hooks, hooksUntilMs: this.timer.nowMs() + MAX_HOOKS_MS })
     this.forgetFinished()
     this.keepWithinBounds()
   }
@@ -52,7 +56,7 @@ export class ClosingRooms {
 
   /** Call this when a player wants to join a room that has ended. In a cluster, its effects may still occupy the id. */
   makeWay(id: string): void {
-    for (const room of this.rooms) if (room.id === id) room.effects.makeWay()
+    for (const room of this.rooms) if (room.id === id) room.ending?.makeWay()
   }
 
   /** Resolves when all of them are done, at the latest after 4 s. Effects may take `effectsMs`, if that is longer. */
@@ -78,7 +82,8 @@ export class ClosingRooms {
     const nowMs = this.timer.nowMs()
     for (const room of this.rooms) {
       if (room.hooks?.running === 0 || nowMs >= room.hooksUntilMs) room.hooks = undefined
-      if (room.hooks === undefined && room.effects.size === 0) this.rooms.delete(room)
+      const isOver = room.ending === undefined || room.ending.state === 'over'
+      if (room.hooks === undefined && room.effects.size === 0 && isOver) this.rooms.delete(room)
     }
   }
 
@@ -98,7 +103,10 @@ export class ClosingRooms {
 
   private report(): void {
     const waiting = [...this.rooms].filter(({ hooks }) => hooks !== undefined)
-    for (const { effects } of this.rooms) effects.leaveToStandbys()
+    for (const { effects, ending } of this.rooms) {
+      ending?.abandon(UPDATING)
+      effects.leaveToStandbys()
+    }
     if (waiting.length === 0) return
     const names = waiting.slice(0, MAX_NAMED).map(({ id }) => id)
     const message = `the server stops, but async functions of the rules still run for ${waiting.length} rooms, such as ${names.join(', ')}. What they have not saved yet may be lost. Save by room.effect, and give what they wait for a time limit below ${MIN_WAIT_MS / 1000} s.`

@@ -1,11 +1,12 @@
 /**
- * Runs the rooms of one process: opens them, continues those of other shards from a copy, ticks them, and ends them. A
- * room whose game code throws is closed, and the others go on.
+ * Runs the rooms of one process: opens them, continues those of other shards from a copy, ticks them, and ends them. If
+ * a room's game code throws, the others go on, and the folder `recovery` decides what becomes of it.
  */
 
 import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import { isRegionalCode } from '@tickmesh/shared/internal'
+import { HAS_SHARDS } from '#shards'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
 import { failureLine } from '../log/game-error-log-line.ts'
@@ -17,8 +18,10 @@ import { refuseIncompatible } from '../room/backup/resume-room.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 import { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
+import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
+import { givenUpLine } from '../room/effects/side-effect-errors.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
-import type { Keyframe } from '../room/match/standby-stream.ts'
+import type { Keyframe, StandbyStream } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
 import type { TravelService } from '../room/seats/outgoing-player-transfers.ts'
 import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/reconnecting-players.ts'
@@ -36,13 +39,28 @@ import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { LeaseMonitor } from './lease-monitor.ts'
 import type { PreMigrationConnections } from './pre-migration-connections.ts'
 import { UPDATING } from './quiesce-rooms.ts'
+import type { Crash } from './recovery/recovery-states.ts'
+import { GAME_ERROR, RoomRecovery } from './recovery/room-recovery.ts'
+import type { RoomCopies } from './restart-persistence-api.ts'
 import { isOverloaded, tickHealthOf } from './tick-health.ts'
 
 /** A standby reads a keyframe of up to this size at once, in a few ms, and so can refuse it before it acknowledges it. */
 const SMALL_KEYFRAME_BYTES = 65_536
 
-/** A resumed room has proved itself when it has run for this long. */
-const PROBATION_SECONDS = 2
+/** For a room that has neither journal nor standbys, and records its ticks only to know the last good one. */
+const UNCOPIED: { readonly standby: StandbyStream; readonly copies: RoomCopies } = {
+  standby: {
+    mode: 'states',
+    heldTick: Number.POSITIVE_INFINITY,
+    urls: [],
+    mayRest: true,
+    append() {},
+    copy: () => true,
+  },
+  copies: { continueWith() {}, rewrite() {} },
+}
+
+type RoomPlace = Partial<ClusterRoom> & Pick<RoomOptions, 'isRewound'>
 
 export interface RunnerParts {
   readonly games: HostedGames
@@ -66,6 +84,8 @@ export class RoomRunner {
   readonly rooms = new Map<string, ServerRoom>()
   readonly unfinished: ClosingRooms
   readonly formerFeeds: DrainingSpectatorFeeds
+  /** Undefined in a browser, where a throw closes the room. */
+  readonly recovery: RoomRecovery | undefined
   readonly loop: TickLoop
   readonly lease: LeaseMonitor
   /** Knows how often the process stood still. */
@@ -80,7 +100,7 @@ export class RoomRunner {
   /** When an outdated server stops. */
   private stopsAtMs = 0
   private readonly parts: RunnerParts
-  private readonly probation = new WeakMap<ServerRoom, { readonly untilTick: number; suspend(): boolean }>()
+  private readonly places = new WeakMap<ServerRoom, RoomPlace | undefined>()
   private readonly options: HostOptions
   private readonly maxRooms: number
   private readonly keyedSideEffectQueues = new KeyedSideEffectQueues()
@@ -95,6 +115,22 @@ export class RoomRunner {
     this.settings = roomSettings(options)
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
+    if (HAS_SHARDS)
+      this.recovery = new RoomRecovery(
+        {
+          canReplace: (room) => this.rooms.get(room.id) === room && this.places.get(room)?.copies !== undefined,
+          openReplica: (keyframe) => this.openReplica(keyframe),
+          replace: (room, replica) => this.replace(room, replica),
+          prepareRollback: (room) =>
+            this.places
+              .get(room)
+              ?.copies?.rewrite(
+                () => room.backup.original ?? parts.games.upgrader.withWayBack(room.backup.keyframe('for-restart')),
+              ),
+        },
+        options,
+        parts.log,
+      )
     this.loop = new TickLoop(timer, {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
@@ -166,13 +202,14 @@ export class RoomRunner {
     // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
     const byCode = this.options.region !== undefined &&
       isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
+    const isUncopied = this.options.rewindsRooms === true && game.defaults.afterThrow === 'resume' && !cluster?.standby
     const make = (kept?: Partial<ClusterRoom>) =>
       this.register(
         this.makeRoom(id, hosted, begins, { ...cluster, ...byCode, ...kept }, (made, batchTicks) =>
           loop.add(made, game.tickRate, 1, batchTicks),
         ),
       )
-    const room = this.options.keeper?.open(id, make) ?? make()
+    const room = this.options.keeper?.open(id, make) ?? make(isUncopied ? UNCOPIED : undefined)
     // A room counts as played once somebody joins. So a burst of new rooms does not delay the matches.
     room.time.handle.markEmpty(1)
     try {
@@ -199,7 +236,7 @@ export class RoomRunner {
     id: string,
     { game, rules, tools }: HostedGame,
     begins: Pick<RoomOptions, 'secretSeed' | 'publicSeed' | 'clusterOffsetMs'>,
-    cluster: Partial<ClusterRoom> | undefined,
+    cluster: RoomPlace | undefined,
     schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ): ServerRoom {
     const { travels, log } = this.parts
@@ -222,6 +259,7 @@ export class RoomRunner {
       ...cluster,
       serverEffects: this.options.saves?.ranking?.effects,
       boards: this.options.saves?.boards,
+      release: this.recovery?.deploys.recorded,
       travels,
       longWork: this.parts.longWork,
       effectKeys: this.keyedSideEffectQueues,
@@ -230,6 +268,7 @@ export class RoomRunner {
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }
     const room: ServerRoom = new ServerRoom(game, rules, tools, options, schedule)
+    this.places.set(room, cluster)
     return room
   }
 
@@ -244,6 +283,12 @@ export class RoomRunner {
     const leftMs = untilMs - room.time.nowMs()
     if (leftMs > 0 && room.news.announcement.now === undefined) room.news.announcement.set(message, leftMs)
     return room
+  }
+
+  /** Whether a copy must not even be read after this crash. */
+  refuses(copy: Keyframe | RoomReplica, crash: Crash): boolean {
+    const { game } = copy instanceof RoomReplica ? copy : this.parts.games.ofCopy(copy)
+    return this.recovery?.refuses(game, crash) !== false
   }
 
   /** Opens a standby's copy of another shard's room, or throws an error that says why it cannot be read. */
@@ -276,6 +321,18 @@ export class RoomRunner {
    * The room may exceed `maxRooms`, so that no match is lost. Throws a NetError if the room cannot be restored.
    */
   restoreRoom(id: string, cluster: ClusterRoom, replica: RoomReplica, pendingInputs?: Uint8Array): ServerRoom {
+    const room = this.restore(id, cluster, replica, pendingInputs)
+    const { saves, end, lifecycle } = room
+    // The answer usually comes before the players do. An ended match may have closed its save session itself.
+    if (cluster.isStored === true && saves !== undefined && end.stage === 'due') {
+      lifecycle.block('database')
+      saves.run.verify(() => lifecycle.unblock('database'))
+    }
+    this.recovery?.arrived(room, replica, cluster.crash)
+    return room
+  }
+
+  private restore(id: string, cluster: RoomPlace, replica: RoomReplica, pendingInputs?: Uint8Array): ServerRoom {
     this.refuseIfStopping(false)
     if (this.rooms.has(id))
       throw new NetError('BAD_STATE', `the room "${id}" already runs on this shard.`, 'Close it first.')
@@ -293,9 +350,6 @@ export class RoomRunner {
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
     room.restore(replica, pendingInputs)
-    const { suspend } = cluster
-    if (suspend !== undefined)
-      this.probation.set(room, { untilTick: tick + PROBATION_SECONDS * hosted.game.tickRate, suspend })
     room.end.isAwaited ||= replica.head.isVacated === true
     this.register(room)
     const resumesNow =
@@ -342,36 +396,49 @@ export class RoomRunner {
 
   private unregister(room: ServerRoom): void {
     addRoom(this.totals.play, room.seats, room.stats)
+    this.recovery?.forget(room)
     this.rooms.delete(room.id)
     this.parts.forRules.delete(room.id)
   }
 
   private fail(room: ServerRoom, error: unknown): void {
-    const { id, match, seats } = room
-    const probation = this.rooms.get(id) === room ? this.probation.get(room) : undefined
-    const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
-    const isSuspended = probation !== undefined && hasPeople && match.tick <= probation.untilTick && probation.suspend()
-    const problem = isSuspended
-      ? `the room "${id}" was suspended, because its code threw an error at tick ${match.tick}, just after it resumed. Its match continues if you roll back within three minutes. The cause`
-      : `the room "${id}" was closed, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
-    this.parts.log(failureLine('room-failed', problem, error, { room: id }))
-    if (isSuspended) {
-      this.dropRoom(id, UPDATING)
-      return this.options.onRoomEnded?.(id)
+    if (this.recovery?.threw(room, error) === true) return
+    const problem = `the room "${room.id}" was closed, because its code threw an error at tick ${room.match.tick}. Fix the code that the stack names. The cause`
+    this.parts.log(failureLine('room-failed', problem, error, { room: room.id }))
+    this.end(room, GAME_ERROR)
+  }
+
+  /** Continues the match of a room that has thrown in a new room, to which its clients reconnect. */
+  private replace(room: ServerRoom, replica: RoomReplica): ServerRoom | undefined {
+    const { id, backup } = room
+    const { epoch } = backup.parts.options
+    const place = { ...this.places.get(room), ...(epoch && { epoch }), created: replica.head.created }
+    replica.original = backup.original
+    this.dropRoom(id, UPDATING)
+    try {
+      const next = this.restore(id, { ...place, isRestarted: true, isRewound: true }, replica)
+      next.end.isAwaited = room.end.isAwaited
+      place.copies?.continueWith(next)
+      return next
+    } catch (error) {
+      const { log } = this.parts
+      log(
+        failureLine('match-not-resumed', 'the match ends, because it cannot be restored. The cause', error, {
+          room: id,
+        }),
+      )
+      for (const effect of replica.ledger.rowsOf(EFFECTS)) log(givenUpLine(id, effect, 'its match is lost'))
+      this.options.onRoomEnded?.(id)
+      return void this.settings.onEffectsDone(id)
     }
-    this.end(room, {
-      code: 'INTERNAL',
-      message: 'The match is over, because the game has an error. Join again to begin a new one.',
-    })
   }
 
   private end(room: ServerRoom, reason: CloseReason): void {
     if (this.rooms.get(room.id) === room) {
       this.unregister(room)
       this.options.onRoomEnded?.(room.id)
-      this.options.keeper?.ended(room.id)
     }
-    this.unfinished.add(room.close(reason))
+    this.unfinished.add(room.close(reason, this.state === 'stopped'))
     this.formerFeeds.add(room.feed)
   }
 }

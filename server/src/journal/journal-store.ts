@@ -40,6 +40,8 @@ export interface JournalStore {
    * as it is until the room has completed a tick.
    */
   began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe, inherits?: boolean): void
+  /** Replaces the room's ticks by this state, which another version can read. An inherited journal stays as it is. */
+  rewrite?(room: string, state: () => MovingRoom): void
   record(room: string, record: TickRecord): void
   /** Like `record` for a tick without an idle period or a new level. Copies the first `length` bytes of `journal`. */
   copy?(room: string, journal: Uint8Array, length: number, session: Uint8Array): void

@@ -67,11 +67,11 @@ export class RestartCoordinator implements RoomKeeper {
   }
 
   ready(room?: string): Promise<void> | undefined {
-    const want = () => (room === undefined ? this.#queue?.wantAll() : this.#queue?.want(room))
+    const want = () => (room === undefined ? this.#queue?.wantAll() : this.#whenFree(room))
     if (this.#state !== 'running' && this.#isStopped) return Promise.reject(notRunning())
     const work = this.#state === 'running' ? want() : this.#arriveWhenIdle(true).then(want)
-    if (work === undefined) return void this.#refuseUnlessRunning(room)
-    return this.#wait(work).then(() => this.#refuseUnlessRunning(room))
+    if (work === undefined) return void this.#refuseUnlessRunning()
+    return this.#wait(work).then(() => this.#refuseUnlessRunning())
   }
 
   async resumeStored(): Promise<void> {
@@ -91,8 +91,8 @@ export class RestartCoordinator implements RoomKeeper {
   }
 
   open: RoomKeeper['open'] = (id, make) => {
-    this.#refuseUnlessRunning(id)
-    if (this.#queue?.want(id) !== undefined) throw notRunning()
+    this.#refuseUnlessRunning()
+    if (this.#whenFree(id) !== undefined) throw notRunning()
     return this.#rooms.open(id, make)
   }
 
@@ -114,14 +114,13 @@ export class RestartCoordinator implements RoomKeeper {
     await this.#written
   }
 
-  #refuseUnlessRunning(room = ''): void {
+  #refuseUnlessRunning(): void {
     if (this.#state !== 'running') throw notRunning()
-    if (this.#rooms.stored.suspended.has(room))
-      throw new NetError(
-        'NOT_READY',
-        'the match is paused, because the last update has an error.',
-        'Try again in a minute.',
-      )
+  }
+
+  /** Set while an earlier match with this id resumes, or commits its end. */
+  #whenFree(id: string): Promise<void> | undefined {
+    return this.#queue?.want(id) ?? this.#rooms.whenEnded(id)
   }
 
   async #arriveWhenIdle(mayAsk: boolean): Promise<void> {
@@ -211,8 +210,7 @@ export class RestartCoordinator implements RoomKeeper {
     this.#lookIn(POLL_MS, handover)
     if (this.#state !== 'running' || this.#isStopped) return
     // A release tells the next server to drop all journals, including those of ended rooms.
-    const hasRooms = host().runner.rooms.size + this.#rooms.unfinished + this.#rooms.stored.suspended.size > 0
-    if (found === 'unknown' || hasRooms || hasClients()) this.#usedMs = timer.nowMs()
+    if (found === 'unknown' || this.#rooms.isInUse || hasClients()) this.#usedMs = timer.nowMs()
     if (found === 'lost') this.#abandon()
     else if (found === 'wanted' || timer.nowMs() - this.#usedMs > UNUSED_MS) this.#change = this.#leave()
   }
@@ -223,11 +221,7 @@ export class RestartCoordinator implements RoomKeeper {
     this.#queue?.stop()
     this.#rooms.letCrashedRoomsSave()
     const settled = quiesceRooms(host().runner.rooms.values(), timer)
-    await within(
-      timer,
-      SETTLE_MS,
-      Promise.all([settled.then(() => this.#rooms.stored.written), handover && this.#look(handover)]),
-    )
+    await within(timer, SETTLE_MS, Promise.all([settled, handover && this.#look(handover)]))
     const { stopped, writes } = this.#rooms.stopAll(this.#vacate)
     const stoppedMs = timer.nowMs()
     const outcome = handover === undefined ? 'on-disk' : await this.#release(handover, stopped)

@@ -182,6 +182,14 @@ export class RestartJournals implements JournalStore {
     if (!isInherited) this.#beginAnew(writing, beganMs)
   }
 
+  rewrite(room: string, state: () => MovingRoom): void {
+    const writing = this.#rooms.get(room)
+    if (writing === undefined || this.#isKept || (writing.isInherited && writing.hasTicks !== true)) return
+    writing.file.flush()
+    this.#beginAnew(writing, this.#disk.clock.now(), undefined, state)
+    writing.anewMs = Number.POSITIVE_INFINITY
+  }
+
   record(room: string, { journal, session, restsUntil, hasNewLevel }: TickRecord): void {
     this.#add(room, journal, journal.length, session, restsUntil !== undefined, hasNewLevel === true)
   }
@@ -366,12 +374,12 @@ export class RestartJournals implements JournalStore {
   }
 
   /** Replaces the file by a new one that starts with the room's present state. */
-  #beginAnew(writing: Writing, nowMs: number, last?: () => MovingRoom): void {
+  #beginAnew(writing: Writing, nowMs: number, last?: () => MovingRoom, state = last ?? writing.keyframe): void {
     writing.beganMs = nowMs
     let file: Uint8Array
     let level: Uint8Array | undefined
     try {
-      const now: MovingRoom = (last ?? writing.keyframe)()
+      const now: MovingRoom = state()
       level = now.level
       if (level !== undefined) writing.levelHash ??= hashLevel(level)
       file = packRestartFile(writing, now, this.sync && JOURNAL_VERSION)

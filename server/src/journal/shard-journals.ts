@@ -17,6 +17,7 @@ import { siblingsOf } from './shard-folders.ts'
 
 export interface ShardJournalOptions {
   readonly journalDir?: string | undefined
+  readonly codeHash?: string | undefined
   readonly keepMatches?: boolean | undefined
   /** Whether all shards run on this machine. Their folders then lie side by side, and have their names. */
   readonly isOneMachine?: boolean
@@ -52,7 +53,7 @@ export class ShardJournals {
     const syncsAll = isShared && !hasStandbys
     this.store = new RestartJournals(journalDir, note, keepMatches, { disk, isShared, syncsAll })
     if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
-    this.crashes = this.#crashCountFile?.read(timer).crashes
+    this.crashes = this.#crashCountFile?.read(timer, options.codeHash).crashes
     // After a crash of all shards, the first members also offer the rooms of a late sibling. Otherwise new rooms take
     // their names. After a clean stop, the supervisor admits no player until all shards are back.
     if (isShared && this.crashes?.followsCrash !== false)

@@ -6,17 +6,20 @@
  */
 
 import type { ServerRoom } from '../features/server-room.ts'
+import type { RoomCopies } from '../host/restart-persistence-api.ts'
+import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream, TickRecord } from '../room/match/standby-stream.ts'
 import type { JournalStore } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 
 /** A room whose ticks are sent to standbys. */
-export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed' | 'parts' | 'saves'>
+export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed' | 'parts' | 'saves'> &
+  Partial<Pick<ServerRoom, 'ending'>>
 
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1
 
-export class RoomStandbyStream implements StandbyStream {
+export class RoomStandbyStream implements StandbyStream, RoomCopies {
   mode: StandbyMode
   /** The last tick that all standbys have. Infinity if the room needs no standbys. */
   standbyTick = NOT_YET
@@ -54,9 +57,16 @@ export class RoomStandbyStream implements StandbyStream {
     this.#sync = store.sync
   }
 
-  /** The room has ended. Its last effects do not wait for the journal. */
-  ended(): void {
-    this.#sync = undefined
+  get returnsAfterStop(): boolean {
+    return this.#store !== undefined && this.#sync === undefined
+  }
+
+  continueWith(room: StreamedRoom): void {
+    this.room = room
+  }
+
+  rewrite(state: () => MovingRoom): void {
+    this.#store?.rewrite?.(this.#id, state)
   }
 
   append(record: TickRecord): void {

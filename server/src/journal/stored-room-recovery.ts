@@ -16,6 +16,7 @@ const MAX_REPLICAS = 20_000
 
 interface OfferOptions extends Omit<StoredOptions, 'refused'> {
   readonly note: NoteJournal
+  nowMs(): number
 }
 
 interface Offer {
@@ -67,7 +68,6 @@ export class StoredRoomRecovery {
       if (claim.epoch.generation < generation && isNewer(claim, claims.get(id))) claims.set(id, claim)
       else this.#closeReplica(id)
     }
-    for (const id of this.stored.suspended.keys()) claims.delete(id)
     for (const id of this.#offers.keys()) if (!claims.has(id)) this.#offers.delete(id)
     return [...claims.values()].flatMap(
       (claim) => this.#offer(claim, claim.epoch.generation < generation && !this.#replaced.has(claim.id)) ?? [],
@@ -165,7 +165,6 @@ export class StoredRoomRecovery {
     if (isReplaced) for (const id of this.#replicas.keys()) this.#closeReplica(id)
     if (isReplaced && this.#options.store === undefined) for (const { id } of this.stored.claims) this.#replaced.add(id)
     this.#offers.clear()
-    this.stored.suspended.clear()
   }
 
   #refused(id: string, error: unknown, aside: string | undefined): void {

@@ -350,7 +350,6 @@ export class ClusterServer {
       log,
       keeping: { crashes, database: this.#parts.database },
       ...(store && { store }),
-      onGivenUp: (room) => this.#runtime?.call((node, nowMs) => node.roomEnded(room, nowMs)),
       ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#reportLostRoom(room, onRoomLost) }),
     })
   }

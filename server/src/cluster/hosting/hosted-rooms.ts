@@ -4,10 +4,9 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
-import { abandonMatch, blaming, replayRefusal } from '../../journal/resume-journal.ts'
+import { abandonMatch, blaming, crashRefusal, replayRefusal } from '../../journal/resume-journal.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
 import { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
-import { whenRoomFinished } from '../../journal/when-room-finished.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
@@ -39,10 +38,9 @@ interface HostedEntry {
   stoppedAfter: number | undefined
 }
 
-interface RestoreOptions {
+interface RestoreOptions extends Pick<HostedRoom, 'isRestarted' | 'isStored' | 'crash'> {
   /** Only in a live migration: the inputs that the last owner had not used. */
   readonly late?: Uint8Array
-  readonly isRestarted?: boolean
   /** Whether the copy is the room's journal on this disk. */
   readonly inherits?: boolean
 }
@@ -101,7 +99,6 @@ export class HostedRooms {
 
   /** A room has ended. It leaves the lobby, but keeps its standbys until the game has finished its work: see `over`. */
   ended(id: string): void {
-    this.#rooms.get(id)?.stream.ended()
     this.#listingPublisher.unlist(id)
   }
 
@@ -145,7 +142,6 @@ export class HostedRooms {
   list(): void {
     if (this.#isClosing) return
     this.#recovery.expire()
-    for (const id of this.#recovery.stored.expire()) this.#options.onGivenUp?.(id)
     for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#publishListing(id, hosted)
   }
 
@@ -170,7 +166,7 @@ export class HostedRooms {
       const copy = this.#prefersStored(id) ? undefined : this.#node?.standby.replicaOf(id)
       if (!(copy instanceof RoomReplica)) return this.#recovery.prepare(id, maxMs)
       const crashes = this.#options.keeping?.crashes
-      const refusal = crashes?.resumes(id, true)
+      const refusal = crashRefusal(this.#options, id, copy, true)
       return refusal !== undefined || blaming(crashes, id, () => copy.catchUp(maxMs))
     },
     takeOver: (id, epoch) => this.#takeOver(id, epoch),
@@ -322,10 +318,12 @@ export class HostedRooms {
     if (!(replica instanceof RoomReplica) || this.#rejectsReplica(id, replica, !isStored || isOrphan)) return false
     if (isStored && (isOrphan || this.#node?.standby.held.has(id) === true))
       this.#node?.standby.succeed(id, epoch, nowMs())
-    // A journal with ticks is that of a sibling that has just died, so its players are back as soon as in any failover.
-    const isFailover = isOrphan && store.load(id)?.records.length !== 0 && generation === epoch.generation
+    // If a sibling has just died, its players are back as soon as in any failover.
+    const isFailover = isOrphan && replica.head.isStopped !== true && generation === epoch.generation
     const how = {
       isRestarted: isStored && store?.sync !== undefined && !isFailover,
+      isStored: isStored && !isFailover,
+      crash: this.#options.keeping?.crashes?.crashOf(id),
       inherits: isStored && stored?.isOnDisk === true,
     }
     if (!blaming(this.#options.keeping?.crashes, id, () => this.#restore(id, epoch, replica, how))) {
@@ -349,7 +347,7 @@ export class HostedRooms {
   /** The copy of a standby has to pass the same checks as a journal. */
   #rejectsReplica(id: string, replica: RoomReplica, hasCrashed: boolean): boolean {
     const { keeping, note } = this.#options
-    let refusal = keeping?.crashes?.resumes(id, hasCrashed)
+    let refusal = crashRefusal(this.#options, id, replica, hasCrashed)
     if (refusal === undefined) blaming(keeping?.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
     refusal ??= replayRefusal(replica)
     if (refusal === undefined) return false
@@ -414,7 +412,7 @@ export class HostedRooms {
     id: string,
     epoch: RoomEpoch,
     replica: RoomReplica,
-    { late, isRestarted = false, inherits = false }: RestoreOptions,
+    { late, inherits = false, ...how }: RestoreOptions,
   ): boolean {
     try {
       replica.replay(Number.POSITIVE_INFINITY)
@@ -432,19 +430,13 @@ export class HostedRooms {
       )
     this.#close(id, 'lost-ownership')
     const { created } = replica.head
-    const more = { created, isRestarted, suspend: () => this.#suspend(id) }
+    const more = { created, ...how }
     return this.#startRoom(
       id,
       epoch,
       (about) => this.#host.restoreRoom(id, { ...about, ...more }, replica, late),
       inherits,
     )
-  }
-
-  /** This shard stays the room's owner, so that its players wait, and no new room takes its name. */
-  #suspend(id: string): boolean {
-    const epoch = this.epochOf(id)
-    return epoch !== undefined && this.#recovery.stored.suspend(id, epoch) && this.#forget(id, 'moved')
   }
 
   #startRoom(
@@ -462,7 +454,7 @@ export class HostedRooms {
     const hosted: HostedEntry = { epoch, stream, stoppedAfter: undefined }
     this.#rooms.set(id, hosted)
     try {
-      stream.room = open({ epoch: epochTriple(epoch), standby: stream })
+      stream.room = open({ epoch: epochTriple(epoch), standby: stream, copies: stream })
     } catch (error) {
       this.#rooms.delete(id)
       note(
@@ -532,9 +524,10 @@ export class HostedRooms {
   /** Returns false if the room was not hosted here. */
   #forget(id: string, why: 'ended' | 'moved'): boolean {
     const { store } = this.#options
-    const room = why === 'ended' && store?.sync !== undefined ? this.#rooms.get(id)?.stream.room : undefined
+    const ending = this.#rooms.get(id)?.stream.room?.ending
     if (!this.#rooms.delete(id)) return false
-    store?.ended(id, room && whenRoomFinished(room))
+    if (why === 'moved') ending?.abandon(NOT_OWNER)
+    store?.ended(id, why === 'ended' && store.sync !== undefined ? ending?.whenFinished : undefined)
     this.#node?.standby.unprotect(id, why, this.#options.nowMs())
     return true
   }

@@ -25,12 +25,16 @@
  *     needs at most 4 s to be renewed. If the server has seen an outage itself, it waits until that is 15 s ago.
  * 11. An evicted run reclaims its rows with its next save. If others have taken some, their players leave first. Each
  *     must leave with the character that the save session's last save had, or a trade could be split. Otherwise the room closes.
+ * 12. While the database may refuse a room, because it has resumed from a copy or may be evicted, its new effects wait. A
+ *     confirmed save lets them run. A refused room drops them, and closes without its hooks.
  *
  * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
  * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of
  * their effects must not.
  */
+
 import { NetError } from '@tickmesh/shared'
+import type { LastSave } from '../../room/extension/room-feature.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
@@ -51,6 +55,8 @@ export interface SaveSessionRoom {
   onNews(): void
   /** Called when another room, or an operator, wants a row that this one uses. */
   onWanted(key: string, isEdit: boolean): void
+  /** Called when a row is wanted that only the room's next ticks can free. */
+  onWantedEarly?(): void
   /** Must remove the player of a row that the save session has lost. */
   onGone(key: string): void
   /** Must write the rows that were written without content. */
@@ -110,7 +116,7 @@ const POLL_MS = 20
 const RETRY_MS = 500
 const NEVER = Number.POSITIVE_INFINITY
 
-export class SaveSession {
+export class SaveSession implements LastSave {
   /** Undefined until the database has opened the save session. */
   id: string | undefined
   /**
@@ -120,10 +126,16 @@ export class SaveSession {
    * - `lost`: the database refuses this room's saves.
    * - `over`: the save session has ended, or another shard continues it.
    */
-  state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over' = 'open'
+  state: LastSave['state'] = 'open'
+  acceptedTick: number | undefined
   room = NO_ROOM
   world: SaveSessionWorld | undefined
   #outlivesRoom = false
+  /** True while a copy of the ended room has effects that the database must still be able to accept. */
+  #awaitsCopies = false
+  #tick = 0
+  /** The last save, once the room has ended. */
+  #last: Pick<Save, 'id' | 'known'> | undefined
   readonly #host: SaveSessionHost
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
@@ -155,6 +167,10 @@ export class SaveSession {
     return this.#dueMs !== NEVER || this.#pending !== undefined
   }
 
+  get isReverted(): boolean {
+    return this.#isDropping || this.state === 'lost'
+  }
+
   get isEmpty(): boolean {
     return this.#rows.size === 0 && !this.isUnsaved
   }
@@ -163,7 +179,26 @@ export class SaveSession {
   doubt(): void {
     if (this.state !== 'open') return
     this.state = 'doubted'
+    this.#acceptUpTo(this.#tick)
     this.#saveWithin(0)
+  }
+
+  #acceptUpTo(tick: number | undefined): void {
+    this.#isRunNoted &&= tick === this.acceptedTick
+    this.acceptedTick = tick
+  }
+
+  /**
+   * Asks whether the database knows an inherited save session, without changing it. If the database is away, the first
+   * save decides instead. A save of the last owner may arrive meanwhile, so after the likeliest, all are tried in order.
+   */
+  verify(done: () => void, ids = [...this.#known.slice(-1), ...this.#known]): void {
+    const [id, ...others] = ids
+    if (this.state === 'inherited' && id === undefined) this.stop('lost')
+    if (this.state !== 'inherited' || id === undefined) return done()
+    this.#host.database.ask('save', { run: this.id ?? '', id, known: [], rows: [], reclaims: [] }, (answer) =>
+      answer.ok && answer.result === 'lost' ? this.verify(done, others) : done(),
+    )
   }
 
   /** True until the database has confirmed that the row is free. */
@@ -241,6 +276,7 @@ export class SaveSession {
 
   /** Begins a save if a save is due. Call this before the tick goes to the standbys. */
   endTick(tick: number): void {
+    this.#tick = tick
     if (this.#pending !== undefined || this.#dueMs === NEVER) return
     const nowMs = this.#host.nowMs()
     if (nowMs >= this.#dueMs && (this.world === undefined || nowMs >= this.world.notBeforeMs)) this.#begin(tick)
@@ -270,20 +306,26 @@ export class SaveSession {
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
-    const save = { run: this.id ?? '', id: this.#host.drawId(), known: this.#known, rows }
-    this.#known = [...this.#known, save.id]
-    this.#saves++
+    const save = { run: this.id ?? '', ...(this.#last ?? this.#draw()), rows }
     const pending = { save, tick, waiters: this.#waiters.splice(0), isPacked: world === undefined, isCommitted: false }
     this.#pending = pending
-    this.#isRunNoted = false
     this.#dueMs = NEVER
     world?.pack((content) => this.#packed(pending, world.key, content))
+  }
+
+  /** The copies must know a save's id before the database does. */
+  #draw(): Pick<Save, 'id' | 'known'> {
+    const drawn = { id: this.#host.drawId(), known: this.#known }
+    this.#known = [...this.#known, drawn.id]
+    this.#saves++
+    this.#isRunNoted = false
+    return drawn
   }
 
   #packed(pending: Pending, key: string, content: Content | 'unfit'): void {
     if (this.#pending !== pending) return
     // The room closes then. Its standbys must still get the rows of its last tick, so the save session ends only with the room.
-    if (content === 'unfit') return this.state === 'ending' ? this.#end('dropping') : undefined
+    if (content === 'unfit') return this.state === 'ending' ? this.#end('dropping', false) : undefined
     const rows = pending.save.rows.map((row) => (row.key === key ? { ...row, content } : row))
     pending.save = { ...pending.save, rows }
     pending.isPacked = true
@@ -310,6 +352,7 @@ export class SaveSession {
     const reclaims = [...this.#rows.values()].flatMap(({ key, hold, content }) => (content ? { key, hold } : []))
     pending.save = { ...pending.save, reclaims }
     if (this.state === 'open') this.state = 'doubted'
+    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.#tick)
     this.#send(pending)
   }
 
@@ -340,31 +383,46 @@ export class SaveSession {
   #confirmed({ save, waiters }: Pending): void {
     this.#pending = undefined
     this.#known = [save.id]
+    this.#acceptUpTo(undefined)
     for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
     for (const { resolve } of waiters) resolve()
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
       this.#dueMs = NEVER
-      if (this.#outlivesRoom) return this.stop('over')
-      // If this fails, the save session stays in the database, but its rows are free already.
-      return this.#host.database.ask('endRun', { run: save.run, save: save.id }, () => this.stop('over'))
+      return this.#endRun()
     }
     this.state = 'open'
     this.room.onNews()
   }
 
+  copiesLeft(how: 'deleted' | 'kept'): void {
+    if (!this.#awaitsCopies) return
+    this.#awaitsCopies = false
+    this.#outlivesRoom ||= how === 'kept'
+    this.#endRun()
+  }
+
+  /** If this fails, the save session stays in the database, but its rows are free already. */
+  #endRun(): void {
+    if (this.state !== 'ending' || this.isUnsaved || this.#awaitsCopies) return
+    if (this.#outlivesRoom) return this.stop('over')
+    this.#host.database.ask('endRun', { run: this.id ?? '', save: this.#last?.id ?? '' }, () => this.stop('over'))
+  }
+
   /**
-   * Frees all rows, because the room has ended. No tick follows, so this save does not wait for a tick. With `dropping`, the
-   * rows stay as an earlier save has written them.
+   * Frees all rows, because the room has ended. With `dropping`, they stay as an earlier save has written them. If the
+   * save `waitsForCommit`, call `saveLast`.
    */
-  finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving'): void {
+  finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving', waitsForCommit = false): void {
     if (how === 'elsewhere') return this.#handOver()
     if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return
     if (this.id === undefined) return this.stop('over')
-    this.#end(how)
+    this.#awaitsCopies = waitsForCommit && this.acceptedTick !== undefined
+    this.#last = this.#draw()
+    this.#end(how, waitsForCommit)
   }
 
-  #end(how: 'saving' | 'dropping'): void {
+  #end(how: 'saving' | 'dropping', waitsForCommit: boolean): void {
     this.state = 'ending'
     // This save replaces the one that is under way, which may never arrive.
     this.#waiters.unshift(...(this.#pending?.waiters ?? []))
@@ -376,13 +434,15 @@ export class SaveSession {
       for (const { reject } of this.#waiters.splice(0)) reject(unconfirmed('over'))
     }
     for (const row of this.#rows.values()) Object.assign(row, { isLeft: true, isChanged: how === 'saving' })
-    this.#saveLast(this.#host.nowMs() + EFFECTS_MS)
+    for (const key of this.#rows.keys()) this.#unnoted.add(key)
+    if (!waitsForCommit) this.saveLast()
   }
 
-  #saveLast(byMs: number): void {
-    if (this.state !== 'ending') return
-    if (this.world?.hasEffects === true && this.#host.nowMs() < byMs)
-      return this.#host.after(POLL_MS, () => this.#saveLast(byMs))
+  saveLast(byMs = this.#host.nowMs() + EFFECTS_MS): void {
+    if (this.state !== 'ending' || this.#pending !== undefined || this.#dueMs === NEVER) return
+    // Until the room is accepted, its effects wait for this save instead.
+    if (this.world?.hasEffects === true && this.acceptedTick === undefined && this.#host.nowMs() < byMs)
+      return this.#host.after(POLL_MS, () => this.saveLast(byMs))
     this.#begin(0)
     this.world = undefined
     this.committed(0)
@@ -407,8 +467,11 @@ export class SaveSession {
     this.room.onNews()
   }
 
-  /** Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. */
-  inherit(ledger: Rows, contentOf: (key: string) => Content): void {
+  /**
+   * Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. Pass the
+   * copy's tick as `doubtedAfter` unless the copy is certain to be current.
+   */
+  inherit(ledger: Rows, contentOf: (key: string) => Content, doubtedAfter?: number): void {
     const [run] = ledger.rowsOf(RUN)
     if (run === undefined) return
     this.#saves = run.saves ?? run.known.length
@@ -421,6 +484,7 @@ export class SaveSession {
     }
     this.id = run.id
     this.#known = run.known
+    this.acceptedTick = run.acceptedTick ?? doubtedAfter
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
   }
@@ -441,7 +505,8 @@ export class SaveSession {
   }
 
   #runNote(): StateNote {
-    return RUN.noteOf({ id: this.id ?? '', known: this.#known, savedFields: this.room.savedFields, saves: this.#saves })
+    const { id = '', room, acceptedTick } = this
+    return RUN.noteOf({ id, known: this.#known, savedFields: room.savedFields, saves: this.#saves, acceptedTick })
   }
 
   #noteChanges(notes: StateNote[]): void {

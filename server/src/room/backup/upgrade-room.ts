@@ -173,7 +173,8 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
     if (old.isDamaged || (old.diverged !== undefined && !usesNewSteps))
       throw new UpgradeRefusal(`its ticks from ${old.diverged} on can only be computed with the code of its version`)
   }
-  return Object.assign(runToCompletion(upgradeReplica(next, origin, old)), { divergedBeforeUpgrade: old.diverged })
+  const before = { divergedBeforeUpgrade: old.diverged, original: records.length === 0 ? keyframe : undefined }
+  return Object.assign(runToCompletion(upgradeReplica(next, origin, old)), before)
 }
 
 /** Converts a match that is in memory. The result takes over the ledger of `old`. Throws UpgradeRefusal. */

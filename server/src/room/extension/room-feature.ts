@@ -87,8 +87,27 @@ export interface Services {
   readonly spectators?: { readonly count: number; readonly ignoredMessages: number } | undefined
 }
 
+/** A room's save session, which outlives the room. */
+export interface LastSave {
+  /** `lost`: the database refuses the room. */
+  readonly state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over'
+  readonly isUnsaved: boolean
+  /** Whether the ended room goes back to an earlier save. */
+  readonly isReverted: boolean
+  /** Set while the database may refuse the ticks after this one. Their effects wait. */
+  readonly acceptedTick: number | undefined
+  /** Call this when the end is committed. */
+  saveLast(): void
+  /** Call this when the room's copies are deleted, or kept for another process. */
+  copiesLeft(how: 'deleted' | 'kept'): void
+  stop(state: 'over'): void
+}
+
 export interface SavesService {
   readonly head: SavesHead
+  readonly run: LastSave
+  /** Closes the room if the database refuses it, and returns whether it does. */
+  closeIfRefused(): boolean
   /** True until a persistent room has its world. */
   readonly isWaking: boolean
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */
