@@ -121,3 +121,16 @@ it('each stay of a player, and each match in a room, pays under ids of its own',
   }
   expect(booked()).toEqual([...ALL_PAID, ...ALL_PAID, '10 gold', 'sword'].sort())
 })
+
+it('a keyframe between two ticks has no effect of a sale that it lacks', async () => {
+  const { rig, first, start, rules, ann, booked } = await marketRig()
+  const { forRules, time } = first.host.runner.roomNamed('den')
+  time.handle.pause()
+  rules.messages.sell(forRules, forRules.players.get(1))
+  first.journals.flush(Number.POSITIVE_INFINITY)
+  await rig.run(100)
+  first.kill()
+  start()
+  await rig.run(3_000)
+  expect([await ann.ask('look'), booked()]).toEqual([{ swords: 5, gold: 0 }, []])
+})

@@ -2,6 +2,7 @@
 
 import { JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
+import { isEffectAfter } from '../effects/replicated-side-effects.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Stepper } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
@@ -39,6 +40,7 @@ export class StandbyRecorder implements Stepper {
   tick: number
   /** False while a record is being made. If that throws, the last good tick is gone. */
   isWhole = true
+  private readonly firstTick: number
   private readonly sessionLog: SessionLog
   private readonly parts: CopiedParts
   private readonly standbyStream: StandbyStream
@@ -63,11 +65,20 @@ export class StandbyRecorder implements Stepper {
     this.taker = new MetadataChangeTracker(parts)
     this.isCopied = before?.isCopied === true
     this.tick = match.tick
+    this.firstTick = match.tick
     // The copies of another recorder need a new keyframe, as for a new level.
     this.level = before === undefined && parts.options.isRewound !== true ? match.sim.world.level : {}
     // The first keyframe has all that has happened so far.
     kept.noteChanges([])
-    this.sessionLog = new SessionLog(() => kept.notes('session'))
+    this.sessionLog = new SessionLog(() => this.sessionNotes())
+  }
+
+  /** An effect that began between two ticks waits for the next record, which has what the player has given for it. */
+  private sessionNotes(): StateNote[] {
+    const { match, time, kept } = this.parts
+    const notes = kept.notes('session')
+    const isTicking = this.tick > this.firstTick && time.state !== 'stopped' && !match.isOver
+    return isTicking ? notes.filter((note) => !isEffectAfter(note, this.tick)) : notes
   }
 
   step(tick: number): void {
