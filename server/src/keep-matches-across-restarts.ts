@@ -32,8 +32,10 @@ type DatabaseSetting = Omit<Setting, 'dir' | 'host'>
 
 export interface KeptMatches {
   readonly hostOptions: Pick<HostOptions, 'keeper' | 'restartMs' | 'clusterMs'>
-  /** Stores the rooms for the next server. Call this before the host closes. */
-  close(): Promise<void>
+  /** How many rooms wait for a slow disk, or cannot be written. */
+  unsavedRooms(): number
+  /** Stores the rooms for the next server, and returns whether all are stored. Call this before the host closes. */
+  close(withinMs?: number): Promise<boolean>
 }
 
 /** The keeper has waited for the disk already. If a write hangs, the folder stays locked until the process ends. */
@@ -69,9 +71,10 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
   })
   return {
     hostOptions: { keeper, restartMs: RESTART_MS, clusterMs: wallMs },
-    async close() {
+    unsavedRooms: () => journals?.unsaved ?? 0,
+    async close(withinMs) {
       try {
-        await keeper.stop()
+        return await keeper.stop(withinMs)
       } finally {
         await within(timer, CLOSE_MS, folder?.close())
       }

@@ -101,9 +101,10 @@ async function assemble<S extends Shape>(
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   let isClosed = false
-  const end = async (effectsMs?: number): Promise<void> => {
+  let isStored = true
+  const end = async (effectsMs = 0, storeMs = 0): Promise<void> => {
     isClosed = true
-    await closeRooms(rooms, effectsMs)
+    isStored = await closeRooms(rooms, effectsMs, storeMs)
     await Promise.all([front.close(), rtc.close()])
   }
   const watched = {
@@ -113,12 +114,13 @@ async function assemble<S extends Shape>(
     lines,
     cluster,
     keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
+    unsavedRooms: kept?.unsavedRooms,
     agones,
     saves: database?.saves,
     sharedPort,
     watch: () => monitorStalls(host.runner, log, cluster !== undefined),
-    close: (effectsMs?: number) =>
-      end(effectsMs)
+    close: (effectsMs?: number, storeMs?: number) =>
+      end(effectsMs, storeMs)
         .finally(onClosed)
         .finally(() => bans.close())
         .finally(database?.close)
@@ -166,7 +168,7 @@ async function assemble<S extends Shape>(
   carrier = front.name
   const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
-  const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations }
+  const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations, hasUnstoredMatches: () => !isStored }
   await startWith(app, { ...parts, players, cluster, log, isClosed: () => isClosed })
   return serverOf({ ...parts, answerPage: attachedPageRoute(page, log, findFile), cluster: cluster?.operator })
 }
@@ -235,17 +237,22 @@ async function openRooms<S extends Shape>(
   return { host, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
 }
 
+/** Both times count from now. Returns whether all kept matches are stored. */
 async function closeRooms<S extends Shape>(
   { host, cluster, kept, ownLobby, files, hangLimit }: Awaited<ReturnType<typeof openRooms<S>>>,
-  effectsMs: number | undefined,
-): Promise<void> {
-  const storing = kept?.close() ?? cluster?.stopping()
+  effectsMs: number,
+  storeMs: number,
+): Promise<boolean> {
+  const startMs = performance.now()
+  const leftOf = (ms: number) => Math.max(0, startMs + ms - performance.now())
+  const storing = kept?.close(storeMs) ?? cluster?.stopping()
   // Await only if there are rooms to store: otherwise `server.close()` must end all rooms synchronously.
-  if (storing !== undefined) await storing
+  const isStored = storing === undefined || (await storing) !== false
   ownLobby?.close()
   host.close()
-  await host.finished(effectsMs)
-  await Promise.all([files?.close(), cluster?.close()]).finally(hangLimit.close)
+  await host.finished(leftOf(effectsMs))
+  const closed = await Promise.all([files?.close(), cluster?.close(leftOf(storeMs))]).finally(hangLimit.close)
+  return isStored && !closed.includes(false)
 }
 
 interface Starting<S extends Shape> extends Pick<ServerParts<S>, 'url' | 'front' | 'host' | 'operations'> {
@@ -273,7 +280,7 @@ async function start<S extends Shape>(parts: Starting<S>): Promise<void> {
     await operations.close()
     throw error
   })
-  if (parts.isClosed()) return cluster?.close()
+  if (parts.isClosed()) return void (await cluster?.close())
   operations.started()
   const build = host.game.build === undefined ? '' : ` The game's build is ${host.game.build}.`
   const about = { transport: front.name, port: front.port, tls: players.tls }

@@ -120,19 +120,24 @@ export class JournaledRooms {
     }
   }
 
-  /** Stops all rooms, and tells all clients to reconnect. Each of `writes` resolves when a journal is written. */
-  stopAll(vacate: Vacate): { readonly stopped: StoppedRoom[]; readonly writes: unknown[] } {
+  /**
+   * Stops all rooms, and tells all clients to reconnect. Each of `writes` resolves when a journal is written. `lost` counts
+   * the rooms that cannot be frozen.
+   */
+  stopAll(vacate: Vacate): { readonly stopped: StoppedRoom[]; readonly writes: unknown[]; readonly lost: number } {
     const { host, journals, crashes, log } = this.#parts
     const waiting = this.all
+    const running = new Set(host().runner.rooms.keys())
     const stopped = [...this.#rooms].flatMap(([id, { epoch, stream }]) => {
       const keyframe = freezeRoom(host(), id, log) ?? freezeEnded(host(), id, stream, log)
       return keyframe === undefined ? [] : { id, epoch, journal: { keyframe, records: [] } }
     })
+    for (const { id } of stopped) running.delete(id)
     const writes = stopped.map(({ id, journal }) => journals?.shelved(id, journal.keyframe))
     this.#rooms.clear()
     vacate(UPDATING)
     crashes?.stop()
-    return { stopped: [...stopped, ...waiting], writes }
+    return { stopped: [...stopped, ...waiting], writes, lost: running.size }
   }
 
   /** Begins to resume the stored rooms. Calls `done` when each has resumed or is given up. */

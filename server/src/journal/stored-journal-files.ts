@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import { hashLevel, isRoomId } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../log/disk-error.ts'
+import { ENDED_LEVEL, EndedJournalFiles } from './ended-journal-files.ts'
 import type { Disk } from './file-system.ts'
 import { claimOf, type NoteJournal, type StoppedRoom } from './journal-store.ts'
 import { isNewer } from './owner-epoch.ts'
@@ -25,6 +26,7 @@ interface StoredFile extends StoppedRoom {
 
 export class StoredJournalFiles {
   readonly rooms = new Map<string, StoredFile>()
+  readonly ended: EndedJournalFiles
   readonly #dir: string
   readonly #note: NoteJournal
   readonly #disk: Disk
@@ -36,12 +38,16 @@ export class StoredJournalFiles {
     this.#note = note
     this.#disk = disk
     this.#isSynced = isSynced
+    this.ended = new EndedJournalFiles(dir, note, disk)
     const names = new Set(filesIn(dir, disk))
     for (const name of names) {
       // The process died before it had completed a file, or between a level and its journal.
-      const isStray = name.endsWith(LEVEL) && !names.has(name.slice(0, -LEVEL.length) + ENDING)
+      const isStray = name.endsWith(LEVEL)
+        ? !names.has(name.slice(0, -LEVEL.length) + ENDING)
+        : name.endsWith(`.ended${ENDED_LEVEL}`) && !names.has(name.slice(0, -ENDED_LEVEL.length))
       if (name.endsWith(BESIDE) || isStray) this.#delete(join(dir, name))
       else if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length))
+      else this.ended.find(dir, name)
     }
   }
 
@@ -90,6 +96,7 @@ export class StoredJournalFiles {
     this.#attempt(`read ${dir}`, () => {
       for (const name of this.#disk.readdirSync(dir))
         if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length), dir)
+        else this.ended.find(dir, name)
     })
   }
 

@@ -54,6 +54,8 @@ export interface EditionDefaults {
    * `suspend`: the same, but no newcomer ends the hold.
    */
   readonly afterThrow: 'close' | 'suspend' | 'resume'
+  /** If a journal cannot be written, output waits for it. Otherwise it is emptied, and the match continues without it. */
+  readonly waitsForDisk: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -79,6 +81,7 @@ const FIRST: EditionDefaults = {
   watchAfterMove: 'ends',
   pressRolls: 'currentTick',
   afterThrow: 'close',
+  waitsForDisk: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -120,6 +123,7 @@ const FOURTH: EditionDefaults = {
   guessesLandings: false,
   declaresGrounded: true,
   afterThrow: 'resume',
+  waitsForDisk: true,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

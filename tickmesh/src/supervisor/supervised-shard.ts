@@ -120,12 +120,11 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
     announceHangLimit()
     pulse()
   }, PULSE_MS)
+  const exit = () => process.exit(server.hasUnstoredMatches?.() === true ? 1 : 0)
   control.on('message', (message: SupervisorMessage) => {
     if (message.t === 'ended') shard.endProven(message.life)
-    else if (message.t === 'drain' && message.allStop === true && keepsMatches)
-      void server.close().then(() => process.exit(0))
-    else if (message.t === 'drain')
-      void server.drain({ timeoutMs: message.timeoutMs ?? drainMs }).then(() => process.exit(0))
+    else if (message.t === 'drain' && message.allStop === true && keepsMatches) void server.close().then(exit)
+    else if (message.t === 'drain') void server.drain({ timeoutMs: message.timeoutMs ?? drainMs }).then(exit)
   })
 }
 

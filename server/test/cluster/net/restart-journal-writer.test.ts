@@ -92,6 +92,7 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
     await writer.last
     expect(existsSync(base + LEVEL)).toBe(false)
     writer.queue(() => Promise.reject(new Error('the disk is gone')))
+    await writer.last
     replace(bytesOf(5, 2))
     await writer.last
     expect(statSync(base + LEVEL).size).toBe(8)

@@ -374,6 +374,7 @@ describe('journals on disk', () => {
     tick = 500
     folder.flush(performance.now() + 11_000)
     await expect.poll(() => folder.unsaved).toBe(0)
+    folder.flush(performance.now())
     expect(notes.slice(1)).toEqual([expect.stringMatching(/^journal-saved: all rooms are saved/)])
     folder.record('den', record(501))
     await folder.close()

@@ -107,6 +107,11 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     after:
       'If you copy a field into a character, a cut string is saved, and a lost flag or name fails the change. Use `savedFields`.',
   },
+  waitsForDisk: {
+    matters: () => true,
+    before: 'On a full or failing disk, a kept match continues without its journal, and a restart ends it.',
+    after: 'On a full or failing disk, a kept match keeps its journal. Answers, joins and effects wait for the disk.',
+  },
   afterThrow: {
     matters: () => true,
     byValue: {

@@ -1,0 +1,12 @@
+/** Up to edition 3, a match continues without its journal when a write fails. It must then never resume from that file. */
+import type { Disk } from '../file-system.ts'
+
+/** Returns false if the file could still resume. An empty file needs no space, and tells the next process what is lost. */
+export async function emptyJournal(disk: Disk, path: string): Promise<boolean> {
+  try {
+    await disk.truncate(path).catch(() => disk.rm(path, { force: true }))
+    return true
+  } catch {
+    return false
+  }
+}
