@@ -33,6 +33,21 @@ groups:
           summary: "{{ $labels.instance }} logged errors."
           action: Read the lines with "level":"error". Each says what to do.
 
+      - alert: TickmeshRoomsHeld
+        # No `for`, because a hold lasts only three minutes.
+        expr: tickmesh_rooms_held > 0
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} rooms of {{ $labels.instance }} keep failing since a deploy, and their matches end within 3 minutes."
+          action: Roll back now, and the matches continue. The lines "room-failed" of its log have the error.
+
+      - alert: TickmeshRoomsFailing
+        expr: increase(tickmesh_room_failures_total[5m]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "The game's code failed {{ $value | humanize }} times on {{ $labels.instance }} in 5 minutes."
+          action: The lines "room-failed" of its log have the stack, and say whether each match resumed or ended.
+
       - alert: TickmeshOverloaded
         expr: sum without (level) (tickmesh_rooms_overload{level="3"}) > 0
         for: 1m

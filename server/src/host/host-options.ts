@@ -214,6 +214,8 @@ export interface HostCounts {
   readonly busyShare?: number
   /** How often a new player was refused because the process was too busy. */
   readonly turnedAway?: number
+  /** How often a room's code has thrown, or was blamed for a crash. */
+  readonly roomFailures?: number
 }
 
 const MAX_REWIND_MS = 1000

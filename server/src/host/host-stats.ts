@@ -10,15 +10,18 @@ import type { Sessions } from './sessions.ts'
 type Dropped = ReadonlyMap<NetErrorCode, number>
 
 export function statsOf(
-  { rooms, loop, totals }: RoomRunner,
+  { rooms, loop, totals, recovery }: RoomRunner,
   sessions: Sessions,
   { pending, resumeTokens }: Admission,
   dropped: Dropped,
 ): ServerStats {
   const { lateness } = loop
-  const sums = { resting: 0, players: 0, seats: 0, away: 0, spectators: 0 }
+  const sums = { resting: 0, held: 0, failing: 0, players: 0, seats: 0, away: 0, spectators: 0 }
   // `room.stats` would cost many times as much, which players feel if there are thousands of rooms.
-  for (const { match, seats, feed, lifecycle } of rooms.values()) {
+  for (const room of rooms.values()) {
+    const { match, seats, feed, lifecycle } = room
+    const trouble = recovery?.troubleOf(room)
+    if (trouble !== undefined) sums[trouble]++
     if (lifecycle.rest.isOn) sums.resting++
     sums.players += seats.players.length
     sums.seats += match.seats
@@ -42,7 +45,7 @@ export function statsOf(
 }
 
 export function countsOfHost(
-  { rooms, loop, totals, stalls }: RoomRunner,
+  { rooms, loop, totals, stalls, recovery }: RoomRunner,
   sessions: Sessions,
   { joinQueue }: Admission,
   dropped: Dropped,
@@ -72,5 +75,6 @@ export function countsOfHost(
     stalls: stalls.count,
     busyShare: loop.headroom.busyShare,
     turnedAway: joinQueue.refused,
+    roomFailures: recovery?.failures ?? 0,
   }
 }

@@ -277,7 +277,7 @@ export class RoomRunner {
     this.options.keepPast?.(room.backup)
     this.rooms.set(room.id, room)
     if (room.match.game === this.parts.games.first.game) this.parts.forRules.set(room.id, room.forRules)
-    this.totals.rooms++
+    if (this.places.get(room)?.isRewound !== true) this.totals.rooms++
     if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
     const { message, untilMs } = this.parts.announcement
     const leftMs = untilMs - room.time.nowMs()

@@ -240,7 +240,8 @@ export class HealthAndMetrics {
   private readiness(figures = this.server.cluster?.figures): ReadinessSource {
     const { host, maxConnections } = this.server
     const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
-    const own = { ...tickHealthOf(host.runner), phase: this.phase, connections: host.stats.connections, maxConnections }
+    const { connections, held } = host.stats
+    const own = { ...tickHealthOf(host.runner), phase: this.phase, connections, maxConnections, held }
     return {
       ...own,
       hasCalmOthers,

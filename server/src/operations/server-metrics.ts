@@ -162,6 +162,17 @@ function hostMetrics({
     ['tickmesh_rooms', 'Rooms.', stats.rooms],
     ['tickmesh_rooms_resting', 'Rooms that run no ticks, because nothing changes.', stats.resting ?? 0],
     ['tickmesh_rooms_unsaved', 'Rooms whose journals are behind, because the disk is slow or fails.', unsavedRooms],
+    ['tickmesh_rooms_held', 'Rooms that keep failing after a deploy, and wait for its rollback.', stats.held ?? 0],
+    [
+      'tickmesh_rooms_failing',
+      'Rooms that have thrown, and not run for 10 s since. Held rooms do not count.',
+      stats.failing ?? 0,
+    ],
+    [
+      'tickmesh_room_failures_total',
+      "How often a room's code threw, or was blamed for a crash.",
+      counts.roomFailures ?? 0,
+    ],
     ['tickmesh_players', 'Players with a seat, including those who are away.', stats.players],
     ['tickmesh_seats', 'Seats of all rooms, taken or free.', stats.seats],
     ['tickmesh_players_away', 'Players who lost their connection and whose seat is kept.', stats.away],

@@ -27,6 +27,7 @@ const EVENTS = {
   broke: { name: 'threw', hasLastGood: false },
   newcomer: { name: 'newcomer' },
   wanted: { name: 'row-wanted' },
+  closed: { name: 'closed' },
   time: { name: 'time' },
 }
 
@@ -50,6 +51,8 @@ const ALL_EDITIONS = {
   'proved broke': 'close over',
   'held newcomer': 'enter ending',
   'held wanted': 'enter ending',
+  'held closed': 'enter ending',
+  'expired closed': 'enter ending bare',
   'expired newcomer': 'enter ending bare',
   'expired wanted': 'enter ending bare',
   'expired time': 'enter ending bare',

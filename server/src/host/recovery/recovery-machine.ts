@@ -33,6 +33,7 @@ export function decide(state: RecoveryState, event: RecoveryEvent, facts: Facts)
       return threw(state, event, facts) ?? unchanged
     case 'newcomer':
     case 'row-wanted':
+    case 'closed':
       return state.name === 'held' ? { state: ending(state.mayRestore), action: 'enter' } : unchanged
     case 'time':
       if (state.name === 'held' && facts.nowMs >= state.untilMs)

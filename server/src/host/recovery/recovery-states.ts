@@ -32,6 +32,8 @@ export type RecoveryEvent =
   | { readonly name: 'newcomer' }
   /** Another room, or an operator, needs a character that this room has locked. */
   | { readonly name: 'row-wanted' }
+  /** An operator has closed the room. */
+  | { readonly name: 'closed' }
   | { readonly name: 'time' }
 
 /**

@@ -41,6 +41,7 @@ const OUTCOMES: Partial<Record<RecoveryState['name'], string>> = {
 const HOLD_ENDS: Partial<Record<RecoveryEvent['name'], string>> = {
   newcomer: 'a new player needs the room',
   'row-wanted': 'one of its characters is needed elsewhere',
+  closed: 'an operator has closed it',
   time: 'no rollback has come within three minutes',
 }
 
@@ -65,6 +66,17 @@ export class RoomRecovery {
 
   stateOf(room: ServerRoom): RecoveryState {
     return this.#states.get(room) ?? RUNNING
+  }
+
+  /** What metrics and the console call the room's state, unless it is healthy. */
+  troubleOf(room: ServerRoom): 'held' | 'failing' | undefined {
+    const { name } = this.stateOf(room)
+    return name === 'held' ? name : name === 'running' ? undefined : 'failing'
+  }
+
+  /** Call this when an operator has closed the room. A held room would run no tick that could end it. */
+  closed(room: ServerRoom): void {
+    this.#handle(room, { name: 'closed' })
   }
 
   /** Whether a copy of this game must not even be read. */
