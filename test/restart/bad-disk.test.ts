@@ -105,6 +105,28 @@ it('on a full disk, edition 3 answers without its journal, and the match never j
   expect(ann.closed).toBe('RESUME_REFUSED')
 })
 
+it('the payouts of an ended match outlast a disk that is full for eleven minutes', LONG, async () => {
+  const { rig, ann, booked, heal } = await onBadDisk(4, 'full')
+  ann.client.send('win', {})
+  await rig.run(660_000)
+  expect(booked()).toEqual([])
+  heal()
+  await rig.run(3_000)
+  expect(booked()).toEqual(['10 gold', 'result', 'sword'])
+})
+
+it('no room opens while 256 ended ones wait for the disk', LONG, async () => {
+  const { rig, first, heal } = await onBadDisk(4, 'hung')
+  const { runner } = first.host
+  const rooms = Array.from({ length: 256 }, (_, at) => runner.openRoom(`pit-${at}`))
+  await rig.run(3_000, () => rooms.every(({ match }) => match.tick > 0))
+  for (const { id } of rooms) runner.closeRoom(id, { code: 'ROOM_CLOSED', message: 'Closed.' })
+  expect(() => runner.openRoom('cave')).toThrow(/NOT_READY/)
+  heal()
+  await rig.run(500)
+  expect(runner.openRoom('cave').id).toBe('cave')
+})
+
 describe.each(['hung', 'full'])('a stop on a %s disk', (fault) => {
   it('stores the match if the disk recovers in time', async () => {
     const { rig, first, start, ann, heal } = await onBadDisk(3, fault)

@@ -3,6 +3,7 @@
  * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound.
  */
 
+import { NetError } from '@tickmesh/shared'
 import type { Log } from '../log/log-line.ts'
 import type { SideEffectQueue } from '../room/effects/side-effect-queue.ts'
 import type { RoomEnding } from '../room/lifecycle/room-ending.ts'
@@ -29,6 +30,8 @@ const MAX_HOOKS_MS = 70_000
 /** For all ended rooms together. Above it, the effects of the oldest room are given up. */
 const MAX_EFFECTS = 16_384
 const MAX_EFFECT_BYTES = 67_108_864
+/** An ended room stays in memory until its copies have its end, which a hung disk delays without limit. */
+const MAX_UNCOMMITTED = 256
 /** How many rooms the log names. */
 const MAX_NAMED = 10
 
@@ -52,6 +55,14 @@ export class ClosingRooms {
   get isEmpty(): boolean {
     this.forgetFinished()
     return this.rooms.size === 0
+  }
+
+  /** Call this before a room opens. Throws NOT_READY. */
+  refuseIfBacklogged(): void {
+    if (this.rooms.size < MAX_UNCOMMITTED) return
+    const { length } = [...this.rooms].filter(({ ending }) => ending?.state === 'committing')
+    if (length >= MAX_UNCOMMITTED)
+      throw new NetError('NOT_READY', `${length} ended matches wait to be stored.`, 'Try again in a minute.')
   }
 
   /** Call this when a player wants to join a room that has ended. In a cluster, its effects may still occupy the id. */

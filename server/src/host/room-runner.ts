@@ -39,6 +39,7 @@ import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { LeaseMonitor } from './lease-monitor.ts'
 import type { PreMigrationConnections } from './pre-migration-connections.ts'
 import { UPDATING } from './quiesce-rooms.ts'
+import { endWithoutWorld, type UnreadCopy } from './recovery/ending-without-world.ts'
 import type { Crash } from './recovery/recovery-states.ts'
 import { GAME_ERROR, RoomRecovery } from './recovery/room-recovery.ts'
 import type { RoomCopies } from './restart-persistence-api.ts'
@@ -60,7 +61,7 @@ const UNCOPIED: { readonly standby: StandbyStream; readonly copies: RoomCopies }
   copies: { continueWith() {}, rewrite() {} },
 }
 
-type RoomPlace = Partial<ClusterRoom> & Pick<RoomOptions, 'isRewound'>
+type RoomPlace = Partial<ClusterRoom> & Pick<RoomOptions, 'isRewound' | 'onEffectsDone'>
 
 export interface RunnerParts {
   readonly games: HostedGames
@@ -193,6 +194,7 @@ export class RoomRunner {
     const hosted = games.ofVersion(cluster?.version) ?? games.ownerOf(id) ?? games.first
     const { game } = hosted
     games.refuseName(game.id, id)
+    this.unfinished.refuseIfBacklogged()
     if (this.rooms.size >= maxRooms && !this.evictUnjoinedRoom()) {
       const problem = `the server already runs ${maxRooms} rooms, its maximum.`
       throw new NetError('ROOM_FULL', problem, 'Join an existing room, or raise maxRooms of the server.')
@@ -359,6 +361,34 @@ export class RoomRunner {
     this.parts.early.enter(id)
     if (resumesNow) room.lifecycle.goOn()
     return room
+  }
+
+  /**
+   * @internal Runs the effects and the last save of an ended match, without taking its room id. Resolves when its copy may
+   * be deleted. Throws a NetError if a replica does not fit the rules.
+   */
+  finishEnded(id: string, copy: RoomReplica | UnreadCopy): Promise<void> | undefined {
+    if (!HAS_SHARDS) return undefined
+    const { games, log } = this.parts
+    const work =
+      copy instanceof RoomReplica
+        ? this.closeUnregistered(id, copy)
+        : endWithoutWorld(copy, { ...this.settings, id, games, log, effectKeys: this.keyedSideEffectQueues })
+    this.unfinished.add(work)
+    return work.ending?.whenFinished
+  }
+
+  private closeUnregistered(id: string, replica: RoomReplica) {
+    const { secretSeed, publicSeed, created } = replica.head
+    const hosted = this.parts.games.need(replica.game.id)
+    const timeline = { tickZeroMs: replica.match.book.epochMs, nextTick: replica.tick + 1 }
+    const place = { standby: UNCOPIED.standby, created, onEffectsDone() {} }
+    const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs: 0 }, place, (made) =>
+      this.loop.addPaused(made, hosted.game.tickRate, timeline),
+    )
+    room.restore(replica)
+    room.start(undefined)
+    return room.close(room.end.reason ?? GAME_ERROR)
   }
 
   /** Lets players connect before their room moves here. Without a `replica`, the migration is cancelled. */

@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import { describeDiskError } from '../log/disk-error.ts'
 import type { Disk } from './file-system.ts'
-import type { EndedJournal, EndedJournals, NoteJournal } from './journal-store.ts'
+import type { EndedFile, EndedJournal, NoteJournal } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { readRestartFile } from './restart-file.ts'
 import { ENDING } from './restart-journal-writer.ts'
@@ -13,14 +13,18 @@ import { ENDING } from './restart-journal-writer.ts'
 export const ENDED_NAME = /^(.+)\.\d+-\d+-\d+\.ended$/
 export const ENDED_LEVEL = '-level'
 
-export class EndedJournalFiles implements EndedJournals {
+type SetAside = (id: string, path: string, levelPath: string) => unknown
+
+export class EndedJournalFiles {
   readonly #dir: string
   readonly #note: NoteJournal
   readonly #disk: Disk
+  readonly #setAside: SetAside
   /** The room id of each file that this process has yet to finish, by the file's name. */
   readonly #found = new Map<string, string>()
 
-  constructor(dir: string, note: NoteJournal, disk: Disk) {
+  constructor(dir: string, note: NoteJournal, disk: Disk, setAside: SetAside) {
+    this.#setAside = setAside
     this.#dir = dir
     this.#note = note
     this.#disk = disk
@@ -40,20 +44,24 @@ export class EndedJournalFiles implements EndedJournals {
     if (from !== to) void this.#delete((this.#found.has(name) ? from : to) + ENDED_LEVEL)
   }
 
-  take(): EndedJournal[] {
-    const found = [...this.#found]
-    this.#found.clear()
-    return found.flatMap(([name, id]) => {
-      const path = join(this.#dir, name)
-      try {
-        const file = readRestartFile(new Uint8Array(this.#disk.readFileSync(path)), this.#levelOf(path))
-        if (file !== undefined) return { id, journal: file.journal, remove: () => this.remove(path) }
-        this.#note('journal-damaged', `cannot finish the ended match in ${path}, which is damaged. Delete the file`)
-      } catch (error) {
-        this.#failed(`read ${path}`, error)
-      }
-      return []
-    })
+  /** A journal counts as taken once the caller asks for the next. */
+  *take(): Iterable<EndedJournal> {
+    for (const [name, id] of this.#found) {
+      const ended = this.#read(id, join(this.#dir, name))
+      if (ended !== undefined) yield ended
+      this.#found.delete(name)
+    }
+  }
+
+  #read(id: string, path: string): EndedJournal | undefined {
+    try {
+      const file = readRestartFile(new Uint8Array(this.#disk.readFileSync(path)), this.#levelOf(path))
+      if (file !== undefined) return { id, journal: file.journal, file: this.#fileAt(id, path) }
+      this.#note('journal-damaged', `cannot finish the ended match in ${path}, which is damaged. Delete the file`)
+    } catch (error) {
+      this.#failed(`read ${path}`, error)
+    }
+    return undefined
   }
 
   /** Renames the journal of a room that has run here. Returns its new path, or undefined if that fails. */
@@ -71,11 +79,19 @@ export class EndedJournalFiles implements EndedJournals {
     }
   }
 
-  /** Like `retire`, for a stored room. Throws if that fails. */
-  retireStored(from: string, id: string, epoch: RoomEpoch, level: Uint8Array | undefined): string {
+  /** Like `retire`, for the stored journal at `from`. */
+  retireStored(from: string, id: string, epoch: RoomEpoch, level: Uint8Array | undefined): EndedFile | undefined {
     const path = this.#pathOf(id, epoch)
-    this.#move(from, path, level)
-    return path
+    try {
+      this.#move(from, path, level)
+      return this.#fileAt(id, path)
+    } catch (error) {
+      return void this.#failed(`rename ${from}`, error)
+    }
+  }
+
+  #fileAt(id: string, path: string): EndedFile {
+    return { remove: () => this.remove(path), setAside: () => this.#setAside(id, path, path + ENDED_LEVEL) }
   }
 
   async remove(path: string): Promise<void> {

@@ -4,6 +4,7 @@
  */
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
+import { chooseCopy, type RecordedCopy } from './choose-copy.ts'
 import type { CopyClaim, RoomEpoch } from './owner-epoch.ts'
 
 export type NoteJournal = (
@@ -33,6 +34,16 @@ export function claimOf({ id, epoch, journal: { keyframe, records } }: StoppedRo
   return { id, epoch, tick: records.at(-1)?.tick ?? keyframe.tick }
 }
 
+/** Passes what the journals record to `chooseCopy`. */
+export function chooseJournal(...rooms: readonly (StoppedRoom | undefined)[]): StoppedRoom | undefined {
+  return chooseCopy(rooms.map((room) => room && { ...claimOf(room), form: formOf(room.journal), room }))?.room
+}
+
+function formOf({ keyframe, records }: StoredJournal): NonNullable<RecordedCopy['form']> {
+  if (records.length > 0) return 'ticks'
+  return keyframe.back === undefined ? 'keyframe' : 'keyframe-with-way-back'
+}
+
 export interface JournalProgress {
   /** True while the disk is slow or fails. The output of every tick then has to `sync`. */
   readonly isBehind: boolean
@@ -42,16 +53,21 @@ export interface JournalProgress {
 export interface EndedJournal {
   readonly id: string
   readonly journal: StoredJournal
-  /** Deletes its file, if it has one. */
-  readonly remove: (() => unknown) | undefined
+  readonly file: EndedFile | undefined
 }
 
-export interface EndedJournals {
-  /** Returns each journal that another process has left, once. */
-  take(): EndedJournal[]
+export interface EndedFile {
+  remove(): unknown
+  setAside(): unknown
 }
 
 export interface JournalStore {
+  readonly files?: {
+    /** Each journal that another process has left is taken once. */
+    readonly ended: { take(): Iterable<EndedJournal> }
+    /** Frees the room id of a stored match that has ended. Undefined if it has no file, or if that fails. */
+    retire(room: string): EndedFile | undefined
+  }
   /**
    * Call this when a room starts to run here. `keyframe` returns the room's complete state. The store calls it
    * immediately, and again from time to time, between two ticks. If the room `inherits` its stored journal, that stays

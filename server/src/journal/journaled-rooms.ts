@@ -157,7 +157,8 @@ export class JournaledRooms {
       return journal === undefined ? [] : [...replicaStatesOf(journal).rowsOf(RUN)].map((run) => run.id)
     }
     const resume = (id: string) => this.#resume(id, rooms.get(id))
-    return new ResumeQueue({ timer, database, runsOf, resume, done: report }, [...rooms.keys()])
+    const finishEnded = this.stored.finishEnded()
+    return new ResumeQueue({ timer, database, runsOf, resume, finishEnded, done: report }, [...rooms.keys()])
   }
 
   *#resume(id: string, epoch: RoomEpoch | undefined): IncrementalWork<Resumed | undefined> {

@@ -1,6 +1,7 @@
 /** Turns a stored journal into the copy from which its room resumes. A single server and a shard do this alike. */
 
 import type { IncrementalWork } from '@tickmesh/shared/internal'
+import type { UnreadCopy } from '../host/recovery/ending-without-world.ts'
 import type { Crash } from '../host/recovery/recovery-states.ts'
 import type { Log } from '../log/log-line.ts'
 import { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
@@ -29,6 +30,7 @@ export interface ResumeOptions {
   readonly host: {
     openReplica(keyframe: Keyframe): Upgraded
     refuses?(copy: Keyframe | Upgraded, crash: Crash): boolean
+    finishEnded?(id: string, copy: Upgraded | UnreadCopy): Promise<void> | undefined
   }
   /** Without an upgrader, the server takes no matches of other versions of the game. */
   readonly upgrader?: Upgrader

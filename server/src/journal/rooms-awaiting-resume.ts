@@ -5,13 +5,17 @@
  * - Every copy passes the checks of resume-journal.ts, and then the database's fence.
  * - A journal stays as it is until its room has completed a tick. host/recovery decides what becomes of a room that fails.
  * - A journal that does not resume is logged and set aside. The newest 100 of those are kept.
+ * - An ended match is finished even then.
  */
 
 import { NetError } from '@tickmesh/shared'
 import { type IncrementalWork, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
+import { hasEnded } from '../room/lifecycle/closing-state.ts'
+import { chooseCopy } from './choose-copy.ts'
+import { finishEndedJournal, finishWithoutWorld } from './finish-ended-journal.ts'
 import { claimOf, type JournalStore, type StoppedRoom, type StoredJournal } from './journal-store.ts'
-import { type CopyClaim, isNewer } from './owner-epoch.ts'
+import type { CopyClaim } from './owner-epoch.ts'
 import { abandonMatch, type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
 
 export interface StoredOptions extends ResumeOptions {
@@ -38,7 +42,7 @@ export class RoomsAwaitingResume {
     const claims = new Map(this.#options.store?.found.map((claim) => [claim.id, claim]))
     for (const [id, room] of this.#inMemory) {
       const onDisk = claims.get(id)
-      if (onDisk !== undefined && isNewer(onDisk, claimOf(room))) this.#inMemory.delete(id)
+      if (chooseCopy([claimOf(room), onDisk]) === onDisk) this.#inMemory.delete(id)
       else claims.set(id, claimOf(room))
     }
     return [...claims.values()]
@@ -82,8 +86,22 @@ export class RoomsAwaitingResume {
     const journal = this.load(id)
     if (journal === undefined) return
     this.#inMemory.delete(id)
+    const ledger = replicaStatesOf(journal)
+    if (hasEnded(ledger)) {
+      const file = store?.files?.retire(id)
+      if (store?.load(id) !== undefined) store.setAside(id)
+      return finishWithoutWorld(this.#options, { id, journal, file }, error)
+    }
     refused(id, error, store?.load(id) && store.setAside(id))
-    abandonMatch(this.#options, id, replicaStatesOf(journal))
+    abandonMatch(this.#options, id, ledger)
+  }
+
+  /** Starts the unfinished work of ended matches that have given up their room ids. Each step computes one tick. */
+  *finishEnded(): IncrementalWork {
+    for (const ended of this.#options.store?.files?.ended.take() ?? []) {
+      yield* finishEndedJournal(this.#options, ended)
+      yield ended.journal.keyframe.journal.length
+    }
   }
 
   /** Deletes the copies of a room that has continued elsewhere. */

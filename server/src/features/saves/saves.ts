@@ -7,6 +7,8 @@
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
 import { isPersistent } from '../../room/api/check-rules.ts'
+import type { Rows } from '../../room/state/replicated-state-api.ts'
+import { SAVED_ROWS } from '../../room/state/save-session-state.ts'
 import { AccountResolver, type IdentityParts } from '../../store/account-resolver.ts'
 import { Database } from '../../store/database.ts'
 import { LeaderboardCache } from '../../store/leaderboard-cache.ts'
@@ -21,7 +23,7 @@ import { PrewarmedSaveSession } from './prewarmed-save-session.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { DatabaseClock, RENEW_MS, SaveLockTimeout, SILENT_MS } from './save-lock-timeout.ts'
 import { type LoadHost, SaveRowLoader } from './save-row-loader.ts'
-import { SaveSession } from './save-session.ts'
+import { SaveSession, WORLD_ROW } from './save-session.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
@@ -157,6 +159,16 @@ export class Saves {
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
     return new RoomSaves(run, loads, parts, lasts ? this.worlds : undefined, home)
+  }
+
+  /** @internal Prepares the last save of an ended match from its copy's rows. Leaderboards stay as they are. */
+  finishCopy(ledger: Rows, how: 'saving' | 'dropping'): SaveSession {
+    const run = new SaveSession(this.#host, 1)
+    const contents = new Map(ledger.rowsOf(SAVED_ROWS).map(({ key, version, data }) => [key, { version, data }]))
+    this.#runs.set(run, new SaveRowLoader(run, this.#host))
+    run.inherit(ledger, (key) => contents.get(key) ?? WORLD_ROW)
+    run.finish(how, true)
+    return run
   }
 
   /** Call this when all rooms have ended. Waits for their last saves, but at most `maxMs`. */

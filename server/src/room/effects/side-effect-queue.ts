@@ -301,6 +301,8 @@ export class SideEffectQueue implements StateOwner {
     if (afterlife === undefined || this.size === 0) return
     const { timer } = this.options
     const { nowMs } = this
+    // The time for attempts does not pass while the end waits for a disk.
+    if (afterlife.committedTick() < 0) this.untilMs = nowMs + AFTERLIFE_MS
     if (nowMs < this.untilMs) this.run(afterlife.committedTick(), nowMs)
     if (this.size === 0) return
     if (timer !== undefined && nowMs < this.untilMs) {

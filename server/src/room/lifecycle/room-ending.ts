@@ -51,7 +51,8 @@ export class RoomEnding {
   /** Resolves when all work is done, but never if it is left to another process. */
   readonly whenFinished: Promise<void>
   readonly #parts: EndingParts
-  readonly #sinceMs: number
+  /** When the room closed, and then when its end was committed. */
+  #sinceMs: number
   readonly #commitWithinMs: number
   readonly #hadCopies: boolean
   #copies: EndCopies | undefined
@@ -91,6 +92,7 @@ export class RoomEnding {
     const commits = this.state === 'committing' && this.#isRecorded
     if (commits) {
       this.state = 'finishing'
+      this.#sinceMs += this.#ageMs
       this.#copies?.endOutput()
       this.#committed()
       save?.saveLast()

@@ -204,10 +204,7 @@ describe("an ended room's journal", () => {
     return { folder, finish }
   }
 
-  const unfinished = () =>
-    opened()
-      .files.ended.take()
-      .map(({ id }) => id)
+  const unfinished = () => [...opened().files.ended.take()].map(({ id }) => id)
 
   it('is deleted if its work is done', async () => {
     const { folder, finish } = await ended()
