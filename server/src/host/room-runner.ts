@@ -61,7 +61,8 @@ const UNCOPIED: { readonly standby: StandbyStream; readonly copies: RoomCopies }
   copies: { continueWith() {}, rewrite() {} },
 }
 
-type RoomPlace = Partial<ClusterRoom> & Pick<RoomOptions, 'isRewound' | 'onEffectsDone'>
+type RoomPlace = Partial<ClusterRoom> &
+  Pick<RoomOptions, 'isRewound' | 'onEffectsDone'> & { adoptedTimers?: Map<string, TickTimers> }
 
 export interface RunnerParts {
   readonly games: HostedGames
@@ -265,7 +266,7 @@ export class RoomRunner {
       travels,
       longWork: this.parts.longWork,
       effectKeys: this.keyedSideEffectQueues,
-      adoptedTimers: this.adoptedTimers,
+      adoptedTimers: cluster?.adoptedTimers ?? this.adoptedTimers,
       makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }
@@ -382,7 +383,8 @@ export class RoomRunner {
     const { secretSeed, publicSeed, created } = replica.head
     const hosted = this.parts.games.need(replica.game.id)
     const timeline = { tickZeroMs: replica.match.book.epochMs, nextTick: replica.tick + 1 }
-    const place = { standby: UNCOPIED.standby, created, onEffectsDone() {} }
+    // Nothing may reach a new match with this id.
+    const place = { standby: UNCOPIED.standby, created, adoptedTimers: new Map(), onEffectsDone() {} }
     const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs: 0 }, place, (made) =>
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
