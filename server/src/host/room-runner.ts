@@ -328,8 +328,8 @@ export class RoomRunner {
     const { saves, end, lifecycle } = room
     // The answer usually comes before the players do. An ended match may have closed its save session itself.
     if (cluster.isStored === true && saves !== undefined && end.stage === 'due') {
-      lifecycle.block('database')
-      saves.run.verify(() => lifecycle.unblock('database'))
+      lifecycle.setBlocked('database', true)
+      this.options.saves?.verify(saves.run, replica.ledger, () => lifecycle.setBlocked('database', false))
     }
     this.recovery?.arrived(room, replica, cluster.crash)
     return room
@@ -445,10 +445,10 @@ export class RoomRunner {
     const { id, backup } = room
     const { epoch } = backup.parts.options
     const place = { ...this.places.get(room), ...(epoch && { epoch }), created: replica.head.created }
-    replica.original = backup.original
     this.dropRoom(id, UPDATING)
     try {
       const next = this.restore(id, { ...place, isRestarted: true, isRewound: true }, replica)
+      next.backup.original = backup.original
       next.end.isAwaited = room.end.isAwaited
       place.copies?.continueWith(next)
       return next

@@ -232,7 +232,7 @@ export class RoomFacade {
     const { key } = options
     const { effects, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)
-    effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key), hooks.occasion)
+    effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key), match.occasion)
   }
 
   effectsDone(key: string): Promise<void> {

@@ -13,8 +13,8 @@ import type { TimeSlicedJob } from '../tick/time-sliced-jobs.ts'
 import type { UntypedRules } from './api/check-rules.ts'
 import type { Room, RoomStats } from './api/rules-api.ts'
 import { resumeRoom } from './backup/resume-room.ts'
-import type { RoomReplica } from './backup/room-replica.ts'
 import { StandbyBackup } from './backup/standby-backup.ts'
+import type { Upgraded } from './backup/upgrade-room.ts'
 import type { GameCodecs } from './connection/game-codecs.ts'
 import type { SideEffectQueue } from './effects/side-effect-queue.ts'
 import type { SavesService } from './extension/room-feature.ts'
@@ -257,7 +257,7 @@ export class CoreRoom implements TickedRoom {
   }
 
   /** Continues another shard's match. Then call `waitForPlayers` or `goOn` of the lifecycle. Throws a NetError. */
-  restore(replica: RoomReplica, late?: Uint8Array): void {
+  restore(replica: Upgraded, late?: Uint8Array): void {
     try {
       resumeRoom({ ...this.core, output: this.traffic.output }, replica, 'session', late)
     } catch (error) {

@@ -11,6 +11,7 @@ import { worldKey } from '../../store/row-key.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { nameOf } from './character-data.ts'
+import type { LastSave } from './last-save.ts'
 import { PersistentWorld, type WorldParts } from './persistent-world.ts'
 import { RoomCharacters } from './room-characters.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
@@ -45,6 +46,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
   keepsOpen = false
+  lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
   onRowWanted: (() => void) | undefined
   readonly #loads: SaveRowLoader
@@ -208,7 +210,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   ended(how: 'closed' | 'abandoned', reason: CloseReason): void {
     this.run.room = NO_ROOM
     this.#worldLoader?.cancel()
-    if (how === 'abandoned') return this.run.finish('elsewhere')
+    if (how === 'abandoned') return void this.run.finish('elsewhere')
     const { end } = this.#parts
     const isClean = reason.code !== 'INTERNAL' || (end.endsAtOnce && end.isDue)
     // Code that threw, or an unfinished `onCreate`, may have left half a change in the world.
@@ -216,6 +218,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       this.#world === undefined
         ? isClean || this.characters?.belongings === undefined
         : isClean && this.#parts.match.tick > 0 && this.#world.freeze()
-    this.run.finish(isWhole && end.stage !== 'reverted' ? 'saving' : 'dropping', true)
+    this.lastSave = this.run.finish(isWhole && end.stage !== 'reverted' ? 'saving' : 'dropping', true)
   }
 }

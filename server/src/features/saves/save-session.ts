@@ -34,10 +34,11 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import type { LastSave } from '../../room/extension/room-feature.ts'
+import type { SaveStatus } from '../../room/extension/room-feature.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
+import { LastSave } from './last-save.ts'
 
 export interface SaveSessionHost {
   readonly database: Store
@@ -107,16 +108,10 @@ interface Pending {
 
 const SAVE_AFTER_MS = 2_000
 export const WORLD_SAVE_AFTER_MS = 10_000
-/**
- * The last save of a world waits this long for its effects, because the effects that the save contains run again on
- * waking.
- */
-const EFFECTS_MS = 1_000
-const POLL_MS = 20
 const RETRY_MS = 500
 const NEVER = Number.POSITIVE_INFINITY
 
-export class SaveSession implements LastSave {
+export class SaveSession implements SaveStatus {
   /** Undefined until the database has opened the save session. */
   id: string | undefined
   /**
@@ -126,16 +121,13 @@ export class SaveSession implements LastSave {
    * - `lost`: the database refuses this room's saves.
    * - `over`: the save session has ended, or another shard continues it.
    */
-  state: LastSave['state'] = 'open'
+  state: SaveStatus['state'] = 'open'
   acceptedTick: number | undefined
   room = NO_ROOM
   world: SaveSessionWorld | undefined
-  #outlivesRoom = false
-  /** True while a copy of the ended room has effects that the database must still be able to accept. */
-  #awaitsCopies = false
   #tick = 0
   /** The last save, once the room has ended. */
-  #last: Pick<Save, 'id' | 'known'> | undefined
+  #last: LastSave | undefined
   readonly #host: SaveSessionHost
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
@@ -143,8 +135,6 @@ export class SaveSession implements LastSave {
   /** The notes of save session and rows after the newest tick. A keyframe has the world of that moment, so it must lack later changes. */
   readonly #noted = new Map<string, StateNote>()
   #isRunNoted = false
-  /** True if the last save only frees the rows. */
-  #isDropping = false
   #known: readonly string[] = ['']
   /** The number of the last save in `#known`. */
   #saves = 0
@@ -167,10 +157,6 @@ export class SaveSession implements LastSave {
     return this.#dueMs !== NEVER || this.#pending !== undefined
   }
 
-  get isReverted(): boolean {
-    return this.#isDropping || this.state === 'lost'
-  }
-
   get isEmpty(): boolean {
     return this.#rows.size === 0 && !this.isUnsaved
   }
@@ -186,19 +172,6 @@ export class SaveSession implements LastSave {
   #acceptUpTo(tick: number | undefined): void {
     this.#isRunNoted &&= tick === this.acceptedTick
     this.acceptedTick = tick
-  }
-
-  /**
-   * Asks whether the database knows an inherited save session, without changing it. If the database is away, the first
-   * save decides instead. A save of the last owner may arrive meanwhile, so after the likeliest, all are tried in order.
-   */
-  verify(done: () => void, ids = [...this.#known.slice(-1), ...this.#known]): void {
-    const [id, ...others] = ids
-    if (this.state === 'inherited' && id === undefined) this.stop('lost')
-    if (this.state !== 'inherited' || id === undefined) return done()
-    this.#host.database.ask('save', { run: this.id ?? '', id, known: [], rows: [], reclaims: [] }, (answer) =>
-      answer.ok && answer.result === 'lost' ? this.verify(done, others) : done(),
-    )
   }
 
   /** True until the database has confirmed that the row is free. */
@@ -265,7 +238,7 @@ export class SaveSession implements LastSave {
   whenSaved(): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.state === 'lost' || this.state === 'over') return reject(unconfirmed(this.state))
-      if (this.#isDropping) return reject(unconfirmed('over'))
+      if (this.#last?.isDropping === true) return reject(unconfirmed('over'))
       this.room.beforeSave()
       // Only the end of a tick shows whether a world has changed.
       if (!this.isUnsaved && this.world === undefined) return resolve()
@@ -306,7 +279,7 @@ export class SaveSession implements LastSave {
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
-    const save = { run: this.id ?? '', ...(this.#last ?? this.#draw()), rows }
+    const save = { ...(this.#last?.save ?? this.#draw()), rows }
     const pending = { save, tick, waiters: this.#waiters.splice(0), isPacked: world === undefined, isCommitted: false }
     this.#pending = pending
     this.#dueMs = NEVER
@@ -314,8 +287,8 @@ export class SaveSession implements LastSave {
   }
 
   /** The copies must know a save's id before the database does. */
-  #draw(): Pick<Save, 'id' | 'known'> {
-    const drawn = { id: this.#host.drawId(), known: this.#known }
+  #draw(): LastSave['save'] {
+    const drawn = { run: this.id ?? '', id: this.#host.drawId(), known: this.#known }
     this.#known = [...this.#known, drawn.id]
     this.#saves++
     this.#isRunNoted = false
@@ -325,7 +298,7 @@ export class SaveSession implements LastSave {
   #packed(pending: Pending, key: string, content: Content | 'unfit'): void {
     if (this.#pending !== pending) return
     // The room closes then. Its standbys must still get the rows of its last tick, so the save session ends only with the room.
-    if (content === 'unfit') return this.state === 'ending' ? this.#end('dropping', false) : undefined
+    if (content === 'unfit') return this.#last && this.#end(this.#last, 'dropping').start()
     const rows = pending.save.rows.map((row) => (row.key === key ? { ...row, content } : row))
     pending.save = { ...pending.save, rows }
     pending.isPacked = true
@@ -389,60 +362,43 @@ export class SaveSession implements LastSave {
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
       this.#dueMs = NEVER
-      return this.#endRun()
+      return this.#last?.endSession()
     }
     this.state = 'open'
     this.room.onNews()
   }
 
-  copiesLeft(how: 'deleted' | 'kept'): void {
-    if (!this.#awaitsCopies) return
-    this.#awaitsCopies = false
-    this.#outlivesRoom ||= how === 'kept'
-    this.#endRun()
-  }
-
-  /** If this fails, the save session stays in the database, but its rows are free already. */
-  #endRun(): void {
-    if (this.state !== 'ending' || this.isUnsaved || this.#awaitsCopies) return
-    if (this.#outlivesRoom) return this.stop('over')
-    this.#host.database.ask('endRun', { run: this.id ?? '', save: this.#last?.id ?? '' }, () => this.stop('over'))
-  }
-
   /**
    * Frees all rows, because the room has ended. With `dropping`, they stay as an earlier save has written them. If the
-   * save `waitsForCommit`, call `saveLast`.
+   * save `waitsForCommit`, the caller starts the result.
    */
-  finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving', waitsForCommit = false): void {
-    if (how === 'elsewhere') return this.#handOver()
-    if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return
-    if (this.id === undefined) return this.stop('over')
-    this.#awaitsCopies = waitsForCommit && this.acceptedTick !== undefined
-    this.#last = this.#draw()
-    this.#end(how, waitsForCommit)
+  finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving', waitsForCommit = false): LastSave | undefined {
+    if (how === 'elsewhere') return void this.#handOver()
+    if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return undefined
+    if (this.id === undefined) return void this.stop('over')
+    const parts = { session: this, host: this.#host, send: () => this.#sendLast(), runNote: () => this.#runNote() }
+    const last = this.#end(new LastSave(this.#draw(), parts, waitsForCommit && this.acceptedTick !== undefined), how)
+    return waitsForCommit ? last : void last.start()
   }
 
-  #end(how: 'saving' | 'dropping', waitsForCommit: boolean): void {
+  #end(last: LastSave, how: 'saving' | 'dropping'): LastSave {
+    this.#last = last
     this.state = 'ending'
     // This save replaces the one that is under way, which may never arrive.
     this.#waiters.unshift(...(this.#pending?.waiters ?? []))
     this.#pending = undefined
     this.#dueMs = this.#host.nowMs()
-    this.#isDropping = how === 'dropping'
-    if (this.#isDropping) {
+    last.isDropping = how === 'dropping'
+    if (last.isDropping) {
       this.world = undefined
       for (const { reject } of this.#waiters.splice(0)) reject(unconfirmed('over'))
     }
     for (const row of this.#rows.values()) Object.assign(row, { isLeft: true, isChanged: how === 'saving' })
     for (const key of this.#rows.keys()) this.#unnoted.add(key)
-    if (!waitsForCommit) this.saveLast()
+    return last
   }
 
-  saveLast(byMs = this.#host.nowMs() + EFFECTS_MS): void {
-    if (this.state !== 'ending' || this.#pending !== undefined || this.#dueMs === NEVER) return
-    // Until the room is accepted, its effects wait for this save instead.
-    if (this.world?.hasEffects === true && this.acceptedTick === undefined && this.#host.nowMs() < byMs)
-      return this.#host.after(POLL_MS, () => this.saveLast(byMs))
+  #sendLast(): void {
     this.#begin(0)
     this.world = undefined
     this.committed(0)
@@ -496,12 +452,6 @@ export class SaveSession implements LastSave {
     if (notes !== undefined) this.#noteChanges(notes)
     this.#isRunNoted = true
     this.#unnoted.clear()
-  }
-
-  /** Keeps the save session in the database after its last save. The result gives the note for a copy of the closed room. */
-  outliveRoom(): () => StateNote {
-    this.#outlivesRoom = true
-    return () => this.#runNote()
   }
 
   #runNote(): StateNote {

@@ -144,7 +144,7 @@ export class RoomRecovery {
     this.#enter(room, state)
     // The players learn why their match ends, if they are back in time.
     if (room.time.state === 'waiting') room.lifecycle.waitForPlayers(RESTART_WAIT_MS)
-    room.lifecycle.unblock('held')
+    room.lifecycle.setBlocked('held', false)
   }
 
   #enter(room: ServerRoom, state: RecoveryState): void {
@@ -152,7 +152,7 @@ export class RoomRecovery {
     this.#keep(room, state)
     if (state.name === 'ending') end.endAt(match.tick, end.reason ?? GAME_ERROR, !state.mayRestore || end.haveHooksRun)
     if (state.name !== 'held') return
-    lifecycle.block('held')
+    lifecycle.setBlocked('held', true)
     if (saves !== undefined) saves.onRowWanted = () => this.#handle(room, { name: 'row-wanted' })
     this.#host.prepareRollback(room)
     const message = `the match in the room "${id}" continues if you roll back or fix the release within three minutes.`

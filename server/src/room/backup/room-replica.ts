@@ -56,8 +56,6 @@ export class RoomReplica implements StandbyReplica {
   isUpgraded = false
   /** Only if `isUpgraded`. */
   conversion: ConversionReport | undefined
-  /** @internal The keyframe from which this copy was converted, unless ticks have followed that. */
-  original: Keyframe | undefined
   /** If the room is idle after the newest tick that has arrived: the next tick that is sure to run. */
   restsUntil: number | undefined
   /** Reads the keyframe's world and level. Until it is done, it counts as a waiting tick, and `replay` does its steps, too. */

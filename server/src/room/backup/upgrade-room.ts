@@ -87,8 +87,12 @@ export interface Upgrader {
   upgrade(keyframe: MovingRoom, records?: readonly TickRecord[]): Upgraded
 }
 
-/** `divergedBeforeUpgrade` is the first tick whose replay with the new steps differed from the journal. */
-export type Upgraded = RoomReplica & { readonly divergedBeforeUpgrade?: number | undefined }
+export type Upgraded = RoomReplica & {
+  /** The first tick whose replay with the new steps differed from the journal. */
+  readonly divergedBeforeUpgrade?: number | undefined
+  /** The keyframe from which the copy was converted, unless ticks have followed that. */
+  readonly original?: MovingRoom | undefined
+}
 
 /** Returns why the match of a copy cannot go on under this version, or undefined. */
 export function refusalOf(

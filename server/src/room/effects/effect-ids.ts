@@ -4,13 +4,7 @@
  * their ids even if the match is set back, as by a power cut, and then ends in another tick.
  */
 import { hashText } from '@tickmesh/shared/internal'
-
-/** The stay that `onLeave` ends. */
-export interface Occasion {
-  readonly player: string
-  readonly seat: number
-  readonly firstTick: number
-}
+import type { Occasion } from '../match/match.ts'
 
 /** The occasion of `onDispose`. */
 export const END_OF_MATCH: Occasion = { player: '', seat: 0, firstTick: 0 }

@@ -51,19 +51,19 @@ export function closeRoom(
   features.emit('ended', 'closed', reason)
   timers.stop(saves?.head.world !== undefined)
   end.reason = reason
-  end.stage = saves?.run.isReverted === true ? 'reverted' : 'ended'
+  end.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'
   end.barsOlderReleases = mayHavePaid || end.stage === 'reverted'
   const copies = hasCopies ? copiesOf(parts.backup, options, endOutput) : undefined
   copies?.record()
   // A closure over `options` would keep the room in memory.
   const released = () => onEffectsDone?.(id)
-  const remains = { effects, hooks: hooks.calls, save: saves?.run, timer, released }
+  const remains = { effects, hooks: hooks.calls, save: saves?.run, lastSave: saves?.lastSave, timer, released }
   return new RoomEnding(remains, copies, isStopping ? STOP_COMMIT_MS : undefined)
 }
 
 /** Returns whether `onDispose` may have started an effect. `returns`: the room comes back, and is disposed again. */
 function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): boolean {
-  const { hooks, effects, features, end, seats, inbox } = parts
+  const { match, hooks, effects, features, end, seats, inbox } = parts
   const { saves } = features.services
   const isRefused = saves?.run.state === 'lost'
   const callsRules = !isRefused && !end.haveHooksRun
@@ -74,7 +74,9 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
   if (!callsRules || saves?.isWaking === true) return hooks.rules.onDispose !== undefined
   const work = () => effects.revision + hooks.calls.running
   const before = work()
-  hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room), returns ? undefined : END_OF_MATCH)
+  match.occasion = returns ? undefined : END_OF_MATCH
+  hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
+  match.occasion = undefined
   return work() > before
 }
 

@@ -301,18 +301,18 @@ export class Lifecycle {
     if (skipped > 0) this.postponed(skipped, `its players. ${USUAL}`)
   }
 
-  /** Call this before a restored room's first tick. */
-  block(blocker: Blocker): void {
+  /** Only a restored room can be blocked, before its first tick. */
+  setBlocked(blocker: Blocker, isBlocked: boolean): void {
     const { time } = this.parts
+    if (!isBlocked) {
+      if (this.blockers.delete(blocker) && this.isOnlyBlocked) this.goOn(true)
+      return
+    }
     this.blockers.add(blocker)
     if (time.state !== 'running') return
     this.isOnlyBlocked = true
     time.state = 'waiting'
     time.handle.pause()
-  }
-
-  unblock(blocker: Blocker): void {
-    if (this.blockers.delete(blocker) && this.isOnlyBlocked) this.goOn(true)
   }
 
   /** Call this when so many ticks were overdue that all later ones are due `skippedTicks` ticks later. */

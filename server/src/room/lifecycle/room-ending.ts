@@ -9,7 +9,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
-import type { LastSave } from '../extension/room-feature.ts'
+import type { LastSaveControl, SaveStatus } from '../extension/room-feature.ts'
 
 /** The room's standbys and journal. */
 export interface EndCopies {
@@ -24,7 +24,8 @@ export interface EndCopies {
 export interface EndingParts {
   readonly effects: SideEffectQueue
   readonly hooks: { readonly running: number }
-  readonly save: LastSave | undefined
+  readonly save: SaveStatus | undefined
+  readonly lastSave?: LastSaveControl | undefined
   readonly timer: TickTimer | undefined
   /** Called once, when the copies may be deleted. */
   released(): void
@@ -87,7 +88,7 @@ export class RoomEnding {
 
   /** Call this when the copies have got another record. */
   advance(): void {
-    const { effects, save, timer } = this.#parts
+    const { effects, save, lastSave, timer } = this.#parts
     if (this.state === 'over') return
     const commits = this.state === 'committing' && this.#isRecorded
     if (commits) {
@@ -95,7 +96,7 @@ export class RoomEnding {
       this.#sinceMs += this.#ageMs
       this.#copies?.endOutput()
       this.#committed()
-      save?.saveLast()
+      lastSave?.start()
     }
     if (save?.state === 'lost') effects.dropAfter(save.acceptedTick)
     effects.look()
@@ -120,10 +121,10 @@ export class RoomEnding {
 
   /** The copies belong to another process from now on. If they may lack the end, nothing of it ever leaves this one. */
   abandon(reason: CloseReason): void {
-    const { effects, save } = this.#parts
+    const { effects, save, lastSave } = this.#parts
     const [copies, isCommitted] = [this.#copies, this.state !== 'committing']
     this.#leave()
-    if (isCommitted) return save?.copiesLeft('kept')
+    if (isCommitted) return lastSave?.copiesLeft('kept')
     copies?.endOutput(reason)
     effects.stop()
     save?.stop('over')
@@ -150,13 +151,13 @@ export class RoomEnding {
   }
 
   #settle(): void {
-    const { hooks, save } = this.#parts
+    const { hooks, lastSave } = this.#parts
     if (this.state === 'committing' || this.state === 'over') return
     const isBusy = this.#hasDurableWork || (this.#hadCopies && hooks.running > 0)
     if (!isBusy || this.#ageMs >= KEEP_MS) this.release()
     if (isBusy && this.#ageMs < MAX_MS) return
     this.#leave()
-    save?.copiesLeft('deleted')
+    lastSave?.copiesLeft('deleted')
     this.#finished()
   }
 

@@ -2,12 +2,10 @@
  * Calls the game's server code, its rules. Their functions may be `async`, for example to wait for a database. The tick
  * does not wait for them. If such a function fails later, the log says so, and the match goes on.
  */
-
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
 import { DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
-import type { Occasion } from '../effects/effect-ids.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { PendingAsyncHooks } from './pending-async-hooks.ts'
@@ -20,8 +18,6 @@ export class HookRunner {
   readonly lateCalls: DepartedPlayerGuard
   /** True once another shard runs the room. */
   isElsewhere = false
-  /** Set while `onLeave` or `onDispose` runs, up to its first `await`. */
-  occasion: Occasion | undefined = undefined
   readonly calls = new PendingAsyncHooks()
   /** Tells one call of the rules from the next. It wraps around, and so stays a small integer. */
   callId = 0
@@ -94,21 +90,14 @@ export class HookRunner {
   }
 
   /** Calls a function such as `onLeave`, without which the match can go on. If it throws, that is only logged. */
-  call(
-    name: string,
-    player: ServerPlayer | undefined,
-    run: (rules: UntypedRules, room: object) => unknown,
-    occasion?: Occasion,
-  ): void {
-    const [before, outer] = [this.enter(player), this.occasion]
-    this.occasion = occasion
+  call(name: string, player: ServerPlayer | undefined, run: (rules: UntypedRules, room: object) => unknown): void {
+    const before = this.enter(player)
     try {
       const result = run(this.rules, this.room)
       if (isThenable(result)) this.watch(result, name, player)
     } catch (error) {
       this.failed(name, error, player)
     } finally {
-      this.occasion = outer
       this.exit(before)
     }
   }

@@ -380,8 +380,10 @@ export class Seats {
   }
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {
-    const stay = { player: player.id, seat: player.seat, firstTick: player.snapshots.firstTick }
-    this.parts.hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason), stay)
+    const { match, hooks } = this.parts
+    match.occasion = { player: player.id, seat: player.seat, firstTick: player.snapshots.firstTick }
+    hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
+    match.occasion = undefined
   }
 
   private emptySeat(player: ServerPlayer): void {
