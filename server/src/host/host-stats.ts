@@ -3,17 +3,18 @@ import type { NetErrorCode } from '@tickmesh/shared'
 import { addRoom } from '../room/seats/room-stat-totals.ts'
 import type { Admission } from './admission.ts'
 import type { HostCounts } from './host-options.ts'
-import type { RoomRunner } from './room-runner.ts'
+import type { RoomRunner, RoomTotals } from './room-runner.ts'
 import type { ServerStats } from './server-stats.ts'
 import type { Sessions } from './sessions.ts'
 
 type Dropped = ReadonlyMap<NetErrorCode, number>
 
 export function statsOf(
-  { rooms, loop, totals, recovery }: RoomRunner,
+  { rooms, loop, recovery }: RoomRunner,
   sessions: Sessions,
   { pending, resumeTokens }: Admission,
   dropped: Dropped,
+  totals: RoomTotals,
 ): ServerStats {
   const { lateness } = loop
   const sums = { resting: 0, held: 0, failing: 0, players: 0, seats: 0, away: 0, spectators: 0 }
@@ -45,10 +46,11 @@ export function statsOf(
 }
 
 export function countsOfHost(
-  { rooms, loop, totals, stalls, recovery }: RoomRunner,
+  { rooms, loop, stalls, recovery }: RoomRunner,
   sessions: Sessions,
   { joinQueue }: Admission,
   dropped: Dropped,
+  totals: RoomTotals,
 ): HostCounts {
   joinQueue.lookIfStale()
   const play = { ...totals.play }

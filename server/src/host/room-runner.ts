@@ -10,7 +10,7 @@ import { HAS_SHARDS } from '#shards'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
 import { failureLine } from '../log/game-error-log-line.ts'
-import { zeroGameplayCounters } from '../log/gameplay-counters.ts'
+import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Room } from '../room/api/rules-api.ts'
 import { roomOffsetMs } from '../room/backup/clock-after-resume.ts'
@@ -39,9 +39,7 @@ import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { LeaseMonitor } from './lease-monitor.ts'
 import type { PreMigrationConnections } from './pre-migration-connections.ts'
 import { UPDATING } from './quiesce-rooms.ts'
-import { endWithoutWorld, type UnreadCopy } from './recovery/ending-without-world.ts'
-import type { Crash } from './recovery/recovery-states.ts'
-import { GAME_ERROR, RoomRecovery } from './recovery/room-recovery.ts'
+import { GAME_ERROR, type RecoveryHost, RoomRecovery } from './recovery/room-recovery.ts'
 import type { RoomCopies } from './restart-persistence-api.ts'
 import { isOverloaded, tickHealthOf } from './tick-health.ts'
 
@@ -64,7 +62,14 @@ const UNCOPIED: { readonly standby: StandbyStream; readonly copies: RoomCopies }
 type RoomPlace = Partial<ClusterRoom> &
   Pick<RoomOptions, 'isRewound' | 'onEffectsDone'> & { adoptedTimers?: Map<string, TickTimers> }
 
+/** How many rooms were opened or restored, and the counters of those that have ended or moved away. */
+export interface RoomTotals {
+  rooms: number
+  readonly play: GameplayCounters
+}
+
 export interface RunnerParts {
+  readonly totals: RoomTotals
   readonly games: HostedGames
   /** Players who connect before their room moves here. */
   readonly early: PreMigrationConnections
@@ -92,8 +97,6 @@ export class RoomRunner {
   readonly lease: LeaseMonitor
   /** Knows how often the process stood still. */
   readonly stalls = new ProcessStallDetector()
-  /** How many rooms were opened or restored, and the counters of those that have ended or moved away. */
-  readonly totals = { rooms: 0, play: zeroGameplayCounters() }
   /**
    * While it is `draining`, there are no new rooms and players, but those who lost their connection may come back. While it
    * is `outdated`, there are no new rooms either, but new players may join the others.
@@ -117,22 +120,7 @@ export class RoomRunner {
     this.settings = roomSettings(options)
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
-    if (HAS_SHARDS)
-      this.recovery = new RoomRecovery(
-        {
-          canReplace: (room) => this.rooms.get(room.id) === room && this.places.get(room)?.copies !== undefined,
-          openReplica: (keyframe) => this.openReplica(keyframe),
-          replace: (room, replica) => this.replace(room, replica),
-          prepareRollback: (room) =>
-            this.places
-              .get(room)
-              ?.copies?.rewrite(
-                () => room.backup.original ?? parts.games.upgrader.withWayBack(room.backup.keyframe('for-restart')),
-              ),
-        },
-        options,
-        parts.log,
-      )
+    if (HAS_SHARDS) this.recovery = new RoomRecovery(this.recoveryHost(), options, parts.log)
     this.loop = new TickLoop(timer, {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
@@ -150,6 +138,18 @@ export class RoomRunner {
       onPaused: () => this.lease.freeze(),
     })
     this.lease = new LeaseMonitor(this.loop, timer, mayAct, parts.log)
+  }
+
+  private recoveryHost(): RecoveryHost {
+    return {
+      games: this.parts.games,
+      unfinished: this.unfinished,
+      effectKeys: this.keyedSideEffectQueues,
+      copiesOf: (room) => (this.rooms.get(room.id) === room ? this.places.get(room)?.copies : undefined),
+      openReplica: (keyframe) => this.openReplica(keyframe),
+      replace: (room, replica) => this.replace(room, replica),
+      closeUnregistered: (id, replica) => this.closeUnregistered(id, replica),
+    }
   }
 
   roomNamed(id: string): ServerRoom | undefined {
@@ -280,18 +280,12 @@ export class RoomRunner {
     this.options.keepPast?.(room.backup)
     this.rooms.set(room.id, room)
     if (room.match.game === this.parts.games.first.game) this.parts.forRules.set(room.id, room.forRules)
-    if (this.places.get(room)?.isRewound !== true) this.totals.rooms++
+    if (this.places.get(room)?.isRewound !== true) this.parts.totals.rooms++
     if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
     const { message, untilMs } = this.parts.announcement
     const leftMs = untilMs - room.time.nowMs()
     if (leftMs > 0 && room.news.announcement.now === undefined) room.news.announcement.set(message, leftMs)
     return room
-  }
-
-  /** Whether a copy must not even be read after this crash. */
-  refuses(copy: Keyframe | RoomReplica, crash: Crash): boolean {
-    const { game } = copy instanceof RoomReplica ? copy : this.parts.games.ofCopy(copy)
-    return this.recovery?.refuses(game, crash) !== false
   }
 
   /** Opens a standby's copy of another shard's room, or throws an error that says why it cannot be read. */
@@ -364,21 +358,6 @@ export class RoomRunner {
     return room
   }
 
-  /**
-   * @internal Runs the effects and the last save of an ended match, without taking its room id. Resolves when its copy may
-   * be deleted. Throws a NetError if a replica does not fit the rules.
-   */
-  finishEnded(id: string, copy: RoomReplica | UnreadCopy): Promise<void> | undefined {
-    if (!HAS_SHARDS) return undefined
-    const { games, log } = this.parts
-    const work =
-      copy instanceof RoomReplica
-        ? this.closeUnregistered(id, copy)
-        : endWithoutWorld(copy, { ...this.settings, id, games, log, effectKeys: this.keyedSideEffectQueues })
-    this.unfinished.add(work)
-    return work.ending?.whenFinished
-  }
-
   private closeUnregistered(id: string, replica: RoomReplica) {
     const { secretSeed, publicSeed, created } = replica.head
     const hosted = this.parts.games.need(replica.game.id)
@@ -427,7 +406,7 @@ export class RoomRunner {
   }
 
   private unregister(room: ServerRoom): void {
-    addRoom(this.totals.play, room.seats, room.stats)
+    addRoom(this.parts.totals.play, room.seats, room.stats)
     this.recovery?.forget(room)
     this.rooms.delete(room.id)
     this.parts.forRules.delete(room.id)

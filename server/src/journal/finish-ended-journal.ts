@@ -17,7 +17,9 @@ export function* finishEndedJournal(options: ResumeOptions, ended: EndedJournal)
   try {
     if (!hasEnded(replicaStatesOf(journal))) throw new Error('its journal lacks the end, as after a power cut')
     const replica = yield* replayJournal(options, id, journal)
-    void blaming(options.keeping?.crashes, id, () => options.host.finishEnded?.(id, replica))?.then(file?.remove)
+    void blaming(options.keeping?.crashes, id, () => options.host.recovery?.finishEnded(id, replica))?.then(
+      file?.remove,
+    )
   } catch (error) {
     finishWithoutWorld(options, ended, error)
   }
@@ -30,7 +32,7 @@ export function finishWithoutWorld(options: ResumeOptions, { id, journal, file }
   const result = mayRun ? 'Its effects still run, but a persistent room keeps its last save' : 'Its effects do not run'
   const message = `the ended match cannot be restored: ${messageOf(error).replace(/\.$/, '')}. ${result}.`
   options.log?.({ level: mayRun ? 'warn' : 'error', event: 'match-not-resumed', message, room: id })
-  const finish = () => options.host.finishEnded?.(id, { keyframe, ledger })
+  const finish = () => options.host.recovery?.finishEnded(id, { keyframe, ledger })
   const finished = mayRun ? blaming(options.keeping?.crashes, id, finish) : undefined
   if (finished === undefined) abandonMatch(options, id, ledger)
   void Promise.resolve(finished).then(file?.setAside)

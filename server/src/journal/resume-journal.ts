@@ -1,8 +1,8 @@
 /** Turns a stored journal into the copy from which its room resumes. A single server and a shard do this alike. */
 
 import type { IncrementalWork } from '@tickmesh/shared/internal'
-import type { UnreadCopy } from '../host/recovery/ending-without-world.ts'
 import type { Crash } from '../host/recovery/recovery-states.ts'
+import type { RoomRecovery } from '../host/recovery/room-recovery.ts'
 import type { Log } from '../log/log-line.ts'
 import { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
 import { unpackNotes } from '../room/backup/state-change-codec.ts'
@@ -29,8 +29,7 @@ export interface CrashMonitor {
 export interface ResumeOptions {
   readonly host: {
     openReplica(keyframe: Keyframe): Upgraded
-    refuses?(copy: Keyframe | Upgraded, crash: Crash): boolean
-    finishEnded?(id: string, copy: Upgraded | UnreadCopy): Promise<void> | undefined
+    readonly recovery?: Pick<RoomRecovery, 'refuses' | 'finishEnded'> | undefined
   }
   /** Without an upgrader, the server takes no matches of other versions of the game. */
   readonly upgrader?: Upgrader
@@ -66,7 +65,7 @@ export function crashRefusal(
 ): string | undefined {
   keeping?.crashes?.resumes(hasCrashed)
   const crash = keeping?.crashes?.crashOf(id)
-  return crash === undefined || host.refuses?.(copy, crash) === false ? undefined : crash.why
+  return crash === undefined || host.recovery?.refuses(copy, crash) === false ? undefined : crash.why
 }
 
 function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): IncrementalWork<Upgraded> {

@@ -29,7 +29,7 @@ export function endWithoutWorld({ keyframe, ledger }: UnreadCopy, options: Endin
   const rules = { ...games.named(head?.game ?? '')?.rules.effects, ...saves?.ranking?.effects }
   // Characters are never saved without their persistent world.
   const isWhole = head?.saves?.world === undefined && ledger.rowsOf(CLOSING)[0]?.stage === 'ended'
-  const save = saves?.finishCopy(ledger, isWhole ? 'saving' : 'dropping')
+  const { save, lastSave } = saves?.finishCopy(ledger, isWhole ? 'saving' : 'dropping') ?? {}
   const acceptedTick = isWhole && save !== undefined ? undefined : ledger.rowsOf(RUN)[0]?.acceptedTick
   for (const effect of ledger.rowsOf(EFFECTS)) {
     const isAccepted = effect.tick <= (acceptedTick ?? effect.tick)
@@ -40,7 +40,7 @@ export function endWithoutWorld({ keyframe, ledger }: UnreadCopy, options: Endin
   const effects = new SideEffectQueue(rules, { ...options, publicSeed: head?.publicSeed ?? 0 })
   effects.adopt({ ledger })
   const hooks = { running: 0 }
-  const ending = new RoomEnding({ effects, hooks, save, timer, released() {} }, COMMITTED)
+  const ending = new RoomEnding({ effects, hooks, save, lastSave, timer, released() {} }, COMMITTED)
   ending.start()
   return { id, hooks, effects, ending }
 }

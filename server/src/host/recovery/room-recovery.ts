@@ -3,27 +3,38 @@
  * new one from its last good tick, as after a crash. The new room has the same epoch, journal and standbys. A held room
  * is such a room that does not tick, so a stop stores it, and a drain moves it, like any other.
  */
+
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../../features/server-room.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { Log } from '../../log/log-line.ts'
-import type { RoomReplica } from '../../room/backup/room-replica.ts'
+import { RoomReplica } from '../../room/backup/room-replica.ts'
+import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
+import type { PendingRoomWork } from '../../room/room.ts'
 import { RESTART_WAIT_MS } from '../../room/seats/reconnecting-players.ts'
+import type { ClosingRooms } from '../closing-rooms.ts'
 import type { HostOptions } from '../host-options.ts'
+import type { HostedGames } from '../hosted-games.ts'
+import type { RoomCopies } from '../restart-persistence-api.ts'
 import { DeployTracker } from './deploy-tracker.ts'
+import { endWithoutWorld, type UnreadCopy } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
 import type { Crash, Decision, Facts, RecoveryEvent, RecoveryState } from './recovery-states.ts'
 
 /** What recovery asks of the rooms of the process. */
 export interface RecoveryHost {
-  canReplace(room: ServerRoom): boolean
+  readonly games: HostedGames
+  readonly unfinished: ClosingRooms
+  readonly effectKeys: KeyedSideEffectQueues
+  /** Undefined if the room cannot be replaced. */
+  copiesOf(room: ServerRoom): RoomCopies | undefined
   openReplica(keyframe: Keyframe): RoomReplica
   /** Returns undefined if that fails, and the match is lost. */
   replace(room: ServerRoom, replica: RoomReplica): ServerRoom | undefined
-  /** Writes the room's state to its journal in a form that any version can read. */
-  prepareRollback(room: ServerRoom): void
+  /** Restores and closes an ended match, while another room may have its id. */
+  closeUnregistered(id: string, replica: RoomReplica): PendingRoomWork
 }
 
 export const GAME_ERROR: CloseReason = {
@@ -79,8 +90,24 @@ export class RoomRecovery {
     this.#handle(room, { name: 'closed' })
   }
 
-  /** Whether a copy of this game must not even be read. */
-  refuses(game: CompiledGame, { kind }: Crash): boolean {
+  /**
+   * Runs the effects and the last save of an ended match, without taking its room id. Resolves when its copy may be
+   * deleted. Throws a NetError if a replica does not fit the rules.
+   */
+  finishEnded(id: string, copy: RoomReplica | UnreadCopy): Promise<void> | undefined {
+    const { games, effectKeys, unfinished } = this.#host
+    const { saves, timer, caller } = this.#options
+    const work =
+      copy instanceof RoomReplica
+        ? this.#host.closeUnregistered(id, copy)
+        : endWithoutWorld(copy, { id, games, effectKeys, saves, timer, caller, log: this.#log })
+    unfinished.add(work)
+    return work.ending?.whenFinished
+  }
+
+  /** Whether a copy must not even be read after this crash. */
+  refuses(copy: Keyframe | RoomReplica, { kind }: Crash): boolean {
+    const { game } = copy instanceof RoomReplica ? copy : this.#host.games.ofCopy(copy)
     return decide(STORED, { name: 'arrived', crash: kind }, this.#factsOf(game, 0, false)).action === 'refuse'
   }
 
@@ -99,7 +126,7 @@ export class RoomRecovery {
   /** Returns false if the caller must close the room. */
   threw(room: ServerRoom, error: unknown): boolean {
     const { id, match, backup } = room
-    const hasLastGood = this.#host.canReplace(room) && backup.hasLastGood
+    const hasLastGood = this.#host.copiesOf(room) !== undefined && backup.hasLastGood
     const { state, action } = this.#decide(room, { name: 'threw', hasLastGood })
     this.failures++
     const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
@@ -148,13 +175,15 @@ export class RoomRecovery {
   }
 
   #enter(room: ServerRoom, state: RecoveryState): void {
-    const { id, match, end, lifecycle, saves } = room
+    const { id, match, end, lifecycle, saves, backup } = room
     this.#keep(room, state)
     if (state.name === 'ending') end.endAt(match.tick, end.reason ?? GAME_ERROR, !state.mayRestore || end.haveHooksRun)
     if (state.name !== 'held') return
     lifecycle.setBlocked('held', true)
     if (saves !== undefined) saves.onRowWanted = () => this.#handle(room, { name: 'row-wanted' })
-    this.#host.prepareRollback(room)
+    // The rollback may be unable to replay this version's ticks.
+    const { withWayBack } = this.#host.games.upgrader
+    this.#host.copiesOf(room)?.rewrite(() => backup.original ?? withWayBack(backup.keyframe('for-restart')))
     const message = `the match in the room "${id}" continues if you roll back or fix the release within three minutes.`
     this.#log({ level: 'error', event: 'room-held', message, room: id })
   }

@@ -6,7 +6,8 @@ export async function emptyJournal(disk: Disk, path: string): Promise<boolean> {
   try {
     await disk.truncate(path).catch(() => disk.rm(path, { force: true }))
     return true
-  } catch {
-    return false
+  } catch (error) {
+    // No match resumes from a path that is not a file.
+    return error instanceof Error && 'code' in error && /EISDIR|ENOTDIR/.test(String(error.code))
   }
 }
