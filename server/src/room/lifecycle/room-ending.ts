@@ -92,7 +92,7 @@ export class RoomEnding {
     const commits = this.state === 'committing' && this.#isRecorded
     if (commits) {
       this.state = 'finishing'
-      this.#sinceMs += this.#ageMs
+      if (this.#ageMs < this.#commitWithinMs) this.#sinceMs += this.#ageMs
       this.#copies?.endOutput()
       this.#committed()
       save?.saveLast()
