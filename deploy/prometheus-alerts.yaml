@@ -179,12 +179,12 @@ groups:
           action: Check the network between the shards, and the CPU of the others.
 
       - alert: TickmeshDisk
-        expr: tickmesh_cluster_unsaved_seconds > 0 or tickmesh_cluster_rooms_unsaved > 0
+        expr: tickmesh_cluster_unsaved_seconds > 0 or tickmesh_cluster_rooms_unsaved > 0 or tickmesh_rooms_unsaved > 0
         for: 1m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} cannot write to its disk. Matches continue, but would not survive a restart of all shards."
-          action: Free space under --data-dir and --journal-dir, or mend their rights.
+          summary: "{{ $labels.instance }} cannot write to its disk. Matches wait for it, or would not survive a restart."
+          action: Free space under --data-dir, --matches-dir and --journal-dir, or fix their rights.
 
       - alert: TickmeshDatabase
         expr: tickmesh_database_away_seconds > 0

@@ -78,7 +78,7 @@ export async function serve<S extends Shape>(
 }
 
 /** What must be closed again if the server does not start. */
-type Opened = ({ close(): Promise<void> } | undefined)[]
+type Opened = ({ close(): Promise<unknown> } | undefined)[]
 
 async function assemble<S extends Shape>(
   game: Game<S>,

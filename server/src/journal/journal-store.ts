@@ -61,6 +61,14 @@ export interface EndedFile {
   setAside(): unknown
 }
 
+type Begin<Result> = (
+  room: string,
+  epoch: RoomEpoch,
+  keyframe: () => Keyframe,
+  inherits?: boolean,
+  waitsForDisk?: boolean,
+) => Result
+
 export interface JournalStore {
   readonly files?: {
     /** Each journal that another process has left is taken once. */
@@ -73,13 +81,7 @@ export interface JournalStore {
    * immediately, and again from time to time, between two ticks. If the room `inherits` its stored journal, that stays
    * as it is until the room has completed a tick. `waitsForDisk` is the edition's default of that name.
    */
-  began(
-    room: string,
-    epoch: RoomEpoch,
-    keyframe: () => Keyframe,
-    inherits?: boolean,
-    waitsForDisk?: boolean,
-  ): JournalProgress | void
+  readonly began: Begin<JournalProgress> | Begin<void>
   /** Replaces the room's ticks by this state, which another version can read. An inherited journal stays as it is. */
   rewrite?(room: string, state: () => MovingRoom): void
   record(room: string, record: TickRecord): void

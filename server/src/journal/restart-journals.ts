@@ -9,14 +9,7 @@ import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
 import { DiskTroubleLog } from './disk-trouble-log.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
-import {
-  claimOf,
-  type JournalProgress,
-  type JournalStore,
-  type NoteJournal,
-  type StoppedRoom,
-  type StoredJournal,
-} from './journal-store.ts'
+import { claimOf, type JournalStore, type NoteJournal, type StoppedRoom, type StoredJournal } from './journal-store.ts'
 import type { CopyClaim, RoomEpoch } from './owner-epoch.ts'
 import { ENDING, LEVEL, SLOW_FOR_MS } from './restart-journal-writer.ts'
 import { FLUSH_MS, type JournalFolderParts, RETRY_MS, RoomJournal } from './room-journal.ts'
@@ -99,7 +92,7 @@ export class RestartJournals implements JournalStore {
     keyframe: () => Keyframe,
     mayInherit = false,
     waitsForDisk = false,
-  ): JournalProgress {
+  ): RoomJournal {
     void this.#close(room)
     const closing = this.#closing.get(room)
     const stored = this.load(room)

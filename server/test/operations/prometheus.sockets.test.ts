@@ -59,6 +59,7 @@ const HEALTHY = {
   tickmesh_cluster_rooms_unsafe: '0x30',
   tickmesh_cluster_standby_lag_seconds: '0.1x30',
   tickmesh_cluster_unsaved_seconds: '0x30',
+  tickmesh_rooms_unsaved: '0x30',
   tickmesh_cluster_rooms_unsaved: '0x30',
 }
 

@@ -198,7 +198,7 @@ describe('journals on disk', () => {
     let tick = 10
     folder.began('den', EPOCH, () => keyframe(tick))
     folder.record('den', record(++tick))
-    folder.keep()
+    void Promise.all(folder.keep())
     folder.record('den', record(12))
     folder.ended('den')
     folder.began('pit', EPOCH, () => keyframe(20))
