@@ -39,12 +39,8 @@ import { runZoneTrial, type Zone, zoneOf } from './zones.ts'
 
 export interface RunSettings extends SingleSettings {
   readonly shards: number
-  /** Puts the shards on this many physical machines, three or more (zones.ts). By default, one per shard. */
-  readonly machines?: number | undefined
   /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
   readonly hasAuthority?: boolean
-  /** Runs a single server with `keepMatches` instead of a cluster. It supports only the fault `crash`. */
-  readonly isSingle?: boolean
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.
    */
@@ -83,6 +79,7 @@ export interface RunResult extends PlayCounts {
   readonly ranked?: Readonly<Record<string, number>>
   readonly requests?: Readonly<Record<string, number>>
   readonly operator?: Readonly<Record<string, number>>
+  readonly payouts?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
   readonly single?: Readonly<Record<string, number>>
   readonly met: Met
@@ -113,6 +110,8 @@ export interface AuthorityCounts {
   readonly trial: Trial | undefined
 }
 
+/** The features that report figures. */
+export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts'] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
 /** With an authority or a database, most runs have no such machine, so that a small cluster stays small. */
@@ -131,7 +130,7 @@ const TWIN_EVERY = 4
  * these twins have one shard, and nothing that such numbers decide.
  */
 const QUIET = { shards: 1, minutes: 0.4, faults: [], isQuiet: true } as const
-const NOT_QUIET: ReadonlySet<FeatureName> = new Set(['versions', 'saves', 'ranked', 'journals', 'shared-disk'])
+const NOT_QUIET: ReadonlySet<FeatureName> = new Set(['versions', 'saves', 'ranked', 'journals', 'shared-disk', 'payouts'])
 const CALM_MS = 2_500
 /** Physical machines start in turn within this time, so that the first ones get all the voters. */
 const MACHINES_START_MS = 5_000
@@ -231,7 +230,8 @@ class Run {
       openSqlite,
       twin: new SecretLeakCheck(secrets),
     }
-    const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks }
+    const keepsMatches = features.includes('shared-disk')
+    const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks, keepsMatches }
     this.play = new GameplayDriver({ ...around, ...how }, new SeededRandom(this.#random.uint32()))
     const { database } = this.play.stage
     if (database !== undefined) {
@@ -435,7 +435,7 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator] = (['saves', 'ranked', 'requests', 'operator'] as const).map(
+  const [saves, ranked, requests, operator, payouts] = COUNTED.map(
     (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
   )
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
@@ -458,6 +458,7 @@ function resultOf(run: Run | SingleRun) {
     ...(ranked && { ranked }),
     ...(requests && { requests }),
     ...(operator && { operator }),
+    ...(payouts && { payouts }),
   }
 }
 

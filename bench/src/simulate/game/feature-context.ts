@@ -2,6 +2,7 @@
 import type { Room } from '@tickmesh/server'
 import type { SeededRandom } from '@tickmesh/shared'
 import type { ClientSession, PageGround, Visitor } from '../play/client-session.ts'
+import type { Excuse } from '../play/excuses.ts'
 import type { Matches } from '../play/matches.ts'
 import type { PlayedMachine } from '../play/played-machine.ts'
 import type { SecretLeakCheck } from '../secret-leak-check.ts'
@@ -32,6 +33,8 @@ export interface FeatureContext extends PageGround {
   /** The `room` that the rules of its owner have. */
   roomOf(id: string): Room<Sim> | undefined
   running(): Room<Sim>[]
+  /** Why the match with this key need not pay. Ask this after the faults. */
+  excuseForPayouts(match: string): Excuse | undefined
 }
 
 /** Whether the page's match has only moved by plan. The page must then have noticed nothing. */

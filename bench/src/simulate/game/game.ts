@@ -15,6 +15,7 @@ import { levels } from './features/levels.ts'
 import { limits } from './features/limits.ts'
 import { lists } from './features/lists.ts'
 import { operator } from './features/operator.ts'
+import { payouts } from './features/payouts.ts'
 import { lasting } from './features/persistent-rooms.ts'
 import { ranked } from './features/ranked.ts'
 import { requests } from './features/requests.ts'
@@ -56,6 +57,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   attachments: [attachments],
   // Shards then have `keepMatches` and no standbys, and resume each other's journals.
   'shared-disk': [],
+  payouts: [payouts],
 }
 
 export function makeGame(

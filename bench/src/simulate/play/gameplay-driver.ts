@@ -58,9 +58,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     this.options = options
     this.stage = new RunFeatureContext(options, random)
     this.#snapshotRate = random.next() < 0.5 ? 10 : 20
-    this.witness = matchWitness(this.stage.matches, (room) => {
-      for (const feature of this.stage.features) feature.ticked?.(room)
-    })
+    this.witness = matchWitness(this.stage.matches, this.stage.features, options.keepsMatches)
     this.lines = new ClientConnections({
       network,
       time,

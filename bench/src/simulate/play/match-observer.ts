@@ -1,20 +1,30 @@
 /** Writes what happens to the played rooms into the records of their matches. */
+import type { Feature } from '../game/feature.ts'
 import { scoresOf } from '../game/features/effects.ts'
 import { rowsOf, textOf, worldOf } from '../game/world-rows.ts'
+import { matchKey } from './excuses.ts'
 import type { KeptRoom, RoomWitness } from './gameplay-api.ts'
 import type { Beginning } from './match-versions.ts'
 import type { Matches } from './matches.ts'
 
-export function matchWitness(matches: Matches, ticked: (room: KeptRoom) => void): RoomWitness {
+export function matchWitness(matches: Matches, features: readonly Feature[], keepsMatches: boolean): RoomWitness {
+  const { excuses } = matches
+  const began = (room: KeptRoom): void => {
+    for (const feature of features) feature.began?.(room)
+  }
   return {
-    opened: (room, epoch) => matches.opened(room.id, epoch, beginningOf(room)),
+    opened(room, epoch) {
+      matches.opened(room.id, epoch, beginningOf(room))
+      began(room)
+    },
     restore({ epoch, replica, how }, restore) {
       const { tick, isUpgraded } = replica
       const converted = isUpgraded ? textOf(rowsOf(worldOf(replica.match.sim.world))) : undefined
       const room = restore()
       const { id, match, saves } = room
       const way = isUpgraded && how !== 'restart' ? 'upgrade' : how
-      const setBacks = matches.setBacks
+      const key = matchKey(id, match.seeds.publicSeed)
+      const [setBacks, effects] = [matches.setBacks, matches.withKey(key)?.effects]
       // Like any reader of records, the witness begins with a keyframe. Until one is taken, records are empty.
       const beginning = beginningOf(room)
       // After a crash, another version computes the last ticks of a journal with its own steps.
@@ -27,6 +37,12 @@ export function matchWitness(matches: Matches, ticked: (room: KeptRoom) => void)
         if (converted !== undefined) matches.of(id)?.versions.upgraded(beginning, converted)
       }
       if (matches.setBacks > setBacks) matches.runsSetBack.add(saves?.run.id ?? '')
+      if (matches.setBacks > setBacks && !keepsMatches) excuses.add(key, 'no current copy')
+      const record = matches.of(id)
+      if (excuses.for(key, 'ticks') !== undefined) record?.effects.undoAfter(tick)
+      else if (record !== undefined && effects !== undefined && tick > 0) record.effects = effects
+      record?.effects.resumedAfter(tick)
+      began(room)
       return room
     },
     returned: ({ id, match }, epoch) => matches.restored(id, epoch, match.game, match.tick, 'return'),
@@ -38,7 +54,7 @@ export function matchWitness(matches: Matches, ticked: (room: KeptRoom) => void)
       else match?.record(epoch, record)
       matches.of(id)?.versions.ticked(room.match.game, levelOf(room.match))
       for (const { id: player, stats } of forRules.players.values()) match?.refused(epoch, player, stats.refusedPresses)
-      ticked(room)
+      for (const feature of features) feature.ticked?.(room)
     },
     committed: (id, epoch, tick, hasStandby) => matches.of(id)?.committed(epoch, tick, hasStandby),
     ended: (id) => matches.ended(id, 'ended'),

@@ -51,7 +51,7 @@ export class Match {
   readonly rests = { count: 0, ticks: 0, takenOver: 0 }
   /** Why the match has ended, or undefined while it is played. */
   over: string | undefined
-  readonly effects: MatchEffects
+  effects: MatchEffects
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
   /** The key is the tick of the record. For a rest, it is the first skipped tick. */
@@ -78,6 +78,11 @@ export class Match {
     this.#onSetBack = onSetBack
   }
 
+  /** See `matchKey`. */
+  get key(): string {
+    return this.effects.prefix
+  }
+
   /** Call this when a new owner continues the match after `tick`. */
   restored(epoch: RoomEpoch, tick: number, how: Continued): void {
     if (tick < this.committedTick) {
@@ -92,10 +97,9 @@ export class Match {
     if (tick < this.#finalTick) {
       this.setBacks++
       this.#finalTick = tick
-      this.effects.undoAfter(tick)
       this.#onSetBack()
     }
-    // An owner waits only a second for its standbys to get the end. A copy without it continues an empty room.
+    // A room without standbys ends at once, so an older copy may lack the end.
     if (this.over === 'ended' && tick < this.newestTick) this.over = undefined
     if (this.over !== undefined) this.#closingTick = tick + 1
     this.continued[how]++

@@ -5,6 +5,7 @@
 import type { RoomEpoch } from '@tickmesh/server/cluster'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { epochText, type Invariants } from '../invariants.ts'
+import { type Excuse, Excuses } from './excuses.ts'
 import { type Continued, Match } from './match.ts'
 import type { Beginning } from './match-versions.ts'
 
@@ -13,6 +14,7 @@ export class Matches {
   /** How often a match has lost ticks that were final, and the ids that those matches had in the database. */
   setBacks = 0
   readonly runsSetBack = new Set<string>()
+  readonly excuses = new Excuses()
   readonly #invariants: Invariants
   readonly #isHeldByAnybody: (room: string, match: Match) => string | undefined
 
@@ -33,6 +35,15 @@ export class Matches {
 
   of(room: string): Match | undefined {
     return this.all.findLast((match) => match.room === room)
+  }
+
+  withKey(key: string): Match | undefined {
+    return this.all.findLast((match) => match.key === key)
+  }
+
+  /** Gives an excuse to all matches so far. */
+  excuseAll(excuse: Excuse): void {
+    for (const { key } of this.all) this.excuses.add(key, excuse)
   }
 
   opened(room: string, epoch: RoomEpoch, first: Beginning): void {
@@ -70,6 +81,7 @@ export class Matches {
     const match = this.#add(room, epoch, first)
     if (before === undefined) return
     match.follow(before, how)
+    if (before.over === undefined && before.key !== match.key) this.excuses.add(before.key, 'lost match')
     before.over ??= 'followed'
     if (how === 'wake' || (how !== 'restart' && !before.hasFinalTicksAfter(first.base.tick))) return
     match.setBacks++
@@ -87,7 +99,9 @@ export class Matches {
 
   ended(room: string, why: string): void {
     const match = this.of(room)
-    if (match !== undefined) match.over ??= why
+    if (match === undefined || match.over !== undefined) return
+    match.over = why
+    if (why === 'lost') this.excuses.add(match.key, 'lost match')
   }
 
   /**
@@ -103,7 +117,7 @@ export class Matches {
   lost(room: string, epoch: RoomEpoch): void {
     const match = this.of(room)
     if (match === undefined || match.over !== undefined) return
-    match.over = 'lost'
+    this.ended(room, 'lost')
     const who = this.#isHeldByAnybody(room, match)
     if (who !== undefined)
       this.#invariants.accuse('match lost despite a standby', `${room} at ${epochText(epoch)}: ${who}`)

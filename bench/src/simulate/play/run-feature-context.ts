@@ -7,12 +7,15 @@ import type { FeatureName } from '../game/feature-names.ts'
 import type { Sim, SimWorld } from '../game/schema.ts'
 import type { Invariants } from '../invariants.ts'
 import type { ClientSession } from './client-session.ts'
+import type { Excuse } from './excuses.ts'
 import { Matches } from './matches.ts'
 import { ownerOf, standbyOf } from './owners.ts'
 import type { SimPlayer } from './player.ts'
 
 export interface StageOptions extends Pick<FeatureContext, 'time' | 'machines' | 'twin' | 'isGentle'> {
   readonly invariants: Invariants
+  /** True on a single server, and on shards that share a disk. */
+  readonly keepsMatches: boolean
   readonly features: readonly FeatureName[]
 }
 
@@ -77,6 +80,13 @@ export class RunFeatureContext implements FeatureContext {
 
   running(): Room<Sim>[] {
     return this.rooms.flatMap((id) => this.roomOf(id) ?? [])
+  }
+
+  excuseForPayouts(key: string): Excuse | undefined {
+    const { room = '', over } = this.matches.withKey(key) ?? {}
+    // A cluster reports a lost room only if a shard remembers it.
+    const hasVanished = over === undefined && !this.#options.keepsMatches && ownerOf(this.machines, room) === undefined
+    return hasVanished ? 'lost match' : this.matches.excuses.for(key, 'payouts')
   }
 
   checkWorld(world: SimWorld, page?: ClientSession): string[] {

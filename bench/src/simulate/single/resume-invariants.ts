@@ -97,6 +97,7 @@ export class ResumeInvariants {
   }
 
   volumeLost(ids: Iterable<string>): void {
+    this.#play.stage.matches.excuseAll('lost volume')
     for (const id of ids) {
       this.counts.lostWithVolume++
       this.#lose(id, true)
@@ -112,6 +113,7 @@ export class ResumeInvariants {
   }
 
   diskRestored(): void {
+    this.#play.stage.matches.excuseAll('restored volume')
     for (const id of this.#rooms.keys()) {
       this.#lose(id, true)
       this.#olderCopies.set(id, 'backup')

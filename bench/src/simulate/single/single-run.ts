@@ -111,7 +111,8 @@ export class SingleRun {
       twin: new SecretLeakCheck('usual'),
     }
     const how = { isPlayed: true, isQuiet: false, hasFaults: faults.length > 0, isGentle: false, wildClocks: false }
-    this.play = new GameplayDriver({ ...around, ...how, features, route, needsDatabase: hasPostgres }, fork())
+    const hosting = { route, needsDatabase: hasPostgres, keepsMatches: true }
+    this.play = new GameplayDriver({ ...around, ...how, ...hosting, features }, fork())
     const store = this.play.stage.database
     if (store !== undefined && hasPostgres && faults.length > 0 && this.#random.next() < 0.5) {
       const names = hasVolume ? DATABASE_FAULTS : BRIEF_FAULTS
