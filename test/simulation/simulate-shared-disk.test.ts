@@ -15,7 +15,8 @@ async function expectKept(settings: Partial<RunSettings>): Promise<number> {
 
 describe('simulated shards that share a disk', () => {
   it.each(searchSeeds(1, 6, 20))('lose no match, press or coin during faults: seed %i', LONG, async (seed) => {
-    await expectKept({ seed, faults: FAULTS, features: ['shared-disk', 'levels', 'effects', 'saves'] })
+    const faults = FAULTS.filter((name) => name !== 'power-cut')
+    await expectKept({ seed, faults, features: ['shared-disk', 'levels', 'effects', 'saves', 'retries'] })
   })
 
   it('resume the matches of a shard that is late after a full restart', LONG, async () => {

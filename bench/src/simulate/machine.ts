@@ -34,6 +34,7 @@ export class Machine implements ProcessHost {
   readonly journals: DiskFaults
   build: ProcessHost['build']
   process: Process | undefined
+  patch = 0
   boot = 0
   readonly #around: SimEnvironment
   readonly #random: SeededRandom

@@ -64,7 +64,7 @@ export class Process implements Accused {
         build: 'simulated',
         holders: around.standbys,
         returnMs: around.sharedDisk && RETURN_MS,
-        standbyMode: 'inputs',
+        standbyMode: this.played.mode,
       },
       this.#host(),
       machine.clock.localMs,

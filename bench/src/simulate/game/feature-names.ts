@@ -24,6 +24,8 @@ const SHARES = {
   watch: 0.35,
   'shared-disk': 0.3,
   payouts: 0.7,
+  throws: 0.5,
+  retries: 0.75,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments'

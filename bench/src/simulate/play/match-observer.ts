@@ -1,15 +1,16 @@
 /** Writes what happens to the played rooms into the records of their matches. */
-import type { Feature } from '../game/feature.ts'
 import { scoresOf } from '../game/features/effects.ts'
 import { rowsOf, textOf, worldOf } from '../game/world-rows.ts'
 import { matchKey } from './excuses.ts'
 import type { KeptRoom, RoomWitness } from './gameplay-api.ts'
 import type { Beginning } from './match-versions.ts'
-import type { Matches } from './matches.ts'
+import type { RunFeatureContext } from './run-feature-context.ts'
 
-export function matchWitness(matches: Matches, features: readonly Feature[], keepsMatches: boolean): RoomWitness {
+export function matchWitness({ matches, features, failures }: RunFeatureContext, keepsMatches: boolean): RoomWitness {
   const { excuses } = matches
+  const newest = new Map<string, KeptRoom>()
   const began = (room: KeptRoom): void => {
+    newest.set(room.id, room)
     for (const feature of features) feature.began?.(room)
   }
   return {
@@ -17,13 +18,14 @@ export function matchWitness(matches: Matches, features: readonly Feature[], kee
       matches.opened(room.id, epoch, beginningOf(room))
       began(room)
     },
-    restore({ epoch, replica, how }, restore) {
+    restore({ epoch, replica, how: said }, restore) {
       const { tick, isUpgraded } = replica
       const converted = isUpgraded ? textOf(rowsOf(worldOf(replica.match.sim.world))) : undefined
       const room = restore()
       const { id, match, saves } = room
-      const way = isUpgraded && how !== 'restart' ? 'upgrade' : how
       const key = matchKey(id, match.seeds.publicSeed)
+      const how = said === 'failover' && excuses.for(key, 'ticks') === 'power cut' ? 'restart' : said
+      const way = isUpgraded && how !== 'restart' ? 'upgrade' : how
       const [setBacks, effects] = [matches.setBacks, matches.withKey(key)?.effects]
       // Like any reader of records, the witness begins with a keyframe. Until one is taken, records are empty.
       const beginning = beginningOf(room)
@@ -42,10 +44,16 @@ export function matchWitness(matches: Matches, features: readonly Feature[], kee
       if (excuses.for(key, 'ticks') !== undefined) record?.effects.undoAfter(tick)
       else if (record !== undefined && effects !== undefined && tick > 0) record.effects = effects
       record?.effects.resumedAfter(tick)
+      if (room.end.haveHooksRun) record?.vacated.set(tick, beginning.base.journal)
       began(room)
       return room
     },
     returned: ({ id, match }, epoch) => matches.restored(id, epoch, match.game, match.tick, 'return'),
+    rewound(room) {
+      failures.counts.rewinds++
+      matches.of(room.id)?.rewound(beginningOf(room).base.tick)
+      began(room)
+    },
     recorded(room, epoch, record) {
       const { id, forRules } = room
       const match = matches.of(id)
@@ -57,7 +65,11 @@ export function matchWitness(matches: Matches, features: readonly Feature[], kee
       for (const feature of features) feature.ticked?.(room)
     },
     committed: (id, epoch, tick, hasStandby) => matches.of(id)?.committed(epoch, tick, hasStandby),
-    ended: (id) => matches.ended(id, 'ended'),
+    ended(id) {
+      const isUnfinished = (newest.get(id)?.parts.effects.size ?? 0) > 0
+      if (isUnfinished && !keepsMatches) excuses.add(matches.of(id)?.key ?? '', 'room id reused')
+      matches.ended(id, 'ended')
+    },
     lost(id) {
       const epoch = matches.of(id)?.epoch
       if (epoch !== undefined) matches.lost(id, epoch)

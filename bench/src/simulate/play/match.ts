@@ -52,6 +52,8 @@ export class Match {
   /** Why the match has ended, or undefined while it is played. */
   over: string | undefined
   effects: MatchEffects
+  /** By tick, the keyframes of an ended match that has resumed. Its players' entities vanish then, outside any record. */
+  readonly vacated = new Map<number, Uint8Array>()
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
   /** The key is the tick of the record. For a rest, it is the first skipped tick. */
@@ -59,6 +61,7 @@ export class Match {
   readonly #refused = new Map<string, number>()
   /** False while the room may run without standbys. Every tick is then final at once. */
   #isProtected = true
+  #rewinds = 0
   #finalTick = -1
   #sentTick = -1
   /**
@@ -102,11 +105,19 @@ export class Match {
     // A room without standbys ends at once, so an older copy may lack the end.
     if (this.over === 'ended' && tick < this.newestTick) this.over = undefined
     if (this.over !== undefined) this.#closingTick = tick + 1
+    for (const after of this.vacated.keys()) if (after >= tick) this.vacated.delete(after)
     this.continued[how]++
     this.#isProtected = true
     this.#sentTick = Math.max(this.#sentTick, tick)
     this.epoch = epoch
     this.newestTick = tick
+  }
+
+  /** Call this when the room has thrown, and continues after `tick`. */
+  rewound(tick: number): void {
+    this.#rewinds++
+    if (tick !== this.newestTick)
+      this.#invariants.accuse('not the last good tick', `${this.room}: ${tick} instead of ${this.newestTick}`)
   }
 
   /** Whether players have seen ticks after this one as final. */
@@ -167,7 +178,7 @@ export class Match {
 
   /** Notes how many presses of this player the owner has refused so far, because they came too late. */
   refused(epoch: RoomEpoch, player: string, count: number): void {
-    if (count > 0) this.#refused.set(`${player} ${epochText(epoch)}`, count)
+    if (count > 0) this.#refused.set(`${player} ${epochText(epoch)} ${this.#rewinds}`, count)
   }
 
   /**
@@ -192,6 +203,8 @@ export class Match {
         )
         return false
       }
+      const vacated = this.vacated.get(tick - 1)
+      if (vacated !== undefined) replica.load(vacated)
       if (record.journal === undefined) replica.skipTo(record.tick)
       if (record.journal === undefined || replica.apply(record.journal)) return true
       mismatches++

@@ -81,7 +81,6 @@ export class Matches {
     const match = this.#add(room, epoch, first)
     if (before === undefined) return
     match.follow(before, how)
-    if (before.over === undefined && before.key !== match.key) this.excuses.add(before.key, 'lost match')
     before.over ??= 'followed'
     if (how === 'wake' || (how !== 'restart' && !before.hasFinalTicksAfter(first.base.tick))) return
     match.setBacks++

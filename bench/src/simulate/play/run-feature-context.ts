@@ -11,6 +11,7 @@ import type { Excuse } from './excuses.ts'
 import { Matches } from './matches.ts'
 import { ownerOf, standbyOf } from './owners.ts'
 import type { SimPlayer } from './player.ts'
+import { RoomFailures } from './room-failures.ts'
 
 export interface StageOptions extends Pick<FeatureContext, 'time' | 'machines' | 'twin' | 'isGentle'> {
   readonly invariants: Invariants
@@ -25,6 +26,7 @@ export class RunFeatureContext implements FeatureContext {
   readonly twin: FeatureContext['twin']
   readonly isGentle: boolean
   readonly matches: Matches
+  readonly failures: RoomFailures
   readonly features: Feature[] = []
   readonly players: SimPlayer[] = []
   readonly rooms: string[] = []
@@ -46,14 +48,16 @@ export class RunFeatureContext implements FeatureContext {
     const keepsAll = this.has('shared-disk') && !this.has('versions')
     this.matches = new Matches(
       options.invariants,
-      (room, match) =>
-        keepsAll && match.committedTick > 0
-          ? 'its journal is on the shared disk'
-          : standbyOf(this.machines, room, match),
+      (room, match) => {
+        if (this.matches.excuses.for(match.key, 'match') !== undefined) return undefined
+        const isOnDisk = keepsAll && match.committedTick > 0
+        return isOnDisk ? 'its journal is on the shared disk' : standbyOf(this.machines, room, match)
+      },
       (room) => {
         for (const player of this.players) player.setBack(room)
       },
     )
+    this.failures = new RoomFailures(this.matches, this.has('retries'))
   }
 
   has(feature: FeatureName): boolean {
@@ -85,8 +89,8 @@ export class RunFeatureContext implements FeatureContext {
   excuseForPayouts(key: string): Excuse | undefined {
     const { room = '', over } = this.matches.withKey(key) ?? {}
     // A cluster reports a lost room only if a shard remembers it.
-    const hasVanished = over === undefined && !this.#options.keepsMatches && ownerOf(this.machines, room) === undefined
-    return hasVanished ? 'lost match' : this.matches.excuses.for(key, 'payouts')
+    const hasVanished = over === 'followed' || (over === undefined && ownerOf(this.machines, room) === undefined)
+    return hasVanished && !this.#options.keepsMatches ? 'lost match' : this.matches.excuses.for(key, 'payouts')
   }
 
   checkWorld(world: SimWorld, page?: ClientSession): string[] {

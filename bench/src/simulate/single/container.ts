@@ -11,6 +11,7 @@ const SKEW_MS = 100
 export class Container implements PlayedMachine {
   readonly index: number
   readonly self = { url: 'ws://10.0.0.1:8080' }
+  patch = 0
   boot = 1
   clock: MachineClock
   build: BuildName | undefined
