@@ -125,6 +125,7 @@ export class PlayedRooms {
       nowMs: () => this.#timer.nowMs(),
       mode: this.mode,
       keeping: { crashes },
+      log: ({ event, message }) => note(event, message),
       wake: () => {},
       note,
       ...(store && { store }),
@@ -418,7 +419,7 @@ export class PlayedRooms {
           runs(room, host.runner.restoreRoom(id, tapped(id, room), replica, late)),
         )
       },
-      refuses: (copy, crash) => host.runner.refuses(copy, crash),
+      recovery: host.runner.recovery,
       expectRoom: (id, replica) => host.runner.expectRoom(id, replica),
       arrived: (id) => host.runner.arrived(id),
       dropRoom: (id, reason) => host.runner.dropRoom(id, reason),
