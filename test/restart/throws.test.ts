@@ -54,6 +54,15 @@ it('a room that throws now and then plays on, and its journal follows it', LONG,
   expect(await ann.ask('look')).toEqual({ swords: 1, gold: 40 })
 })
 
+it('a stop right after a throw saves the answered sale, in case the match cannot resume', async () => {
+  const { rig, first, ann, bugs } = await marketRig()
+  await ann.ask('sell')
+  bugs.onTick = 1
+  await rig.run(1_000, () => rig.events().includes('room-failed'))
+  await first.stop()
+  expect(rig.database.rows.map(({ data }) => data).join()).toContain('"gold":10')
+})
+
 /** Deploys a release whose ticks begin to throw after `afterMs`. */
 async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
   const market = await marketRig({ codeHash: 'good', ...setting })
@@ -136,6 +145,17 @@ describe('a process that keeps crashing', () => {
     const { start, ann } = await crashing('bad', 12)
     start()
     expect(await ann.ask('look')).toEqual({ swords: 4, gold: 10 })
+  })
+
+  it('still counts as new if each crash begins a cluster with another time', LONG, async () => {
+    const { rig, start, ann } = await crashing('bad', 4)
+    const later = { codeHash: 'bad', wallMs: () => rig.time.now(), clusterMs: () => rig.time.now() - 3_600_000 }
+    for (let crash = 0; crash < 2; crash++) {
+      const server = start(later)
+      await rig.run(3_000)
+      server.kill()
+    }
+    expect([ann.closed, rig.events().includes('room-failed')]).toEqual([undefined, false])
   })
 
   it('ends its matches with their saves and payouts if there was no deploy', async () => {

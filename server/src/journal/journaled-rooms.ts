@@ -2,7 +2,7 @@
 
 import { type IncrementalWork, messageOf } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
-import { UPDATING } from '../host/quiesce-rooms.ts'
+import { letSave, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomKeeper, Vacate } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { Log } from '../log/log-line.ts'
@@ -111,13 +111,9 @@ export class JournaledRooms {
     for (const room of rooms) this.stored.put(room)
   }
 
-  /** Call this before the rooms save for a stop. A room cannot save while it waits for its players, because no tick runs. */
+  /** Call this before the rooms save for a stop. */
   letCrashedRoomsSave(): void {
-    for (const room of this.#parts.host().runner.rooms.values()) {
-      if (!this.#crashed.has(room) || room.saves === undefined || room.time.state !== 'waiting') continue
-      room.seats.reconnecting.cancel()
-      room.lifecycle.goOn(true)
-    }
+    for (const room of this.#parts.host().runner.rooms.values()) if (this.#crashed.has(room)) letSave(room)
   }
 
   /**

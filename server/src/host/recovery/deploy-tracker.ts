@@ -3,7 +3,7 @@ import type { StandbyHead } from '../../room/backup/keyframe-header.ts'
 import { type Release, ROLLBACK_MS } from './recovery-states.ts'
 
 export class DeployTracker {
-  /** What this process's rooms record. `deployedMs` is in cluster time, so that it outlasts a crash. */
+  /** What this process's rooms record. `deployedMs` is wall time, because cluster time may jump when all shards crash. */
   readonly recorded: { readonly code: string | undefined; deployedMs: number | undefined }
   #hasArrivals = false
 
@@ -12,20 +12,20 @@ export class DeployTracker {
     this.recorded = { code, deployedMs: undefined }
   }
 
-  arrived(head: StandbyHead, isUpgraded: boolean, clusterMs: number): void {
+  arrived(head: StandbyHead, isUpgraded: boolean, wallMs: number): void {
     const { recorded } = this
     // Without a name for the code, each clean stop counts as a deploy.
     const isDeploy =
       isUpgraded || head.code !== recorded.code || (recorded.code === undefined && head.isStopped === true)
-    const deployedMs = isDeploy ? clusterMs : head.deployedMs
+    const deployedMs = isDeploy ? wallMs : head.deployedMs
     this.#hasArrivals = true
     if (deployedMs !== undefined) recorded.deployedMs = Math.max(deployedMs, recorded.deployedMs ?? deployedMs)
   }
 
-  release(clusterMs: number, uptimeMs: number): Release {
+  release(wallMs: number, uptimeMs: number): Release {
     const { code, deployedMs } = this.recorded
-    // The clock of a new cluster may be behind that of the last one.
-    if (deployedMs !== undefined && Math.abs(clusterMs - deployedMs) < ROLLBACK_MS) return 'new'
+    // This clock may be behind the one that has recorded the deploy.
+    if (deployedMs !== undefined && Math.abs(wallMs - deployedMs) < ROLLBACK_MS) return 'new'
     if (code !== undefined) return 'old'
     return this.#hasArrivals && uptimeMs < ROLLBACK_MS ? 'maybe-new' : 'maybe-old'
   }

@@ -113,7 +113,7 @@ export class RoomRecovery {
 
   /** Call this when a room has been restored from another process's copy. */
   arrived(room: ServerRoom, { head, isUpgraded }: RoomReplica, crash: Crash | undefined): void {
-    this.deploys.arrived(head, isUpgraded, this.#clusterMs)
+    this.deploys.arrived(head, isUpgraded, this.#wallMs)
     const { state, action } = this.#decide(room, { name: 'arrived', crash: crash?.kind }, STORED)
     if (action === 'enter') {
       this.failures++
@@ -209,11 +209,12 @@ export class RoomRecovery {
 
   #factsOf({ defaults: { afterThrow }, tickRate }: CompiledGame, tick: number, mayHold: boolean): Facts {
     const nowMs = this.#options.timer.nowMs()
-    const release = this.deploys.release(this.#clusterMs, nowMs - this.#startedMs)
+    const release = this.deploys.release(this.#wallMs, nowMs - this.#startedMs)
     return { afterThrow, nowMs, tick, tickRate, release, mayHold }
   }
 
-  get #clusterMs(): number {
-    return this.#options.clusterMs?.() ?? this.#options.timer.nowMs()
+  get #wallMs(): number {
+    const { clusterMs, wallMs = clusterMs, timer } = this.#options
+    return wallMs?.() ?? timer.nowMs()
   }
 }

@@ -60,7 +60,7 @@ export interface StandbyHead {
   readonly isStopped?: boolean
   /** Only in a built game: identifies all of the server's code, including the rules. */
   readonly code?: string
-  /** When that code replaced another, in cluster time. */
+  /** When that code replaced another, in ms since 1970. */
   readonly deployedMs?: number
 }
 
