@@ -227,7 +227,7 @@ export class Faults {
       case 'drift':
         return this.#running()?.setRate(this.drawRate())
       case 'wall':
-        return this.#running()?.clock.stepWall((this.#random.next() - 0.5) * 10 ** this.#random.int(3, 8))
+        return this.#stepWall()
       case 'churn':
         return this.#churn()
       case 'drain':
@@ -250,6 +250,14 @@ export class Faults {
       case 'step':
         return
     }
+  }
+
+  #stepWall(): void {
+    const { machines, features } = this.#field
+    const machine = this.#running()
+    if (machine === undefined) return
+    const byMs = (this.#random.next() - 0.5) * 10 ** this.#random.int(3, 8)
+    for (const { clock } of features.includes('shared-disk') ? machines : [machine]) clock.stepWall(byMs)
   }
 
   #slow(): void {

@@ -365,12 +365,10 @@ class Run {
       isCalm: () => this.#isCalm,
     }
     for (let index = 0; index < shards + (machines === undefined ? spares : 0); index++) {
-      const clock = new MachineClock(
-        this.time,
-        1_000 + 1e6 * this.#random.next(),
-        this.faults.drawRate(),
-        1.79e12 + 2_000 * this.#random.next(),
-      )
+      const [localMs, rate] = [1_000 + 1e6 * this.#random.next(), this.faults.drawRate()]
+      // Shards that share a disk share a wall clock, too.
+      const wallAheadMs = 1.79e12 + (sharedDisk ? -localMs : 2_000 * this.#random.next())
+      const clock = new MachineClock(this.time, localMs, rate, wallAheadMs)
       const at = machines === undefined ? index : zoneOf(index, machines, seed)
       const zone = machines === undefined ? `zone-${index % 2}` : `machine-${at}`
       const machine = new Machine(index, clock, hash32(seed, index, 0xc0de, 1), around, zone)
