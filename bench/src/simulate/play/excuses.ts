@@ -24,6 +24,8 @@ const EXCUSES = {
   'refused after crashes': ['match', 'saves', 'payouts'],
   /** Up to edition 3, a match plays on without its journal, so a crash then loses it. */
   'full disk': ['match', 'saves', 'payouts'],
+  /** An ended match whose world the new build refuses cannot make its last save, and pays nothing that waits for that. */
+  'end refused by the build': ['saves', 'payouts'],
   /** No server can run the match's hooks. Other invariants say when a match may be lost. */
   'lost match': ['payouts'],
   /** The match's saves are undone, so it must not pay. The feature `saves` says when the database may refuse. */

@@ -24,7 +24,7 @@ import { isLeftBehind, ownerOf } from './owners.ts'
 import type { PlayedMachine } from './played-machine.ts'
 import { type PlayerGround, type PlayerOptions, SimPlayer } from './player.ts'
 import { RunFeatureContext, type StageOptions } from './run-feature-context.ts'
-import { codeHashOf } from './witness-recovery.ts'
+import { codeHashOf, watchUnreadEnds } from './witness-recovery.ts'
 
 export interface PlayOptions extends StageOptions, PlayerOptions, Pick<SimEnvironment, 'trace' | 'network' | 'rules'> {
   readonly openSqlite: OpenSqlite
@@ -110,7 +110,9 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
   }
 
   expects(line: LogLine): boolean {
-    const { features, failures } = this.stage
+    const { features, failures, matches } = this.stage
+    if (line.event === 'effects-given-up')
+      return matches.all.some(({ key }) => line.message.includes(key) && matches.excuses.for(key, 'payouts'))
     // The external service and the database fail on purpose.
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
     return events.includes(line.event) || failures.explain(line)
@@ -139,7 +141,9 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     }
     if (shard.keeperFor !== undefined) options.keeper = shard.keeperFor(options.saves)
     this.#rules = merge(this.stage.features.map((feature) => feature.rules?.(shard))) as Rules<Sim>
-    return new RoomHost<Sim>(this.gameOf(machine.build), this.#rules, options)
+    const host = new RoomHost<Sim>(this.gameOf(machine.build), this.#rules, options)
+    if (this.has('versions')) watchUnreadEnds(host, this.stage.matches)
+    return host
   }
 
   holdSeats(machine: number, room: string, version: string, travelIds: readonly string[]): void {

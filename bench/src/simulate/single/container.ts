@@ -6,7 +6,7 @@ import type { PlayedMachine, PlayedProcess } from '../play/played-machine.ts'
 import { type ServerGround, SingleServer, type Volume } from './single-server.ts'
 
 /** The wall clocks of two processes differ by up to this much. */
-const SKEW_MS = 100
+export const SKEW_MS = 100
 
 export class Container implements PlayedMachine {
   readonly index: number

@@ -13,7 +13,8 @@ import type { KeptRoom, Restoring, TickRecord } from '../play/gameplay-api.ts'
 import type { GameplayDriver } from '../play/gameplay-driver.ts'
 
 const MAX_LOST_TICKS = TICK_RATE
-const DISK_EVENTS = ['journal-slow', 'journal-failed', 'matches-stored']
+/** A hook that awaits `room.save()` waits for the disk, too. */
+const DISK_EVENTS = ['journal-failed', 'matches-stored', 'work-unfinished']
 const DATABASE_EVENTS = ['run-lost', 'handover-failed', 'saves-unfinished', 'work-unfinished']
 
 export class ResumeInvariants {
@@ -144,6 +145,8 @@ export class ResumeInvariants {
     const isExcused = matches.excuses.for(matches.of(room)?.key ?? '', 'match') !== undefined
     // An older copy may be of any earlier build.
     const mayRefuse = this.mayRefuse || isExcused || (this.#olderCopies.has(room) && this.#play.has('versions'))
+    // This line is about an earlier match in the room. The ledger and the saves show whether that has lost anything.
+    if (line.message.startsWith('the ended match') && (this.#mayBeDamaged || this.#play.has('versions'))) return
     if (event === 'match-not-resumed' && mayRefuse) {
       this.counts.refused++
       this.#lose(room, this.#rooms.get(room)?.mayLackSaves !== false)
@@ -166,7 +169,7 @@ export class ResumeInvariants {
     // A kill can cut the last record short. `resume` checks what the match has lost.
     if (event === 'journal-damaged') return message.includes('cannot be read after tick')
     if (DATABASE_EVENTS.includes(event)) return this.#hasDatabaseFaults
-    if (event === 'effects-given-up') return mayRefuse
+    if (event === 'effects-given-up' && mayRefuse) return true
     return event !== 'match-not-resumed' && (level !== 'error' || this.#play.expects(line))
   }
 

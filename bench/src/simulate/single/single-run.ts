@@ -18,7 +18,7 @@ import { type SimRules, TRUE_RULES } from '../sim-rules.ts'
 import { DATABASE_FAULTS, StoreFaults } from '../store-faults.ts'
 import { type Hosting, LOOP_CRASHES, runThrowTrials } from '../throw-trials.ts'
 import { Trace } from '../trace.ts'
-import { Container } from './container.ts'
+import { Container, SKEW_MS } from './container.ts'
 import { ResumeInvariants } from './resume-invariants.ts'
 import type { Volume } from './single-server.ts'
 
@@ -185,6 +185,8 @@ export class SingleRun {
     for (let crash = 0; crash < LOOP_CRASHES; crash++) {
       this.counts.kills++
       this.#current.end('crashes')
+      // Until a resumed room has ticked, only the wall clock makes its next epoch higher.
+      await this.#pass(SKEW_MS)
       this.#start(this.#current)
       await comesTrue(this.time, CRASH_LOOP.resumeMs, () => this.play.stage.running().length > 0)
       await this.#pass(CRASH_LOOP.runMs * this.#random.next())

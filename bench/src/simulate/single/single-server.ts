@@ -14,7 +14,7 @@ import { RestartCoordinator } from '../../../../server/src/journal/restart-coord
 import { RestartJournals } from '../../../../server/src/journal/restart-journals.ts'
 import type { DiskFaults } from '../disk-faults.ts'
 import type { Sim } from '../game/schema.ts'
-import type { Accused } from '../invariants.ts'
+import { type Accused, epochText } from '../invariants.ts'
 import type { ServerHome } from '../play/gameplay-api.ts'
 import type { GameplayDriver } from '../play/gameplay-driver.ts'
 import { MachineTimer } from '../play/machine-timer.ts'
@@ -134,10 +134,11 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
 
   #witnessRooms(): void {
     const { runner } = this.host
-    const { invariants, kept } = this.#ground
+    const { invariants, kept, time, trace } = this.#ground
     const runs = (id: string, [generation = 0, view = 0, k = 0]: readonly number[] = []): RoomEpoch => {
       const epoch = { generation, view, k }
       this.running.set(id, epoch)
+      trace.add(time.now(), 'plays', this.index, `${id} ${epochText(epoch)}`)
       invariants.opened(this, id, epoch)
       return epoch
     }
