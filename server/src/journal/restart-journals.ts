@@ -10,6 +10,7 @@ import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
 import { DiskTroubleLog } from './disk-trouble-log.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { claimOf, type JournalStore, type NoteJournal, type StoppedRoom, type StoredJournal } from './journal-store.ts'
+import { isEmptyFile } from './older-editions/empty-journal.ts'
 import type { CopyClaim, RoomEpoch } from './owner-epoch.ts'
 import { ENDING, LEVEL, SLOW_FOR_MS } from './restart-journal-writer.ts'
 import { FLUSH_MS, type JournalFolderParts, RETRY_MS, RoomJournal } from './room-journal.ts'
@@ -156,10 +157,10 @@ export class RestartJournals implements JournalStore {
     return journal.health === 'saved'
   }
 
-  /** The match has no other copy, so this tries for as long as the stop waits, unless the folder is gone. */
+  /** The match has no other copy, so this tries for as long as the stop waits, while the emptied file is there. */
   async #refill(room: string, journal: RoomJournal, last: MovingRoom): Promise<void> {
     const { disk } = this.#folder
-    while (journal.health === 'emptied' && disk.existsSync(journal.path)) {
+    while (journal.health === 'emptied' && isEmptyFile(disk, journal.path)) {
       await new Promise<void>((resolve) => {
         const cancel = disk.every(RETRY_MS.urgent, () => resolve(cancel()))
       })

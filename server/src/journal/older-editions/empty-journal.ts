@@ -11,3 +11,11 @@ export async function emptyJournal(disk: Disk, path: string): Promise<boolean> {
     return error instanceof Error && 'code' in error && /EISDIR|ENOTDIR/.test(String(error.code))
   }
 }
+
+export function isEmptyFile(disk: Disk, path: string): boolean {
+  try {
+    return disk.readFileSync(path).length === 0
+  } catch {
+    return false
+  }
+}
