@@ -150,7 +150,7 @@ describe('a held room', { tags: ['long'] }, () => {
     expect(booked()).toEqual(ALL_PAID)
   })
 
-  it('does not fill the log with its reconnecting clients', async () => {
+  it('logs no warnings for its reconnecting clients', async () => {
     const { rig, hold } = await deployed()
     await hold()
     rig.lines.length = 0

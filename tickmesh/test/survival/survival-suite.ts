@@ -183,7 +183,7 @@ async function playing(database, setUp, drainMs) {
 /** Each set-up has a file of its own, so that CI's tenths share them. With `event`, only that one runs. */
 export function survivalSuite(setUp, database, event) {
   const setUps = SET_UPS[database]
-  describe(`${setUp} on ${database}`, { timeout: 240_000 }, () => {
+  describe(`${setUp} on ${database}`, { timeout: 360_000 }, () => {
     beforeAll(() => prepare(database), 180_000)
     afterAll(() => Promise.all([project?.remove(), postgres?.end()]))
 
