@@ -88,5 +88,21 @@ describe('the simulation of recovery', () => {
     expect(result.throws?.[count]).toBeGreaterThan(0)
   })
 
+  it.each([50, 4_000])('pays for an end if its shard dies, and is back after %i ms', LONG, async (backMs) => {
+    const { violations, payouts } = await runSimulation({
+      ...{ seed: 1, shards: 3, minutes: 0.3, faults: [], features: PAYING.features },
+      script({ time, machines, play: { stage } }) {
+        time.at(6_000, () => stage.roomOf('match-1')?.close())
+        stage.onPayout = (index) => {
+          stage.onPayout = () => {}
+          time.at(time.now() + 300, () => machines[index]?.crash('crashes'))
+          time.at(time.now() + 300 + backMs, () => machines[index]?.start())
+        }
+      },
+    })
+    expect([violations, payouts?.excused]).toEqual([[], 0])
+    expect(payouts?.paid).toBeGreaterThan(2)
+  })
+
   for (const bug of bugsToFind(BUGS)) it(`finds the seeded bug that ${bug.name}`, LONG, () => expectFound(bug))
 })

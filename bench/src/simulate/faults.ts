@@ -71,6 +71,7 @@ const ALL_SLOW_SHARE = 0.25
 /** On a physical machine with several shards, this share of the crashes takes all of them. */
 const WHOLE_MACHINE_SHARE = 0.4
 
+const PAYOUT_CRASH_SHARE = 0.12
 const LOOP_LOOK_MS = 500
 
 export function restartAtOnce(machines: readonly Machine[]): void {
@@ -164,6 +165,12 @@ export class Faults {
     if (this.#names.length > 0) this.#later()
     if (this.#strikesSteps) this.steps.start()
     if (this.#strikesSteps && this.#field.features.includes('versions')) this.upgradeSteps.start()
+  }
+
+  /** Call this when a payout begins. Random crashes would seldom meet one. */
+  mayCrashSoon(machine: number): void {
+    if (!this.#names.includes('crash') || this.#random.next() >= PAYOUT_CRASH_SHARE) return
+    this.#after(this.#drawMs(10, 600), () => this.#crash(this.#field.machines[machine]))
   }
 
   /** Ends all faults, lets no new ones begin, and restarts the machines that are down. */

@@ -90,7 +90,16 @@ export class StoredRoomRecovery {
       this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded: isOfEarlierCluster || orphan !== undefined })
     // All siblings offer an orphan. Those of its own version are asked first.
     if (needsUpgrade) return { ...claim, tick: 0 }
-    return isOfEarlierCluster || orphan !== undefined ? claim : { ...claim, mayBeStale: true }
+    return isOfEarlierCluster || orphan !== undefined || this.#isOnlyCopyOfEnd(id)
+      ? claim
+      : { ...claim, mayBeStale: true }
+  }
+
+  /** An ended match has left the lobby, so no coordinator misses it. But its journal has unfinished work, and revives nothing. */
+  #isOnlyCopyOfEnd(id: string): boolean {
+    const { store } = this.#options
+    const journal = store?.syncsAll === true ? store.load(id) : undefined
+    return journal !== undefined && hasEnded(replicaStatesOf(journal))
   }
 
   claimOf(id: string): CopyClaim | undefined {

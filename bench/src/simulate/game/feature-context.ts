@@ -28,6 +28,8 @@ export interface FeatureContext extends PageGround {
   readonly dismissed: Set<string>
   /** The ids of players who have left by `room.travel`. */
   readonly sentOn: Set<string>
+  /** Call this when a machine begins to pay. A fault may follow. */
+  onPayout(machine: number): void
   has(feature: FeatureName): boolean
   fork(): SeededRandom
   /** The pages that the players steer, without that of the spectator. */

@@ -34,6 +34,7 @@ export class RunFeatureContext implements FeatureContext {
   readonly sentOn = new Set<string>()
   database: FeatureContext['database']
   isResting = false
+  onPayout: FeatureContext['onPayout'] = () => {}
   readonly #options: StageOptions
   readonly #random: SeededRandom
 

@@ -54,7 +54,7 @@ export const payouts: MakeFeature = (stage) => {
 
   return {
     began: ({ id, match, forRules }) => void keys.set(forRules, matchKey(id, match.seeds.publicSeed)),
-    rules: ({ options }) => ({
+    rules: ({ options, machine }) => ({
       onJoin: (room, { id }) => void joined.set(id, keyOf(room)),
       onRestore: (room) => runs('onRestore', room),
       onTick(room) {
@@ -72,7 +72,12 @@ export const payouts: MakeFeature = (stage) => {
         runs('onDispose', room)
         if (room.tick > 0) room.effect('pay', endOf(keyOf(room)))
       },
-      effects: { pay: (effect) => backend.carryOut(effect, options.timer) },
+      effects: {
+        pay(effect) {
+          stage.onPayout(machine.index)
+          return backend.carryOut(effect, options.timer)
+        },
+      },
     }),
     play(page) {
       const { id, player, room, isSpectator } = page
