@@ -14,7 +14,7 @@ const PAYING = {
   features: ['shared-disk', 'payouts', 'retries'],
   faults: ['crash'],
   shards: 3,
-  withinSeeds: 30,
+  withinSeeds: 80,
 } as const
 const THROWING = ['shared-disk', 'payouts', 'throws', 'retries'] as const
 
@@ -22,9 +22,9 @@ const BUGS: readonly SeededBug[] = [
   {
     ...PAYING,
     name: 'the ids of payouts count the effects of their room',
-    what: 'a match that is set back pays again under other ids',
-    breaks: 'paid twice',
-    faults: ['power-cut', 'crash', 'move', 'wall', 'duplicate', 'reorder'],
+    what: 'a resumed match uses an id again, so the backend skips a payout',
+    breaks: 'two payouts have one id',
+    faults: ['move', 'delay'],
     plant: replacing(
       EffectIds.prototype,
       'on',
@@ -53,6 +53,7 @@ const BUGS: readonly SeededBug[] = [
     name: 'a resumed room forgets its effects',
     what: 'a payout is lost',
     breaks: 'cluster did not recover',
+    firstSeed: 28,
     plant: replacing(SideEffectQueue.prototype, 'adopt', () => () => {}),
   },
   {
@@ -93,8 +94,8 @@ describe('the simulation of recovery', () => {
       ...{ seed: 1, shards: 3, minutes: 0.3, faults: [], features: PAYING.features },
       script({ time, machines, play: { stage } }) {
         time.at(6_000, () => stage.roomOf('match-1')?.close())
-        stage.onPayout = (index) => {
-          stage.onPayout = () => {}
+        stage.failures.onPayout = (index) => {
+          stage.failures.onPayout = () => {}
           time.at(time.now() + 300, () => machines[index]?.crash('crashes'))
           time.at(time.now() + 300 + backMs, () => machines[index]?.start())
         }

@@ -1,4 +1,5 @@
 /** Kills a process at a write to its disk, cuts the disk's power, and restores older copies of it. */
+import type { SavedMembership } from '@tickmesh/server/cluster'
 import type { SeededRandom } from '@tickmesh/shared'
 import type { CrashNote } from '../../../server/src/journal/crash-loop-guard.ts'
 import type { DiskFiles } from './sim-disk.ts'
@@ -17,6 +18,11 @@ export class DiskFaults {
   readonly files: DiskFiles
   /** What a real server keeps in its file `server`. */
   crashNote: CrashNote = { crashes: 0 }
+  /**
+   * What the shard has stored on disk about the cluster's members. It survives a crash. The shard writes it before it
+   * answers a vote on a new list of members.
+   */
+  membership: SavedMembership | undefined
   readonly #backups: DiskFiles[] = []
   #planned: { readonly step: string; kill(what: string): void } | undefined
 
@@ -63,7 +69,8 @@ export class DiskFaults {
         if (file === undefined) return []
         const bytes = Buffer.concat(file.chunks)
         const share = fate === 'empty' ? 0 : fate === 'cut' ? Math.sqrt(random.next()) : 1
-        return [[ending, { ...file, chunks: [new Uint8Array(bytes.subarray(0, share * bytes.length))] }] as const]
+        const chunks = [new Uint8Array(bytes.subarray(0, share * bytes.length))]
+        return [[ending, { ...file, chunks }] as const]
       })
       if (left.length === 0) this.files.delete(key)
       else this.files.set(key, Object.fromEntries(left))

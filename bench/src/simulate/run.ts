@@ -267,7 +267,7 @@ class Run {
       faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
     await passUntil(this.time, CALM_MS)
     this.faults.start()
-    this.play.stage.onPayout = (machine) => this.faults.mayCrashSoon(machine)
+    this.play.stage.failures.onPayout = (machine) => this.faults.mayCrashSoon(machine)
     this.settings.script?.(this)
     if (this.play.has('versions')) this.releases?.start(faultsEndMs)
     await passUntil(this.time, faultsEndMs)

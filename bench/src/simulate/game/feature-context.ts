@@ -2,7 +2,6 @@
 import type { Room } from '@tickmesh/server'
 import type { SeededRandom } from '@tickmesh/shared'
 import type { ClientSession, PageGround, Visitor } from '../play/client-session.ts'
-import type { Excuse } from '../play/excuses.ts'
 import type { Matches } from '../play/matches.ts'
 import type { PlayedMachine } from '../play/played-machine.ts'
 import type { RoomFailures } from '../play/room-failures.ts'
@@ -28,8 +27,6 @@ export interface FeatureContext extends PageGround {
   readonly dismissed: Set<string>
   /** The ids of players who have left by `room.travel`. */
   readonly sentOn: Set<string>
-  /** Call this when a machine begins to pay. A fault may follow. */
-  onPayout(machine: number): void
   has(feature: FeatureName): boolean
   fork(): SeededRandom
   /** The pages that the players steer, without that of the spectator. */
@@ -37,8 +34,6 @@ export interface FeatureContext extends PageGround {
   /** The `room` that the rules of its owner have. */
   roomOf(id: string): Room<Sim> | undefined
   running(): Room<Sim>[]
-  /** Why the match with this key need not pay. Ask this after the faults. */
-  excuseForPayouts(match: string): Excuse | undefined
 }
 
 /** Whether the page's match has only moved by plan. The page must then have noticed nothing. */

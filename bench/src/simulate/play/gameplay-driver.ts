@@ -61,7 +61,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     this.options = options
     this.stage = new RunFeatureContext(options, random)
     this.#snapshotRate = random.next() < 0.5 ? 10 : 20
-    this.witness = matchWitness(this.stage, options.keepsMatches)
+    this.witness = matchWitness(this.stage)
     this.diskTrouble = new DiskTrouble(time, options.trace, () => {
       const { all, excuses } = this.stage.matches
       if (!this.has('retries')) for (const { key, over } of all) if (over === undefined) excuses.add(key, 'full disk')

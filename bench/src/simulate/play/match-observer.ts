@@ -6,8 +6,8 @@ import type { KeptRoom, RoomWitness } from './gameplay-api.ts'
 import type { Beginning } from './match-versions.ts'
 import type { RunFeatureContext } from './run-feature-context.ts'
 
-export function matchWitness({ matches, features, failures }: RunFeatureContext, keepsMatches: boolean): RoomWitness {
-  const { excuses } = matches
+export function matchWitness({ matches, features, failures }: RunFeatureContext): RoomWitness {
+  const { excuses, keepsMatches } = matches
   const newest = new Map<string, KeptRoom>()
   const began = (room: KeptRoom): void => {
     newest.set(room.id, room)
@@ -44,14 +44,14 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext,
       if (excuses.for(key, 'ticks') !== undefined) record?.effects.undoAfter(tick)
       else if (record !== undefined && effects !== undefined && tick > 0) record.effects = effects
       record?.effects.resumedAfter(tick)
-      if (room.end.haveHooksRun) record?.vacated.set(tick, beginning.base.journal)
+      if (room.end.haveHooksRun) record?.versions.vacated.set(tick, beginning.base.journal)
       began(room)
       return room
     },
     returned: ({ id, match }, epoch) => matches.restored(id, epoch, match.game, match.tick, 'return'),
     rewound(room) {
       failures.counts.rewinds++
-      matches.of(room.id)?.rewound(beginningOf(room).base.tick)
+      matches.rewound(room.id, beginningOf(room).base.tick)
       began(room)
     },
     recorded(room, epoch, record) {
@@ -61,7 +61,8 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext,
       if (hasWoken) matches.beginAnew(id, epoch, beginningOf(room), 'wake')
       else match?.record(epoch, record)
       matches.of(id)?.versions.ticked(room.match.game, levelOf(room.match))
-      for (const { id: player, stats } of forRules.players.values()) match?.refused(epoch, player, stats.refusedPresses)
+      for (const { id: player, stats } of forRules.players.values())
+        match?.refused.note(epoch, player, stats.refusedPresses)
       for (const feature of features) feature.ticked?.(room)
     },
     committed: (id, epoch, tick, hasStandby) => matches.of(id)?.committed(epoch, tick, hasStandby),

@@ -15,6 +15,7 @@ export class Matches {
   setBacks = 0
   readonly runsSetBack = new Set<string>()
   readonly excuses = new Excuses()
+  readonly keepsMatches: boolean
   readonly #invariants: Invariants
   readonly #isHeldByAnybody: (room: string, match: Match) => string | undefined
 
@@ -22,6 +23,7 @@ export class Matches {
 
   constructor(
     invariants: Invariants,
+    keepsMatches: boolean,
     isHeldByAnybody: (room: string, match: Match) => string | undefined,
     onSetBack: (room: string) => void,
   ) {
@@ -29,6 +31,7 @@ export class Matches {
       this.setBacks++
       onSetBack(room)
     }
+    this.keepsMatches = keepsMatches
     this.#invariants = invariants
     this.#isHeldByAnybody = isHeldByAnybody
   }
@@ -44,6 +47,14 @@ export class Matches {
   /** Gives an excuse to all matches so far. */
   excuseAll(excuse: Excuse): void {
     for (const { key } of this.all) this.excuses.add(key, excuse)
+  }
+
+  /** Why the match with this key need not pay. Ask this after the faults. */
+  excuseForPayouts(key: string, isOwned: (room: string) => boolean): Excuse | undefined {
+    const { room = '', over } = this.withKey(key) ?? {}
+    // A cluster reports a lost room only if a shard remembers it.
+    const hasVanished = over === 'followed' || (over === undefined && !isOwned(room))
+    return hasVanished && !this.keepsMatches ? 'lost match' : this.excuses.for(key, 'payouts')
   }
 
   opened(room: string, epoch: RoomEpoch, first: Beginning): void {
@@ -94,6 +105,14 @@ export class Matches {
     if (match.over === 'lost') this.#invariants.accuse('continues after its end', `${room}: lost`)
     if (game !== undefined) match.versions.continued(game, tick)
     match.restored(epoch, tick, how)
+  }
+
+  /** Call this when the room has thrown, and continues after `tick`. */
+  rewound(room: string, tick: number): void {
+    const match = this.of(room)
+    match?.refused.rewound()
+    if (tick !== match?.newestTick)
+      this.#invariants.accuse('not the last good tick', `${room}: ${tick} instead of ${match?.newestTick}`)
   }
 
   ended(room: string, why: string): void {

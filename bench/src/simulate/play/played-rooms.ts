@@ -354,7 +354,7 @@ export class PlayedRooms {
   }
 
   /** Like `this.host`, but also records each new room, takeover and tick, for the simulation's checks. */
-  #kept(): KeptHost {
+  #kept(): KeptHost & Pick<RoomHost['runner'], 'recovery'> {
     const { host } = this
     const witness = this.#witness
     // A room that ends writes its last record when the host has forgotten it.

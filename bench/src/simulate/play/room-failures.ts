@@ -14,6 +14,8 @@ export class RoomFailures {
   badPatch: number | undefined
   /** The next step in each of these rooms throws. */
   readonly doomed = new Set<string>()
+  /** Called when a machine begins to pay, so that a crash can follow. */
+  onPayout: (machine: number) => void = () => {}
   readonly #matches: Matches
   readonly #hasRetries: boolean
   readonly #throws = new Map<string, number>()

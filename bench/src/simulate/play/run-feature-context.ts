@@ -7,7 +7,6 @@ import type { FeatureName } from '../game/feature-names.ts'
 import type { Sim, SimWorld } from '../game/schema.ts'
 import type { Invariants } from '../invariants.ts'
 import type { ClientSession } from './client-session.ts'
-import type { Excuse } from './excuses.ts'
 import { Matches } from './matches.ts'
 import { ownerOf, standbyOf } from './owners.ts'
 import type { SimPlayer } from './player.ts'
@@ -34,7 +33,6 @@ export class RunFeatureContext implements FeatureContext {
   readonly sentOn = new Set<string>()
   database: FeatureContext['database']
   isResting = false
-  onPayout: FeatureContext['onPayout'] = () => {}
   readonly #options: StageOptions
   readonly #random: SeededRandom
 
@@ -49,6 +47,7 @@ export class RunFeatureContext implements FeatureContext {
     const keepsAll = this.has('shared-disk') && !this.has('versions')
     this.matches = new Matches(
       options.invariants,
+      options.keepsMatches,
       (room, match) => {
         if (this.matches.excuses.for(match.key, 'match') !== undefined) return undefined
         const isOnDisk = keepsAll && match.committedTick > 0
@@ -85,13 +84,6 @@ export class RunFeatureContext implements FeatureContext {
 
   running(): Room<Sim>[] {
     return this.rooms.flatMap((id) => this.roomOf(id) ?? [])
-  }
-
-  excuseForPayouts(key: string): Excuse | undefined {
-    const { room = '', over } = this.matches.withKey(key) ?? {}
-    // A cluster reports a lost room only if a shard remembers it.
-    const hasVanished = over === 'followed' || (over === undefined && ownerOf(this.machines, room) === undefined)
-    return hasVanished && !this.#options.keepsMatches ? 'lost match' : this.matches.excuses.for(key, 'payouts')
   }
 
   checkWorld(world: SimWorld, page?: ClientSession): string[] {

@@ -10,6 +10,7 @@
 import type { Room } from '@tickmesh/server'
 import { matchKey } from '../../play/excuses.ts'
 import { ExternalService } from '../../play/external-service.ts'
+import { ownerOf } from '../../play/owners.ts'
 import { PayoutLedger } from '../../play/payout-ledger.ts'
 import type { MakeFeature } from '../feature.ts'
 import type { Sim } from '../schema.ts'
@@ -34,6 +35,7 @@ export const payouts: MakeFeature = (stage) => {
   /** The match of each payout that is due now or later. */
   const promised = new Map<string, string>()
   const keyOf = (room: Room<Sim>) => keys.get(room) ?? ''
+  const isOwned = (room: string) => ownerOf(stage.machines, room) !== undefined
   const drawCloseMs = () => time.now() + CLOSE_MS * (0.5 + random.next())
   let closeMs = drawCloseMs()
 
@@ -49,7 +51,7 @@ export const payouts: MakeFeature = (stage) => {
       .flatMap((room) => [endOf(keyOf(room)), ...[...room.players.values()].map(({ id }) => leaveOf(id))])
     return [...promised]
       .filter(([occasion]) => !ledger.has(occasion) && !notDue.includes(occasion))
-      .map(([occasion, match]) => ({ occasion, match, excuse: stage.excuseForPayouts(match) }))
+      .map(([occasion, match]) => ({ occasion, match, excuse: matches.excuseForPayouts(match, isOwned) }))
   }
 
   return {
@@ -74,7 +76,7 @@ export const payouts: MakeFeature = (stage) => {
       },
       effects: {
         pay(effect) {
-          stage.onPayout(machine.index)
+          stage.failures.onPayout(machine.index)
           return backend.carryOut(effect, options.timer)
         },
       },

@@ -43,9 +43,7 @@ export const saves: MakeFeature = (stage) => {
   const runs = new WeakMap<object, SaveSession>()
   const sessions: { readonly key: string; readonly run: SaveSession }[] = []
   const mayGoBack = (run: string) =>
-    database.deleted.has(run) ||
-    database.undone.has(run) ||
-    stage.matches.runsSetBack.has(run) ||
+    [database.deleted, database.undone, stage.matches.runsSetBack].some((all) => all.has(run)) ||
     sessions.some((one) => one.run.id === run && stage.matches.excuses.for(one.key, 'saves') !== undefined)
 
   function act({ room, account }: ClientSession, isDurable: boolean): void {
