@@ -81,6 +81,8 @@ export class Matches {
   isBeyondRecord(room: string, publicSeed: number, tick: number, how: Continued): boolean {
     const match = this.of(room)
     if (match === undefined) return false
+    // On a slow disk, the journal of the match before stays until the new match has committed a tick.
+    if (this.keepsMatches && match.first.head.publicSeed !== publicSeed && !match.hasFinalTicksAfter(0)) return true
     if (how !== 'restart') return tick < match.first.base.tick && match.committedTick <= tick
     const isSame = match.first.head.publicSeed === publicSeed && match.over === undefined
     return !isSame || match.hasFinalTicksAfter(tick) || tick < match.first.base.tick || tick > match.newestTick
