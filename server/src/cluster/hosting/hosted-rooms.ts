@@ -524,8 +524,8 @@ export class HostedRooms {
     const { store } = this.#options
     const stored = store?.load(id)
     if (inherits) {
-      // If every tick waits for the journal, the first one records the epoch. So a failover needs no further write.
-      if (stored !== undefined && store?.syncsAll !== true) store?.receive?.({ id, epoch, journal: stored })
+      // Otherwise a crash before the first tick would leave a file that the coordinator takes for stale.
+      if (stored !== undefined) store?.receive?.({ id, epoch, journal: stored })
       return true
     }
     // `began` deletes a sibling's file.
