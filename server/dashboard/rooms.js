@@ -8,8 +8,6 @@ import { roomView } from './room.js'
 
 /** @typedef {import('../src/operations/dashboard/overview-actions.ts').RoomList} RoomList */
 
-const STYLES = { held: 'bad', failing: 'warn', idle: 'dim', running: 'good' }
-
 let search = ''
 
 /** @param {string[]} parts */
@@ -37,7 +35,7 @@ function roomPanel({ count: all, rooms, missing }) {
       room.bots,
       room.seats,
       room.spectators,
-      stateBadge(room),
+      room.isResting ? html`<span class="badge dim">idle</span>` : html`<span class="badge good">running</span>`,
       room.game,
       room.shard,
     ])
@@ -47,12 +45,6 @@ function roomPanel({ count: all, rooms, missing }) {
     ({ shard, error }) => html`<p class="bad">The rooms of ${text(shard)} are missing: ${text(error)}</p>`,
   )
   const title = `${count(all)} ${all === 1 ? 'room' : 'rooms'}`
-  const note = rooms.length < all ? `Showing ${rooms.length}: held and failing rooms, and the fullest.` : ''
+  const note = rooms.length < all ? `Showing the ${rooms.length} fullest.` : ''
   return panel(title, [gaps, table(heads, rows, { id: 'room-list', empty })], { wide: true, note })
-}
-
-/** @param {RoomList['rooms'][number]} room */
-function stateBadge({ trouble, isResting }) {
-  const state = trouble ?? (isResting ? 'idle' : 'running')
-  return html`<span class="badge ${STYLES[state]}">${state}</span>`
 }

@@ -99,18 +99,14 @@ describe.each([
     const append = (record: TickRecord) => store.record('main', record)
     const standby = { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls: [], append } as const
     const { backup, forRules } = server.host.runner.openRoom('main', { epoch: [1, 1, 1], standby })
-    const { file } = store.began('main', { generation: 1, view: 1, k: 1 }, () => backup.keyframe('for-restart'))
-    const flushed = () => {
-      store.flush(performance.now())
-      return file.last
-    }
+    store.began('main', { generation: 1, view: 1, k: 1 }, () => backup.keyframe('for-restart'))
     await new Promise(setImmediate)
     server.run(300)
-    await flushed()
+    await store.close()
     const written = statSync(join(dir, 'main.level')).ino
     store.flush(performance.now() + 6_000)
     server.run(300)
-    await flushed()
+    await store.close()
     expect(statSync(join(dir, 'main.level'))).toMatchObject({ ino: written, size: sizeOf(LANE) })
     expect(statSync(join(dir, 'main.journal')).size).toBeLessThan(10_000)
 

@@ -132,7 +132,6 @@ export function helloOf<S extends Shape>(
   const said = {
     ...who,
     create: true,
-    ...(options.overflow === true && { overflow: true }),
     guest: options.keeper?.secret ?? '',
     options: data,
     created,

@@ -8,7 +8,6 @@ import { checkNamesOf, FULL_TEXTS, type Link } from '@tickmesh/shared/internal'
 import { checkMessageSizes } from '../connections/check-message-sizes.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { spectatorLimits } from '../features/spectators/spectator-limits.ts'
-import { zeroGameplayCounters } from '../log/gameplay-counters.ts'
 import { logAdvice } from '../log/log-usage-warning.ts'
 import { needsDatabase } from '../room/api/check-rules.ts'
 import type { Room, Rules } from '../room/api/rules-api.ts'
@@ -56,7 +55,6 @@ export class RoomHost<S extends Shape = Shape> {
   private readonly timeSlicedJobs: TimeSlicedJobs
   private readonly options: HostOptions
   private readonly forRules = new Map<string, Room>()
-  private readonly totals = { rooms: 0, play: zeroGameplayCounters() }
   private readonly dropped = new Map<NetErrorCode, number>()
 
   constructor(game: Game<S>, rules: Rules<S>, options: HostOptions) {
@@ -94,13 +92,13 @@ export class RoomHost<S extends Shape = Shape> {
       return this.admission.tokensOf(room)
     }
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
-    const { forRules, totals } = this
+    const { forRules } = this
     this.games = games
     const seats = new TravelSeatReservations(games, options, () => this.admission.reservations)
     const travels = new CrossRoomTravel(games, seats, options, entropy)
     const early = new PreMigrationConnections()
     this.timeSlicedJobs = new TimeSlicedJobs(timer)
-    const parts = { games, early, travels, forRules, totals, log, entropy, tokensOf, connectionLoad }
+    const parts = { games, early, travels, forRules, log, entropy, tokensOf, connectionLoad }
     this.runner = new RoomRunner({ ...parts, longWork: this.timeSlicedJobs, announcement: this.announcement }, options)
     this.bots = new Bots(this.runner, (link, botIndex) =>
       this.accept(link, { isBot: true, botIndex, transport: 'memory' }),
@@ -170,12 +168,12 @@ export class RoomHost<S extends Shape = Shape> {
   }
 
   get stats(): ServerStats {
-    return statsOf(this.runner, this.sessions, this.admission, this.dropped, this.totals)
+    return statsOf(this.runner, this.sessions, this.admission, this.dropped)
   }
 
   /** Figures for the metrics, in addition to those in `stats`. Totals never decrease, not even when rooms end. */
   get counts(): HostCounts {
-    return countsOfHost(this.runner, this.sessions, this.admission, this.dropped, this.totals)
+    return countsOfHost(this.runner, this.sessions, this.admission, this.dropped)
   }
 
   /** Accepts a new connection. The session receives the messages of `link` as soon as this returns. */

@@ -17,7 +17,6 @@ import {
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { versionFields } from '../../../../server/src/cluster/ownership/game-versions.ts'
 import { RESTART_MS } from '../../../../server/src/host/restart-persistence-api.ts'
-import type { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
 import type { NoteJournal } from '../../../../server/src/journal/journal-store.ts'
 import { ShardJournals } from '../../../../server/src/journal/shard-journals.ts'
 import type { BuildName } from '../game/builds.ts'
@@ -29,7 +28,6 @@ import type { SimEnvironment } from '../sim-environment.ts'
 import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './gameplay-api.ts'
 import { MachineTimer } from './machine-timer.ts'
 import type { Attributes } from './played-machine.ts'
-import { openCrashGuard, watchRewinds } from './witness-recovery.ts'
 
 type Upgrades = ReturnType<NonNullable<ShardCallbacks['upgrades']>>
 
@@ -59,7 +57,6 @@ export class PlayedRooms {
   readonly #gate: RoomGate
   readonly #hosted: HostedRooms
   readonly #journals: ShardJournals | undefined
-  readonly #crashes: CrashLoopGuard | undefined
   /** For each room on this shard: on how many other shards it has a live copy. */
   readonly #standbys = new Map<string, number>()
   /** The keyframes that were read from a journal, and the replicas that were made from them. */
@@ -85,11 +82,7 @@ export class PlayedRooms {
       patienceMs: PATIENCE_MS,
       isUpgrading: () => this.#drains === 'moving' && shard.node.versions.isLast && this.#hasTargets,
     })
-    const process = { machine, timer: this.#timer, isAlive: () => !this.#isGone }
-    const crashes = this.#sharesDisk ? openCrashGuard(machine.journals, process, ground.stage.failures) : undefined
-    this.#crashes = crashes
     const options: HostGround['options'] = {
-      crashes,
       timer: this.#timer,
       entropy,
       graceMs: GRACE_MS,
@@ -106,7 +99,7 @@ export class PlayedRooms {
       onEffectsDone: (room) => this.#ended(room),
       log: (line: LogLine) => {
         note(line.event, line.message)
-        if (line.level === 'error' && !ground.expects(line))
+        if (line.level === 'error' && !ground.expectedErrors.includes(line.event))
           invariants.accuse('error in a room', `${line.message} ${JSON.stringify(line).slice(0, 400)}`)
       },
     }
@@ -123,9 +116,7 @@ export class PlayedRooms {
       upgrader: this.#upgrader(),
       life: () => shard.node,
       nowMs: () => this.#timer.nowMs(),
-      mode: this.mode,
-      keeping: { crashes },
-      log: ({ event, message }) => note(event, message),
+      mode: 'inputs',
       wake: () => {},
       note,
       ...(store && { store }),
@@ -140,8 +131,7 @@ export class PlayedRooms {
     const [timer, isShared] = [this.#timer, this.#sharesDisk]
     const { boot, index, self } = this.#machine
     const { files, beforeWrite } = this.#machine.journals
-    const trouble = this.#around.play().diskTrouble
-    const disk = new SimDisk(files, { timer, trouble, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
+    const disk = new SimDisk(files, { timer, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
     const options = { journalDir: self.name, keepMatches: isShared, isOneMachine: isShared, disk, timer, log }
     const journals = new ShardJournals(options, this.host as RoomHost, note, !isShared)
     const { store } = journals
@@ -154,10 +144,6 @@ export class PlayedRooms {
       return journal
     })()
     return journals
-  }
-
-  get mode(): ShardJournals['mode'] {
-    return this.#journals?.mode ?? 'inputs'
   }
 
   get #sharesDisk(): boolean {
@@ -190,8 +176,6 @@ export class PlayedRooms {
 
   closeAll(): void {
     this.#hosted.closeAll()
-    // A real process survives the end of its shard.
-    this.#crashes?.stop()
   }
 
   get #hasTargets(): boolean {
@@ -354,7 +338,7 @@ export class PlayedRooms {
   }
 
   /** Like `this.host`, but also records each new room, takeover and tick, for the simulation's checks. */
-  #kept(): KeptHost & Pick<RoomHost['runner'], 'recovery'> {
+  #kept(): KeptHost {
     const { host } = this
     const witness = this.#witness
     // A room that ends writes its last record when the host has forgotten it.
@@ -366,10 +350,6 @@ export class PlayedRooms {
     }
     const tapped = (id: string, room: HostedRoom): HostedRoom => {
       const { standby } = room
-      watchRewinds(room.copies, (core) => {
-        cores.set(room, core)
-        if (this.running.has(id)) witness.rewound(core)
-      })
       // A resumed room skips the rest of its idle ticks. The journal need not have those until a tick has run.
       let hasTicked = false
       const heldTick = (): number => {
@@ -419,7 +399,6 @@ export class PlayedRooms {
           runs(room, host.runner.restoreRoom(id, tapped(id, room), replica, late)),
         )
       },
-      recovery: host.runner.recovery,
       expectRoom: (id, replica) => host.runner.expectRoom(id, replica),
       arrived: (id) => host.runner.arrived(id),
       dropRoom: (id, reason) => host.runner.dropRoom(id, reason),

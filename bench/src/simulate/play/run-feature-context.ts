@@ -10,12 +10,9 @@ import type { ClientSession } from './client-session.ts'
 import { Matches } from './matches.ts'
 import { ownerOf, standbyOf } from './owners.ts'
 import type { SimPlayer } from './player.ts'
-import { RoomFailures } from './room-failures.ts'
 
 export interface StageOptions extends Pick<FeatureContext, 'time' | 'machines' | 'twin' | 'isGentle'> {
   readonly invariants: Invariants
-  /** True on a single server, and on shards that share a disk. */
-  readonly keepsMatches: boolean
   readonly features: readonly FeatureName[]
 }
 
@@ -25,7 +22,6 @@ export class RunFeatureContext implements FeatureContext {
   readonly twin: FeatureContext['twin']
   readonly isGentle: boolean
   readonly matches: Matches
-  readonly failures: RoomFailures
   readonly features: Feature[] = []
   readonly players: SimPlayer[] = []
   readonly rooms: string[] = []
@@ -47,17 +43,14 @@ export class RunFeatureContext implements FeatureContext {
     const keepsAll = this.has('shared-disk') && !this.has('versions')
     this.matches = new Matches(
       options.invariants,
-      options.keepsMatches,
-      (room, match) => {
-        if (this.matches.excuses.for(match.key, 'match') !== undefined) return undefined
-        const isOnDisk = keepsAll && match.committedTick > 0
-        return isOnDisk ? 'its journal is on the shared disk' : standbyOf(this.machines, room, match)
-      },
+      (room, match) =>
+        keepsAll && match.committedTick > 0
+          ? 'its journal is on the shared disk'
+          : standbyOf(this.machines, room, match),
       (room) => {
         for (const player of this.players) player.setBack(room)
       },
     )
-    this.failures = new RoomFailures(this.matches, this.has('retries'))
   }
 
   has(feature: FeatureName): boolean {

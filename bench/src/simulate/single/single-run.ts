@@ -2,8 +2,7 @@
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
-import { DiskFaults, hasCrashLoops, hasRestores } from '../disk-faults.ts'
-import { TROUBLE_MS } from '../disk-trouble.ts'
+import { DiskFaults, hasRestores } from '../disk-faults.ts'
 import type { FaultName } from '../fault-names.ts'
 import { type BuildName, FULL_BUILD } from '../game/builds.ts'
 import { type FeatureChoice, type FeatureName, featuresOf } from '../game/feature-names.ts'
@@ -16,9 +15,8 @@ import { SecretLeakCheck } from '../secret-leak-check.ts'
 import type { OpenSqlite } from '../sim-database.ts'
 import { type SimRules, TRUE_RULES } from '../sim-rules.ts'
 import { DATABASE_FAULTS, StoreFaults } from '../store-faults.ts'
-import { type Hosting, LOOP_CRASHES, runThrowTrials } from '../throw-trials.ts'
 import { Trace } from '../trace.ts'
-import { Container, SKEW_MS } from './container.ts'
+import { Container } from './container.ts'
 import { ResumeInvariants } from './resume-invariants.ts'
 import type { Volume } from './single-server.ts'
 
@@ -51,12 +49,12 @@ const KILL_SHARE = { withVolume: 0.5, without: 0.15 }
 /** After this share of the kills, the host starts another build. */
 const KILL_AND_RELEASE_SHARE = 0.3
 /** A server that waits for a dead predecessor without a volume finishes that wait of 8 s first. */
-const STOP_MS = { usual: 2_000, forPayouts: 4_000, afterLostVolume: 10_000, withDatabaseFaults: 30_000 }
-const CRASH_LOOP = { share: 0.25, resumeMs: 10_000, runMs: 1_500 }
+const STOP_MS = { usual: 2_000, afterLostVolume: 10_000, withDatabaseFaults: 30_000 }
+/** One more counts as a crash loop, which ends all matches. */
+const MAX_CRASHES_IN_A_ROW = 4
 /** Idle rooms write nothing, so a kill waits at most this long for its write. */
 const WRITE_MS = 3_000
-const RESTORE_SHARE = { disk: 0.35, database: 0.2, powerCut: 0.4 }
-const TROUBLE_SHARE = 0.25
+const RESTORE_SHARE = { disk: 0.35, database: 0.2 }
 const LOOK_MS = 10
 
 export class SingleRun {
@@ -70,15 +68,7 @@ export class SingleRun {
   readonly kept: ResumeInvariants
   readonly databaseFaults: StoreFaults | undefined
   readonly history: ReleaseHistory | undefined
-  readonly counts = {
-    stops: 0,
-    overlaps: 0,
-    kills: 0,
-    killsAtWrites: 0,
-    olderDisks: 0,
-    olderDatabases: 0,
-    powerCuts: 0,
-  }
+  readonly counts = { stops: 0, overlaps: 0, kills: 0, killsAtWrites: 0, olderDisks: 0, olderDatabases: 0 }
   healedMs: number | undefined
   readonly #random: SeededRandom
   readonly #host: (typeof HOSTS)[number]
@@ -121,8 +111,7 @@ export class SingleRun {
       twin: new SecretLeakCheck('usual'),
     }
     const how = { isPlayed: true, isQuiet: false, hasFaults: faults.length > 0, isGentle: false, wildClocks: false }
-    const hosting = { route, needsDatabase: hasPostgres, keepsMatches: true }
-    this.play = new GameplayDriver({ ...around, ...how, ...hosting, features }, fork())
+    this.play = new GameplayDriver({ ...around, ...how, features, route, needsDatabase: hasPostgres }, fork())
     const store = this.play.stage.database
     if (store !== undefined && hasPostgres && faults.length > 0 && this.#random.next() < 0.5) {
       const names = hasVolume ? DATABASE_FAULTS : BRIEF_FAULTS
@@ -132,9 +121,7 @@ export class SingleRun {
   }
 
   async run(): Promise<void> {
-    const { history, play } = this
-    const { faults, seed } = this.settings
-    const mayLoop = faults.includes('crash-loop') && this.#host.hasVolume && hasCrashLoops(seed)
+    const { history, play, time } = this
     const random = this.#random
     const killShare = KILL_SHARE[this.#host.hasVolume ? 'withVolume' : 'without']
     this.#start(this.#current)
@@ -144,53 +131,22 @@ export class SingleRun {
       const playMs = PLAY_MS.min + (PLAY_MS.max - PLAY_MS.min) * random.next()
       await this.#pass(playMs / 2)
       this.#volume?.disk.backUp()
-      if (faults.includes('disk') && random.next() < TROUBLE_SHARE) play.diskTrouble.strike(random)
       await this.#pass(playMs / 2)
       leftMs -= playMs
       if (leftMs <= 0) break
-      if (mayLoop && random.next() < CRASH_LOOP.share) await this.#crashLoop()
-      else if (faults.includes('crash') && random.next() < killShare) await this.#killThenStart()
+      const mayKill =
+        this.settings.faults.includes('crash') && (this.#volume?.note.crashes ?? 0) <= MAX_CRASHES_IN_A_ROW
+      if (mayKill && random.next() < killShare) await this.#killThenStart()
       else await this.#deploy(history?.draw(random))
     }
     this.databaseFaults?.heal()
     if (history?.locksOut === true) await this.#deploy(FULL_BUILD)
     play.stage.isResting = true
-    this.healedMs = await this.#awaitHealth()
-    if (play.has('throws') && play.has('retries') && this.invariants.violations.length === 0) {
-      await runThrowTrials(play.stage, seed, this.#hosting)
-      await this.#awaitHealth()
-    }
+    const { healedMs, wrong } = await awaitRecovery(time, play)
+    this.healedMs = healedMs
+    for (const what of wrong) this.invariants.accuse('server did not recover', what)
     this.kept.finish()
     play.finish()
-  }
-
-  async #awaitHealth(): Promise<number | undefined> {
-    const { healedMs, wrong } = await awaitRecovery(this.time, this.play, this.#hosting)
-    for (const what of wrong) this.invariants.accuse('server did not recover', what)
-    return healedMs
-  }
-
-  get #hosting(): Hosting {
-    return {
-      deployPatch: (patch) => {
-        this.#current.patch = patch
-        this.#spare.patch = patch
-        return this.#deploy(undefined)
-      },
-      crashLoop: this.#host.hasVolume ? () => this.#crashLoop() : undefined,
-    }
-  }
-
-  async #crashLoop(): Promise<void> {
-    for (let crash = 0; crash < LOOP_CRASHES; crash++) {
-      this.counts.kills++
-      this.#current.end('crashes')
-      // Until a resumed room has ticked, only the wall clock makes its next epoch higher.
-      await this.#pass(SKEW_MS)
-      this.#start(this.#current)
-      await comesTrue(this.time, CRASH_LOOP.resumeMs, () => this.play.stage.running().length > 0)
-      await this.#pass(CRASH_LOOP.runMs * this.#random.next())
-    }
   }
 
   async #deploy(build: BuildName | undefined): Promise<void> {
@@ -229,7 +185,6 @@ export class SingleRun {
       // The new build replays the last ticks with its own steps, so it may compute another state.
       this.kept.mayRefuse = true
     }
-    this.#mayCutPower()
     this.#mayRestore(false)
     await this.#pass(GAP_MS.kill * this.#random.next())
     this.#start(this.#current)
@@ -242,26 +197,16 @@ export class SingleRun {
     disk?.cancelKill()
   }
 
-  #mayCutPower(): void {
-    const { faults, seed } = this.settings
-    if (!faults.includes('power-cut') || !this.#host.hasVolume || !hasRestores(seed)) return
-    if (this.#random.next() >= RESTORE_SHARE.powerCut) return
-    this.counts.powerCuts++
-    this.trace.add(this.time.now(), 'the power is cut', -1)
-    this.#volume?.disk.cutPower(this.#random)
-    this.kept.diskWentBack('power cut')
-  }
-
   /** Call this while no server runs. If the rooms `areInDatabase`, an older disk must cost nothing. */
   #mayRestore(areInDatabase: boolean): void {
     const { settings, time, trace, kept, counts } = this
     const random = this.#random
-    if (!settings.faults.includes('crash') || !hasRestores(settings.seed) || this.play.stage.isResting) return
+    if (!settings.faults.includes('crash') || !hasRestores(settings.seed)) return
     if (this.#host.hasVolume && random.next() < RESTORE_SHARE.disk) {
       counts.olderDisks++
       trace.add(time.now(), 'an older disk is restored', -1)
       this.#volume?.disk.restore(random)
-      if (!areInDatabase) kept.diskWentBack('restored volume')
+      if (!areInDatabase) kept.diskRestored()
     }
     const { database } = this.play.stage
     const backup = database?.versions[random.int(0, database.versions.length - 1)]
@@ -283,17 +228,14 @@ export class SingleRun {
 
   #start(container: Container): void {
     if (this.#volume === undefined || !this.#host.hasVolume)
-      this.#volume = { id: `volume-${container.index}-${container.boot}`, disk: new DiskFaults() }
+      this.#volume = { id: `volume-${container.index}-${container.boot}`, disk: new DiskFaults(), note: { crashes: 0 } }
     container.start(this.#volume)
   }
 
   async #stop(container: Container): Promise<void> {
     const { time, trace, invariants } = this
     const mayWait = !this.#host.hasVolume && this.counts.kills > 0
-    const payoutMs = this.play.has('payouts') ? STOP_MS.forPayouts : 0
-    const diskMs = this.play.diskTrouble.isRecent ? TROUBLE_MS.max : 0
-    const limitMs =
-      diskMs + payoutMs + STOP_MS[this.databaseFaults ? 'withDatabaseFaults' : mayWait ? 'afterLostVolume' : 'usual']
+    const limitMs = STOP_MS[this.databaseFaults ? 'withDatabaseFaults' : mayWait ? 'afterLostVolume' : 'usual']
     const untilMs = time.now() + limitMs
     let isDone = false
     trace.add(time.now(), 'is asked to stop', container.index)

@@ -140,21 +140,14 @@ export class RoomOutput {
     replication.sendLast(players, tick, time.nowMs(), time.dueMs(tick))
   }
 
-  /**
-   * Call this before the connections close. Sends the last snapshot. If the end `isRecorded`, uncommitted messages wait
-   * for the returned function. Otherwise they leave now.
-   */
-  finish(isRecorded = false): (reason?: CloseReason) => void {
-    const { commit } = this.parts
+  /** Call this before the connections close. Sends everything that waits, and the last snapshot. */
+  finish(): void {
     const maySend = this.mayAct()
     this.isOver = true
-    if (!isRecorded) commit?.close(maySend)
-    else if (maySend) commit?.release()
-    const endOutput = isRecorded ? commit?.holdEnd() : undefined
+    this.parts.commit?.close(maySend)
     this.clearPendingSnapshot()
     this.disconnectDismissed()
     if (maySend) this.sendLast(this.parts.players)
-    return endOutput ?? (() => {})
   }
 
   /** Call this after each tick, once the tick is in the history and was sent to the standbys. */

@@ -380,10 +380,7 @@ export class Seats {
   }
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {
-    const { match, hooks } = this.parts
-    match.occasion = { player: player.id, seat: player.seat, firstTick: player.snapshots.firstTick }
-    hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
-    match.occasion = undefined
+    this.parts.hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
   }
 
   private emptySeat(player: ServerPlayer): void {
@@ -410,11 +407,11 @@ export class Seats {
   }
 
   /** Removes all players because the room ends. Calls `onLeave` for all players whose `onJoin` has run. */
-  end(reason: CloseReason, callsRules = true): void {
+  end(reason: CloseReason): void {
     const { changes } = this.parts.news
     for (const player of this.players) {
       player.stay.state = 'leaving'
-      if (player.seated && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)
+      if (player.seated) this.callOnLeave(player, player.leaveReason ?? reason)
       player.stay.state = 'gone'
       changes.tell(player)
       player.seated = false

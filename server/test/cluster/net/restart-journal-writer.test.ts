@@ -17,7 +17,8 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
       errors.push(error),
     )
     onTestFinished(async () => {
-      await writer.close()
+      writer.close()
+      await writer.last
       rmSync(dir, { recursive: true })
     })
     let expected: Uint8Array[] = []
@@ -76,7 +77,7 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
 
   it('is not created again for ticks alone', async () => {
     const { base, errors, writer, add } = await begun()
-    void writer.close()
+    writer.close()
     writer.queue(() => rmSync(base + ENDING))
     add(10)
     writer.flush()
@@ -91,7 +92,6 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
     await writer.last
     expect(existsSync(base + LEVEL)).toBe(false)
     writer.queue(() => Promise.reject(new Error('the disk is gone')))
-    await writer.last
     replace(bytesOf(5, 2))
     await writer.last
     expect(statSync(base + LEVEL).size).toBe(8)

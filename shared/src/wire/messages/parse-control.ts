@@ -151,7 +151,6 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     keepsOld: flag,
     probes: flag,
     maySwitch: flag,
-    overflow: flag,
     switches: flag,
     holdsInputs: flag,
     countsOn: flag,
