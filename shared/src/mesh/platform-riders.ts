@@ -51,7 +51,7 @@ export function noteRider(
 
 class PlatformRiders implements Riders {
   readonly #world: World
-  /** By the index of the entity type. A client does not step all types that walk, so a `groundedFlag` says which these are. */
+  /** Indexed by entity type. A client does not step every character, so it finds character types by their `groundedFlag`. */
   readonly #types: readonly (WalkerType | undefined)[]
   #drawn: RenderedCharacters | undefined
 
