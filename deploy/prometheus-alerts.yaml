@@ -33,6 +33,21 @@ groups:
           summary: "{{ $labels.instance }} logged errors."
           action: Read the lines with "level":"error". Each says what to do.
 
+      - alert: TickmeshRoomsHeld
+        # No `for`, because a hold lasts only three minutes.
+        expr: tickmesh_rooms_held > 0
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} rooms of {{ $labels.instance }} keep failing since a deploy, and their matches end within 3 minutes."
+          action: Roll back now, and the matches continue. The lines "room-failed" of its log have the error.
+
+      - alert: TickmeshRoomsFailing
+        expr: increase(tickmesh_room_failures_total[5m]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "The game's code failed {{ $value | humanize }} times on {{ $labels.instance }} in 5 minutes."
+          action: The lines "room-failed" of its log have the stack, and say whether each match resumed or ended.
+
       - alert: TickmeshOverloaded
         expr: sum without (level) (tickmesh_rooms_overload{level="3"}) > 0
         for: 1m
@@ -164,12 +179,12 @@ groups:
           action: Check the network between the shards, and the CPU of the others.
 
       - alert: TickmeshDisk
-        expr: tickmesh_cluster_unsaved_seconds > 0 or tickmesh_cluster_rooms_unsaved > 0
+        expr: tickmesh_cluster_unsaved_seconds > 0 or tickmesh_cluster_rooms_unsaved > 0 or tickmesh_rooms_unsaved > 0
         for: 1m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} cannot write to its disk. Matches continue, but would not survive a restart of all shards."
-          action: Free space under --data-dir and --journal-dir, or mend their rights.
+          summary: "{{ $labels.instance }} cannot write to its disk. Matches wait for it, or would not survive a restart."
+          action: Free space under --data-dir, --matches-dir and --journal-dir, or fix their rights.
 
       - alert: TickmeshDatabase
         expr: tickmesh_database_away_seconds > 0

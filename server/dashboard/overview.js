@@ -20,13 +20,14 @@ export function overviewView() {
   if (all === undefined) return LOADING
   const [style, verdict] = VERDICTS[all.verdict]
   const [databaseStyle, database] = DATABASES[all.database]
+  const troubled = all.held + all.failing > 0 ? `${all.held}\u00a0held, ${all.failing}\u00a0failing. ` : ''
   const figures = [
     [
       'players',
       count(all.players),
       `${all.away}\u00a0disconnected, ${all.bots}\u00a0bots, ${all.spectators}\u00a0spectators`,
     ],
-    ['rooms', count(all.rooms), html`<a href="#/rooms">View rooms</a>`],
+    ['rooms', count(all.rooms), html`${troubled}<a href="#/rooms">View rooms</a>`],
     ['late inputs', count(all.lateInputs), 'in the last minute'],
     ['corrections', count(all.corrections), 'late inputs that differed from the predicted input'],
     ['errors', count(all.errors), 'in the last minute', all.errors > 0 ? 'bad' : ''],

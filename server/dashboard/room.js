@@ -41,7 +41,7 @@ export function roomView(room) {
   const map = roomMap(moment, { room, levelKey, seat: chosen?.seat, onPick, ...past?.onMap })
   const note = shown.seat ? `Dimmed entities are not replicated to seat ${shown.seat}.` : ''
   return html`<div class="title"><h1>${text(room)}</h1>
-      <span id="room-state" class="badge ${state === 'running' ? 'good' : 'dim'}">${STATES[state] ?? state}</span>
+      <span id="room-state" class="badge ${state === 'running' ? 'good' : state === 'held' ? 'bad' : 'dim'}">${STATES[state] ?? state}</span>
       <small>${text(live.game)}, tick <span id="room-tick">${live.tick}</span></small>
       ${roomButtons(live)}
     </div>

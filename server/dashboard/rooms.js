@@ -8,6 +8,8 @@ import { roomView } from './room.js'
 
 /** @typedef {import('../src/operations/dashboard/overview-actions.ts').RoomList} RoomList */
 
+const STYLES = { held: 'bad', failing: 'warn', idle: 'dim', running: 'good' }
+
 let search = ''
 
 /** @param {string[]} parts */
@@ -35,7 +37,7 @@ function roomPanel({ count: all, rooms, missing }) {
       room.bots,
       room.seats,
       room.spectators,
-      room.isResting ? html`<span class="badge dim">idle</span>` : html`<span class="badge good">running</span>`,
+      stateBadge(room),
       room.game,
       room.shard,
     ])
@@ -45,6 +47,12 @@ function roomPanel({ count: all, rooms, missing }) {
     ({ shard, error }) => html`<p class="bad">The rooms of ${text(shard)} are missing: ${text(error)}</p>`,
   )
   const title = `${count(all)} ${all === 1 ? 'room' : 'rooms'}`
-  const note = rooms.length < all ? `Showing the ${rooms.length} fullest.` : ''
+  const note = rooms.length < all ? `Showing ${rooms.length}: held and failing rooms, and the fullest.` : ''
   return panel(title, [gaps, table(heads, rows, { id: 'room-list', empty })], { wide: true, note })
+}
+
+/** @param {RoomList['rooms'][number]} room */
+function stateBadge({ trouble, isResting }) {
+  const state = trouble ?? (isResting ? 'idle' : 'running')
+  return html`<span class="badge ${STYLES[state]}">${state}</span>`
 }

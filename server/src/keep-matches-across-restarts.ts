@@ -21,6 +21,7 @@ interface Setting {
   readonly dir: string
   /** Servers with the same name and database take each other's rooms. */
   readonly name: string
+  readonly codeHash?: string | undefined
   readonly host: () => KeepingHost
   readonly database: ServerDatabase | undefined
   readonly timer: TickTimer
@@ -31,8 +32,10 @@ type DatabaseSetting = Omit<Setting, 'dir' | 'host'>
 
 export interface KeptMatches {
   readonly hostOptions: Pick<HostOptions, 'keeper' | 'restartMs' | 'clusterMs'>
-  /** Stores the rooms for the next server. Call this before the host closes. */
-  close(): Promise<void>
+  /** How many rooms wait for a slow disk, or cannot be written. */
+  unsavedRooms(): number
+  /** Stores the rooms for the next server, and returns whether all are stored. Call this before the host closes. */
+  close(withinMs?: number): Promise<boolean>
 }
 
 /** The keeper has waited for the disk already. If a write hangs, the folder stays locked until the process ends. */
@@ -44,7 +47,7 @@ const COLLECT_MS = 4_000
 export async function keepMatches(setting: Setting): Promise<KeptMatches | undefined> {
   const { dir, name, host, database, timer, log } = setting
   const shared = await sharedDatabase(setting)
-  const folder = await openJournalFolder(dir, timer, log).catch((error: unknown) => {
+  const folder = await openJournalFolder(dir, timer, log, setting.codeHash).catch((error: unknown) => {
     const ends = shared === undefined ? 'A restart' : 'A crash'
     const message = `cannot use ${dir} for journals: ${messageOf(error)}. ${ends} ends all matches. Give this server a writable folder of its own with --matches-dir.`
     return void log({ level: 'error', event: 'journal-failed', message })
@@ -68,9 +71,10 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
   })
   return {
     hostOptions: { keeper, restartMs: RESTART_MS, clusterMs: wallMs },
-    async close() {
+    unsavedRooms: () => journals?.unsaved ?? 0,
+    async close(withinMs) {
       try {
-        await keeper.stop()
+        return await keeper.stop(withinMs)
       } finally {
         await within(timer, CLOSE_MS, folder?.close())
       }

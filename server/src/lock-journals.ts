@@ -16,7 +16,12 @@ export interface JournalFolder {
 }
 
 /** Throws if the folder cannot be used, or if another server uses it. */
-export async function openJournalFolder(dir: string, timer: TickTimer, log: Log): Promise<JournalFolder> {
+export async function openJournalFolder(
+  dir: string,
+  timer: TickTimer,
+  log: Log,
+  codeHash?: string,
+): Promise<JournalFolder> {
   const file = new CrashCountFile(dir)
   let unlock = () => {}
   const release = (): void => {
@@ -25,7 +30,7 @@ export async function openJournalFolder(dir: string, timer: TickTimer, log: Log)
   }
   try {
     unlock = await ownFile(file.path, (socket) => socket.destroy(), 'another server uses it')
-    const { volume, crashes } = file.read(timer)
+    const { volume, crashes } = file.read(timer, codeHash)
     gatherJournals(dir, 0)
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
     const journals = new RestartJournals(dir, note, true)

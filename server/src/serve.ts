@@ -78,7 +78,7 @@ export async function serve<S extends Shape>(
 }
 
 /** What must be closed again if the server does not start. */
-type Opened = ({ close(): Promise<void> } | undefined)[]
+type Opened = ({ close(): Promise<unknown> } | undefined)[]
 
 async function assemble<S extends Shape>(
   game: Game<S>,
@@ -101,9 +101,10 @@ async function assemble<S extends Shape>(
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   let isClosed = false
-  const end = async (effectsMs?: number): Promise<void> => {
+  let isStored = true
+  const end = async (effectsMs = 0, storeMs = 0): Promise<void> => {
     isClosed = true
-    await closeRooms(rooms, effectsMs)
+    isStored = await closeRooms(rooms, effectsMs, storeMs)
     await Promise.all([front.close(), rtc.close()])
   }
   const watched = {
@@ -113,12 +114,13 @@ async function assemble<S extends Shape>(
     lines,
     cluster,
     keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
+    unsavedRooms: kept?.unsavedRooms,
     agones,
     saves: database?.saves,
     sharedPort,
     watch: () => monitorStalls(host.runner, log, cluster !== undefined),
-    close: (effectsMs?: number) =>
-      end(effectsMs)
+    close: (effectsMs?: number, storeMs?: number) =>
+      end(effectsMs, storeMs)
         .finally(onClosed)
         .finally(() => bans.close())
         .finally(database?.close)
@@ -166,7 +168,7 @@ async function assemble<S extends Shape>(
   carrier = front.name
   const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
-  const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations }
+  const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations, hasUnstoredMatches: () => !isStored }
   await startWith(app, { ...parts, players, cluster, log, isClosed: () => isClosed })
   return serverOf({ ...parts, answerPage: attachedPageRoute(page, log, findFile), cluster: cluster?.operator })
 }
@@ -213,6 +215,7 @@ async function openRooms<S extends Shape>(
     ...outsideWorld(),
     timer: new RealTickTimer(),
     saves: database?.saves,
+    rewindsRooms: true,
     lacksWebRtc: options.webrtc === undefined,
     loginCheck,
     keepPast,
@@ -234,17 +237,22 @@ async function openRooms<S extends Shape>(
   return { host, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
 }
 
+/** Both times count from now. Returns whether all kept matches are stored. */
 async function closeRooms<S extends Shape>(
   { host, cluster, kept, ownLobby, files, hangLimit }: Awaited<ReturnType<typeof openRooms<S>>>,
-  effectsMs: number | undefined,
-): Promise<void> {
-  const storing = kept?.close() ?? cluster?.stopping()
+  effectsMs: number,
+  storeMs: number,
+): Promise<boolean> {
+  const startMs = performance.now()
+  const leftOf = (ms: number) => Math.max(0, startMs + ms - performance.now())
+  const storing = kept?.close(storeMs) ?? cluster?.stopping()
   // Await only if there are rooms to store: otherwise `server.close()` must end all rooms synchronously.
-  if (storing !== undefined) await storing
+  const isStored = storing === undefined || (await storing) !== false
   ownLobby?.close()
   host.close()
-  await host.finished(effectsMs)
-  await Promise.all([files?.close(), cluster?.close()]).finally(hangLimit.close)
+  await host.finished(leftOf(effectsMs))
+  const closed = await Promise.all([files?.close(), cluster?.close(leftOf(storeMs))]).finally(hangLimit.close)
+  return isStored && !closed.includes(false)
 }
 
 interface Starting<S extends Shape> extends Pick<ServerParts<S>, 'url' | 'front' | 'host' | 'operations'> {
@@ -272,7 +280,7 @@ async function start<S extends Shape>(parts: Starting<S>): Promise<void> {
     await operations.close()
     throw error
   })
-  if (parts.isClosed()) return cluster?.close()
+  if (parts.isClosed()) return void (await cluster?.close())
   operations.started()
   const build = host.game.build === undefined ? '' : ` The game's build is ${host.game.build}.`
   const about = { transport: front.name, port: front.port, tls: players.tls }
@@ -377,7 +385,8 @@ async function keptOf(
   if (dir === undefined || options.cluster !== undefined) return undefined
   const { keepMatches } = await import('./keep-matches-across-restarts.ts')
   const database = parts.database && options.keepsOnDiskOnly ? { ...parts.database, shared: undefined } : parts.database
-  return keepMatches({ ...parts, database, dir, name: deploymentOf(id, options), timer: outsideWorld().timer })
+  const [name, { codeHash }] = [deploymentOf(id, options), options]
+  return keepMatches({ ...parts, database, dir, name, codeHash, timer: outsideWorld().timer })
 }
 
 /** Regions share a database, and must not take over each other's matches. */
@@ -422,6 +431,7 @@ async function shardOf(
     isOneMachine,
     journalDir,
     keepMatches,
+    codeHash: server.codeHash,
     database: database?.saves.database,
     chat: chatOf(lobby),
     ...parts,

@@ -81,6 +81,8 @@ export interface Server<S extends Shape = Shape> {
   readonly drainMs: number
   /** @internal With `ops.sleepAfterMs`: whether the server has been unused for that long. Call it regularly. */
   readonly maySleep?: (() => boolean) | undefined
+  /** @internal After the stop: whether it could not store a match that should resume. */
+  readonly hasUnstoredMatches?: (() => boolean) | undefined
   /**
    * Stops the server now: players are notified, `onLeave` and `onDispose` run, and all connections are closed. The app
    * of `attachTo` keeps running. Further calls return the same promise.
@@ -88,7 +90,8 @@ export interface Server<S extends Shape = Shape> {
   close(): Promise<void>
 }
 
-export interface ServerParts<S extends Shape> extends Pick<Server<S>, 'accounts' | 'answerPage' | 'cluster'> {
+export interface ServerParts<S extends Shape>
+  extends Pick<Server<S>, 'accounts' | 'answerPage' | 'cluster' | 'hasUnstoredMatches'> {
   readonly url: () => string
   readonly front: Listener
   readonly rtc: RtcSignallingRoute
@@ -133,6 +136,7 @@ export function serverOf<S extends Shape>(made: ServerParts<S>): Server<S> {
     deleteWorld: (room, game) => host.sleeping.delete(room, game),
     drainMs: operations.drainMs,
     maySleep: operations.idle && (() => operations.maySleep()),
+    hasUnstoredMatches: made.hasUnstoredMatches,
     drain(options) {
       checkOptions('server.drain', options)
       return operations.drain(options)

@@ -77,8 +77,6 @@ it(
     // Put the journal file of a closed room back, as if its shard had died before deleting it.
     const owner = cluster.owner('den')
     const path = cluster.journal(owner, 'den')
-    // Until its first write, the file is still the earlier cluster's, whose rooms a late shard does restore.
-    await cluster.written('den')
     const copy = readFileSync(path)
     owner.order('close', 'den')
     await eventually('the room to end', () => cluster.living.every((shard) => shard.listed('den') === undefined))

@@ -34,17 +34,12 @@ function dropsShownAt(trace: Trace, tick: number): { at: number; carrier: number
   )
 }
 
-/**
- * This also excuses a known fault. These networks have no queue, but a client whose clock is still off after its join
- * reads that error as one. Delete this entry with that fault.
- */
-const THROTTLED_INPUTS: Correction = {
-  reason: 'Input datagrams flooded an uplink whose queue grew. Clients now throttle them.',
-  fields: /^bytes from a client$/,
-  applies: ({ match, before, now }) => match.network === 'datagrams' && Number(now) < Number(before),
-}
-
 export const OF_0_6: readonly Correction[] = [
+  {
+    reason: 'After its join, a client took the error of its clock for a queue on the uplink, and held inputs back.',
+    fields: /^bytes from a client$/,
+    applies: ({ match, before, now }) => match.network === 'datagrams' && Number(now) > Number(before),
+  },
   {
     reason: "A guard took the giver's new count for a clamped copy, and undid that side of a trade.",
     fields: /^(attribute (gems|minted)|hero\.gems|save player:.*|world after a restart)$/,
@@ -57,7 +52,6 @@ export const OF_0_6: readonly Correction[] = [
 ]
 
 export const OF_0_5: readonly Correction[] = [
-  THROTTLED_INPUTS,
   {
     reason: 'A child jumped on the screen when its prediction was corrected, as when the server despawns its parent.',
     fields: /^drawn pot, own: lags/,
@@ -73,7 +67,6 @@ export const OF_0_5: readonly Correction[] = [
 ]
 
 export const OF_0_4: readonly Correction[] = [
-  THROTTLED_INPUTS,
   {
     reason: 'When latency changed, lag compensation clamped a view that the player really had.',
     fields: OF_A_SHOT,

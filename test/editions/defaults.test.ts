@@ -30,6 +30,7 @@ describe('an edition', () => {
       replicatesPhysicsState: [false, false, true],
       batchesDatagrams: [false, false, true],
       link: ['websocket', 'websocket', 'auto'],
+      afterThrow: ['close', 'close', 'suspend'],
       watchAfterMove: ['ends', 'continues', 'endsWithCallback'],
       pressRolls: ['currentTick', 'pressTick', 'pressTickOnceRead'],
       restoresCutValues: [true, true, true],

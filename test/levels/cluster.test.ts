@@ -99,14 +99,18 @@ describe.each([
     const append = (record: TickRecord) => store.record('main', record)
     const standby = { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls: [], append } as const
     const { backup, forRules } = server.host.runner.openRoom('main', { epoch: [1, 1, 1], standby })
-    store.began('main', { generation: 1, view: 1, k: 1 }, () => backup.keyframe('for-restart'))
+    const { file } = store.began('main', { generation: 1, view: 1, k: 1 }, () => backup.keyframe('for-restart'))
+    const flushed = () => {
+      store.flush(performance.now())
+      return file.last
+    }
     await new Promise(setImmediate)
     server.run(300)
-    await store.close()
+    await flushed()
     const written = statSync(join(dir, 'main.level')).ino
     store.flush(performance.now() + 6_000)
     server.run(300)
-    await store.close()
+    await flushed()
     expect(statSync(join(dir, 'main.level'))).toMatchObject({ ino: written, size: sizeOf(LANE) })
     expect(statSync(join(dir, 'main.journal')).size).toBeLessThan(10_000)
 

@@ -251,10 +251,10 @@ describe('a hung disk', () => {
     expect([isBack(ann), (await next.stop()) < 2_000]).toEqual([true, true])
   })
 
-  it('without PostgreSQL is logged, and the server exits within 2 s', async () => {
+  it('without PostgreSQL is logged, and the server exits within 2 s if its host gives no more', async () => {
     const { rig, old } = await playing()
     hang(old)
-    expect(await old.stop()).toBeLessThan(2_000)
+    expect(await old.stop(0)).toBeLessThan(2_000)
     expect(messagesOf(rig, 'matches-stored')).toEqual([expect.stringMatching(/^0 of 1 .* hangs/)])
   })
 
@@ -265,7 +265,7 @@ describe('a hung disk', () => {
     const [shelved, delays] = [old.journals.shelved.bind(old.journals), [500, 1_000, 1_500]]
     old.journals.shelved = (...given) =>
       new Promise((resolve) => rig.time.at(rig.time.now() + delays.pop(), () => resolve(shelved(...given))))
-    await old.stop()
+    await old.stop(0)
     expect(messagesOf(rig, 'matches-stored')).toEqual([expect.stringMatching(/^3 of 3 /)])
   })
 })

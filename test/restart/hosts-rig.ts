@@ -36,7 +36,14 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
   const volumes = []
 
   /** `line` wraps the server's connection to the database. With `volumeOf`, it gets the volume of that earlier server. */
-  function start({ game = coinGame, rules = coinRules(), line = (store) => store, volumeOf, ...options } = {}) {
+  function start({
+    game = coinGame,
+    rules = coinRules(),
+    line = (store) => store,
+    volumeOf,
+    wrapDisk = (calls) => calls,
+    ...options
+  } = {}) {
     const index = servers.length
     volumes.push({ id: `v${index}`, files: new Map(), note: { crashes: 0 } })
     const disk = volumes[volumeOf?.index ?? (hasVolume ? 0 : index)]
@@ -45,6 +52,7 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     const server = {
       index,
       files: disk.files,
+      volume: disk,
       links: [],
       isAlive: true,
       kill() {
@@ -65,11 +73,17 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     const wallMs = () => time.now()
     const user = { timer, entropy, isAlive: () => server.isAlive, beforeWrite: (what) => rig.beforeWrite(server, what) }
     const note = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
-    const journals = new RestartJournals('.', note, true, { disk: new SimDisk(disk.files, user).calls })
+    const journals = new RestartJournals('.', note, true, { disk: wrapDisk(new SimDisk(disk.files, user).calls) })
     const keeper = new RestartCoordinator({
       ...{ timer, log, wallMs, host: () => host, database: saves.database },
       journals,
-      crashes: new CrashLoopGuard(disk.note, (note) => alive(() => Object.assign(disk, { note })), timer),
+      crashes: new CrashLoopGuard(
+        disk.note,
+        (note) => alive(() => Object.assign(disk, { note })),
+        timer,
+        undefined,
+        options.codeHash,
+      ),
       handover: sharesDatabase
         ? new DeployHandover(saves.database, timer, 'game', { volume: disk.id, startedMs })
         : undefined,
@@ -88,9 +102,9 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
     Object.assign(server, {
       ...{ host, keeper, journals },
       /** Returns how long the server took. */
-      async stop() {
+      async stop(withinMs) {
         const fromMs = time.now()
-        await unlessKilled(() => keeper.stop().then(() => within(timer, CLOSE_MS, journals.close())))
+        await unlessKilled(() => keeper.stop(withinMs).then(() => within(timer, CLOSE_MS, journals.close())))
         alive(() => host.close())
         await unlessKilled(() => host.finished())
         server.kill()

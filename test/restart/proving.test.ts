@@ -11,6 +11,7 @@ const HOSTS = {
 }
 const game = defineGame({
   id: 'count',
+  edition: 3,
   tickRate: 10,
   input: {},
   entities: {},
@@ -123,7 +124,7 @@ it('without a rollback, a suspended match ends, its players learn why, and its n
   await old.stop()
   rig.start(release({ onRestore: fail }))
   await rig.run(200_000, () => closed.length > 0)
-  expect(closed).toEqual([expect.stringContaining('could not be restored')])
+  expect(closed).toEqual([expect.stringContaining('the game has an error')])
   const again = await rig.join('ann', 'den', game)
   expect(await rig.finish(again.request('add', {}))).toEqual({ count: 1, coins: 2 })
 })

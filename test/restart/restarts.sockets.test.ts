@@ -256,7 +256,7 @@ it.skipIf(process.platform === 'win32')('a server stops although a write to its 
   // Opening a pipe for writing blocks until it has a reader.
   const pipe = `${matchesDir}/main.journal.new`
   await soon(() => spawnSync('mkfifo', [pipe]).status).toBe(0)
-  await server.drain()
+  await server.drain({ timeoutMs: 1_000 })
   expect(events()).toContain('matches-stored')
   // Ends the write. Under its old name, the pipe would become the journal.
   renameSync(pipe, `${pipe}.aside`)

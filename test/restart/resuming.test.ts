@@ -184,7 +184,7 @@ describe('shards', () => {
       wakeAt: () => () => {},
     })
     guard.inherit({ crashes: 2, suspect: 'lake' })
-    guard.resumes('lake', true)
+    guard.resumes(true)
     guard.running('lake')
     expect(notes.at(-1)).toEqual({ crashes: 2, room: 'lake' })
   })

@@ -29,7 +29,17 @@ it('an effect of a tick that is not committed, and one with two ids, are violati
   expect(rules()).toEqual(['effect of a tick that is not committed', 'effect has two ids'])
 })
 
-it('effects of lost ticks may come again with another id', () => {
+it('a match without an excuse may not lose the tick of an effect, or use its id for another', () => {
+  const { effects, store, rules } = makeEffects()
+  store(8, 1)
+  effects.resumedAfter(8)
+  expect(rules()).toEqual([])
+  effects.resumedAfter(7)
+  store(8, 2)
+  expect(rules()).toEqual(['effect of a lost tick', 'two effects have one id'])
+})
+
+it('with an excuse, effects of lost ticks may come again with another id', () => {
   const { effects, store, rules } = makeEffects()
   store(5, 1)
   store(8, 2)

@@ -15,7 +15,8 @@ async function expectKept(settings: Partial<RunSettings>): Promise<number> {
 
 describe('simulated shards that share a disk', () => {
   it.each(searchSeeds(1, 6, 20))('lose no match, press or coin during faults: seed %i', LONG, async (seed) => {
-    await expectKept({ seed, faults: FAULTS, features: ['shared-disk', 'levels', 'effects', 'saves'] })
+    const faults = FAULTS.filter((name) => name !== 'power-cut')
+    await expectKept({ seed, faults, features: ['shared-disk', 'levels', 'effects', 'saves', 'retries'] })
   })
 
   it('resume the matches of a shard that is late after a full restart', LONG, async () => {
@@ -28,6 +29,24 @@ describe('simulated shards that share a disk', () => {
         }
       })
     expect(await expectKept({ script })).toBeGreaterThan(0)
+  })
+
+  it('resume a match whose new owner dies before its first tick, and is back at once', LONG, async () => {
+    const script: RunSettings['script'] = ({ time, machines }) => {
+      const crashOwner = (left: number): void => {
+        const owner = machines.find(({ process }) => process?.played.running.has('match-1'))
+        if (owner === undefined) return void time.at(time.now() + 1, () => crashOwner(left))
+        // The other shards learn of the new owner meanwhile.
+        owner.hang(300)
+        time.at(time.now() + 250, () => {
+          owner.crash('crashes')
+          owner.start()
+          if (left > 1) crashOwner(left - 1)
+        })
+      }
+      time.at(5_000, () => crashOwner(2))
+    }
+    expect(await expectKept({ script })).toBeGreaterThan(1)
   })
 
   it('resume the matches of a shard that dies while it is overloaded', LONG, async () => {

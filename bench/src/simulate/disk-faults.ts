@@ -1,16 +1,28 @@
-/** Kills a process at a write to its disk, and restores older copies of that disk. */
+/** Kills a process at a write to its disk, cuts the disk's power, and restores older copies of it. */
+import type { SavedMembership } from '@tickmesh/server/cluster'
 import type { SeededRandom } from '@tickmesh/shared'
+import type { CrashNote } from '../../../server/src/journal/crash-loop-guard.ts'
 import type { DiskFiles } from './sim-disk.ts'
 
 /** How `SimDisk` names the steps of a write. Each is drawn equally often, although most writes only append. */
 const STEPS = ['empty', 'write', 'rename'] as const
 const MAX_BACKUPS = 3
+const FATES = ['whole', 'cut', 'cut', 'older', 'older', 'empty'] as const
 
-/** A restore may lose much, which would hide other losses. So only two seeds in five have any. */
+/** A restore or a power cut may lose much, which would hide other losses. So only two seeds in five have any. */
 export const hasRestores = (seed: number): boolean => seed % 5 < 2
+/** A crash loop takes much of a run's time. */
+export const hasCrashLoops = (seed: number): boolean => seed % 5 === 2
 
 export class DiskFaults {
   readonly files: DiskFiles
+  /** What a real server keeps in its file `server`. */
+  crashNote: CrashNote = { crashes: 0 }
+  /**
+   * What the shard has stored on disk about the cluster's members. It survives a crash. The shard writes it before it
+   * answers a vote on a new list of members.
+   */
+  membership: SavedMembership | undefined
   readonly #backups: DiskFiles[] = []
   #planned: { readonly step: string; kill(what: string): void } | undefined
 
@@ -41,6 +53,28 @@ export class DiskFaults {
   /** Only the newest backups are kept. */
   backUp(): void {
     if (this.#backups.push(structuredClone(this.files)) > MAX_BACKUPS) this.#backups.shift()
+  }
+
+  /**
+   * Loses writes that were not synced, which journals never are. Each file stays, loses its end or all its bytes, or goes back
+   * to the last backup. So a new file may vanish, and a deleted one may return. Call this while no process uses the disk.
+   */
+  cutPower(random: SeededRandom): void {
+    const before: DiskFiles = structuredClone(this.#backups.at(-1) ?? new Map())
+    for (const key of new Set([...this.files.keys(), ...before.keys()])) {
+      const [now = {}, old = {}] = [this.files.get(key), before.get(key)]
+      const left = Object.keys({ ...now, ...old }).flatMap((ending) => {
+        const fate = FATES[random.int(0, FATES.length - 1)]
+        const file = (fate === 'older' ? old : now)[ending]
+        if (file === undefined) return []
+        const bytes = Buffer.concat(file.chunks)
+        const share = fate === 'empty' ? 0 : fate === 'cut' ? Math.sqrt(random.next()) : 1
+        const chunks = [new Uint8Array(bytes.subarray(0, share * bytes.length))]
+        return [[ending, { ...file, chunks }] as const]
+      })
+      if (left.length === 0) this.files.delete(key)
+      else this.files.set(key, Object.fromEntries(left))
+    }
   }
 
   /** Call this while no process uses the disk. Without a backup, the disk becomes empty. */

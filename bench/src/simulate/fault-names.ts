@@ -11,6 +11,8 @@
  * - `cut-client`: a player's connection breaks.
  * - `step`: a fault strikes right before or after a message of standbys, takeovers or moves (step-faults.ts).
  * - `restart-all`: all shards restart at once.
+ * - `crash-loop`, `power-cut`, `disk`: all servers crash six times in a row; their disk loses recent writes; it is slow,
+ *   hung or full. Only servers with `keepMatches` have these.
  *
  * Some seeds have only `move`, `duplicate`, `reorder` and `wall`, which no player may notice. Every seventh has only
  * `slow`, and then no shard may be removed.
@@ -35,6 +37,9 @@ export const FAULTS = [
   'cut-client',
   'step',
   'restart-all',
+  'crash-loop',
+  'power-cut',
+  'disk',
 ] as const
 
 export type FaultName = (typeof FAULTS)[number]

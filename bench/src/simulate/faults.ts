@@ -7,12 +7,13 @@ import { type Membership, majorityOf } from '@tickmesh/server/cluster'
 import type { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { LAN, type SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
-import { hasRestores } from './disk-faults.ts'
+import { hasCrashLoops, hasRestores } from './disk-faults.ts'
 import { FAULTS, type FaultName } from './fault-names.ts'
 import type { FeatureName } from './game/feature-names.ts'
 import type { Machine } from './machine.ts'
 import type { GameplayApi } from './play/gameplay-api.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
+import { LOOP_CRASHES } from './throw-trials.ts'
 import type { Trace } from './trace.ts'
 import type { Zone } from './zones.ts'
 
@@ -47,7 +48,16 @@ const USUAL_RATE = 500e-6
 const WORST_RATE = 0.08
 
 /** These faults happen twice as often as the others. */
-const OFTEN: ReadonlySet<FaultName> = new Set(['crash', 'hang', 'partition', 'oneway', 'reject', 'move'])
+const OFTEN: ReadonlySet<FaultName> = new Set([
+  'crash',
+  'hang',
+  'partition',
+  'oneway',
+  'reject',
+  'move',
+  'power-cut',
+  'disk',
+])
 
 /** No player may notice these. Some runs have no others, so that they can check that. */
 const GENTLE: ReadonlySet<FaultName> = new Set(['move', 'duplicate', 'reorder', 'wall'])
@@ -60,6 +70,15 @@ const LONGEST_TURN_MS = 1_000
 const ALL_SLOW_SHARE = 0.25
 /** On a physical machine with several shards, this share of the crashes takes all of them. */
 const WHOLE_MACHINE_SHARE = 0.4
+
+const PAYOUT_CRASH_SHARE = 0.12
+const LOOP_LOOK_MS = 500
+
+export function restartAtOnce(machines: readonly Machine[]): void {
+  const running = machines.filter(({ listens }) => listens)
+  for (const machine of running) machine.crash('crashes with all others')
+  for (const machine of running) machine.start()
+}
 
 export class Faults {
   count = 0
@@ -98,7 +117,15 @@ export class Faults {
     this.#wildClocks = random.next() < 0.3
     this.#meanGapMs = MEAN_GAPS_MS[needsCalm && !this.isGentle ? random.int(0, 2) : 0] ?? MEAN_GAP_MS
     // `StepFaults` causes the fault `step`, so it is not chosen here.
-    const drawn = allowed.filter((name) => name !== 'step' && (name !== 'restart-all' || rare))
+    const sharesDisk = features.includes('shared-disk')
+    const fits: Partial<Record<FaultName, boolean>> = {
+      step: false,
+      disk: sharesDisk,
+      'restart-all': rare,
+      'crash-loop': sharesDisk && hasCrashLoops(field.seed),
+      'power-cut': sharesDisk && hasRestores(field.seed),
+    }
+    const drawn = allowed.filter((name) => fits[name] !== false)
     this.#strikesSteps = allowed.includes('step')
     this.#names = [...drawn, ...drawn.filter((name) => OFTEN.has(name))]
     const ground: StepGround = {
@@ -138,6 +165,12 @@ export class Faults {
     if (this.#names.length > 0) this.#later()
     if (this.#strikesSteps) this.steps.start()
     if (this.#strikesSteps && this.#field.features.includes('versions')) this.upgradeSteps.start()
+  }
+
+  /** Call this when a payout begins. Random crashes would seldom meet one. */
+  mayCrashSoon(machine: number): void {
+    if (!this.#names.includes('crash') || this.#random.next() >= PAYOUT_CRASH_SHARE) return
+    this.#after(this.#drawMs(10, 600), () => this.#crash(this.#field.machines[machine]))
   }
 
   /** Ends all faults, lets no new ones begin, and restarts the machines that are down. */
@@ -201,7 +234,7 @@ export class Faults {
       case 'drift':
         return this.#running()?.setRate(this.drawRate())
       case 'wall':
-        return this.#running()?.clock.stepWall((this.#random.next() - 0.5) * 10 ** this.#random.int(3, 8))
+        return this.#stepWall()
       case 'churn':
         return this.#churn()
       case 'drain':
@@ -215,9 +248,23 @@ export class Faults {
         return this.#cutClient()
       case 'restart-all':
         return this.#restartAll()
+      case 'crash-loop':
+        return this.#crashLoop(LOOP_CRASHES)
+      case 'power-cut':
+        return this.#cutPower()
+      case 'disk':
+        return this.#field.play().diskTrouble.strike(this.#random)
       case 'step':
         return
     }
+  }
+
+  #stepWall(): void {
+    const { machines, features } = this.#field
+    const machine = this.#running()
+    if (machine === undefined) return
+    const byMs = (this.#random.next() - 0.5) * 10 ** this.#random.int(3, 8)
+    for (const { clock } of features.includes('shared-disk') ? machines : [machine]) clock.stepWall(byMs)
   }
 
   #slow(): void {
@@ -316,6 +363,25 @@ export class Faults {
       this.#mayRestoreDisk(machine)
       this.#after(this.#drawMs(100, 5_000), () => machine.start())
     }
+  }
+
+  /** Each crash follows soon after a match has resumed. */
+  #crashLoop(left: number): void {
+    const hasResumed = this.#field.machines.some(({ process }) => (process?.played.running.size ?? 0) > 0)
+    if (hasResumed) restartAtOnce(this.#field.machines)
+    if (left > 1 || !hasResumed) this.#after(LOOP_LOOK_MS, () => this.#crashLoop(left - Number(hasResumed)))
+  }
+
+  #cutPower(): void {
+    const { machines, play, time, trace } = this.#field
+    const disk = machines[0]?.journals
+    disk?.backUp()
+    this.#after(this.#drawMs(200, 5_000), () => {
+      trace.add(time.now(), 'the power is cut', -1)
+      this.#restartAll()
+      disk?.cutPower(this.#random)
+      play().stage.matches.excuseAll('power cut')
+    })
   }
 
   #partition(): void {

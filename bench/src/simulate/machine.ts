@@ -5,7 +5,7 @@
  *
  * With `--machines`, several of these share a zone, which stands for one physical machine (zones.ts).
  */
-import type { PeerLane, SavedMembership } from '@tickmesh/server/cluster'
+import type { PeerLane } from '@tickmesh/server/cluster'
 import { SeededRandom } from '@tickmesh/shared'
 import { DiskFaults } from './disk-faults.ts'
 import type { MachineClock } from './machine-clock.ts'
@@ -26,14 +26,10 @@ export class Machine implements ProcessHost {
   readonly index: number
   self: ProcessHost['self']
   readonly clock: MachineClock
-  /**
-   * What the shard has stored on disk about the cluster's members. It survives a crash. The shard writes it before it
-   * answers a vote on a new list of members.
-   */
-  disk: SavedMembership | undefined
   readonly journals: DiskFaults
   build: ProcessHost['build']
   process: Process | undefined
+  patch = 0
   boot = 0
   readonly #around: SimEnvironment
   readonly #random: SeededRandom
@@ -119,7 +115,7 @@ export class Machine implements ProcessHost {
     const { byAddress } = this.#around
     const { boot, index } = this
     this.crash('dies for good')
-    this.disk = undefined
+    this.journals.membership = undefined
     if (this.#around.sharedDisk === undefined) this.journals.files.clear()
     byAddress.delete(this.self.address)
     this.self = { ...this.self, name: `fresh-${boot}-shard-${index}`, address: `10.1.${boot}.${index + 1}:7946` }

@@ -16,7 +16,7 @@ import { ALL_FEATURES } from './game/feature-names.ts'
 import { foldHashes, type Played, playSeeds } from './many-runs.ts'
 import { pairsOf, showPairs } from './pairwise-coverage.ts'
 import { PLAY_COUNTS, type PlayCounts } from './play/play-counts.ts'
-import { type RunResult, type RunSettings, runSimulation, type VersionCounts } from './run.ts'
+import { COUNTED, type RunResult, type RunSettings, runSimulation, type VersionCounts } from './run.ts'
 import { type Choice, replayCommand, settingsOf, settingsOfMany } from './seeds.ts'
 import { hostOf } from './single/single-run.ts'
 import { STEPS, stepName } from './step-faults.ts'
@@ -168,7 +168,7 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
 
 function featureCounts(played: readonly Played[]): Record<string, Record<string, number>> {
   return Object.fromEntries(
-    (['saves', 'ranked', 'requests', 'operator', 'single'] as const).flatMap((name) => {
+    ([...COUNTED, 'single'] as const).flatMap((name) => {
       const all = played.map(({ result }) => result[name]).filter((counts) => counts !== undefined)
       return all.length === 0 ? [] : [[name, sumEach(all)]]
     }),

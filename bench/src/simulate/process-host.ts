@@ -1,4 +1,4 @@
-import type { ClusterNode, ClusterNodeOptions, PeerLane, SavedMembership } from '@tickmesh/server/cluster'
+import type { ClusterNode, ClusterNodeOptions, PeerLane } from '@tickmesh/server/cluster'
 import type { Endpoint } from '../../../shared/test/network/simulated-network.ts'
 import type { DiskFaults } from './disk-faults.ts'
 import type { ServerHome } from './play/gameplay-api.ts'
@@ -8,7 +8,6 @@ export interface ProcessHost extends Endpoint, ServerHome {
   /** What the shard tells the cluster about itself. */
   readonly self: ClusterNodeOptions['self']
   readonly hung: boolean
-  disk: SavedMembership | undefined
   /** The folder with its journals. */
   readonly journals: DiskFaults
   /**

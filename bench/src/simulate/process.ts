@@ -49,7 +49,7 @@ export class Process implements Accused {
         authority: around.store?.link(machine),
         ...versionOf(this.played.host.game),
         upgrades: this.played.host.games.upgrader.isAllowed,
-        memory: machine.disk,
+        memory: machine.journals.membership,
         rules: rules.view,
         roomRules: rules.rooms,
         lobbyRules: rules.lobby,
@@ -64,7 +64,7 @@ export class Process implements Accused {
         build: 'simulated',
         holders: around.standbys,
         returnMs: around.sharedDisk && RETURN_MS,
-        standbyMode: 'inputs',
+        standbyMode: this.played.mode,
       },
       this.#host(),
       machine.clock.localMs,
@@ -132,7 +132,7 @@ export class Process implements Accused {
       close: (id, why) => (play().rooms.includes(id) ? callbacks : light).close(id, why),
       load: () => Math.max(light.load, callbacks.load()),
       remember: (memory) => {
-        machine.disk = memory
+        machine.journals.membership = memory
       },
       leaseChanged: (held) => {
         note(held ? 'has a lease' : 'has no lease')

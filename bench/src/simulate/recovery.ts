@@ -4,6 +4,7 @@ import { passUntil } from './pass-time.ts'
 import type { GameplayDriver } from './play/gameplay-driver.ts'
 import { GRACE_MS } from './play/played-rooms.ts'
 import { waitingForSeats, wrongInPlay } from './play/recovery-check.ts'
+import { type Hosting, needsFix, PATCHES } from './throw-trials.ts'
 
 /**
  * The cluster must recover within this time after the faults. All shards must find each other again, and those that
@@ -20,6 +21,7 @@ const STAYS_MS = 2_000
 export async function awaitRecovery(
   time: VirtualScheduler,
   play: GameplayDriver,
+  hosting: Hosting | undefined,
   wrongInCluster: () => readonly string[] = () => [],
 ): Promise<{ readonly healedMs: number | undefined; readonly wrong: readonly string[] }> {
   const fromMs = time.now()
@@ -29,6 +31,10 @@ export async function awaitRecovery(
   for (let atMs = fromMs + CHECK_EVERY_MS; atMs <= untilMs; atMs += CHECK_EVERY_MS) {
     await passUntil(time, atMs)
     wrong = wrongInCluster()
+    if (wrong.length === 0 && hosting !== undefined && needsFix(play.stage)) {
+      await hosting.deployPatch(PATCHES.fix)
+      return awaitRecovery(time, play, hosting, wrongInCluster)
+    }
     if (wrong.length === 0) {
       wrong = wrongInPlay(play)
       // The grace time is longer than `HEAL_MS`. If only kept seats are in the way, the run waits until they are free.

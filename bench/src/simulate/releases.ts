@@ -79,19 +79,30 @@ export class Releases {
         const outdated = zone.filter((machine) => machine.build !== build)
         let left = outdated.length
         if (left === 0) roll(rest)
-        for (const machine of outdated) this.#replace(machine, () => --left === 0 && roll(rest))
+        for (const machine of outdated) {
+          machine.build = build
+          this.#replace(machine, () => --left === 0 && roll(rest))
+        }
       }
     }
     roll(zones)
   }
 
-  #replace(machine: Machine, done: () => void): void {
+  /** Replaces one shard after the other by one with this patch. Each drain gets the longest time. */
+  patch(patch: number, [machine, ...rest] = this.#field.machines): void {
+    this.isUnderWay = machine !== undefined
+    if (machine === undefined) return
+    this.#field.trace.add(this.#field.time.now(), 'gets the patch', machine.index, patch)
+    machine.patch = patch
+    this.#replace(machine, () => this.patch(patch, rest), DRAIN_MS.max)
+  }
+
+  #replace(machine: Machine, done: () => void, minMs = DRAIN_MS.min): void {
     const { time, isSpared } = this.#field
     const { process } = machine
-    machine.build = this.history.build
     if (process === undefined) return done()
     const startMs = time.now()
-    const drainMs = DRAIN_MS.min + (DRAIN_MS.max - DRAIN_MS.min) * this.#random.next()
+    const drainMs = minMs + (DRAIN_MS.max - minMs) * this.#random.next()
     const look = (): void => {
       if (machine.process !== process) return this.#awaitReady(machine, time.now() + READY_MS, done)
       const leftMs = startMs + drainMs - time.now()

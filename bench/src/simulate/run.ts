@@ -14,7 +14,7 @@ import { runTrials, type Trial } from './authority/trials.ts'
 import { SimClient } from './client.ts'
 import { ClientGate } from './client-gate.ts'
 import { whatIsWrong } from './convergence-check.ts'
-import { Faults } from './faults.ts'
+import { Faults, restartAtOnce } from './faults.ts'
 import { FIRST_BUILD } from './game/builds.ts'
 import { merge } from './game/feature.ts'
 import { type FeatureName, featuresOf } from './game/feature-names.ts'
@@ -22,7 +22,7 @@ import { Invariants, type Violation } from './invariants.ts'
 import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
 import type { Met } from './pairwise-coverage.ts'
-import { passUntil } from './pass-time.ts'
+import { comesTrue, passUntil } from './pass-time.ts'
 import { GameplayDriver } from './play/gameplay-driver.ts'
 import { countsOf, type PlayCounts, waysOf } from './play/play-counts.ts'
 import { awaitRecovery, CHECK_EVERY_MS } from './recovery.ts'
@@ -34,17 +34,14 @@ import type { SimEnvironment } from './sim-environment.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
 import { SingleRun, type SingleSettings } from './single/single-run.ts'
 import { AUTHORITY_FAULTS, DATABASE_FAULTS, StoreFaults } from './store-faults.ts'
+import { type Hosting, LOOP_CRASHES, runThrowTrials } from './throw-trials.ts'
 import { Trace } from './trace.ts'
 import { runZoneTrial, type Zone, zoneOf } from './zones.ts'
 
 export interface RunSettings extends SingleSettings {
   readonly shards: number
-  /** Puts the shards on this many physical machines, three or more (zones.ts). By default, one per shard. */
-  readonly machines?: number | undefined
   /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
   readonly hasAuthority?: boolean
-  /** Runs a single server with `keepMatches` instead of a cluster. It supports only the fault `crash`. */
-  readonly isSingle?: boolean
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.
    */
@@ -83,6 +80,8 @@ export interface RunResult extends PlayCounts {
   readonly ranked?: Readonly<Record<string, number>>
   readonly requests?: Readonly<Record<string, number>>
   readonly operator?: Readonly<Record<string, number>>
+  readonly payouts?: Readonly<Record<string, number>>
+  readonly throws?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
   readonly single?: Readonly<Record<string, number>>
   readonly met: Met
@@ -113,6 +112,8 @@ export interface AuthorityCounts {
   readonly trial: Trial | undefined
 }
 
+/** The features that report figures. */
+export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts', 'throws'] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
 /** With an authority or a database, most runs have no such machine, so that a small cluster stays small. */
@@ -131,7 +132,15 @@ const TWIN_EVERY = 4
  * these twins have one shard, and nothing that such numbers decide.
  */
 const QUIET = { shards: 1, minutes: 0.4, faults: [], isQuiet: true } as const
-const NOT_QUIET: ReadonlySet<FeatureName> = new Set(['versions', 'saves', 'ranked', 'journals', 'shared-disk'])
+const NOT_QUIET: ReadonlySet<FeatureName> = new Set([
+  'versions',
+  'saves',
+  'ranked',
+  'journals',
+  'shared-disk',
+  'payouts',
+  'throws',
+])
 const CALM_MS = 2_500
 /** Physical machines start in turn within this time, so that the first ones get all the voters. */
 const MACHINES_START_MS = 5_000
@@ -201,8 +210,9 @@ class Run {
       }
     }
     this.#buildMachines()
-    if (hasVersions) {
-      for (const machine of machines) machine.build = FIRST_BUILD
+    const keepsMatches = features.includes('shared-disk')
+    if (hasVersions) for (const machine of machines) machine.build = FIRST_BUILD
+    if (hasVersions || keepsMatches) {
       const isSpared = (machine: Machine) => this.faults.isSpared(machine)
       this.releases = new Releases(
         {
@@ -231,7 +241,7 @@ class Run {
       openSqlite,
       twin: new SecretLeakCheck(secrets),
     }
-    const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks }
+    const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks, keepsMatches }
     this.play = new GameplayDriver({ ...around, ...how }, new SeededRandom(this.#random.uint32()))
     const { database } = this.play.stage
     if (database !== undefined) {
@@ -257,8 +267,9 @@ class Run {
       faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
     await passUntil(this.time, CALM_MS)
     this.faults.start()
+    this.play.stage.failures.onPayout = (machine) => this.faults.mayCrashSoon(machine)
     this.settings.script?.(this)
-    this.releases?.start(faultsEndMs)
+    if (this.play.has('versions')) this.releases?.start(faultsEndMs)
     await passUntil(this.time, faultsEndMs)
     if (this.settings.isQuiet === true) return
     this.faults.heal()
@@ -268,6 +279,7 @@ class Run {
     this.#isCalm = true
     this.play.stage.isResting = true
     await this.#awaitHealth()
+    await this.#tryThrows()
     await this.#tryAuthority()
     await this.#tryZones()
     this.play.finish()
@@ -279,6 +291,31 @@ class Run {
     while (releases?.isUnderWay === true && time.now() < untilMs)
       await passUntil(this.time, time.now() + CHECK_EVERY_MS)
     if (releases?.isUnderWay === true) this.invariants.accuse('release did not end', `within ${RELEASE_MS} ms`)
+  }
+
+  get #hosting(): Hosting | undefined {
+    const { time, machines, play, releases } = this
+    if (!play.has('shared-disk')) return undefined
+    return {
+      deployPatch: (patch) => {
+        releases?.patch(patch)
+        return this.#finishRelease()
+      },
+      async crashLoop() {
+        for (let crash = 0; crash < LOOP_CRASHES; crash++) {
+          restartAtOnce(machines)
+          await comesTrue(time, RELEASE_MS, () => play.stage.running().length > 0, CHECK_EVERY_MS)
+        }
+      },
+    }
+  }
+
+  async #tryThrows(): Promise<void> {
+    const { settings, invariants, play, healedMs } = this
+    if (!play.has('throws') || !play.has('retries') || invariants.violations.length > 0) return
+    await runThrowTrials(play.stage, settings.seed, this.#hosting)
+    await this.#awaitHealth()
+    if (this.healedMs !== undefined) this.healedMs = healedMs
   }
 
   async #tryAuthority(): Promise<void> {
@@ -329,12 +366,10 @@ class Run {
       isCalm: () => this.#isCalm,
     }
     for (let index = 0; index < shards + (machines === undefined ? spares : 0); index++) {
-      const clock = new MachineClock(
-        this.time,
-        1_000 + 1e6 * this.#random.next(),
-        this.faults.drawRate(),
-        1.79e12 + 2_000 * this.#random.next(),
-      )
+      const [localMs, rate] = [1_000 + 1e6 * this.#random.next(), this.faults.drawRate()]
+      // Shards that share a disk share a wall clock, too.
+      const wallAheadMs = 1.79e12 + (sharedDisk ? -localMs : 2_000 * this.#random.next())
+      const clock = new MachineClock(this.time, localMs, rate, wallAheadMs)
       const at = machines === undefined ? index : zoneOf(index, machines, seed)
       const zone = machines === undefined ? `zone-${index % 2}` : `machine-${at}`
       const machine = new Machine(index, clock, hash32(seed, index, 0xc0de, 1), around, zone)
@@ -362,7 +397,7 @@ class Run {
   async #awaitHealth(): Promise<void> {
     const { machines, network, time, play, faults } = this
     const wrongInCluster = () => whatIsWrong({ machines, network, wildClocks: faults.wildClocks })
-    const { healedMs, wrong } = await awaitRecovery(time, play, wrongInCluster)
+    const { healedMs, wrong } = await awaitRecovery(time, play, this.#hosting, wrongInCluster)
     this.healedMs = healedMs
     for (const what of wrong) this.invariants.accuse('cluster did not recover', what)
   }
@@ -416,7 +451,10 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
     met: { features, faults: [...faults.struck], ...waysOf(run.play) },
     twins,
-    ...(releases && { versions: versionCountsOf(run.play, releases.history, faults.upgradeSteps.hit.length) }),
+    ...(releases &&
+      features.includes('versions') && {
+        versions: versionCountsOf(run.play, releases.history, faults.upgradeSteps.hit.length),
+      }),
   }
 }
 
@@ -426,7 +464,7 @@ function resultOfSingle(run: SingleRun): RunResult {
     ...resultOf(run),
     ...{ frames: 0, framesRefused: 0, answers: {}, stepsHit: [], twins: 0 },
     faults: sum(Object.values(counts)) - counts.killsAtWrites,
-    single: { ...counts, ...kept.counts },
+    single: { ...counts, diskTroubles: play.diskTrouble.count, ...kept.counts },
     met: { features, faults: counts.kills > 0 ? ['crash'] : [], ...waysOf(play) },
     ...(history && { versions: versionCountsOf(play, history, 0) }),
   }
@@ -435,7 +473,7 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator] = (['saves', 'ranked', 'requests', 'operator'] as const).map(
+  const [saves, ranked, requests, operator, payouts, throws] = COUNTED.map(
     (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
   )
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
@@ -458,6 +496,8 @@ function resultOf(run: Run | SingleRun) {
     ...(ranked && { ranked }),
     ...(requests && { requests }),
     ...(operator && { operator }),
+    ...(payouts && { payouts }),
+    ...(throws && { throws }),
   }
 }
 

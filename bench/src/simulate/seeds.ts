@@ -9,11 +9,9 @@ import type { RunSettings } from './run.ts'
 
 export interface Choice extends FeatureChoice {
   readonly shards: number | undefined
-  readonly machines?: number | undefined
   readonly minutes: number | undefined
   readonly faults: readonly FaultName[]
   readonly hasAuthority?: boolean
-  readonly isSingle?: boolean
 }
 
 const SHARDS = [3, 4, 5, 6, 7]
@@ -22,7 +20,7 @@ const MINUTES = 0.65
 /** Every twentieth seed is also played on three machines, with fewer faults before the trial. */
 const ON_MACHINES = { every: 20, machines: 3, minutes: 0.35, shardsEach: 3 } as const
 const SHARDS_WITH_AUTHORITY = [2, 2, 2, 1, 2, 2, 4, 2, 3, 2]
-/** For versions and saves. A release reaches the last shard of a version sooner, and a cut from the database an owner. */
+/** For versions, saves and a shared disk. A release reaches the last shard of a version sooner, and a cut from the database an owner. */
 const FEW_SHARDS = [3, 3, 3, 4, 3, 3, 5]
 /** With an authority, every 23rd seed runs so long that the store can be gone for two minutes. */
 const LONG = { every: 23, minutes: 2.6 } as const
@@ -38,7 +36,7 @@ export function settingsOf(seed: number, { shards, minutes, ...choice }: Choice)
       ...choice,
     }
   const pick = (sizes: readonly number[]) => sizes[seed % sizes.length] ?? 2
-  const isSmall = featuresOf(seed, choice).some((name) => name === 'versions' || name === 'saves')
+  const isSmall = featuresOf(seed, choice).some((name) => ['versions', 'saves', 'shared-disk'].includes(name))
   const usual = choice.hasAuthority === true ? SHARDS_WITH_AUTHORITY : isSmall ? FEW_SHARDS : SHARDS
   const isLong = choice.hasAuthority === true && seed % LONG.every === 0
   return { seed, shards: shards ?? pick(usual), minutes: minutes ?? (isLong ? LONG.minutes : MINUTES), ...choice }

@@ -5,6 +5,7 @@
 import { sep } from 'node:path'
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { Disk, OpenFile } from '../../../server/src/journal/file-system.ts'
+import type { DiskTrouble } from './disk-trouble.ts'
 
 interface SimFile {
   chunks: Uint8Array[]
@@ -19,6 +20,7 @@ export type DiskFiles = Map<string, Record<string, SimFile>>
 
 interface DiskUser {
   readonly timer: TickTimer
+  readonly trouble?: DiskTrouble | undefined
   entropy(): number
   isAlive(): boolean
   /** Called before each change. If it kills the process, the change is lost, except for some of the bytes to write. */
@@ -26,12 +28,15 @@ interface DiskUser {
 }
 
 const MAX_DELAY_MS = 4
+/** Virtual time cannot pass within a call. So a slow synchronous write only moves the disk's clock on, by this much. */
+const BLOCKED_MS = 25
 
 export class SimDisk {
   readonly #files: DiskFiles
   readonly #user: DiskUser
   readonly #open = new Map<number, { readonly file: SimFile; readonly path: string }>()
   #lastFd = 0
+  #blockedMs = 0
 
   constructor(files: DiskFiles, user: DiskUser) {
     this.#files = files
@@ -39,7 +44,7 @@ export class SimDisk {
   }
 
   readonly calls: Disk = {
-    clock: { now: () => this.#user.timer.nowMs() },
+    clock: { now: () => this.#user.timer.nowMs() + this.#blockedMs },
     every: (ms, run) => this.#every(ms, run),
     existsSync: (path) => this.#find(path) !== undefined,
     mkdirSync: () => {},
@@ -63,6 +68,7 @@ export class SimDisk {
       const open = this.#open.get(fd)
       if (open === undefined) throw diskError('EBADF', `descriptor ${fd}`)
       this.#append(open.path, open.file, bytes.subarray(offset, offset + length))
+      if ((this.#user.trouble?.delayMs ?? 0) > 0) this.#blockedMs += BLOCKED_MS
       return length
     },
     appendFile: (path, bytes) => this.#later(() => this.#append(path, this.#get(path), bytes)),
@@ -93,9 +99,9 @@ export class SimDisk {
 
   /** The promise never settles in a process that has died. */
   #later<Result>(run: () => Result): Promise<Result> {
-    const { timer, entropy, isAlive } = this.#user
+    const { timer, entropy, isAlive, trouble } = this.#user
     return new Promise((resolve, reject) =>
-      timer.wakeAt(timer.nowMs() + (entropy() % MAX_DELAY_MS), () => {
+      timer.wakeAt(timer.nowMs() + (entropy() % MAX_DELAY_MS) + (trouble?.delayMs ?? 0), () => {
         try {
           resolve(run())
         } catch (error) {
@@ -126,6 +132,11 @@ export class SimDisk {
   #append(path: string, file: SimFile, bytes: Uint8Array): void {
     const add = (length: number) => file.chunks.push(new Uint8Array(bytes.subarray(0, length)))
     this.#change(`write ${path}`, () => add(Math.floor((bytes.length * (this.#user.entropy() % 3)) / 2)))
+    if (this.#user.trouble?.isFull === true) {
+      add(this.#user.entropy() % bytes.length)
+      this.#user.trouble.refused()
+      throw diskError('ENOSPC', path)
+    }
     add(bytes.length)
     file.mtimeMs = this.#user.timer.nowMs()
   }

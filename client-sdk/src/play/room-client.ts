@@ -225,7 +225,8 @@ export class RoomClient {
       this.#clock.onSample(sentMs, serverSentMs - head.holdMs, serverSentMs, nowMs)
       counts.echoMs = nowMs - sentMs - head.holdMs
       const upMs = counts.echoMs - (this.#clock.serverNow(nowMs) - serverSentMs)
-      sender.onQueue((upMs - this.#clock.delayMs / 2) | 0)
+      // A clock that is still off looks like a queue, too, but does not lengthen the round trip.
+      sender.onQueue(Math.min(upMs - this.#clock.delayMs / 2, counts.echoMs - this.#clock.delayMs) | 0)
     }
     countSnapshotHeader(counts, head, this.#game.snapshotRate)
     sender.onInputAck(head.newestInputTick)

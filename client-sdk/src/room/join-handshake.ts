@@ -132,6 +132,7 @@ export function helloOf<S extends Shape>(
   const said = {
     ...who,
     create: true,
+    ...(options.overflow === true && { overflow: true }),
     guest: options.keeper?.secret ?? '',
     options: data,
     created,

@@ -405,7 +405,9 @@ export class Session {
 
   #changeLink(attempt: ReconnectAttempt, handshake: Handshake, welcome: Welcome): void {
     const isMoved = attempt.plan.purpose === 'prepare' || this.#state.reason?.code === 'MOVED'
-    const owner = this.reconnects.add(welcome.epoch, handshake.url, isMoved, attempt.plan.purpose === 'better')
+    const change = this.reconnects.add(welcome.epoch, handshake.url, isMoved, attempt.plan.purpose === 'better')
+    // A room that has gone back to its last good tick keeps its epoch, but has lost the inputs that it had buffered.
+    const owner = change === 'same' && this.#state.reason?.code === 'STALE_EPOCH' ? 'other' : change
     // The failures of an earlier server are no reason to wait when this server fails.
     if (owner !== 'same') this.#attempts = 0
     if (attempt.plan.purpose !== 'again') this.#isQuiet = true

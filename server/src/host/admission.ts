@@ -42,7 +42,10 @@ import { isInBurst, TransportSwitchDelay } from './transport-switch-delay.ts'
 import { withPass } from './travel-seat-reservations.ts'
 
 /** What admission uses of the rooms of this process. */
-type Rooms = Pick<RoomRunner, 'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'unfinished' | 'formerFeeds'>
+type Rooms = Pick<
+  RoomRunner,
+  'roomNamed' | 'openRoom' | 'refuseIfStopping' | 'lease' | 'unfinished' | 'formerFeeds' | 'recovery'
+>
 
 /** The options of the host, with defaults, and with checked limits for spectators. */
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
@@ -288,6 +291,7 @@ export class Admission {
     const { room, player, claim } = place
     refuseOtherGame(hello.game, room.id, room.match.game.id)
     this.bans.refuse(player.who.identity)
+    this.runner.recovery?.refuseIfHeld(room, hello, false)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
@@ -317,7 +321,7 @@ export class Admission {
   private place(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: PerIpLimits): Participant {
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
     refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
-    this.runner.roomNamed(id)?.lifecycle.pause?.refuseNewcomer()
+    this.refuseIfStopped(this.runner.roomNamed(id), hello, grant)
     if (grant.wakes === true && this.routing === undefined && this.runner.roomNamed(id) === undefined)
       this.open(id, hello, budget)
     if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, grant)
@@ -355,6 +359,19 @@ export class Admission {
     player.connection.client = this.capabilitiesOf(hello, room.match.game)
     this.resumeTokens.placed(player.id, { room, player, claim })
     return new PlayerMessageHandler(room.parts, player, room.id, false)
+  }
+
+  /** A room that is paused, held or about to end takes no newcomers. */
+  private refuseIfStopped(room: ServerRoom | undefined, hello: HelloMessage, { isBot = false }: AdmissionGrant): void {
+    if (room === undefined) return
+    room.lifecycle.pause?.refuseNewcomer()
+    this.runner.recovery?.refuseIfHeld(room, hello, isBot)
+    if (room.end.endsAtOnce)
+      throw new NetError(
+        'NOT_READY',
+        `the last match in the room "${room.id}" is just ending.`,
+        'Try again in a second.',
+      )
   }
 
   private capabilitiesOf(hello: HelloMessage, game: CompiledGame) {

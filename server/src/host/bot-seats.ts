@@ -22,7 +22,7 @@ export interface Headcount {
 export interface BotGateway {
   /** False once the server is stopping. */
   readonly isOpen: boolean
-  /** The ids of all rooms. */
+  /** The ids of all rooms, except those that are held for a rollback. */
   readonly rooms: Iterable<string>
   /** The id of the room's game. */
   gameOf?(room: string): string | undefined
@@ -73,7 +73,11 @@ export class Bots implements BotGateway {
 
   get rooms(): Iterable<string> {
     const { rooms } = this.runner
-    return { [Symbol.iterator]: () => rooms.keys() }
+    return {
+      *[Symbol.iterator]() {
+        for (const { id, lifecycle } of rooms.values()) if (!lifecycle.isHeld) yield id
+      },
+    }
   }
 
   find(room: string): Room | undefined {

@@ -2,15 +2,20 @@
  * Rooms that have ended, but whose effects or `async` functions still run, for example to save scores. A server that
  * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound.
  */
+
+import { NetError } from '@tickmesh/shared'
 import type { Log } from '../log/log-line.ts'
 import type { SideEffectQueue } from '../room/effects/side-effect-queue.ts'
+import type { RoomEnding } from '../room/lifecycle/room-ending.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { UPDATING } from './quiesce-rooms.ts'
 
-type EndedEffects = Pick<SideEffectQueue, 'size' | 'bytes' | 'hurry' | 'makeWay' | 'giveUp' | 'leaveToStandbys'>
+type EndedEffects = Pick<SideEffectQueue, 'size' | 'bytes' | 'hurry' | 'giveUp' | 'leaveToStandbys'>
 
 interface UnfinishedRoom {
   readonly id: string
   readonly effects: EndedEffects
+  readonly ending?: RoomEnding | undefined
   /** Undefined once all `async` functions are done, or have taken too long. */
   hooks: { readonly running: number } | undefined
   readonly hooksUntilMs: number
@@ -25,6 +30,8 @@ const MAX_HOOKS_MS = 70_000
 /** For all ended rooms together. Above it, the effects of the oldest room are given up. */
 const MAX_EFFECTS = 16_384
 const MAX_EFFECT_BYTES = 67_108_864
+/** An ended room stays in memory until its copies have its end, which a hung disk delays without limit. */
+const MAX_UNCOMMITTED = 256
 /** How many rooms the log names. */
 const MAX_NAMED = 10
 
@@ -39,8 +46,8 @@ export class ClosingRooms {
     this.log = log
   }
 
-  add({ id, hooks, effects }: Omit<UnfinishedRoom, 'hooksUntilMs'>): void {
-    this.rooms.add({ id, effects, hooks, hooksUntilMs: this.timer.nowMs() + MAX_HOOKS_MS })
+  add({ id, hooks, effects, ending }: Omit<UnfinishedRoom, 'hooksUntilMs'>): void {
+    this.rooms.add({ id, effects, ending, hooks, hooksUntilMs: this.timer.nowMs() + MAX_HOOKS_MS })
     this.forgetFinished()
     this.keepWithinBounds()
   }
@@ -50,9 +57,17 @@ export class ClosingRooms {
     return this.rooms.size === 0
   }
 
+  /** Call this before a room opens. Throws NOT_READY. */
+  refuseIfBacklogged(): void {
+    if (this.rooms.size < MAX_UNCOMMITTED) return
+    const { length } = [...this.rooms].filter(({ ending }) => ending?.state === 'committing')
+    if (length >= MAX_UNCOMMITTED)
+      throw new NetError('NOT_READY', `${length} ended matches wait to be stored.`, 'Try again in a minute.')
+  }
+
   /** Call this when a player wants to join a room that has ended. In a cluster, its effects may still occupy the id. */
   makeWay(id: string): void {
-    for (const room of this.rooms) if (room.id === id) room.effects.makeWay()
+    for (const room of this.rooms) if (room.id === id) room.ending?.makeWay()
   }
 
   /** Resolves when all of them are done, at the latest after 4 s. Effects may take `effectsMs`, if that is longer. */
@@ -78,7 +93,8 @@ export class ClosingRooms {
     const nowMs = this.timer.nowMs()
     for (const room of this.rooms) {
       if (room.hooks?.running === 0 || nowMs >= room.hooksUntilMs) room.hooks = undefined
-      if (room.hooks === undefined && room.effects.size === 0) this.rooms.delete(room)
+      const isOver = room.ending === undefined || room.ending.state === 'over'
+      if (room.hooks === undefined && room.effects.size === 0 && isOver) this.rooms.delete(room)
     }
   }
 
@@ -98,7 +114,10 @@ export class ClosingRooms {
 
   private report(): void {
     const waiting = [...this.rooms].filter(({ hooks }) => hooks !== undefined)
-    for (const { effects } of this.rooms) effects.leaveToStandbys()
+    for (const { effects, ending } of this.rooms) {
+      ending?.abandon(UPDATING)
+      effects.leaveToStandbys()
+    }
     if (waiting.length === 0) return
     const names = waiting.slice(0, MAX_NAMED).map(({ id }) => id)
     const message = `the server stops, but async functions of the rules still run for ${waiting.length} rooms, such as ${names.join(', ')}. What they have not saved yet may be lost. Save by room.effect, and give what they wait for a time limit below ${MIN_WAIT_MS / 1000} s.`

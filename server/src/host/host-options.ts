@@ -19,7 +19,8 @@ import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { GameWithRules } from './hosted-games.ts'
 import type { LobbyGateway } from './lobby-gateway.ts'
-import type { RoomKeeper } from './restart-persistence-api.ts'
+import type { Crash } from './recovery/recovery-states.ts'
+import type { RoomCopies, RoomKeeper } from './restart-persistence-api.ts'
 
 export const DEFAULT_MAX_ROOMS = 1000
 
@@ -160,6 +161,10 @@ export interface HostOptions {
   readonly onRoomEnded?: (room: string) => void
   /** @internal The server has WebRTC turned off, so clients need not try it. */
   readonly lacksWebRtc?: boolean
+  /** @internal Only in a built game: identifies all of the server's code, so that a restart is not taken for a deploy. */
+  readonly codeHash?: string | undefined
+  /** @internal Lets a room without a journal or standbys resume after a throw, too. Tests leave it off, to see the error. */
+  readonly rewindsRooms?: boolean
   /** @internal On a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
   /** @internal On a shard with `keepMatches`. */
@@ -178,8 +183,14 @@ export interface ClusterRoom {
   readonly standby?: StandbyStream
   /** @internal True if the room resumes after a restart, when its clients dial less often. */
   readonly isRestarted?: boolean
-  /** @internal Called if a resumed room fails before it has proved itself. Returns whether its journal is kept. */
+  /** @deprecated It is never called: a held room stays on its host. @internal */
   readonly suspend?: () => boolean
+  /** @internal True if the copy has been stored, so that it may be older than the saves. */
+  readonly isStored?: boolean
+  /** @internal What the last process has noted about its crash. */
+  readonly crash?: Crash | undefined
+  /** @internal The other end of `standby`. Without it, a throw closes the room. */
+  readonly copies?: RoomCopies
 }
 
 /** Figures that only the metrics need. All other figures of the server are in `stats`. */
@@ -203,6 +214,8 @@ export interface HostCounts {
   readonly busyShare?: number
   /** How often a new player was refused because the process was too busy. */
   readonly turnedAway?: number
+  /** How often a room's code has thrown, or was blamed for a crash. */
+  readonly roomFailures?: number
 }
 
 const MAX_REWIND_MS = 1000
@@ -238,7 +251,10 @@ export function roomSettings(options: HostOptions) {
     mayAct: options.mayAct,
     caller: options.caller,
     saves: options.saves,
-    onEffectsDone: options.onEffectsDone,
+    onEffectsDone: (id: string) => {
+      options.keeper?.ended(id)
+      options.onEffectsDone?.(id)
+    },
     stuckMs: limits.stuckMs,
     maxSilenceMs: limits.idleMs,
     messagesAhead: Math.min(MESSAGES_AHEAD, limits.maxWaitingMessages),

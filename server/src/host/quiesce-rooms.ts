@@ -25,6 +25,7 @@ const POLL_MS = 10
 export async function quiesceRooms(rooms: Iterable<ServerRoom>, timer: TickTimer): Promise<void> {
   const startMs = timer.nowMs()
   const all = [...rooms]
+  for (const room of all) if (room.backup.parts.options.isRewound === true) letSave(room)
   const until: Until = async (room, isDone, ms) => {
     while (isTicking(room) && !isDone() && timer.nowMs() < startMs + ms) await pause(timer, POLL_MS)
   }
@@ -40,6 +41,13 @@ export async function quiesceRooms(rooms: Iterable<ServerRoom>, timer: TickTimer
   // Timers may have started more hooks meanwhile.
   await Promise.all(all.map((room) => finishHooks(room, until)))
   for (const room of all) reportHooks(room)
+}
+
+/** Stops a resumed room from waiting for its players, because only a tick can save. */
+export function letSave({ saves, time, seats, lifecycle }: ServerRoom): void {
+  if (saves === undefined || time.state !== 'waiting' || lifecycle.isHeld) return
+  seats.reconnecting.cancel()
+  lifecycle.goOn(true)
 }
 
 type Until = (room: ServerRoom, isDone: () => boolean, ms: number) => Promise<void>

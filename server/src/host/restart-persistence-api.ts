@@ -1,7 +1,9 @@
 /** What the host asks of the part that carries a single server's matches into the next process. */
+
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
+import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
 
 /** How long clients wait for the next server. A host may need more than a minute to start a container. */
@@ -9,6 +11,14 @@ export const RESTART_MS = 180_000
 
 /** Drops all rooms and clients of the host, without calling the rules. */
 export type Vacate = (reason: CloseReason) => void
+
+/** A room's journal and standbys. */
+export interface RoomCopies {
+  /** Another room continues the match, from the last tick that the copies have. */
+  continueWith(room: ServerRoom): void
+  /** Replaces the journal's ticks by this state. */
+  rewrite(state: () => MovingRoom): void
+}
 
 export interface RoomKeeper {
   attach(vacate: Vacate): void
@@ -25,7 +35,11 @@ export interface RoomKeeper {
   /** Throws RESUME_REFUSED with the reason if the client returns to a match that could not resume. */
   refuseIfEnded(hello: HelloMessage): void
   /** Gives a new room its journal. Throws NOT_READY while another server may run a room with this id. */
-  open(id: string, make: (kept: { epoch: EpochTriple; standby: StandbyStream }) => ServerRoom): ServerRoom
+  open(
+    id: string,
+    make: (kept: { epoch: EpochTriple; standby: StandbyStream; copies?: RoomCopies }) => ServerRoom,
+  ): ServerRoom
+  /** The room has ended, and adds nothing to its journal any more. */
   ended(id: string): void
   /** Names the room whose code runs now, in case that crashes the process. */
   running(id?: string): void

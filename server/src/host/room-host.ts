@@ -8,6 +8,7 @@ import { checkNamesOf, FULL_TEXTS, type Link } from '@tickmesh/shared/internal'
 import { checkMessageSizes } from '../connections/check-message-sizes.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import { spectatorLimits } from '../features/spectators/spectator-limits.ts'
+import { zeroGameplayCounters } from '../log/gameplay-counters.ts'
 import { logAdvice } from '../log/log-usage-warning.ts'
 import { needsDatabase } from '../room/api/check-rules.ts'
 import type { Room, Rules } from '../room/api/rules-api.ts'
@@ -55,6 +56,7 @@ export class RoomHost<S extends Shape = Shape> {
   private readonly timeSlicedJobs: TimeSlicedJobs
   private readonly options: HostOptions
   private readonly forRules = new Map<string, Room>()
+  private readonly totals = { rooms: 0, play: zeroGameplayCounters() }
   private readonly dropped = new Map<NetErrorCode, number>()
 
   constructor(game: Game<S>, rules: Rules<S>, options: HostOptions) {
@@ -92,13 +94,13 @@ export class RoomHost<S extends Shape = Shape> {
       return this.admission.tokensOf(room)
     }
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
-    const { forRules } = this
+    const { forRules, totals } = this
     this.games = games
     const seats = new TravelSeatReservations(games, options, () => this.admission.reservations)
     const travels = new CrossRoomTravel(games, seats, options, entropy)
     const early = new PreMigrationConnections()
     this.timeSlicedJobs = new TimeSlicedJobs(timer)
-    const parts = { games, early, travels, forRules, log, entropy, tokensOf, connectionLoad }
+    const parts = { games, early, travels, forRules, totals, log, entropy, tokensOf, connectionLoad }
     this.runner = new RoomRunner({ ...parts, longWork: this.timeSlicedJobs, announcement: this.announcement }, options)
     this.bots = new Bots(this.runner, (link, botIndex) =>
       this.accept(link, { isBot: true, botIndex, transport: 'memory' }),
@@ -168,12 +170,12 @@ export class RoomHost<S extends Shape = Shape> {
   }
 
   get stats(): ServerStats {
-    return statsOf(this.runner, this.sessions, this.admission, this.dropped)
+    return statsOf(this.runner, this.sessions, this.admission, this.dropped, this.totals)
   }
 
   /** Figures for the metrics, in addition to those in `stats`. Totals never decrease, not even when rooms end. */
   get counts(): HostCounts {
-    return countsOfHost(this.runner, this.sessions, this.admission, this.dropped)
+    return countsOfHost(this.runner, this.sessions, this.admission, this.dropped, this.totals)
   }
 
   /** Accepts a new connection. The session receives the messages of `link` as soon as this returns. */

@@ -1,15 +1,16 @@
 /**
- * Runs the rooms of one process: opens them, continues those of other shards from a copy, ticks them, and ends them. A
- * room whose game code throws is closed, and the others go on.
+ * Runs the rooms of one process: opens them, continues those of other shards from a copy, ticks them, and ends them. If
+ * a room's game code throws, the others go on, and the folder `recovery` decides what becomes of it.
  */
 
 import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import { isRegionalCode } from '@tickmesh/shared/internal'
+import { HAS_SHARDS } from '#shards'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
 import { failureLine } from '../log/game-error-log-line.ts'
-import { zeroGameplayCounters } from '../log/gameplay-counters.ts'
+import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Room } from '../room/api/rules-api.ts'
 import { roomOffsetMs } from '../room/backup/clock-after-resume.ts'
@@ -17,8 +18,10 @@ import { refuseIncompatible } from '../room/backup/resume-room.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 import { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
+import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
+import { givenUpLine } from '../room/effects/side-effect-errors.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
-import type { Keyframe } from '../room/match/standby-stream.ts'
+import type { Keyframe, StandbyStream } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
 import type { TravelService } from '../room/seats/outgoing-player-transfers.ts'
 import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/reconnecting-players.ts'
@@ -36,15 +39,37 @@ import type { HostedGame, HostedGames } from './hosted-games.ts'
 import { LeaseMonitor } from './lease-monitor.ts'
 import type { PreMigrationConnections } from './pre-migration-connections.ts'
 import { UPDATING } from './quiesce-rooms.ts'
+import { GAME_ERROR, type RecoveryHost, RoomRecovery } from './recovery/room-recovery.ts'
+import type { RoomCopies } from './restart-persistence-api.ts'
 import { isOverloaded, tickHealthOf } from './tick-health.ts'
 
 /** A standby reads a keyframe of up to this size at once, in a few ms, and so can refuse it before it acknowledges it. */
 const SMALL_KEYFRAME_BYTES = 65_536
 
-/** A resumed room has proved itself when it has run for this long. */
-const PROBATION_SECONDS = 2
+/** For a room that has neither journal nor standbys, and records its ticks only to know the last good one. */
+const UNCOPIED: { readonly standby: StandbyStream; readonly copies: RoomCopies } = {
+  standby: {
+    mode: 'states',
+    heldTick: Number.POSITIVE_INFINITY,
+    urls: [],
+    mayRest: true,
+    append() {},
+    copy: () => true,
+  },
+  copies: { continueWith() {}, rewrite() {} },
+}
+
+type RoomPlace = Partial<ClusterRoom> &
+  Pick<RoomOptions, 'isRewound' | 'onEffectsDone'> & { adoptedTimers?: Map<string, TickTimers> }
+
+/** How many rooms were opened or restored, and the counters of those that have ended or moved away. */
+export interface RoomTotals {
+  rooms: number
+  readonly play: GameplayCounters
+}
 
 export interface RunnerParts {
+  readonly totals: RoomTotals
   readonly games: HostedGames
   /** Players who connect before their room moves here. */
   readonly early: PreMigrationConnections
@@ -66,12 +91,12 @@ export class RoomRunner {
   readonly rooms = new Map<string, ServerRoom>()
   readonly unfinished: ClosingRooms
   readonly formerFeeds: DrainingSpectatorFeeds
+  /** Undefined in a browser, where a throw closes the room. */
+  readonly recovery: RoomRecovery | undefined
   readonly loop: TickLoop
   readonly lease: LeaseMonitor
   /** Knows how often the process stood still. */
   readonly stalls = new ProcessStallDetector()
-  /** How many rooms were opened or restored, and the counters of those that have ended or moved away. */
-  readonly totals = { rooms: 0, play: zeroGameplayCounters() }
   /**
    * While it is `draining`, there are no new rooms and players, but those who lost their connection may come back. While it
    * is `outdated`, there are no new rooms either, but new players may join the others.
@@ -80,7 +105,7 @@ export class RoomRunner {
   /** When an outdated server stops. */
   private stopsAtMs = 0
   private readonly parts: RunnerParts
-  private readonly probation = new WeakMap<ServerRoom, { readonly untilTick: number; suspend(): boolean }>()
+  private readonly places = new WeakMap<ServerRoom, RoomPlace | undefined>()
   private readonly options: HostOptions
   private readonly maxRooms: number
   private readonly keyedSideEffectQueues = new KeyedSideEffectQueues()
@@ -95,6 +120,7 @@ export class RoomRunner {
     this.settings = roomSettings(options)
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
+    if (HAS_SHARDS) this.recovery = new RoomRecovery(this.recoveryHost(), options, parts.log)
     this.loop = new TickLoop(timer, {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
@@ -112,6 +138,18 @@ export class RoomRunner {
       onPaused: () => this.lease.freeze(),
     })
     this.lease = new LeaseMonitor(this.loop, timer, mayAct, parts.log)
+  }
+
+  private recoveryHost(): RecoveryHost {
+    return {
+      games: this.parts.games,
+      unfinished: this.unfinished,
+      effectKeys: this.keyedSideEffectQueues,
+      copiesOf: (room) => (this.rooms.get(room.id) === room ? this.places.get(room)?.copies : undefined),
+      openReplica: (keyframe) => this.openReplica(keyframe),
+      replace: (room, replica) => this.replace(room, replica),
+      closeUnregistered: (id, replica) => this.closeUnregistered(id, replica),
+    }
   }
 
   roomNamed(id: string): ServerRoom | undefined {
@@ -157,6 +195,7 @@ export class RoomRunner {
     const hosted = games.ofVersion(cluster?.version) ?? games.ownerOf(id) ?? games.first
     const { game } = hosted
     games.refuseName(game.id, id)
+    this.unfinished.refuseIfBacklogged()
     if (this.rooms.size >= maxRooms && !this.evictUnjoinedRoom()) {
       const problem = `the server already runs ${maxRooms} rooms, its maximum.`
       throw new NetError('ROOM_FULL', problem, 'Join an existing room, or raise maxRooms of the server.')
@@ -166,13 +205,14 @@ export class RoomRunner {
     // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
     const byCode = this.options.region !== undefined &&
       isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
+    const isUncopied = this.options.rewindsRooms === true && game.defaults.afterThrow === 'resume' && !cluster?.standby
     const make = (kept?: Partial<ClusterRoom>) =>
       this.register(
         this.makeRoom(id, hosted, begins, { ...cluster, ...byCode, ...kept }, (made, batchTicks) =>
           loop.add(made, game.tickRate, 1, batchTicks),
         ),
       )
-    const room = this.options.keeper?.open(id, make) ?? make()
+    const room = this.options.keeper?.open(id, make) ?? make(isUncopied ? UNCOPIED : undefined)
     // A room counts as played once somebody joins. So a burst of new rooms does not delay the matches.
     room.time.handle.markEmpty(1)
     try {
@@ -199,7 +239,7 @@ export class RoomRunner {
     id: string,
     { game, rules, tools }: HostedGame,
     begins: Pick<RoomOptions, 'secretSeed' | 'publicSeed' | 'clusterOffsetMs'>,
-    cluster: Partial<ClusterRoom> | undefined,
+    cluster: RoomPlace | undefined,
     schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ): ServerRoom {
     const { travels, log } = this.parts
@@ -222,14 +262,16 @@ export class RoomRunner {
       ...cluster,
       serverEffects: this.options.saves?.ranking?.effects,
       boards: this.options.saves?.boards,
+      release: this.recovery?.deploys.recorded,
       travels,
       longWork: this.parts.longWork,
       effectKeys: this.keyedSideEffectQueues,
-      adoptedTimers: this.adoptedTimers,
+      adoptedTimers: cluster?.adoptedTimers ?? this.adoptedTimers,
       makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }
     const room: ServerRoom = new ServerRoom(game, rules, tools, options, schedule)
+    this.places.set(room, cluster)
     return room
   }
 
@@ -238,7 +280,7 @@ export class RoomRunner {
     this.options.keepPast?.(room.backup)
     this.rooms.set(room.id, room)
     if (room.match.game === this.parts.games.first.game) this.parts.forRules.set(room.id, room.forRules)
-    this.totals.rooms++
+    if (this.places.get(room)?.isRewound !== true) this.parts.totals.rooms++
     if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
     const { message, untilMs } = this.parts.announcement
     const leftMs = untilMs - room.time.nowMs()
@@ -276,6 +318,18 @@ export class RoomRunner {
    * The room may exceed `maxRooms`, so that no match is lost. Throws a NetError if the room cannot be restored.
    */
   restoreRoom(id: string, cluster: ClusterRoom, replica: RoomReplica, pendingInputs?: Uint8Array): ServerRoom {
+    const room = this.restore(id, cluster, replica, pendingInputs)
+    const { saves, end, lifecycle } = room
+    // The answer usually comes before the players do. An ended match may have closed its save session itself.
+    if (cluster.isStored === true && saves !== undefined && end.stage === 'due') {
+      lifecycle.setBlocked('database', true)
+      this.options.saves?.verify(saves.run, replica.ledger, () => lifecycle.setBlocked('database', false))
+    }
+    this.recovery?.arrived(room, replica, cluster.crash)
+    return room
+  }
+
+  private restore(id: string, cluster: RoomPlace, replica: RoomReplica, pendingInputs?: Uint8Array): ServerRoom {
     this.refuseIfStopping(false)
     if (this.rooms.has(id))
       throw new NetError('BAD_STATE', `the room "${id}" already runs on this shard.`, 'Close it first.')
@@ -293,9 +347,6 @@ export class RoomRunner {
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
     room.restore(replica, pendingInputs)
-    const { suspend } = cluster
-    if (suspend !== undefined)
-      this.probation.set(room, { untilTick: tick + PROBATION_SECONDS * hosted.game.tickRate, suspend })
     room.end.isAwaited ||= replica.head.isVacated === true
     this.register(room)
     const resumesNow =
@@ -305,6 +356,20 @@ export class RoomRunner {
     this.parts.early.enter(id)
     if (resumesNow) room.lifecycle.goOn()
     return room
+  }
+
+  private closeUnregistered(id: string, replica: RoomReplica) {
+    const { secretSeed, publicSeed, created } = replica.head
+    const hosted = this.parts.games.need(replica.game.id)
+    const timeline = { tickZeroMs: replica.match.book.epochMs, nextTick: replica.tick + 1 }
+    // Nothing may reach a new match with this id.
+    const place = { standby: UNCOPIED.standby, created, adoptedTimers: new Map(), onEffectsDone() {} }
+    const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs: 0 }, place, (made) =>
+      this.loop.addPaused(made, hosted.game.tickRate, timeline),
+    )
+    room.restore(replica)
+    room.start(undefined)
+    return room.close(room.end.reason ?? GAME_ERROR)
   }
 
   /** Lets players connect before their room moves here. Without a `replica`, the migration is cancelled. */
@@ -341,37 +406,50 @@ export class RoomRunner {
   }
 
   private unregister(room: ServerRoom): void {
-    addRoom(this.totals.play, room.seats, room.stats)
+    addRoom(this.parts.totals.play, room.seats, room.stats)
+    this.recovery?.forget(room)
     this.rooms.delete(room.id)
     this.parts.forRules.delete(room.id)
   }
 
   private fail(room: ServerRoom, error: unknown): void {
-    const { id, match, seats } = room
-    const probation = this.rooms.get(id) === room ? this.probation.get(room) : undefined
-    const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
-    const isSuspended = probation !== undefined && hasPeople && match.tick <= probation.untilTick && probation.suspend()
-    const problem = isSuspended
-      ? `the room "${id}" was suspended, because its code threw an error at tick ${match.tick}, just after it resumed. Its match continues if you roll back within three minutes. The cause`
-      : `the room "${id}" was closed, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
-    this.parts.log(failureLine('room-failed', problem, error, { room: id }))
-    if (isSuspended) {
-      this.dropRoom(id, UPDATING)
-      return this.options.onRoomEnded?.(id)
+    if (this.recovery?.threw(room, error) === true) return
+    const problem = `the room "${room.id}" was closed, because its code threw an error at tick ${room.match.tick}. Fix the code that the stack names. The cause`
+    this.parts.log(failureLine('room-failed', problem, error, { room: room.id }))
+    this.end(room, GAME_ERROR)
+  }
+
+  /** Continues the match of a room that has thrown in a new room, to which its clients reconnect. */
+  private replace(room: ServerRoom, replica: RoomReplica): ServerRoom | undefined {
+    const { id, backup } = room
+    const { epoch } = backup.parts.options
+    const place = { ...this.places.get(room), ...(epoch && { epoch }), created: replica.head.created }
+    this.dropRoom(id, UPDATING)
+    try {
+      const next = this.restore(id, { ...place, isRestarted: true, isRewound: true }, replica)
+      next.backup.original = backup.original
+      next.end.isAwaited = room.end.isAwaited
+      place.copies?.continueWith(next)
+      return next
+    } catch (error) {
+      const { log } = this.parts
+      log(
+        failureLine('match-not-resumed', 'the match ends, because it cannot be restored. The cause', error, {
+          room: id,
+        }),
+      )
+      for (const effect of replica.ledger.rowsOf(EFFECTS)) log(givenUpLine(id, effect, 'its match is lost'))
+      this.options.onRoomEnded?.(id)
+      return void this.settings.onEffectsDone(id)
     }
-    this.end(room, {
-      code: 'INTERNAL',
-      message: 'The match is over, because the game has an error. Join again to begin a new one.',
-    })
   }
 
   private end(room: ServerRoom, reason: CloseReason): void {
     if (this.rooms.get(room.id) === room) {
       this.unregister(room)
       this.options.onRoomEnded?.(room.id)
-      this.options.keeper?.ended(room.id)
     }
-    this.unfinished.add(room.close(reason))
+    this.unfinished.add(room.close(reason, this.state === 'stopped'))
     this.formerFeeds.add(room.feed)
   }
 }

@@ -3,6 +3,10 @@ export interface ServerStats {
   readonly rooms: number
   /** Idle rooms, which have stopped ticking. */
   readonly resting?: number
+  /** Rooms that keep failing after a deploy, and wait for its rollback. */
+  readonly held?: number
+  /** Rooms that have resumed after a throw and not yet run for 10 s, or that are ending because they keep failing. */
+  readonly failing?: number
   /** Connections of clients. The bots of this server have none. */
   readonly connections: number
   /** Players with a seat, including those who are disconnected. */

@@ -1,6 +1,6 @@
 /**
  * The file `server` in a journal folder. Its first line is `<volume> <crashes> <room>`. Its second is `?<suspect>`, or
- * empty. Anything after that is left over from a longer note.
+ * empty. Its third is `=<code>`, or empty. Anything after that is left over from a longer note.
  */
 import { randomUUID } from 'node:crypto'
 import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
@@ -10,8 +10,9 @@ import { CrashLoopGuard, type CrashNote } from './crash-loop-guard.ts'
 import { crashReporter } from './crashing-room-reporter.ts'
 
 export function parseServerFile(text: string): CrashNote & { readonly volume: string | undefined } {
-  const [, volume, crashes = 0, room, suspect] = /^(\S+) (\d+) (\S+)?\n(?:\?(\S+)\n)?/.exec(text) ?? []
-  return { volume, crashes: Number(crashes), room, suspect }
+  const [, volume, crashes = 0, room, suspect, code] =
+    /^(\S+) (\d+) (\S+)?\n(?:(?:\?(\S+))?\n(?:=(\S+)\n)?)?/.exec(text) ?? []
+  return { volume, crashes: Number(crashes), room, suspect, code }
 }
 
 /** The note in another server's folder. */
@@ -38,18 +39,19 @@ export class CrashCountFile {
   }
 
   /** Call this once, when no other server can write the file. */
-  read(timer: TickTimer): { readonly volume: string; readonly crashes: CrashLoopGuard } {
+  read(timer: TickTimer, code?: string): { readonly volume: string; readonly crashes: CrashLoopGuard } {
     const { volume = randomUUID(), ...found } = parseServerFile(readFileSync(this.path, 'utf8'))
     this.#write(volume, found)
-    this.#guard = new CrashLoopGuard(found, (note) => this.#write(volume, note), timer, crashReporter)
+    this.#guard = new CrashLoopGuard(found, (note) => this.#write(volume, note), timer, crashReporter, code)
     return { volume, crashes: this.#guard }
   }
 
   /** Each note overwrites the last in place, so it needs no more disk space. */
   #write(volume: string, note: CrashNote): void {
     const known = this.#lines.get(note)
+    const { crashes, room = '', suspect, code } = note
     const line =
-      known ?? Buffer.from(`${volume} ${note.crashes} ${note.room ?? ''}\n${note.suspect ? `?${note.suspect}` : ''}\n`)
+      known ?? Buffer.from(`${volume} ${crashes} ${room}\n${suspect ? `?${suspect}` : ''}\n${code ? `=${code}` : ''}\n`)
     if (known === undefined) this.#lines.set(note, line)
     try {
       if (this.#file !== undefined) writeSync(this.#file, line, 0, line.length, 0)

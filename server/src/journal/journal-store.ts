@@ -4,11 +4,12 @@
  */
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
+import { chooseCopy, type RecordedCopy } from './choose-copy.ts'
 import type { CopyClaim, RoomEpoch } from './owner-epoch.ts'
 
 export type NoteJournal = (
   event:
-    | `journal-${'damaged' | 'unreadable' | 'failed' | 'replaced' | 'saved'}`
+    | `journal-${'damaged' | 'unreadable' | 'failed' | 'replaced' | 'saved' | 'slow'}`
     | 'room-not-restored'
     | 'replay-failed',
   message: string,
@@ -33,19 +34,62 @@ export function claimOf({ id, epoch, journal: { keyframe, records } }: StoppedRo
   return { id, epoch, tick: records.at(-1)?.tick ?? keyframe.tick }
 }
 
+/** Passes what the journals record to `chooseCopy`. */
+export function chooseJournal(...rooms: readonly (StoppedRoom | undefined)[]): StoppedRoom | undefined {
+  return chooseCopy(rooms.map((room) => room && { ...claimOf(room), form: formOf(room.journal), room }))?.room
+}
+
+function formOf({ keyframe, records }: StoredJournal): NonNullable<RecordedCopy['form']> {
+  if (records.length > 0) return 'ticks'
+  return keyframe.back === undefined ? 'keyframe' : 'keyframe-with-way-back'
+}
+
+export interface JournalProgress {
+  /** True while the disk is slow or fails. The output of every tick then has to `sync`. */
+  readonly isBehind: boolean
+}
+
+/** An ended match whose effects or last save may be unfinished. */
+export interface EndedJournal {
+  readonly id: string
+  readonly journal: StoredJournal
+  readonly file: EndedFile | undefined
+}
+
+export interface EndedFile {
+  remove(): unknown
+  setAside(): unknown
+}
+
+type Begin<Result> = (
+  room: string,
+  epoch: RoomEpoch,
+  keyframe: () => Keyframe,
+  inherits?: boolean,
+  waitsForDisk?: boolean,
+) => Result
+
 export interface JournalStore {
+  readonly files?: {
+    /** Each journal that another process has left is taken once. */
+    readonly ended: { take(): Iterable<EndedJournal> }
+    /** Frees the room id of a stored match that has ended. Undefined if it has no file, or if that fails. */
+    retire(room: string): EndedFile | undefined
+  }
   /**
    * Call this when a room starts to run here. `keyframe` returns the room's complete state. The store calls it
    * immediately, and again from time to time, between two ticks. If the room `inherits` its stored journal, that stays
-   * as it is until the room has completed a tick.
+   * as it is until the room has completed a tick. `waitsForDisk` is the edition's default of that name.
    */
-  began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe, inherits?: boolean): void
+  readonly began: Begin<JournalProgress> | Begin<void>
+  /** Replaces the room's ticks by this state, which another version can read. An inherited journal stays as it is. */
+  rewrite?(room: string, state: () => MovingRoom): void
   record(room: string, record: TickRecord): void
   /** Like `record` for a tick without an idle period or a new level. Copies the first `length` bytes of `journal`. */
   copy?(room: string, journal: Uint8Array, length: number, session: Uint8Array): void
   /**
    * Set if output waits for the journal. Returns undefined if the room's records so far would already survive a crash of
-   * the process. Otherwise it resolves between two ticks, when they would, or when the disk has failed.
+   * the process. Otherwise it resolves between two ticks, when they would, or when the journal can no longer resume.
    */
   readonly sync?: ((room: string) => Promise<void> | undefined) | undefined
   /** True if the journal replaces a standby, so that output waits for every tick. */
@@ -57,9 +101,10 @@ export interface JournalStore {
   ended(room: string, finished?: Promise<void>): void
   /**
    * Call this when the room is closed because this shard has left the cluster. Its journal is kept: if all shards were
-   * restarted, the room continues from it. `last` is its final state, which replaces the journal's ticks.
+   * restarted, the room continues from it. `last` is its final state, which replaces the journal's ticks. Resolves
+   * with false if the disk has failed.
    */
-  shelved(room: string, last?: MovingRoom): Promise<void> | void
+  shelved(room: string, last?: MovingRoom): Promise<boolean> | Promise<void> | void
   /** The stored rooms that do not run here: from before this shard started, or stored by `shelved` since. */
   readonly found: readonly CopyClaim[]
   load(room: string): StoredJournal | undefined

@@ -2,7 +2,7 @@
 
 import { type IncrementalWork, messageOf } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
-import { UPDATING } from '../host/quiesce-rooms.ts'
+import { letSave, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomKeeper, Vacate } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { Log } from '../log/log-line.ts'
@@ -11,14 +11,13 @@ import { RUN } from '../room/state/save-session-state.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { CrashLoopGuard } from './crash-loop-guard.ts'
-import { freezeRoom } from './freeze-room-for-shutdown.ts'
+import { freezeEnded, freezeRoom } from './freeze-room-for-shutdown.ts'
 import type { JournalStore, StoppedRoom } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { blaming, replicaStatesOf } from './resume-journal.ts'
 import { type Resumed, ResumeQueue } from './resume-queue.ts'
-import { isOfOtherVersion, RoomsAwaitingResume, SUSPENDED_MS } from './rooms-awaiting-resume.ts'
-import { RoomStandbyStream, type StreamedRoom } from './standby-stream.ts'
-import { whenRoomFinished } from './when-room-finished.ts'
+import { isOfOtherVersion, RoomsAwaitingResume } from './rooms-awaiting-resume.ts'
+import { RoomStandbyStream } from './standby-stream.ts'
 
 export type KeepingHost = Pick<RoomHost, 'runner' | 'games' | 'stats'>
 
@@ -36,20 +35,19 @@ export interface JournalParts {
 export class JournaledRooms {
   /** Why matches did not resume, in words for their players. */
   readonly ended = new Map<string, string>()
-  /** How many ended rooms still need their journals. */
-  unfinished = 0
   readonly stored: RoomsAwaitingResume
   readonly #parts: JournalParts
-  readonly #expiries: (() => void)[] = []
+  /** How many rooms have left `#rooms`, and still need their journals. */
+  #finishing = 0
   readonly #rooms = new Map<string, { readonly epoch: RoomEpoch; readonly stream: RoomStandbyStream }>()
   /** Rooms that have resumed after a crash, and so may have changes that the database lacks. */
   readonly #crashed = new WeakSet<ServerRoom>()
 
   constructor(parts: JournalParts) {
-    const { host, journals: store, crashes, database, timer, log } = parts
+    const { host, journals: store, crashes, database, log } = parts
     this.#parts = parts
     this.stored = new RoomsAwaitingResume({
-      ...{ store, log, keeping: { crashes, database }, nowMs: () => timer.nowMs() },
+      ...{ store, log, keeping: { crashes, database } },
       refused: (...given) => this.#refused(...given),
       get host() {
         return host().runner
@@ -63,29 +61,39 @@ export class JournaledRooms {
   /** `before` is the epoch of a room that resumes. Clients accept only a later one. */
   open(id: string, make: Parameters<RoomKeeper['open']>[1], before?: RoomEpoch): ServerRoom {
     const { journals, wallMs } = this.#parts
+    this.#rooms.get(id)?.stream.room?.ending?.release()
     const { generation = 1, view = 0 } = before ?? {}
     const epoch = { generation, view: Math.max(view + 1, Math.floor(wallMs())), k: 0 }
     const stream = new RoomStandbyStream('inputs', (record) => journals?.record(id, record))
     stream.standbyTick = Number.POSITIVE_INFINITY
     stream.mayRest = true
     stream.isJournalOnly = true
-    const room = make({ epoch: [generation, epoch.view, 0], standby: stream })
+    const room = make({ epoch: [generation, epoch.view, 0], standby: stream, copies: stream })
     stream.room = room
     this.#rooms.set(id, { epoch, stream })
     if (journals !== undefined) stream.writeTo(journals, id, epoch, before !== undefined && this.stored.isOnDisk(id))
     return room
   }
 
-  close(id: string): void {
-    const { stream } = this.#rooms.get(id) ?? {}
-    stream?.ended()
-    this.#rooms.delete(id)
-    this.#parts.journals?.ended(id, stream?.room && this.#finish(stream.room))
+  /** Whether any room runs, or has ended and still needs its journal. */
+  get isInUse(): boolean {
+    return this.#rooms.size + this.#finishing > 0
   }
 
-  #finish(room: StreamedRoom): Promise<void> {
-    this.unfinished++
-    return whenRoomFinished(room).finally(() => this.unfinished--)
+  /** Set while a room has closed, but its journal lacks the end. No new room may take its id until then. */
+  whenEnded(id: string): Promise<void> | undefined {
+    const ending = this.#rooms.get(id)?.stream.room?.ending
+    return ending?.state === 'committing' ? ending.whenCommitted : undefined
+  }
+
+  close(id: string): void {
+    const finished = this.#rooms.get(id)?.stream.room?.ending?.whenFinished
+    if (!this.#rooms.delete(id)) return
+    if (finished !== undefined) this.#finishing++
+    this.#parts.journals?.ended(
+      id,
+      finished?.finally(() => this.#finishing--),
+    )
   }
 
   /** All rooms that wait to resume. */
@@ -103,29 +111,29 @@ export class JournaledRooms {
     for (const room of rooms) this.stored.put(room)
   }
 
-  /** Call this before the rooms save for a stop. A room cannot save while it waits for its players, because no tick runs. */
+  /** Call this before the rooms save for a stop. */
   letCrashedRoomsSave(): void {
-    for (const room of this.#parts.host().runner.rooms.values()) {
-      if (!this.#crashed.has(room) || room.saves === undefined || room.time.state !== 'waiting') continue
-      room.seats.reconnecting.cancel()
-      room.lifecycle.goOn(true)
-    }
+    for (const room of this.#parts.host().runner.rooms.values()) if (this.#crashed.has(room)) letSave(room)
   }
 
-  /** Stops all rooms, and tells all clients to reconnect. Each of `writes` resolves when a journal is written. */
-  stopAll(vacate: Vacate): { readonly stopped: StoppedRoom[]; readonly writes: unknown[] } {
+  /**
+   * Stops all rooms, and tells all clients to reconnect. Each of `writes` resolves when a journal is written. `lost` counts
+   * the rooms that cannot be frozen.
+   */
+  stopAll(vacate: Vacate): { readonly stopped: StoppedRoom[]; readonly writes: unknown[]; readonly lost: number } {
     const { host, journals, crashes, log } = this.#parts
     const waiting = this.all
-    const stopped = [...this.#rooms].flatMap(([id, { epoch }]) => {
-      const keyframe = freezeRoom(host(), id, log)
+    const running = new Set(host().runner.rooms.keys())
+    const stopped = [...this.#rooms].flatMap(([id, { epoch, stream }]) => {
+      const keyframe = freezeRoom(host(), id, log) ?? freezeEnded(host(), id, stream, log)
       return keyframe === undefined ? [] : { id, epoch, journal: { keyframe, records: [] } }
     })
-    for (const cancel of this.#expiries.splice(0)) cancel()
+    for (const { id } of stopped) running.delete(id)
     const writes = stopped.map(({ id, journal }) => journals?.shelved(id, journal.keyframe))
     this.#rooms.clear()
     vacate(UPDATING)
     crashes?.stop()
-    return { stopped: [...stopped, ...waiting], writes }
+    return { stopped: [...stopped, ...waiting], writes, lost: running.size }
   }
 
   /** Begins to resume the stored rooms. Calls `done` when each has resumed or is given up. */
@@ -133,7 +141,6 @@ export class JournaledRooms {
     const { crashes, database, timer, log } = this.#parts
     const rooms = new Map(this.stored.claims.map(({ id, epoch }) => [id, epoch]))
     this.ended.clear()
-    this.stored.suspended.clear()
     crashes?.start()
     const report = (count: number): void => {
       const message = `${count} of ${rooms.size} matches of the previous server resume.`
@@ -146,16 +153,17 @@ export class JournaledRooms {
       return journal === undefined ? [] : [...replicaStatesOf(journal).rowsOf(RUN)].map((run) => run.id)
     }
     const resume = (id: string) => this.#resume(id, rooms.get(id))
-    return new ResumeQueue({ timer, database, runsOf, resume, done: report }, [...rooms.keys()])
+    const finishEnded = this.stored.finishEnded()
+    return new ResumeQueue({ timer, database, runsOf, resume, finishEnded, done: report }, [...rooms.keys()])
   }
 
   *#resume(id: string, epoch: RoomEpoch | undefined): IncrementalWork<Resumed | undefined> {
     const { host, crashes } = this.#parts
     const replica = yield* this.stored.replay(id)
     if (replica === undefined) return undefined
-    // A clean stop stores only a keyframe. So does a crash just after a keyframe, or during the wait for players.
-    const hasCrashed = this.stored.load(id)?.records.length !== 0 || crashes?.followsCrash === true
-    const about = { created: replica.head.created, isRestarted: true, suspend: () => this.#suspend(id) }
+    // A room that has not ticked since the last stop still has that stop's journal.
+    const hasCrashed = replica.head.isStopped !== true || crashes?.followsCrash === true
+    const about = { created: replica.head.created, isRestarted: true, isStored: true, crash: crashes?.crashOf(id) }
     try {
       const room = blaming(crashes, id, () =>
         this.open(id, (kept) => host().runner.restoreRoom(id, { ...kept, ...about }, replica), epoch),
@@ -166,15 +174,6 @@ export class JournaledRooms {
     } catch (error) {
       return void this.stored.giveUp(id, error)
     }
-  }
-
-  #suspend(id: string): boolean {
-    const { timer } = this.#parts
-    const { epoch } = this.#rooms.get(id) ?? {}
-    if (epoch === undefined || !this.stored.suspend(id, epoch)) return false
-    this.#rooms.delete(id)
-    this.#expiries.push(timer.wakeAt(timer.nowMs() + SUSPENDED_MS, () => this.stored.expire()))
-    return true
   }
 
   #refused(id: string, error: unknown, aside: string | undefined): void {

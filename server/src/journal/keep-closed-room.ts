@@ -34,9 +34,9 @@ export async function keepAsClosed(room: ServerRoom, { journals, epoch, withWayB
     match.listing?.ranked !== undefined ||
     end.reason !== undefined ||
     match.tick === 0
-  const runNote = isOver() ? undefined : saves.run.outliveRoom()
   const writeLast = async (): Promise<void> => {
     const closed = isOver() ? undefined : withoutPlayers(room)
+    const runNote = closed && saves.lastSave?.outliveRoom()
     // If the save fails, the journal from before stays. The database decides at the next start whether that one fits.
     const [saved] = await Promise.allSettled([saves.whenSaved(), shelved])
     if (saved.status === 'rejected') return

@@ -1,4 +1,4 @@
-/** Orders the owners of a room, and the copies that they leave. */
+/** Orders the owners of a room. */
 
 /** Each owner of a room has an epoch. A new owner always has a greater epoch than the owner before. */
 export interface RoomEpoch {
@@ -17,11 +17,6 @@ export interface CopyClaim {
   readonly tick: number
   /** @internal The cluster has run without this copy's shard, so it may have continued or ended the room meanwhile. */
   readonly mayBeStale?: boolean | undefined
-}
-
-/** Whether `copy` is from a later owner than `other`, or has more ticks of the same one. */
-export function isNewer(copy: CopyClaim, other: CopyClaim | undefined): boolean {
-  return other === undefined || (compareEpochs(copy.epoch, other.epoch) || copy.tick - other.tick) > 0
 }
 
 /** Returns a negative number if `a` is older than `b`. */

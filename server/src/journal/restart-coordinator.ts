@@ -13,7 +13,7 @@ import type { StoppedRoom } from './journal-store.ts'
 import { JournaledRooms, type JournalParts } from './journaled-rooms.ts'
 import type { ResumeQueue } from './resume-queue.ts'
 import { packRooms, type UnpackedRooms, unpackRooms } from './room-archive-codec.ts'
-import { whileProgressing, within } from './timeouts.ts'
+import { countUnwritten, DISK_MS, STOP_MS, within } from './timeouts.ts'
 
 interface KeeperParts extends JournalParts {
   /** Only with a database that other servers can reach. */
@@ -31,10 +31,8 @@ const UNUSED_MS = 5_000
 const WAIT_MS = 3_000
 /** Changes that a slow database has not saved by then travel with their room, and the next server saves them. */
 const SETTLE_MS = 1_100
-/** How long failed requests for the rooms are repeated. A stopping server gives up sooner, before its host kills it. */
+/** How long failed requests for the rooms are repeated. A stopping server may have no more time than this. */
 const PERSIST_MS = { running: 30_000, stopping: 4_000 }
-/** The disk counts as hung if no journal is finished for this long. All are written side by side, so many take longer. */
-const DISK_MS = { min: 600, perRoom: 5 }
 
 export class RestartCoordinator implements RoomKeeper {
   readonly #parts: KeeperParts
@@ -48,7 +46,10 @@ export class RestartCoordinator implements RoomKeeper {
   #written: Promise<unknown> = Promise.resolve()
   #queue: ResumeQueue | undefined
   #provedMs = Number.POSITIVE_INFINITY
-  #isStopped = false
+  /** Set once the server stops: when the host's time is over. */
+  #stopByMs: number | undefined
+  /** How many rooms the last departure could not store. */
+  #unstored = 0
   #usedMs = 0
   #vacate: Vacate = () => {}
   #cancelPoll = () => {}
@@ -67,11 +68,11 @@ export class RestartCoordinator implements RoomKeeper {
   }
 
   ready(room?: string): Promise<void> | undefined {
-    const want = () => (room === undefined ? this.#queue?.wantAll() : this.#queue?.want(room))
+    const want = () => (room === undefined ? this.#queue?.wantAll() : this.#whenFree(room))
     if (this.#state !== 'running' && this.#isStopped) return Promise.reject(notRunning())
     const work = this.#state === 'running' ? want() : this.#arriveWhenIdle(true).then(want)
-    if (work === undefined) return void this.#refuseUnlessRunning(room)
-    return this.#wait(work).then(() => this.#refuseUnlessRunning(room))
+    if (work === undefined) return void this.#refuseUnlessRunning()
+    return this.#wait(work).then(() => this.#refuseUnlessRunning())
   }
 
   async resumeStored(): Promise<void> {
@@ -91,8 +92,8 @@ export class RestartCoordinator implements RoomKeeper {
   }
 
   open: RoomKeeper['open'] = (id, make) => {
-    this.#refuseUnlessRunning(id)
-    if (this.#queue?.want(id) !== undefined) throw notRunning()
+    this.#refuseUnlessRunning()
+    if (this.#whenFree(id) !== undefined) throw notRunning()
     return this.#rooms.open(id, make)
   }
 
@@ -104,24 +105,28 @@ export class RestartCoordinator implements RoomKeeper {
     this.#parts.crashes?.running(id)
   }
 
-  /** Stores all rooms for the next server. */
-  async stop(): Promise<void> {
-    this.#isStopped = true
+  /** Stores all rooms for the next server. A slow disk or database gets `withinMs`. Returns whether all are stored. */
+  async stop(withinMs = STOP_MS): Promise<boolean> {
+    this.#stopByMs ??= this.#parts.timer.nowMs() + withinMs
     this.#cancelResume()
     await this.#change
     if (this.#state === 'running') this.#change = this.#leave()
     await this.#change
     await this.#written
+    return this.#unstored === 0
   }
 
-  #refuseUnlessRunning(room = ''): void {
+  get #isStopped(): boolean {
+    return this.#stopByMs !== undefined
+  }
+
+  #refuseUnlessRunning(): void {
     if (this.#state !== 'running') throw notRunning()
-    if (this.#rooms.stored.suspended.has(room))
-      throw new NetError(
-        'NOT_READY',
-        'the match is paused, because the last update has an error.',
-        'Try again in a minute.',
-      )
+  }
+
+  /** Set while an earlier match with this id resumes, or commits its end. */
+  #whenFree(id: string): Promise<void> | undefined {
+    return this.#queue?.want(id) ?? this.#rooms.whenEnded(id)
   }
 
   async #arriveWhenIdle(mayAsk: boolean): Promise<void> {
@@ -211,8 +216,7 @@ export class RestartCoordinator implements RoomKeeper {
     this.#lookIn(POLL_MS, handover)
     if (this.#state !== 'running' || this.#isStopped) return
     // A release tells the next server to drop all journals, including those of ended rooms.
-    const hasRooms = host().runner.rooms.size + this.#rooms.unfinished + this.#rooms.stored.suspended.size > 0
-    if (found === 'unknown' || hasRooms || hasClients()) this.#usedMs = timer.nowMs()
+    if (found === 'unknown' || this.#rooms.isInUse || hasClients()) this.#usedMs = timer.nowMs()
     if (found === 'lost') this.#abandon()
     else if (found === 'wanted' || timer.nowMs() - this.#usedMs > UNUSED_MS) this.#change = this.#leave()
   }
@@ -223,18 +227,18 @@ export class RestartCoordinator implements RoomKeeper {
     this.#queue?.stop()
     this.#rooms.letCrashedRoomsSave()
     const settled = quiesceRooms(host().runner.rooms.values(), timer)
-    await within(
-      timer,
-      SETTLE_MS,
-      Promise.all([settled.then(() => this.#rooms.stored.written), handover && this.#look(handover)]),
-    )
-    const { stopped, writes } = this.#rooms.stopAll(this.#vacate)
+    await within(timer, SETTLE_MS, Promise.all([settled, handover && this.#look(handover)]))
+    const { stopped, writes, lost } = this.#rooms.stopAll(this.#vacate)
     const stoppedMs = timer.nowMs()
     const outcome = handover === undefined ? 'on-disk' : await this.#release(handover, stopped)
     if (outcome === 'on-disk') {
-      await whileProgressing(timer, DISK_MS.min + DISK_MS.perRoom * writes.length, writes)
-      this.#reportStored(this.#parts.journals?.found.length ?? 0, stopped.length, 'on disk')
+      const unwritten = await countUnwritten(timer, this.#stopByMs ?? stoppedMs + STOP_MS, writes)
+      const stored = Math.min(this.#parts.journals?.found.length ?? 0, stopped.length - unwritten)
+      this.#reportStored(stored, stopped.length, 'on disk')
+      // A server that hands over through the database may have no volume.
+      this.#unstored = lost + stopped.length - (handover === undefined ? stored : 0)
     } else {
+      this.#unstored = lost + (outcome === 'released' ? 0 : stopped.length)
       if (outcome === 'released') this.#reportStored(stopped.length, stopped.length, 'in the database')
       else if (stopped.length > 0) this.#reportSeized()
       // The journals stay as a second copy. The record in the database tells the next server whether they are current.
@@ -248,7 +252,7 @@ export class RestartCoordinator implements RoomKeeper {
     stopped: readonly StoppedRoom[],
   ): Promise<'released' | 'seized' | 'on-disk'> {
     try {
-      return (await handover.release(packRooms(stopped), this.#persists())) ? 'released' : 'seized'
+      return (await handover.release(packRooms(stopped), this.#persists(stopped.length > 0))) ? 'released' : 'seized'
     } catch (error) {
       this.#failed(`only a server on this volume can resume the matches: ${messageOf(error)}`)
       return 'on-disk'
@@ -269,10 +273,12 @@ export class RestartCoordinator implements RoomKeeper {
     this.#state = 'idle'
   }
 
-  #persists(): Persists {
+  #persists(hasRooms = false): Persists {
     const { timer } = this.#parts
     const fromMs = timer.nowMs()
-    return () => timer.nowMs() < fromMs + PERSIST_MS[this.#isStopped ? 'stopping' : 'running']
+    return () =>
+      timer.nowMs() < fromMs + PERSIST_MS[this.#isStopped ? 'stopping' : 'running'] ||
+      (hasRooms && timer.nowMs() < (this.#stopByMs ?? 0))
   }
 
   #reportStored(count: number, all: number, place: string): void {

@@ -1,5 +1,6 @@
 /**
- * Writes one room's restart file, in the order of the calls. Ticks collect in a buffer that is reused.
+ * Writes one room's restart file, in the order of the calls. Ticks collect in a buffer that is reused. At most one
+ * write waits behind the running one, and it takes all that has collected by then. So a slow disk builds no backlog.
  *
  * Node's thread pool does the work, with one exception. If output waits for the journal, the file stays open, and ticks
  * are appended on this thread. That only copies them to the page cache, which survives a crash of the process, and
@@ -18,7 +19,7 @@ export const LEVEL = '.level'
 const { O_APPEND, O_CREAT, O_TRUNC, O_WRONLY } = constants
 const FIRST_BYTES = 4_096
 const SLOW_MS = 20
-const SLOW_FOR_MS = 60_000
+export const SLOW_FOR_MS = 60_000
 
 /** What all writers of a folder share. */
 export interface Pace {
@@ -27,11 +28,19 @@ export interface Pace {
   slowUntilMs: number
 }
 
+interface Replacement {
+  readonly content: Uint8Array
+  readonly level: Uint8Array | undefined
+  done(): void
+}
+
 export class RestartJournalWriter {
   /** Resolves when all work so far is done. Never rejects. */
   last = Promise.resolve()
   /** How many jobs have not finished. */
   jobs = 0
+  /** For the caller to count how long the running job takes. It is 0 again after each job. */
+  overdue = 0
   readonly #base: string
   readonly #disk: Disk
   readonly #pace: Pace
@@ -41,6 +50,8 @@ export class RestartJournalWriter {
   #length = 0
   #file: OpenFile | undefined
   #isLevelSaved = false
+  /** What the write that has not begun will do. */
+  #next: Replacement | 'append' | undefined
 
   /** `base` is the file's path without its ending. */
   constructor(base: string, pace: Pace, failed: (error: unknown) => void, disk = REAL_DISK) {
@@ -68,10 +79,10 @@ export class RestartJournalWriter {
   flush(): void {
     const length = this.#length
     if (length === 0) return
-    this.#length = 0
     const startMs = this.#disk.clock.now()
     if (this.#file === undefined || this.jobs > 0 || startMs < this.#pace.slowUntilMs)
-      return this.#appendLater(this.#buffer.slice(0, length))
+      return this.#writeLater(this.#next ?? 'append')
+    this.#length = 0
     try {
       // On a full disk, a write may take only some bytes. The next one then throws.
       for (let at = 0; at < length; ) at += this.#disk.writeSync(this.#file.fd, this.#buffer, at, length - at)
@@ -83,44 +94,57 @@ export class RestartJournalWriter {
     this.#pace.wasSlow = isSlow
   }
 
-  #appendLater(bytes: Uint8Array): void {
+  /** Replaces the file, and drops all that is not being written yet. If that fails, the old file stays as it was. */
+  replace(content: Uint8Array, level: Uint8Array | undefined, done: () => void): void {
+    this.#length = 0
+    this.#writeLater({ content, level, done })
+  }
+
+  #writeLater(next: Replacement | 'append'): void {
+    if (this.#next === undefined) this.queue(() => this.#write())
+    this.#next = next
+  }
+
+  #write(): Promise<void> | undefined {
+    const next = this.#next
+    if (next === undefined) return undefined
+    const ticks = this.#buffer.slice(0, this.#length)
+    this.#next = undefined
+    this.#length = 0
+    if (next !== 'append') return this.#replace(next, ticks)
     // Without `O_CREAT`, because ticks are useless in a file that lacks their keyframe.
-    this.queue(
-      () =>
-        this.#file?.writeFile(bytes) ??
-        this.#disk.appendFile(this.#base + ENDING, bytes, { flag: O_WRONLY | O_APPEND }),
+    return (
+      this.#file?.writeFile(ticks) ?? this.#disk.appendFile(this.#base + ENDING, ticks, { flag: O_WRONLY | O_APPEND })
     )
   }
 
-  /** Replaces the file, and drops the buffered ticks. If that fails, the old file stays as it was. */
-  replace(content: Uint8Array, level: Uint8Array | undefined, done: () => void): void {
+  async #replace({ content, level, done }: Replacement, ticks: Uint8Array): Promise<void> {
     const beside = this.#base + BESIDE
-    this.#length = 0
-    this.queue(async () => {
-      let file: OpenFile | undefined
-      try {
-        if (level !== undefined && !this.#isLevelSaved) {
-          await this.#disk.writeFile(beside, level, { mode: 0o600 })
-          await this.#disk.rename(beside, this.#base + LEVEL)
-          this.#isLevelSaved = true
-        }
-        file = await this.#disk.open(beside, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
-        await file.writeFile(content)
-        // Some file systems report a full disk only when the file is closed.
-        if (!this.#pace.isSynced) await file.close()
-        await this.#disk.rename(beside, this.#base + ENDING)
-      } catch (error) {
-        // Half a file would only take up space, of which there may be too little. The first error has the cause.
-        await Promise.allSettled([file?.close(), this.#disk.rm(beside, { force: true })])
-        throw error
+    let file: OpenFile | undefined
+    try {
+      if (level !== undefined && !this.#isLevelSaved) {
+        await this.#disk.writeFile(beside, level, { mode: 0o600 })
+        await this.#disk.rename(beside, this.#base + LEVEL)
+        this.#isLevelSaved = true
       }
-      await this.#hold(this.#pace.isSynced ? file : undefined)
-      done()
-    })
+      file = await this.#disk.open(beside, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
+      await file.writeFile(content)
+      if (ticks.length > 0) await file.writeFile(ticks)
+      // Some file systems report a full disk only when the file is closed.
+      if (!this.#pace.isSynced) await file.close()
+      await this.#disk.rename(beside, this.#base + ENDING)
+    } catch (error) {
+      // Half a file would only take up space, of which there may be too little. The first error has the cause.
+      await Promise.allSettled([file?.close(), this.#disk.rm(beside, { force: true })])
+      throw error
+    }
+    done()
+    await this.#hold(this.#pace.isSynced ? file : undefined)
   }
 
-  close(): void {
+  close(): Promise<void> {
     this.queue(() => this.#hold(undefined))
+    return this.last
   }
 
   async #hold(file: OpenFile | undefined): Promise<void> {
@@ -139,10 +163,13 @@ export class RestartJournalWriter {
         this.#fail(error)
       }
       this.jobs--
+      this.overdue = 0
     })
   }
 
+  /** Nothing may follow a gap or half a record, so the caller must `replace` the file before it adds more ticks. */
   #fail(error: unknown): void {
+    this.#next = undefined
     this.#length = 0
     this.#isLevelSaved = false
     this.#failed(error)

@@ -1,5 +1,8 @@
 /** Turns a stored journal into the copy from which its room resumes. A single server and a shard do this alike. */
+
 import type { IncrementalWork } from '@tickmesh/shared/internal'
+import type { Crash } from '../host/recovery/recovery-states.ts'
+import type { RoomRecovery } from '../host/recovery/room-recovery.ts'
 import type { Log } from '../log/log-line.ts'
 import { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
 import { unpackNotes } from '../room/backup/state-change-codec.ts'
@@ -15,14 +18,19 @@ import type { StoredJournal } from './journal-store.ts'
 export interface CrashMonitor {
   /** Call this before a room opens. */
   start(): void
-  /** Call this before a room resumes. `hasCrashed`: its last shard has died. Returns why it must not, or undefined. */
-  resumes(id: string, hasCrashed?: boolean): string | undefined
+  /** Call this before a room resumes. `hasCrashed`: its last shard has died. */
+  resumes(hasCrashed?: boolean): void
+  /** What the last process has noted against this room. */
+  crashOf(id: string): Crash | undefined
   /** Names the room whose code runs now. */
   running(id?: string): void
 }
 
 export interface ResumeOptions {
-  readonly host: { openReplica(keyframe: Keyframe): Upgraded }
+  readonly host: {
+    openReplica(keyframe: Keyframe): Upgraded
+    readonly recovery?: Pick<RoomRecovery, 'refuses' | 'finishEnded'> | undefined
+  }
   /** Without an upgrader, the server takes no matches of other versions of the game. */
   readonly upgrader?: Upgrader
   /** Gets the effects of matches that do not resume. */
@@ -37,7 +45,7 @@ export class UnsafeResumeError extends Error {}
 /** Each step computes one tick. Throws UnsafeResumeError, UpgradeRefusal, or another error if the journal is unreadable. */
 export function* replayJournal(options: ResumeOptions, id: string, journal: StoredJournal): IncrementalWork<Upgraded> {
   const crashes = options.keeping?.crashes
-  const refusal = crashes?.resumes(id)
+  const refusal = crashRefusal(options, id, journal.keyframe)
   if (refusal !== undefined) throw new UnsafeResumeError(refusal)
   const steps = replay(options, journal)
   for (;;) {
@@ -46,6 +54,18 @@ export function* replayJournal(options: ResumeOptions, id: string, journal: Stor
     if (step.done === true) return step.value
     yield step.value
   }
+}
+
+/** Call this before a copy is read. Returns why it must not be, or undefined. `hasCrashed`: its last shard has died. */
+export function crashRefusal(
+  { host, keeping }: ResumeOptions,
+  id: string,
+  copy: Keyframe | Upgraded,
+  hasCrashed = false,
+): string | undefined {
+  keeping?.crashes?.resumes(hasCrashed)
+  const crash = keeping?.crashes?.crashOf(id)
+  return crash === undefined || host.recovery?.refuses(copy, crash) === false ? undefined : crash.why
 }
 
 function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): IncrementalWork<Upgraded> {

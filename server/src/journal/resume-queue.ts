@@ -21,6 +21,8 @@ interface QueueParts {
   runsOf(id: string): string[]
   /** Must not throw. */
   resume(id: string): IncrementalWork<Resumed | undefined>
+  /** Comes first, because an ended match may hold rows that new rooms need. */
+  readonly finishEnded: IncrementalWork
   done(resumed: number): void
 }
 
@@ -81,6 +83,7 @@ export class ResumeQueue {
   }
 
   *#resumeAll(): IncrementalWork {
+    yield* this.#parts.finishEnded
     for (const work of this.#waiting.values()) {
       yield* work
       if (this.#waiting.size > 0) yield ROOM_VALUES

@@ -3,32 +3,23 @@
  *
  * - The newest copy resumes, whether it was on disk, in memory, or in the database.
  * - Every copy passes the checks of resume-journal.ts, and then the database's fence.
- * - A journal stays until its room has proved itself. If the room fails before that, it is suspended: its players keep
- *   reconnecting, and the next process tries again.
- * - A journal that does not resume is set aside and logged, never deleted.
+ * - A journal stays as it is until its room has completed a tick. host/recovery decides what becomes of a room that fails.
+ * - A journal that does not resume is logged and set aside. The newest 100 of those are kept.
+ * - An ended match is finished even then.
  */
 
 import { NetError } from '@tickmesh/shared'
-import { type IncrementalWork, messageOf, runToCompletion, UpgradeRefusal } from '@tickmesh/shared/internal'
+import { type IncrementalWork, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
-import { compactToKeyframe, type RestoringHost } from './compact-to-keyframe.ts'
+import { hasEnded } from '../room/lifecycle/closing-state.ts'
+import { chooseCopy } from './choose-copy.ts'
+import { finishEndedJournal, finishWithoutWorld } from './finish-ended-journal.ts'
 import { claimOf, type JournalStore, type StoppedRoom, type StoredJournal } from './journal-store.ts'
-import { type CopyClaim, isNewer, type RoomEpoch } from './owner-epoch.ts'
-import {
-  abandonMatch,
-  type ResumeOptions,
-  replayJournal,
-  replicaStatesOf,
-  UnsafeResumeError,
-} from './resume-journal.ts'
-
-/** How long a suspended room waits for a rollback. Its clients give up soon after. */
-export const SUSPENDED_MS = 180_000
+import type { CopyClaim } from './owner-epoch.ts'
+import { abandonMatch, type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
 
 export interface StoredOptions extends ResumeOptions {
-  readonly host: ResumeOptions['host'] & RestoringHost
   readonly store?: JournalStore | undefined
-  nowMs(): number
   /** Logs that a match ends. `aside` says where its journal stays, if it is on disk. */
   refused(id: string, error: unknown, aside: string | undefined): void
 }
@@ -38,10 +29,6 @@ export function isOfOtherVersion(error: unknown): boolean {
 }
 
 export class RoomsAwaitingResume {
-  /** The suspended rooms, and when each is given up. */
-  readonly suspended = new Map<string, number>()
-  /** Resolves when the journals of all suspended rooms are complete. */
-  written: Promise<unknown> = Promise.resolve()
   readonly #options: StoredOptions
   /** Copies that the disk may lack. Each has been a running room of one server, so `maxRooms` bounds them. */
   readonly #inMemory = new Map<string, StoppedRoom>()
@@ -55,7 +42,7 @@ export class RoomsAwaitingResume {
     const claims = new Map(this.#options.store?.found.map((claim) => [claim.id, claim]))
     for (const [id, room] of this.#inMemory) {
       const onDisk = claims.get(id)
-      if (onDisk !== undefined && isNewer(onDisk, claimOf(room))) this.#inMemory.delete(id)
+      if (chooseCopy([claimOf(room), onDisk]) === onDisk) this.#inMemory.delete(id)
       else claims.set(id, claimOf(room))
     }
     return [...claims.values()]
@@ -94,48 +81,27 @@ export class RoomsAwaitingResume {
     this.#inMemory.delete(id)
   }
 
-  /** Keeps the journal of a resumed room that has failed. Returns false if the journal may lack what players have seen. */
-  suspend(id: string, epoch: RoomEpoch): boolean {
-    const { store, nowMs } = this.#options
-    if (store?.sync === undefined) return false
-    this.suspended.set(id, nowMs() + SUSPENDED_MS)
-    this.written = Promise.all([this.written, store.shelved(id)]).then(() => this.#prepareRollback(id, epoch))
-    return true
-  }
-
-  /** Another version may be unable to replay this one's ticks, so they become a keyframe with the values of `upgrade.back`. */
-  #prepareRollback(id: string, epoch: RoomEpoch): void {
-    const { host, store, upgrader, log } = this.#options
-    let journal = store?.load(id)
-    if (journal === undefined || !this.suspended.has(id)) return
-    try {
-      if (upgrader?.isNeeded(journal.keyframe) === false) {
-        const last = compactToKeyframe(host, id, runToCompletion(replayJournal(this.#options, id, journal)))
-        journal = { keyframe: upgrader.withWayBack(last), records: [] }
-      }
-    } catch (error) {
-      const message = `another version may be unable to resume the suspended match: ${messageOf(error)}`
-      log?.({ level: 'error', event: 'journal-failed', message, room: id })
-    }
-    store?.receive?.({ id, epoch, journal })
-  }
-
-  /** Gives up the suspended rooms whose time is over, and returns their ids. */
-  expire(): string[] {
-    const nowMs = this.#options.nowMs()
-    const ids = [...this.suspended].flatMap(([id, untilMs]) => (nowMs < untilMs ? [] : id))
-    for (const id of ids)
-      this.giveUp(id, new UnsafeResumeError('its code failed when it resumed, and no rollback has followed'))
-    return ids
-  }
-
   giveUp(id: string, error: unknown): void {
     const { store, refused } = this.#options
     const journal = this.load(id)
-    if (!this.suspended.delete(id) && journal === undefined) return
+    if (journal === undefined) return
     this.#inMemory.delete(id)
+    const ledger = replicaStatesOf(journal)
+    if (hasEnded(ledger)) {
+      const file = store?.files?.retire(id)
+      if (store?.load(id) !== undefined) store.setAside(id)
+      return finishWithoutWorld(this.#options, { id, journal, file }, error)
+    }
     refused(id, error, store?.load(id) && store.setAside(id))
-    if (journal !== undefined) abandonMatch(this.#options, id, replicaStatesOf(journal))
+    abandonMatch(this.#options, id, ledger)
+  }
+
+  /** Starts the unfinished work of ended matches that have given up their room ids. Each step computes one tick. */
+  *finishEnded(): IncrementalWork {
+    for (const ended of this.#options.store?.files?.ended.take() ?? []) {
+      yield* finishEndedJournal(this.#options, ended)
+      yield ended.journal.keyframe.journal.length
+    }
   }
 
   /** Deletes the copies of a room that has continued elsewhere. */

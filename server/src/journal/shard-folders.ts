@@ -1,7 +1,17 @@
 /** With `--shards`, each shard has a folder of its own in the journal folder. */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { ENDED_LEVEL, ENDED_NAME } from './ended-journal-files.ts'
 import type { Disk } from './file-system.ts'
+import { chooseJournal, type StoppedRoom } from './journal-store.ts'
+import { readRestartFile } from './restart-file.ts'
+import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
+import { ASIDE } from './stored-journal-files.ts'
+
+interface JournalPaths {
+  readonly journal: string
+  readonly level: string
+}
 
 export function journalFolder(dir: string, number: number): string {
   return join(dir, `shard-${number}`)
@@ -29,11 +39,48 @@ export function gatherJournals(dir: string, shards: number): void {
     .map((number) => ({ folder: journalFolder(dir, number), heir: heirOf(number) }))
   if (shards > 0) moves.push({ folder: dir, heir: heirOf(1) })
   for (const { folder, heir } of moves) {
-    for (const file of readdirSync(folder).filter((name) => /\.(journal|level)\b/.test(name))) {
-      const [from, to] = [join(folder, file), join(heir, file)]
+    for (const name of readdirSync(folder)) {
+      if (name.endsWith(BESIDE)) rmSync(join(folder, name))
+      const level = levelOf(name)
+      if (level === undefined) continue
+      const pathsIn = (place: string) => ({ journal: join(place, name), level: join(place, level) })
       mkdirSync(heir, { recursive: true, mode: 0o700 })
-      if (existsSync(to) && statSync(to).mtimeMs > statSync(from).mtimeMs) rmSync(from)
-      else renameSync(from, to)
+      moveIfBetter(pathsIn(folder), pathsIn(heir))
     }
   }
+}
+
+/** The name of a journal's level file. Undefined for other files. */
+function levelOf(name: string): string | undefined {
+  if (ENDED_NAME.test(name)) return name + ENDED_LEVEL
+  const suffix = ['', ASIDE].find((one) => name.endsWith(ENDING + one))
+  return suffix === undefined ? undefined : name.slice(0, -(ENDING + suffix).length) + LEVEL + suffix
+}
+
+function moveIfBetter(from: JournalPaths, to: JournalPaths): void {
+  if (existsSync(to.journal)) {
+    const [staying, moving] = [read(to), read(from)]
+    if (chooseJournal(staying, moving) === staying) return discard(from, moving !== undefined)
+    discard(to, staying !== undefined)
+  }
+  move(from, to)
+}
+
+/** If the process dies in between, the next start moves the journal to its level. */
+function move(from: JournalPaths, to: JournalPaths): void {
+  if (existsSync(from.level)) renameSync(from.level, to.level)
+  renameSync(from.journal, to.journal)
+}
+
+/** A journal that cannot be read may be the newer one, so it is kept for the operator. */
+function discard({ journal, level }: JournalPaths, isReadable: boolean): void {
+  if (!isReadable && journal.endsWith(ENDING))
+    move({ journal, level }, { journal: journal + ASIDE, level: level + ASIDE })
+  else for (const path of [journal, level]) rmSync(path, { force: true })
+}
+
+function read({ journal, level }: JournalPaths): StoppedRoom | undefined {
+  const bytesOf = (path: string) => new Uint8Array(readFileSync(path))
+  const file = readRestartFile(bytesOf(journal), existsSync(level) ? bytesOf(level) : undefined)
+  return file && { id: journal, ...file }
 }

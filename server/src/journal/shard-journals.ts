@@ -14,9 +14,11 @@ import { keepAsClosed } from './keep-closed-room.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { RestartJournals } from './restart-journals.ts'
 import { siblingsOf } from './shard-folders.ts'
+import { countUnwritten, STOP_MS } from './timeouts.ts'
 
 export interface ShardJournalOptions {
   readonly journalDir?: string | undefined
+  readonly codeHash?: string | undefined
   readonly keepMatches?: boolean | undefined
   /** Whether all shards run on this machine. Their folders then lie side by side, and have their names. */
   readonly isOneMachine?: boolean
@@ -52,7 +54,7 @@ export class ShardJournals {
     const syncsAll = isShared && !hasStandbys
     this.store = new RestartJournals(journalDir, note, keepMatches, { disk, isShared, syncsAll })
     if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
-    this.crashes = this.#crashCountFile?.read(timer).crashes
+    this.crashes = this.#crashCountFile?.read(timer, options.codeHash).crashes
     // After a crash of all shards, the first members also offer the rooms of a late sibling. Otherwise new rooms take
     // their names. After a clean stop, the supervisor admits no player until all shards are back.
     if (isShared && this.crashes?.followsCrash !== false)
@@ -101,9 +103,9 @@ export class ShardJournals {
     const rooms = [...runner.rooms.values()].filter(({ id }) => isChosen(id))
     await quiesceRooms(rooms, timer)
     for (const { id } of rooms) {
+      if (!runner.rooms.has(id)) continue
       const last = freezeRoom(this.#host, id, log)
-      if (last === undefined) continue
-      this.#lastWrites.push(this.store?.shelved(id, last))
+      this.#lastWrites.push(last !== undefined && this.store?.shelved(id, last))
       // Ending the room would free its saved rows, and the database would then refuse the resumed room.
       runner.dropRoom(id, UPDATING)
     }
@@ -115,7 +117,7 @@ export class ShardJournals {
     const { runner, games } = this.#host
     if (journals === undefined) return undefined
     const { withWayBack } = games.upgrader
-    const keep = () => journals.keep(withWayBack)
+    const keep = () => void this.#lastWrites.push(...journals.keep(withWayBack))
     // On the last shard of a version, the matches that no other version can take have had their time, and end.
     if (this.#options.keepMatches === true)
       return runner.state === 'outdated' ? undefined : this.release(() => true).then(keep)
@@ -127,11 +129,16 @@ export class ShardJournals {
     return undefined
   }
 
-  /** Call this before the shard leaves the cluster. */
-  async close(): Promise<void> {
-    await Promise.all(this.#lastWrites)
-    await this.store?.close()
+  /** Call this before the shard leaves the cluster. A slow disk gets `withinMs`. Returns whether all rooms are stored. */
+  async close(withinMs = STOP_MS): Promise<boolean> {
+    const { timer, log } = this.#options
+    const untilMs = timer.nowMs() + withinMs
+    const unwritten = await countUnwritten(timer, untilMs, this.#lastWrites)
+    await countUnwritten(timer, untilMs, [this.store?.close()])
+    const message = `the last state of ${unwritten} matches is not on disk. They resume from a standby or an older journal, or end.`
+    if (unwritten > 0) log({ level: 'error', event: 'matches-stored', message })
     this.crashes?.stop()
     this.#crashCountFile?.close()
+    return unwritten === 0
   }
 }

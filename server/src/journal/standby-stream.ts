@@ -2,21 +2,24 @@
  * Connects one room with its standbys, the shards that have a live copy of it. The standbys get what happened in each
  * tick, and the room learns which ticks all of them have. With `keepMatches`, the journal counts as one more standby,
  * but only for ticks that change more than the world: those with a message, a join, an effect or a save. A journal that
- * replaces the standbys counts for all ticks.
+ * replaces the standbys counts for all ticks, and so does one that has fallen behind.
  */
 
 import type { ServerRoom } from '../features/server-room.ts'
+import type { RoomCopies } from '../host/restart-persistence-api.ts'
+import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream, TickRecord } from '../room/match/standby-stream.ts'
-import type { JournalStore } from './journal-store.ts'
+import type { JournalProgress, JournalStore } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 
 /** A room whose ticks are sent to standbys. */
-export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed' | 'parts' | 'saves'>
+export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed' | 'parts' | 'saves'> &
+  Partial<Pick<ServerRoom, 'ending'>>
 
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1
 
-export class RoomStandbyStream implements StandbyStream {
+export class RoomStandbyStream implements StandbyStream, RoomCopies {
   mode: StandbyMode
   /** The last tick that all standbys have. Infinity if the room needs no standbys. */
   standbyTick = NOT_YET
@@ -30,6 +33,8 @@ export class RoomStandbyStream implements StandbyStream {
   #store: JournalStore | undefined
   #id = ''
   #sync: JournalStore['sync']
+  #progress: JournalProgress | undefined
+  #written: Promise<void> | undefined
   #newestTick = 0
   /** The first tick that waits for the running write, and the first one that needs another write. */
   #syncingTick: number | undefined
@@ -47,16 +52,27 @@ export class RoomStandbyStream implements StandbyStream {
 
   /** Starts the room's journal. Call this once `room` is set. */
   writeTo(store: JournalStore, id: string, epoch: RoomEpoch, inherits = false): void {
-    store.began(id, epoch, () => this.keyframe('for-restart'), inherits)
+    const waitsForDisk = this.room?.match.game.defaults.waitsForDisk
+    this.#progress = store.began(id, epoch, () => this.keyframe('for-restart'), inherits, waitsForDisk) ?? undefined
     this.#newestTick = this.room?.match.tick ?? 0
     this.#store = store
     this.#id = id
     this.#sync = store.sync
+    // After a cancelled migration, ticks that have waited for the last file wait for this one.
+    this.#queuedTick = this.#syncingTick
+    this.#syncQueued()
   }
 
-  /** The room has ended. Its last effects do not wait for the journal. */
-  ended(): void {
-    this.#sync = undefined
+  get returnsAfterStop(): boolean {
+    return this.#store !== undefined && this.#sync === undefined
+  }
+
+  continueWith(room: StreamedRoom): void {
+    this.room = room
+  }
+
+  rewrite(state: () => MovingRoom): void {
+    this.#store?.rewrite?.(this.#id, state)
   }
 
   append(record: TickRecord): void {
@@ -73,7 +89,8 @@ export class RoomStandbyStream implements StandbyStream {
 
   #appended(tick: number, session: Uint8Array): void {
     this.#newestTick = tick
-    if (this.#sync === undefined || (session.length === 0 && this.#store?.syncsAll !== true)) return
+    if (this.#sync === undefined) return
+    if (session.length === 0 && this.#store?.syncsAll !== true && this.#progress?.isBehind !== true) return
     this.#queuedTick ??= tick
     if (this.#syncingTick === undefined) this.#syncQueued()
   }
@@ -82,10 +99,13 @@ export class RoomStandbyStream implements StandbyStream {
     const written = this.#queuedTick === undefined ? undefined : this.#sync?.(this.#id)
     this.#syncingTick = written && this.#queuedTick
     this.#queuedTick = undefined
-    void written?.then(this.#synced)
+    this.#written = written
+    if (written !== undefined) void this.#commitAfter(written)
   }
 
-  readonly #synced = (): void => {
+  async #commitAfter(written: Promise<void>): Promise<void> {
+    await written
+    if (this.#written !== written) return
     this.#syncQueued()
     this.room?.committed()
   }

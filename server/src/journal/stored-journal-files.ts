@@ -8,14 +8,14 @@ import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import { hashLevel, isRoomId } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../log/disk-error.ts'
+import { ENDED_LEVEL, EndedJournalFiles } from './ended-journal-files.ts'
 import type { Disk } from './file-system.ts'
-import { claimOf, type NoteJournal, type StoppedRoom } from './journal-store.ts'
-import { isNewer } from './owner-epoch.ts'
+import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
 import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
 
 /** Added to the files of a match that did not resume. Only the newest are kept, and one of each room. */
-const ASIDE = '.lost'
+export const ASIDE = '.lost'
 const MAX_ASIDE = 100
 
 interface StoredFile extends StoppedRoom {
@@ -25,6 +25,7 @@ interface StoredFile extends StoppedRoom {
 
 export class StoredJournalFiles {
   readonly rooms = new Map<string, StoredFile>()
+  readonly ended: EndedJournalFiles
   readonly #dir: string
   readonly #note: NoteJournal
   readonly #disk: Disk
@@ -36,12 +37,16 @@ export class StoredJournalFiles {
     this.#note = note
     this.#disk = disk
     this.#isSynced = isSynced
+    this.ended = new EndedJournalFiles(dir, note, disk, (id, ...paths) => this.#moveAside(dir, id, ...paths))
     const names = new Set(filesIn(dir, disk))
     for (const name of names) {
       // The process died before it had completed a file, or between a level and its journal.
-      const isStray = name.endsWith(LEVEL) && !names.has(name.slice(0, -LEVEL.length) + ENDING)
+      const isStray = name.endsWith(LEVEL)
+        ? !names.has(name.slice(0, -LEVEL.length) + ENDING)
+        : name.endsWith(`.ended${ENDED_LEVEL}`) && !names.has(name.slice(0, -ENDED_LEVEL.length))
       if (name.endsWith(BESIDE) || isStray) this.#delete(join(dir, name))
       else if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length))
+      else this.ended.find(dir, name)
     }
   }
 
@@ -50,7 +55,7 @@ export class StoredJournalFiles {
     const [room, known] = [this.#parse(id, dir), this.rooms.get(id)]
     if (room === undefined) return
     if (known !== undefined && known.dir !== dir) {
-      if (isNewer(claimOf(known), claimOf(room))) return this.#deleteRoom(id, dir)
+      if (chooseJournal(room, known) === known) return this.#deleteRoom(id, dir)
       this.drop(id)
     }
     this.rooms.set(id, { ...room, dir, isOrphan })
@@ -90,6 +95,7 @@ export class StoredJournalFiles {
     this.#attempt(`read ${dir}`, () => {
       for (const name of this.#disk.readdirSync(dir))
         if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length), dir)
+        else this.ended.find(dir, name)
     })
   }
 
@@ -117,16 +123,12 @@ export class StoredJournalFiles {
 
   put(room: StoppedRoom): boolean {
     const { id, journal } = room
-    const { level, back } = journal.keyframe
+    const { level } = journal.keyframe
     const known = this.rooms.get(id)
-    if (known !== undefined && isNewer(claimOf(known), claimOf(room))) return true
-    // The same tick as a keyframe is better than as a record, which another version may be unable to replay.
-    const isFrozen =
-      known?.journal.records.length === 0 && (known.journal.keyframe.back !== undefined || back === undefined)
-    if (isFrozen && !isNewer(claimOf(room), claimOf(known))) return true
+    if (chooseJournal(known, room) === known) return true
     if (known?.dir !== this.#dir) this.drop(id)
     return this.#attempt(`save ${join(this.#dir, id + ENDING)}`, () => {
-      this.#write(id, LEVEL, level)
+      if (level !== this.rooms.get(id)?.journal.keyframe.level) this.#write(id, LEVEL, level)
       this.#write(id, ENDING, packStopped(room, level && hashLevel(level)))
       this.rooms.set(id, { ...room, dir: this.#dir, isOrphan: false })
     })
@@ -151,21 +153,32 @@ export class StoredJournalFiles {
     if (dir !== undefined) this.#deleteRoom(id, dir)
   }
 
+  retire(id: string): EndedFile | undefined {
+    const room = this.rooms.get(id)
+    const file =
+      room && this.ended.retireStored(join(room.dir, id + ENDING), id, room.epoch, room.journal.keyframe.level)
+    if (file !== undefined) this.drop(id)
+    return file
+  }
+
   setAside(id: string): string {
-    const disk = this.#disk
     const dir = this.rooms.get(id)?.dir ?? this.#dir
-    const [path, levelPath] = [join(dir, id + ENDING), join(dir, id + LEVEL)]
-    if (this.rooms.delete(id))
-      try {
-        disk.renameSync(path, path + ASIDE)
-        if (disk.existsSync(levelPath)) disk.renameSync(levelPath, levelPath + ASIDE)
-        this.#deleteOldestAside(dir)
-      } catch (error) {
-        const { cause, remedy } = describeDiskError(error)
-        this.#note('journal-failed', `cannot set ${path} aside: ${cause}. ${remedy}`)
-        if (!disk.existsSync(path + ASIDE)) return `${path}, because it cannot be renamed (${cause})`
-      }
-    return path + ASIDE
+    const path = join(dir, id + ENDING)
+    return this.rooms.delete(id) ? this.#moveAside(dir, id, path, join(dir, id + LEVEL)) : path + ASIDE
+  }
+
+  #moveAside(dir: string, id: string, path: string, levelPath: string): string {
+    const [disk, aside] = [this.#disk, join(dir, id + ENDING + ASIDE)]
+    try {
+      disk.renameSync(path, aside)
+      if (disk.existsSync(levelPath)) disk.renameSync(levelPath, join(dir, id + LEVEL + ASIDE))
+      this.#deleteOldestAside(dir)
+    } catch (error) {
+      const { cause, remedy } = describeDiskError(error)
+      this.#note('journal-failed', `cannot set ${path} aside: ${cause}. ${remedy}`)
+      if (!disk.existsSync(aside)) return `${path}, because it cannot be renamed (${cause})`
+    }
+    return aside
   }
 
   #deleteOldestAside(dir: string): void {

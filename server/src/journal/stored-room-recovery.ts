@@ -4,18 +4,22 @@
  */
 import { type IncrementalWork, messageOf, UpgradeRefusal } from '@tickmesh/shared/internal'
 import { RoomReplica } from '../room/backup/room-replica.ts'
+import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import type { StandbyReplica } from '../room/match/standby-stream.ts'
+import { chooseCopy } from './choose-copy.ts'
 import type { NoteJournal } from './journal-store.ts'
-import { type CopyClaim, compareEpochs, isNewer, type RoomEpoch } from './owner-epoch.ts'
-import { UnsafeResumeError } from './resume-journal.ts'
+import { type CopyClaim, compareEpochs, type RoomEpoch } from './owner-epoch.ts'
+import { replicaStatesOf, UnsafeResumeError } from './resume-journal.ts'
 import { RoomsAwaitingResume, type StoredOptions } from './rooms-awaiting-resume.ts'
 
 const OFFER_MS = 60_000
+const FINISH_SLICE_MS = 10
 /** Further replicas are not kept. */
 const MAX_REPLICAS = 20_000
 
 interface OfferOptions extends Omit<StoredOptions, 'refused'> {
   readonly note: NoteJournal
+  nowMs(): number
 }
 
 interface Offer {
@@ -39,6 +43,7 @@ export class StoredRoomRecovery {
   readonly #replaced = new Set<string>()
   /** Rooms wait for each other, so no offer expires while one resumes. */
   #busyMs = Number.NEGATIVE_INFINITY
+  #finishing: IncrementalWork | undefined
 
   constructor(options: OfferOptions) {
     this.#options = options
@@ -49,7 +54,8 @@ export class StoredRoomRecovery {
   putReplica({ id, epoch, tick }: CopyClaim, replica: StandbyReplica): boolean {
     const [claim, known] = [{ id, epoch, tick }, this.#replicas.get(id)]
     if (!(replica instanceof RoomReplica)) return false
-    if (known === undefined ? this.#replicas.size >= MAX_REPLICAS : isNewer(known.claim, claim)) return false
+    if (known === undefined ? this.#replicas.size >= MAX_REPLICAS : chooseCopy([claim, known.claim]) !== claim)
+      return false
     this.#closeReplica(id)
     this.#replicas.set(id, { claim, replica })
     return true
@@ -64,10 +70,9 @@ export class StoredRoomRecovery {
   claims(generation: number): CopyClaim[] {
     const claims = new Map(this.stored.claims.map((claim) => [claim.id, claim]))
     for (const [id, { claim }] of this.#replicas) {
-      if (claim.epoch.generation < generation && isNewer(claim, claims.get(id))) claims.set(id, claim)
+      if (claim.epoch.generation < generation && chooseCopy([claims.get(id), claim]) === claim) claims.set(id, claim)
       else this.#closeReplica(id)
     }
-    for (const id of this.stored.suspended.keys()) claims.delete(id)
     for (const id of this.#offers.keys()) if (!claims.has(id)) this.#offers.delete(id)
     return [...claims.values()].flatMap(
       (claim) => this.#offer(claim, claim.epoch.generation < generation && !this.#replaced.has(claim.id)) ?? [],
@@ -79,16 +84,35 @@ export class StoredRoomRecovery {
     const { id } = claim
     const orphan = store?.isOrphan?.(id) === true ? store.load(id) : undefined
     const needsUpgrade = orphan !== undefined && upgrader?.isNeeded(orphan.keyframe) === true
-    if (needsUpgrade && !upgrader.isAllowed) return undefined
-    if (isNewer(claim, this.#offers.get(id)?.claim))
+    if (needsUpgrade && !upgrader.isAllowed && !hasEnded(replicaStatesOf(orphan))) return undefined
+    const offered = this.claimOf(id)
+    if (chooseCopy([offered, claim]) !== offered)
       this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded: isOfEarlierCluster || orphan !== undefined })
     // All siblings offer an orphan. Those of its own version are asked first.
     if (needsUpgrade) return { ...claim, tick: 0 }
-    return isOfEarlierCluster || orphan !== undefined ? claim : { ...claim, mayBeStale: true }
+    return isOfEarlierCluster || orphan !== undefined || this.#isOnlyCopyOfEnd(id)
+      ? claim
+      : { ...claim, mayBeStale: true }
   }
 
-  epochOf(id: string): RoomEpoch | undefined {
-    return this.#offers.get(id)?.claim.epoch
+  /** An ended match has left the lobby, so no coordinator misses it. But its journal has unfinished work, and revives nothing. */
+  #isOnlyCopyOfEnd(id: string): boolean {
+    const { store } = this.#options
+    const journal = store?.syncsAll === true ? store.load(id) : undefined
+    return journal !== undefined && hasEnded(replicaStatesOf(journal))
+  }
+
+  claimOf(id: string): CopyClaim | undefined {
+    return this.#offers.get(id)?.claim
+  }
+
+  /** Call this a few times a second. No coordinator assigns an ended match that has given up its room id. */
+  finishEnded(): void {
+    const { nowMs } = this.#options
+    const untilMs = nowMs() + FINISH_SLICE_MS
+    this.#finishing ??= this.stored.finishEnded()
+    while (this.#finishing.next().done !== true) if (nowMs() >= untilMs) return
+    this.#finishing = undefined
   }
 
   /** Call this a few times a second. */
@@ -108,7 +132,7 @@ export class StoredRoomRecovery {
 
   /** Copies up to this epoch are out of date. */
   outdated(id: string, epoch: RoomEpoch): void {
-    const own = this.epochOf(id)
+    const own = this.claimOf(id)?.epoch
     if (own !== undefined && compareEpochs(own, epoch) <= 0) this.#drop(id)
   }
 
@@ -165,7 +189,6 @@ export class StoredRoomRecovery {
     if (isReplaced) for (const id of this.#replicas.keys()) this.#closeReplica(id)
     if (isReplaced && this.#options.store === undefined) for (const { id } of this.stored.claims) this.#replaced.add(id)
     this.#offers.clear()
-    this.stored.suspended.clear()
   }
 
   #refused(id: string, error: unknown, aside: string | undefined): void {

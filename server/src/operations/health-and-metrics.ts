@@ -57,14 +57,16 @@ export interface OperatedServer extends IdleServer {
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: OperatedShard | undefined
   readonly saves?: MetricsSource['saves']
+  /** Only on a single server that keeps its matches. */
+  readonly unsavedRooms?: (() => number) | undefined
   /** Undefined unless Agones runs this server. */
   readonly agones?: Pick<Agones, 'start' | 'stop'> | undefined
   /** With a shared port, health and metrics are those of all shards on this port. */
   readonly sharedPort?: SharedPort | undefined
   /** Logs from now on when the process stands still. Returns a function that ends that. */
   watch?(): () => void
-  /** Unfinished effects of the rules, such as saves, get at least `effectsMs` to succeed. */
-  close(effectsMs?: number): Promise<void>
+  /** Unfinished effects of the rules, such as saves, get at least `effectsMs` to succeed. A slow disk gets `storeMs`. */
+  close(effectsMs?: number, storeMs?: number): Promise<void>
 }
 
 export interface DrainOptions {
@@ -92,6 +94,7 @@ export class HealthAndMetrics {
   private readonly log: Log
   private readonly metrics: ServerMetrics | undefined
   private draining: Promise<void> | undefined
+  private drainEndMs: number | undefined
   private closing: Promise<void> | undefined
   private endWatch: (() => void) | undefined
 
@@ -141,6 +144,7 @@ export class HealthAndMetrics {
     if (this.closing !== undefined) return this.closing
     this.phase = 'draining'
     const endMs = performance.now() + timeoutMs
+    this.drainEndMs = endMs
     if (cluster !== undefined && !cluster.keepsRooms) {
       const message = 'this shard is stopping and moves its rooms to other shards.'
       this.log({ level: 'info', event: 'draining', message })
@@ -216,7 +220,8 @@ export class HealthAndMetrics {
     this.phase = 'closed'
     this.endWatch?.()
     try {
-      await this.server.close(effectsMs)
+      const storeMs = this.drainEndMs === undefined ? this.drainMs : this.drainEndMs - performance.now()
+      await this.server.close(effectsMs, storeMs)
     } finally {
       this.metrics?.stop()
       // This comes last, because Agones then deletes the pod.
@@ -235,7 +240,8 @@ export class HealthAndMetrics {
   private readiness(figures = this.server.cluster?.figures): ReadinessSource {
     const { host, maxConnections } = this.server
     const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
-    const own = { ...tickHealthOf(host.runner), phase: this.phase, connections: host.stats.connections, maxConnections }
+    const { connections, held } = host.stats
+    const own = { ...tickHealthOf(host.runner), phase: this.phase, connections, maxConnections, held }
     return {
       ...own,
       hasCalmOthers,
@@ -252,7 +258,8 @@ export class HealthAndMetrics {
     const figures = cluster?.figures
     const isReady = notReady(this.readiness(figures)) === undefined
     const { refused } = guard.counts
-    return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, saves, isReady }
+    const unsavedRooms = figures?.unsavedRooms ?? this.server.unsavedRooms?.()
+    return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, saves, unsavedRooms, isReady }
   }
 }
 

@@ -22,7 +22,9 @@ export interface ReadinessSource extends TickHealth {
   readonly authority?: AuthorityStatus | undefined
   /** The database's state never makes the server unready, because players must still be able to come back to their seats. */
   readonly database?: Pick<Database, 'awayMs' | 'problem'> | undefined
-  /** On a port that shards share: which of them are not ready, in words. */
+  /** Rooms that wait for a rollback. They keep no player out, so the server stays ready. */
+  readonly held?: number | undefined
+  /** On a port that shards share: which of them are not ready or hold rooms, in words. */
   readonly otherShards?: string | undefined
 }
 
@@ -48,14 +50,19 @@ function overloadText({ isFull, lostShare, overloadedRooms, playedRooms }: TickH
 
 /** The answer of a server that is ready. Only operators get the details, which name addresses inside the cluster. */
 export function readyText(source: ReadinessSource, withDetails: boolean): string {
-  const { authority, otherShards = '' } = source
+  const { authority, held = 0, otherShards = '' } = source
   const troubles = [
+    held > 0 ? heldText(held) : '',
     tickTrouble(source),
     authorityTrouble(authority, withDetails),
     databaseTrouble(source, withDetails),
     otherShards,
   ].filter((text) => text !== '')
   return troubles.length === 0 ? 'ready' : `ready, but ${troubles.join('; ')}`
+}
+
+export function heldText(rooms: number): string {
+  return `${rooms === 1 ? '1 room is' : `${rooms} rooms are`} held for a rollback`
 }
 
 function tickTrouble(health: TickHealth): string {

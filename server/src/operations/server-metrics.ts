@@ -16,6 +16,8 @@ import { ProcessMetrics } from './process-metrics.ts'
 import { type Metric, metricText } from './prometheus-format.ts'
 
 export interface MetricsSource {
+  /** Rooms whose journals are behind. */
+  readonly unsavedRooms?: number | undefined
   readonly stats: ServerStats
   readonly counts: HostCounts
   /** Refused connections and requests since the start, by reason. */
@@ -149,6 +151,7 @@ function hostMetrics({
   counts,
   refused,
   isReady,
+  unsavedRooms = 0,
   lines = { error: 0, warn: 0, info: 0 },
 }: MetricsSource): Metric[] {
   // Prometheus sees no increase from a series that did not exist to 1.
@@ -158,6 +161,18 @@ function hostMetrics({
     ['tickmesh_ready', '1 if the server takes new players.', isReady ? 1 : 0],
     ['tickmesh_rooms', 'Rooms.', stats.rooms],
     ['tickmesh_rooms_resting', 'Rooms that run no ticks, because nothing changes.', stats.resting ?? 0],
+    ['tickmesh_rooms_unsaved', 'Rooms whose journals are behind, because the disk is slow or fails.', unsavedRooms],
+    ['tickmesh_rooms_held', 'Rooms that keep failing after a deploy, and wait for its rollback.', stats.held ?? 0],
+    [
+      'tickmesh_rooms_failing',
+      'Rooms that have thrown, and not run for 10 s since. Held rooms do not count.',
+      stats.failing ?? 0,
+    ],
+    [
+      'tickmesh_room_failures_total',
+      "How often a room's code threw, or was blamed for a crash.",
+      counts.roomFailures ?? 0,
+    ],
     ['tickmesh_players', 'Players with a seat, including those who are away.', stats.players],
     ['tickmesh_seats', 'Seats of all rooms, taken or free.', stats.seats],
     ['tickmesh_players_away', 'Players who lost their connection and whose seat is kept.', stats.away],

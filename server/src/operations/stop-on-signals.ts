@@ -11,6 +11,8 @@ export interface Stoppable {
   readonly drainMs?: number
   /** @internal */
   readonly maySleep?: (() => boolean) | undefined
+  /** @internal */
+  readonly hasUnstoredMatches?: (() => boolean) | undefined
   drain(options: { readonly timeoutMs: number }): Promise<void>
 }
 
@@ -43,7 +45,10 @@ const SIGNALS = ['SIGTERM', 'SIGINT'] as const
 /** Two equal signals within this time count as one. Under npm, Ctrl-C arrives twice: from the terminal and from npm. */
 const SAME_SIGNAL_MS = 300
 
-/** Exits with code 0 after the drain, or with 1 after an error. Returns a function that removes the signal handlers. */
+/**
+ * Exits with code 0 after the drain, or with 1 after an error or if a kept match could not be stored. Returns a function
+ * that removes the signal handlers.
+ */
 export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () => void {
   checkOptions('stopOnSignals', options)
   const { timeoutMs = server.drainMs ?? TIMEOUT_MS, onStopping, onStopped } = options
@@ -80,7 +85,7 @@ export function stopOnSignals(server: Stoppable, options: StopOptions = {}): () 
     } catch (error) {
       failed(error)
     }
-    process.exit(exitCode)
+    process.exit(server.hasUnstoredMatches?.() === true ? 1 : exitCode)
   }
   for (const signal of SIGNALS) process.on(signal, onSignal)
   return () => {

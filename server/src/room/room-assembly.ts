@@ -108,7 +108,7 @@ export function assembleTraffic(core: CoreParts, tools: GameCodecs, options: Roo
   const groups = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox, game)
   const news = new RoomNotifier({ match, time, players, changes, features, groups }, options)
   core.kept.add(news.announcement.kept)
-  const commit = standby && new OutputCommit(standby, players)
+  const commit = standby && new OutputCommit(standby, players, game.defaults.afterThrow === 'resume')
   const output = new RoomOutput({ match, time, players, news, replication, features, commit, end }, options)
   return { interest, stepWatch, replication, onPlainType, changes, arrived, inbox, groups, news, commit, output }
 }

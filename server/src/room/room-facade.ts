@@ -232,7 +232,7 @@ export class RoomFacade {
     const { key } = options
     const { effects, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)
-    effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key))
+    effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key), match.occasion)
   }
 
   effectsDone(key: string): Promise<void> {
@@ -313,7 +313,7 @@ export class RoomFacade {
     if (this.#warned || (restartMs === undefined && (!development || standby === undefined))) return
     this.#warned = true
     const message =
-      'the callbacks of room.after and room.every are lost when this match resumes in another process. Use room.schedule with a function in rules.timers instead, or start them again in onRestore.'
+      'the callbacks of room.after and room.every are lost when this match resumes after a crash, a deploy or an error. Use room.schedule with a function in rules.timers instead, or start them again in onRestore.'
     log({ level: 'warn', event: 'timer-does-not-survive', message, room: this.id })
   }
 

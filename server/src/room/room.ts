@@ -1,7 +1,7 @@
 /**
  * One match and its tick. What players send between two ticks waits for the next one. Once a room has run for a while,
- * its ticks allocate no memory of their own. If the game's code throws, `tick()` throws, and the host closes only this
- * room.
+ * its ticks allocate no memory of their own. If the game's code throws, `tick()` throws, and the host recovers or
+ * closes only this room.
  *
  * This is the core. features/server-room.ts plugs the optional features into it.
  */
@@ -13,14 +13,16 @@ import type { TimeSlicedJob } from '../tick/time-sliced-jobs.ts'
 import type { UntypedRules } from './api/check-rules.ts'
 import type { Room, RoomStats } from './api/rules-api.ts'
 import { resumeRoom } from './backup/resume-room.ts'
-import type { RoomReplica } from './backup/room-replica.ts'
 import { StandbyBackup } from './backup/standby-backup.ts'
+import type { Upgraded } from './backup/upgrade-room.ts'
 import type { GameCodecs } from './connection/game-codecs.ts'
 import type { SideEffectQueue } from './effects/side-effect-queue.ts'
 import type { SavesService } from './extension/room-feature.ts'
 import { IdleController } from './idle/idle-controller.ts'
+import { closeRoom } from './lifecycle/close-room.ts'
 import { Lifecycle } from './lifecycle/lifecycle.ts'
 import type { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
+import type { RoomEnding } from './lifecycle/room-ending.ts'
 import type { Match } from './match/match.ts'
 import { preEncodeWorld } from './match/pre-encode-world.ts'
 import { levelOf } from './match/room-level.ts'
@@ -51,6 +53,7 @@ export interface PendingRoomWork {
   readonly id: string
   readonly hooks: HookRunner['calls']
   readonly effects: SideEffectQueue
+  readonly ending: RoomEnding | undefined
 }
 
 export class CoreRoom implements TickedRoom {
@@ -62,6 +65,8 @@ export class CoreRoom implements TickedRoom {
   readonly backup: StandbyBackup
   readonly lifecycle: Lifecycle
   readonly end: RoomClosePolicy
+  /** Set once the room has closed. */
+  ending: RoomEnding | undefined = undefined
   /** The `room` object that the game's server code gets. */
   readonly forRules: Room
   /** What the connections of players and the console reach. */
@@ -116,9 +121,11 @@ export class CoreRoom implements TickedRoom {
     const { saves } = this.core.features.services
     if (saves?.isWaking === true) return this.wake(saves, lateMs)
     this.rest.end(tick - 1)
+    if (saves?.closeIfRefused() === true) return
     if (this.end.isDue) return this.end.endOnceCommitted(tick, this.match.game.tickRate)
+    if (this.end.skipsRestore) return void this.end.endResumed(this.match)
     const first = this.lifecycle.firstTick(tick) ?? tick + 1
-    if (first <= tick && this.end.endAgain(this.match)) return
+    if (first <= tick && this.end.endResumed(this.match)) return
     if (first <= tick && this.match.tick === 0 && !this.isPacked()) return this.time.handle.renumber(0)
     for (let earlier = first; earlier < tick; earlier++) this.tick(earlier, 0)
     if (first <= tick && !this.match.isOver && !this.end.isDue) this.run(tick, lateMs)
@@ -204,18 +211,21 @@ export class CoreRoom implements TickedRoom {
 
   /** Call this between two ticks when all standbys have another tick. Sends what has waited for this. */
   committed(): void {
+    this.ending?.advance()
     if (this.match.isOver || this.match.inTick || this.time.state === 'stopped') return
     this.traffic.output.committed()
     this.runEffects()
     this.end.endOnceCommitted()
   }
 
-  /** Starts the effects of the ticks that all standbys have. */
+  /** Starts the effects of the ticks that all standbys have, and that the database cannot refuse. */
   private runEffects(): void {
     const { standby, mayAct } = this.options
     this.core.features.emit('committed', standby?.heldTick ?? this.match.tick)
     if (this.core.effects.size === 0 || (mayAct !== undefined && !mayAct())) return
-    this.core.effects.run(standby?.heldTick ?? Number.POSITIVE_INFINITY, this.time.nowMs())
+    if (this.lifecycle.isHeld) return
+    const acceptedTick = this.core.features.services.saves?.run.acceptedTick ?? Number.POSITIVE_INFINITY
+    this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs())
   }
 
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. The console calls it, too. */
@@ -247,42 +257,30 @@ export class CoreRoom implements TickedRoom {
   }
 
   /** Continues another shard's match. Then call `waitForPlayers` or `goOn` of the lifecycle. Throws a NetError. */
-  restore(replica: RoomReplica, late?: Uint8Array): void {
+  restore(replica: Upgraded, late?: Uint8Array): void {
     try {
       resumeRoom({ ...this.core, output: this.traffic.output }, replica, 'session', late)
     } catch (error) {
       this.abandon({ code: 'INTERNAL', message: 'The room could not be restored. Join again.' })
       throw error
     }
+    this.backup.original = replica.original
     this.lifecycle.restored()
   }
 
   /** Ends the room, with `onLeave` and `onDispose`. If it has ended already, only its features hear of this. */
-  close(reason: CloseReason): PendingRoomWork {
-    const { id, options } = this
-    const { match, time, hooks, timers, effects, features } = this.core
-    const { inbox, output } = this.traffic
-    const { saves } = this.core.features.services
-    const remains = { id, hooks: hooks.calls, effects }
+  close(reason: CloseReason, isStopping = false): PendingRoomWork {
+    const { id, core, traffic, seats, backup, options } = this
+    const { match, time, hooks, effects, features } = core
     time.handle.wake()
     this.lifecycle.cancel()
     features.emit('closing', reason)
     time.handle.remove()
-    if (match.isOver) return remains
-    match.isOver = true
-    match.inTick = false
-    output.finish()
-    if (reason.code !== 'INTERNAL') inbox.finishAll()
-    inbox.clear()
-    this.seats.end(reason)
-    if (saves?.isWaking !== true) hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
-    features.emit('ended', 'closed', reason)
-    timers.stop(saves?.head.world !== undefined)
-    // `options` would keep the room in memory, because `onEnd` does.
-    const { standby, onEffectsDone } = options
-    const committedTick = () => standby?.heldTick ?? Number.POSITIVE_INFINITY
-    effects.outlive(time.nowMs(), committedTick, () => onEffectsDone?.(id))
-    return remains
+    if (!match.isOver) {
+      this.ending = closeRoom({ ...core, ...traffic, seats, backup }, options, reason, isStopping)
+      this.ending.start()
+    }
+    return { id, hooks: hooks.calls, effects, ending: this.ending }
   }
 
   /** Drops the room without calling the rules, because another shard runs it now, or because it is lost. */

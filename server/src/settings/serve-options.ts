@@ -36,6 +36,8 @@ export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'share
   readonly isRtcOptional?: boolean
   /** `keepMatches` is only a default. The server may be a laptop on the production database, so it takes no matches from there. */
   readonly keepsOnDiskOnly?: boolean
+  /** Only in a built game: identifies all of the server's code, so that a restart is not taken for a deploy. */
+  readonly codeHash?: string | undefined
   /** Runs as the last step of `close` and `drain`. */
   readonly onClosed?: () => Promise<void>
 }
@@ -50,6 +52,7 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
   udpHost: undefined,
   isRtcOptional: undefined,
   keepsOnDiskOnly: undefined,
+  codeHash: undefined,
   onClosed: undefined,
   shareDatabase: undefined,
   supervisorFolder: undefined,

@@ -350,7 +350,6 @@ export class ClusterServer {
       log,
       keeping: { crashes, database: this.#parts.database },
       ...(store && { store }),
-      onGivenUp: (room) => this.#runtime?.call((node, nowMs) => node.roomEnded(room, nowMs)),
       ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#reportLostRoom(room, onRoomLost) }),
     })
   }
@@ -455,15 +454,16 @@ export class ClusterServer {
     return this.#rooms && this.#journals?.store && this.#journals.stopping(this.#rooms.closing())
   }
 
-  /** Leaves the cluster. Call this when all rooms have ended. */
-  async close(): Promise<void> {
+  /** Leaves the cluster. Call this when all rooms have ended. Returns whether all kept matches are stored. */
+  async close(diskMs?: number): Promise<boolean> {
     clearInterval(this.#listing)
     this.#lobby.close()
 
-    await this.#journals?.close()
+    const isStored = await this.#journals?.close(diskMs)
     await this.#runtime?.close()
 
     this.#finder.left()
+    return isStored !== false
   }
 }
 

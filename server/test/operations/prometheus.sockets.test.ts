@@ -28,6 +28,8 @@ const HEALTHY = {
   up: '1x30',
   process_start_time_seconds: '5x30',
   tickmesh_ready: '1x30',
+  tickmesh_rooms_held: '0x10 2x2 0x16',
+  tickmesh_room_failures_total: '0x10 6x19',
   tickmesh_database_away_seconds: '0x30',
   'tickmesh_log_lines_total{level="error"}': '0x30',
   'tickmesh_log_lines_total{level="info"}': '0+5x30',
@@ -57,6 +59,7 @@ const HEALTHY = {
   tickmesh_cluster_rooms_unsafe: '0x30',
   tickmesh_cluster_standby_lag_seconds: '0.1x30',
   tickmesh_cluster_unsaved_seconds: '0x30',
+  tickmesh_rooms_unsaved: '0x30',
   tickmesh_cluster_rooms_unsaved: '0x30',
 }
 
@@ -66,6 +69,8 @@ const CAUSES: Readonly<Record<string, Partial<Record<keyof typeof HEALTHY, strin
   TickmeshRestarts: { process_start_time_seconds: '5x20 1300+60x9' },
   TickmeshNotReady: { tickmesh_ready: '1x10 0x19' },
   TickmeshErrors: { 'tickmesh_log_lines_total{level="error"}': '0x28 1x1' },
+  TickmeshRoomsHeld: { tickmesh_rooms_held: '0x28 1x1' },
+  TickmeshRoomsFailing: { tickmesh_room_failures_total: '0x28 1x1' },
   TickmeshOverloaded: { 'tickmesh_rooms_overload{level="3"}': '0x10 2x19' },
   TickmeshTicksLate: { 'tickmesh_tick_lateness_seconds_bucket{le="0.008192"}': '0+2900x30' },
   TickmeshTicksSkipped: { tickmesh_ticks_skipped_total: '0x28 40x1' },

@@ -95,6 +95,7 @@ describe('an effect', () => {
     hold()
     expect(server.host.rooms.size).toBe(0)
     expect(tries).toBe(1)
+    hold(Number.POSITIVE_INFINITY)
     for (let n = 0; n < 20; n++) {
       server.run(100)
       await Promise.resolve()
@@ -180,12 +181,14 @@ describe('an effect', () => {
     server.run(20)
     hold()
     server.run(500)
-    expect(done).toEqual([[`${before + 1}/0`, 'at once']])
-    await Promise.resolve()
-    expect(done).toEqual([
-      [`${before + 1}/0`, 'at once'],
-      [`${before + 1}/1`, 'later'],
-    ])
+    expect(done).toEqual([])
+    hold(before + 2)
+    expect(done).toEqual([[expect.any(String), 'at once']])
+    await settled()
+    expect(done).toHaveLength(1)
+    hold(before + 3)
+    expect(done[1]).toEqual([`${before + 1}/0`, 'later'])
+    server.run(500)
     expect([ended, server.scheduler.pending]).toEqual([['main'], 0])
   })
 
@@ -201,11 +204,8 @@ describe('an effect', () => {
     sideEffectQueue.add(1, 'good', NO_DATA)
     sideEffectQueue.add(1, 'bad', NO_DATA)
     sideEffectQueue.run(1, 0)
-    sideEffectQueue.outlive(
-      0,
-      () => 1,
-      () => void ends.push('done'),
-    )
+    sideEffectQueue.outlive({ committedTick: () => 1, added() {}, done: () => void ends.push('done') })
+    sideEffectQueue.look()
     good.resolve()
     await settled()
     expect([ends, lines]).toEqual([[], []])

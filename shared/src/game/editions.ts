@@ -49,6 +49,13 @@ export interface EditionDefaults {
   readonly watchAfterMove: 'ends' | 'continues' | 'endsWithCallback'
   /** Which numbers `ctx.random()` gives a player's steps in a tick that applies a press, perhaps late. */
   readonly pressRolls: 'currentTick' | 'pressTick' | 'pressTickOnceRead' | 'own'
+  /**
+   * `resume`: a room that throws resumes from its last good tick. `close`: it closes, or is held if it has just resumed.
+   * `suspend`: the same, but no newcomer ends the hold.
+   */
+  readonly afterThrow: 'close' | 'suspend' | 'resume'
+  /** If a journal cannot be written, output waits for it. Otherwise it is emptied, and the match continues without it. */
+  readonly waitsForDisk: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -73,6 +80,8 @@ const FIRST: EditionDefaults = {
   restoresCutValues: true,
   watchAfterMove: 'ends',
   pressRolls: 'currentTick',
+  afterThrow: 'close',
+  waitsForDisk: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -102,6 +111,7 @@ const THIRD: EditionDefaults = {
   batchesDatagrams: true,
   watchAfterMove: 'endsWithCallback',
   pressRolls: 'pressTickOnceRead',
+  afterThrow: 'suspend',
 }
 
 const FOURTH: EditionDefaults = {
@@ -112,6 +122,8 @@ const FOURTH: EditionDefaults = {
   interpolatesHiddenMoves: false,
   guessesLandings: false,
   declaresGrounded: true,
+  afterThrow: 'resume',
+  waitsForDisk: true,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

@@ -24,6 +24,8 @@ export interface GameModule extends ProjectGame {
   readonly page: PageOptions
   /** Gets the server once it listens. If it returns a function, that runs when the server has stopped. */
   readonly onServer?: ((server: Server) => unknown) | undefined
+  /** Not an export: identifies the code of a built server, Tickmesh included. */
+  readonly codeHash?: string | undefined
 }
 
 /** These files are tried in this order, from the project's folder. */

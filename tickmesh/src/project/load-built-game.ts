@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server/authors'
-import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, COPY_OF } from './build-output-paths.ts'
+import { VERSION } from '@tickmesh/server/internal'
+import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, CODE_HASH, COPY_OF } from './build-output-paths.ts'
 import { loadBuiltEnv } from './env-files.ts'
 import { type GameModule, gameModule } from './game-module.ts'
 import { nodeModule } from './node-module-compat.ts'
@@ -30,7 +31,14 @@ export function builtFolders(root = ''): BuiltFolders {
 export async function loadBuiltGame({ server } = builtFolders()): Promise<GameModule> {
   const file = join(server, BUILT_GAME)
   loadBuiltEnv(server)
-  return gameModule(await import(pathToFileURL(file).href).catch(explainMissingFile), file)
+  const codeHash = codeHashIn(server)
+  return { ...gameModule(await import(pathToFileURL(file).href).catch(explainMissingFile), file), codeHash }
+}
+
+/** Tickmesh is not in the build, and can be upgraded without a new one. */
+function codeHashIn(server: string): string | undefined {
+  const file = join(server, CODE_HASH)
+  return existsSync(file) ? `${readFileSync(file, 'utf8').trim()}@${VERSION}` : undefined
 }
 
 /** Loads it for a server in this process: in production mode, and with errors that name the author's files and lines. */

@@ -6,12 +6,12 @@ import { type GameModule, gamesOf } from './game-module.ts'
 
 /** `options` replace those that the project exports. */
 export async function serveGame(module: GameModule, options: ServeOptions): Promise<Server> {
-  const { onServer } = module
+  const { onServer, codeHash } = module
   let cleanUp: unknown
   const onClosed = async (): Promise<void> => {
     if (typeof cleanUp === 'function') await cleanUp()
   }
-  const all: InnerOptions = { ...module.options, ...options, onClosed }
+  const all: InnerOptions = { ...module.options, ...options, codeHash, onClosed }
   const server = await serve(gamesOf(module), all)
   try {
     cleanUp = await onServer?.(server)

@@ -20,8 +20,8 @@ export async function startBuilt(
     build.page,
   )
   // Shards sleep all together, when their supervisor says so.
-  const { drain, drainMs } = server
-  stopOnSignals(server.cluster === undefined ? server : { drain, drainMs }, {
+  const { drain, drainMs, hasUnstoredMatches } = server
+  stopOnSignals(server.cluster === undefined ? server : { drain, drainMs, hasUnstoredMatches }, {
     onStopping() {
       const { players, away } = server.stats
       if (players > away && options.keepMatches !== true) console.log(stoppingText(server.drainMs))

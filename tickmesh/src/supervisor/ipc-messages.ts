@@ -42,6 +42,8 @@ export interface ShardHeartbeat {
   readonly drainMs: number
   readonly keepsMatches?: boolean
   readonly maySleep?: boolean
+  /** Rooms that wait for a rollback. */
+  readonly held?: number
   /** How long the shard may be blocked from now on, or 0 for ever. Shards up to 0.6.0 omit it. */
   readonly hangMs?: number
 }

@@ -45,7 +45,7 @@ export async function serveOnAllCores(
       },
     })
     let stopping: Promise<void> | undefined
-    const stopAll = () => (stopping ??= stopShards(machine).then(() => resolve(0)))
+    const stopAll = () => (stopping ??= stopShards(machine).then(resolve))
     const stop = onShutdownSignal(machine.supervisor, stopAll)
     const release = releaser(machine, folder)
     process.on('SIGTERM', stop).on('SIGINT', stop)
@@ -60,11 +60,14 @@ function gameFolder(): string {
   return existsSync(named) && realpathSync(named) === process.cwd() ? named : process.cwd()
 }
 
-function stopShards({ supervisor, hasOtherMachines }: ShardedServer): Promise<void> {
+/** The exit code is 1 if a shard may not have stored its matches. */
+async function stopShards({ supervisor, hasOtherMachines }: ShardedServer): Promise<number> {
   const played = supervisor.shards.find(({ pulse }) => pulse?.players)?.pulse
   if (played !== undefined && played.keepsMatches !== true && !hasOtherMachines)
     console.log(stoppingText(played.drainMs))
-  return supervisor.stop()
+  const keeping = supervisor.shards.filter(({ isGone, pulse }) => !isGone && pulse?.keepsMatches === true)
+  await supervisor.stop()
+  return keeping.some(({ state }) => state === 'dead') ? 1 : 0
 }
 
 /** Signals that come during a release lead to one more release after it. */

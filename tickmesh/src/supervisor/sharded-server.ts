@@ -150,7 +150,13 @@ export class ShardedServer {
   #poll(): void {
     const { shards } = this.supervisor
     const trouble = shards.flatMap((shard) => troubleOf(shard) ?? []).join(', ')
-    for (const shard of shards) if (!shard.isGone) this.#watch(shard, trouble)
+    const alive = shards.filter(({ isGone }) => !isGone)
+    for (const shard of alive) {
+      // Any shard may answer /readyz, and it knows only its own rooms.
+      const holding = alive.filter((other) => other !== shard && other.pulse?.held)
+      const holds = holding.map(({ name }) => `rooms of ${name} are held for a rollback`)
+      this.#watch(shard, [trouble, ...holds].filter((text) => text !== '').join(', '))
+    }
     if (!this.#wasReady && trouble === '') {
       this.#wasReady = true
       this.#options.ready(shards[0]?.pulse?.page ?? '', this.#open?.settings.host)

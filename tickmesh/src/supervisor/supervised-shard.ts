@@ -101,7 +101,7 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
   const page = pageUrl(url, build.page)
   let hangMs = DEFAULT_HANG_MS
   const pulse = (): void => {
-    const { rooms, players, tickLatenessP99Ms } = server.stats
+    const { rooms, players, held = 0, tickLatenessP99Ms } = server.stats
     const both = { page, address: shard.address, players }
     const cluster = sharing === undefined ? shard.status() : undefined
     if (cluster !== undefined) {
@@ -110,7 +110,18 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
     }
     const { shardId, hasLease, knownMembers } = shardSummaryOf(shard)
     const maySleep = server.maySleep?.() === true
-    void say({ t: 'pulse', ...both, life: shardId, hasLease, knownMembers, drainMs, keepsMatches, maySleep, hangMs })
+    void say({
+      t: 'pulse',
+      ...both,
+      life: shardId,
+      hasLease,
+      knownMembers,
+      drainMs,
+      keepsMatches,
+      maySleep,
+      held,
+      hangMs,
+    })
   }
   onHangLimit((limitMs) => {
     hangMs = limitMs
@@ -120,12 +131,11 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
     announceHangLimit()
     pulse()
   }, PULSE_MS)
+  const exit = () => process.exit(server.hasUnstoredMatches?.() === true ? 1 : 0)
   control.on('message', (message: SupervisorMessage) => {
     if (message.t === 'ended') shard.endProven(message.life)
-    else if (message.t === 'drain' && message.allStop === true && keepsMatches)
-      void server.close().then(() => process.exit(0))
-    else if (message.t === 'drain')
-      void server.drain({ timeoutMs: message.timeoutMs ?? drainMs }).then(() => process.exit(0))
+    else if (message.t === 'drain' && message.allStop === true && keepsMatches) void server.close().then(exit)
+    else if (message.t === 'drain') void server.drain({ timeoutMs: message.timeoutMs ?? drainMs }).then(exit)
   })
 }
 

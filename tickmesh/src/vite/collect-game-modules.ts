@@ -91,7 +91,7 @@ export function importsIn(code: string): string[] {
   return [...code.replace(TYPE_IMPORT, '').matchAll(IMPORT)].map(([, , imported = '']) => imported)
 }
 
-function versionsOf(folder: string): string {
+export function versionsOf(folder: string): string {
   return [...new Set(packagesOf(folder).map(({ name, version }) => `${name}@${version}`))].sort().join()
 }
 

@@ -38,6 +38,7 @@ import { filesInBuild, filesInDev } from './server-assets.ts'
 import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './server-environment.ts'
 import { importGuardInBuild, importGuardInDev, throwIfRefused } from './server-import-guard.ts'
 import { serverLog } from './server-log.ts'
+import { writeCodeHash } from './write-code-hash.ts'
 import { writeManifest } from './write-manifest.ts'
 
 interface RunningGame extends ServedGame {
@@ -106,6 +107,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         writeManifest,
         copyToDist(own),
         ...filesInBuild(name, config),
+        writeCodeHash,
         name === 'client' && importGuardInBuild(),
       ],
     load(id) {

@@ -183,9 +183,9 @@ async function playThrough(starter: string, target: string, own: Readonly<Record
     const welcomes = ids.length
     const beside = host.hasVolume ? undefined : await host.start(version)
     expect(await stop('SIGTERM'), host.printed).toEqual([0, null])
-    if (host.hasVolume && !host.printed.includes('was suspended')) await expect.poll(status, PATIENT).toBe('Updating …')
+    if (host.hasVolume && !host.printed.includes('room-held')) await expect.poll(status, PATIENT).toBe('Updating …')
     stop = beside ?? (await host.start(version))
-    if (version === 'bad') await expect.poll(() => host.printed, PATIENT).toContain('was suspended')
+    if (version === 'bad') await expect.poll(() => host.printed, PATIENT).toContain('room-held')
     else await playsOn(welcomes)
   }
   if (host.hasVolume) {

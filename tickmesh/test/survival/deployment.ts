@@ -1,17 +1,30 @@
 /** A built game on one volume, one database and one address, whose set-up a test can change while people play. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'tickmesh/client'
 import { expect, onTestFailed, onTestFinished } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { isRunning } from '../../src/processes/is-process-running.ts'
+import { startBackend } from './backend.ts'
 import { game } from './mine.ts'
 
 export const soon = (read) => expect.poll(read, { timeout: 90_000 })
 const KEY = Buffer.alloc(32, 1).toString('base64')
 
+/** Puts the release with this mistake into `dist`. Each is built once. */
+export async function release(project, mistake) {
+  const [dist, kept] = [`${project.folder}/dist/server`, `${project.folder}/releases/${mistake}`]
+  if (existsSync(kept)) return cpSync(kept, dist, { recursive: true })
+  const source = readFileSync(new URL('mine.ts', import.meta.url), 'utf8')
+  project.write({ 'src/server.ts': source.replace("'none'", `'${mistake}'`) })
+  const build = project.run('build')
+  expect(await build.exited, build.text()).toBe(0)
+  cpSync(dist, kept, { recursive: true })
+}
+
 /** Without `postgres`, the game saves in SQLite. */
-export async function deploymentOf(project, postgres) {
+export async function deploymentOf(project, postgres, drainMs = 100) {
+  const backend = await startBackend()
   const volume = mkdtempSync(`${tmpdir()}/tickmesh-survival-`)
   const journals = `${volume}/journals`
   const ports = []
@@ -22,7 +35,7 @@ export async function deploymentOf(project, postgres) {
     'two shards': [[`--matches-dir=${journals}`, '--shards=2']],
     'a cluster': ['a', 'b', 'c'].map((name, at) => [
       ...['--cluster=mine', `--name=${name}`, '--found=a,b,c', `--join=${seeds}`, `--cluster-port=${ports[3 + at]}`],
-      ...[`--matches-dir=${journals}/shard-${at + 1}`, `--data-dir=${volume}/${name}`, '--drain-ms=100'],
+      ...[`--matches-dir=${journals}/shard-${at + 1}`, `--data-dir=${volume}/${name}`, `--drain-ms=${drainMs}`],
     ]),
   }
   const [commands, all] = [[], []]
@@ -32,6 +45,7 @@ export async function deploymentOf(project, postgres) {
 
   /** Like a hosting platform, this restarts a process that exits. */
   function launch(at) {
+    project.variables.BACKEND = backend.url
     project.variables.TICKMESH_DATABASE = postgres ?? `${volume}/saves.db`
     if (current === 'a cluster') project.variables.TICKMESH_CLUSTER_KEY = KEY
     else delete project.variables.TICKMESH_CLUSTER_KEY
@@ -42,13 +56,27 @@ export async function deploymentOf(project, postgres) {
   }
 
   const deployment = {
-    ...{ journals, text, commands },
-    async start(setUp = current, mistake = '') {
-      project.write({ mistake })
+    ...{ journals, text, commands, backend },
+    readiness: () => Promise.all(commands.map((_, at) => get(at, '/readyz'))),
+    async start(setUp = current, mistake = 'none') {
+      await release(project, mistake)
       current = setUp
       isUp = true
       for (const at of FLAGS[setUp].keys()) launch(at)
       await deployment.whole()
+    },
+    async restart(mistake) {
+      await deployment.stop()
+      await deployment.start(current, mistake)
+    },
+    /** A rolling update: by SIGHUP, or in a cluster one shard at a time. */
+    async roll(mistake) {
+      await release(project, mistake)
+      for (const command of [...commands]) {
+        command.process.kill(current === 'a cluster' ? 'SIGTERM' : 'SIGHUP')
+        await (current === 'a cluster' ? command.exited : command.prints(/roll-done/))
+        await deployment.whole()
+      }
     },
     async whole() {
       for (const at of commands.keys()) {
@@ -56,9 +84,10 @@ export async function deploymentOf(project, postgres) {
         await soon(() => get(at, '/metrics')).not.toMatch(/^\w+rooms_unsafe\S* [1-9]/m)
       }
     },
-    async rooms() {
+    /** The sum of a metric over all shards. */
+    async metric(name) {
       const metrics = await Promise.all(commands.map((_, at) => get(at, '/metrics')))
-      return [...metrics.join('\n').matchAll(/^tickmesh_rooms(?:\{.*\})? (\d+)/gm)].reduce(
+      return [...metrics.join('\n').matchAll(new RegExp(`^tickmesh_${name}(?:\\{.*\\})? (\\d+)`, 'gm'))].reduce(
         (sum, [, count]) => sum + Number(count),
         0,
       )

@@ -1,9 +1,14 @@
-/** Each dig moves a gem from the room to the player's character, so both must always have the same count. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+/**
+ * Each dig moves a gem from the room to the player's character, so both must always have the same count. A backend books
+ * each dig, each player's wage, and each match's result.
+ */
+import { existsSync, writeFileSync } from 'node:fs'
 import { defineCharacter, defineGame, defineRules, int, request } from 'tickmesh'
 
-/** What is wrong with the release that starts now. */
-const mistake = existsSync('mistake') ? readFileSync('mistake', 'utf8') : ''
+/** What is wrong with this release. For a deploy, the suite edits this line and builds again. */
+const mistake = process.env.MISTAKE ?? 'none'
+/** The rooms that have thrown in this process. */
+const thrown = new Set<string>()
 const bag = defineCharacter({ initial: { gems: 0 } })
 
 export const game = defineGame({
@@ -17,6 +22,8 @@ export const game = defineGame({
   messages: {
     toServer: {
       dig: request({}, { dug: int(0, 999), gems: int(0, 999), pid: int(0, 2 ** 23) }),
+      finish: {},
+      slip: {},
       hang: {},
       stall: {},
       reject: {},
@@ -24,13 +31,22 @@ export const game = defineGame({
   },
 })
 
+function fail(room: string): never {
+  thrown.add(room)
+  throw new Error('a mistake in the game')
+}
+
 export const rules = defineRules(game, {
   character: bag,
   messages: {
     dig(room, player) {
       room.setAttributes({ dug: room.attributes.dug + 1 })
+      room.effect('book', `${room.id}: dig ${room.attributes.dug}`)
+      if (mistake === 'later') room.schedule('collapse', 3_000)
       return { dug: room.attributes.dug, gems: bag.change(player, (own) => ++own.gems), pid: process.pid }
     },
+    finish: (room) => room.close(),
+    slip: (room) => void room.schedule('slip', 0),
     stall() {
       if (existsSync('has-stalled')) return
       writeFileSync('has-stalled', '')
@@ -40,6 +56,8 @@ export const rules = defineRules(game, {
     reject: (room) => void room.schedule('reject', 500),
   },
   timers: {
+    collapse: (room) => void (mistake === 'later' && fail(room.id)),
+    slip: (room) => void (thrown.has(room.id) || fail(room.id)),
     hang() {
       for (;;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
     },
@@ -48,8 +66,16 @@ export const rules = defineRules(game, {
       void Promise.reject(new Error('a promise that no code awaits'))
     },
   },
-  onRestore() {
-    if (mistake === 'throws') throw new Error('a mistake in the release')
+  onRestore(room) {
+    if (mistake === 'onRestore') fail(room.id)
+  },
+  onLeave: (room, player) => void room.effect('book', `${room.id}: wage for ${bag.of(player).gems}`),
+  onDispose: (room) => void room.effect('book', `${room.id}: result`),
+  effects: {
+    async book({ id, data }) {
+      const { ok } = await fetch(`${process.env.BACKEND}`, { method: 'POST', body: JSON.stringify({ id, data }) })
+      if (!ok) throw new Error('the answer is lost')
+    },
   },
 })
 

@@ -1,9 +1,9 @@
 /** The table of docs/operations/keeping-matches.md: each set-up meets each event, with real processes, files and databases. */
-import { cpSync, readFileSync, rmSync } from 'node:fs'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { cpSync, rmSync } from 'node:fs'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { startPostgres } from '../../../test/stores/postgres-process.ts'
 import { SampleProject } from '../cli/sample-project.ts'
-import { deploymentOf, soon } from './deployment.ts'
+import { deploymentOf, release, soon } from './deployment.ts'
 
 const SET_UPS = {
   SQLite: ['one process', 'two shards'],
@@ -11,25 +11,60 @@ const SET_UPS = {
 }
 const ROOMS = ['a', 'b', 'c', 'd', 'e', 'f']
 const dig = (player) => player.request('dig', {}, { timeoutMs: 90_000 })
-const count = (text, part) => text.split(part).length - 1
+const SHARDED = ['two shards', 'a cluster']
 
-const withBadRoom = (message) => async (deployment) => {
-  const victim = await deployment.enter('cursed')
-  await deployment.whole()
-  victim.send(message, {})
-  await soon(() => victim.open).toBe(false)
-}
+/** There was no deploy, so the room must end and pay without a hold. */
+const withBadRoom =
+  (message) =>
+  async (deployment, { owed }) => {
+    const victim = await deployment.enter('cursed')
+    await deployment.whole()
+    victim.send(message, {})
+    await soon(() => victim.open).toBe(false)
+    owed.push('cursed: wage for 0', 'cursed: result')
+  }
 
-/** After each event, every match must go on exactly where it was. `pid` is the process of the first room. */
+/** `deploy` is the deployment's `restart` or `roll`. */
+const withBadRelease =
+  (mistake, deploy) =>
+  async (deployment, { allDig }) => {
+    await deployment[deploy](mistake)
+    if (mistake === 'later') await allDig()
+    await soon(() => deployment.metric('rooms_held')).toBe(ROOMS.length)
+    await soon(deployment.readiness).toContainEqual(expect.stringMatching(/^ready, but .*held for a rollback/))
+    await deployment[deploy]('none')
+  }
+
+/** Three more matches end. The backend has booked their wages, but the server does not know that when `kill` runs. */
+const withPayoutsInFlight =
+  (kill) =>
+  async (deployment, { owed }) => {
+    const { backend } = deployment
+    const rooms = ['x', 'y', 'z']
+    const players = await Promise.all(rooms.map(deployment.enter))
+    const [{ pid }] = await Promise.all(players.map(dig))
+    owed.push(...rooms.map((room) => `${room}: dig 1`))
+    await deployment.whole()
+    await soon(backend.booked).toEqual(owed.toSorted())
+    backend.losesAnswers = true
+    for (const player of players) player.send('finish', {})
+    owed.push(...rooms.map((room) => `${room}: wage for 1`))
+    await soon(backend.booked).toEqual(expect.arrayContaining(owed))
+    await kill(deployment, pid)
+    backend.losesAnswers = false
+    owed.push(...rooms.map((room) => `${room}: result`))
+  }
+
+const killAll = (deployment) => deployment.stop('SIGKILL').then(() => deployment.start())
+
+/**
+ * After each event, every match must go on exactly where it was, and the backend must book all that is `owed` exactly
+ * once. `pid` is the process of the first room.
+ */
 const EVENTS = [
-  {
-    name: 'a stop and start',
-    run: (deployment) => deployment.stop().then(() => deployment.start()),
-  },
-  {
-    name: 'a kill of all processes',
-    run: (deployment) => deployment.stop('SIGKILL').then(() => deployment.start()),
-  },
+  { name: 'a stop and start', run: (deployment) => deployment.restart() },
+  { name: 'a kill of all processes', run: killAll },
+  { name: 'a kill of all processes with payouts in flight', run: withPayoutsInFlight(killAll) },
   {
     name: 'a kill while the rooms resume',
     async run(deployment) {
@@ -41,40 +76,45 @@ const EVENTS = [
     },
   },
   {
-    name: 'a release that throws in onRestore, and its rollback',
-    async run(deployment) {
-      await deployment.stop()
-      await deployment.start(undefined, 'throws')
-      await soon(() => count(deployment.text(), 'was suspended')).toBeGreaterThanOrEqual(ROOMS.length)
-      await deployment.stop()
-      await deployment.start()
+    name: 'a rare throw',
+    async run({ metric }, { players, allDig }) {
+      for (const player of players) player.send('slip', {})
+      await allDig()
+      await soon(() => metric('room_failures_total')).toBe(ROOMS.length)
     },
+  },
+  { name: 'a release that throws in onRestore, and its rollback', run: withBadRelease('onRestore', 'restart') },
+  { name: 'a release that throws later, and its rollback', run: withBadRelease('later', 'restart') },
+  {
+    name: 'a rolling release that throws in onRestore, and its rollback',
+    only: SHARDED,
+    drainMs: 30_000,
+    run: withBadRelease('onRestore', 'roll'),
   },
   {
-    name: 'the same release and rollback by SIGHUP',
-    only: ['two shards'],
-    async run({ commands: [supervisor], text }) {
-      for (const mistake of ['throws', '']) {
-        project.write({ mistake })
-        supervisor.process.kill('SIGHUP')
-        await supervisor.prints(/roll-done/)
-        await soon(text).toContain('was suspended')
-      }
-    },
+    name: 'a rolling release that throws later, and its rollback',
+    only: SHARDED,
+    drainMs: 30_000,
+    run: withBadRelease('later', 'roll'),
   },
-  { name: 'a kill of one shard', only: ['two shards', 'a cluster'], run: (_, pid) => process.kill(pid, 'SIGKILL') },
+  { name: 'a kill of one shard', only: SHARDED, run: (_, { pid }) => process.kill(pid, 'SIGKILL') },
+  {
+    name: 'a kill of one shard with payouts in flight',
+    only: SHARDED,
+    run: withPayoutsInFlight((_, pid) => process.kill(pid, 'SIGKILL')),
+  },
   {
     name: 'a drain that is too short',
     only: ['a cluster'],
-    run: ({ commands }, pid) => {
+    run: ({ commands }, { pid }) => {
       process.kill(pid, 'SIGTERM')
       return commands.find((each) => each.process.pid === pid).exited
     },
   },
   {
     name: 'a shard that stalls until it is removed',
-    only: ['two shards', 'a cluster'],
-    async run({ text }, pid) {
+    only: SHARDED,
+    async run({ text }, { pid }) {
       process.kill(pid, 'SIGSTOP')
       await soon(text).toContain('room-taken-over')
       process.kill(pid, 'SIGCONT')
@@ -84,7 +124,7 @@ const EVENTS = [
   {
     name: 'a room that blocks its shard for 8 s',
     only: ['two shards'],
-    async run({ text }, _pid, [player]) {
+    async run({ text }, { players: [player] }) {
       rmSync(`${project.folder}/has-stalled`, { force: true })
       player.send('stall', {})
       await soon(text).toContain('life-ended')
@@ -100,68 +140,96 @@ let databases = 0
 
 async function prepare(database) {
   project = new SampleProject(undefined, ['pg'])
-  project.write({ 'src/server.ts': readFileSync(new URL('mine.ts', import.meta.url), 'utf8') })
-  expect(await project.run('build').exited).toBe(0)
+  await release(project, 'none')
   if (database !== 'PostgreSQL') return
   postgres = await startPostgres([])
   await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
 }
 
-async function playing(database, setUp) {
+async function playing(database, setUp, drainMs) {
   const name = database === 'PostgreSQL' ? `game${++databases}` : undefined
   if (name) await postgres.sql(`CREATE DATABASE ${name} OWNER game`)
-  const deployment = await deploymentOf(project, name && `postgres://game:secret@127.0.0.1:${postgres.port}/${name}`)
+  const deployment = await deploymentOf(
+    project,
+    name && `postgres://game:secret@127.0.0.1:${postgres.port}/${name}`,
+    drainMs,
+  )
   await deployment.start(setUp)
   const players = await Promise.all(ROOMS.map(deployment.enter))
   await deployment.whole()
+  const owed = []
   let digs = 0
   async function allDig() {
     const answers = await Promise.all(players.map(dig))
     digs++
     expect(answers).toMatchObject(ROOMS.map(() => ({ dug: digs, gems: digs })))
+    owed.push(...ROOMS.map((room) => `${room}: dig ${digs}`))
     return answers[0].pid
   }
-  return { deployment, players, allDig, pid: await allDig() }
+  async function expectAllPaid() {
+    const { backend, metric } = deployment
+    owed.push(...ROOMS.flatMap((room) => [`${room}: wage for ${digs}`, `${room}: result`]))
+    await soon(() => metric('rooms')).toBe(0)
+    await soon(() => [backend.booked(), backend.unanswered()]).toEqual([owed.toSorted(), []])
+  }
+  async function playToEnd() {
+    await allDig()
+    for (const player of players) player.send('finish', {})
+    await expectAllPaid()
+  }
+  return { deployment, players, owed, allDig, expectAllPaid, playToEnd, pid: await allDig() }
 }
 
 /** Each set-up has a file of its own, so that CI's tenths share them. With `event`, only that one runs. */
 export function survivalSuite(setUp, database, event) {
   const setUps = SET_UPS[database]
-  describe(`${setUp} on ${database}`, { timeout: 240_000 }, () => {
+  describe(`${setUp} on ${database}`, { timeout: 360_000 }, () => {
     beforeAll(() => prepare(database), 180_000)
     afterAll(() => Promise.all([project?.remove(), postgres?.end()]))
 
-    for (const { name, run } of EVENTS.filter(
+    for (const { name, run, drainMs } of EVENTS.filter(
       ({ name, only = setUps }) => only.includes(setUp) && name === (event ?? name),
     ))
       it(`keeps every match through ${name}`, async () => {
-        const { deployment, allDig, pid, players } = await playing(database, setUp)
-        await run(deployment, pid, players)
-        await allDig()
+        const play = await playing(database, setUp, drainMs)
+        await run(play.deployment, play)
+        await play.playToEnd()
       })
 
     if (event !== undefined) return
 
     it.each(setUps.filter((next) => next !== setUp))('keeps every match through a change to %s', async (next) => {
-      const { deployment, allDig } = await playing(database, setUp)
+      const { deployment, playToEnd } = await playing(database, setUp)
       await deployment.stop()
       await deployment.start(next)
+      await playToEnd()
+    })
+
+    it('holds no failing room after a restart of the same code, and pays for its match', async () => {
+      const { deployment, allDig, expectAllPaid } = await playing(database, setUp)
+      await deployment.stop()
+      project.variables.MISTAKE = 'later'
+      onTestFinished(() => void delete project.variables.MISTAKE)
+      await deployment.start()
       await allDig()
+      await expectAllPaid()
+      expect(deployment.text()).not.toContain('room-held')
     })
 
     it('resumes no match from an older volume, and keeps the saves', async () => {
-      const { deployment, players, allDig } = await playing(database, setUp)
+      const { deployment, players, owed, allDig, expectAllPaid } = await playing(database, setUp)
       const { journals } = deployment
       await deployment.stop('SIGKILL')
       cpSync(journals, `${journals}-backup`, { recursive: true, filter: (path) => !path.endsWith('.sock') })
       await deployment.start()
       await allDig()
       await Promise.all(players.map((player) => player.leave()))
-      await soon(() => deployment.rooms()).toBe(0)
+      await expectAllPaid()
       await deployment.stop('SIGKILL')
       cpSync(`${journals}-backup`, journals, { recursive: true })
       await deployment.start()
       expect(await dig(await deployment.enter('a'))).toMatchObject({ dug: 1, gems: 3 })
+      await soon(deployment.backend.booked).toEqual([...owed, 'a: dig 1'].sort())
     })
   })
 }

@@ -4,6 +4,7 @@ import type { SeededRandom } from '@tickmesh/shared'
 import type { ClientSession, PageGround, Visitor } from '../play/client-session.ts'
 import type { Matches } from '../play/matches.ts'
 import type { PlayedMachine } from '../play/played-machine.ts'
+import type { RoomFailures } from '../play/room-failures.ts'
 import type { SecretLeakCheck } from '../secret-leak-check.ts'
 import type { SimDatabase } from '../sim-database.ts'
 import type { FeatureName } from './feature-names.ts'
@@ -12,6 +13,7 @@ import type { Sim } from './schema.ts'
 export interface FeatureContext extends PageGround {
   readonly machines: readonly PlayedMachine[]
   readonly matches: Matches
+  readonly failures: RoomFailures
   readonly twin: SecretLeakCheck
   /** Only a run with saves, ranked matches or a handover through PostgreSQL has one. */
   readonly database: SimDatabase | undefined

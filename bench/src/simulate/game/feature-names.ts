@@ -22,12 +22,16 @@ const SHARES = {
   operator: 0.5,
   deaths: 0.6,
   watch: 0.35,
+  'shared-disk': 0.3,
+  payouts: 0.7,
+  throws: 0.5,
+  retries: 0.75,
 } as const
 
-export type FeatureName = keyof typeof SHARES | 'attachments' | 'shared-disk'
+export type FeatureName = keyof typeof SHARES | 'attachments'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
-/** No seed chooses the last two, because that would change the runs in which the seeded bugs are found. */
-export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shared-disk']
+/** No seed chooses the last one. */
+export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments']
 
 export interface FeatureChoice {
   /** If left out, the seed chooses. */
@@ -36,11 +40,17 @@ export interface FeatureChoice {
   readonly hasVersions?: boolean | undefined
   /** Adds the feature `saves`. */
   readonly hasSaves?: boolean | undefined
+  /** Runs a single server with `keepMatches` instead of a cluster. */
+  readonly isSingle?: boolean
+  /** Puts the shards on this many physical machines, three or more (zones.ts). By default, one per shard. */
+  readonly machines?: number | undefined
 }
 
-export function featuresOf(seed: number, { features, hasVersions, hasSaves }: FeatureChoice): FeatureName[] {
+export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
+  const { features, hasVersions, hasSaves, isSingle, machines } = choice
   const random = new SeededRandom(hash32(seed, 0xfea7, 0, 0))
   const chosen: readonly FeatureName[] = features ?? FEATURES.filter((name) => random.next() < SHARES[name])
   const isAdded = (name: FeatureName) => (name === 'versions' ? hasVersions : name === 'saves' && hasSaves)
-  return ALL_FEATURES.filter((name) => chosen.includes(name) || isAdded(name))
+  const fits = (name: FeatureName) => name !== 'shared-disk' || (isSingle !== true && machines === undefined)
+  return ALL_FEATURES.filter((name) => fits(name) && (chosen.includes(name) || isAdded(name)))
 }

@@ -20,6 +20,8 @@ export interface Feature {
   play?(page: ClientSession): void
   /** Called when a join has failed. */
   refused?(player: Visitor, code: string): void
+  /** Called for each new room object: when a match opens, resumes, or goes back to its last good tick. */
+  began?(room: KeptRoom): void
   /** Called after each tick of a room. */
   ticked?(room: KeptRoom): void
   /** Lists what is wrong with a world. It is asked a few times a second in pages, and at the end in rooms. */

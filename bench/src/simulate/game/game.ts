@@ -15,6 +15,7 @@ import { levels } from './features/levels.ts'
 import { limits } from './features/limits.ts'
 import { lists } from './features/lists.ts'
 import { operator } from './features/operator.ts'
+import { payouts } from './features/payouts.ts'
 import { lasting } from './features/persistent-rooms.ts'
 import { ranked } from './features/ranked.ts'
 import { requests } from './features/requests.ts'
@@ -23,6 +24,7 @@ import { secrets } from './features/secrets.ts'
 import { spawns } from './features/spawns.ts'
 import { spectators } from './features/spectators.ts'
 import { teams } from './features/teams.ts'
+import { throws } from './features/throws.ts'
 import { timers } from './features/timers.ts'
 import { travel } from './features/travel.ts'
 import { versions } from './features/versions.ts'
@@ -56,7 +58,13 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   attachments: [attachments],
   // Shards then have `keepMatches` and no standbys, and resume each other's journals.
   'shared-disk': [],
+  payouts: [payouts],
+  throws: [throws],
+  // The game then recovers from failures as in edition 4.
+  retries: [],
 }
+
+const RETRIES = { afterThrow: 'resume', waitsForDisk: true } as const
 
 export function makeGame(
   features: ReadonlyMap<string, readonly Feature[]>,
@@ -71,7 +79,8 @@ export function makeGame(
     ...made.map(({ steps }) => ({ entities: steps })),
   ])
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
-  const game = defineGame(definition as never) as unknown as Game<Sim>
+  const usual = defineGame(definition as never) as unknown as Game<Sim>
+  const game = features.has('retries') ? { ...usual, defaults: { ...usual.defaults, ...RETRIES } } : usual
   if (!features.has('attachments')) return game
   // The attachments of edition 3 have no option. The other defaults stay.
   const steady = defineGame({ ...(definition as object), edition: 3 } as never) as unknown as Game<Sim>

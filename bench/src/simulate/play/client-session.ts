@@ -88,7 +88,7 @@ export class ClientSession {
     const { room, counts } = this
     return Math.max(
       counts.refused + room.stats.refusedPresses,
-      this.#ground.matches.of(room.id)?.refusedTo(this.id) ?? 0,
+      this.#ground.matches.of(room.id)?.refused.of(this.id) ?? 0,
     )
   }
 

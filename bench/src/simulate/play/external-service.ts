@@ -17,9 +17,12 @@ const FAILS = 0.08
 
 export class ExternalService {
   readonly #random: SeededRandom
-  readonly #take: (room: string, id: string, number: number) => void
+  readonly #take: (effect: Effect) => void
+  readonly #maxMs: number
 
-  constructor(random: SeededRandom, take: (room: string, id: string, number: number) => void) {
+  /** `maxMs` is the longest time of each way. */
+  constructor(random: SeededRandom, take: (effect: Effect) => void, maxMs = MAX_MS) {
+    this.#maxMs = maxMs
     this.#random = random
     this.#take = take
   }
@@ -27,13 +30,13 @@ export class ExternalService {
   /**
    * Stores an effect, such as a score. Resolves when the shard gets the answer. A shard that has died never gets it.
    */
-  carryOut({ room, id, data }: Effect, timer: TickTimer): Promise<void> {
-    const { number } = data as { readonly number: number }
-    const [wayMs, backMs, fate] = [MAX_MS * this.#random.next(), MAX_MS * this.#random.next(), this.#random.next()]
+  carryOut(effect: Effect, timer: TickTimer): Promise<void> {
+    const [wayMs, backMs] = [this.#maxMs * this.#random.next(), this.#maxMs * this.#random.next()]
+    const fate = this.#random.next()
     return new Promise((resolve, reject) => {
       if (fate < FAILS / 2) return reject(new Error('the simulated service is unreachable. The shard will try again.'))
       timer.wakeAt(timer.nowMs() + wayMs, () => {
-        this.#take(room, id, number)
+        this.#take(effect)
         timer.wakeAt(
           timer.nowMs() + backMs,
           fate < FAILS

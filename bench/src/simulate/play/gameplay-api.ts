@@ -1,12 +1,16 @@
 /** What simulated shards and faults need of the game that players play with the real client SDK. */
+import type { LogLine } from '@tickmesh/server'
 import type { RoomHost } from '@tickmesh/server/advanced'
 import type { HostedRoom, KeptHost, MoveOutcome, RoomEpoch } from '@tickmesh/server/cluster'
 import type { Saves } from '../../../../server/src/features/saves/saves.ts'
 import type { HostOptions } from '../../../../server/src/host/host-options.ts'
 import type { RoomKeeper } from '../../../../server/src/host/restart-persistence-api.ts'
+import type { DiskTrouble } from '../disk-trouble.ts'
 import type { BuildName } from '../game/builds.ts'
 import type { FeatureName } from '../game/feature-names.ts'
 import type { MachineClock } from '../machine-clock.ts'
+import type { Matches } from './matches.ts'
+import type { RoomFailures } from './room-failures.ts'
 
 export type KeptRoom = ReturnType<RoomHost['runner']['openRoom']>
 export type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
@@ -23,6 +27,8 @@ export interface ServerHome {
   readonly clock: MachineClock
   /** The version of the game with which the next process starts. Undefined in a run without releases. */
   readonly build: BuildName | undefined
+  /** Tells apart the releases of one build, which differ only in their server code. */
+  readonly patch: number
   accept(what: () => void): void
 }
 
@@ -50,6 +56,8 @@ export interface RoomWitness {
   restore(restoring: Restoring, restore: () => KeptRoom): KeptRoom
   /** A move has failed, and the old owner continues. */
   returned(room: KeptRoom, epoch: RoomEpoch): void
+  /** The room replaces one that has thrown. */
+  rewound(room: KeptRoom): void
   recorded(room: KeptRoom, epoch: RoomEpoch, record: TickRecord): void
   /** An infinite `tick` means that the room may run without standbys. */
   committed(id: string, epoch: RoomEpoch, tick: number, hasStandby: boolean): void
@@ -64,8 +72,10 @@ export interface GameplayApi {
   readonly places: readonly number[]
   /** Counts what became of the moves that an operator asked for. */
   readonly moves: Record<MoveOutcome, number>
-  /** The events that shards may log as errors. */
-  readonly expectedErrors: readonly string[]
+  readonly stage: { readonly matches: Matches; readonly failures: RoomFailures }
+  readonly diskTrouble: DiskTrouble
+  /** Whether a server may log this error. */
+  expects(line: LogLine): boolean
   has(feature: FeatureName): boolean
   readonly witness: RoomWitness
   readonly lines: { processDied(machine: number): void }

@@ -1,5 +1,5 @@
 /** Plays the simulated game with real clients during a run. It connects the run's features with shards and players. */
-import type { Rules } from '@tickmesh/server'
+import type { LogLine, Rules } from '@tickmesh/server'
 import { RoomHost } from '@tickmesh/server/advanced'
 import type { MoveOutcome } from '@tickmesh/server/cluster'
 import { type CloseReason, type Game, NetError, type SeededRandom } from '@tickmesh/shared'
@@ -7,6 +7,7 @@ import { Ranking } from '../../../../server/src/features/ranked/ranking.ts'
 import { Saves } from '../../../../server/src/features/saves/saves.ts'
 import { CoinCensus } from '../../saves/coins/coin-census.ts'
 import { ROOMS, TOWN } from '../../saves/coins/coin-game.ts'
+import { DiskTrouble } from '../disk-trouble.ts'
 import { type BuildName, FULL_BUILD } from '../game/builds.ts'
 import { type Feature, merge } from '../game/feature.ts'
 import type { FeatureName } from '../game/feature-names.ts'
@@ -23,6 +24,7 @@ import { isLeftBehind, ownerOf } from './owners.ts'
 import type { PlayedMachine } from './played-machine.ts'
 import { type PlayerGround, type PlayerOptions, SimPlayer } from './player.ts'
 import { RunFeatureContext, type StageOptions } from './run-feature-context.ts'
+import { codeHashOf, watchUnreadEnds } from './witness-recovery.ts'
 
 export interface PlayOptions extends StageOptions, PlayerOptions, Pick<SimEnvironment, 'trace' | 'network' | 'rules'> {
   readonly openSqlite: OpenSqlite
@@ -46,6 +48,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
   readonly stage: RunFeatureContext
   readonly witness: RoomWitness
   readonly lines: ClientConnections
+  readonly diskTrouble: DiskTrouble
   readonly byName = new Map<FeatureName | 'core', Feature[]>()
   readonly moves: Record<MoveOutcome, number> = { moved: 0, refused: 0, aborted: 0, unknown: 0 }
   readonly replayed = { ticks: 0, mismatches: 0 }
@@ -58,8 +61,10 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     this.options = options
     this.stage = new RunFeatureContext(options, random)
     this.#snapshotRate = random.next() < 0.5 ? 10 : 20
-    this.witness = matchWitness(this.stage.matches, (room) => {
-      for (const feature of this.stage.features) feature.ticked?.(room)
+    this.witness = matchWitness(this.stage)
+    this.diskTrouble = new DiskTrouble(time, options.trace, () => {
+      const { all, excuses } = this.stage.matches
+      if (!this.has('retries')) for (const { key, over } of all) if (over === undefined) excuses.add(key, 'full disk')
     })
     this.lines = new ClientConnections({
       network,
@@ -104,13 +109,13 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     return game
   }
 
-  get expectedErrors(): string[] {
+  expects(line: LogLine): boolean {
+    const { features, failures, matches } = this.stage
+    if (line.event === 'effects-given-up')
+      return matches.all.some(({ key }) => line.message.includes(key) && matches.excuses.for(key, 'payouts'))
     // The external service and the database fail on purpose.
-    return [
-      'effect-failed',
-      'database-away',
-      ...this.stage.features.flatMap(({ expectedErrors = [] }) => expectedErrors),
-    ]
+    const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
+    return events.includes(line.event) || failures.explain(line)
   }
 
   get rooms(): string[] {
@@ -123,7 +128,11 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
 
   openHost(shard: HostGround): RoomHost<Sim> {
     const { machine } = shard
-    const options = Object.assign({}, shard.options, ...this.stage.features.map((feature) => feature.host?.(shard)))
+    const options = Object.assign(
+      { codeHash: codeHashOf(machine) },
+      shard.options,
+      ...this.stage.features.map((feature) => feature.host?.(shard)),
+    )
     if (this.stage.database !== undefined) {
       const saves = new Saves({ ...options, store: this.stage.database.link(machine) })
       if (this.has('ranked')) saves.ranking = new Ranking(saves)
@@ -132,7 +141,9 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     }
     if (shard.keeperFor !== undefined) options.keeper = shard.keeperFor(options.saves)
     this.#rules = merge(this.stage.features.map((feature) => feature.rules?.(shard))) as Rules<Sim>
-    return new RoomHost<Sim>(this.gameOf(machine.build), this.#rules, options)
+    const host = new RoomHost<Sim>(this.gameOf(machine.build), this.#rules, options)
+    if (this.has('versions')) watchUnreadEnds(host, this.stage.matches)
+    return host
   }
 
   holdSeats(machine: number, room: string, version: string, travelIds: readonly string[]): void {

@@ -3,6 +3,7 @@
  * committed tick, and keep its id when it is sent again.
  */
 import type { Invariants } from '../invariants.ts'
+import { matchKey } from './excuses.ts'
 
 export class MatchEffects {
   /** How often the service got an effect that it had already stored. */
@@ -18,7 +19,7 @@ export class MatchEffects {
   /** `earlier`: how many effects the world had when the match began. They belong to other matches. */
   constructor(room: string, publicSeed: number, invariants: Invariants, earlier = 0) {
     this.#earlier = earlier
-    this.prefix = `${room}/${(publicSeed >>> 0).toString(16).padStart(8, '0')}/`
+    this.prefix = matchKey(room, publicSeed)
     this.#invariants = invariants
   }
 
@@ -34,13 +35,21 @@ export class MatchEffects {
         'effect of a tick that is not committed',
         `${id}, but only ticks up to ${sentTick} are committed`,
       )
+    if ([...this.#ids].some(([other, otherId]) => otherId === id && other !== number))
+      this.#invariants.accuse('two effects have one id', id)
     const known = this.#ids.get(number)
     if (known === undefined) this.#ids.set(number, id)
     else if (known === id) this.repeated++
     else this.#invariants.accuse('effect has two ids', `effect ${number} has the ids ${known} and ${id}`)
   }
 
-  /** Call this when the match continues after `tick`, and has lost the ticks after it. */
+  /** Call this when the match continues after `tick`, and has no excuse for losing a confirmed tick. */
+  resumedAfter(tick: number): void {
+    for (const id of this.#ids.values())
+      if (this.#tickOf(id) > tick) this.#invariants.accuse('effect of a lost tick', `${id}, resumed after tick ${tick}`)
+  }
+
+  /** Call this when the match continues after `tick`, and has an excuse for losing the ticks after it. */
   undoAfter(tick: number): void {
     for (const [number, id] of this.#ids) {
       if (this.#tickOf(id) <= tick) continue

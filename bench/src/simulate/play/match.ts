@@ -7,6 +7,7 @@ import { compareEpochs, type RoomEpoch } from '@tickmesh/server/cluster'
 import { epochText, type Invariants } from '../invariants.ts'
 import { MatchEffects } from './match-effects.ts'
 import { type Beginning, MatchVersions, type TickOutcome } from './match-versions.ts'
+import { RefusedPresses } from './refused-presses.ts'
 
 /**
  * `failover`: the match's shard died, and another one continued the match. `move`: the match was moved to another
@@ -51,12 +52,12 @@ export class Match {
   readonly rests = { count: 0, ticks: 0, takenOver: 0 }
   /** Why the match has ended, or undefined while it is played. */
   over: string | undefined
-  readonly effects: MatchEffects
+  effects: MatchEffects
+  readonly refused = new RefusedPresses()
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
   /** The key is the tick of the record. For a rest, it is the first skipped tick. */
   readonly #records = new Map<number, Kept>()
-  readonly #refused = new Map<string, number>()
   /** False while the room may run without standbys. Every tick is then final at once. */
   #isProtected = true
   #finalTick = -1
@@ -78,6 +79,11 @@ export class Match {
     this.#onSetBack = onSetBack
   }
 
+  /** See `matchKey`. */
+  get key(): string {
+    return this.effects.prefix
+  }
+
   /** Call this when a new owner continues the match after `tick`. */
   restored(epoch: RoomEpoch, tick: number, how: Continued): void {
     if (tick < this.committedTick) {
@@ -92,12 +98,13 @@ export class Match {
     if (tick < this.#finalTick) {
       this.setBacks++
       this.#finalTick = tick
-      this.effects.undoAfter(tick)
       this.#onSetBack()
     }
-    // An owner waits only a second for its standbys to get the end. A copy without it continues an empty room.
+    // A room without standbys ends at once, so an older copy may lack the end.
     if (this.over === 'ended' && tick < this.newestTick) this.over = undefined
     if (this.over !== undefined) this.#closingTick = tick + 1
+    const { vacated } = this.versions
+    for (const after of vacated.keys()) if (after >= tick) vacated.delete(after)
     this.continued[how]++
     this.#isProtected = true
     this.#sentTick = Math.max(this.#sentTick, tick)
@@ -161,21 +168,6 @@ export class Match {
     return this.#isProtected ? this.#sentTick : Number.POSITIVE_INFINITY
   }
 
-  /** Notes how many presses of this player the owner has refused so far, because they came too late. */
-  refused(epoch: RoomEpoch, player: string, count: number): void {
-    if (count > 0) this.#refused.set(`${player} ${epochText(epoch)}`, count)
-  }
-
-  /**
-   * Returns how many of this player's presses were refused. The number may be too high if another shard took the match
-   * over.
-   */
-  refusedTo(player: string): number {
-    let sum = 0
-    for (const [key, count] of this.#refused) if (key.startsWith(`${player} `)) sum += count
-    return sum
-  }
-
   /** Simulates the match again from its record, and counts the ticks whose result differs from the recorded one. */
   replay(): { readonly ticks: number; readonly mismatches: number } {
     let mismatches = 0
@@ -188,6 +180,8 @@ export class Match {
         )
         return false
       }
+      const vacated = this.versions.vacated.get(tick - 1)
+      if (vacated !== undefined) replica.load(vacated)
       if (record.journal === undefined) replica.skipTo(record.tick)
       if (record.journal === undefined || replica.apply(record.journal)) return true
       mismatches++

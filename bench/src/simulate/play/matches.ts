@@ -5,6 +5,7 @@
 import type { RoomEpoch } from '@tickmesh/server/cluster'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { epochText, type Invariants } from '../invariants.ts'
+import { type Excuse, Excuses } from './excuses.ts'
 import { type Continued, Match } from './match.ts'
 import type { Beginning } from './match-versions.ts'
 
@@ -13,6 +14,8 @@ export class Matches {
   /** How often a match has lost ticks that were final, and the ids that those matches had in the database. */
   setBacks = 0
   readonly runsSetBack = new Set<string>()
+  readonly excuses = new Excuses()
+  readonly keepsMatches: boolean
   readonly #invariants: Invariants
   readonly #isHeldByAnybody: (room: string, match: Match) => string | undefined
 
@@ -20,6 +23,7 @@ export class Matches {
 
   constructor(
     invariants: Invariants,
+    keepsMatches: boolean,
     isHeldByAnybody: (room: string, match: Match) => string | undefined,
     onSetBack: (room: string) => void,
   ) {
@@ -27,12 +31,30 @@ export class Matches {
       this.setBacks++
       onSetBack(room)
     }
+    this.keepsMatches = keepsMatches
     this.#invariants = invariants
     this.#isHeldByAnybody = isHeldByAnybody
   }
 
   of(room: string): Match | undefined {
     return this.all.findLast((match) => match.room === room)
+  }
+
+  withKey(key: string): Match | undefined {
+    return this.all.findLast((match) => match.key === key)
+  }
+
+  /** Gives an excuse to all matches so far. */
+  excuseAll(excuse: Excuse): void {
+    for (const { key } of this.all) this.excuses.add(key, excuse)
+  }
+
+  /** Why the match with this key need not pay. Ask this after the faults. */
+  excuseForPayouts(key: string, isOwned: (room: string) => boolean): Excuse | undefined {
+    const { room = '', over } = this.withKey(key) ?? {}
+    // A cluster reports a lost room only if a shard remembers it.
+    const hasVanished = over === 'followed' || (over === undefined && !isOwned(room))
+    return hasVanished && !this.keepsMatches ? 'lost match' : this.excuses.for(key, 'payouts')
   }
 
   opened(room: string, epoch: RoomEpoch, first: Beginning): void {
@@ -59,6 +81,8 @@ export class Matches {
   isBeyondRecord(room: string, publicSeed: number, tick: number, how: Continued): boolean {
     const match = this.of(room)
     if (match === undefined) return false
+    // On a slow disk, the journal of the match before stays until the new match has committed a tick.
+    if (this.keepsMatches && match.first.head.publicSeed !== publicSeed && !match.hasFinalTicksAfter(0)) return true
     if (how !== 'restart') return tick < match.first.base.tick && match.committedTick <= tick
     const isSame = match.first.head.publicSeed === publicSeed && match.over === undefined
     return !isSame || match.hasFinalTicksAfter(tick) || tick < match.first.base.tick || tick > match.newestTick
@@ -85,9 +109,19 @@ export class Matches {
     match.restored(epoch, tick, how)
   }
 
+  /** Call this when the room has thrown, and continues after `tick`. */
+  rewound(room: string, tick: number): void {
+    const match = this.of(room)
+    match?.refused.rewound()
+    if (tick !== match?.newestTick)
+      this.#invariants.accuse('not the last good tick', `${room}: ${tick} instead of ${match?.newestTick}`)
+  }
+
   ended(room: string, why: string): void {
     const match = this.of(room)
-    if (match !== undefined) match.over ??= why
+    if (match === undefined || match.over !== undefined) return
+    match.over = why
+    if (why === 'lost') this.excuses.add(match.key, 'lost match')
   }
 
   /**
@@ -103,7 +137,7 @@ export class Matches {
   lost(room: string, epoch: RoomEpoch): void {
     const match = this.of(room)
     if (match === undefined || match.over !== undefined) return
-    match.over = 'lost'
+    this.ended(room, 'lost')
     const who = this.#isHeldByAnybody(room, match)
     if (who !== undefined)
       this.#invariants.accuse('match lost despite a standby', `${room} at ${epochText(epoch)}: ${who}`)

@@ -17,6 +17,7 @@ import {
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { versionFields } from '../../../../server/src/cluster/ownership/game-versions.ts'
 import { RESTART_MS } from '../../../../server/src/host/restart-persistence-api.ts'
+import type { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
 import type { NoteJournal } from '../../../../server/src/journal/journal-store.ts'
 import { ShardJournals } from '../../../../server/src/journal/shard-journals.ts'
 import type { BuildName } from '../game/builds.ts'
@@ -28,6 +29,7 @@ import type { SimEnvironment } from '../sim-environment.ts'
 import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './gameplay-api.ts'
 import { MachineTimer } from './machine-timer.ts'
 import type { Attributes } from './played-machine.ts'
+import { openCrashGuard, watchRewinds } from './witness-recovery.ts'
 
 type Upgrades = ReturnType<NonNullable<ShardCallbacks['upgrades']>>
 
@@ -57,6 +59,7 @@ export class PlayedRooms {
   readonly #gate: RoomGate
   readonly #hosted: HostedRooms
   readonly #journals: ShardJournals | undefined
+  readonly #crashes: CrashLoopGuard | undefined
   /** For each room on this shard: on how many other shards it has a live copy. */
   readonly #standbys = new Map<string, number>()
   /** The keyframes that were read from a journal, and the replicas that were made from them. */
@@ -82,7 +85,11 @@ export class PlayedRooms {
       patienceMs: PATIENCE_MS,
       isUpgrading: () => this.#drains === 'moving' && shard.node.versions.isLast && this.#hasTargets,
     })
+    const process = { machine, timer: this.#timer, isAlive: () => !this.#isGone }
+    const crashes = this.#sharesDisk ? openCrashGuard(machine.journals, process, ground.stage.failures) : undefined
+    this.#crashes = crashes
     const options: HostGround['options'] = {
+      crashes,
       timer: this.#timer,
       entropy,
       graceMs: GRACE_MS,
@@ -99,7 +106,7 @@ export class PlayedRooms {
       onEffectsDone: (room) => this.#ended(room),
       log: (line: LogLine) => {
         note(line.event, line.message)
-        if (line.level === 'error' && !ground.expectedErrors.includes(line.event))
+        if (line.level === 'error' && !ground.expects(line))
           invariants.accuse('error in a room', `${line.message} ${JSON.stringify(line).slice(0, 400)}`)
       },
     }
@@ -116,7 +123,9 @@ export class PlayedRooms {
       upgrader: this.#upgrader(),
       life: () => shard.node,
       nowMs: () => this.#timer.nowMs(),
-      mode: 'inputs',
+      mode: this.mode,
+      keeping: { crashes },
+      log: ({ event, message }) => note(event, message),
       wake: () => {},
       note,
       ...(store && { store }),
@@ -131,7 +140,8 @@ export class PlayedRooms {
     const [timer, isShared] = [this.#timer, this.#sharesDisk]
     const { boot, index, self } = this.#machine
     const { files, beforeWrite } = this.#machine.journals
-    const disk = new SimDisk(files, { timer, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
+    const trouble = this.#around.play().diskTrouble
+    const disk = new SimDisk(files, { timer, trouble, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
     const options = { journalDir: self.name, keepMatches: isShared, isOneMachine: isShared, disk, timer, log }
     const journals = new ShardJournals(options, this.host as RoomHost, note, !isShared)
     const { store } = journals
@@ -144,6 +154,10 @@ export class PlayedRooms {
       return journal
     })()
     return journals
+  }
+
+  get mode(): ShardJournals['mode'] {
+    return this.#journals?.mode ?? 'inputs'
   }
 
   get #sharesDisk(): boolean {
@@ -176,6 +190,8 @@ export class PlayedRooms {
 
   closeAll(): void {
     this.#hosted.closeAll()
+    // A real process survives the end of its shard.
+    this.#crashes?.stop()
   }
 
   get #hasTargets(): boolean {
@@ -338,7 +354,7 @@ export class PlayedRooms {
   }
 
   /** Like `this.host`, but also records each new room, takeover and tick, for the simulation's checks. */
-  #kept(): KeptHost {
+  #kept(): KeptHost & Pick<RoomHost['runner'], 'recovery'> {
     const { host } = this
     const witness = this.#witness
     // A room that ends writes its last record when the host has forgotten it.
@@ -350,6 +366,10 @@ export class PlayedRooms {
     }
     const tapped = (id: string, room: HostedRoom): HostedRoom => {
       const { standby } = room
+      watchRewinds(room.copies, (core) => {
+        cores.set(room, core)
+        if (this.running.has(id)) witness.rewound(core)
+      })
       // A resumed room skips the rest of its idle ticks. The journal need not have those until a tick has run.
       let hasTicked = false
       const heldTick = (): number => {
@@ -399,6 +419,7 @@ export class PlayedRooms {
           runs(room, host.runner.restoreRoom(id, tapped(id, room), replica, late)),
         )
       },
+      recovery: host.runner.recovery,
       expectRoom: (id, replica) => host.runner.expectRoom(id, replica),
       arrived: (id) => host.runner.arrived(id),
       dropRoom: (id, reason) => host.runner.dropRoom(id, reason),

@@ -10,9 +10,12 @@ import type { ClientSession } from './client-session.ts'
 import { Matches } from './matches.ts'
 import { ownerOf, standbyOf } from './owners.ts'
 import type { SimPlayer } from './player.ts'
+import { RoomFailures } from './room-failures.ts'
 
 export interface StageOptions extends Pick<FeatureContext, 'time' | 'machines' | 'twin' | 'isGentle'> {
   readonly invariants: Invariants
+  /** True on a single server, and on shards that share a disk. */
+  readonly keepsMatches: boolean
   readonly features: readonly FeatureName[]
 }
 
@@ -22,6 +25,7 @@ export class RunFeatureContext implements FeatureContext {
   readonly twin: FeatureContext['twin']
   readonly isGentle: boolean
   readonly matches: Matches
+  readonly failures: RoomFailures
   readonly features: Feature[] = []
   readonly players: SimPlayer[] = []
   readonly rooms: string[] = []
@@ -43,14 +47,17 @@ export class RunFeatureContext implements FeatureContext {
     const keepsAll = this.has('shared-disk') && !this.has('versions')
     this.matches = new Matches(
       options.invariants,
-      (room, match) =>
-        keepsAll && match.committedTick > 0
-          ? 'its journal is on the shared disk'
-          : standbyOf(this.machines, room, match),
+      options.keepsMatches,
+      (room, match) => {
+        if (this.matches.excuses.for(match.key, 'match') !== undefined) return undefined
+        const isOnDisk = keepsAll && match.committedTick > 0
+        return isOnDisk ? 'its journal is on the shared disk' : standbyOf(this.machines, room, match)
+      },
       (room) => {
         for (const player of this.players) player.setBack(room)
       },
     )
+    this.failures = new RoomFailures(this.matches, this.has('retries'))
   }
 
   has(feature: FeatureName): boolean {

@@ -6,11 +6,12 @@ import type { PlayedMachine, PlayedProcess } from '../play/played-machine.ts'
 import { type ServerGround, SingleServer, type Volume } from './single-server.ts'
 
 /** The wall clocks of two processes differ by up to this much. */
-const SKEW_MS = 100
+export const SKEW_MS = 100
 
 export class Container implements PlayedMachine {
   readonly index: number
   readonly self = { url: 'ws://10.0.0.1:8080' }
+  patch = 0
   boot = 1
   clock: MachineClock
   build: BuildName | undefined

@@ -13,6 +13,8 @@ import type { KeptRoom, Restoring, TickRecord } from '../play/gameplay-api.ts'
 import type { GameplayDriver } from '../play/gameplay-driver.ts'
 
 const MAX_LOST_TICKS = TICK_RATE
+/** A hook that awaits `room.save()` waits for the disk, too. */
+const DISK_EVENTS = ['journal-failed', 'matches-stored', 'work-unfinished']
 const DATABASE_EVENTS = ['run-lost', 'handover-failed', 'saves-unfinished', 'work-unfinished']
 
 export class ResumeInvariants {
@@ -23,7 +25,11 @@ export class ResumeInvariants {
   mayFence = false
   readonly #play: GameplayDriver
   readonly #hasDatabaseFaults: boolean
-  readonly #rooms = new Map<string, { readonly core: KeptRoom; isStopped: boolean; lastActiveTick: number }>()
+  readonly #rooms = new Map<
+    string,
+    { core: KeptRoom; isStopped: boolean; mayLackSaves: boolean; lastActiveTick: number }
+  >()
+  #mayBeDamaged = false
   readonly #endedRuns: string[] = []
   /** The rooms that have not resumed since they were opened. */
   readonly #opened = new Set<string>()
@@ -68,24 +74,34 @@ export class ResumeInvariants {
     return core
   }
 
+  rewound(core: KeptRoom): void {
+    const room = this.#rooms.get(core.id)
+    if (room !== undefined) room.core = core
+    this.#play.witness.rewound(core)
+  }
+
   recorded(id: string, epoch: RoomEpoch, record: TickRecord): void {
     const room = this.#rooms.get(id)
     if (room === undefined) return
-    if (record.stillTicks === undefined) room.lastActiveTick = record.tick
+    // Movement goes on while the disk is behind, but the players have no confirmation of it.
+    if (record.stillTicks === undefined && !this.#play.diskTrouble.isRecent) room.lastActiveTick = record.tick
     this.#play.witness.recorded(room.core, epoch, record)
     // A room that wakes from the database begins a new record.
     this.#play.witness.committed(id, epoch, Number.POSITIVE_INFINITY, false)
   }
 
-  /** Like `recorded`, for the tick that the room has just run. */
-  copied(id: string, epoch: RoomEpoch, journal: Uint8Array, session: Uint8Array): void {
-    this.recorded(id, epoch, { tick: this.#rooms.get(id)?.core.match.tick ?? 0, journal, session })
+  /** A stop on a full disk is like a kill. */
+  notStored(id: string): void {
+    this.diedUnwritten(id)
+    this.mayRefuse ||= this.#play.has('versions')
   }
 
   stopped(id: string): void {
     const room = this.#rooms.get(id)
     if (room === undefined) return
     room.isStopped = true
+    // A stop leaves the saves to the next server if the database or the disk is slow, or if the room is held.
+    room.mayLackSaves = this.#hasDatabaseFaults || this.#play.diskTrouble.isRecent || room.core.lifecycle.isHeld
     this.#stoppedTicks.set(id, room.core.match.tick)
     this.#commit(id)
   }
@@ -97,6 +113,7 @@ export class ResumeInvariants {
   }
 
   volumeLost(ids: Iterable<string>): void {
+    this.#play.stage.matches.excuseAll('lost volume')
     for (const id of ids) {
       this.counts.lostWithVolume++
       this.#lose(id, true)
@@ -111,7 +128,9 @@ export class ResumeInvariants {
     if (this.#opened.has(id) && !stage.pages().some((page) => page.match === match)) this.#lose(id, false)
   }
 
-  diskRestored(): void {
+  diskWentBack(why: 'restored volume' | 'power cut'): void {
+    this.#play.stage.matches.excuseAll(why)
+    this.#mayBeDamaged ||= why === 'power cut'
     for (const id of this.#rooms.keys()) {
       this.#lose(id, true)
       this.#olderCopies.set(id, 'backup')
@@ -122,11 +141,15 @@ export class ResumeInvariants {
     const { event, room = '' } = line
     // A room that has ended has no journal, so its last save is lost if the database is away during the stop.
     if (event === 'saves-unfinished') for (const run of this.#endedRuns) this.#play.stage.matches.runsSetBack.add(run)
+    const { matches } = this.#play.stage
+    const isExcused = matches.excuses.for(matches.of(room)?.key ?? '', 'match') !== undefined
     // An older copy may be of any earlier build.
-    const mayRefuse = this.mayRefuse || (this.#olderCopies.has(room) && this.#play.has('versions'))
+    const mayRefuse = this.mayRefuse || isExcused || (this.#olderCopies.has(room) && this.#play.has('versions'))
+    // This line is about an earlier match in the room. The ledger and the saves show whether that has lost anything.
+    if (line.message.startsWith('the ended match') && (this.#mayBeDamaged || this.#play.has('versions'))) return
     if (event === 'match-not-resumed' && mayRefuse) {
       this.counts.refused++
-      this.#lose(room, this.#hasDatabaseFaults || this.#rooms.get(room)?.isStopped !== true)
+      this.#lose(room, this.#rooms.get(room)?.mayLackSaves !== false)
     } else if (!this.#isExpected(line, mayRefuse))
       this.#play.stage.accuse('error in a room', JSON.stringify(line).slice(0, 600))
   }
@@ -136,19 +159,24 @@ export class ResumeInvariants {
     for (const { id } of this.#play.stage.running()) this.#commit(id)
   }
 
-  #isExpected({ event, level, message }: LogLine, mayRefuse: boolean): boolean {
+  #isExpected(line: LogLine, mayRefuse: boolean): boolean {
+    const { event, level, message } = line
+    const mayBeEmptied = this.#play.diskTrouble.count > 0 && !this.#play.has('retries')
+    if ((this.#mayBeDamaged || mayBeEmptied) && (event === 'journal-damaged' || event === 'journal-unreadable'))
+      return true
+    if (DISK_EVENTS.includes(event) && this.#play.diskTrouble.isRecent) return true
     if (event === 'run-lost' && this.mayFence) return true
     // A kill can cut the last record short. `resume` checks what the match has lost.
     if (event === 'journal-damaged') return message.includes('cannot be read after tick')
     if (DATABASE_EVENTS.includes(event)) return this.#hasDatabaseFaults
-    if (event === 'effects-given-up') return mayRefuse
-    return event !== 'match-not-resumed' && (level !== 'error' || this.#play.expectedErrors.includes(event))
+    if (event === 'effects-given-up' && mayRefuse) return true
+    return event !== 'match-not-resumed' && (level !== 'error' || this.#play.expects(line))
   }
 
   #runs(core: KeptRoom, epoch: RoomEpoch): void {
     this.#olderCopies.delete(core.id)
     this.#opened.delete(core.id)
-    this.#rooms.set(core.id, { core, isStopped: false, lastActiveTick: 0 })
+    this.#rooms.set(core.id, { core, isStopped: false, mayLackSaves: true, lastActiveTick: 0 })
     this.#play.witness.committed(core.id, epoch, Number.POSITIVE_INFINITY, false)
   }
 

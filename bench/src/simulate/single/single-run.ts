@@ -2,7 +2,8 @@
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
-import { DiskFaults, hasRestores } from '../disk-faults.ts'
+import { DiskFaults, hasCrashLoops, hasRestores } from '../disk-faults.ts'
+import { TROUBLE_MS } from '../disk-trouble.ts'
 import type { FaultName } from '../fault-names.ts'
 import { type BuildName, FULL_BUILD } from '../game/builds.ts'
 import { type FeatureChoice, type FeatureName, featuresOf } from '../game/feature-names.ts'
@@ -15,8 +16,9 @@ import { SecretLeakCheck } from '../secret-leak-check.ts'
 import type { OpenSqlite } from '../sim-database.ts'
 import { type SimRules, TRUE_RULES } from '../sim-rules.ts'
 import { DATABASE_FAULTS, StoreFaults } from '../store-faults.ts'
+import { type Hosting, LOOP_CRASHES, runThrowTrials } from '../throw-trials.ts'
 import { Trace } from '../trace.ts'
-import { Container } from './container.ts'
+import { Container, SKEW_MS } from './container.ts'
 import { ResumeInvariants } from './resume-invariants.ts'
 import type { Volume } from './single-server.ts'
 
@@ -49,12 +51,12 @@ const KILL_SHARE = { withVolume: 0.5, without: 0.15 }
 /** After this share of the kills, the host starts another build. */
 const KILL_AND_RELEASE_SHARE = 0.3
 /** A server that waits for a dead predecessor without a volume finishes that wait of 8 s first. */
-const STOP_MS = { usual: 2_000, afterLostVolume: 10_000, withDatabaseFaults: 30_000 }
-/** One more counts as a crash loop, which ends all matches. */
-const MAX_CRASHES_IN_A_ROW = 4
+const STOP_MS = { usual: 2_000, forPayouts: 4_000, afterLostVolume: 10_000, withDatabaseFaults: 30_000 }
+const CRASH_LOOP = { share: 0.25, resumeMs: 10_000, runMs: 1_500 }
 /** Idle rooms write nothing, so a kill waits at most this long for its write. */
 const WRITE_MS = 3_000
-const RESTORE_SHARE = { disk: 0.35, database: 0.2 }
+const RESTORE_SHARE = { disk: 0.35, database: 0.2, powerCut: 0.4 }
+const TROUBLE_SHARE = 0.25
 const LOOK_MS = 10
 
 export class SingleRun {
@@ -68,7 +70,15 @@ export class SingleRun {
   readonly kept: ResumeInvariants
   readonly databaseFaults: StoreFaults | undefined
   readonly history: ReleaseHistory | undefined
-  readonly counts = { stops: 0, overlaps: 0, kills: 0, killsAtWrites: 0, olderDisks: 0, olderDatabases: 0 }
+  readonly counts = {
+    stops: 0,
+    overlaps: 0,
+    kills: 0,
+    killsAtWrites: 0,
+    olderDisks: 0,
+    olderDatabases: 0,
+    powerCuts: 0,
+  }
   healedMs: number | undefined
   readonly #random: SeededRandom
   readonly #host: (typeof HOSTS)[number]
@@ -111,7 +121,8 @@ export class SingleRun {
       twin: new SecretLeakCheck('usual'),
     }
     const how = { isPlayed: true, isQuiet: false, hasFaults: faults.length > 0, isGentle: false, wildClocks: false }
-    this.play = new GameplayDriver({ ...around, ...how, features, route, needsDatabase: hasPostgres }, fork())
+    const hosting = { route, needsDatabase: hasPostgres, keepsMatches: true }
+    this.play = new GameplayDriver({ ...around, ...how, ...hosting, features }, fork())
     const store = this.play.stage.database
     if (store !== undefined && hasPostgres && faults.length > 0 && this.#random.next() < 0.5) {
       const names = hasVolume ? DATABASE_FAULTS : BRIEF_FAULTS
@@ -121,7 +132,9 @@ export class SingleRun {
   }
 
   async run(): Promise<void> {
-    const { history, play, time } = this
+    const { history, play } = this
+    const { faults, seed } = this.settings
+    const mayLoop = faults.includes('crash-loop') && this.#host.hasVolume && hasCrashLoops(seed)
     const random = this.#random
     const killShare = KILL_SHARE[this.#host.hasVolume ? 'withVolume' : 'without']
     this.#start(this.#current)
@@ -131,22 +144,53 @@ export class SingleRun {
       const playMs = PLAY_MS.min + (PLAY_MS.max - PLAY_MS.min) * random.next()
       await this.#pass(playMs / 2)
       this.#volume?.disk.backUp()
+      if (faults.includes('disk') && random.next() < TROUBLE_SHARE) play.diskTrouble.strike(random)
       await this.#pass(playMs / 2)
       leftMs -= playMs
       if (leftMs <= 0) break
-      const mayKill =
-        this.settings.faults.includes('crash') && (this.#volume?.note.crashes ?? 0) <= MAX_CRASHES_IN_A_ROW
-      if (mayKill && random.next() < killShare) await this.#killThenStart()
+      if (mayLoop && random.next() < CRASH_LOOP.share) await this.#crashLoop()
+      else if (faults.includes('crash') && random.next() < killShare) await this.#killThenStart()
       else await this.#deploy(history?.draw(random))
     }
     this.databaseFaults?.heal()
     if (history?.locksOut === true) await this.#deploy(FULL_BUILD)
     play.stage.isResting = true
-    const { healedMs, wrong } = await awaitRecovery(time, play)
-    this.healedMs = healedMs
-    for (const what of wrong) this.invariants.accuse('server did not recover', what)
+    this.healedMs = await this.#awaitHealth()
+    if (play.has('throws') && play.has('retries') && this.invariants.violations.length === 0) {
+      await runThrowTrials(play.stage, seed, this.#hosting)
+      await this.#awaitHealth()
+    }
     this.kept.finish()
     play.finish()
+  }
+
+  async #awaitHealth(): Promise<number | undefined> {
+    const { healedMs, wrong } = await awaitRecovery(this.time, this.play, this.#hosting)
+    for (const what of wrong) this.invariants.accuse('server did not recover', what)
+    return healedMs
+  }
+
+  get #hosting(): Hosting {
+    return {
+      deployPatch: (patch) => {
+        this.#current.patch = patch
+        this.#spare.patch = patch
+        return this.#deploy(undefined)
+      },
+      crashLoop: this.#host.hasVolume ? () => this.#crashLoop() : undefined,
+    }
+  }
+
+  async #crashLoop(): Promise<void> {
+    for (let crash = 0; crash < LOOP_CRASHES; crash++) {
+      this.counts.kills++
+      this.#current.end('crashes')
+      // Until a resumed room has ticked, only the wall clock makes its next epoch higher.
+      await this.#pass(SKEW_MS)
+      this.#start(this.#current)
+      await comesTrue(this.time, CRASH_LOOP.resumeMs, () => this.play.stage.running().length > 0)
+      await this.#pass(CRASH_LOOP.runMs * this.#random.next())
+    }
   }
 
   async #deploy(build: BuildName | undefined): Promise<void> {
@@ -185,6 +229,7 @@ export class SingleRun {
       // The new build replays the last ticks with its own steps, so it may compute another state.
       this.kept.mayRefuse = true
     }
+    this.#mayCutPower()
     this.#mayRestore(false)
     await this.#pass(GAP_MS.kill * this.#random.next())
     this.#start(this.#current)
@@ -197,16 +242,26 @@ export class SingleRun {
     disk?.cancelKill()
   }
 
+  #mayCutPower(): void {
+    const { faults, seed } = this.settings
+    if (!faults.includes('power-cut') || !this.#host.hasVolume || !hasRestores(seed)) return
+    if (this.#random.next() >= RESTORE_SHARE.powerCut) return
+    this.counts.powerCuts++
+    this.trace.add(this.time.now(), 'the power is cut', -1)
+    this.#volume?.disk.cutPower(this.#random)
+    this.kept.diskWentBack('power cut')
+  }
+
   /** Call this while no server runs. If the rooms `areInDatabase`, an older disk must cost nothing. */
   #mayRestore(areInDatabase: boolean): void {
     const { settings, time, trace, kept, counts } = this
     const random = this.#random
-    if (!settings.faults.includes('crash') || !hasRestores(settings.seed)) return
+    if (!settings.faults.includes('crash') || !hasRestores(settings.seed) || this.play.stage.isResting) return
     if (this.#host.hasVolume && random.next() < RESTORE_SHARE.disk) {
       counts.olderDisks++
       trace.add(time.now(), 'an older disk is restored', -1)
       this.#volume?.disk.restore(random)
-      if (!areInDatabase) kept.diskRestored()
+      if (!areInDatabase) kept.diskWentBack('restored volume')
     }
     const { database } = this.play.stage
     const backup = database?.versions[random.int(0, database.versions.length - 1)]
@@ -228,14 +283,17 @@ export class SingleRun {
 
   #start(container: Container): void {
     if (this.#volume === undefined || !this.#host.hasVolume)
-      this.#volume = { id: `volume-${container.index}-${container.boot}`, disk: new DiskFaults(), note: { crashes: 0 } }
+      this.#volume = { id: `volume-${container.index}-${container.boot}`, disk: new DiskFaults() }
     container.start(this.#volume)
   }
 
   async #stop(container: Container): Promise<void> {
     const { time, trace, invariants } = this
     const mayWait = !this.#host.hasVolume && this.counts.kills > 0
-    const limitMs = STOP_MS[this.databaseFaults ? 'withDatabaseFaults' : mayWait ? 'afterLostVolume' : 'usual']
+    const payoutMs = this.play.has('payouts') ? STOP_MS.forPayouts : 0
+    const diskMs = this.play.diskTrouble.isRecent ? TROUBLE_MS.max : 0
+    const limitMs =
+      diskMs + payoutMs + STOP_MS[this.databaseFaults ? 'withDatabaseFaults' : mayWait ? 'afterLostVolume' : 'usual']
     const untilMs = time.now() + limitMs
     let isDone = false
     trace.add(time.now(), 'is asked to stop', container.index)

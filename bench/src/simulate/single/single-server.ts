@@ -6,20 +6,21 @@ import { NetError } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { CLUSTER_EVENTS, type NoteEvent } from '../../../../server/src/cluster/core/cluster-events.ts'
 import type { Saves } from '../../../../server/src/features/saves/saves.ts'
+import type { ClusterRoom } from '../../../../server/src/host/host-options.ts'
 import { RESTART_MS } from '../../../../server/src/host/restart-persistence-api.ts'
-import { CrashLoopGuard, type CrashNote } from '../../../../server/src/journal/crash-loop-guard.ts'
 import { DeployHandover } from '../../../../server/src/journal/deploy-handover.ts'
 import type { KeepingHost } from '../../../../server/src/journal/journaled-rooms.ts'
 import { RestartCoordinator } from '../../../../server/src/journal/restart-coordinator.ts'
 import { RestartJournals } from '../../../../server/src/journal/restart-journals.ts'
 import type { DiskFaults } from '../disk-faults.ts'
 import type { Sim } from '../game/schema.ts'
-import type { Accused } from '../invariants.ts'
+import { type Accused, epochText } from '../invariants.ts'
 import type { ServerHome } from '../play/gameplay-api.ts'
 import type { GameplayDriver } from '../play/gameplay-driver.ts'
 import { MachineTimer } from '../play/machine-timer.ts'
 import type { Attributes, PlayedProcess, PlayedServer } from '../play/played-machine.ts'
 import { GRACE_MS, ROOM_IDLE_MS } from '../play/played-rooms.ts'
+import { openCrashGuard, watchRewinds } from '../play/witness-recovery.ts'
 import { replacing } from '../seeded-bug.ts'
 import { SimDisk } from '../sim-disk.ts'
 import type { SimEnvironment } from '../sim-environment.ts'
@@ -28,7 +29,6 @@ import type { ResumeInvariants } from './resume-invariants.ts'
 export interface Volume {
   readonly id: string
   readonly disk: DiskFaults
-  note: CrashNote
 }
 
 export interface ServerGround extends Pick<SimEnvironment, 'time' | 'trace' | 'invariants'> {
@@ -62,9 +62,10 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       trace.add(time.now(), `${line.event}:`, this.index, line.message)
       ground.kept().logged(line)
     }
-    // A second kill during the ticks of one room ends that room by design.
-    const beforeWrite = (what: string) => volume.note.room ?? volume.disk.beforeWrite(what)
-    const disk = new SimDisk(volume.disk.files, { timer, entropy, beforeWrite, isAlive: () => this.#isAlive }).calls
+    const { beforeWrite } = volume.disk
+    const isAlive = () => this.#isAlive
+    const trouble = ground.play().diskTrouble
+    const disk = new SimDisk(volume.disk.files, { timer, trouble, entropy, beforeWrite, isAlive }).calls
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
     const journals = this.#witnessed(new RestartJournals('.', note, true, { disk }))
     this.#journals = journals
@@ -74,7 +75,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       this.#keeper = new RestartCoordinator({
         ...{ timer, log, wallMs, journals, database },
         host: () => this.host as unknown as KeepingHost,
-        crashes: new CrashLoopGuard(volume.note, (note) => this.#isAlive && Object.assign(volume, { note }), timer),
+        crashes: openCrashGuard(volume.disk, { machine, timer, isAlive }, ground.play().stage.failures),
         handover: ground.hasPostgres && database ? new DeployHandover(database, timer, 'simulated', name) : undefined,
       })
       return this.#keeper
@@ -133,14 +134,16 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
 
   #witnessRooms(): void {
     const { runner } = this.host
-    const { invariants, kept } = this.#ground
+    const { invariants, kept, time, trace } = this.#ground
     const runs = (id: string, [generation = 0, view = 0, k = 0]: readonly number[] = []): RoomEpoch => {
       const epoch = { generation, view, k }
       this.running.set(id, epoch)
+      trace.add(time.now(), 'plays', this.index, `${id} ${epochText(epoch)}`)
       invariants.opened(this, id, epoch)
       return epoch
     }
     replacing(runner, 'restoreRoom', (real) => (id, room, replica) => {
+      this.#witnessStream(id, room)
       const restored = () => real.call(runner, id, room, replica)
       const [generation, view, k] = room.epoch
       if (!this.#isAlive) return restored()
@@ -155,11 +158,23 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       'open',
       (real) => (id, make) =>
         real(id, (given) => {
+          this.#witnessStream(id, given)
           const core = make(given)
           if (this.#isAlive) kept().opened(core, runs(id, given.epoch))
           return core
         }),
     )()
+  }
+
+  #witnessStream(id: string, { standby, copies }: Partial<ClusterRoom>): void {
+    const { kept } = this.#ground
+    watchRewinds(copies, (core) => this.#isAlive && kept().rewound(core))
+    if (standby === undefined) return
+    replacing(standby, 'copy', (real) => (tick, journal, length, session) => {
+      const epoch = this.running.get(id)
+      if (epoch !== undefined) kept().recorded(id, epoch, { tick, journal: journal.subarray(0, length), session })
+      return real?.call(standby, tick, journal, length, session) === true
+    })()
   }
 
   #witnessed(journals: RestartJournals): RestartJournals {
@@ -173,14 +188,14 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       if (epoch !== undefined) kept().recorded(id, epoch, record)
       real.call(journals, id, record)
     })()
-    replacing(journals, 'copy', (real) => (id, journal, length, session) => {
-      const epoch = this.running.get(id)
-      if (epoch !== undefined) kept().copied(id, epoch, journal.subarray(0, length), session)
-      real.call(journals, id, journal, length, session)
-    })()
-    replacing(journals, 'shelved', (real) => (id, last) => {
-      if (stops(id)) kept().stopped(id)
-      return real.call(journals, id, last)
+    replacing(journals, 'shelved', (real) => async (id, last) => {
+      const hasRun = stops(id)
+      const { hasPostgres, play } = this.#ground
+      const mayFail = play().diskTrouble.isFull && !hasPostgres
+      if (hasRun && !mayFail) kept().stopped(id)
+      const isStored = await real.call(journals, id, last)
+      if (hasRun && mayFail) kept()[isStored ? 'stopped' : 'notStored'](id)
+      return isStored
     })()
     replacing(journals, 'ended', (real) => (id, finished) => {
       if (stops(id)) kept().ended(id)

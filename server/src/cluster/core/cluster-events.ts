@@ -55,6 +55,7 @@ export const CLUSTER_EVENTS = {
   'journal-unreadable': 'error',
   'journal-failed': 'error',
   'journal-replaced': 'warn',
+  'journal-slow': 'warn',
   'journal-saved': 'info',
 } as const satisfies Readonly<Record<string, LogLine['level']>>
 

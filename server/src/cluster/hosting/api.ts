@@ -1,7 +1,10 @@
 /** The interfaces between a shard's rooms, the room host and the cluster. */
+
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../../features/server-room.ts'
+import type { Crash } from '../../host/recovery/recovery-states.ts'
+import type { RoomCopies } from '../../host/restart-persistence-api.ts'
 import type { JournalStore } from '../../journal/journal-store.ts'
 import type { ResumeOptions } from '../../journal/resume-journal.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
@@ -22,8 +25,14 @@ export interface HostedRoom {
   readonly standby: StandbyStream
   /** @internal */
   readonly isRestarted?: boolean
-  /** @internal */
+  /** @deprecated It is never set: a held room stays on its host. @internal */
   readonly suspend?: () => boolean
+  /** @internal */
+  readonly isStored?: boolean
+  /** @internal */
+  readonly crash?: Crash | undefined
+  /** @internal */
+  readonly copies?: RoomCopies
 }
 
 /** What the cluster uses of a room. */
@@ -81,7 +90,7 @@ export interface HostingOptions extends ResumeOptions {
   readonly onOpened?: (room: string) => void
   /** Called on the room's coordinator when a room was lost together with all its standbys. */
   readonly onLost?: (room: string) => void
-  /** @internal Called when a suspended room is given up. The cluster must then learn that it has ended. */
+  /** @deprecated It is never called: a held room ends like any other. @internal */
   readonly onGivenUp?: (room: string) => void
 }
 

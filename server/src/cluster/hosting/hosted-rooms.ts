@@ -4,13 +4,13 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
-import { abandonMatch, blaming, replayRefusal } from '../../journal/resume-journal.ts'
+import { chooseCopy, type RecordedCopy } from '../../journal/choose-copy.ts'
+import { abandonMatch, blaming, crashRefusal, replayRefusal } from '../../journal/resume-journal.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
 import { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
-import { whenRoomFinished } from '../../journal/when-room-finished.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { ShardId } from '../core/shard-id.ts'
-import { compareEpochs, type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
+import { type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { StoppedAt } from '../migration/migration-api.ts'
 import type { CopyClaim } from '../ownership/api.ts'
 import {
@@ -39,12 +39,24 @@ interface HostedEntry {
   stoppedAfter: number | undefined
 }
 
-interface RestoreOptions {
+interface RestoreOptions extends Pick<HostedRoom, 'isRestarted' | 'isStored' | 'crash'> {
   /** Only in a live migration: the inputs that the last owner had not used. */
   readonly late?: Uint8Array
-  readonly isRestarted?: boolean
   /** Whether the copy is the room's journal on this disk. */
   readonly inherits?: boolean
+}
+
+/** A copy that a takeover resumes. */
+interface TakenCopy {
+  readonly replica: RoomReplica
+  /**
+   * - `standby`: the owner has died, and this shard has followed its ticks.
+   * - `dead-sibling`: the journal of a shard on this disk that has just died. Its players are back as soon as in any failover.
+   * - `sibling`: such a journal that was closed by a stop, or is from an earlier cluster.
+   * - `own`: this shard has stored it.
+   */
+  readonly from: 'standby' | 'dead-sibling' | 'sibling' | 'own'
+  readonly inherits: boolean
 }
 
 export class HostedRooms {
@@ -80,6 +92,8 @@ export class HostedRooms {
   /** Undefined if the room does not run here. */
   epochOf(id: string): RoomEpoch | undefined {
     const hosted = this.#rooms.get(id)
+    // A stop has stored the room. Its players must wait for the next owner, who knows their tokens.
+    if (this.#isClosing && this.#host.roomNamed(id) === undefined) return undefined
     return hosted?.stoppedAfter === undefined ? hosted?.epoch : undefined
   }
 
@@ -101,7 +115,6 @@ export class HostedRooms {
 
   /** A room has ended. It leaves the lobby, but keeps its standbys until the game has finished its work: see `over`. */
   ended(id: string): void {
-    this.#rooms.get(id)?.stream.ended()
     this.#listingPublisher.unlist(id)
   }
 
@@ -145,7 +158,7 @@ export class HostedRooms {
   list(): void {
     if (this.#isClosing) return
     this.#recovery.expire()
-    for (const id of this.#recovery.stored.expire()) this.#options.onGivenUp?.(id)
+    this.#recovery.finishEnded()
     for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#publishListing(id, hosted)
   }
 
@@ -167,10 +180,10 @@ export class HostedRooms {
       // A refusal could end the match. Its coordinator waits instead, until this shard has left.
       if (this.#isClosing) return false
       if (maxMs > 0) this.#beginTakeover(id)
-      const copy = this.#prefersStored(id) ? undefined : this.#node?.standby.replicaOf(id)
+      const copy = this.#bestCopy(id) === 'stored' ? undefined : this.#node?.standby.replicaOf(id)
       if (!(copy instanceof RoomReplica)) return this.#recovery.prepare(id, maxMs)
       const crashes = this.#options.keeping?.crashes
-      const refusal = crashes?.resumes(id, true)
+      const refusal = crashRefusal(this.#options, id, copy, true)
       return refusal !== undefined || blaming(crashes, id, () => copy.catchUp(maxMs))
     },
     takeOver: (id, epoch) => this.#takeOver(id, epoch),
@@ -182,9 +195,10 @@ export class HostedRooms {
       if (membership !== undefined && !this.#isClosing)
         for (const claim of this.#recovery.claims(membership.generation)) claims.set(claim.id, claim)
       for (const claim of standby?.held.values() ?? [])
-        if (claim.isHolder && !this.#prefersStored(claim.id)) claims.set(claim.id, claim)
+        if (claim.isHolder && this.#bestCopy(claim.id) === 'standby') claims.set(claim.id, claim)
       for (const [id, { epoch, stoppedAfter: tick }] of this.#rooms)
-        if (tick !== undefined && !isNewer(claims.get(id), epoch)) claims.set(id, { id, epoch, tick })
+        if (tick !== undefined && (!claims.has(id) || this.#bestCopy(id) === 'stopped'))
+          claims.set(id, { id, epoch, tick })
       return [...claims.values()]
     },
     lost: (id) => {
@@ -271,8 +285,13 @@ export class HostedRooms {
       this.#host.expectRoom(id, replica instanceof RoomReplica ? replica : undefined)
     },
     arrived: (id) => this.#host.arrived(id),
-    openAt: (id, epoch, stopped) =>
-      stopped.isUpgrade === true ? this.#resumeUpgraded(id, epoch, stopped) : this.#resumeMigrated(id, epoch, stopped),
+    openAt: (id, epoch, stopped) => {
+      // The stop has chosen the rooms that it stores, and would end this one.
+      if (this.#isClosing) return false
+      return stopped.isUpgrade === true
+        ? this.#resumeUpgraded(id, epoch, stopped)
+        : this.#resumeMigrated(id, epoch, stopped)
+    },
     isWatched: () => this.#host.formerFeeds?.areWatched === true,
     upgrades: () => this.#upgrades,
   } satisfies ShardCallbacks
@@ -282,12 +301,21 @@ export class HostedRooms {
     return membership && memberOf(membership, shardId)
   }
 
-  /** A standby has all accepted ticks of its epoch. The copy for an unfinished migration may lack some. */
-  #prefersStored(id: string): boolean {
-    const [stored, copy] = [this.#recovery.epochOf(id), this.#node?.standby.held.get(id)]
-    if (stored === undefined || copy === undefined) return stored !== undefined
-    const order = compareEpochs(stored, copy.epoch)
-    return order > 0 || (order === 0 && (!copy.isHolder || this.#options.store?.syncsAll === true))
+  /** Which of this shard's copies would resume. `stopped` is the room itself, stopped for a migration. */
+  #bestCopy(id: string): 'stopped' | 'standby' | 'stored' | undefined {
+    const [stored, held] = [this.#recovery.claimOf(id), this.#node?.standby.held.get(id)]
+    const { epoch, stoppedAfter: tick } = this.#rooms.get(id) ?? {}
+    const source = this.#options.store?.syncsAll === true ? 'journal-of-every-tick' : 'stored'
+    return chooseCopy<RecordedCopy & { readonly name: 'stopped' | 'standby' | 'stored' }>([
+      epoch && tick !== undefined ? { name: 'stopped', epoch, tick, source: 'stopped-room' } : undefined,
+      held && {
+        name: 'standby',
+        epoch: held.epoch,
+        tick: held.tick,
+        source: held.isHolder ? 'standby' : 'unfinished-migration',
+      },
+      stored && { name: 'stored', ...stored, source },
+    ])?.name
   }
 
   /** Remembers when the takeover of a room began, and after which tick. */
@@ -300,38 +328,17 @@ export class HostedRooms {
   }
 
   #takeOver(id: string, epoch: RoomEpoch): boolean {
-    const hosted = this.#rooms.get(id)
-    // Resumes the room that was stopped here, unless this shard has since received a newer copy of it.
-    if (
-      hosted?.stoppedAfter !== undefined &&
-      !isNewer(this.#node?.standby.held.get(id), hosted.epoch) &&
-      compareEpochs(this.#recovery.epochOf(id) ?? hosted.epoch, hosted.epoch) <= 0
-    ) {
+    if (this.#bestCopy(id) === 'stopped') {
       this.#resumeStopped(id, epoch)
       // `#resumeStopped` does nothing if the room was closed in the meantime.
       return this.epochOf(id) !== undefined
     }
-    const { note, nowMs, store } = this.#options
+    const { note, nowMs } = this.#options
     const from = this.#beginTakeover(id)
     this.#currentTakeover = undefined
-    const generation = this.#recovery.epochOf(id)?.generation
-    const isOrphan = store?.isOrphan?.(id) === true
-    const stored = this.#prefersStored(id) ? this.#recovery.take(id) : undefined
-    const replica = stored?.replica ?? this.#node?.standby.takeOver(id, epoch, nowMs())
-    const isStored = replica === stored?.replica
-    if (!(replica instanceof RoomReplica) || this.#rejectsReplica(id, replica, !isStored || isOrphan)) return false
-    if (isStored && (isOrphan || this.#node?.standby.held.has(id) === true))
-      this.#node?.standby.succeed(id, epoch, nowMs())
-    // A journal with ticks is that of a sibling that has just died, so its players are back as soon as in any failover.
-    const isFailover = isOrphan && store.load(id)?.records.length !== 0 && generation === epoch.generation
-    const how = {
-      isRestarted: isStored && store?.sync !== undefined && !isFailover,
-      inherits: isStored && stored?.isOnDisk === true,
-    }
-    if (!blaming(this.#options.keeping?.crashes, id, () => this.#restore(id, epoch, replica, how))) {
-      this.#recovery.withdraw(id, 'it cannot be restored')
-      return false
-    }
+    const copy = this.#takeStored(id, epoch) ?? this.#takeStandby(id, epoch)
+    if (copy === undefined || !this.#resumeTaken(id, epoch, copy)) return false
+    const { replica } = copy
     const ms = nowMs() - from.ms
     const ticks = replica.tick - (from.tick ?? replica.tick)
     const { counts } = this
@@ -346,10 +353,42 @@ export class HostedRooms {
     return true
   }
 
+  #takeStored(id: string, { generation }: RoomEpoch): TakenCopy | undefined {
+    if (this.#bestCopy(id) !== 'stored') return undefined
+    const claim = this.#recovery.claimOf(id)
+    const { replica, isOnDisk: inherits } = this.#recovery.take(id)
+    if (replica === undefined) return undefined
+    if (this.#options.store?.isOrphan?.(id) !== true) return { replica, inherits, from: 'own' }
+    const hasJustDied = replica.head.isStopped !== true && claim?.epoch.generation === generation
+    return { replica, inherits, from: hasJustDied ? 'dead-sibling' : 'sibling' }
+  }
+
+  #takeStandby(id: string, epoch: RoomEpoch): TakenCopy | undefined {
+    const replica = this.#node?.standby.takeOver(id, epoch, this.#options.nowMs())
+    return replica instanceof RoomReplica ? { replica, inherits: false, from: 'standby' } : undefined
+  }
+
+  #resumeTaken(id: string, epoch: RoomEpoch, { replica, from, inherits }: TakenCopy): boolean {
+    const { nowMs, store, keeping } = this.#options
+    const standby = this.#node?.standby
+    if (this.#rejectsReplica(id, replica, from !== 'own')) return false
+    if (from === 'own' ? standby?.held.has(id) === true : from !== 'standby') standby?.succeed(id, epoch, nowMs())
+    const isStored = from === 'own' || from === 'sibling'
+    const how = {
+      isStored,
+      isRestarted: isStored && store?.sync !== undefined,
+      crash: keeping?.crashes?.crashOf(id),
+      inherits,
+    }
+    if (blaming(keeping?.crashes, id, () => this.#restore(id, epoch, replica, how))) return true
+    this.#recovery.withdraw(id, 'it cannot be restored')
+    return false
+  }
+
   /** The copy of a standby has to pass the same checks as a journal. */
   #rejectsReplica(id: string, replica: RoomReplica, hasCrashed: boolean): boolean {
     const { keeping, note } = this.#options
-    let refusal = keeping?.crashes?.resumes(id, hasCrashed)
+    let refusal = crashRefusal(this.#options, id, replica, hasCrashed)
     if (refusal === undefined) blaming(keeping?.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
     refusal ??= replayRefusal(replica)
     if (refusal === undefined) return false
@@ -414,7 +453,7 @@ export class HostedRooms {
     id: string,
     epoch: RoomEpoch,
     replica: RoomReplica,
-    { late, isRestarted = false, inherits = false }: RestoreOptions,
+    { late, inherits = false, ...how }: RestoreOptions,
   ): boolean {
     try {
       replica.replay(Number.POSITIVE_INFINITY)
@@ -432,19 +471,13 @@ export class HostedRooms {
       )
     this.#close(id, 'lost-ownership')
     const { created } = replica.head
-    const more = { created, isRestarted, suspend: () => this.#suspend(id) }
+    const more = { created, ...how }
     return this.#startRoom(
       id,
       epoch,
       (about) => this.#host.restoreRoom(id, { ...about, ...more }, replica, late),
       inherits,
     )
-  }
-
-  /** This shard stays the room's owner, so that its players wait, and no new room takes its name. */
-  #suspend(id: string): boolean {
-    const epoch = this.epochOf(id)
-    return epoch !== undefined && this.#recovery.stored.suspend(id, epoch) && this.#forget(id, 'moved')
   }
 
   #startRoom(
@@ -462,7 +495,7 @@ export class HostedRooms {
     const hosted: HostedEntry = { epoch, stream, stoppedAfter: undefined }
     this.#rooms.set(id, hosted)
     try {
-      stream.room = open({ epoch: epochTriple(epoch), standby: stream })
+      stream.room = open({ epoch: epochTriple(epoch), standby: stream, copies: stream })
     } catch (error) {
       this.#rooms.delete(id)
       note(
@@ -471,8 +504,9 @@ export class HostedRooms {
       )
       return false
     }
+    const hasFile = this.#recordEpoch(id, hosted, inherits)
     this.#node?.standby.protect(id, epoch, stream, nowMs())
-    if (store !== undefined) stream.writeTo(store, id, epoch, inherits || this.#writeJournalNow(id, hosted))
+    if (store !== undefined) stream.writeTo(store, id, epoch, hasFile)
     this.#recovery.resumed(id)
     // The lobby lists the room only now, when its listing is complete. Otherwise a private room could appear for a
     // moment, or matchmaking could miss the room's attributes.
@@ -481,11 +515,23 @@ export class HostedRooms {
     return true
   }
 
-  /** Without a standby, a migrated room needs its journal before the last owner deletes its own. */
-  #writeJournalNow(id: string, { epoch, stream }: HostedEntry): boolean {
+  /**
+   * Writes the journal before the room acts or gets a standby, where a crash would otherwise leave a wrong one: a late
+   * shard restores the file under an earlier epoch, even if the match has ended since. And without a standby, a migrated
+   * room needs its journal before the last owner deletes its own. Returns whether the file has the room's state.
+   */
+  #recordEpoch(id: string, { epoch, stream }: HostedEntry, inherits: boolean): boolean {
     const { store } = this.#options
-    if (store?.syncsAll !== true || stream.room?.match.tick === 0) return false
-    return store.receive?.({ id, epoch, journal: { keyframe: stream.keyframe('for-restart'), records: [] } }) === true
+    const stored = store?.load(id)
+    if (inherits) {
+      // Otherwise a crash before the first tick would leave a file that the coordinator takes for stale.
+      if (stored !== undefined) store?.receive?.({ id, epoch, journal: stored })
+      return true
+    }
+    // `began` deletes a sibling's file.
+    const hasOlderFile = stored !== undefined && store?.isOrphan?.(id) !== true
+    if (stream.room?.match.tick === 0 || !(hasOlderFile || store?.syncsAll === true)) return false
+    return store?.receive?.({ id, epoch, journal: { keyframe: stream.keyframe('for-restart'), records: [] } }) === true
   }
 
   #resumeStopped(id: string, epoch: RoomEpoch): void {
@@ -532,9 +578,10 @@ export class HostedRooms {
   /** Returns false if the room was not hosted here. */
   #forget(id: string, why: 'ended' | 'moved'): boolean {
     const { store } = this.#options
-    const room = why === 'ended' && store?.sync !== undefined ? this.#rooms.get(id)?.stream.room : undefined
+    const ending = this.#rooms.get(id)?.stream.room?.ending
     if (!this.#rooms.delete(id)) return false
-    store?.ended(id, room && whenRoomFinished(room))
+    if (why === 'moved') ending?.abandon(NOT_OWNER)
+    store?.ended(id, why === 'ended' && store.sync !== undefined ? ending?.whenFinished : undefined)
     this.#node?.standby.unprotect(id, why, this.#options.nowMs())
     return true
   }
@@ -547,10 +594,6 @@ export class HostedRooms {
     }
     this.#listingPublisher.list(id, epoch, this.#host.roomNamed(id), about)
   }
-}
-
-function isNewer(copy: CopyClaim | undefined, than: RoomEpoch): boolean {
-  return copy !== undefined && compareEpochs(copy.epoch, than) > 0
 }
 
 export function epochTriple({ generation, view, k }: RoomEpoch): EpochTriple {

@@ -12,6 +12,7 @@ export interface ListableRoom {
     readonly seats: number
     readonly game?: { readonly schemaHash: number }
   }
+  readonly lifecycle?: { readonly isHeld: boolean }
   readonly saves?: { readonly isWaking: boolean } | undefined
   readonly seats: { readonly free: { readonly takenByPeople: number } }
 }
@@ -64,7 +65,12 @@ export class ListingPublisher {
   }
 }
 
-function entryOf(id: string, epoch: RoomEpoch, { match, seats, saves }: ListableRoom, about: ListingContext): OwnRoom {
+function entryOf(
+  id: string,
+  epoch: RoomEpoch,
+  { match, seats, saves, lifecycle }: ListableRoom,
+  about: ListingContext,
+): OwnRoom {
   const { draining, standbys } = about
   const { listing, seats: maxPlayers } = match
   // Seats that are kept for disconnected players are included, because no other player gets them.
@@ -72,7 +78,8 @@ function entryOf(id: string, epoch: RoomEpoch, { match, seats, saves }: Listable
   const isFull = players >= maxPlayers
   // The saved listing may say that the room is private.
   const isUnknown = saves?.isWaking === true && listing === undefined
-  const state = draining || isUnknown || listing?.state === 'closed' ? 'closed' : isFull ? 'full' : 'open'
+  const isClosed = draining || isUnknown || lifecycle?.isHeld === true || listing?.state === 'closed'
+  const state = isClosed ? 'closed' : isFull ? 'full' : 'open'
   const game = about.namesGame && match.game && { schema: versionText(match.game.schemaHash) }
   return {
     id,

@@ -43,6 +43,11 @@ export function unpackUpgradeState(state: Uint8Array, level: Uint8Array | undefi
   return keyframe && { ...keyframe, ...(level && { level }) }
 }
 
+/** A room that was held before its first tick goes back as it came. */
+function originalOf({ backup: { original }, lifecycle, match }: HostedServerRoom): MovingRoom | undefined {
+  return lifecycle.isHeld && original?.tick === match.tick ? original : undefined
+}
+
 export class RoomUpgrades implements UpgradeCallbacks {
   readonly #options: Pick<HostingOptions, 'host' | 'upgrader' | 'note'>
   /** Rooms of which the log has said why they stay. They are offered again and again, because their state changes. */
@@ -54,9 +59,10 @@ export class RoomUpgrades implements UpgradeCallbacks {
 
   stateOf(id: string): Uint8Array | undefined {
     try {
-      const keyframe = this.#options.host.roomNamed(id)?.backup.keyframe('for-upgrade')
-      if (keyframe === undefined) return undefined
-      const { level: _level, ...state } = this.#options.upgrader?.withWayBack(keyframe) ?? keyframe
+      const room = this.#options.host.roomNamed(id)
+      if (room === undefined) return undefined
+      const keyframe = room.backup.keyframe('for-upgrade')
+      const { level: _level, ...state } = originalOf(room) ?? this.#options.upgrader?.withWayBack(keyframe) ?? keyframe
       return encodeControl(state, LIMITS)
     } catch (error) {
       this.declined(id, `its state cannot be packed into ${MAX_HANDOFF_BYTES} bytes (${String(error)})`)
@@ -66,7 +72,7 @@ export class RoomUpgrades implements UpgradeCallbacks {
 
   levelOf(id: string): Uint8Array | undefined {
     const room = this.#options.host.roomNamed(id)
-    return room && packedLevelOf(room.match.sim.world)?.bytes
+    return room && (originalOf(room)?.level ?? packedLevelOf(room.match.sim.world)?.bytes)
   }
 
   problemOf(state: Uint8Array, level?: Uint8Array): string | undefined {

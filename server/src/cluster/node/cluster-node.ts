@@ -349,7 +349,6 @@ export class ClusterNode {
     this.lobby.viewInstalled(membership, before, nowMs)
     this.#recoveringRoomListings.viewInstalled(membership, gone, takeoverFromMs, nowMs)
     this.rooms.viewInstalled(membership, before, takeoverFromMs, nowMs, gone)
-    this.rooms.ownersGone(gone)
     this.standby.viewInstalled(membership, nowMs)
     this.#mover.viewInstalled(membership, nowMs)
     this.#clock.viewInstalled(membership, nowMs)

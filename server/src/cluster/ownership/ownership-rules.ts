@@ -5,6 +5,7 @@
  * Tests replace one function at a time by a wrong one, and check that the simulation finds the fault.
  */
 
+import { chooseCopy } from '../../journal/choose-copy.ts'
 import type { MembershipId } from '../core/membership-id.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { compareEpochs, compareMemberships, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
@@ -111,12 +112,7 @@ export const ROOM_RULES = {
    * tick. If copies are equally good, the first in the list is taken.
    */
   bestHolder(standbys: readonly StandbyCandidate[]): StandbyCandidate | undefined {
-    let best: StandbyCandidate | undefined
-    for (const standby of standbys) {
-      const order = best === undefined ? 1 : compareEpochs(standby.epoch, best.epoch) || standby.tick - best.tick
-      if (order > 0) best = standby
-    }
-    return best
+    return chooseCopy(standbys)
   },
   /**
    * Whether a shard reports a room as running after a change of membership. A room that was stopped for a migration is

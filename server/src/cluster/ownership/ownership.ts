@@ -137,13 +137,12 @@ export class Ownership implements Protocol<RoomMessage> {
     this.#reassignments.stop()
     coordinator.recoverRooms(nowMs)
     for (const { from, message } of this.#earlyClaims.take(membership)) this.receive(from, message, nowMs)
+    // The last shard answers its own requests at once, and must not say that these rooms do not exist.
+    this.ownersGone(gone)
     this.#locations.askAgain(nowMs)
   }
 
-  /**
-   * Call this right after a membership was installed. `rooms` are the rooms of removed shards, as the lobby lists them.
-   * They count as ownerless until another shard takes them over.
-   */
+  /** These rooms of removed shards count as ownerless until another shard takes them over. */
   ownersGone(rooms: Iterable<RoomClaim>): void {
     this.#coordinator?.onOwnersRemoved(rooms)
   }

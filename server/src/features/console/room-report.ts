@@ -34,10 +34,12 @@ export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSea
     game,
     tickRate,
     tick: stats.tick,
-    state: time.state === 'running' && stats.isResting ? 'resting' : time.state,
+    state: lifecycle.isHeld ? 'held' : time.state === 'running' && stats.isResting ? 'resting' : time.state,
     notice: room.news.announcement.now,
     awake:
-      stats.isResting || time.state === 'paused' || awakeBecause === '' ? undefined : whyNotIdle(awakeBecause, match),
+      stats.isResting || lifecycle.isHeld || time.state === 'paused' || awakeBecause === ''
+        ? undefined
+        : whyNotIdle(awakeBecause, match),
     stats,
     /** Differs between two rooms of one name, which may have different levels. */
     levelKey: match.sim.world.level === undefined ? 0 : match.seeds.publicSeed,

@@ -2,6 +2,7 @@
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
+import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
@@ -10,6 +11,7 @@ import { worldKey } from '../../store/row-key.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { nameOf } from './character-data.ts'
+import type { LastSave } from './last-save.ts'
 import { PersistentWorld, type WorldParts } from './persistent-world.ts'
 import { RoomCharacters } from './room-characters.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
@@ -44,6 +46,9 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
   keepsOpen = false
+  lastSave: LastSave | undefined
+  /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
+  onRowWanted: (() => void) | undefined
   readonly #loads: SaveRowLoader
   readonly #parts: SavesParts
   readonly #region: string | undefined
@@ -85,6 +90,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         // A player who leaves a ranked match may lose it, so the operator must wait.
         if (!isEdit || match.listing?.ranked === undefined) this.characters?.replace(key, isEdit ? EDITED : undefined)
       },
+      onWantedEarly: () => this.onRowWanted?.(),
       onGone: (key) => void this.characters?.replace(key, GONE),
       onNews() {
         handle.wake()
@@ -134,18 +140,23 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   stored(tick: number): void {
     const { run } = this
-    const { end, feed, options } = this.#parts
+    const { feed, options } = this.#parts
     const world = this.#world
     if (world?.endTick(tick) === true) run.write(world.key, world.row, 0)
     run.endTick(tick)
-    // An ended room has no standbys, so a failure would lose what is not saved.
+    // An ended room keeps its standbys only for a minute, and an outage may last longer.
     this.keepsOpen = run.isUnsaved || (world !== undefined && ((feed?.count ?? 0) > 0 || tick < this.#awaitedTick))
     if (options.standby === undefined) run.note(undefined, 'changes')
-    if (run.state !== 'lost' || end.reason === LOST) return
-    end.reason = LOST
+  }
+
+  closeIfRefused(): boolean {
+    if (this.run.state !== 'lost') return false
+    const { options } = this.#parts
     const message =
-      'the database refuses the saves of this room, so it closes. This server was cut off for 15 s, or the room or the database was restored from an older copy.'
+      'the database refuses the saves of this room, so it closes without onLeave and onDispose. This server was cut off for 15 s, or the room or the database was restored from an older copy.'
     options.log({ level: 'error', event: 'run-lost', message, room: options.id })
+    options.onEnd(LOST)
+    return true
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {
@@ -153,14 +164,14 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   }
 
   /** Throws if this server cannot read a character of the copy. */
-  adopt({ ledger, match, conversion }: ResumeContext): void {
+  adopt({ ledger, match, conversion, late }: ResumeContext): void {
     const { game } = this.#parts.match
     const { characters } = new ArrivingCharacters({ game, rules: this.#parts.rules }, { match, ledger }).checkCopies()
     const awaitedMs = this.#parts.feed?.awaitedMs ?? 0
     this.#awaitedTick = match.tick + (awaitedMs * this.#parts.handle.rate) / 1000
     const rows = ledger.of(SAVED_ROWS)
     if (match.tick > 0) this.#inheritWorld(rows, conversion)
-    this.run.inherit(ledger, (key) => {
+    const contentOf = (key: string) => {
       if (key === this.#world?.key) return this.#world.row
       const character = characters.get(key)
       if (character !== undefined) return character.content
@@ -169,7 +180,9 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         `the room holds "${key}", but these rules do not save that.`,
         'Let the match end.',
       )
-    })
+    }
+    // In a live migration, the last owner has just confirmed the copy. An ended match starts no effects.
+    this.run.inherit(ledger, contentOf, late === undefined && !hasEnded(ledger) ? match.tick : undefined)
     this.characters?.restore(this.#parts.players, rows, characters)
     // The world may have woken before its server had a region, and may never sleep again.
     if (match.tick > 0 && this.#world !== undefined && this.#region !== undefined)
@@ -197,13 +210,14 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   ended(how: 'closed' | 'abandoned', reason: CloseReason): void {
     this.run.room = NO_ROOM
     this.#worldLoader?.cancel()
-    if (how === 'abandoned') return this.run.finish('elsewhere')
-    const isClean = reason.code !== 'INTERNAL'
+    if (how === 'abandoned') return void this.run.finish('elsewhere')
+    const { end } = this.#parts
+    const isClean = reason.code !== 'INTERNAL' || (end.endsAtOnce && end.isDue)
     // Code that threw, or an unfinished `onCreate`, may have left half a change in the world.
     const isWhole =
       this.#world === undefined
         ? isClean || this.characters?.belongings === undefined
         : isClean && this.#parts.match.tick > 0 && this.#world.freeze()
-    this.run.finish(isWhole ? 'saving' : 'dropping')
+    this.lastSave = this.run.finish(isWhole && end.stage !== 'reverted' ? 'saving' : 'dropping', true)
   }
 }

@@ -88,6 +88,7 @@ export class SaveRowLoader {
   /** A row that is being loaded must not be freed: the answer with this hold may be on its way. */
   wanted(hold: Omit<Wanted, 'run'>): void {
     if (!this.#loads.has(hold.key) && this.#run.state === 'open') this.#run.wanted(hold)
+    if (this.#run.state === 'inherited') this.#run.room.onWantedEarly?.()
   }
 
   #isCurrent(load: Load): boolean {

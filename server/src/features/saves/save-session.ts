@@ -25,15 +25,20 @@
  *     needs at most 4 s to be renewed. If the server has seen an outage itself, it waits until that is 15 s ago.
  * 11. An evicted run reclaims its rows with its next save. If others have taken some, their players leave first. Each
  *     must leave with the character that the save session's last save had, or a trade could be split. Otherwise the room closes.
+ * 12. While the database may refuse a room, because it has resumed from a copy or may be evicted, its new effects wait. A
+ *     confirmed save lets them run. A refused room drops them, and closes without its hooks.
  *
  * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
  * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of
  * their effects must not.
  */
+
 import { NetError } from '@tickmesh/shared'
+import type { SaveStatus } from '../../room/extension/room-feature.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
+import { LastSave } from './last-save.ts'
 
 export interface SaveSessionHost {
   readonly database: Store
@@ -51,6 +56,8 @@ export interface SaveSessionRoom {
   onNews(): void
   /** Called when another room, or an operator, wants a row that this one uses. */
   onWanted(key: string, isEdit: boolean): void
+  /** Called when a row is wanted that only the room's next ticks can free. */
+  onWantedEarly?(): void
   /** Must remove the player of a row that the save session has lost. */
   onGone(key: string): void
   /** Must write the rows that were written without content. */
@@ -101,16 +108,10 @@ interface Pending {
 
 const SAVE_AFTER_MS = 2_000
 export const WORLD_SAVE_AFTER_MS = 10_000
-/**
- * The last save of a world waits this long for its effects, because the effects that the save contains run again on
- * waking.
- */
-const EFFECTS_MS = 1_000
-const POLL_MS = 20
 const RETRY_MS = 500
 const NEVER = Number.POSITIVE_INFINITY
 
-export class SaveSession {
+export class SaveSession implements SaveStatus {
   /** Undefined until the database has opened the save session. */
   id: string | undefined
   /**
@@ -120,10 +121,13 @@ export class SaveSession {
    * - `lost`: the database refuses this room's saves.
    * - `over`: the save session has ended, or another shard continues it.
    */
-  state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over' = 'open'
+  state: SaveStatus['state'] = 'open'
+  acceptedTick: number | undefined
   room = NO_ROOM
   world: SaveSessionWorld | undefined
-  #outlivesRoom = false
+  #tick = 0
+  /** The last save, once the room has ended. */
+  #last: LastSave | undefined
   readonly #host: SaveSessionHost
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
@@ -131,8 +135,6 @@ export class SaveSession {
   /** The notes of save session and rows after the newest tick. A keyframe has the world of that moment, so it must lack later changes. */
   readonly #noted = new Map<string, StateNote>()
   #isRunNoted = false
-  /** True if the last save only frees the rows. */
-  #isDropping = false
   #known: readonly string[] = ['']
   /** The number of the last save in `#known`. */
   #saves = 0
@@ -163,7 +165,13 @@ export class SaveSession {
   doubt(): void {
     if (this.state !== 'open') return
     this.state = 'doubted'
+    this.#acceptUpTo(this.#tick)
     this.#saveWithin(0)
+  }
+
+  #acceptUpTo(tick: number | undefined): void {
+    this.#isRunNoted &&= tick === this.acceptedTick
+    this.acceptedTick = tick
   }
 
   /** True until the database has confirmed that the row is free. */
@@ -230,7 +238,7 @@ export class SaveSession {
   whenSaved(): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.state === 'lost' || this.state === 'over') return reject(unconfirmed(this.state))
-      if (this.#isDropping) return reject(unconfirmed('over'))
+      if (this.#last?.isDropping === true) return reject(unconfirmed('over'))
       this.room.beforeSave()
       // Only the end of a tick shows whether a world has changed.
       if (!this.isUnsaved && this.world === undefined) return resolve()
@@ -241,6 +249,7 @@ export class SaveSession {
 
   /** Begins a save if a save is due. Call this before the tick goes to the standbys. */
   endTick(tick: number): void {
+    this.#tick = tick
     if (this.#pending !== undefined || this.#dueMs === NEVER) return
     const nowMs = this.#host.nowMs()
     if (nowMs >= this.#dueMs && (this.world === undefined || nowMs >= this.world.notBeforeMs)) this.#begin(tick)
@@ -270,20 +279,26 @@ export class SaveSession {
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
-    const save = { run: this.id ?? '', id: this.#host.drawId(), known: this.#known, rows }
-    this.#known = [...this.#known, save.id]
-    this.#saves++
+    const save = { ...(this.#last?.save ?? this.#draw()), rows }
     const pending = { save, tick, waiters: this.#waiters.splice(0), isPacked: world === undefined, isCommitted: false }
     this.#pending = pending
-    this.#isRunNoted = false
     this.#dueMs = NEVER
     world?.pack((content) => this.#packed(pending, world.key, content))
+  }
+
+  /** The copies must know a save's id before the database does. */
+  #draw(): LastSave['save'] {
+    const drawn = { run: this.id ?? '', id: this.#host.drawId(), known: this.#known }
+    this.#known = [...this.#known, drawn.id]
+    this.#saves++
+    this.#isRunNoted = false
+    return drawn
   }
 
   #packed(pending: Pending, key: string, content: Content | 'unfit'): void {
     if (this.#pending !== pending) return
     // The room closes then. Its standbys must still get the rows of its last tick, so the save session ends only with the room.
-    if (content === 'unfit') return this.state === 'ending' ? this.#end('dropping') : undefined
+    if (content === 'unfit') return this.#last && this.#end(this.#last, 'dropping').start()
     const rows = pending.save.rows.map((row) => (row.key === key ? { ...row, content } : row))
     pending.save = { ...pending.save, rows }
     pending.isPacked = true
@@ -310,6 +325,7 @@ export class SaveSession {
     const reclaims = [...this.#rows.values()].flatMap(({ key, hold, content }) => (content ? { key, hold } : []))
     pending.save = { ...pending.save, reclaims }
     if (this.state === 'open') this.state = 'doubted'
+    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.#tick)
     this.#send(pending)
   }
 
@@ -340,49 +356,49 @@ export class SaveSession {
   #confirmed({ save, waiters }: Pending): void {
     this.#pending = undefined
     this.#known = [save.id]
+    this.#acceptUpTo(undefined)
     for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
     for (const { resolve } of waiters) resolve()
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
       this.#dueMs = NEVER
-      if (this.#outlivesRoom) return this.stop('over')
-      // If this fails, the save session stays in the database, but its rows are free already.
-      return this.#host.database.ask('endRun', { run: save.run, save: save.id }, () => this.stop('over'))
+      return this.#last?.endSession()
     }
     this.state = 'open'
     this.room.onNews()
   }
 
   /**
-   * Frees all rows, because the room has ended. No tick follows, so this save does not wait for a tick. With `dropping`, the
-   * rows stay as an earlier save has written them.
+   * Frees all rows, because the room has ended. With `dropping`, they stay as an earlier save has written them. If the
+   * save `waitsForCommit`, the caller starts the result.
    */
-  finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving'): void {
-    if (how === 'elsewhere') return this.#handOver()
-    if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return
-    if (this.id === undefined) return this.stop('over')
-    this.#end(how)
+  finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving', waitsForCommit = false): LastSave | undefined {
+    if (how === 'elsewhere') return void this.#handOver()
+    if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return undefined
+    if (this.id === undefined) return void this.stop('over')
+    const parts = { session: this, host: this.#host, send: () => this.#sendLast(), runNote: () => this.#runNote() }
+    const last = this.#end(new LastSave(this.#draw(), parts, waitsForCommit && this.acceptedTick !== undefined), how)
+    return waitsForCommit ? last : void last.start()
   }
 
-  #end(how: 'saving' | 'dropping'): void {
+  #end(last: LastSave, how: 'saving' | 'dropping'): LastSave {
+    this.#last = last
     this.state = 'ending'
     // This save replaces the one that is under way, which may never arrive.
     this.#waiters.unshift(...(this.#pending?.waiters ?? []))
     this.#pending = undefined
     this.#dueMs = this.#host.nowMs()
-    this.#isDropping = how === 'dropping'
-    if (this.#isDropping) {
+    last.isDropping = how === 'dropping'
+    if (last.isDropping) {
       this.world = undefined
       for (const { reject } of this.#waiters.splice(0)) reject(unconfirmed('over'))
     }
     for (const row of this.#rows.values()) Object.assign(row, { isLeft: true, isChanged: how === 'saving' })
-    this.#saveLast(this.#host.nowMs() + EFFECTS_MS)
+    for (const key of this.#rows.keys()) this.#unnoted.add(key)
+    return last
   }
 
-  #saveLast(byMs: number): void {
-    if (this.state !== 'ending') return
-    if (this.world?.hasEffects === true && this.#host.nowMs() < byMs)
-      return this.#host.after(POLL_MS, () => this.#saveLast(byMs))
+  #sendLast(): void {
     this.#begin(0)
     this.world = undefined
     this.committed(0)
@@ -407,8 +423,11 @@ export class SaveSession {
     this.room.onNews()
   }
 
-  /** Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. */
-  inherit(ledger: Rows, contentOf: (key: string) => Content): void {
+  /**
+   * Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. Pass the
+   * copy's tick as `doubtedAfter` unless the copy is certain to be current.
+   */
+  inherit(ledger: Rows, contentOf: (key: string) => Content, doubtedAfter?: number): void {
     const [run] = ledger.rowsOf(RUN)
     if (run === undefined) return
     this.#saves = run.saves ?? run.known.length
@@ -421,6 +440,7 @@ export class SaveSession {
     }
     this.id = run.id
     this.#known = run.known
+    this.acceptedTick = run.acceptedTick ?? doubtedAfter
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
   }
@@ -434,14 +454,9 @@ export class SaveSession {
     this.#unnoted.clear()
   }
 
-  /** Keeps the save session in the database after its last save. The result gives the note for a copy of the closed room. */
-  outliveRoom(): () => StateNote {
-    this.#outlivesRoom = true
-    return () => this.#runNote()
-  }
-
   #runNote(): StateNote {
-    return RUN.noteOf({ id: this.id ?? '', known: this.#known, savedFields: this.room.savedFields, saves: this.#saves })
+    const { id = '', room, acceptedTick } = this
+    return RUN.noteOf({ id, known: this.#known, savedFields: room.savedFields, saves: this.#saves, acceptedTick })
   }
 
   #noteChanges(notes: StateNote[]): void {

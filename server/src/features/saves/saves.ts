@@ -7,6 +7,8 @@
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
 import { isPersistent } from '../../room/api/check-rules.ts'
+import type { Rows } from '../../room/state/replicated-state-api.ts'
+import { RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
 import { AccountResolver, type IdentityParts } from '../../store/account-resolver.ts'
 import { Database } from '../../store/database.ts'
 import { LeaderboardCache } from '../../store/leaderboard-cache.ts'
@@ -21,8 +23,9 @@ import { PrewarmedSaveSession } from './prewarmed-save-session.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { DatabaseClock, RENEW_MS, SaveLockTimeout, SILENT_MS } from './save-lock-timeout.ts'
 import { type LoadHost, SaveRowLoader } from './save-row-loader.ts'
-import { SaveSession } from './save-session.ts'
+import { SaveSession, WORLD_ROW } from './save-session.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
+import { verifyCopy } from './verify-copy.ts'
 import { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
 export interface SavesOptions {
@@ -157,6 +160,25 @@ export class Saves {
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
     return new RoomSaves(run, loads, parts, lasts ? this.worlds : undefined, home)
+  }
+
+  /** @internal Prepares the last save of an ended match from its copy's rows. Leaderboards stay as they are. */
+  finishCopy(ledger: Rows, how: 'saving' | 'dropping') {
+    const run = new SaveSession(this.#host, 1)
+    const contents = new Map(ledger.rowsOf(SAVED_ROWS).map(({ key, version, data }) => [key, { version, data }]))
+    this.#runs.set(run, new SaveRowLoader(run, this.#host))
+    run.inherit(ledger, (key) => contents.get(key) ?? WORLD_ROW)
+    return { save: run, lastSave: run.finish(how, true) }
+  }
+
+  /** @internal Stops the save session of a stored copy if the database refuses that, before the room has run any hook. */
+  verify(run: SaveSession, copy: Rows, done: () => void): void {
+    const [noted] = copy.rowsOf(RUN)
+    if (noted === undefined) return done()
+    verifyCopy(this.database, noted.id, noted.known, (isRefused) => {
+      if (isRefused && run.state === 'inherited') run.stop('lost')
+      done()
+    })
   }
 
   /** Call this when all rooms have ended. Waits for their last saves, but at most `maxMs`. */

@@ -47,22 +47,30 @@ export const OPERATOR_ACTIONS: Actions = {
   'room.close': {
     needs: 'change',
     at: 'room',
-    run(args, { room }) {
+    run(args, { room, host }) {
       const message = textOf(args, 'reason') || 'An operator closed this room.'
-      refuseUnlessSteady(room)
+      if (!isHeldHere(room)) refuseUnlessSteady(room)
       room.lifecycle.pause?.end()
       // Close the room as the rules do, not by `closeRoom`. A last tick then tells the standbys that the match has
       // ended, so no standby continues it.
       room.forRules.close(message)
+      host.runner.recovery?.closed(room)
     },
   },
 }
 
 /** What is done to a room between its last tick here and its migration would be lost. */
-export function refuseUnlessSteady({ id, time, lifecycle, news, end }: ServerRoom): void {
+export function refuseUnlessSteady(room: ServerRoom): void {
+  const { id, time, lifecycle, news, end } = room
   if (end.reason !== undefined) throw new NetError('BAD_STATE', `the room "${id}" is closing already.`)
   if ((time.state === 'running' || lifecycle.pause !== undefined) && !news.isMigrating) return
+  if (isHeldHere(room))
+    throw new NetError('BAD_STATE', `the room "${id}" is held for a rollback.`, 'Roll back first, or close the room.')
   throw new NetError('NOT_READY', `the room "${id}" is moving, or waits for its shard.`, 'Try again in a second.')
+}
+
+function isHeldHere({ lifecycle, time, news }: ServerRoom): boolean {
+  return lifecycle.isHeld && time.state !== 'stopped' && !news.isMigrating
 }
 
 /** `args.player` is the player's id. A seat could belong to another player by now. */

@@ -1,6 +1,7 @@
 /** The console's first page and its list of rooms. Both are for the whole cluster, and count people apart from bots. */
 import type { RoomHost } from '../../host/room-host.ts'
 import { isOverloaded, tickHealthOf } from '../../host/tick-health.ts'
+import { heldText } from '../health-route.ts'
 import type { ActionContext, Actions, Args, ShardAnswer } from './admin-action.ts'
 
 const MAX_ROOMS = 200
@@ -23,7 +24,7 @@ export const OVERVIEW_ACTIONS: Actions = {
 }
 
 function figuresHere({ host, database, health }: ActionContext) {
-  const { rooms, players: seated, away, spectators } = host.stats
+  const { rooms, players: seated, away, spectators, held = 0, failing = 0 } = host.stats
   const { seconds, events, outsideCluster, ...troubles } = health()
   let [players, inputs] = [0, 0]
   for (const { id, match } of host.runner.rooms.values()) {
@@ -33,22 +34,25 @@ function figuresHere({ host, database, health }: ActionContext) {
   }
   const problem = database?.saves.database.problem
   const faults = [
+    held > 0 && `${heldText(held)}. Roll back or fix the release: a hold ends its match after three minutes.`,
     problem !== undefined && `The database is away: ${problem}.`,
     outsideCluster && 'It has no lease of the cluster, so its rooms stand still.',
     isOverloaded(tickHealthOf(host.runner)) && 'The server has too little time for its players.',
   ].filter((fault) => fault !== false)
-  const counts = { players, bots: seated - players, away, spectators, rooms, inputs, ...troubles }
+  const counts = { players, bots: seated - players, away, spectators, rooms, held, failing, inputs, ...troubles }
   return { counts, faults, events, hasDatabase: database !== undefined, isDatabaseAway: problem !== undefined }
 }
 
 export function overviewOf(answers: readonly ShardAnswer<Figures>[]) {
   const all = answers.flatMap(({ shard, result }) => (result === undefined ? [] : [{ shard, ...result }]))
-  const sum = (name: keyof Figures['counts']) => all.reduce((total, { counts }) => total + counts[name], 0)
-  const [lateInputs, errors] = [sum('lateInputs'), sum('errors')]
+  // Shards of an older release lack some counts.
+  const sum = (name: keyof Figures['counts']) => all.reduce((total, { counts }) => total + (counts[name] ?? 0), 0)
+  const [lateInputs, errors, failing] = [sum('lateInputs'), sum('errors'), sum('failing')]
   const faults = all.flatMap(({ shard, faults }) => faults.map((fault) => (shard ? `${shard}: ${fault}` : fault)))
   const doubts = [
     ...answers.flatMap(({ error }) => (error === undefined ? [] : `Figures are missing: ${error}`)),
     sum('players') > 0 && lateInputs > LATE_SHARE * sum('inputs') && 'More than one input in twenty comes late.',
+    failing > 0 && `The game's code has just thrown in ${failing === 1 ? 'a room' : `${failing} rooms`}.`,
     errors > 0 && `The log has ${errors === 1 ? 'an error' : `${errors} errors`} in the last minute.`,
   ].filter((doubt) => doubt !== false)
   const hasDatabase = all.some((one) => one.hasDatabase)
@@ -60,6 +64,8 @@ export function overviewOf(answers: readonly ShardAnswer<Figures>[]) {
     away: sum('away'),
     spectators: sum('spectators'),
     rooms: sum('rooms'),
+    held: sum('held'),
+    failing,
     lateInputs,
     corrections: sum('corrections'),
     errors,
@@ -84,22 +90,26 @@ type Listed = ShardAnswer<ReturnType<typeof roomsHere>>
 function roomsHere(host: RoomHost, { search = '' }: Args) {
   const wanted = String(search).toLowerCase()
   const found = [...host.runner.rooms.values()].filter(({ id }) => id.toLowerCase().includes(wanted))
-  const rooms = found.map(({ id, match, feed, lifecycle }) => {
+  const rooms = found.map((room) => {
+    const { id, match, feed, lifecycle } = room
     const { people: players, bots } = host.bots.count(id)
     const spectators = feed?.count ?? 0
-    return { id, game: match.game.id, players, bots, seats: match.seats, spectators, isResting: lifecycle.rest.isOn }
+    const state = { isResting: lifecycle.rest.isOn, trouble: host.runner.recovery?.troubleOf(room) }
+    return { id, game: match.game.id, players, bots, seats: match.seats, spectators, ...state }
   })
-  return { count: rooms.length, rooms: fullest(rooms) }
+  return { count: rooms.length, rooms: shortlist(rooms) }
 }
 
 function listOf(answers: readonly Listed[]) {
   return {
     count: answers.reduce((sum, { result }) => sum + (result?.count ?? 0), 0),
-    rooms: fullest(answers.flatMap(({ shard, result }) => result?.rooms.map((room) => ({ ...room, shard })) ?? [])),
+    rooms: shortlist(answers.flatMap(({ shard, result }) => result?.rooms.map((room) => ({ ...room, shard })) ?? [])),
     missing: answers.flatMap(({ shard, error }) => (error === undefined ? [] : { shard, error })),
   }
 }
 
-function fullest<Room extends { readonly id: string; readonly players: number }>(rooms: Room[]): Room[] {
-  return rooms.sort((a, b) => b.players - a.players || (a.id < b.id ? -1 : 1)).slice(0, MAX_ROOMS)
+/** Held and failing rooms come first, and then the fullest. */
+function shortlist<Room extends { id: string; players: number; trouble: string | undefined }>(rooms: Room[]): Room[] {
+  const rank = ({ trouble }: Room) => (trouble ? 0 : 1)
+  return rooms.sort((a, b) => rank(a) - rank(b) || b.players - a.players || (a.id < b.id ? -1 : 1)).slice(0, MAX_ROOMS)
 }

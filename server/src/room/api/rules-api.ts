@@ -507,7 +507,9 @@ type CommandRules<S extends Shape> = {
  * If a function throws, the log has the error, and:
  * - `onJoin`, `messages`: only this player is removed. After a request, the player stays, and the request fails.
  * - `effects`: the function runs again later.
- * - `onCreate`, `onRestore`, `onTick`, `onDrain`, `timers`, `commands`: the room closes. Other rooms continue.
+ * - `onCreate`: the room closes. Other rooms continue.
+ * - `onRestore`, `onTick`, `onDrain`, `timers`, `commands`: the room resumes from its last good tick, and ends there
+ *   if it keeps failing. Before edition 4, it closes.
  * - the others: the match continues.
  *
  * If an `async` function fails, even before its first `await`, the same happens for `onCreate`, `onRestore`, `onJoin`

@@ -23,9 +23,9 @@ import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { KeyframeUse } from '../match/standby-stream.ts'
 import { SAVES_HEAD, type SavesHead } from '../state/save-session-state.ts'
-import { COUNT, NAME, WORD } from '../state/state-change-validators.ts'
+import { COUNT, isTime, NAME, WORD } from '../state/state-change-validators.ts'
 
-/** The part of a room's complete copy (keyframe) that describes the room. Only `restsUntil` changes over time. */
+/** The part of a room's complete copy (keyframe) that describes the room. */
 export interface StandbyHead {
   readonly game: string
   readonly schema: number
@@ -56,6 +56,12 @@ export interface StandbyHead {
   readonly saves?: SavesHead
   /** True if its server's stop has removed all players. The room then waits for one, like a room made in the lobby. */
   readonly isVacated?: boolean
+  /** True if its server has stopped the room here. A journal without this ends wherever its process died. */
+  readonly isStopped?: boolean
+  /** Only in a built game: identifies all of the server's code, including the rules. */
+  readonly code?: string
+  /** When that code replaced another, in ms since 1970. */
+  readonly deployedMs?: number
 }
 
 export function headOf(
@@ -116,5 +122,8 @@ const readHead = readerOf(
     restsUntil: optional(COUNT),
     saves: optional(SAVES_HEAD),
     isVacated: optional(flag),
+    isStopped: optional(flag),
+    code: optional(NAME),
+    deployedMs: optional(is(isTime)),
   }),
 )

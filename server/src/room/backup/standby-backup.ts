@@ -4,13 +4,16 @@ import { NetError } from '@tickmesh/shared'
 import type { Stepper } from '../match/match.ts'
 import type { Keyframe, KeyframeUse } from '../match/standby-stream.ts'
 import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
+import type { MovingRoom } from './upgrade-room.ts'
 
 export class StandbyBackup {
   readonly parts: CopiedParts
+  /** The copy of another version from which the room was converted, until it completes a tick. A rollback loses nothing of it. */
+  original: MovingRoom | undefined = undefined
   /** Runs the steps without copying them. */
   private readonly stepper: Stepper
   private standby: StandbyRecorder | undefined
-  /** The newest tick that was copied. */
+  /** The newest tick that was copied, or from which the match has resumed. */
   private tick = 0
   /** Set if the room is idle after the running tick. */
   private restsUntil: number | undefined
@@ -25,11 +28,16 @@ export class StandbyBackup {
     const { match } = this.parts
     if (match.tick === 0) return
     match.stepper = this.stepper
-    this.start()
+    this.record()
   }
 
   /** Copies each tick from now on. Call this between two ticks, once the room is ready to run. */
   start(): void {
+    this.tick = this.parts.match.tick
+    this.record()
+  }
+
+  private record(): void {
     const { match, options } = this.parts
     if (options.standby === undefined) return
     this.standby = new StandbyRecorder(this.parts, options.standby, this.standby)
@@ -41,7 +49,23 @@ export class StandbyBackup {
     const { restsUntil } = this
     this.tick = tick
     this.restsUntil = undefined
+    this.original = undefined
     this.standby?.endTick(tick, restsUntil)
+  }
+
+  /** Copies what has changed since the room closed, or since the last call. Returns the tick of that record. */
+  recordEnd(): number {
+    this.original = undefined
+    return this.stream.recordEnd()
+  }
+
+  get hasLastGood(): boolean {
+    return this.tick > 0 && this.standby?.isWhole === true
+  }
+
+  /** The room as it was before the tick that has thrown. */
+  lastGood(): Keyframe {
+    return this.stream.lastGood()
   }
 
   /** False if a copy needs a record of each tick. */

@@ -2,6 +2,7 @@
 
 import { JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
+import { isEffectAfter } from '../effects/replicated-side-effects.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Stepper } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
@@ -12,6 +13,7 @@ import type { ReplicatedStateRegistry } from '../state/replicated-state-registry
 import { headOf, packHead } from './keyframe-header.ts'
 import { MetadataChangeTracker, type TrackedParts } from './metadata-change-tracker.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
+import { SessionLog } from './session-log.ts'
 import { packNotes } from './state-change-codec.ts'
 
 export interface CopiedParts extends TrackedParts {
@@ -34,6 +36,12 @@ interface PackedHead {
 const MAX_WORLDS_BYTES = 56 * 1024 * 1024
 
 export class StandbyRecorder implements Stepper {
+  /** The tick of the newest record. */
+  tick: number
+  /** False while a record is being made. If that throws, the last good tick is gone. */
+  isWhole = true
+  private readonly firstTick: number
+  private readonly sessionLog: SessionLog
   private readonly parts: CopiedParts
   private readonly standbyStream: StandbyStream
   private readonly inner: Stepper
@@ -56,9 +64,21 @@ export class StandbyRecorder implements Stepper {
     this.stream = new JournalStream(match.sim, match.history)
     this.taker = new MetadataChangeTracker(parts)
     this.isCopied = before?.isCopied === true
-    this.level = before === undefined ? match.sim.world.level : {}
+    this.tick = match.tick
+    this.firstTick = match.tick
+    // The copies of another recorder need a new keyframe, as for a new level.
+    this.level = before === undefined && parts.options.isRewound !== true ? match.sim.world.level : {}
     // The first keyframe has all that has happened so far.
     kept.noteChanges([])
+    this.sessionLog = new SessionLog(() => this.sessionNotes())
+  }
+
+  /** An effect that began between two ticks waits for the next record, which has what the player has given for it. */
+  private sessionNotes(): StateNote[] {
+    const { match, time, kept } = this.parts
+    const notes = kept.notes('session')
+    const isTicking = this.tick > this.firstTick && time.state !== 'stopped' && !match.isOver
+    return isTicking ? notes.filter((note) => !isEffectAfter(note, this.tick)) : notes
   }
 
   step(tick: number): void {
@@ -69,21 +89,42 @@ export class StandbyRecorder implements Stepper {
   }
 
   /** Sends a tick to the standbys. Call this when the tick's snapshot has been stored. */
-  endTick(tick: number, restsUntil?: number): void {
+  endTick(tick: number, restsUntil?: number, mode = this.mode): void {
+    this.isWhole = false
+    this.tick = tick
     this.restsUntil = restsUntil
     this.taker.look()
     this.notes.length = 0
     this.parts.kept.noteChanges(this.notes)
     const { stream, standbyStream } = this
     if (!this.isCopied) stream.begin()
-    const length = this.isCopied ? stream.writeTick(this.taker.notes, this.mode) : 0
+    const length = this.isCopied ? stream.writeTick(this.taker.notes, mode) : 0
     const session = packNotes(this.notes)
+    this.sessionLog.add(session)
+    this.isWhole = true
     const { level } = this.parts.match.sim.world
     const isOrdinary = restsUntil === undefined && level === this.level
     if (isOrdinary && standbyStream.copy?.(tick, stream.bytes, length, session) === true) return
     const record = { tick, journal: stream.bytes.slice(0, length), session, restsUntil, mayWait: this.mayWait(tick) }
     standbyStream.append(level === this.level ? record : { ...record, hasNewLevel: true })
     this.level = level
+  }
+
+  /** Sends what the last hooks have changed, as one more tick without steps. Returns that tick. */
+  recordEnd(): number {
+    const { sim } = this.parts.match
+    const { world } = sim
+    const [seenTick, tick] = [world.tick, this.tick + 1]
+    sim.settle()
+    sim.inputs.clear()
+    sim.events.begin(tick)
+    world.tick = tick
+    try {
+      this.endTick(tick, undefined, 'states')
+    } finally {
+      world.tick = seenTick
+    }
+    return tick
   }
 
   /** Whether a tick has no snapshot, and nothing else for players or effects. The wait is as short as in a batch of ticks. */
@@ -104,6 +145,7 @@ export class StandbyRecorder implements Stepper {
   /** Tells the standbys that the room has skipped `stillTicks` ticks, up to `tick`. */
   skipTo(tick: number, stillTicks: number): void {
     const { restsUntil } = this
+    this.tick = tick
     this.standbyStream.append({
       tick,
       journal: this.stream.still(tick),
@@ -120,22 +162,37 @@ export class StandbyRecorder implements Stepper {
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
   keyframe(use: KeyframeUse): Keyframe {
-    const { match, kept } = this.parts
     this.isCopied = true
+    return this.keyframeWith(use, this.sessionLog.restart())
+  }
+
+  /** Like `keyframe`, after a tick has thrown. Only a game's `opaque` keeps what that tick's steps have done. */
+  lastGood(): Keyframe {
+    this.parts.match.sim.inputs.clear()
+    this.restsUntil = undefined
+    return this.keyframeWith('for-standby', this.sessionLog.pack())
+  }
+
+  private keyframeWith(use: KeyframeUse, session: Uint8Array): Keyframe {
+    const { match } = this.parts
     const { about, historyTicks } = this.headFor(use)
     // Before the first tick, the level may not be packed yet. That tick leads to a new keyframe.
     const level = match.tick > 0 ? packedLevelOf(match.sim.world)?.bytes : undefined
     const journal = this.stream.keyframe(this.taker.state(), historyTicks, MAX_WORLDS_BYTES - (level?.length ?? 0))
-    return { tick: match.tick, about, journal, session: packNotes(kept.notes('session')), ...(level && { level }) }
+    return { tick: this.tick, about, journal, session, ...(level && { level }) }
   }
 
   /** The head describes the whole game, and a journal asks for it every few seconds. So it is packed only when it changes. */
   private headFor(use: KeyframeUse): PackedHead {
-    const { options, match, hooks, features } = this.parts
+    const { options, match, time, hooks, features } = this.parts
+    const { code, deployedMs } = options.release ?? {}
     const { saves } = features.services
     const changing = {
       ...(this.restsUntil !== undefined && { restsUntil: this.restsUntil }),
       ...(saves && { saves: saves.head }),
+      ...(use === 'for-restart' && time.state === 'stopped' && { isStopped: true }),
+      ...(code !== undefined && { code }),
+      ...(deployedMs !== undefined && { deployedMs }),
     }
     const key = JSON.stringify([use, changing, options.created, revisionNote(match.sim.world)])
     if (this.head?.key === key) return this.head

@@ -1,4 +1,5 @@
 /** Turns notes into bytes, and back. A reader skips the kinds that it does not know, because a later release wrote them. */
+import { REFUSED_BY_OLDER } from '../lifecycle/closing-state.ts'
 import { ByteReader, ByteWriter, decodeControl, encodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
@@ -50,7 +51,7 @@ export function unpackNotes(bytes: Uint8Array): StateNote[] | undefined {
     if (typeof kind !== 'string') return undefined
     const isValid = STATE_OF_KIND.get(kind)?.checks[kind]?.(values)
     if (isValid === false) return undefined
-    if (isValid) notes.push([kind, ...values])
+    if (isValid && !REFUSED_BY_OLDER.every((value, at) => all[at] === value)) notes.push([kind, ...values])
   }
   return reader.ok && reader.left === 0 ? notes : undefined
 }

@@ -87,8 +87,12 @@ export interface Upgrader {
   upgrade(keyframe: MovingRoom, records?: readonly TickRecord[]): Upgraded
 }
 
-/** `divergedBeforeUpgrade` is the first tick whose replay with the new steps differed from the journal. */
-export type Upgraded = RoomReplica & { readonly divergedBeforeUpgrade?: number | undefined }
+export type Upgraded = RoomReplica & {
+  /** The first tick whose replay with the new steps differed from the journal. */
+  readonly divergedBeforeUpgrade?: number | undefined
+  /** The keyframe from which the copy was converted, unless ticks have followed that. */
+  readonly original?: MovingRoom | undefined
+}
 
 /** Returns why the match of a copy cannot go on under this version, or undefined. */
 export function refusalOf(
@@ -173,7 +177,8 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
     if (old.isDamaged || (old.diverged !== undefined && !usesNewSteps))
       throw new UpgradeRefusal(`its ticks from ${old.diverged} on can only be computed with the code of its version`)
   }
-  return Object.assign(runToCompletion(upgradeReplica(next, origin, old)), { divergedBeforeUpgrade: old.diverged })
+  const before = { divergedBeforeUpgrade: old.diverged, original: records.length === 0 ? keyframe : undefined }
+  return Object.assign(runToCompletion(upgradeReplica(next, origin, old)), before)
 }
 
 /** Converts a match that is in memory. The result takes over the ledger of `old`. Throws UpgradeRefusal. */

@@ -40,19 +40,23 @@ export class OutputCommit {
   waitingBytes = 0
   private readonly stream: StandbyStream
   private readonly receivers: readonly Receiver[]
+  private readonly mayRewind: boolean
   private ended = false
   /** The newest idle period skipped the ticks after `idleAfter`, up to and including `skippedTo`. */
   private idleAfter = 0
   private skippedTo = 0
 
-  constructor(stream: StandbyStream, receivers: readonly Receiver[]) {
+  /** `mayRewind`: a throw undoes its tick, so even without standbys, output waits until its tick is complete. */
+  constructor(stream: StandbyStream, receivers: readonly Receiver[], mayRewind = false) {
+    this.mayRewind = mayRewind
     this.stream = stream
     this.receivers = receivers
   }
 
   /** The newest tick that all standbys have. With the last tick before an idle period, they know all skipped ones, too. */
   get committedTick(): number {
-    const { heldTick } = this.stream
+    let { heldTick } = this.stream
+    if (this.mayRewind && heldTick >= this.openTick) heldTick = this.openTick - 1
     return heldTick >= this.idleAfter ? Math.max(heldTick, this.skippedTo) : heldTick
   }
 
@@ -90,6 +94,18 @@ export class OutputCommit {
     this.inTick = false
     for (const { connection } of this.receivers)
       maySend ? connection.outbox?.release(Number.POSITIVE_INFINITY) : connection.outbox?.drop()
+  }
+
+  /** Holds the output of the room's end. The result sends it, or with a reason, disconnects the players without it. */
+  holdEnd(): (reason?: CloseReason) => void {
+    // The room forgets its players when it ends.
+    const outboxes = this.receivers.flatMap(({ connection }) => connection.outbox ?? [])
+    this.inTick = true
+    return (reason) => {
+      this.ended = true
+      for (const outbox of outboxes)
+        reason === undefined ? outbox.release(Number.POSITIVE_INFINITY) : outbox.drop(reason)
+    }
   }
 
   added(bytes: number): void {
@@ -173,10 +189,10 @@ export class Outbox {
   }
 
   /** Drops everything that waits. If the connection was to be closed after these messages, closes it now. */
-  drop(): void {
+  drop(reason?: CloseReason): void {
     const end = this.waiting.at(-1)?.end
     this.clear()
-    if (end !== undefined) this.target.depart(end)
+    if (end !== undefined) this.target.depart(reason ?? end)
   }
 
   /** Drops everything that waits, because the player's connection has ended. */

@@ -1,6 +1,7 @@
 /** What the copies of a room know of its effects. */
 import { optional } from '@tickmesh/shared/internal'
 import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
+import type { StateNote } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
 import { ANY_DATA, COUNT, NAME } from '../state/state-change-validators.ts'
 
@@ -26,3 +27,8 @@ export const EFFECTS = table<PendingEffect>({
     return name && `the effect "${name}" is not done, but there is no rules.effects.${name} any more`
   },
 })
+
+/** Whether the note is of an effect that belongs to the tick after this one. */
+export function isEffectAfter([kind, _id, ofTick]: StateNote, tick: number): boolean {
+  return kind === 'effect' && ofTick === tick + 1
+}

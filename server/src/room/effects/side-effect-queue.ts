@@ -3,13 +3,16 @@
  * standbys have the tick that started it. If the game's function fails, it runs again after 1 s, 2 s, 4 s and so on,
  * with at most 30 s in between. After the room's end, the server tries for another 10 minutes.
  */
+
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import { type CheckedData, packedBytes } from '../api/check-timer-and-effect-data.ts'
 import type { EffectRules } from '../api/side-effect-api.ts'
+import type { Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
+import { EffectIds } from './effect-ids.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import { EFFECTS, type PendingEffect } from './replicated-side-effects.ts'
 import { givenUpLine, tooManyEffects } from './side-effect-errors.ts'
@@ -21,28 +24,20 @@ const FIRST_RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
 /** Effects that are still unfinished this long after the room's end are given up. */
 const AFTERLIFE_MS = 600_000
-/** How long after the room's end its standbys keep its effects. */
-const STANDBY_MS = 60_000
-/** The same, if players wait for a new room with this id. A cluster creates it only after the standbys let go. */
-const SHORT_STANDBY_MS = 5_000
 const POLL_EVERY_MS = 250
 /** If a function has not finished after this time, the log says so. */
 const SLOW_MS = 30_000
 /** After this time, an effect with a key counts as failed. Otherwise one call that hangs would stop all newer saves. */
 const HANG_MS = 60_000
 
-interface Afterlife {
-  untilMs: number
-  /** While standbys keep the effects. */
-  standby: StandbyTime | undefined
-}
-
-interface StandbyTime {
-  readonly sinceMs: number
-  readonly untilMs: number
-  /** Returns the newest tick that all standbys have. */
-  readonly heldTick: () => number
-  readonly done: () => void
+/** Stands in for the room after its end. */
+export interface Afterlife {
+  /** The newest tick whose effects may run. */
+  committedTick(): number
+  /** An `async` function of the rules has gone on after the end, and has started an effect. */
+  added(): void
+  /** No effect is left. */
+  done(): void
 }
 
 export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'caller'> {
@@ -58,18 +53,20 @@ export class SideEffectQueue implements StateOwner {
   private readonly options: EffectsOptions
   private readonly keys: KeyedSideEffectQueues
   private readonly effects = new ReplicatedTable<PendingEffect, UnfinishedEffect>(EFFECTS)
-  private tick = -1
-  /** How many effects the newest tick has started. Makes the ids of its effects unique. */
-  private count = 0
+  private readonly ids: EffectIds
+  /** `repeated`: a release up to 0.6.0 may have run the last hooks already, so their effects get that release's ids. */
+  private end: 'none' | 'new' | 'repeated' = 'none'
   /** Why this server runs no effects of the room any more. */
   private stopped: string | undefined
   private afterlife: Afterlife | undefined
+  private untilMs = 0
   private cancelLook: (() => void) | undefined
 
   constructor(rules: EffectRules = {}, { effectKeys, id, publicSeed, log, timer, caller }: EffectsOptions) {
     this.rules = rules
     // Effects outlive their room. The other options would keep it in memory.
     this.options = { id, publicSeed, log, timer, caller }
+    this.ids = new EffectIds(id, publicSeed)
     this.keys = effectKeys ?? new KeyedSideEffectQueues()
   }
 
@@ -82,31 +79,39 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /** Throws BAD_STATE if too many effects are unfinished. `data` is not copied, so do not change it later. */
-  add(tick: number, name: string, { data, bytes }: CheckedData, key?: string): void {
-    const { id: room, publicSeed, log } = this.options
+  add(tick: number, name: string, { data, bytes }: CheckedData, key?: string, occasion?: Occasion): void {
+    const { id: room, log } = this.options
     if (this.stopped !== undefined) return log(givenUpLine(room, { name, data }, this.stopped))
     const replaced = this.replacedBy(name, key)
     this.refuseIfFull(name, data, bytes, replaced)
     if (replaced !== undefined) this.finish(replaced)
-    if (tick !== this.tick) this.count = 0
-    this.tick = tick
-    const ofTick = `${room}/${(publicSeed >>> 0).toString(16).padStart(8, '0')}/${tick}/`
-    // The room before this room may have started effects for the same tick.
-    while (this.effects.get(ofTick + this.count) !== undefined) this.count++
-    this.keep({ id: ofTick + this.count++, tick, name, data, key }, bytes)
-    // An `async` function of the rules has gone on after the room's end.
-    if (this.afterlife !== undefined) {
-      if (this.size === 1) this.afterlife.untilMs = this.nowMs + AFTERLIFE_MS
-      this.look()
-    }
+    const id = occasion === undefined || this.end === 'repeated' ? this.ids.inTick(tick) : this.ids.on(occasion, name)
+    this.keep({ id, tick: this.end === 'new' ? tick + 1 : tick, name, data, key }, bytes)
+    if (this.afterlife === undefined) return
+    if (this.size === 1) this.untilMs = this.nowMs + AFTERLIFE_MS
+    this.afterlife.added()
+    this.look()
+  }
+
+  /** Call this before the room's last hooks. Their effects belong to the record that follows the last tick. */
+  beginEnd(isRepeated: boolean): void {
+    this.end = isRepeated ? 'repeated' : 'new'
+  }
+
+  /** Forgets the effects of later ticks, because the database has refused the room that has run those. */
+  dropAfter(tick = Number.POSITIVE_INFINITY): void {
+    for (const effect of this.effects.values()) if (effect.tick > tick) this.forget(effect)
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {
     this.effects.note(notes, which)
   }
 
-  adopt({ ledger }: ResumeContext): void {
-    for (const effect of ledger.rowsOf(EFFECTS)) this.keep(effect, packedBytes(effect.data))
+  adopt({ ledger }: Pick<ResumeContext, 'ledger'>): void {
+    for (const effect of ledger.rowsOf(EFFECTS)) {
+      this.ids.inherit(effect.id)
+      this.keep(effect, packedBytes(effect.data))
+    }
   }
 
   get revision(): number {
@@ -285,28 +290,25 @@ export class SideEffectQueue implements StateOwner {
     this.cancelLook?.()
   }
 
-  /** Call this when the room has ended. `done` is called once the standbys need not keep its effects any more. */
-  outlive(nowMs: number, committedTick: () => number, done: () => void): void {
-    this.afterlife = {
-      untilMs: nowMs + AFTERLIFE_MS,
-      standby: { sinceMs: nowMs, untilMs: nowMs + STANDBY_MS, heldTick: committedTick, done },
-    }
-    this.look()
-    this.endIfDone()
+  /** Call this when the room has ended, and then `look`. */
+  outlive(afterlife: Afterlife): void {
+    this.afterlife = afterlife
+    this.untilMs = this.nowMs + AFTERLIFE_MS
   }
 
   /** After the room's end, runs the effects that are due, and sets the timer for the next ones. */
-  private look(): void {
+  look(): void {
     const { afterlife } = this
     if (afterlife === undefined || this.size === 0) return
     const { timer } = this.options
     const { nowMs } = this
-    if (afterlife.standby !== undefined && nowMs >= afterlife.standby.untilMs) this.releaseStandbys()
-    if (nowMs < afterlife.untilMs) this.run(afterlife.standby?.heldTick() ?? Number.POSITIVE_INFINITY, nowMs)
+    // The time for attempts does not pass while the end waits for a disk.
+    if (afterlife.committedTick() < 0) this.untilMs = nowMs + AFTERLIFE_MS
+    if (nowMs < this.untilMs) this.run(afterlife.committedTick(), nowMs)
     if (this.size === 0) return
-    if (timer !== undefined && nowMs < afterlife.untilMs) {
+    if (timer !== undefined && nowMs < this.untilMs) {
       this.cancelLook?.()
-      this.cancelLook = timer.wakeAt(this.nextLookMs(afterlife, nowMs), () => this.look())
+      this.cancelLook = timer.wakeAt(this.nextLookMs(nowMs), () => this.look())
       return
     }
     // Without a timer, effects get one attempt. Effects that still run may finish.
@@ -314,8 +316,8 @@ export class SideEffectQueue implements StateOwner {
     this.giveUp(`the room has ended ${AFTERLIFE_MS / 60_000} minutes ago`)
   }
 
-  private nextLookMs({ untilMs, standby }: Afterlife, nowMs: number): number {
-    let next = Math.min(untilMs, standby?.untilMs ?? untilMs)
+  private nextLookMs(nowMs: number): number {
+    let next = this.untilMs
     for (const { key, running, isSlow, startedMs, dueMs } of this.effects.values()) {
       if (!running) next = Math.min(next, Math.max(dueMs, nowMs + POLL_EVERY_MS))
       else if (!isSlow) next = Math.min(next, startedMs + SLOW_MS)
@@ -334,26 +336,11 @@ export class SideEffectQueue implements StateOwner {
 
   /** Gives up all effects, because the server stops. Standbys on other shards may continue them. */
   leaveToStandbys(): void {
-    if (this.afterlife !== undefined) this.afterlife.standby = undefined
     this.stopped = 'the server has stopped'
     this.giveUp(this.stopped)
   }
 
-  /** Call this when a player wants to join a new room with this room's id. */
-  makeWay(): void {
-    const standby = this.afterlife?.standby
-    if (standby !== undefined && this.nowMs >= standby.sinceMs + SHORT_STANDBY_MS) this.releaseStandbys()
-  }
-
   private endIfDone(): void {
-    if (this.size === 0) this.releaseStandbys()
-  }
-
-  private releaseStandbys(): void {
-    const { afterlife } = this
-    const standby = afterlife?.standby
-    if (afterlife === undefined || standby === undefined) return
-    afterlife.standby = undefined
-    standby.done()
+    if (this.size === 0) this.afterlife?.done()
   }
 }

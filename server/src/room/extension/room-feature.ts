@@ -87,8 +87,32 @@ export interface Services {
   readonly spectators?: { readonly count: number; readonly ignoredMessages: number } | undefined
 }
 
+/** A room's save session, which outlives the room. */
+export interface SaveStatus {
+  /** `lost`: the database refuses the room. */
+  readonly state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over'
+  readonly isUnsaved: boolean
+  /** Set while the database may refuse the ticks after this one. Their effects wait. */
+  readonly acceptedTick: number | undefined
+  stop(state: 'over'): void
+}
+
+export interface LastSaveControl {
+  /** True if the save only frees the rows, so that the room goes back to an earlier one. */
+  readonly isDropping: boolean
+  /** Call this when the end is committed. */
+  start(): void
+  /** Call this when the room's copies are deleted, or kept for another process. */
+  copiesLeft(how: 'deleted' | 'kept'): void
+}
+
 export interface SavesService {
   readonly head: SavesHead
+  readonly run: SaveStatus
+  /** Set when the room has closed, if it has a save to make. */
+  readonly lastSave: LastSaveControl | undefined
+  /** Closes the room if the database refuses it, and returns whether it does. */
+  closeIfRefused(): boolean
   /** True until a persistent room has its world. */
   readonly isWaking: boolean
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */

@@ -1,26 +1,47 @@
-/** Tells the copies that the match ends with this tick. No shard plays it on then, but its effects still have to run. */
+/** Tells the copies that the match ends with this tick, and then that it has ended. No server plays it on after either. */
 
-import type { StateOwner } from '../state/replicated-state-api.ts'
+import { is, optional } from '@tickmesh/shared/internal'
+import type { Rows, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
 import { NAME } from '../state/state-change-validators.ts'
-import type { RoomClosePolicy } from './room-close-policy.ts'
+import type { EndStage, RoomClosePolicy } from './room-close-policy.ts'
 
-export const CLOSING = table<{ message: string }>({
+const STAGES: readonly unknown[] = ['due', 'ended', 'reverted'] satisfies EndStage[]
+
+/** Releases up to 0.6.0 record no stage. */
+export const CLOSING = table<{ message: string; stage?: EndStage | undefined }>({
   kind: 'closing',
   lasts: 'session',
   isEarly: true,
-  fields: { message: NAME },
+  fields: { message: NAME, stage: optional(is((value): value is EndStage => STAGES.includes(value))) },
   max: 1,
 })
 
-export function closingState(end: Pick<RoomClosePolicy, 'reason' | 'adopt'>): StateOwner {
+/**
+ * Releases up to 0.6.0 finish an ended match, but call `onDispose` again, and always save. Where that would do harm, this
+ * timer makes them refuse the copy, and log its effects. Later releases skip it.
+ */
+export const REFUSED_BY_OLDER: StateNote = ['timer', 0, 0, 0, 'ended under Tickmesh 0.7 or later', null]
+
+/** Whether the copy's match has run its last hooks. */
+export function hasEnded(copy: Rows): boolean {
+  return copy.rowsOf(CLOSING).some(({ stage }) => stage === 'ended' || stage === 'reverted')
+}
+
+export function closingState(end: RoomClosePolicy): StateOwner {
   return {
     state: CLOSING,
     note(notes) {
-      if (end.reason !== undefined) notes.push(CLOSING.noteOf({ message: end.reason.message.slice(0, 1000) }))
+      if (end.reason === undefined) return
+      const stage = end.stage === 'unknown' ? undefined : end.stage
+      notes.push(CLOSING.noteOf({ message: end.reason.message.slice(0, 1000), stage }))
+      if (end.barsOlderReleases) notes.push(REFUSED_BY_OLDER)
     },
     adopt({ ledger, match }) {
-      for (const { message } of ledger.rowsOf(CLOSING)) end.adopt({ code: 'ROOM_CLOSED', message }, match.tick)
+      for (const { message, stage = 'unknown' } of ledger.rowsOf(CLOSING)) {
+        end.stage = stage
+        end.endAt(match.tick, { code: 'ROOM_CLOSED', message }, end.haveHooksRun)
+      }
     },
   }
 }

@@ -5,6 +5,7 @@
  * - while the room is idle, which idle/idle-controller.ts decides,
  * - while the room is stopped for a migration to another shard,
  * - while the author has paused the room in the console,
+ * - while the database checks a stored copy, or the room is held for a rollback,
  * - after a takeover or a failed migration, for a short time, until the players have connected again.
  *
  * After a failed migration, the room has a new epoch. Clients learn it only when they connect, so all connections are closed,
@@ -56,6 +57,9 @@ interface Preparation {
   cancelLimit: (() => void) | undefined
 }
 
+/** Why a restored room must not tick yet, even when its players are back. */
+type Blocker = 'database' | 'held'
+
 const MAX_PREPARATION_MS = 10_000
 /** If a snapshot was due at most this many ms ago, stop the room at once, and otherwise after the next one. */
 const FRESH_MS = 5
@@ -87,6 +91,9 @@ export class Lifecycle {
   private isRestored = false
   /** Set while clients are paused for an upgrade. */
   private upgradeInputBarrier: UpgradeInputBarrier | undefined
+  private readonly blockers = new Set<Blocker>()
+  /** True if the room waits for nothing but its blockers. */
+  private isOnlyBlocked = false
 
   constructor(parts: LifecycleParts, options: RoomOptions) {
     this.parts = parts
@@ -95,6 +102,10 @@ export class Lifecycle {
 
   get rest(): LifecycleParts['rest'] {
     return this.parts.rest
+  }
+
+  get isHeld(): boolean {
+    return this.blockers.has('held')
   }
 
   /** How many `async` functions of the rules run, and for how many of them players wait. */
@@ -184,6 +195,7 @@ export class Lifecycle {
    * until the next one. While ticks are late, it is not known: call this again at the returned time.
    */
   bestStopMs(nowMs: number): number {
+    if (this.isHeld) return nowMs
     this.pause?.end()
     this.parts.rest.wakeAll()
     const { match, time } = this.parts
@@ -205,6 +217,7 @@ export class Lifecycle {
    */
   closeInputs(nowMs: number): number {
     const { match, time, seats, arrived, news, hooks } = this.parts
+    if (this.isHeld) return nowMs
     this.pause?.end()
     this.parts.rest.wakeAll()
     if (this.upgradeInputBarrier === undefined) {
@@ -270,6 +283,7 @@ export class Lifecycle {
   waitForPlayers(waitMs?: number): void {
     const { time, seats } = this.parts
     time.state = 'waiting'
+    this.isOnlyBlocked = false
     // Clients learn the schedule from the welcome, which they get during the wait. So postpone it now.
     if (seats.reconnecting.missing.size > 0) time.handle.shift()
     seats.reconnecting.wait(this.options.timer, () => this.goOn(true), waitMs)
@@ -279,10 +293,26 @@ export class Lifecycle {
   goOn(postpones = false): void {
     const { match, time, seats } = this.parts
     if (match.isOver || time.state === 'stopped') return
+    this.isOnlyBlocked = this.blockers.size > 0
+    if (this.isOnlyBlocked) return
     time.state = 'running'
     const skipped = time.handle.open(postpones)
     seats.endReconnectWait()
     if (skipped > 0) this.postponed(skipped, `its players. ${USUAL}`)
+  }
+
+  /** Only a restored room can be blocked, before its first tick. */
+  setBlocked(blocker: Blocker, isBlocked: boolean): void {
+    const { time } = this.parts
+    if (!isBlocked) {
+      if (this.blockers.delete(blocker) && this.isOnlyBlocked) this.goOn(true)
+      return
+    }
+    this.blockers.add(blocker)
+    if (time.state !== 'running') return
+    this.isOnlyBlocked = true
+    time.state = 'waiting'
+    time.handle.pause()
   }
 
   /** Call this when so many ticks were overdue that all later ones are due `skippedTicks` ticks later. */

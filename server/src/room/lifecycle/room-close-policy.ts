@@ -38,15 +38,28 @@ const OUT_OF_TICKS: CloseReason = {
   message: `The room has run ${LAST_TICK} ticks, which is the most. Join again.`,
 }
 
+/**
+ * - `due`: `onLeave` and `onDispose` have yet to run.
+ * - `ended`: they have run.
+ * - `reverted`: the match has ended, and goes back to its last save.
+ * - `unknown`: the copy is from a release up to 0.6.0, which may have run them, and let their effects out.
+ */
+export type EndStage = 'due' | 'ended' | 'reverted' | 'unknown'
+
 export class RoomClosePolicy {
   /** Why the room ends. Setting this ends it after the tick that is running, or between two ticks after the next one. */
   reason: CloseReason | undefined
+  stage: EndStage = 'due'
+  /** True if releases up to 0.6.0 must not finish this match from its copy. */
+  barsOlderReleases = false
+  /** True if the room ends without `onRestore`. */
+  skipsRestore = false
   /** True if the room runs an outdated version. It then ends as soon as it is empty, so that new clients can use its id. */
   isOutdated = false
   private readonly options: RoomOptions
   /** The last tick of the match. -1: the room does not end. */
   private lastTick = -1
-  /** The tick in which the previous process ended the match, or -1. */
+  /** The tick at which a resumed room ends without running another, or -1. */
   private endedTick = -1
   private emptyTicks = 0
   /** The number of ticks for which the room is sure to stay open while it is empty. An idle period must end by then. */
@@ -64,17 +77,24 @@ export class RoomClosePolicy {
     return this.lastTick >= 0
   }
 
-  /** The copy from which this room continues had ended with `tick`. */
-  adopt(reason: CloseReason, tick: number): void {
-    this.reason = reason
-    if (this.options.isRestarted === true && tick > 0) this.endedTick = tick
+  get haveHooksRun(): boolean {
+    return this.stage === 'ended' || this.stage === 'reverted'
   }
 
-  /**
-   * Ends a restarted room in the tick in which it had ended, so that the effects of `onLeave` and `onDispose` get the
-   * same ids again. Returns false for any other room.
-   */
-  endAgain(match: { tick: number }): boolean {
+  /** Whether the room has resumed only in order to end. */
+  get endsAtOnce(): boolean {
+    return this.endedTick >= 0
+  }
+
+  /** Lets a room that has just resumed at `tick` end there. */
+  endAt(tick: number, reason: CloseReason, skipsRestore: boolean): void {
+    this.reason = reason
+    this.skipsRestore = skipsRestore
+    if (tick > 0 || skipsRestore) this.endedTick = tick
+  }
+
+  /** Call this in place of the first tick. Returns false unless the room `endsAtOnce`. */
+  endResumed(match: { tick: number }): boolean {
     if (this.endedTick < 0) return false
     match.tick = this.endedTick
     this.lastTick = this.endedTick
@@ -94,7 +114,7 @@ export class RoomClosePolicy {
     if (this.reason !== undefined) this.lastTick = tick
   }
 
-  /** Ends the room once its standbys have the last tick, so that no takeover undoes the end, or after 1 s. */
+  /** Closes the room once its standbys have the last tick, so that the last snapshot is final, or after 1 s. */
   endOnceCommitted(tick = this.lastTick, tickRate = Number.POSITIVE_INFINITY): void {
     const { standby, onEnd } = this.options
     if (this.reason === undefined || !this.isDue) return

@@ -29,6 +29,13 @@ export interface Stepper {
   step(tick: number): void
 }
 
+/** What happens only once in a match: the end of a player's stay, or of the match itself. */
+export interface Occasion {
+  readonly player: string
+  readonly seat: number
+  readonly firstTick: number
+}
+
 export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
@@ -46,6 +53,8 @@ export class Match {
   /** The tick that runs. Between two ticks: the newest that has run. */
   tick = 0
   inTick = false
+  /** Set while `onLeave` or `onDispose` runs, up to its first `await`. Their effects are named after it. */
+  occasion: Occasion | undefined = undefined
   /** True once the match has ended here, or runs on another shard. */
   isOver = false
   /** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */

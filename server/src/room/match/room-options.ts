@@ -53,11 +53,15 @@ export interface RoomOptions {
   readonly standby?: StandbyStream | undefined
   /** True if the match resumes in the next process of a server with `keepMatches`. */
   readonly isRestarted?: boolean
+  /** True if the room replaces one that has thrown, and has its standbys and journal. */
+  readonly isRewound?: boolean
+  /** What the room's copies record of the release that runs it. */
+  readonly release?: { readonly code: string | undefined; readonly deployedMs: number | undefined } | undefined
   /** Identifies the game's code. Standbys with another build get the result of each tick, not its inputs. */
   readonly build?: string | undefined
   /** Tries failed effects again after the room's end. Without it, they get one last attempt. */
   readonly timer?: TickTimer | undefined
-  /** Called once when the standbys may drop their copies: all effects are done, or the end was a minute ago. */
+  /** Called once when the standbys may drop their copies: the effects and the last save are done, or the end was a minute ago. */
   readonly onEffectsDone?: ((room: string) => void) | undefined
   /** Called when the room has to end and its standbys have the last tick, or a second has passed. */
   readonly onEnd: (reason: CloseReason) => void

@@ -50,6 +50,8 @@ export interface StandbyStream {
   readonly urls: readonly string[]
   /** True if all standbys can follow a room that is idle. */
   readonly mayRest?: boolean
+  /** @internal True if the room closes when its server stops, and yet resumes at the next start. */
+  readonly returnsAfterStop?: boolean
   append(record: TickRecord): void
   /**
    * Takes an ordinary tick in place of `append`, so that it needs no record. Only the first `length` bytes of `journal`

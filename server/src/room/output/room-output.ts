@@ -140,14 +140,21 @@ export class RoomOutput {
     replication.sendLast(players, tick, time.nowMs(), time.dueMs(tick))
   }
 
-  /** Call this before the connections close. Sends everything that waits, and the last snapshot. */
-  finish(): void {
+  /**
+   * Call this before the connections close. Sends the last snapshot. If the end `isRecorded`, uncommitted messages wait
+   * for the returned function. Otherwise they leave now.
+   */
+  finish(isRecorded = false): (reason?: CloseReason) => void {
+    const { commit } = this.parts
     const maySend = this.mayAct()
     this.isOver = true
-    this.parts.commit?.close(maySend)
+    if (!isRecorded) commit?.close(maySend)
+    else if (maySend) commit?.release()
+    const endOutput = isRecorded ? commit?.holdEnd() : undefined
     this.clearPendingSnapshot()
     this.disconnectDismissed()
     if (maySend) this.sendLast(this.parts.players)
+    return endOutput ?? (() => {})
   }
 
   /** Call this after each tick, once the tick is in the history and was sent to the standbys. */

@@ -380,7 +380,10 @@ export class Seats {
   }
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {
-    this.parts.hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
+    const { match, hooks } = this.parts
+    match.occasion = { player: player.id, seat: player.seat, firstTick: player.snapshots.firstTick }
+    hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
+    match.occasion = undefined
   }
 
   private emptySeat(player: ServerPlayer): void {
@@ -407,11 +410,11 @@ export class Seats {
   }
 
   /** Removes all players because the room ends. Calls `onLeave` for all players whose `onJoin` has run. */
-  end(reason: CloseReason): void {
+  end(reason: CloseReason, callsRules = true): void {
     const { changes } = this.parts.news
     for (const player of this.players) {
       player.stay.state = 'leaving'
-      if (player.seated) this.callOnLeave(player, player.leaveReason ?? reason)
+      if (player.seated && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)
       player.stay.state = 'gone'
       changes.tell(player)
       player.seated = false

@@ -20,6 +20,8 @@ export const RUN = table<{
   readonly savedFields?: SavedFieldNames | undefined
   /** The number of the last save in `known`. Saves are numbered without gaps. */
   readonly saves?: number | undefined
+  /** Set while the database may refuse the ticks after this one. */
+  readonly acceptedTick?: number | undefined
 }>({
   kind: 'run',
   lasts: 'session',
@@ -29,6 +31,7 @@ export const RUN = table<{
     known: listOf(STRING, Number.POSITIVE_INFINITY),
     savedFields: optional(FIELD_NAMES),
     saves: optional(COUNT),
+    acceptedTick: optional(COUNT),
   },
   max: 1,
 })

@@ -87,6 +87,8 @@ export interface Version {
   readonly isRanked?: boolean
   /** With false, only the test moves rooms. */
   readonly rebalance?: boolean
+  /** How long a room waits for a shard that may return with its journal. */
+  readonly returnMs?: number
   readonly options?: (shard: RestartedShard) => Partial<HostOptions>
   readonly hosting?: (shard: RestartedShard) => Partial<HostingOptions>
 }
@@ -155,7 +157,13 @@ export class RestartedShard extends RigNode {
     const { schemaHash, build } = game
     const versions = { schema: versionText(schemaHash), version: versionText(schemaHash, build) }
     this.begin(
-      { ...FOUNDED_BY_THREE, ...versions, upgrades: upgrader.isAllowed, rebalance: version.rebalance ?? true },
+      {
+        ...FOUNDED_BY_THREE,
+        ...versions,
+        upgrades: upgrader.isAllowed,
+        rebalance: version.rebalance ?? true,
+        returnMs: version.returnMs ?? 0,
+      },
       {
         ...this.rooms.callbacks,
         open: (...room) => !this.isFull && this.rooms.callbacks.open(...room),

@@ -1,5 +1,5 @@
 /** Journals that output waits for (`keepMatches`), on real files. The tests make single file operations fail. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -144,11 +144,15 @@ describe('a full disk', () => {
 })
 
 describe('a folder that', () => {
-  it('has become read-only makes the log name the outdated file', async () => {
-    const { tick } = await running()
+  it('has become read-only makes output wait, because its journal could still resume', async () => {
+    const { folder, tick } = await running()
     fail('EROFS', ...FULL, 'truncate', 'truncateSync', 'rm')
-    await tick()
-    expect(notes[1]).toMatch(/cannot delete .*den\.journal: EROFS.*Delete it before the next start/)
+    const written = tick()
+    await expect.poll(() => notes).toEqual([expect.stringMatching(/den\.journal: EROFS.*wait for the disk/)])
+    expect([await Promise.race([written, 'waits']), ticksFound()]).toEqual(['waits', [0]])
+    faults.clear()
+    folder.flush(performance.now() + 1_500)
+    await written
   })
 
   it('has vanished is logged, and used again once it is back', async () => {
@@ -200,59 +204,35 @@ describe("an ended room's journal", () => {
     return { folder, finish }
   }
 
-  it('stays until its work is done', async () => {
+  const unfinished = () => [...opened().files.ended.take()].map(({ id }) => id)
+
+  it('is deleted if its work is done', async () => {
     const { folder, finish } = await ended()
-    folder.began('pit', EPOCH, () => keyframe)
-    await folder.sync?.('pit')
-    expect(ticksFound()).toEqual([0, 0])
     finish()
     await folder.close()
-    expect(readdirSync(dir)).toEqual(['pit.journal'])
+    expect(readdirSync(dir)).toEqual([])
   })
 
-  it('is left to the next server if this one stops first', { tags: ['long'] }, async () => {
-    await (await ended()).folder.close()
-    expect(ticksFound()).toEqual([0])
+  it('is left to the next server if this one stops first', async () => {
+    const { folder } = await ended()
+    await Promise.all(folder.keep())
+    await folder.close()
+    expect([ticksFound(), unfinished()]).toEqual([[], ['den']])
   })
 
-  it('is left to the next server if a stopping shard gives its work up', async () => {
+  it('stays beside that of a new match until its work is done', async () => {
     const { folder, finish } = await ended()
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
-    folder.keep()
-    vi.advanceTimersByTime(250)
-    // Virtual time now stands still, so this returns only if keep() has stopped waiting for the work.
-    await folder.close()
+    folder.began('den', { ...EPOCH, k: 9 }, () => keyframe)
+    await folder.sync?.('den')
+    expect([opened().found[0]?.epoch.k, unfinished(), notes]).toEqual([9, ['den'], []])
     finish()
-    await folder.close()
-    expect(ticksFound()).toEqual([0])
+    await expect.poll(() => readdirSync(dir)).toEqual(['den.journal'])
   })
 
-  it('is left to the next server if its work is given up while its last write still runs', async () => {
-    const { folder, finish } = await ended()
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
-    folder.keep()
-    vi.advanceTimersByTime(250)
-    finish()
+  it('stays in place if it cannot be renamed, which is logged', async () => {
+    const { folder } = await ended()
+    fail('EIO', 'rename')
     await folder.close()
-    expect(ticksFound()).toEqual([0])
+    expect([ticksFound(), notes]).toEqual([[0], [expect.stringMatching(/^journal-replaced: .*EIO/)]])
   })
-
-  it.each([true, false])(
-    'makes way for a new match, which is logged unless it finishes: %s',
-    { tags: ['long'] },
-    async (finishes) => {
-      const { folder, finish } = await ended()
-      const old = readFileSync(join(dir, 'den.journal'))
-      folder.began('den', { ...EPOCH, k: 9 }, () => keyframe)
-      folder.began('pit', EPOCH, () => keyframe)
-      await folder.sync?.('pit')
-      expect(readFileSync(join(dir, 'den.journal'))).toEqual(old)
-      if (finishes) finish()
-      await folder.sync?.('den')
-      finish()
-      await folder.close()
-      expect(opened().found.find(({ id }) => id === 'den')?.epoch.k).toBe(9)
-      expect(notes).toEqual(finishes ? [] : [expect.stringMatching(/^journal-replaced/)])
-    },
-  )
 })

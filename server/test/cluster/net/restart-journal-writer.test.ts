@@ -17,8 +17,7 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
       errors.push(error),
     )
     onTestFinished(async () => {
-      writer.close()
-      await writer.last
+      await writer.close()
       rmSync(dir, { recursive: true })
     })
     let expected: Uint8Array[] = []
@@ -77,7 +76,7 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
 
   it('is not created again for ticks alone', async () => {
     const { base, errors, writer, add } = await begun()
-    writer.close()
+    void writer.close()
     writer.queue(() => rmSync(base + ENDING))
     add(10)
     writer.flush()
@@ -92,6 +91,7 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
     await writer.last
     expect(existsSync(base + LEVEL)).toBe(false)
     writer.queue(() => Promise.reject(new Error('the disk is gone')))
+    await writer.last
     replace(bytesOf(5, 2))
     await writer.last
     expect(statSync(base + LEVEL).size).toBe(8)

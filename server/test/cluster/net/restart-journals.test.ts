@@ -198,7 +198,7 @@ describe('journals on disk', () => {
     let tick = 10
     folder.began('den', EPOCH, () => keyframe(tick))
     folder.record('den', record(++tick))
-    folder.keep()
+    void Promise.all(folder.keep())
     folder.record('den', record(12))
     folder.ended('den')
     folder.began('pit', EPOCH, () => keyframe(20))
@@ -374,6 +374,7 @@ describe('journals on disk', () => {
     tick = 500
     folder.flush(performance.now() + 11_000)
     await expect.poll(() => folder.unsaved).toBe(0)
+    folder.flush(performance.now())
     expect(notes.slice(1)).toEqual([expect.stringMatching(/^journal-saved: all rooms are saved/)])
     folder.record('den', record(501))
     await folder.close()

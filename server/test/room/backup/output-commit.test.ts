@@ -250,9 +250,12 @@ describe('a room with standbys', () => {
     server.run(100)
     const ended = core.match.tick
     expect(stream.records.at(-1)?.tick).toBe(ended)
-    expect(stream.notes().at(-1)).toEqual(['closing', 'Over.'])
+    expect(stream.notes().at(-1)).toEqual(['closing', 'Over.', 'due'])
     expect(client.of('bye')).toEqual([])
     hold(ended)
+    server.run(100)
+    expect([stream.notes().at(-1), client.of('bye')]).toEqual([['closing', 'Over.', 'ended'], []])
+    hold(ended + 1)
     server.run(1)
     expect(client.of('bye')[0]).toMatchObject({ code: 'ROOM_CLOSED', message: 'Over.' })
     expect(server.host.rooms.size).toBe(0)
@@ -262,15 +265,18 @@ describe('a room with standbys', () => {
     const { server, core, line: stream } = protectedRoom()
     server.run(1_200)
     expect(core.match.isOver).toBe(true)
-    expect(stream.notes().at(-1)).toEqual(['closing', expect.stringContaining('it was empty')])
+    expect(stream.notes().at(-1)).toEqual(['closing', expect.stringContaining('it was empty'), 'ended'])
   })
 
-  it('ends after about a second even if no standby answers', () => {
+  it('closes after about a second if no standby answers, but tells no client until one does', () => {
     const { server, room, hold } = protectedRoom()
     const client = server.join()
     hold()
     room().close('Over.')
     server.run(1_200)
+    expect([server.host.rooms.size, client.closed]).toEqual([0, undefined])
+    hold(Number.POSITIVE_INFINITY)
+    server.run(1)
     expect(client.closed?.code).toBe('ROOM_CLOSED')
   })
 

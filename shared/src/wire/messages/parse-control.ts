@@ -151,6 +151,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     keepsOld: flag,
     probes: flag,
     maySwitch: flag,
+    overflow: flag,
     switches: flag,
     holdsInputs: flag,
     countsOn: flag,

@@ -107,6 +107,20 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     after:
       'If you copy a field into a character, a cut string is saved, and a lost flag or name fails the change. Use `savedFields`.',
   },
+  waitsForDisk: {
+    matters: () => true,
+    before: 'On a full or failing disk, a kept match continues without its journal, and a restart ends it.',
+    after: 'On a full or failing disk, a kept match keeps its journal. Answers, joins and effects wait for the disk.',
+  },
+  afterThrow: {
+    matters: () => true,
+    byValue: {
+      close: 'A room whose code throws closes, and may go back to its last save.',
+      suspend: 'A room that throws just after a deploy refuses new players while it waits for a rollback.',
+      resume:
+        'A room whose code throws resumes from its last good tick. `onRestore` runs, and the callbacks of `room.after` and `room.every` are lost.',
+    },
+  },
   watchAfterMove: {
     matters: ({ game }) => game.watch !== undefined,
     byValue: {

@@ -7,8 +7,8 @@ const PRESSES_PER_SCORE = 3
 export const scoresOf = (presses: number): number => Math.floor(presses / PRESSES_PER_SCORE)
 
 export const effects: MakeFeature = (stage) => {
-  const externalService = new ExternalService(stage.fork(), (room, id, number) =>
-    stage.matches.tookEffect(room, id, number),
+  const externalService = new ExternalService(stage.fork(), ({ room, id, data }) =>
+    stage.matches.tookEffect(room, id, (data as { readonly number: number }).number),
   )
   return {
     rules: ({ options }) => ({

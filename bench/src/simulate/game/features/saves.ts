@@ -11,11 +11,13 @@
  * - After the faults, each player gets in again, and has one tab and one seat. Characters and the town's ground equal
  *   their rows.
  */
-import type { Room, Rules } from '@tickmesh/server'
+import type { Rules } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
+import type { SaveSession } from '../../../../../server/src/features/saves/save-session.ts'
 import { coinsOn, purseIn } from '../../../saves/coins/coin-census.ts'
 import { coinRules, hasAct, OUTCOMES, TOWN } from '../../../saves/coins/coin-game.ts'
 import type { ClientSession } from '../../play/client-session.ts'
+import { matchKey } from '../../play/excuses.ts'
 import { differs, type MakeFeature } from '../feature.ts'
 import type { Sim } from '../schema.ts'
 import { characterOf } from './inventory.ts'
@@ -38,9 +40,11 @@ export const saves: MakeFeature = (stage) => {
   const runOfAct = new Map<string, string>()
   /** Runs whose room has ended. A standby may end it once more, and only one of the last saves counts. */
   const ended = new Set<string>()
-  const runs = new WeakMap<object, { readonly id: string | undefined; readonly state: string }>()
+  const runs = new WeakMap<object, SaveSession>()
+  const sessions: { readonly key: string; readonly run: SaveSession }[] = []
   const mayGoBack = (run: string) =>
-    database.deleted.has(run) || database.undone.has(run) || stage.matches.runsSetBack.has(run)
+    [database.deleted, database.undone, stage.matches.runsSetBack].some((all) => all.has(run)) ||
+    sessions.some((one) => one.run.id === run && stage.matches.excuses.for(one.key, 'saves') !== undefined)
 
   function act({ room, account }: ClientSession, isDurable: boolean): void {
     const act = (lastActs.get(account) ?? 0) + 1
@@ -61,6 +65,11 @@ export const saves: MakeFeature = (stage) => {
 
   return {
     expectedErrors: ['run-lost'],
+    began({ id, match, saves, forRules }) {
+      if (saves === undefined) return
+      runs.set(forRules, saves.run)
+      sessions.push({ key: matchKey(id, match.seeds.publicSeed), run: saves.run })
+    },
     host: ({ options, roomNamed }) => ({
       roomIdleMs: ROOM_IDLE_MS,
       log(line) {
@@ -68,23 +77,18 @@ export const saves: MakeFeature = (stage) => {
         if (line.event !== 'run-lost') return
         const run = roomNamed(line.room ?? '')?.saves?.run.id ?? ''
         losses.roomsFenced++
+        for (const { id } of roomNamed(line.room ?? '')?.seats.players ?? []) stage.dismissed.add(id)
         if (!mayGoBack(run) && !ended.has(run))
           stage.accuse('fence closed a sound match', `${line.room}: ${run} was neither deleted nor set back`)
       },
     }),
-    rules({ roomNamed, machine }) {
-      const noteRun = (room: Room<Sim>) => {
-        const run = roomNamed(room.id)?.saves?.run
-        if (run !== undefined) runs.set(room, run)
-      }
+    rules({ machine }) {
       const coins = coinRules(characterOf(machine.build), (room, account, act) =>
         runOfAct.set(`${account} ${act}`, runs.get(room)?.id ?? ''),
       )
       return {
         ...(coins as unknown as Rules<Sim>),
         ...(stage.has('interest') && { interest: { always: ['coin'] } }),
-        onTick: noteRun,
-        onRestore: noteRun,
         onDispose(room) {
           const run = runs.get(room)
           if (run?.id === undefined || run.state === 'lost') return
@@ -102,6 +106,8 @@ export const saves: MakeFeature = (stage) => {
       })
     },
     whatIsWrong() {
+      for (const { key, run } of sessions)
+        if (run.state === 'lost' && mayGoBack(run.id ?? '')) stage.matches.excuses.add(key, 'refused by the database')
       const { rows } = database
       const [rooms, purse] = [stage.running(), characterOf(stage.machines[0]?.build)]
       const seated = rooms.flatMap(({ players }) => [...players.values()])

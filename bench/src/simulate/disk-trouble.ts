@@ -1,0 +1,51 @@
+/** Makes a disk slow, hung or full for some seconds. All processes that use the disk share this. */
+import type { SeededRandom } from '@tickmesh/shared'
+import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import type { Trace } from './trace.ts'
+
+const KINDS = ['slow', 'hung', 'full'] as const
+export const TROUBLE_MS = { min: 500, max: 6_000 }
+const MAX_CALL_MS = 1_500
+/** A journal may need this long to catch up with its room. */
+const CATCH_UP_MS = 3_000
+
+export class DiskTrouble {
+  count = 0
+  /** Call this for each write that fails for lack of space. */
+  readonly refused: () => void
+  readonly #time: VirtualScheduler
+  readonly #trace: Trace
+  #kind: (typeof KINDS)[number] = 'slow'
+  #untilMs = Number.NEGATIVE_INFINITY
+  #callMs = 0
+
+  constructor(time: VirtualScheduler, trace: Trace, refused: () => void) {
+    this.#time = time
+    this.#trace = trace
+    this.refused = refused
+  }
+
+  strike(random: SeededRandom): void {
+    if (this.isRecent) return
+    const forMs = TROUBLE_MS.min + (TROUBLE_MS.max - TROUBLE_MS.min) * random.next()
+    this.count++
+    this.#kind = KINDS[random.int(0, KINDS.length - 1)] ?? 'slow'
+    this.#untilMs = this.#time.now() + forMs
+    this.#callMs = { slow: MAX_CALL_MS * random.next(), hung: forMs, full: 0 }[this.#kind]
+    this.#trace.add(this.#time.now(), `the disk is ${this.#kind} for`, -1, forMs)
+  }
+
+  /** How much longer than usual a call takes that begins now. */
+  get delayMs(): number {
+    return Math.max(0, Math.min(this.#callMs, this.#untilMs - this.#time.now()))
+  }
+
+  get isFull(): boolean {
+    return this.#kind === 'full' && this.#time.now() < this.#untilMs
+  }
+
+  /** Whether journals may be behind their rooms. */
+  get isRecent(): boolean {
+    return this.#time.now() < this.#untilMs + CATCH_UP_MS
+  }
+}

@@ -1,0 +1,65 @@
+/** Knows which matches have thrown or were in a crash loop, and judges what the servers have done about it. */
+import type { LogLine } from '@tickmesh/server'
+import type { Crash } from '../../../../server/src/host/recovery/recovery-states.ts'
+import type { Matches } from './matches.ts'
+
+/** The message of each error that the simulated game throws on purpose. */
+export const BUG = 'a simulated bug'
+/** The manual's number of throws after which a room keeps failing. */
+const KEEPS_FAILING = 3
+
+export class RoomFailures {
+  readonly counts = { thrown: 0, rewinds: 0, holds: 0, crashLoops: 0, rollbackTrials: 0 }
+  /** The ticks of all rooms throw on the servers with this patch. */
+  badPatch: number | undefined
+  /** The next step in each of these rooms throws. */
+  readonly doomed = new Set<string>()
+  /** Called when a machine begins to pay, so that a crash can follow. */
+  onPayout: (machine: number) => void = () => {}
+  readonly #matches: Matches
+  readonly #hasRetries: boolean
+  readonly #throws = new Map<string, number>()
+  /** The matches that a server may hold or end. */
+  readonly #failing = new Set<string>()
+
+  constructor(matches: Matches, hasRetries: boolean) {
+    this.#matches = matches
+    this.#hasRetries = hasRetries
+  }
+
+  /** Call this when a tick or `onRestore` throws. */
+  threw(room: string, hasGoodTick: boolean): void {
+    const key = this.#keyOf(room)
+    const throws = (this.#throws.get(key) ?? 0) + 1
+    const canRetry = this.#hasRetries && hasGoodTick
+    this.counts.thrown++
+    this.#throws.set(key, throws)
+    if (!canRetry) this.#matches.excuses.add(key, 'throw without a retry')
+    if (!canRetry || throws >= KEEPS_FAILING) this.#failing.add(key)
+  }
+
+  /** Call this when a server has noted crashes against the room. */
+  crashed(room: string, { kind }: Crash): void {
+    const key = this.#keyOf(room)
+    if (!this.#failing.has(key)) this.counts.crashLoops++
+    this.#failing.add(key)
+    if (!this.#hasRetries || kind === 'blamed-again') this.#matches.excuses.add(key, 'refused after crashes')
+  }
+
+  keepsFailing(room: string): boolean {
+    return this.#failing.has(this.#keyOf(room))
+  }
+
+  /** Whether these failures explain an error in a server's log. */
+  explain(line: LogLine): boolean {
+    const { event, room = '', message } = line
+    if (event === 'room-held') this.counts.holds++
+    if (event === 'room-held' || (event === 'room-failed' && message.includes('the server crashed')))
+      return this.keepsFailing(room)
+    return (event === 'room-failed' || event === 'hook-failed') && JSON.stringify(line).includes(BUG)
+  }
+
+  #keyOf(room: string): string {
+    return this.#matches.of(room)?.key ?? ''
+  }
+}

@@ -1,0 +1,53 @@
+/** Lets the simulation's checks see a server's recovery from throws and crashes. Shards and single servers share this. */
+import type { TickTimer } from '@tickmesh/server/advanced'
+import type { RoomCopies } from '../../../../server/src/host/restart-persistence-api.ts'
+import { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
+import { unpackHead } from '../../../../server/src/room/backup/keyframe-header.ts'
+import type { DiskFaults } from '../disk-faults.ts'
+import { replacing } from '../seeded-bug.ts'
+import { matchKey } from './excuses.ts'
+import type { KeptRoom, PlayedHost, ServerHome } from './gameplay-api.ts'
+import type { Matches } from './matches.ts'
+import type { RoomFailures } from './room-failures.ts'
+
+export const codeHashOf = ({ build, patch }: ServerHome): string => `${build ?? 'only'}+${patch}`
+
+/** Calls `rewound` with each room that replaces one which has thrown. */
+export function watchRewinds(copies: RoomCopies | undefined, rewound: (room: KeptRoom) => void): void {
+  if (copies === undefined) return
+  replacing(copies, 'continueWith', (real) => (room) => {
+    real.call(copies, room)
+    rewound(room)
+  })()
+}
+
+/** Notes each ended match that the host finishes without its world. */
+export function watchUnreadEnds({ runner: { recovery } }: PlayedHost, matches: Matches): void {
+  if (recovery === undefined) return
+  replacing(recovery, 'finishEnded', (real) => (id, copy) => {
+    const head = 'head' in copy ? undefined : unpackHead(copy.keyframe.about)
+    const key = head === undefined ? '' : matchKey(id, head.publicSeed)
+    if (matches.of(id)?.key === key) matches.ended(id, 'ended')
+    if (head?.saves?.world !== undefined) matches.excuses.add(key, 'end refused by the build')
+    return real.call(recovery, id, copy)
+  })()
+}
+
+interface GuardedProcess {
+  readonly machine: ServerHome
+  readonly timer: TickTimer
+  isAlive(): boolean
+}
+
+export function openCrashGuard(disk: DiskFaults, process: GuardedProcess, failures: RoomFailures): CrashLoopGuard {
+  const write = (note: DiskFaults['crashNote']): void => {
+    if (process.isAlive()) disk.crashNote = note
+  }
+  const guard = new CrashLoopGuard(disk.crashNote, write, process.timer, undefined, codeHashOf(process.machine))
+  replacing(guard, 'crashOf', (real) => (id) => {
+    const crash = real.call(guard, id)
+    if (crash !== undefined) failures.crashed(id, crash)
+    return crash
+  })()
+  return guard
+}

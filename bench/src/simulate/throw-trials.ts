@@ -1,0 +1,83 @@
+/**
+ * What a run with the features `throws` and `retries` tries after its random faults, when nothing else can be to blame.
+ * No player may lose its seat in either trial.
+ *
+ * 1. Each room throws once. Its players must be back soon.
+ * 2. With `keepMatches`, a release keeps throwing, or crashes past the limit. All matches must play on after its rollback.
+ */
+import { comesTrue, passUntil } from './pass-time.ts'
+import { ownerOf } from './play/owners.ts'
+import type { RunFeatureContext } from './play/run-feature-context.ts'
+
+/** What an operator can do to servers with `keepMatches`. */
+export interface Hosting {
+  /** Replaces all servers by ones with other code of the same build. Shards are replaced one by one. */
+  deployPatch(patch: number): Promise<void>
+  /** Undefined if a crash loses the disk. */
+  readonly crashLoop: (() => Promise<void>) | undefined
+}
+
+/** One more than the servers' limit. */
+export const LOOP_CRASHES = 6
+export const PATCHES = { fix: 1, bad: 2 }
+const BACK_MS = { afterThrow: 1_500, afterRollback: 15_000 }
+const HELD_MS = 20_000
+/** Longer than the 2 s within which editions 1 to 3 hold a room. */
+const GOOD_MS = 3_000
+/** A room counts its throws anew after 10 s. */
+const FORGIVEN_MS = 10_500
+const LOOK_MS = 50
+
+const coreOf = ({ machines }: RunFeatureContext, id: string) =>
+  ownerOf(machines, id)?.process?.played.host.runner.roomNamed(id)
+
+/** Whether the run has yet to deploy its one fix, without which a held room would wait for three minutes. */
+export function needsFix(stage: RunFeatureContext): boolean {
+  const isFirst = stage.machines[0]?.patch === 0 && stage.failures.counts.rollbackTrials === 0
+  return isFirst && stage.rooms.some((id) => coreOf(stage, id)?.lifecycle.isHeld)
+}
+
+export async function runThrowTrials(stage: RunFeatureContext, seed: number, hosting?: Hosting): Promise<void> {
+  const { time, failures, machines } = stage
+  const pages = stage.pages()
+  const rooms = [...new Set(pages.map(({ room }) => room.id))]
+
+  /** An idle room runs no step, so this keeps all awake. */
+  async function expect(rule: string, withinMs: number, isSo: () => boolean): Promise<void> {
+    const look = () => {
+      for (const id of rooms) coreOf(stage, id)?.time.handle.wake()
+      return isSo()
+    }
+    if (await comesTrue(time, withinMs, look, LOOK_MS)) return
+    const states = pages.map(({ name, room }) => `${name} is ${room.connection.state}`)
+    stage.accuse(rule, `after ${withinMs} ms, ${states.join(', ')}`)
+  }
+  function playsOn(): () => boolean {
+    const ticks = new Map(rooms.map((id) => [id, stage.matches.of(id)?.newestTick ?? 0]))
+    return () =>
+      pages.every(
+        ({ room }) => room.connection.state === 'connected' && room.stats.serverTick > (ticks.get(room.id) ?? 0),
+      )
+  }
+
+  if (failures.counts.thrown > 1) await passUntil(time, time.now() + FORGIVEN_MS)
+  for (const id of rooms) failures.doomed.add(id)
+  await expect('room did not run a step', BACK_MS.afterThrow, () => failures.doomed.size === 0)
+  await expect('players are not back after a throw', BACK_MS.afterThrow, playsOn())
+  if (hosting === undefined) return
+
+  const goodPatch = machines[0]?.patch ?? 0
+  const kind = (['throws at once', 'throws later', 'crashes'] as const)[Math.floor(seed / 3) % 3]
+  failures.counts.rollbackTrials++
+  if (kind === 'throws at once') failures.badPatch = PATCHES.bad
+  await hosting.deployPatch(PATCHES.bad)
+  await passUntil(time, time.now() + GOOD_MS)
+  if (kind === 'crashes' && hosting.crashLoop !== undefined) await hosting.crashLoop()
+  else {
+    failures.badPatch = PATCHES.bad
+    await expect('failing room is not held', HELD_MS, () => rooms.every((id) => coreOf(stage, id)?.lifecycle.isHeld))
+  }
+  const hasPlayedOn = playsOn()
+  await hosting.deployPatch(goodPatch)
+  await expect('match does not play on after a rollback', BACK_MS.afterRollback, hasPlayedOn)
+}

@@ -1,0 +1,61 @@
+/** The save that frees an ended room's rows: when it begins, and when the save session leaves the database after it. */
+import type { LastSaveControl, SaveStatus } from '../../room/extension/room-feature.ts'
+import type { StateNote } from '../../room/state/replicated-state-api.ts'
+import type { Save, Store } from '../../store/store-api.ts'
+
+interface LastSaveParts {
+  readonly session: SaveStatus & { readonly world: { readonly hasEffects: boolean } | undefined }
+  readonly host: { readonly database: Store; nowMs(): number; after(ms: number, run: () => void): void }
+  send(): void
+  runNote(): StateNote
+}
+
+/** The last save of a world waits this long for its effects, because those that it contains run again on waking. */
+const EFFECTS_MS = 1_000
+const POLL_MS = 20
+
+export class LastSave implements LastSaveControl {
+  readonly save: Pick<Save, 'run' | 'id' | 'known'>
+  isDropping = false
+  readonly #parts: LastSaveParts
+  /**
+   * What becomes of the save session. It `awaits-copies` while a copy of the room has effects that only the database can
+   * accept. It `stays` if such a copy outlives this process.
+   */
+  #fate: 'ends' | 'awaits-copies' | 'stays'
+
+  constructor(save: LastSave['save'], parts: LastSaveParts, awaitsCopies: boolean) {
+    this.save = save
+    this.#parts = parts
+    this.#fate = awaitsCopies ? 'awaits-copies' : 'ends'
+  }
+
+  start(byMs = this.#parts.host.nowMs() + EFFECTS_MS): void {
+    const { session, host, send } = this.#parts
+    if (session.state !== 'ending') return
+    // Until the room is accepted, its effects wait for this save instead.
+    const waits = session.world?.hasEffects === true && session.acceptedTick === undefined && host.nowMs() < byMs
+    if (waits) host.after(POLL_MS, () => this.start(byMs))
+    else send()
+  }
+
+  copiesLeft(how: 'deleted' | 'kept'): void {
+    if (this.#fate !== 'awaits-copies') return
+    this.#fate = how === 'kept' ? 'stays' : 'ends'
+    this.endSession()
+  }
+
+  /** Keeps the save session in the database. The result gives the note for a copy of the closed room. */
+  outliveRoom(): () => StateNote {
+    this.#fate = 'stays'
+    return this.#parts.runNote
+  }
+
+  /** Call this when the save is confirmed. If it fails, the save session stays in the database, but its rows are free. */
+  endSession(): void {
+    const { session, host } = this.#parts
+    if (session.state !== 'ending' || session.isUnsaved || this.#fate === 'awaits-copies') return
+    if (this.#fate === 'stays') return session.stop('over')
+    host.database.ask('endRun', { run: this.save.run, save: this.save.id }, () => session.stop('over'))
+  }
+}

@@ -1,0 +1,32 @@
+/** Learns from the matches that arrive whether this process's code is new. Each copy records the code that has run it. */
+import type { StandbyHead } from '../../room/backup/keyframe-header.ts'
+import { type Release, ROLLBACK_MS } from './recovery-states.ts'
+
+export class DeployTracker {
+  /** What this process's rooms record. `deployedMs` is wall time, because cluster time may jump when all shards crash. */
+  readonly recorded: { readonly code: string | undefined; deployedMs: number | undefined }
+  #hasArrivals = false
+
+  /** `code` is undefined unless the game is built. */
+  constructor(code: string | undefined) {
+    this.recorded = { code, deployedMs: undefined }
+  }
+
+  arrived(head: StandbyHead, isUpgraded: boolean, wallMs: number): void {
+    const { recorded } = this
+    // Without a name for the code, each clean stop counts as a deploy.
+    const isDeploy =
+      isUpgraded || head.code !== recorded.code || (recorded.code === undefined && head.isStopped === true)
+    const deployedMs = isDeploy ? wallMs : head.deployedMs
+    this.#hasArrivals = true
+    if (deployedMs !== undefined) recorded.deployedMs = Math.max(deployedMs, recorded.deployedMs ?? deployedMs)
+  }
+
+  release(wallMs: number, uptimeMs: number): Release {
+    const { code, deployedMs } = this.recorded
+    // This clock may be behind the one that has recorded the deploy.
+    if (deployedMs !== undefined && Math.abs(wallMs - deployedMs) < ROLLBACK_MS) return 'new'
+    if (code !== undefined) return 'old'
+    return this.#hasArrivals && uptimeMs < ROLLBACK_MS ? 'maybe-new' : 'maybe-old'
+  }
+}

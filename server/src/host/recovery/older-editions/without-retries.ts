@@ -1,0 +1,16 @@
+/** Up to edition 3, a throw closes the room, unless it has just resumed. A room that has crashed the process is refused. */
+import { type Decision, type Facts, held, OVER, type RecoveryEvent, type RecoveryState } from '../recovery-states.ts'
+
+const PROBATION_SECONDS = 2
+
+/** Returns undefined where all editions decide alike. */
+export function decideWithoutRetries(state: RecoveryState, event: RecoveryEvent, facts: Facts): Decision | undefined {
+  if (state.name === 'stored' && event.name === 'arrived' && event.crash !== undefined)
+    return { state: OVER, action: 'refuse' }
+  if (event.name === 'newcomer' && facts.afterThrow === 'suspend') return { state, action: 'none' }
+  if (state.name !== 'running' || event.name !== 'threw') return undefined
+  const isEarly =
+    state.resumedTick !== undefined && facts.tick <= state.resumedTick + PROBATION_SECONDS * facts.tickRate
+  if (!isEarly || !event.hasLastGood || !facts.mayHold) return { state: OVER, action: 'close' }
+  return { state: facts.release === 'old' ? { name: 'ending', mayRestore: true } : held(facts, true), action: 'rewind' }
+}

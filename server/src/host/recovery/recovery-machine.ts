@@ -1,0 +1,72 @@
+/**
+ * What becomes of a room whose code fails, on a single server and on a shard. This file only decides: it gets a state, an
+ * event and the facts, and returns the next state and what to do. room-recovery.ts does it.
+ *
+ *     stored ─arrived→ running ─threw→ retrying ─keeps failing→ ending → over
+ *                         ↑──────10 s─────┘ └─after a deploy→ held ─┘
+ */
+import { decideWithoutRetries } from './older-editions/without-retries.ts'
+import {
+  type Decision,
+  ending,
+  type Facts,
+  held,
+  OVER,
+  type RecoveryEvent,
+  type RecoveryState,
+} from './recovery-states.ts'
+
+/** A room keeps failing if it throws this often, and never runs for `RECOVERED_SECONDS` in between. */
+export const MAX_FAILURES = 3
+export const RECOVERED_SECONDS = 10
+
+type Event<Name> = Extract<RecoveryEvent, { readonly name: Name }>
+
+export function decide(state: RecoveryState, event: RecoveryEvent, facts: Facts): Decision {
+  const older = facts.afterThrow === 'resume' ? undefined : decideWithoutRetries(state, event, facts)
+  if (older !== undefined) return older
+  const unchanged = { state, action: 'none' } as const
+  switch (event.name) {
+    case 'arrived':
+      return state.name === 'stored' ? arrived(event, facts) : unchanged
+    case 'threw':
+      return threw(state, event, facts) ?? unchanged
+    case 'newcomer':
+    case 'row-wanted':
+    case 'closed':
+      return state.name === 'held' ? { state: ending(state.mayRestore), action: 'enter' } : unchanged
+    case 'time':
+      if (state.name === 'held' && facts.nowMs >= state.untilMs)
+        return { state: ending(state.mayRestore), action: 'enter' }
+      return state.name === 'retrying' && hasRecovered(state, facts)
+        ? { state: { name: 'running' }, action: 'none' }
+        : unchanged
+  }
+}
+
+function arrived({ crash }: Event<'arrived'>, facts: Facts): Decision {
+  const isNewRelease = facts.release === 'new'
+  // A crash outside the rooms is no reason to stop them while a rollback may come.
+  if (crash === undefined || (crash === 'loop' && isNewRelease))
+    return { state: { name: 'running', resumedTick: facts.tick }, action: 'none' }
+  if (crash === 'blamed-again') return { state: OVER, action: 'refuse' }
+  // `onRestore` may be what has taken the process down.
+  const mayRestore = crash === 'loop'
+  return { state: isNewRelease && facts.mayHold ? held(facts, mayRestore) : ending(mayRestore), action: 'enter' }
+}
+
+function threw(state: RecoveryState, { hasLastGood }: Event<'threw'>, facts: Facts): Decision | undefined {
+  // No code of the game runs in these states.
+  if (state.name === 'stored' || state.name === 'held' || state.name === 'over') return undefined
+  if (!hasLastGood || (state.name === 'ending' && !state.mayRestore)) return { state: OVER, action: 'close' }
+  if (state.name === 'ending') return { state: ending(false), action: 'rewind' }
+  const failures = state.name === 'retrying' && !hasRecovered(state, facts) ? state.failures + 1 : 1
+  if (failures < MAX_FAILURES)
+    return { state: { name: 'retrying', failures, failedTick: facts.tick }, action: 'rewind' }
+  const mayRollBack = facts.release === 'new' || facts.release === 'maybe-new'
+  return { state: mayRollBack && facts.mayHold ? held(facts, true) : ending(true), action: 'rewind' }
+}
+
+function hasRecovered({ failedTick }: { readonly failedTick: number }, { tick, tickRate }: Facts): boolean {
+  return tick - failedTick >= RECOVERED_SECONDS * tickRate
+}

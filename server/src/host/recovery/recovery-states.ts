@@ -1,0 +1,75 @@
+/** The states and events of recovery-machine.ts. */
+import type { EditionDefaults } from '@tickmesh/shared/internal'
+
+/** How long a deploy counts as new, and how long a room is held. Its clients give up soon after. */
+export const ROLLBACK_MS = 180_000
+
+export type RecoveryState =
+  /** A copy that has not resumed yet. */
+  | { readonly name: 'stored' }
+  /** `resumedTick` is set if the match has come from another process. */
+  | { readonly name: 'running'; readonly resumedTick?: number }
+  /** It has thrown, and runs again from its last good tick. */
+  | { readonly name: 'retrying'; readonly failures: number; readonly failedTick: number }
+  /** It waits at its last good tick for a rollback, and runs no code of the game. Its clients keep reconnecting. */
+  | { readonly name: 'held'; readonly untilMs: number; readonly mayRestore: boolean }
+  /** It ends from its last good tick, with its saves and payouts. If it `mayRestore`, `onRestore` runs first. */
+  | { readonly name: 'ending'; readonly mayRestore: boolean }
+  | { readonly name: 'over' }
+
+/** What the last process has noted: it crashed in this room's code, did so twice in a row, or keeps crashing elsewhere. */
+export interface Crash {
+  readonly kind: 'blamed' | 'blamed-again' | 'loop'
+  /** Completes "because …". */
+  readonly why: string
+}
+
+export type RecoveryEvent =
+  | { readonly name: 'arrived'; readonly crash: Crash['kind'] | undefined }
+  /** A room has no last good tick before it has completed one, or if nothing records its ticks. */
+  | { readonly name: 'threw'; readonly hasLastGood: boolean }
+  /** A new player needs this very room. */
+  | { readonly name: 'newcomer' }
+  /** Another room, or an operator, needs a character that this room has locked. */
+  | { readonly name: 'row-wanted' }
+  /** An operator has closed the room. */
+  | { readonly name: 'closed' }
+  | { readonly name: 'time' }
+
+/**
+ * - `new`: this code was deployed within `ROLLBACK_MS`.
+ * - `old`: it was not.
+ * - `maybe-new`: the game is not built, so its code is unknown, but the process has started within that time.
+ * - `maybe-old`: the same, in an older process.
+ */
+export type Release = 'new' | 'old' | 'maybe-new' | 'maybe-old'
+
+export interface Facts extends Pick<EditionDefaults, 'afterThrow'> {
+  readonly nowMs: number
+  readonly tick: number
+  readonly tickRate: number
+  readonly release: Release
+  /** Whether the match is still on, and has people whose clients wait for the next server. */
+  readonly mayHold: boolean
+}
+
+export interface Decision {
+  readonly state: RecoveryState
+  /**
+   * - `enter`: the room takes the new state as it is.
+   * - `rewind`: a new room takes it, from the last good tick.
+   * - `close`: the room closes as the throw has left it, and goes back to its last save.
+   * - `refuse`: the copy is set aside.
+   */
+  readonly action: 'none' | 'enter' | 'rewind' | 'close' | 'refuse'
+}
+
+export const OVER: RecoveryState = { name: 'over' }
+
+export function held({ nowMs }: Facts, mayRestore: boolean): RecoveryState {
+  return { name: 'held', untilMs: nowMs + ROLLBACK_MS, mayRestore }
+}
+
+export function ending(mayRestore: boolean): RecoveryState {
+  return { name: 'ending', mayRestore }
+}

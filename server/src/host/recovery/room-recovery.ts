@@ -1,0 +1,220 @@
+/**
+ * Keeps each room's state of recovery, and does what recovery-machine.ts decides. A room that has thrown is replaced by a
+ * new one from its last good tick, as after a crash. The new room has the same epoch, journal and standbys. A held room
+ * is such a room that does not tick, so a stop stores it, and a drain moves it, like any other.
+ */
+
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import type { CompiledGame, HelloMessage } from '@tickmesh/shared/internal'
+import type { ServerRoom } from '../../features/server-room.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
+import type { Log } from '../../log/log-line.ts'
+import { RoomReplica } from '../../room/backup/room-replica.ts'
+import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
+import type { Keyframe } from '../../room/match/standby-stream.ts'
+import type { PendingRoomWork } from '../../room/room.ts'
+import { RESTART_WAIT_MS } from '../../room/seats/reconnecting-players.ts'
+import type { ClosingRooms } from '../closing-rooms.ts'
+import type { HostOptions } from '../host-options.ts'
+import type { HostedGames } from '../hosted-games.ts'
+import type { RoomCopies } from '../restart-persistence-api.ts'
+import { DeployTracker } from './deploy-tracker.ts'
+import { endWithoutWorld, type UnreadCopy } from './ending-without-world.ts'
+import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
+import type { Crash, Decision, Facts, RecoveryEvent, RecoveryState } from './recovery-states.ts'
+
+/** What recovery asks of the rooms of the process. */
+export interface RecoveryHost {
+  readonly games: HostedGames
+  readonly unfinished: ClosingRooms
+  readonly effectKeys: KeyedSideEffectQueues
+  /** Undefined if the room cannot be replaced. */
+  copiesOf(room: ServerRoom): RoomCopies | undefined
+  openReplica(keyframe: Keyframe): RoomReplica
+  /** Returns undefined if that fails, and the match is lost. */
+  replace(room: ServerRoom, replica: RoomReplica): ServerRoom | undefined
+  /** Restores and closes an ended match, while another room may have its id. */
+  closeUnregistered(id: string, replica: RoomReplica): PendingRoomWork
+}
+
+export const GAME_ERROR: CloseReason = {
+  code: 'INTERNAL',
+  message: 'The match is over, because the game has an error. Join again to begin a new one.',
+}
+
+const RUNNING: RecoveryState = { name: 'running' }
+const STORED: RecoveryState = { name: 'stored' }
+const OUTCOMES: Partial<Record<RecoveryState['name'], string>> = {
+  retrying: 'resumes from its last good tick',
+  held: 'is held for a rollback',
+  ending: 'ends from its last good tick',
+}
+const HOLD_ENDS: Partial<Record<RecoveryEvent['name'], string>> = {
+  newcomer: 'a new player needs the room',
+  'row-wanted': 'one of its characters is needed elsewhere',
+  closed: 'an operator has closed it',
+  time: 'no rollback has come within three minutes',
+}
+
+export class RoomRecovery {
+  readonly deploys: DeployTracker
+  /** How often a room's code has thrown, or has been blamed for a crash. */
+  failures = 0
+  readonly #host: RecoveryHost
+  readonly #options: HostOptions
+  readonly #log: Log
+  readonly #startedMs: number
+  readonly #states = new WeakMap<ServerRoom, RecoveryState>()
+  readonly #timers = new WeakMap<ServerRoom, () => void>()
+
+  constructor(host: RecoveryHost, options: HostOptions, log: Log) {
+    this.#host = host
+    this.#options = options
+    this.#log = log
+    this.#startedMs = options.timer.nowMs()
+    this.deploys = new DeployTracker(options.codeHash)
+  }
+
+  stateOf(room: ServerRoom): RecoveryState {
+    return this.#states.get(room) ?? RUNNING
+  }
+
+  /** What metrics and the console call the room's state, unless it is healthy. */
+  troubleOf(room: ServerRoom): 'held' | 'failing' | undefined {
+    const { name } = this.stateOf(room)
+    return name === 'held' ? name : name === 'running' ? undefined : 'failing'
+  }
+
+  /** Call this when an operator has closed the room. A held room would run no tick that could end it. */
+  closed(room: ServerRoom): void {
+    this.#handle(room, { name: 'closed' })
+  }
+
+  /**
+   * Runs the effects and the last save of an ended match, without taking its room id. Resolves when its copy may be
+   * deleted. Throws a NetError if a replica does not fit the rules.
+   */
+  finishEnded(id: string, copy: RoomReplica | UnreadCopy): Promise<void> | undefined {
+    const { games, effectKeys, unfinished } = this.#host
+    const { saves, timer, caller } = this.#options
+    const work =
+      copy instanceof RoomReplica
+        ? this.#host.closeUnregistered(id, copy)
+        : endWithoutWorld(copy, { id, games, effectKeys, saves, timer, caller, log: this.#log })
+    unfinished.add(work)
+    return work.ending?.whenFinished
+  }
+
+  /** Whether a copy must not even be read after this crash. */
+  refuses(copy: Keyframe | RoomReplica, { kind }: Crash): boolean {
+    const { game } = copy instanceof RoomReplica ? copy : this.#host.games.ofCopy(copy)
+    return decide(STORED, { name: 'arrived', crash: kind }, this.#factsOf(game, 0, false)).action === 'refuse'
+  }
+
+  /** Call this when a room has been restored from another process's copy. */
+  arrived(room: ServerRoom, { head, isUpgraded }: RoomReplica, crash: Crash | undefined): void {
+    this.deploys.arrived(head, isUpgraded, this.#wallMs)
+    const { state, action } = this.#decide(room, { name: 'arrived', crash: crash?.kind }, STORED)
+    if (action === 'enter') {
+      this.failures++
+      const message = `the room "${room.id}" ${OUTCOMES[state.name]}, because ${crash?.why}.`
+      this.#log({ level: 'error', event: 'room-failed', message, room: room.id })
+    }
+    this.#enter(room, state)
+  }
+
+  /** Returns false if the caller must close the room. */
+  threw(room: ServerRoom, error: unknown): boolean {
+    const { id, match, backup } = room
+    const hasLastGood = this.#host.copiesOf(room) !== undefined && backup.hasLastGood
+    const { state, action } = this.#decide(room, { name: 'threw', hasLastGood })
+    this.failures++
+    const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
+    if (replica === undefined) return false
+    const problem = `the room "${id}" ${OUTCOMES[state.name]}, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
+    this.#log(failureLine('room-failed', problem, error, { room: id }))
+    const next = this.#host.replace(room, replica)
+    if (next !== undefined) this.#enter(next, state)
+    return true
+  }
+
+  /** Throws if the room is held. A new player who can take no other room ends the hold, and soon gets a new match. */
+  refuseIfHeld(room: ServerRoom, { resume, spectate, overflow }: HelloMessage, isBot: boolean): void {
+    if (this.stateOf(room).name !== 'held') return
+    const problem = 'the match is paused, because the last update has an error.'
+    const isNewPlayer = resume === undefined && spectate === undefined && !isBot
+    if (isNewPlayer && overflow === true) throw new NetError('ROOM_FULL', problem, 'Join another room.')
+    if (isNewPlayer) this.#handle(room, { name: 'newcomer' })
+    throw new NetError('NOT_READY', problem, 'Try again in a moment.')
+  }
+
+  /** Call this when the room leaves this process. */
+  forget(room: ServerRoom): void {
+    this.#timers.get(room)?.()
+    this.#states.delete(room)
+  }
+
+  #lastGoodOf({ id, backup }: ServerRoom): RoomReplica | undefined {
+    try {
+      return this.#host.openReplica(backup.lastGood())
+    } catch (error) {
+      const problem = `the room "${id}" cannot go back to its last good tick. The cause`
+      return void this.#log(failureLine('match-not-resumed', problem, error, { room: id }))
+    }
+  }
+
+  #handle(room: ServerRoom, event: RecoveryEvent): void {
+    const { state, action } = this.#decide(room, event)
+    if (action === 'none') return this.#keep(room, state)
+    const message = `the held room "${room.id}" ${OUTCOMES[state.name]}, because ${HOLD_ENDS[event.name]}.`
+    this.#log({ level: 'warn', event: 'hold-ended', message, room: room.id })
+    this.#enter(room, state)
+    // The players learn why their match ends, if they are back in time.
+    if (room.time.state === 'waiting') room.lifecycle.waitForPlayers(RESTART_WAIT_MS)
+    room.lifecycle.setBlocked('held', false)
+  }
+
+  #enter(room: ServerRoom, state: RecoveryState): void {
+    const { id, match, end, lifecycle, saves, backup } = room
+    this.#keep(room, state)
+    if (state.name === 'ending') end.endAt(match.tick, end.reason ?? GAME_ERROR, !state.mayRestore || end.haveHooksRun)
+    if (state.name !== 'held') return
+    lifecycle.setBlocked('held', true)
+    if (saves !== undefined) saves.onRowWanted = () => this.#handle(room, { name: 'row-wanted' })
+    // The rollback may be unable to replay this version's ticks.
+    const { withWayBack } = this.#host.games.upgrader
+    this.#host.copiesOf(room)?.rewrite(() => backup.original ?? withWayBack(backup.keyframe('for-restart')))
+    const message = `the match in the room "${id}" continues if you roll back or fix the release within three minutes.`
+    this.#log({ level: 'error', event: 'room-held', message, room: id })
+  }
+
+  #keep(room: ServerRoom, state: RecoveryState): void {
+    const { timer } = this.#options
+    this.#timers.get(room)?.()
+    this.#states.set(room, state)
+    if (state.name !== 'held' && state.name !== 'retrying') return
+    const dueMs = state.name === 'held' ? state.untilMs : timer.nowMs() + (RECOVERED_SECONDS * 1000) / 4
+    this.#timers.set(
+      room,
+      timer.wakeAt(dueMs, () => this.#handle(room, { name: 'time' })),
+    )
+  }
+
+  #decide(room: ServerRoom, event: RecoveryEvent, state = this.stateOf(room)): Decision {
+    const { match, seats, end, forRules } = room
+    const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
+    const mayHold = hasPeople && this.#options.restartMs !== undefined && !end.endsAtOnce
+    return decide(state, event, this.#factsOf(match.game, forRules.tick, mayHold))
+  }
+
+  #factsOf({ defaults: { afterThrow }, tickRate }: CompiledGame, tick: number, mayHold: boolean): Facts {
+    const nowMs = this.#options.timer.nowMs()
+    const release = this.deploys.release(this.#wallMs, nowMs - this.#startedMs)
+    return { afterThrow, nowMs, tick, tickRate, release, mayHold }
+  }
+
+  get #wallMs(): number {
+    const { clusterMs, wallMs = clusterMs, timer } = this.#options
+    return wallMs?.() ?? timer.nowMs()
+  }
+}

@@ -1,0 +1,33 @@
+/** Chooses among the copies of a room, by what they record. A file's time says nothing: copying a file changes it. */
+import { compareEpochs, type RoomEpoch } from './owner-epoch.ts'
+
+/**
+ * Of one owner's copies, a later source has all that clients were told, whatever the ticks say. A sibling's journal may
+ * have grown since it was read, and a standby resumes sooner than a journal.
+ */
+const SOURCES = ['unfinished-migration', 'stored', 'standby', 'journal-of-every-tick', 'stopped-room'] as const
+/** Of the same tick, more versions of the game can read a later form. */
+const FORMS = ['ticks', 'keyframe', 'keyframe-with-way-back'] as const
+
+export interface RecordedCopy {
+  readonly epoch: RoomEpoch
+  readonly tick: number
+  readonly source?: (typeof SOURCES)[number]
+  readonly form?: (typeof FORMS)[number]
+}
+
+/** Returns the copy of the latest owner, and then the best by source, tick and form. Of equal copies, the first wins. */
+export function chooseCopy<Copy extends RecordedCopy>(copies: readonly (Copy | undefined)[]): Copy | undefined {
+  let best: Copy | undefined
+  for (const copy of copies) if (copy !== undefined && (best === undefined || compare(copy, best) > 0)) best = copy
+  return best
+}
+
+function compare(a: RecordedCopy, b: RecordedCopy): number {
+  return (
+    compareEpochs(a.epoch, b.epoch) ||
+    SOURCES.indexOf(a.source ?? 'stored') - SOURCES.indexOf(b.source ?? 'stored') ||
+    a.tick - b.tick ||
+    FORMS.indexOf(a.form ?? 'ticks') - FORMS.indexOf(b.form ?? 'ticks')
+  )
+}

@@ -1,0 +1,125 @@
+/**
+ * The journals of ended matches whose effects or last save are unfinished, and whose room id is free again. Such a file is
+ * named `<room>.<epoch>.ended`, so a new match cannot replace it. Releases up to 0.6.0 leave it alone.
+ */
+import { join } from 'node:path'
+import { describeDiskError } from '../log/disk-error.ts'
+import type { Disk } from './file-system.ts'
+import type { EndedFile, EndedJournal, NoteJournal } from './journal-store.ts'
+import type { RoomEpoch } from './owner-epoch.ts'
+import { readRestartFile } from './restart-file.ts'
+import { ENDING } from './restart-journal-writer.ts'
+
+export const ENDED_NAME = /^(.+)\.\d+-\d+-\d+\.ended$/
+export const ENDED_LEVEL = '-level'
+
+type SetAside = (id: string, path: string, levelPath: string) => unknown
+
+export class EndedJournalFiles {
+  readonly #dir: string
+  readonly #note: NoteJournal
+  readonly #disk: Disk
+  readonly #setAside: SetAside
+  /** The room id of each file that this process has yet to finish, by the file's name. */
+  readonly #found = new Map<string, string>()
+
+  constructor(dir: string, note: NoteJournal, disk: Disk, setAside: SetAside) {
+    this.#setAside = setAside
+    this.#dir = dir
+    this.#note = note
+    this.#disk = disk
+  }
+
+  /** Call this for each file of a process that has gone. Of several siblings, the one whose rename succeeds gets it. */
+  find(dir: string, name: string): void {
+    const id = ENDED_NAME.exec(name)?.[1]
+    if (id === undefined) return
+    const [from, to] = [join(dir, name), join(this.#dir, name)]
+    try {
+      if (from !== to) this.#move(from, to, this.#levelOf(from))
+      this.#found.set(name, id)
+    } catch (error) {
+      if (this.#disk.existsSync(from)) this.#failed(`take over ${from}`, error)
+    }
+    if (from !== to) void this.#delete((this.#found.has(name) ? from : to) + ENDED_LEVEL)
+  }
+
+  /** A journal counts as taken once the caller asks for the next. */
+  *take(): Iterable<EndedJournal> {
+    for (const [name, id] of this.#found) {
+      const ended = this.#read(id, join(this.#dir, name))
+      if (ended !== undefined) yield ended
+      this.#found.delete(name)
+    }
+  }
+
+  #read(id: string, path: string): EndedJournal | undefined {
+    try {
+      const file = readRestartFile(new Uint8Array(this.#disk.readFileSync(path)), this.#levelOf(path))
+      if (file !== undefined) return { id, journal: file.journal, file: this.#fileAt(id, path) }
+      this.#note('journal-damaged', `cannot finish the ended match in ${path}, which is damaged. Delete the file`)
+    } catch (error) {
+      this.#failed(`read ${path}`, error)
+    }
+    return undefined
+  }
+
+  /** Renames the journal of a room that has run here. Returns its new path, or undefined if that fails. */
+  async retire(id: string, epoch: RoomEpoch, level: Uint8Array | undefined): Promise<string | undefined> {
+    const path = this.#pathOf(id, epoch)
+    try {
+      if (level !== undefined) await this.#disk.writeFile(path + ENDED_LEVEL, level, { mode: 0o600 })
+      await this.#disk.rename(join(this.#dir, id + ENDING), path)
+      return path
+    } catch (error) {
+      const { cause, remedy } = describeDiskError(error)
+      const problem = `cannot keep the journal of the ended match in the room "${id}" apart from the next one: ${cause}`
+      this.#note('journal-replaced', `${problem}. A crash may lose its last effects and its last save. ${remedy}`)
+      return void (await this.remove(path))
+    }
+  }
+
+  /** Like `retire`, for the stored journal at `from`. */
+  retireStored(from: string, id: string, epoch: RoomEpoch, level: Uint8Array | undefined): EndedFile | undefined {
+    const path = this.#pathOf(id, epoch)
+    try {
+      this.#move(from, path, level)
+      return this.#fileAt(id, path)
+    } catch (error) {
+      return void this.#failed(`rename ${from}`, error)
+    }
+  }
+
+  #fileAt(id: string, path: string): EndedFile {
+    return { remove: () => this.remove(path), setAside: () => this.#setAside(id, path, path + ENDED_LEVEL) }
+  }
+
+  async remove(path: string): Promise<void> {
+    await this.#delete(path)
+    await this.#delete(path + ENDED_LEVEL)
+  }
+
+  /** The level is copied, so that it lies beside the journal whenever this process dies. */
+  #move(from: string, to: string, level: Uint8Array | undefined): void {
+    if (level !== undefined) this.#disk.writeFileSync(to + ENDED_LEVEL, level, { mode: 0o600 })
+    this.#disk.renameSync(from, to)
+  }
+
+  #pathOf(id: string, { generation, view, k }: RoomEpoch): string {
+    return join(this.#dir, `${id}.${generation}-${view}-${k}.ended`)
+  }
+
+  #levelOf(path: string): Uint8Array | undefined {
+    const level = path + ENDED_LEVEL
+    return this.#disk.existsSync(level) ? new Uint8Array(this.#disk.readFileSync(level)) : undefined
+  }
+
+  #delete(path: string): Promise<void> {
+    return this.#disk.rm(path, { force: true }).catch((error: unknown) => this.#failed(`delete ${path}`, error))
+  }
+
+  #failed(what: string, error: unknown): void {
+    const { cause, remedy } = describeDiskError(error)
+    this.#note('journal-failed', `cannot ${what}: ${cause}. ${remedy}`)
+  }
+}

@@ -1,0 +1,218 @@
+/**
+ * One running room's journal: when its file is replaced, what a failed write does, and how long output waits.
+ * Output never gets ahead of a file from which the room could resume, however long the disk takes.
+ *
+ * When a room begins to go idle or wakes up, its file is replaced. So it never has records that earlier releases cannot
+ * read. If output waits for the journal, idle periods are appended instead, because a new file for each message would cost
+ * too much. The file of an idle room is not touched.
+ */
+import { hashLevel, JOURNAL_VERSION } from '@tickmesh/shared/internal'
+import type { MovingRoom } from '../room/backup/upgrade-room.ts'
+import type { Disk } from './file-system.ts'
+import type { JournalProgress } from './journal-store.ts'
+import { emptyJournal } from './older-editions/empty-journal.ts'
+import type { RoomEpoch } from './owner-epoch.ts'
+import { packRestartFile } from './restart-file.ts'
+import { ENDING, type Pace, RestartJournalWriter } from './restart-journal-writer.ts'
+
+export const FLUSH_MS = 250
+/** After this much, a file starts anew. That bounds the replay after a restart, and the ticks in memory on a hung disk. */
+const REWRITE = { ms: 5_000, bytes: 8 * 1024 * 1024 }
+/** If the journal replaces a standby, players wait for that replay in a failover. So small files are replaced sooner. */
+const FAILOVER_REWRITE = { ms: 1_000, maxBytes: 256 * 1024 }
+/** With synced journals, an idle room gets a new file after this time. Only a file's head says how long the room idles. */
+const IDLE_MS = 750
+/** After a failure, the room is saved from its present state. That is urgent if output or a stop waits for it. */
+export const RETRY_MS = { urgent: 1_000, usual: 10_000 }
+/** A write that spans this many flushes is slow. Time would also count a stall of the process. */
+const SLOW_FLUSHES = 5
+
+/** What the journals of a folder share. */
+export interface JournalFolderParts {
+  readonly disk: Disk
+  readonly pace: Pace
+  readonly syncsAll: boolean
+  failed(journal: RoomJournal, error: unknown): void
+}
+
+interface JournaledRoom {
+  readonly room: string
+  readonly epoch: RoomEpoch
+  readonly keyframe: () => MovingRoom
+  /** The file's path without its ending. */
+  readonly base: string
+  readonly inherits: boolean
+  readonly waitsForDisk: boolean
+  /** Rooms that begin together begin their next files at different times, because each snapshot delays the ticks. */
+  readonly staggerMs: number
+}
+
+export class RoomJournal implements JournalProgress {
+  /**
+   * - `saved`: no write has failed since the file began.
+   * - `failed`: the file could resume, but lacks ticks. Output waits, and ticks are not recorded.
+   * - `emptied`: the file cannot resume, so output does not wait.
+   * - `retrying`, `refilling`: a new file is under way, after `failed` or `emptied`. Output waits for it.
+   */
+  health: 'saved' | 'failed' | 'retrying' | 'emptied' | 'refilling' = 'saved'
+  readonly file: RestartJournalWriter
+  readonly path: string
+  readonly epoch: RoomEpoch
+  level: Uint8Array | undefined
+  /**
+   * What the file has, once the writer is done:
+   * - `inherited`: the copy from which the room has resumed. It stays until the room has completed a tick.
+   * - `keyframe`, `ticks`: the room's state, and then its later ticks.
+   * - `outdated`: a state that the newest tick cannot follow, such as one without the room's level.
+   */
+  #content: 'inherited' | 'keyframe' | 'ticks' | 'outdated'
+  /** Undefined once the room has stopped here. */
+  #keyframe: (() => MovingRoom) | undefined
+  readonly #room: Omit<JournaledRoom, 'keyframe'>
+  readonly #folder: JournalFolderParts
+  /** The syncs that wait for a retry. A room has one at a time. */
+  readonly #waiting: (() => void)[] = []
+  #levelHash: number | undefined
+  #isIdle = false
+  #bytes = 0
+  #beganMs = 0
+  #rewriteMs = REWRITE.ms
+
+  /** The first write waits for `after`. */
+  constructor({ keyframe, ...room }: JournaledRoom, folder: JournalFolderParts, after?: Promise<void>) {
+    this.#room = room
+    this.#keyframe = keyframe
+    this.#folder = folder
+    this.#content = room.inherits ? 'inherited' : 'outdated'
+    this.epoch = room.epoch
+    this.path = room.base + ENDING
+    this.file = new RestartJournalWriter(room.base, folder.pace, (error) => this.#failed(error), folder.disk)
+    if (after !== undefined) this.file.queue(() => after)
+    if (!room.inherits) this.#replace(keyframe)
+  }
+
+  get isSlow(): boolean {
+    return this.file.overdue >= SLOW_FLUSHES
+  }
+
+  get isBehind(): boolean {
+    return this.health !== 'saved' || this.isSlow
+  }
+
+  get #awaitsRetry(): boolean {
+    return this.health === 'failed' || this.health === 'emptied'
+  }
+
+  add(journal: Uint8Array, length: number, session: Uint8Array, isIdle: boolean, hasNewLevel: boolean): void {
+    const needsKeyframe = hasNewLevel || ((isIdle || this.#isIdle) && !this.#folder.pace.isSynced)
+    this.#isIdle = isIdle
+    if (this.#awaitsRetry || this.#keyframe === undefined || this.#content === 'outdated') return
+    this.#content = needsKeyframe || this.#content === 'inherited' ? 'outdated' : 'ticks'
+    if (this.#content === 'outdated') return
+    this.file.add(journal, length, session)
+    this.#bytes += length + session.length
+  }
+
+  /** See `JournalStore.sync`. If the room stops before its ticks are written, the promise may never resolve. */
+  sync(): Promise<void> | undefined {
+    if (this.health === 'emptied') return undefined
+    this.file.flush()
+    return this.file.jobs === 0 && this.health === 'saved' && this.#content !== 'outdated'
+      ? undefined
+      : this.#syncLater()
+  }
+
+  async #syncLater(): Promise<void> {
+    // A keyframe needs the tick to be over.
+    await Promise.resolve()
+    if (this.#content === 'outdated' && !this.#awaitsRetry) this.#replace(this.#keyframe)
+    const isQueued = this.#content !== 'outdated'
+    await this.file.last
+    if (this.health === 'emptied' || (this.health === 'saved' && isQueued)) return
+    await new Promise<void>((resolve) => this.#waiting.push(resolve))
+  }
+
+  /** Call this every `FLUSH_MS`. */
+  flush(nowMs: number): void {
+    if (this.file.jobs > 0) this.file.overdue++
+    if (this.#isDue(nowMs - this.#beganMs)) this.#replace(this.#keyframe, nowMs)
+    else this.file.flush()
+  }
+
+  #isDue(ageMs: number): boolean {
+    if (this.#awaitsRetry) {
+      const isUrgent = this.health === 'failed' && this.#folder.pace.isSynced
+      return this.file.jobs === 0 && ageMs > RETRY_MS[isUrgent ? 'urgent' : 'usual']
+    }
+    if (this.#content === 'inherited') return false
+    if (this.#content === 'outdated' || this.#bytes > REWRITE.bytes) return true
+    return this.#isIdle ? this.#content === 'ticks' && ageMs > IDLE_MS : ageMs > this.#rewriteMs
+  }
+
+  /** Replaces the ticks of a room that does not run by this state. */
+  rewrite(state: () => MovingRoom): void {
+    if (this.#content === 'inherited') return
+    this.file.flush()
+    this.#replace(state)
+    this.#rewriteMs = Number.POSITIVE_INFINITY
+  }
+
+  /** Takes no more ticks. The file gets what `last` makes of the room's state. If that fails, the old file stays. */
+  stop(last?: (keyframe: () => MovingRoom) => MovingRoom): void {
+    const keyframe = this.#keyframe
+    this.#keyframe = undefined
+    this.file.flush()
+    if (keyframe !== undefined && last !== undefined) this.rewrite(() => last(keyframe))
+  }
+
+  #replace(state: (() => MovingRoom) | undefined, nowMs = this.#folder.disk.clock.now()): void {
+    if (state === undefined) return
+    const { pace, syncsAll } = this.#folder
+    const { room, epoch, staggerMs } = this.#room
+    this.#beganMs = nowMs
+    let file: Uint8Array
+    try {
+      const now = state()
+      this.level = now.level
+      if (now.level !== undefined) this.#levelHash ??= hashLevel(now.level)
+      file = packRestartFile(
+        { room, epoch, levelHash: this.#levelHash },
+        now,
+        pace.isSynced ? JOURNAL_VERSION : undefined,
+      )
+    } catch (error) {
+      // A file that is under way may still arrive.
+      if (this.health === 'refilling') this.health = 'retrying'
+      return this.#failed(error)
+    }
+    this.#rewriteMs = syncsAll && file.length <= FAILOVER_REWRITE.maxBytes ? FAILOVER_REWRITE.ms : REWRITE.ms
+    if (this.#bytes === 0) this.#beganMs -= staggerMs % this.#rewriteMs
+    this.#bytes = file.length
+    this.#content = 'keyframe'
+    if (this.#awaitsRetry) this.health = this.health === 'failed' ? 'retrying' : 'refilling'
+    this.file.replace(file, this.level, () => this.#awaitsRetry || this.#release('saved'))
+  }
+
+  #failed(error: unknown): void {
+    const { pace, disk, failed } = this.#folder
+    if (this.health === 'refilling' || this.health === 'emptied') this.#release('emptied')
+    else this.health = 'failed'
+    if (this.#room.waitsForDisk || !pace.isSynced) return failed(this, error)
+    this.file.queue(async () => {
+      // A stopped room sends nothing more, so its file stays valid.
+      if (this.health === 'failed' && this.#keyframe !== undefined && (await emptyJournal(disk, this.path)))
+        this.#emptied()
+      failed(this, error)
+    })
+  }
+
+  #emptied(): void {
+    if (this.health === 'retrying') this.health = 'refilling'
+    else this.#release('emptied')
+  }
+
+  #release(health: 'saved' | 'emptied'): void {
+    this.health = health
+    for (const resolve of this.#waiting.splice(0)) resolve()
+  }
+}

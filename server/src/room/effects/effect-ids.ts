@@ -1,0 +1,51 @@
+/**
+ * Gives effects their ids, which backends use as idempotency keys. Most ids count the effects of a tick. But a player
+ * leaves only once, and a match ends only once, so the effects of these hooks are named after the occasion. They keep
+ * their ids even if the match is set back, as by a power cut, and then ends in another tick.
+ */
+import { hashText } from '@tickmesh/shared/internal'
+import type { Occasion } from '../match/match.ts'
+
+/** The occasion of `onDispose`. */
+export const END_OF_MATCH: Occasion = { player: '', seat: 0, firstTick: 0 }
+
+export class EffectIds {
+  readonly #prefix: string
+  #tick = -1
+  #count = 0
+  /** The ids in the copy from which the room has resumed. Its ticks may have started effects for the next one. */
+  readonly #inherited = new Set<string>()
+  #occasion: Occasion | undefined
+  /** By name, so that a payout's id does not depend on which other effects its hook starts. */
+  readonly #countOf = new Map<string, number>()
+
+  constructor(room: string, seed: number) {
+    this.#prefix = `${room}/${hex(seed)}`
+  }
+
+  inherit(id: string): void {
+    this.#inherited.add(id)
+  }
+
+  inTick(tick: number): string {
+    if (tick !== this.#tick) this.#count = 0
+    this.#tick = tick
+    for (;;) {
+      const id = `${this.#prefix}/${tick}/${this.#count++}`
+      if (!this.#inherited.has(id)) return id
+    }
+  }
+
+  on(occasion: Occasion, name: string): string {
+    if (occasion !== this.#occasion) this.#countOf.clear()
+    this.#occasion = occasion
+    const count = this.#countOf.get(name) ?? 0
+    this.#countOf.set(name, count + 1)
+    const { player, seat, firstTick } = occasion
+    return `${this.#prefix}/${firstTick}/${seat}-${hex(hashText(`${player} ${name}`))}-${count}`
+  }
+}
+
+function hex(word: number): string {
+  return (word >>> 0).toString(16).padStart(8, '0')
+}

@@ -1,0 +1,101 @@
+/** Runs a room's last hooks, and records what they have done. room-ending.ts lets it out once that is committed. */
+import type { CloseReason } from '@tickmesh/shared'
+import { failureLine } from '../../log/game-error-log-line.ts'
+import { END_OF_MATCH } from '../effects/effect-ids.ts'
+import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import type { Match } from '../match/match.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import type { MessageInbox } from '../messages/message-inbox.ts'
+import type { RoomOutput } from '../output/room-output.ts'
+import type { HookRunner } from '../rules/hook-runner.ts'
+import type { TickTimers } from '../rules/tick-timers.ts'
+import type { Seats } from '../seats/seats.ts'
+import type { RoomClosePolicy } from './room-close-policy.ts'
+import { type EndCopies, RoomEnding } from './room-ending.ts'
+
+export interface ClosingParts {
+  readonly match: Match
+  readonly hooks: HookRunner
+  readonly timers: TickTimers
+  readonly effects: SideEffectQueue
+  readonly features: FeatureRegistry
+  readonly end: RoomClosePolicy
+  readonly seats: Seats
+  readonly inbox: MessageInbox
+  readonly output: RoomOutput
+  /** `recordEnd` returns the tick of its record. */
+  readonly backup: { recordEnd(): number }
+}
+
+/** A server that stops waits this long for its standbys, which may be stopping, too. */
+const STOP_COMMIT_MS = 1_000
+
+/** `isStopping`: the server disconnects all clients next, so their messages cannot wait. */
+export function closeRoom(
+  parts: ClosingParts,
+  options: RoomOptions,
+  reason: CloseReason,
+  isStopping: boolean,
+): RoomEnding {
+  const { match, hooks, timers, effects, features, end, output } = parts
+  const { saves } = features.services
+  const { id, standby, timer, onEffectsDone } = options
+  // A copy from before the first tick begins anew, so it needs no end.
+  const hasCopies = standby !== undefined && match.tick > 0
+  match.isOver = true
+  match.inTick = false
+  const endOutput = output.finish(hasCopies && !isStopping)
+  effects.beginEnd(end.stage === 'unknown')
+  const mayHavePaid = runLastHooks(parts, reason, isStopping && standby?.returnsAfterStop === true)
+  features.emit('ended', 'closed', reason)
+  timers.stop(saves?.head.world !== undefined)
+  end.reason = reason
+  end.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'
+  end.barsOlderReleases = mayHavePaid || end.stage === 'reverted'
+  const copies = hasCopies ? copiesOf(parts.backup, options, endOutput) : undefined
+  copies?.record()
+  // A closure over `options` would keep the room in memory.
+  const released = () => onEffectsDone?.(id)
+  const remains = { effects, hooks: hooks.calls, save: saves?.run, lastSave: saves?.lastSave, timer, released }
+  return new RoomEnding(remains, copies, isStopping ? STOP_COMMIT_MS : undefined)
+}
+
+/** Returns whether `onDispose` may have started an effect. `returns`: the room comes back, and is disposed again. */
+function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): boolean {
+  const { match, hooks, effects, features, end, seats, inbox } = parts
+  const { saves } = features.services
+  const isRefused = saves?.run.state === 'lost'
+  const callsRules = !isRefused && !end.haveHooksRun
+  if (isRefused) effects.dropAfter(saves.run.acceptedTick)
+  if (callsRules && reason.code !== 'INTERNAL') inbox.finishAll()
+  inbox.clear()
+  seats.end(reason, callsRules)
+  if (!callsRules || saves?.isWaking === true) return hooks.rules.onDispose !== undefined
+  const work = () => effects.revision + hooks.calls.running
+  const before = work()
+  match.occasion = returns ? undefined : END_OF_MATCH
+  hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
+  match.occasion = undefined
+  return work() > before
+}
+
+function copiesOf(
+  backup: ClosingParts['backup'],
+  { id, standby, mayAct, log }: RoomOptions,
+  endOutput: EndCopies['endOutput'],
+): EndCopies {
+  let recordedTick = -1
+  return {
+    endOutput,
+    isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
+    record() {
+      try {
+        recordedTick = backup.recordEnd()
+      } catch (error) {
+        const problem = 'cannot record the end of the match, so a crash could bring it back. The cause'
+        log(failureLine('journal-failed', problem, error, { room: id }))
+      }
+    },
+  }
+}

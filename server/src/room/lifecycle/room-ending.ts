@@ -1,0 +1,169 @@
+/**
+ * A room after its last hooks. The end is a tick: what `onLeave` and `onDispose` have done goes to the room's copies in
+ * one more record. Their messages, their effects and the last save wait until that is committed. So a copy either knows
+ * that the match has ended, or nothing of the end has left the server.
+ *
+ * The copies stay until that work is done, so that another process can finish it. This object outlives the room, and
+ * keeps it in memory only for as long as it has copies.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import type { TickTimer } from '../../tick/tick-timer.ts'
+import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
+import type { LastSaveControl, SaveStatus } from '../extension/room-feature.ts'
+
+/** The room's standbys and journal. */
+export interface EndCopies {
+  /** Sends them what has changed since the last record. */
+  record(): void
+  /** Whether they have all records. */
+  isCommitted(): boolean
+  /** Sends the clients what has waited. With a reason, it only disconnects them. */
+  endOutput(reason?: CloseReason): void
+}
+
+export interface EndingParts {
+  readonly effects: SideEffectQueue
+  readonly hooks: { readonly running: number }
+  readonly save: SaveStatus | undefined
+  readonly lastSave?: LastSaveControl | undefined
+  readonly timer: TickTimer | undefined
+  /** Called once, when the copies may be deleted. */
+  released(): void
+}
+
+/** How long the copies keep unfinished work. */
+const KEEP_MS = 60_000
+/** The same, if players wait for a new room with this id. A cluster creates it only after the standbys let go. */
+const SHORT_KEEP_MS = 5_000
+/** Effects are given up after this time, too, and the log says so. */
+const MAX_MS = 600_000
+const POLL = { firstMs: 20, forMs: 1_000, laterMs: 500 }
+
+export class RoomEnding {
+  /**
+   * - `committing`: the copies lack the end, so nothing of it leaves.
+   * - `finishing`: effects, `async` hooks and the last save run, and the copies could repeat them.
+   * - `released`: the room's id is free. What is unfinished runs on.
+   * - `over`: all is done, or left to another process.
+   */
+  state: 'committing' | 'finishing' | 'released' | 'over' = 'committing'
+  /** Resolves when the state is `committing` no longer. */
+  readonly whenCommitted: Promise<void>
+  /** Resolves when all work is done, but never if it is left to another process. */
+  readonly whenFinished: Promise<void>
+  readonly #parts: EndingParts
+  /** When the room closed, and then when its end was committed. */
+  #sinceMs: number
+  readonly #commitWithinMs: number
+  readonly #hadCopies: boolean
+  #copies: EndCopies | undefined
+  #committed = () => {}
+  #finished = () => {}
+  #cancelPoll: (() => void) | undefined
+
+  /** After `commitWithinMs`, the end counts as committed anyway. */
+  constructor(parts: EndingParts, copies?: EndCopies, commitWithinMs = Number.POSITIVE_INFINITY) {
+    this.#parts = parts
+    this.#copies = copies
+    this.#hadCopies = copies !== undefined
+    this.#commitWithinMs = commitWithinMs
+    this.#sinceMs = parts.timer?.nowMs() ?? 0
+    this.whenCommitted = new Promise((resolve) => {
+      this.#committed = resolve
+    })
+    this.whenFinished = new Promise((resolve) => {
+      this.#finished = resolve
+    })
+  }
+
+  start(): void {
+    const { effects, save } = this.#parts
+    effects.outlive({
+      committedTick: () => (this.#mayRunEffects ? (save?.acceptedTick ?? Number.POSITIVE_INFINITY) : -1),
+      added: () => this.#copies?.record(),
+      done: () => this.#settle(),
+    })
+    this.advance()
+  }
+
+  /** Call this when the copies have got another record. */
+  advance(): void {
+    const { effects, save, lastSave, timer } = this.#parts
+    if (this.state === 'over') return
+    const commits = this.state === 'committing' && this.#isRecorded
+    if (commits) {
+      this.state = 'finishing'
+      if (this.#ageMs < this.#commitWithinMs) this.#sinceMs += this.#ageMs
+      this.#copies?.endOutput()
+      this.#committed()
+      lastSave?.start()
+    }
+    if (save?.state === 'lost') effects.dropAfter(save.acceptedTick)
+    effects.look()
+    this.#cancelPoll?.()
+    const waitMs = this.#ageMs < POLL.forMs ? POLL.firstMs : POLL.laterMs
+    this.#cancelPoll = timer?.wakeAt(timer.nowMs() + waitMs, () => this.advance(), false, true)
+    this.#settle()
+  }
+
+  /** Call this when a player wants to join a new room with this room's id. */
+  makeWay(): void {
+    if (!this.#hasDurableWork || this.#ageMs >= SHORT_KEEP_MS) this.release()
+  }
+
+  /** Lets the copies go, unless they lack the end. */
+  release(): void {
+    if (this.state !== 'finishing') return
+    this.state = 'released'
+    this.#copies = undefined
+    this.#parts.released()
+  }
+
+  /** The copies belong to another process from now on. If they may lack the end, nothing of it ever leaves this one. */
+  abandon(reason: CloseReason): void {
+    const { effects, save, lastSave } = this.#parts
+    const [copies, isCommitted] = [this.#copies, this.state !== 'committing']
+    this.#leave()
+    if (isCommitted) return lastSave?.copiesLeft('kept')
+    copies?.endOutput(reason)
+    effects.stop()
+    save?.stop('over')
+    this.#committed()
+  }
+
+  get #ageMs(): number {
+    return (this.#parts.timer?.nowMs() ?? 0) - this.#sinceMs
+  }
+
+  get #isRecorded(): boolean {
+    return this.#copies?.isCommitted() !== false || this.#ageMs >= this.#commitWithinMs
+  }
+
+  /** An `async` hook may have added another record. */
+  get #mayRunEffects(): boolean {
+    return this.state !== 'committing' && this.#isRecorded
+  }
+
+  /** Whether there is work that a copy could finish. */
+  get #hasDurableWork(): boolean {
+    const { effects, save } = this.#parts
+    return effects.size > 0 || (this.#hadCopies && save?.state === 'ending' && save.isUnsaved)
+  }
+
+  #settle(): void {
+    const { hooks, lastSave } = this.#parts
+    if (this.state === 'committing' || this.state === 'over') return
+    const isBusy = this.#hasDurableWork || (this.#hadCopies && hooks.running > 0)
+    if (!isBusy || this.#ageMs >= KEEP_MS) this.release()
+    if (isBusy && this.#ageMs < MAX_MS) return
+    this.#leave()
+    lastSave?.copiesLeft('deleted')
+    this.#finished()
+  }
+
+  #leave(): void {
+    this.state = 'over'
+    this.#copies = undefined
+    this.#cancelPoll?.()
+  }
+}

@@ -1,0 +1,129 @@
+/** Every state of a room's recovery against every event. */
+import { describe, expect, it } from 'vitest'
+import { DeployTracker } from '../../src/host/recovery/deploy-tracker.ts'
+import { decide } from '../../src/host/recovery/recovery-machine.ts'
+
+const FACTS = { afterThrow: 'resume', nowMs: 1_000, tick: 500, tickRate: 10, release: 'old', mayHold: true }
+const STATES = {
+  stored: { name: 'stored' },
+  running: { name: 'running' },
+  resumed: { name: 'running', resumedTick: 480 },
+  proved: { name: 'running', resumedTick: 479 },
+  once: { name: 'retrying', failures: 1, failedTick: 401 },
+  twice: { name: 'retrying', failures: 2, failedTick: 401 },
+  recovered: { name: 'retrying', failures: 2, failedTick: 400 },
+  held: { name: 'held', untilMs: 1_001, mayRestore: true },
+  expired: { name: 'held', untilMs: 1_000, mayRestore: false },
+  ending: { name: 'ending', mayRestore: true },
+  bare: { name: 'ending', mayRestore: false },
+  over: { name: 'over' },
+}
+const EVENTS = {
+  arrived: { name: 'arrived' },
+  blamed: { name: 'arrived', crash: 'blamed' },
+  again: { name: 'arrived', crash: 'blamed-again' },
+  loop: { name: 'arrived', crash: 'loop' },
+  threw: { name: 'threw', hasLastGood: true },
+  broke: { name: 'threw', hasLastGood: false },
+  newcomer: { name: 'newcomer' },
+  wanted: { name: 'row-wanted' },
+  closed: { name: 'closed' },
+  time: { name: 'time' },
+}
+
+/** The outcome of each pair that changes anything. "bare" means without `onRestore`. */
+function table(facts, states = Object.keys(STATES)) {
+  const pairs = states.flatMap((from) => Object.keys(EVENTS).map((event) => [from, event]))
+  return Object.fromEntries(
+    pairs.flatMap(([from, event]) => {
+      const { state, action } = decide(Object.freeze(STATES[from]), EVENTS[event], { ...FACTS, ...facts })
+      const words = [action, state.name, state.failures, state.mayRestore === false && 'bare'].filter(Boolean)
+      return state === STATES[from] && action === 'none' ? [] : [[`${from} ${event}`, words.join(' ')]]
+    }),
+  )
+}
+
+const ALL_EDITIONS = {
+  'stored arrived': 'none running',
+  'stored again': 'refuse over',
+  'running broke': 'close over',
+  'resumed broke': 'close over',
+  'proved broke': 'close over',
+  'held newcomer': 'enter ending',
+  'held wanted': 'enter ending',
+  'held closed': 'enter ending',
+  'expired closed': 'enter ending bare',
+  'expired newcomer': 'enter ending bare',
+  'expired wanted': 'enter ending bare',
+  'expired time': 'enter ending bare',
+  'ending threw': 'rewind ending bare',
+  'ending broke': 'close over',
+  'bare threw': 'close over',
+  'bare broke': 'close over',
+}
+const WITHOUT_DEPLOY = {
+  ...ALL_EDITIONS,
+  'stored blamed': 'enter ending bare',
+  'stored loop': 'enter ending',
+  'running threw': 'rewind retrying 1',
+  'resumed threw': 'rewind retrying 1',
+  'proved threw': 'rewind retrying 1',
+  'once threw': 'rewind retrying 2',
+  'once broke': 'close over',
+  'twice threw': 'rewind ending',
+  'twice broke': 'close over',
+  'recovered threw': 'rewind retrying 1',
+  'recovered broke': 'close over',
+  'recovered time': 'none running',
+}
+
+it.each([
+  [{ release: 'old' }, {}],
+  [{ release: 'maybe-old' }, {}],
+  [{ release: 'maybe-new' }, { 'twice threw': 'rewind held' }],
+  [
+    { release: 'new' },
+    { 'twice threw': 'rewind held', 'stored blamed': 'enter held bare', 'stored loop': 'none running' },
+  ],
+  [{ release: 'new', mayHold: false }, { 'stored loop': 'none running' }],
+])('every state answers every event, with %j', (facts, changes) => {
+  expect(table(facts)).toEqual({ ...WITHOUT_DEPLOY, ...changes })
+})
+
+it.each([
+  [{ release: 'new' }, {}],
+  [{ release: 'maybe-old' }, {}],
+  [{ release: 'old' }, { 'resumed threw': 'rewind ending' }],
+  [{ release: 'new', mayHold: false }, { 'resumed threw': 'close over' }],
+  [
+    { release: 'new', afterThrow: 'suspend' },
+    { 'held newcomer': undefined, 'expired newcomer': undefined },
+  ],
+])('older editions never retry, with %j', (facts, changes) => {
+  const states = Object.keys(STATES).filter((name) => STATES[name].name !== 'retrying')
+  expect(table({ afterThrow: 'close', ...facts }, states)).toEqual({
+    ...ALL_EDITIONS,
+    'stored blamed': 'refuse over',
+    'stored loop': 'refuse over',
+    'running threw': 'close over',
+    'resumed threw': 'rewind held',
+    'proved threw': 'close over',
+    ...changes,
+  })
+})
+
+describe('a process', () => {
+  it.each([
+    ['other code', 'b', { code: 'a' }, 'new', 'old'],
+    ['a release that records no code', 'b', {}, 'new', 'old'],
+    ['its own code', 'b', { code: 'b', isStopped: true }, 'old', 'old'],
+    ['its own code, which has crashed after its deploy', 'b', { code: 'b', deployedMs: 990_000 }, 'new', 'old'],
+    ['its own code, long after its deploy', 'b', { code: 'b', deployedMs: 0 }, 'old', 'old'],
+    ['a stopped game that is not built', undefined, { isStopped: true }, 'new', 'maybe-old'],
+    ['a crashed game that is not built', undefined, {}, 'maybe-new', 'maybe-old'],
+  ])('that gets a match from %s knows whether a rollback could help', (_, code, head, now, later) => {
+    const deploys = new DeployTracker(code)
+    deploys.arrived(head, false, 1_000_000)
+    expect([deploys.release(1_000_000, 0), deploys.release(1_180_000, 180_000)]).toEqual([now, later])
+  })
+})

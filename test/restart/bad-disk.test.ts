@@ -1,0 +1,146 @@
+/** Nothing is confirmed beyond a journal that could still resume, and a stop uses its host's time. In virtual time. */
+import { describe, expect, it } from 'vitest'
+import { marketRig } from './market-rig.ts'
+
+const LONG = { tags: ['long'] }
+const SOLD = { swords: 4, gold: 10 }
+
+/** The fault is `hung`, `full` or `read-only`. A hung disk finishes its renames when it heals. */
+async function onBadDisk(edition, fault) {
+  const disk = { fault: undefined, hung: [], opened: 0 }
+  const wrapDisk = (calls) => ({
+    ...calls,
+    open(...given) {
+      disk.opened++
+      return calls.open(...given)
+    },
+    async rename(...given) {
+      if (disk.fault === 'hung') await new Promise((resolve) => disk.hung.push(resolve))
+      return calls.rename(...given)
+    },
+  })
+  const market = await marketRig({ edition, wrapDisk })
+  const { rig, first, ann } = market
+  rig.beforeWrite = (_server, what) => {
+    if (disk.fault === 'read-only' || (disk.fault === 'full' && what.startsWith('write'))) throw new Error(disk.fault)
+  }
+  const heal = () => {
+    disk.fault = undefined
+    for (const resolve of disk.hung.splice(0)) resolve()
+  }
+  disk.fault = fault
+  await rig.run(8_000, () => first.journals.unsaved > 0)
+  const answers = []
+  ann.client.request('sell', {}, { timeoutMs: 120_000 }).then(
+    (answer) => answers.push(answer),
+    ({ code }) => answers.push(code),
+  )
+  await rig.run(2_000)
+  return { ...market, disk, heal, answers }
+}
+
+describe.each([
+  ['hung', 2, 'journal-slow'],
+  ['hung', 4, 'journal-slow'],
+  ['full', 4, 'journal-failed'],
+  ['read-only', 3, 'journal-failed'],
+])('on a %s disk in edition %i', (fault, edition, event) => {
+  it('answers and effects wait, while movement continues', async () => {
+    const { rig, first, ann, answers, booked, heal } = await onBadDisk(edition, fault)
+    const before = ann.client.stats.frames
+    await rig.run(1_000)
+    expect(ann.client.stats.frames).toBeGreaterThan(before)
+    expect([answers, booked(), first.journals.unsaved]).toEqual([[], [], 1])
+    heal()
+    await rig.run(2_000)
+    expect([answers, booked(), first.journals.unsaved]).toEqual([[SOLD], ['sword'], 0])
+    expect(rig.events().filter((name) => name.startsWith('journal'))).toEqual([event, 'journal-saved'])
+  })
+
+  it.each(['kill', 'stop'])('a %s loses neither the match nor the waiting sale', LONG, async (how) => {
+    const { rig, first, start, ann, answers, booked, heal } = await onBadDisk(edition, fault)
+    await first[how](3_000)
+    heal()
+    start()
+    await rig.run(8_000)
+    expect([answers, await ann.ask('look'), booked()]).toEqual([[SOLD], SOLD, ['sword']])
+  })
+
+  it('a minute disconnects no player, and leaves no backlog', LONG, async () => {
+    const { rig, first, ann, disk, answers, heal } = await onBadDisk(edition, fault)
+    await rig.run(60_000)
+    disk.opened = 0
+    heal()
+    await rig.run(2_000)
+    expect([answers, ann.closed, first.host.stats.resumes]).toEqual([[SOLD], undefined, 0])
+    expect(disk.opened).toBeLessThan(3)
+  })
+
+  it('a player who reconnects meanwhile keeps the seat', LONG, async () => {
+    const { rig, first, ann, answers, heal } = await onBadDisk(edition, fault)
+    first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
+    await rig.run(45_000)
+    heal()
+    await rig.run(8_000)
+    expect([answers, ann.closed]).toEqual([[SOLD], undefined])
+  })
+
+  it('a join waits, and one that times out leaves no seat taken', LONG, async () => {
+    const { rig, first, enter, heal } = await onBadDisk(edition, fault)
+    await expect(enter('bob')).rejects.toMatchObject({ code: 'TIMED_OUT' })
+    rig.time.at(rig.time.now() + 2_000, heal)
+    await enter('eve')
+    await enter('bob')
+    expect(first.host.stats.players).toBe(3)
+  })
+})
+
+it('on a full disk, edition 3 answers without its journal, and the match never jumps back', async () => {
+  const { rig, first, start, ann, answers, heal } = await onBadDisk(3, 'full')
+  expect(answers).toEqual([SOLD])
+  first.kill()
+  heal()
+  start()
+  await rig.run(5_000, () => ann.closed)
+  expect(ann.closed).toBe('RESUME_REFUSED')
+})
+
+it('the payouts of an ended match outlast a disk that is full for eleven minutes', LONG, async () => {
+  const { rig, ann, booked, heal } = await onBadDisk(4, 'full')
+  ann.client.send('win', {})
+  await rig.run(660_000)
+  expect(booked()).toEqual([])
+  heal()
+  await rig.run(3_000)
+  expect(booked()).toEqual(['10 gold', 'result', 'sword'])
+})
+
+it('no room opens while 256 ended ones wait for the disk', LONG, async () => {
+  const { rig, first, heal } = await onBadDisk(4, 'hung')
+  const { runner } = first.host
+  const rooms = Array.from({ length: 256 }, (_, at) => runner.openRoom(`pit-${at}`))
+  await rig.run(3_000, () => rooms.every(({ match }) => match.tick > 0))
+  for (const { id } of rooms) runner.closeRoom(id, { code: 'ROOM_CLOSED', message: 'Closed.' })
+  expect(() => runner.openRoom('cave')).toThrow(/NOT_READY/)
+  heal()
+  await rig.run(500)
+  expect(runner.openRoom('cave').id).toBe('cave')
+})
+
+describe.each(['hung', 'full'])('a stop on a %s disk', (fault) => {
+  it('stores the match if the disk recovers in time', async () => {
+    const { rig, first, start, ann, heal } = await onBadDisk(3, fault)
+    rig.time.at(rig.time.now() + 8_000, heal)
+    expect(await rig.finish(first.keeper.stop(10_000))).toBe(true)
+    first.kill()
+    start()
+    expect(await ann.ask('look')).toEqual(SOLD)
+  })
+
+  it('fails when its time is over', async () => {
+    const { rig, first } = await onBadDisk(3, fault)
+    const fromMs = rig.time.now()
+    expect(await rig.finish(first.keeper.stop(5_000))).toBe(false)
+    expect(rig.time.now() - fromMs).toBeCloseTo(5_000, -2)
+  })
+})

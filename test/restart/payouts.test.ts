@@ -1,0 +1,136 @@
+/** The end is a tick, and a copy acts only once it is accepted. So nothing is paid twice, in any edition. In virtual time. */
+import { describe, expect, it } from 'vitest'
+import { HOSTS, marketRig } from './market-rig.ts'
+
+const LONG = { tags: ['long'] }
+const ALL_PAID = ['10 gold', 'result', 'sword']
+const ENDS = {
+  'the rules': ({ ann }) => ann.client.send('win', {}),
+  'an operator': ({ first }) => first.host.runner.closeRoom('den', { code: 'ROOM_CLOSED', message: 'Closed.' }),
+  'a throw': ({ bugs }) => Object.assign(bugs, { step: 1 }),
+}
+
+describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end) => {
+  it.each([
+    ['kill', 'a volume'],
+    ['stop', 'a volume'],
+    ['stop', 'PostgreSQL alone'],
+  ])('runs no hook after a %s with %s, and its unanswered payouts keep their ids', async (how, name) => {
+    const market = await marketRig({ edition: 3, host: HOSTS[name] })
+    const { rig, first, start, ann, backend, calls, booked, saved } = market
+    await ann.ask('sell')
+    backend.isDown = true
+    end(market)
+    await rig.run(500)
+    await first[how]()
+    backend.isDown = false
+    start()
+    expect(await saved()).toEqual({ swords: 4, gold: 0 })
+    await rig.run(2_000)
+    expect([booked(), backend.answered.size, calls]).toEqual([ALL_PAID, 3, ['onLeave', 'onDispose']])
+  })
+
+  it('pays once and saves, whichever write the server dies at', LONG, async () => {
+    for (let writes = 0; writes < 5; writes++) {
+      const market = await marketRig({ edition: 3 })
+      const { rig, first, start, ann, booked, saved } = market
+      await ann.ask('sell')
+      await rig.run(300)
+      let left = writes
+      rig.beforeWrite = (server) => server === first && left-- === 0 && server.kill()
+      end(market)
+      await rig.run(1_000, () => !first.isAlive)
+      first.kill()
+      start()
+      await rig.run(3_000)
+      if (ann.client.open) ann.client.send('win', {})
+      expect(await saved()).toEqual({ swords: 4, gold: 0 })
+      await rig.run(8_000)
+      expect(booked()).toEqual(ALL_PAID)
+    }
+  })
+})
+
+/** Ends the match, and then puts back the volume from before. */
+async function restored(setting, play = (ann) => ann.ask('sell')) {
+  const market = await marketRig({ edition: 3, ...setting })
+  const { rig, first, ann, calls } = market
+  await play(ann)
+  await rig.run(3_000)
+  const backup = structuredClone(first.files)
+  ann.client.send('win', {})
+  await rig.run(1_000)
+  first.kill()
+  for (const [path, file] of backup) first.files.set(path, file)
+  calls.length = 0
+  return market
+}
+
+describe('an older copy of a match that has paid', () => {
+  it('runs no hook if the database refuses it', async () => {
+    const { rig, start, calls, booked } = await restored()
+    const { keeper, host } = start()
+    await rig.finish(keeper.ready())
+    await rig.run(5_000)
+    expect([calls, booked(), host.rooms.size, rig.events().includes('run-lost')]).toEqual([[], ALL_PAID, 0, true])
+  })
+
+  it.each([3_000, 30_000])(
+    'starts no effect while the database is away for %i ms, nor after a crash meanwhile',
+    LONG,
+    async (ms) => {
+      const { rig, start, rules, booked, calls } = await restored()
+      const heal = rig.database.line.takeAway(true)
+      const eager = {
+        rules: { ...rules, onTick: (room) => void (room.tick % 10 === 0 && room.effect('book', 'bonus')) },
+      }
+      const stale = start(eager)
+      await rig.finish(stale.keeper.ready())
+      await rig.run(3_000 + ms)
+      expect(calls).toContain('onRestore')
+      stale.kill()
+      heal()
+      await rig.finish(start(eager).keeper.ready())
+      await rig.run(10_000)
+      expect(booked()).toEqual(ALL_PAID)
+    },
+  )
+
+  it('pays under the same ids if there is no database to refuse it', async () => {
+    const rules = { character: undefined, onLeave: (room) => room.effect('book', 'prize') }
+    const { rig, start, calls, booked } = await restored({ rules }, () => {})
+    await rig.finish(start().keeper.ready())
+    await rig.run(30_000, () => calls.includes('onDispose'))
+    await rig.run(500)
+    expect([calls, booked()]).toEqual([
+      ['onRestore', 'onDispose'],
+      ['prize', 'result'],
+    ])
+  })
+})
+
+it('each stay of a player, and each match in a room, pays under ids of its own', async () => {
+  const { rig, ann, enter, booked } = await marketRig()
+  await ann.ask('sell')
+  await rig.finish(ann.client.leave())
+  for (let match = 0; match < 2; match++) {
+    const again = await enter('ann')
+    await again.ask('sell')
+    again.client.send('win', {})
+    await rig.run(1_000)
+  }
+  expect(booked()).toEqual([...ALL_PAID, ...ALL_PAID, '10 gold', 'sword'].sort())
+})
+
+it('a keyframe between two ticks has no effect of a sale that it lacks', async () => {
+  const { rig, first, start, rules, ann, booked } = await marketRig()
+  const { forRules, time } = first.host.runner.roomNamed('den')
+  time.handle.pause()
+  rules.messages.sell(forRules, forRules.players.get(1))
+  first.journals.flush(Number.POSITIVE_INFINITY)
+  await rig.run(100)
+  first.kill()
+  start()
+  await rig.run(3_000)
+  expect([await ann.ask('look'), booked()]).toEqual([{ swords: 5, gold: 0 }, []])
+})

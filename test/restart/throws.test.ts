@@ -1,0 +1,180 @@
+/** A throw is a crash of one room, and a bad release destroys no journal. In virtual time. */
+import { describe, expect, it } from 'vitest'
+import { HOSTS, marketRig } from './market-rig.ts'
+
+const LONG = { tags: ['long'] }
+const ALWAYS = Number.POSITIVE_INFINITY
+const ALL_PAID = ['10 gold', 'result', 'sword']
+const PLACES = ['timer', 'onTick', 'step']
+
+describe.each([
+  ['with a journal', {}, {}],
+  ['without a journal', { host: { keepsMatches: false } }, {}],
+  ['in a persistent world', { rules: { lasting: true } }, LONG],
+])('%s', (_, setting, tags) => {
+  it.each(PLACES)(
+    'a throw in %s undoes its own tick and no other, and a sale in that tick happens once',
+    tags,
+    async (place) => {
+      const { rig, first, ann, bugs, calls, booked } = await marketRig(setting)
+      await ann.ask('sell')
+      bugs.afterSale = { [place]: 1 }
+      expect(await ann.ask('sell')).toEqual({ swords: 3, gold: 20 })
+      await rig.run(1_000)
+      const { tick, world } = first.host.rooms.get('den')
+      const { before, after, marks } = world.clock.at(0)
+      expect([before, after, marks.length]).toEqual([tick, tick, 2])
+      expect([booked(), calls, ann.closed]).toEqual([['sword', 'sword'], ['onRestore'], undefined])
+    },
+  )
+
+  it.each([{ step: ALWAYS }, { onTick: 1, onRestore: ALWAYS }])(
+    'a room that keeps failing ends with its saves and payouts: %o',
+    tags,
+    async (mistakes) => {
+      const { rig, ann, bugs, booked, saved } = await marketRig(setting)
+      await ann.ask('sell')
+      Object.assign(bugs, mistakes)
+      await rig.run(20_000, () => booked().length === 3 && ann.closed)
+      Object.assign(bugs, { step: 0, onRestore: 0 })
+      expect([ann.closed, booked(), await saved()]).toEqual(['INTERNAL', ALL_PAID, { swords: 4, gold: 0 }])
+    },
+  )
+})
+
+it('a room that throws now and then plays on, and its journal follows it', LONG, async () => {
+  const { rig, first, start, ann, bugs } = await marketRig()
+  for (let round = 0; round < 4; round++) {
+    await rig.run(12_000)
+    bugs.afterSale = { step: 2 }
+    await ann.ask('sell')
+  }
+  first.kill()
+  start()
+  expect(await ann.ask('look')).toEqual({ swords: 1, gold: 40 })
+})
+
+it('a stop right after a throw saves the answered sale, in case the match cannot resume', async () => {
+  const { rig, first, ann, bugs } = await marketRig()
+  await ann.ask('sell')
+  bugs.onTick = 1
+  await rig.run(1_000, () => rig.events().includes('room-failed'))
+  await first.stop()
+  expect(rig.database.rows.map(({ data }) => data).join()).toContain('"gold":10')
+})
+
+/** Deploys a release whose ticks begin to throw after `afterMs`. */
+async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
+  const market = await marketRig({ codeHash: 'good', ...setting })
+  const { rig, first, start, ann, bugs } = market
+  await ann.ask('sell')
+  await first.stop()
+  const bad = start({ codeHash })
+  await rig.run(afterMs)
+  bugs.onTick = ALWAYS
+  await rig.run(8_000)
+  bugs.onTick = 0
+  return { ...market, bad }
+}
+
+describe('a room that keeps failing after a deploy', () => {
+  it.each([...Object.keys(HOSTS).map((name) => [name, 'stop']), ['a volume', 'kill']])(
+    'is held, and plays on after the rollback, with %s and a %s',
+    async (name, how) => {
+      const { rig, bad, start, ann, calls } = await failing({ host: HOSTS[name] })
+      expect(rig.events()).toContain('room-held')
+      await bad[how]()
+      start()
+      expect(await ann.ask('sell')).toEqual({ swords: 3, gold: 20 })
+      expect(calls).not.toContain('onLeave')
+    },
+  )
+
+  it('sends a newcomer on who can take another room', async () => {
+    const { rig, enter, ann } = await failing()
+    await expect(enter('bob', 'den', { overflow: true })).rejects.toMatchObject({ code: 'ROOM_FULL' })
+    await rig.run(3_000)
+    expect(ann.closed).toBeUndefined()
+  })
+
+  it.each([
+    [4, 5_000],
+    [2, 0],
+  ])('ends for a newcomer who needs that very room, in edition %i', async (edition, afterMs) => {
+    const { rig, enter, booked } = await failing({ edition, afterMs })
+    await expect(enter('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
+    await rig.run(2_500)
+    expect([await (await enter('bob')).ask('look'), booked()]).toEqual([{ swords: 5, gold: 0 }, ALL_PAID])
+  })
+
+  it('ends when one of its players needs the character elsewhere', async () => {
+    const { saved, booked } = await failing()
+    expect([await saved(), booked()]).toEqual([{ swords: 4, gold: 0 }, ALL_PAID])
+  })
+
+  it('ends with its saves and payouts if no rollback comes', LONG, async () => {
+    const { rig, ann, booked, saved } = await failing()
+    expect(await rig.run(200_000, () => ann.closed)).toBeGreaterThan(170_000)
+    expect([await saved(), booked()]).toEqual([{ swords: 4, gold: 0 }, ALL_PAID])
+  })
+
+  it.each([
+    ['the code is the same', { codeHash: 'good' }],
+    ['the code of an older edition is the same', { codeHash: 'good', edition: 3, afterMs: 0 }],
+    ['the deploy was over three minutes ago', { afterMs: 185_000 }],
+  ])('is not held if %s', LONG, async (_, setting) => {
+    const { ann, booked } = await failing(setting)
+    expect([ann.closed, booked()]).toEqual(['INTERNAL', ALL_PAID])
+  })
+})
+
+describe('a process that keeps crashing', () => {
+  async function crashing(codeHash, times) {
+    const market = await marketRig({ codeHash: 'good' })
+    await market.ann.ask('sell')
+    await market.first.stop()
+    for (let crash = 0; crash < times; crash++) {
+      const server = market.start({ codeHash })
+      await market.rig.run(3_000)
+      server.kill()
+    }
+    return market
+  }
+
+  it('loses no match before its release is rolled back', LONG, async () => {
+    const { start, ann } = await crashing('bad', 12)
+    start()
+    expect(await ann.ask('look')).toEqual({ swords: 4, gold: 10 })
+  })
+
+  it('still counts as new if each crash begins a cluster with another time', LONG, async () => {
+    const { rig, start, ann } = await crashing('bad', 4)
+    const later = { codeHash: 'bad', wallMs: () => rig.time.now(), clusterMs: () => rig.time.now() - 3_600_000 }
+    for (let crash = 0; crash < 2; crash++) {
+      const server = start(later)
+      await rig.run(3_000)
+      server.kill()
+    }
+    expect([ann.closed, rig.events().includes('room-failed')]).toEqual([undefined, false])
+  })
+
+  it('ends its matches with their saves and payouts if there was no deploy', async () => {
+    const { rig, start, booked, saved } = await crashing('good', 5)
+    start()
+    await rig.run(5_000)
+    expect([booked(), await saved()]).toEqual([ALL_PAID, { swords: 4, gold: 0 }])
+  })
+
+  it('holds the room that is to blame, which the rollback then resumes', async () => {
+    const { rig, first, start, ann, calls } = await crashing('bad', 1)
+    first.volume.note = { crashes: 1, room: 'den', code: 'bad' }
+    calls.length = 0
+    const holding = start({ codeHash: 'bad' })
+    await rig.run(5_000)
+    expect([rig.events().includes('room-held'), calls]).toEqual([true, []])
+    holding.kill()
+    first.volume.note = { crashes: 2, room: 'den', code: 'bad' }
+    start()
+    expect(await ann.ask('look')).toEqual({ swords: 4, gold: 10 })
+  })
+})

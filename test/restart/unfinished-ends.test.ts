@@ -1,0 +1,115 @@
+/** An ended match's payouts and last save outlive its room id and its version of the game. In virtual time. */
+import { defineGame, int, request } from 'tickmesh'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
+import { HOSTS, marketRig } from './market-rig.ts'
+
+const LONG = { tags: ['long'] }
+const ALL_PAID = ['10 gold', 'result', 'sword']
+const SAVED = { swords: 4, gold: 0 }
+const messages = { toServer: { look: request({}, { swords: int(0, 9), gold: int(0, 999) }) } }
+const other = defineGame({ id: 'market', edition: 4, tickRate: 20, input: {}, entities: {}, messages })
+
+/** The match ends while the backend and the saves are down. */
+async function unfinished(setting) {
+  const outage = { isOn: false }
+  const line = (store) => ({ ask: (name, ...more) => (outage.isOn && name === 'save') || store.ask(name, ...more) })
+  const market = await marketRig({ line, ...setting })
+  const { rig, ann, backend, rules, start } = market
+  const setDown = (isDown) => {
+    outage.isOn = isDown
+    backend.isDown = isDown
+  }
+  setDown(true)
+  await ann.ask('sell')
+  ann.client.send('win', {})
+  await rig.run(500)
+  const { character, effects } = rules
+  const startOther = (more) =>
+    start({
+      game: other,
+      rules: { character, effects, upgrade: false, messages: { look: rules.messages.look }, ...more },
+    })
+  const savedInOther = async () => rig.finish((await rig.join('ann', 'bank', other)).request('look', {}))
+  return { ...market, setDown, startOther, savedInOther }
+}
+
+const endedFiles = ({ files }) => [...files.keys()].filter((name) => name.endsWith('.ended'))
+
+describe('after a new match has taken the room id', () => {
+  it.each(['kill', 'stop'])('a %s loses no payout and no save, and the new match resumes', async (how) => {
+    const { rig, first, start, enter, backend, booked, saved, calls, setDown } = await unfinished()
+    const bob = await enter('bob')
+    await first[how]()
+    expect(endedFiles(first)).toHaveLength(1)
+    setDown(false)
+    const next = start()
+    expect(await saved()).toEqual(SAVED)
+    await rig.run(3_000)
+    expect([booked(), backend.answered.size, endedFiles(first)]).toEqual([ALL_PAID, 3, []])
+    expect([calls, rig.events().includes('match-not-resumed')]).toEqual([['onLeave', 'onDispose', 'onRestore'], false])
+    next.kill()
+    start()
+    expect(await bob.ask('look')).toEqual({ swords: 5, gold: 0 })
+  })
+
+  it('another version finishes the old one', LONG, async () => {
+    const { first, enter, backend, setDown, startOther, savedInOther } = await unfinished()
+    await enter('bob')
+    first.kill()
+    setDown(false)
+    startOther()
+    expect([await savedInOther(), backend.answered.size]).toEqual([SAVED, 3])
+  })
+
+  it('a persistent world is saved with its characters', LONG, async () => {
+    // The rig's census reads only the worlds of its own game.
+    const census = vi.spyOn(CoinCensus.prototype, 'count').mockReturnValue({ doubled: [], missing: [] })
+    onTestFinished(() => census.mockRestore())
+    const { rig, first, start, enter, setDown, booked } = await unfinished({ rules: { lasting: (id) => id === 'den' } })
+    first.host.runner.openRoom('den')
+    await rig.run(200)
+    first.kill()
+    setDown(false)
+    const { host } = start()
+    expect(await (await enter('ann')).ask('look')).toEqual(SAVED)
+    expect([host.rooms.get('den').world.clock.at(0).marks.length, booked()]).toEqual([1, ALL_PAID])
+  })
+})
+
+describe('a version that cannot read the ended match', () => {
+  it.each([
+    ['kill', 'a volume'],
+    ['stop', 'a volume'],
+    ['stop', 'PostgreSQL alone'],
+  ])('pays under the same ids and saves, after a %s with %s', async (how, name) => {
+    const market = await unfinished({ host: HOSTS[name] })
+    const { rig, first, backend, booked, setDown, startOther, savedInOther } = market
+    await first[how]()
+    setDown(false)
+    startOther()
+    expect([await savedInOther(), booked(), backend.answered.size]).toEqual([SAVED, ALL_PAID, 3])
+    expect(rig.events()).toContain('match-not-resumed')
+  })
+
+  it('may crash before it is done', LONG, async () => {
+    const { rig, first, backend, setDown, startOther, savedInOther } = await unfinished()
+    first.kill()
+    const second = startOther()
+    await rig.finish(second.keeper.ready())
+    await rig.run(500)
+    second.kill()
+    setDown(false)
+    startOther()
+    expect([await savedInOther(), backend.answered.size, endedFiles(first)]).toEqual([SAVED, 3, []])
+  })
+
+  it('logs the effects whose function it lacks, and keeps the journal for the operator', LONG, async () => {
+    const { rig, first, setDown, startOther, savedInOther } = await unfinished()
+    first.kill()
+    setDown(false)
+    startOther({ effects: {} })
+    expect([await savedInOther(), first.files.has('den.journal.lost')]).toEqual([SAVED, true])
+    expect(rig.events().filter((event) => event === 'effects-given-up')).toHaveLength(3)
+  })
+})

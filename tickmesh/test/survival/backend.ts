@@ -1,0 +1,27 @@
+/** A payment service that knows only effect ids: it books each id once. */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { json } from 'node:stream/consumers'
+import { onTestFinished } from 'vitest'
+
+export async function startBackend() {
+  const [ledger, answered] = [new Map(), new Set()]
+  const server = createServer(async (request, response) => {
+    // The caller may be killed in the middle of its request.
+    const { id, data } = await json(request).catch(() => ({}))
+    if (id === undefined) return
+    if (!ledger.has(id)) ledger.set(id, data)
+    if (!backend.losesAnswers) answered.add(id)
+    response.writeHead(backend.losesAnswers ? 504 : 200).end()
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  const backend = {
+    url: `http://127.0.0.1:${server.address().port}`,
+    /** While this is set, it books a call, but the caller sees a failure. */
+    losesAnswers: false,
+    booked: () => [...ledger.values()].sort(),
+    unanswered: () => [...ledger].filter(([id]) => !answered.has(id)),
+  }
+  return backend
+}
