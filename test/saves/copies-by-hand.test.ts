@@ -7,8 +7,8 @@ const LONG = { tags: ['long'] }
 const CUTS = { ...NARROWED, ...MENDABLE, 'a smaller part': { home: record({ x: int(0, 2) }) } }
 const cutsOf = (...kinds: (keyof typeof CUTS)[]) => kinds.map((kind) => [kind, CUTS[kind]] as const)
 const NAMES = cutsOf('an unknown name', 'an unknown name in a list', 'an unknown flag')
-const RESTORED = [...NAMES, ...cutsOf('a shorter text')]
-const DROPPED = cutsOf('a shorter list', 'an unknown part in a list', 'an unknown part', 'a smaller part')
+const DROPPED = cutsOf('a shorter list', 'an unknown part in a list', 'an unknown part')
+const RESTORED = [...NAMES, ...DROPPED, ...cutsOf('a shorter text')]
 const { onLeave: _, ...showsOnly } = byHand()
 const empty: KnightRules = { character, onJoin: (room, { seat }) => room.spawn('knight', { owner: seat }) }
 
@@ -24,7 +24,7 @@ it.each(RESTORED)(
 
 it.each(RESTORED)('so it does with %s and a copy in each tick', LONG, async (_, changed) => {
   const onTick: KnightRules['onTick'] = (room) => {
-    for (const player of room.players.values()) copyBack(character, room, player)
+    for (const player of room.players.values()) if (character.of(player).isNoble) copyBack(character, room, player)
   }
   const { lab, join, stop, database } = knightsLab({ ...byHand(), onTick }, withAnn(RICH), knights(changed))
   const { closed } = await join('ann')
@@ -35,8 +35,7 @@ it.each(RESTORED)('so it does with %s and a copy in each tick', LONG, async (_, 
 })
 
 it.each([
-  ...DROPPED.map((cut) => [3, ...cut] as const),
-  ...[...DROPPED, ...NAMES].map((cut) => [4, ...cut] as const),
+  ...[...DROPPED, ...NAMES, ...cutsOf('a smaller part')].map((cut) => [4, ...cut] as const),
   [
     4,
     'an unknown name behind a clamped count',
@@ -53,6 +52,7 @@ it.each([
 it.each([
   [3, 'a smaller range', { gold: 999 }],
   [3, 'a smaller range in a list', { bag: [{ item: 'potion', count: 9 }, RICH.bag[1]] }],
+  [3, 'a smaller part', { home: { x: 2, y: 4 } }],
   [4, 'a shorter text', { name: 'Ann' }],
 ] as const)('in edition %d, a copy back from %s counts, and is logged', async (edition, kind, cut) => {
   const { join, stop, database, events } = knightsLab(byHand(), withAnn(RICH), knights(CUTS[kind], 'one', edition))
@@ -93,6 +93,30 @@ it.each(Object.entries(CUTS))('a trade of what %s has cut changes both sides or 
     { ...RICH, ...(counts && rest) },
     counts,
   ])
+})
+
+it.each([...NAMES, ...DROPPED])('a sale of what %s has cut pays nothing if the item stays', async (_, changed) => {
+  const [name] = Object.keys(changed)
+  const sell: KnightRules['onJoin'] = (room, player) => {
+    const rest = JSON.parse(JSON.stringify(room.world.knight.ownedBy(player.seat)))[name]
+    character.change(player, (data) => Object.assign(data, { [name]: rest, gold: data.gold + 1 }))
+  }
+  const later = { ...showsOnly, onLeave: (room, player) => character.of(player)[name] && sell(room, player) }
+  const atOnce = { character, onJoin: (room, player) => showsOnly.onJoin(room, player) && sell(room, player) }
+  for (const rules of [later, atOnce]) {
+    const { join, stop, database, events } = knightsLab(rules, withAnn(RICH), knights(changed, 'one', 3))
+    await Promise.allSettled([join('ann')])
+    await stop()
+    expect(stored(database, 'ann')).toEqual(RICH)
+    expect(events()).toContain('character-refused')
+  }
+})
+
+it('a character with a cut value is still frozen, plain data', async () => {
+  const { join } = knightsLab(showsOnly, withAnn(RICH), knights(CUTS['a shorter list']))
+  const { player } = await join('ann')
+  const data = character.of(player)
+  expect([structuredClone(data), Object.isFrozen(data), data === character.of(player)]).toEqual([RICH, true, true])
 })
 
 it('a field that only shows a saved value neither refuses the player nor stops a change', async () => {
@@ -187,7 +211,8 @@ it('a cut list is protected after a change of the character, and after a despawn
   const old = knight()
   room().despawn(old)
   await lab.run(100)
-  expect(() => character.change(player, (data) => Object.assign(data, { bag: toPlain(old.bag) }))).toThrow('knight.bag')
+  character.change(player, (data) => Object.assign(data, { bag: toPlain(old.bag) }))
+  expect(character.of(player).bag).toEqual(RICH.bag)
 })
 
 it('a number of another name may be equal by chance, so it is only logged', LONG, async () => {

@@ -108,7 +108,7 @@ it.each(Object.entries(NARROWED).filter(([kind]) => !kind.includes('range')))(
   },
 )
 
-it.each(['an unknown name in a list', 'a shorter text'] as const)(
+it.each(['an unknown name in a list', 'a shorter text', 'a shorter list', 'an unknown part'] as const)(
   'so it is with %s if the copy has no record of the cuts, as in 0.6.0',
   { tags: ['long'] },
   async (kind) => {

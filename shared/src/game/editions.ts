@@ -43,7 +43,7 @@ export interface EditionDefaults {
   readonly replicatesPhysicsState: boolean
   /** A room batches its ticks with datagram players, even if that delays the game's messages. */
   readonly batchesDatagrams: boolean
-  /** A `change` of one character keeps a string's end, a flag or an enumeration value that a copy in a field has lost. */
+  /** A `change` of one character keeps what a copy in a field has lost, except for a clamped number. */
   readonly restoresCutValues: boolean
   /** What a `player.watch` does when its match resumes from a copy, which lacks the callbacks of `room.after`. */
   readonly watchAfterMove: 'ends' | 'continues' | 'endsWithCallback'

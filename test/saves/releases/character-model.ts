@@ -30,12 +30,8 @@ export function loaded(design: Design, save: Save | undefined, mayBeCut = false)
   }
 }
 
-/** What rules save when they copy the fields back: clamped numbers. Undefined if that fails, as it would drop items. */
-export function copiedBack({ things }: Design, { version, data }: Save): Save | undefined {
-  const bag = data.bag as Stack[]
-  const parts = ['item', ...declared(things, 'part').map(nameOf)]
-  const isTooLong = declared(things, 'bag').some(({ max }) => bag.length > max)
-  if (isTooLong || bag.flatMap(Object.keys).some((part) => !parts.includes(part))) return undefined
+/** What rules save when they copy the fields back: clamped numbers. */
+export function copiedBack({ things }: Design, { version, data }: Save): Save {
   const purses = declared(things, 'purse').map((one) => [nameOf(one), Math.min(one.max, Number(data[nameOf(one)]))])
   return { version, data: { ...data, ...Object.fromEntries(purses) } }
 }

@@ -115,12 +115,10 @@ export class DeployScenario {
     // Rules that copy by hand let the player in. The fields are cut then, but the save must keep its items.
     const whole = save ?? loaded(site.version.design, this.#saves.get(account), this.#style !== 'declared')
     const copied = whole && copiedBack(site.version.design, whole)
-    const stays = this.#style === 'copied in each tick' ? copied : whole
-    if (stays === undefined) this.#fleet.rig.run(300)
-    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(stays ? undefined : 'JOIN_REFUSED')
+    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(whole ? undefined : 'JOIN_REFUSED')
     if (page.welcome?.resume) this.#resumeTokens.set(account, page.welcome.resume)
     if (save !== undefined) return void this.#saves.set(account, save)
-    if (whole !== undefined) this.#saves.set(account, copied ?? whole)
+    if (copied !== undefined) this.#saves.set(account, copied)
     this.#fleet.rig.run(300)
     this.#leave(site, account)
     if (copied && loaded(site.version.design, copied)) await this.#enter(site, account, room)

@@ -1,9 +1,11 @@
 /** The character of one player, from its load until the player has left. */
+
 import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Hold } from '../../store/store-api.ts'
 import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
+import type { CharacterReads } from './older-editions/character-reads.ts'
 import type { SaveSession } from './save-session.ts'
 import type { Owner } from './saved-field-sync.ts'
 import { type Copier, TruncatedValueTracker } from './truncated-value-tracker.ts'
@@ -23,6 +25,8 @@ const explained = new WeakSet<Definition>()
 export class LoadedCharacter implements Owner, Copier {
   readonly player: ServerPlayer
   readonly cuts = new TruncatedValueTracker()
+  /** Set only in the editions that restore cut values. */
+  reads: CharacterReads | undefined
   data: CharacterData
   isLeft = false
   /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */

@@ -1,4 +1,5 @@
 /** The characters of a room's players: loads each before `onJoin`, lets the rules change it, and frees it after `onLeave`. */
+
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { CHARACTERS, type CharacterAccess, equalPlain, type WriteObserver } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
@@ -22,6 +23,7 @@ import {
   type Values,
 } from './character-data.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
+import { CharacterReads } from './older-editions/character-reads.ts'
 import { ReplicatedTruncations } from './replicated-truncations.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
 import { SaveTruncationGuard } from './save-truncation-guard.ts'
@@ -32,6 +34,7 @@ import { trackCopies } from './truncated-value-tracker.ts'
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
   readonly match: Match
+  readonly hooks: { readonly callId: number }
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
 }
@@ -143,6 +146,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const { forRules, seat } = player
     const data = saved ?? unpackCharacter(this.#parts.definition, 0, null, this.#parts.fields)
     const slot = new LoadedCharacter(player, key, data, this.#parts)
+    const { match, hooks } = this.#parts
+    if (match.game.defaults.restoresCutValues) slot.reads = new CharacterReads(slot, hooks)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
     this.truncations.track(seat, slot)
@@ -220,7 +225,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   read(player: object): object {
-    return this.#refreshed(player).value
+    const { reads, value } = this.#refreshed(player)
+    return reads?.view() ?? value
   }
 
   change(players: readonly object[], edit: (...data: never[]) => unknown): unknown {

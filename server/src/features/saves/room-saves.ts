@@ -69,7 +69,16 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     const fields = savedFieldsOf({ game: match.game, rules })
     this.characters =
       rules.character &&
-      new RoomCharacters(rules.character.definition, { room: options.id, match, fields, run, loads, log, dismiss })
+      new RoomCharacters(rules.character.definition, {
+        room: options.id,
+        match,
+        hooks: parts.hooks,
+        fields,
+        run,
+        loads,
+        log,
+        dismiss,
+      })
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),

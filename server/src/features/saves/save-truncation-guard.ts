@@ -2,13 +2,15 @@
  * Notices when one `change` overwrites a saved value with what a field has made of it. The two can be equal by chance: a
  * player with 100 potions gives one away, and a badge stops at 99. So the change counts or fails as a whole.
  */
+
 import { toPlain } from '@tickmesh/shared'
 import { type AnyField, equalPlain, isRecord, type World } from '@tickmesh/shared/internal'
 import type { Values } from './character-data.ts'
 import { isTruncationOf, listTypeOf, type Misfit, misfitOf, misfitOfItem } from './check-field-value.ts'
+import type { LoadedCharacter } from './loaded-character.ts'
 import { restoreCutValue } from './older-editions/restore-cut-value.ts'
 import { partsOf, valueAt } from './traverse-character-data.ts'
-import type { Copier, Place, TruncatedCopy } from './truncated-value-tracker.ts'
+import type { Place, TruncatedCopy } from './truncated-value-tracker.ts'
 
 export interface Loss {
   /** If false, the change counts, and the server only warns. */
@@ -17,7 +19,7 @@ export interface Loss {
 }
 
 export class SaveTruncationGuard {
-  readonly #copier: Copier
+  readonly #copier: LoadedCharacter
   readonly #before: Values
   readonly #copy: Values
   /** The cuts whose saved value does not fit now. */
@@ -26,7 +28,7 @@ export class SaveTruncationGuard {
   readonly #reads = new Map<string, ReadBeforeWriteTracker>()
 
   /** Call this before the edit gets `copy`. */
-  constructor(copier: Copier, copy: Values) {
+  constructor(copier: LoadedCharacter, copy: Values) {
     this.#copier = copier
     this.#before = copier.value
     this.#copy = copy
@@ -48,21 +50,23 @@ export class SaveTruncationGuard {
   losses(world: World, seat: number, isTrade: boolean): Loss[] {
     for (const watch of this.#reads.values()) watch.end()
     return this.#cuts.flatMap((cut) => {
-      const { path, place, misfit, wasSeen, hasUnknownName } = cut
+      const { path, place, misfit, hasUnknownName } = cut
       const [saved, next] = [valueAt(this.#before, path), valueAt(this.#copy, path)]
       if (equalPlain(saved, next) || !this.#isInField(next, place, world, seat)) return []
       const isText = place.field.kind === 'textField'
       if (isText && !isTruncationOf(saved, next, place.field)) return []
       const wasRead = this.#reads.get(path.join(' '))?.wasRead === true
-      const isPlainCopy = !wasRead && !isTrade
-      if (world.game.defaults.restoresCutValues && isPlainCopy && restoreCutValue(cut, saved, this.#copy)) return []
+      const { reads } = this.#copier
+      const mayRestore = reads !== undefined && !isTrade && (isText || !(wasRead || reads.has(path[0] ?? '')))
+      const restored = mayRestore ? restoreCutValue(cut, this.#before, this.#copy) : 'nothing'
+      if (restored === 'all') return []
       // Fields clamp numbers and shorten strings in working games, so neither is a reason to fail.
       const misfits = isText ? [] : [misfit, ...misfitsOfItems(place.field, saved)]
       const losesName = hasUnknownName || misfits.some((one) => isValueOfType(one, 'string'))
       const losesItems = misfits.some((one) => !isValueOfType(one, 'number'))
       const remedy = 'Use savedFields, let the field hold that, or convert it in a migration'
       return {
-        failsChange: losesName ? wasSeen || isPlainCopy : losesItems && wasSeen && !wasRead,
+        failsChange: restored === 'nothing' && (losesName || (losesItems && !wasRead)),
         cause: `the rules copy its ${path.join('.')} into ${place.id}, which ${misfit.problem}, and back. ${remedy}`,
       }
     })

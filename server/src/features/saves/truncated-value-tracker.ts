@@ -32,8 +32,6 @@ export interface TruncatedCopy {
   readonly place: Place
   /** True if the field lacks one of its enumeration values. */
   readonly hasUnknownName: boolean
-  /** True if a room saw the write. False if `findTruncations` only suspects one. */
-  readonly wasSeen: boolean
 }
 
 export class TruncatedValueTracker {
@@ -46,17 +44,17 @@ export class TruncatedValueTracker {
   readonly #searched = new Map<string, unknown>()
   #data: Values | undefined
 
-  add(path: readonly string[], place: Place, misfit?: Misfit, wasSeen = true): void {
+  add(path: readonly string[], place: Place, misfit?: Misfit): void {
     const hasUnknownName =
       misfit?.kind === 'value' && typeof misfit.value === 'string' && place.field.kind !== 'textField'
-    if (path.length > 0) this.set({ path, place, wasSeen, hasUnknownName })
+    if (path.length > 0) this.set({ path, place, hasUnknownName })
   }
 
   set(cut: TruncatedCopy): void {
     const key = [cut.place.id, ...cut.path].join(' ')
     const known = this.all.get(key)
     const hasUnknownName = cut.hasUnknownName || known?.hasUnknownName === true
-    if (known?.hasUnknownName === hasUnknownName && known.wasSeen === cut.wasSeen) return
+    if (known?.hasUnknownName === hasUnknownName) return
     this.all.set(key, { ...cut, hasUnknownName })
     this.onChange?.()
   }
@@ -172,7 +170,7 @@ export function findTruncations(world: World, seat: number, copier: Copier): voi
       const isAlike =
         path.at(-1) === inEntity.at(-1) || (isList(field) && Array.isArray(value) && isTruncationOf(value, held, field))
       const misfit = isAlike ? misfitOf(field, '', value, true) : undefined
-      if (misfit !== undefined) copier.cuts.add(path, place, misfit, false)
+      if (misfit !== undefined) copier.cuts.add(path, place, misfit)
     }
   }
 }

@@ -12,7 +12,6 @@ interface Cut {
   /** Leads from the character to the value. */
   readonly path: readonly string[]
   readonly hasUnknownName: boolean
-  readonly wasSeen: boolean
 }
 
 /** A row without cuts says that there are none. It stays until the seat's next player replaces it. */
@@ -21,7 +20,7 @@ export interface TruncatedCopiesRow {
   readonly cuts: readonly Cut[]
 }
 
-const CUT = record<Cut>({ place: NAME, path: listOf(NAME, MAX_ROW_LENGTH), hasUnknownName: flag, wasSeen: flag })
+const CUT = record<Cut>({ place: NAME, path: listOf(NAME, MAX_ROW_LENGTH), hasUnknownName: flag })
 
 export const TRUNCATED_COPIES = table<TruncatedCopiesRow>({
   kind: 'cuts',

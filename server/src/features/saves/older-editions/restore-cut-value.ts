@@ -1,34 +1,33 @@
-/**
- * Editions 1 to 3 put back the end of a string, a flag or an enumeration value that a field has lost. They never put back
- * a number, an item or a part of a record, because the player may have spent it.
- */
-import { isRecord } from '@tickmesh/shared/internal'
+/** Editions 1 to 3 put back what a field has lost of a saved value. Every number stays as the rules have set it. */
+import { equalPlain, isRecord } from '@tickmesh/shared/internal'
 import type { Values } from '../character-data.ts'
 import { isTruncationOf } from '../check-field-value.ts'
-import { partsOf, valueAt } from '../traverse-character-data.ts'
+import { valueAt } from '../traverse-character-data.ts'
 import type { TruncatedCopy } from '../truncated-value-tracker.ts'
 
-/** Edits `copy`, in which the field's value has replaced `saved`. Returns false if the loss remains. */
+/** Edits `copy`, in which the field's value has replaced the one in `before`. Returns how much of it is back. */
 export function restoreCutValue(
-  { path, place: { field }, wasSeen }: TruncatedCopy,
-  saved: unknown,
+  { path, place: { field } }: TruncatedCopy,
+  before: Values,
   copy: Values,
-): boolean {
-  const next = valueAt(copy, path)
-  if (field.kind === 'flags' && isRecord(saved) && isRecord(next)) {
-    const lost = Object.entries(saved).filter(([flag, isOn]) => isOn === true && !field.names.includes(flag))
-    Object.assign(next, Object.fromEntries(lost))
-    return lost.length > 0
-  }
-  const isRestorable = field.kind === 'textField' || (wasSeen && differsOnlyInStrings(saved, next))
-  if (!isRestorable || !isTruncationOf(saved, next, field)) return false
+): 'all' | 'allButNumbers' | 'nothing' {
   // A character's data is frozen JSON.
-  return Reflect.set(Object(valueAt(copy, path.slice(0, -1))), path.at(-1) ?? '', JSON.parse(JSON.stringify(saved)))
+  const saved: unknown = JSON.parse(JSON.stringify(valueAt(before, path)))
+  const next = valueAt(copy, path)
+  if (isRecord(saved) && isRecord(next)) {
+    const lost = Object.entries(saved).filter(([key]) => !Object.hasOwn(next, key))
+    Object.assign(next, Object.fromEntries(lost.filter(([, value]) => field.kind !== 'flags' || value)))
+    return 'all'
+  }
+  if (!isTruncationOf(saved, next, field)) return 'nothing'
+  const restored = withNumbersOf(next, saved)
+  Reflect.set(Object(valueAt(copy, path.slice(0, -1))), path.at(-1) ?? '', restored)
+  return equalPlain(restored, saved) ? 'all' : 'allButNumbers'
 }
 
-function differsOnlyInStrings(saved: unknown, next: unknown): boolean {
-  return partsOf([saved], []).every(({ path, value }) => {
-    const other = valueAt([next], path)
-    return typeof value === 'string' || typeof value === 'object' ? typeof other === typeof value : other === value
-  })
+function withNumbersOf(next: unknown, saved: unknown): unknown {
+  const part = (value: unknown, key: string | number) => withNumbersOf(valueAt(next, [String(key)]), value)
+  if (Array.isArray(saved)) return saved.map(part)
+  if (isRecord(saved)) return Object.fromEntries(Object.entries(saved).map(([key, value]) => [key, part(value, key)]))
+  return typeof saved === 'number' && typeof next === 'number' ? next : saved
 }
