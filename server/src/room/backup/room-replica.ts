@@ -16,6 +16,7 @@ import {
   runToCompletion,
   useLevel,
 } from '@tickmesh/shared/internal'
+import { markEndOfTick } from '../lifecycle/closing-state.ts'
 import { readLevel } from '../match/level-packing.ts'
 import type { Keyframe, StandbyReplica, TickRecord } from '../match/standby-stream.ts'
 import type { ConversionReport, StateNote } from '../state/replicated-state-api.ts'
@@ -192,6 +193,7 @@ export class RoomReplica implements StandbyReplica {
     try {
       if (!this.match.apply(record.journal)) this.diverged ??= tick
       if (this.match.tick !== tick || !this.ledger.apply(record.notes)) throw malformed(`the record of tick ${tick}`)
+      if (record.notes.length > 0) markEndOfTick(this.ledger)
       this.next++
       this.bytes -= record.bytes
     } catch {

@@ -27,6 +27,10 @@ export class EffectIds {
     this.#inherited.add(id)
   }
 
+  isInherited(id: string): boolean {
+    return this.#inherited.has(id)
+  }
+
   inTick(tick: number): string {
     if (tick !== this.#tick) this.#count = 0
     this.#tick = tick

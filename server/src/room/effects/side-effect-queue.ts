@@ -14,6 +14,7 @@ import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-s
 import { ReplicatedTable } from '../state/replicated-table.ts'
 import { EffectIds } from './effect-ids.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
+import type { RepeatedEnd } from './older-editions/repeated-end.ts'
 import { EFFECTS, type PendingEffect } from './replicated-side-effects.ts'
 import { givenUpLine, tooManyEffects } from './side-effect-errors.ts'
 
@@ -49,6 +50,8 @@ export class SideEffectQueue implements StateOwner {
   readonly state = EFFECTS
   /** How much the data of all unfinished effects take, packed. */
   bytes = 0
+  /** How often the rules have called `room.effect`. */
+  asked = 0
   private readonly rules: EffectRules
   private readonly options: EffectsOptions
   private readonly keys: KeyedSideEffectQueues
@@ -56,6 +59,7 @@ export class SideEffectQueue implements StateOwner {
   private readonly ids: EffectIds
   /** `repeated`: a release up to 0.6.0 may have run the last hooks already, so their effects get that release's ids. */
   private end: 'none' | 'new' | 'repeated' = 'none'
+  private repeatedEnd: RepeatedEnd | undefined
   /** Why this server runs no effects of the room any more. */
   private stopped: string | undefined
   private afterlife: Afterlife | undefined
@@ -82,6 +86,8 @@ export class SideEffectQueue implements StateOwner {
   add(tick: number, name: string, { data, bytes }: CheckedData, key?: string, occasion?: Occasion): void {
     const { id: room, log } = this.options
     if (this.stopped !== undefined) return log(givenUpLine(room, { name, data }, this.stopped))
+    this.asked++
+    if (this.isRepeat(tick, name, data)) return
     const replaced = this.replacedBy(name, key)
     this.refuseIfFull(name, data, bytes, replaced)
     if (replaced !== undefined) this.finish(replaced)
@@ -94,8 +100,27 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /** Call this before the room's last hooks. Their effects belong to the record that follows the last tick. */
-  beginEnd(isRepeated: boolean): void {
+  beginEnd(isRepeated: boolean, repeatedEnd?: RepeatedEnd): void {
     this.end = isRepeated ? 'repeated' : 'new'
+    this.repeatedEnd = repeatedEnd
+  }
+
+  /** If one effect of the last hooks is pending, the others are pending or done, unless they follow an `await`. */
+  private isRepeat(tick: number, name: string, data: unknown): boolean {
+    const { repeatedEnd, options, ids } = this
+    if (repeatedEnd === undefined) return false
+    const isPending = repeatedEnd.match(name, data)
+    const followsAwait = this.afterlife !== undefined
+    if (!isPending && (followsAwait || repeatedEnd.haveHooksRun === 'unknown')) return false
+    // An effect that is done has used up its id.
+    if (!isPending) ids.inTick(tick)
+    const isRepeated = (effect: PendingEffect) => !followsAwait && effect.tick === tick && !ids.isInherited(effect.id)
+    const earlier = [...this.effects.values()].filter(isRepeated)
+    for (const effect of earlier) this.forget(effect)
+    if (repeatedEnd.haveHooksRun === 'yes') return true
+    for (const effect of [...earlier, { name, data }])
+      options.log(givenUpLine(options.id, effect, 'the previous release seems to have started it already'))
+    return true
   }
 
   /** Forgets the effects of later ticks, because the database has refused the room that has run those. */

@@ -46,14 +46,14 @@ export function closeRoom(
   match.isOver = true
   match.inTick = false
   const endOutput = output.finish(hasCopies && !isStopping)
-  effects.beginEnd(end.stage === 'unknown')
-  const mayHavePaid = runLastHooks(parts, reason, isStopping && standby?.returnsAfterStop === true)
+  effects.beginEnd(end.stage === 'unknown' || end.stage === 'unrecorded', end.repeatedEnd)
+  const isDisposing = runLastHooks(parts, reason, isStopping && standby?.returnsAfterStop === true)
   features.emit('ended', 'closed', reason)
   timers.stop(saves?.head.world !== undefined)
   end.reason = reason
   end.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'
-  end.barsOlderReleases = mayHavePaid || end.stage === 'reverted'
-  const copies = hasCopies ? copiesOf(parts.backup, options, endOutput) : undefined
+  end.barsOlderReleases ||= end.stage === 'reverted'
+  const copies = hasCopies ? copiesOf(parts, options, endOutput, isDisposing) : undefined
   copies?.record()
   // A closure over `options` would keep the room in memory.
   const released = () => onEffectsDone?.(id)
@@ -61,7 +61,7 @@ export function closeRoom(
   return new RoomEnding(remains, copies, isStopping ? STOP_COMMIT_MS : undefined)
 }
 
-/** Returns whether `onDispose` may have started an effect. `returns`: the room comes back, and is disposed again. */
+/** Returns whether an `async` `onDispose` still runs. `returns`: the room comes back, and is disposed again. */
 function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): boolean {
   const { match, hooks, effects, features, end, seats, inbox } = parts
   const { saves } = features.services
@@ -71,25 +71,28 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
   if (callsRules && reason.code !== 'INTERNAL') inbox.finishAll()
   inbox.clear()
   seats.end(reason, callsRules)
-  if (!callsRules || saves?.isWaking === true) return hooks.rules.onDispose !== undefined
-  const work = () => effects.revision + hooks.calls.running
-  const before = work()
+  if (!callsRules || saves?.isWaking === true) return false
+  const [{ asked }, { running }] = [effects, hooks.calls]
   match.occasion = returns ? undefined : END_OF_MATCH
   hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
   match.occasion = undefined
-  return work() > before
+  end.barsOlderReleases = effects.asked > asked
+  return hooks.calls.running > running
 }
 
 function copiesOf(
-  backup: ClosingParts['backup'],
+  { backup, end }: ClosingParts,
   { id, standby, mayAct, log }: RoomOptions,
   endOutput: EndCopies['endOutput'],
+  isDisposing: boolean,
 ): EndCopies {
   let recordedTick = -1
   return {
     endOutput,
     isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
     record() {
+      // Each further record has an effect that has followed an `await`.
+      if (isDisposing && recordedTick >= 0) end.barsOlderReleases = true
       try {
         recordedTick = backup.recordEnd()
       } catch (error) {

@@ -1,19 +1,29 @@
 /** Tells the copies that the match ends with this tick, and then that it has ended. No server plays it on after either. */
 
-import { is, optional } from '@tickmesh/shared/internal'
+import { flag, is, optional } from '@tickmesh/shared/internal'
+import { RepeatedEnd } from '../effects/older-editions/repeated-end.ts'
+import { EFFECTS } from '../effects/replicated-side-effects.ts'
 import type { Rows, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
 import { NAME } from '../state/state-change-validators.ts'
 import type { EndStage, RoomClosePolicy } from './room-close-policy.ts'
 
-const STAGES: readonly unknown[] = ['due', 'ended', 'reverted'] satisfies EndStage[]
+const STAGES: readonly unknown[] = ['due', 'ended', 'reverted', 'unrecorded'] satisfies EndStage[]
 
 /** Releases up to 0.6.0 record no stage. */
-export const CLOSING = table<{ message: string; stage?: EndStage | undefined }>({
+export const CLOSING = table<{
+  message: string
+  stage?: EndStage | undefined
+  barsOlderReleases?: boolean | undefined
+}>({
   kind: 'closing',
   lasts: 'session',
   isEarly: true,
-  fields: { message: NAME, stage: optional(is((value): value is EndStage => STAGES.includes(value))) },
+  fields: {
+    message: NAME,
+    stage: optional(is((value): value is EndStage => STAGES.includes(value))),
+    barsOlderReleases: optional(flag),
+  },
   max: 1,
 })
 
@@ -28,18 +38,27 @@ export function hasEnded(copy: Rows): boolean {
   return copy.rowsOf(CLOSING).some(({ stage }) => stage === 'ended' || stage === 'reverted')
 }
 
+/** Call this after a copy has applied a tick. Releases up to 0.6.0 record no tick after the last hooks. */
+export function markEndOfTick(copy: Rows): void {
+  for (const row of copy.rowsOf(CLOSING)) row.stage ??= 'unrecorded'
+}
+
 export function closingState(end: RoomClosePolicy): StateOwner {
   return {
     state: CLOSING,
     note(notes) {
       if (end.reason === undefined) return
       const stage = end.stage === 'unknown' ? undefined : end.stage
-      notes.push(CLOSING.noteOf({ message: end.reason.message.slice(0, 1000), stage }))
-      if (end.barsOlderReleases) notes.push(REFUSED_BY_OLDER)
+      const { barsOlderReleases } = end
+      notes.push(CLOSING.noteOf({ message: end.reason.message.slice(0, 1000), stage, barsOlderReleases }))
+      if (barsOlderReleases) notes.push(REFUSED_BY_OLDER)
     },
     adopt({ ledger, match }) {
-      for (const { message, stage = 'unknown' } of ledger.rowsOf(CLOSING)) {
+      for (const { message, stage = 'unknown', barsOlderReleases = false } of ledger.rowsOf(CLOSING)) {
         end.stage = stage
+        end.barsOlderReleases = barsOlderReleases
+        if (stage === 'unknown')
+          end.repeatedEnd = new RepeatedEnd(ledger.rowsOf(EFFECTS).filter(({ tick }) => tick === match.tick))
         end.endAt(match.tick, { code: 'ROOM_CLOSED', message }, end.haveHooksRun)
       }
     },

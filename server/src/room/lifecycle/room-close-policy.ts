@@ -12,6 +12,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { TickHandle } from '../../tick/tick-loop.ts'
+import type { RepeatedEnd } from '../effects/older-editions/repeated-end.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import { type Seats, UNPLAYED_MS } from '../seats/seats.ts'
@@ -42,14 +43,17 @@ const OUT_OF_TICKS: CloseReason = {
  * - `due`: `onLeave` and `onDispose` have yet to run.
  * - `ended`: they have run.
  * - `reverted`: the match has ended, and goes back to its last save.
- * - `unknown`: the copy is from a release up to 0.6.0, which may have run them, and let their effects out.
+ * - `unrecorded`: the copy is from a release up to 0.6.0, which may have run them, and let their effects out.
+ * - `unknown`: the same, and the copy may have some of those effects.
  */
-export type EndStage = 'due' | 'ended' | 'reverted' | 'unknown'
+export type EndStage = 'due' | 'ended' | 'reverted' | 'unrecorded' | 'unknown'
 
 export class RoomClosePolicy {
   /** Why the room ends. Setting this ends it after the tick that is running, or between two ticks after the next one. */
   reason: CloseReason | undefined
   stage: EndStage = 'due'
+  /** Set in the stage `unknown`. */
+  repeatedEnd: RepeatedEnd | undefined
   /** True if releases up to 0.6.0 must not finish this match from its copy. */
   barsOlderReleases = false
   /** True if the room ends without `onRestore`. */
