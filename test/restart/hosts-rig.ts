@@ -23,7 +23,13 @@ const sqlite = await loadSqlite()
 /** How long a real server waits for its folder to close. */
 const CLOSE_MS = 200
 
-export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, keepsMatches = true } = {}) {
+export function hostsRig({
+  seed = 1,
+  sharesDatabase = false,
+  hasVolume = true,
+  keepsMatches = true,
+  census = new CoinCensus(5),
+} = {}) {
   const lab = new Lab({ seed, game: coinGame, rules: coinRules() })
   const time = lab.scheduler
   const random = new SeededRandom(seed)
@@ -31,7 +37,7 @@ export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, k
   const [violations, lines, servers] = [[], [], []]
   const invariants = { accuse: (...what) => violations.push(what.join(': ')) }
   const around = { time, invariants, trace: { add() {} }, rules: { saves: { store: (store) => store } } }
-  const database = new SimDatabase(sqlite, new CoinCensus(5), around, random)
+  const database = new SimDatabase(sqlite, census, around, random)
   onTestFinished(() => database.close())
   const volumes = []
 

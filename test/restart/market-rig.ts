@@ -1,5 +1,6 @@
 /** A game in which players sell swords to a backend, and are paid their gold when they leave. It throws where a test says. */
 import { defineCharacter, defineGame, int, list, request } from 'tickmesh'
+import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 export const HOSTS = {
@@ -8,10 +9,17 @@ export const HOSTS = {
   'PostgreSQL alone': { sharesDatabase: true, hasVolume: false },
 }
 
-const bag = defineCharacter({ initial: { coins: [], swords: 5, gold: 0 } })
+/** This game has no coins, and the coin game cannot read its worlds. */
+class NoCoins extends CoinCensus {
+  override count() {
+    return { doubled: [], missing: [] }
+  }
+}
+
+const bag = defineCharacter({ initial: { swords: 5, gold: 0 } })
 
 export async function marketRig({ host = {}, edition = 4, rules: more = {}, ...options } = {}) {
-  const rig = hostsRig(host)
+  const rig = hostsRig({ census: new NoCoins(1), ...host })
   /** How often each place is yet to throw. */
   const bugs = {}
   const calls = []

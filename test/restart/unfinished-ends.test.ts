@@ -1,7 +1,6 @@
 /** An ended match's payouts and last save outlive its room id and its version of the game. In virtual time. */
 import { defineGame, int, request } from 'tickmesh'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
+import { describe, expect, it } from 'vitest'
 import { HOSTS, marketRig } from './market-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -63,9 +62,6 @@ describe('after a new match has taken the room id', () => {
   })
 
   it('a persistent world is saved with its characters', LONG, async () => {
-    // The rig's census reads only the worlds of its own game.
-    const census = vi.spyOn(CoinCensus.prototype, 'count').mockReturnValue({ doubled: [], missing: [] })
-    onTestFinished(() => census.mockRestore())
     const { rig, first, start, enter, setDown, booked } = await unfinished({ rules: { lasting: (id) => id === 'den' } })
     first.host.runner.openRoom('den')
     await rig.run(200)

@@ -59,7 +59,8 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
   ],
   'manual/hook-timing.md': [
     ['| `onJoin` |', 'server/src/room/seats/pending-joins.ts', 'MAX_JOIN_MS =', 1000],
-    ['| `onCreate`, `onRestore` |', 'server/src/room/lifecycle/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
+    ['| `onCreate` |', 'server/src/room/lifecycle/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
+    ['| `onRestore` |', 'server/src/room/lifecycle/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
   ],
   'manual/interest.md': [['`center` replaces', 'server/src/interest/viewpoints.ts', 'MAX_CENTRES =']],
   'manual/lobby.md': [

@@ -2,9 +2,12 @@
 import { describe, expect, it } from 'vitest'
 import { DeployTracker } from '../../src/host/recovery/deploy-tracker.ts'
 import { decide } from '../../src/host/recovery/recovery-machine.ts'
+import type { Facts, RecoveryEvent, RecoveryState } from '../../src/host/recovery/recovery-states.ts'
 
-const FACTS = { afterThrow: 'resume', nowMs: 1_000, tick: 500, tickRate: 10, release: 'old', mayHold: true }
-const STATES = {
+type Row = [facts: Partial<Facts>, changes: Record<string, string | undefined>]
+
+const FACTS: Facts = { afterThrow: 'resume', nowMs: 1_000, tick: 500, tickRate: 10, release: 'old', mayHold: true }
+const STATES: Record<string, RecoveryState> = {
   stored: { name: 'stored' },
   running: { name: 'running' },
   resumed: { name: 'running', resumedTick: 480 },
@@ -18,8 +21,8 @@ const STATES = {
   bare: { name: 'ending', mayRestore: false },
   over: { name: 'over' },
 }
-const EVENTS = {
-  arrived: { name: 'arrived' },
+const EVENTS: Record<string, RecoveryEvent> = {
+  arrived: { name: 'arrived', crash: undefined },
   blamed: { name: 'arrived', crash: 'blamed' },
   again: { name: 'arrived', crash: 'blamed-again' },
   loop: { name: 'arrived', crash: 'loop' },
@@ -32,13 +35,18 @@ const EVENTS = {
 }
 
 /** The outcome of each pair that changes anything. "bare" means without `onRestore`. */
-function table(facts, states = Object.keys(STATES)) {
-  const pairs = states.flatMap((from) => Object.keys(EVENTS).map((event) => [from, event]))
+function table(facts: Partial<Facts>, states = Object.entries(STATES)) {
+  const pairs = states.flatMap((from) => Object.entries(EVENTS).map((event) => [...from, ...event] as const))
   return Object.fromEntries(
-    pairs.flatMap(([from, event]) => {
-      const { state, action } = decide(Object.freeze(STATES[from]), EVENTS[event], { ...FACTS, ...facts })
-      const words = [action, state.name, state.failures, state.mayRestore === false && 'bare'].filter(Boolean)
-      return state === STATES[from] && action === 'none' ? [] : [[`${from} ${event}`, words.join(' ')]]
+    pairs.flatMap(([from, before, name, event]) => {
+      const { state, action } = decide(Object.freeze(before), event, { ...FACTS, ...facts })
+      const words = [
+        action,
+        state.name,
+        'failures' in state && state.failures,
+        'mayRestore' in state && !state.mayRestore && 'bare',
+      ].filter(Boolean)
+      return state === before && action === 'none' ? [] : [[`${from} ${name}`, words.join(' ')]]
     }),
   )
 }
@@ -77,7 +85,7 @@ const WITHOUT_DEPLOY = {
   'recovered time': 'none running',
 }
 
-it.each([
+it.each<Row>([
   [{ release: 'old' }, {}],
   [{ release: 'maybe-old' }, {}],
   [{ release: 'maybe-new' }, { 'twice threw': 'rewind held' }],
@@ -90,7 +98,7 @@ it.each([
   expect(table(facts)).toEqual({ ...WITHOUT_DEPLOY, ...changes })
 })
 
-it.each([
+it.each<Row>([
   [{ release: 'new' }, {}],
   [{ release: 'maybe-old' }, {}],
   [{ release: 'old' }, { 'resumed threw': 'rewind ending' }],
@@ -100,7 +108,7 @@ it.each([
     { 'held newcomer': undefined, 'expired newcomer': undefined },
   ],
 ])('older editions never retry, with %j', (facts, changes) => {
-  const states = Object.keys(STATES).filter((name) => STATES[name].name !== 'retrying')
+  const states = Object.entries(STATES).filter(([, { name }]) => name !== 'retrying')
   expect(table({ afterThrow: 'close', ...facts }, states)).toEqual({
     ...ALL_EDITIONS,
     'stored blamed': 'refuse over',

@@ -12,7 +12,7 @@ export class DeployTracker {
     this.recorded = { code, deployedMs: undefined }
   }
 
-  arrived(head: StandbyHead, isUpgraded: boolean, wallMs: number): void {
+  arrived(head: Pick<StandbyHead, 'code' | 'isStopped' | 'deployedMs'>, isUpgraded: boolean, wallMs: number): void {
     const { recorded } = this
     // Without a name for the code, each clean stop counts as a deploy.
     const isDeploy =

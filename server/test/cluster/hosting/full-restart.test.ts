@@ -56,7 +56,6 @@ it('a match that cannot continue from memory continues from its journal', () => 
   const notes: string[] = []
   const rooms = new RoomsAwaitingResume({
     host: host as unknown as KeptHost,
-    nowMs: () => 0,
     refused: (id) => notes.push(id),
     store,
   })

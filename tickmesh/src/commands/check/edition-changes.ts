@@ -116,7 +116,8 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     matters: () => true,
     byValue: {
       close: 'A room whose code throws closes, and may go back to its last save.',
-      suspend: 'A room that throws just after a deploy refuses new players while it waits for a rollback.',
+      suspend:
+        'A room that throws just after a deploy refuses new players while it waits for a rollback, unless you start with `--no-keep-matches`.',
       resume:
         'A room whose code throws resumes from its last good tick. `onRestore` runs, and the callbacks of `room.after` and `room.every` are lost.',
     },
