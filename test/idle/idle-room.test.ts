@@ -234,6 +234,18 @@ describe('a resting player', () => {
     expect(answer.tick - tick).toBeLessThanOrEqual(3)
   })
 
+  it('has the effect of a request when its answer comes late', async () => {
+    const ask = (room, { seat }) => ({ tick: ++room.world.pawn.ownedBy(seat).hops })
+    const { join, work, sent } = await tableWith({ messages: { say() {}, ask } })
+    const ben = await join({ displayHz: 60 })
+    ben.onFrame(() => {})
+    await work(5_000)
+    sent.downGapMs = 300
+    const seen = ben.request('ask').then(() => ben.debug.server.pawn.ownedBy(ben.seat).hops)
+    await work(2_000)
+    expect(await seen).toBe(1)
+  })
+
   const ANSWERS = [
     ['an answer', () => ({ tick: 1 })],
     ['a later answer', async () => ({ tick: 1 })],

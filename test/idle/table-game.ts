@@ -55,7 +55,8 @@ export async function tableWith(more: object = {}, options: Partial<LabOptions<n
   })
   const logged: string[] = []
   const lab = new Lab({ seed: 1, log: ({ message }) => void logged.push(message), ...options, game: table, rules })
-  const sent = { up: 0, down: 0, isCut: false }
+  const sent = { up: 0, down: 0, isCut: false, downGapMs: 0 }
+  let lastDownMs = 0
   const counting = (way: 'up' | 'down') => (link) => ({
     ordered: link.ordered,
     bufferedBytes: 0,
@@ -63,7 +64,11 @@ export async function tableWith(more: object = {}, options: Partial<LabOptions<n
     close: (reason) => link.close(reason),
     send(lane, bytes) {
       sent[way]++
-      if (!sent.isCut) link.send(lane, bytes)
+      if (sent.isCut) return
+      if (way === 'up' || sent.downGapMs === 0) return link.send(lane, bytes)
+      const copy = new Uint8Array(bytes)
+      lastDownMs = Math.max(lastDownMs, lab.scheduler.now()) + sent.downGapMs
+      lab.scheduler.at(lastDownMs, () => link.send(lane, copy))
     },
   })
   const join = (player: Partial<LabPlayerOptions<never>> = {}) =>

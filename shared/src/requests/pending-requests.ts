@@ -88,9 +88,9 @@ export class PendingRequests implements Requests {
 
   settleShown(): void {
     if (this.#waiting.size === 0) return
-    const { newestTick } = this.#room.client.snapshots
+    const { decodedTick } = this.#room.client.snapshots
     for (const { reply, settle } of this.#waiting.values())
-      if (reply !== undefined && reply.tick <= newestTick) settle(reply.result)
+      if (reply !== undefined && reply.tick <= decodedTick) settle(reply.result)
   }
 }
 
