@@ -47,6 +47,10 @@ function formOf({ keyframe, records }: StoredJournal): NonNullable<RecordedCopy[
 export interface JournalProgress {
   /** True while the disk is slow or fails. The output of every tick then has to `sync`. */
   readonly isBehind: boolean
+  /** Whether a later owner on the same disk has ended the match since `handOff`, and has deleted this journal. */
+  readonly hasEndedElsewhere: boolean
+  /** Call this when the room stops for a migration. If it stays after all, begin another journal. */
+  handOff(): void
 }
 
 /** An ended match whose effects or last save may be unfinished. */

@@ -124,6 +124,8 @@ export class RestartJournals implements JournalStore {
   }
 
   ended(room: string, finished?: Promise<void>): void {
+    const journal = this.#rooms.get(room)
+    if (journal !== undefined && finished !== undefined) this.files.dropEarlier(room, journal.epoch)
     // Without `finished`, a room that ends in a stop comes back.
     if (this.#state === 'closed' || (this.#state === 'kept' && finished === undefined)) return void this.#close(room)
     let unfinished = finished

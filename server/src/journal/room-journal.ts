@@ -74,6 +74,8 @@ export class RoomJournal implements JournalProgress {
   readonly #waiting: (() => void)[] = []
   #levelHash: number | undefined
   #isIdle = false
+  /** Whether the room has stopped for a migration, and had a file then. */
+  #isHandedOff = false
   #bytes = 0
   #beganMs = 0
   #rewriteMs = REWRITE.ms
@@ -97,6 +99,16 @@ export class RoomJournal implements JournalProgress {
 
   get isBehind(): boolean {
     return this.health !== 'saved' || this.isSlow
+  }
+
+  get hasEndedElsewhere(): boolean {
+    return this.#isHandedOff && !this.#folder.disk.existsSync(this.path)
+  }
+
+  /** A sibling may delete the file from now on, and no write must bring it back. */
+  handOff(): void {
+    this.#isHandedOff = this.#folder.disk.existsSync(this.path)
+    this.#rewriteMs = Number.POSITIVE_INFINITY
   }
 
   get #awaitsRetry(): boolean {
@@ -166,7 +178,7 @@ export class RoomJournal implements JournalProgress {
   }
 
   #replace(state: (() => MovingRoom) | undefined, nowMs = this.#folder.disk.clock.now()): void {
-    if (state === undefined) return
+    if (state === undefined || this.hasEndedElsewhere) return
     const { pace, syncsAll } = this.#folder
     const { room, epoch, staggerMs } = this.#room
     this.#beganMs = nowMs

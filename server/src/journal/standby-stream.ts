@@ -29,11 +29,11 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
   room: StreamedRoom | undefined
   /** True on a single server, where only the journal gets the ticks. */
   isJournalOnly = false
+  journal: JournalProgress | undefined
   readonly #send: (record: TickRecord) => void
   #store: JournalStore | undefined
   #id = ''
   #sync: JournalStore['sync']
-  #progress: JournalProgress | undefined
   #written: Promise<void> | undefined
   #newestTick = 0
   /** The first tick that waits for the running write, and the first one that needs another write. */
@@ -53,7 +53,7 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
   /** Starts the room's journal. Call this once `room` is set. */
   writeTo(store: JournalStore, id: string, epoch: RoomEpoch, inherits = false): void {
     const waitsForDisk = this.room?.match.game.defaults.waitsForDisk
-    this.#progress = store.began(id, epoch, () => this.keyframe('for-restart'), inherits, waitsForDisk) ?? undefined
+    this.journal = store.began(id, epoch, () => this.keyframe('for-restart'), inherits, waitsForDisk) ?? undefined
     this.#newestTick = this.room?.match.tick ?? 0
     this.#store = store
     this.#id = id
@@ -90,7 +90,7 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
   #appended(tick: number, session: Uint8Array): void {
     this.#newestTick = tick
     if (this.#sync === undefined) return
-    if (session.length === 0 && this.#store?.syncsAll !== true && this.#progress?.isBehind !== true) return
+    if (session.length === 0 && this.#store?.syncsAll !== true && this.journal?.isBehind !== true) return
     this.#queuedTick ??= tick
     if (this.#syncingTick === undefined) this.#syncQueued()
   }

@@ -11,6 +11,7 @@ import { describeDiskError } from '../log/disk-error.ts'
 import { ENDED_LEVEL, EndedJournalFiles } from './ended-journal-files.ts'
 import type { Disk } from './file-system.ts'
 import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
+import { compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
 import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
 
@@ -30,6 +31,7 @@ export class StoredJournalFiles {
   readonly #note: NoteJournal
   readonly #disk: Disk
   readonly #isSynced: boolean
+  readonly #siblingDirs = new Set<string>()
 
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
   constructor(dir: string, note: NoteJournal, disk: Disk, isSynced: boolean) {
@@ -92,6 +94,7 @@ export class StoredJournalFiles {
 
   /** Finds the orphans in the folder of a sibling that has left the cluster. */
   siblingLeft(dir: string): void {
+    this.#siblingDirs.add(dir)
     this.#attempt(`read ${dir}`, () => {
       for (const name of this.#disk.readdirSync(dir))
         if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length), dir)
@@ -101,6 +104,7 @@ export class StoredJournalFiles {
 
   /** The sibling offers the journals in its folder itself, and may write them again. */
   siblingJoined(dir: string): void {
+    this.#siblingDirs.add(dir)
     for (const room of this.rooms.values()) if (room.dir === dir) this.rooms.delete(room.id)
   }
 
@@ -151,6 +155,19 @@ export class StoredJournalFiles {
     const dir = this.rooms.get(id)?.dir
     this.rooms.delete(id)
     if (dir !== undefined) this.#deleteRoom(id, dir)
+  }
+
+  /**
+   * Call this before the journal of an ended match is removed. A sibling that has not heard the result of a migration still
+   * has its own, from which the match would return.
+   */
+  dropEarlier(id: string, epoch: RoomEpoch): void {
+    for (const dir of this.#siblingDirs) {
+      const room = this.#disk.existsSync(join(dir, id + ENDING)) ? this.#parse(id, dir) : undefined
+      if (room === undefined || compareEpochs(room.epoch, epoch) >= 0) continue
+      this.#delete(join(dir, id + BESIDE))
+      this.#deleteRoom(id, dir)
+    }
   }
 
   retire(id: string): EndedFile | undefined {

@@ -24,6 +24,7 @@ import {
   type ShardCallbacks,
 } from './api.ts'
 import { ListingPublisher } from './listing-publisher.ts'
+import { recordEpoch } from './record-epoch.ts'
 import { RoomUpgrades, unpackUpgradeState } from './room-upgrades.ts'
 
 /** Tells clients why they are disconnected. They connect again, and are sent to the shard that runs the room. */
@@ -196,9 +197,10 @@ export class HostedRooms {
         for (const claim of this.#recovery.claims(membership.generation)) claims.set(claim.id, claim)
       for (const claim of standby?.held.values() ?? [])
         if (claim.isHolder && this.#bestCopy(claim.id) === 'standby') claims.set(claim.id, claim)
-      for (const [id, { epoch, stoppedAfter: tick }] of this.#rooms)
-        if (tick !== undefined && (!claims.has(id) || this.#bestCopy(id) === 'stopped'))
-          claims.set(id, { id, epoch, tick })
+      for (const id of this.#rooms.keys()) {
+        const claim = this.#stoppedClaim(id)
+        if (claim !== undefined && (!claims.has(id) || this.#bestCopy(id) === 'stopped')) claims.set(id, claim)
+      }
       return [...claims.values()]
     },
     lost: (id) => {
@@ -251,6 +253,7 @@ export class HostedRooms {
     orphaned: (copy, replica) => this.#recovery.putReplica(copy, replica),
 
     // Moves
+    awaitsRollback: (id) => this.#host.roomNamed(id)?.lifecycle.isHeld === true,
     announce: (id, url) => {
       if (this.#options.carries !== true) this.#host.roomNamed(id)?.news.announceMove(url)
     },
@@ -269,6 +272,7 @@ export class HostedRooms {
       if (room === undefined || hosted === undefined || hosted.stoppedAfter !== undefined) return undefined
       const stopped = room.lifecycle.stop()
       hosted.stoppedAfter = stopped.tick
+      hosted.stream.journal?.handOff()
       return stopped
     },
     goOn: (id, epoch) => this.#resumeStopped(id, epoch),
@@ -301,13 +305,19 @@ export class HostedRooms {
     return membership && memberOf(membership, shardId)
   }
 
+  #stoppedClaim(id: string): CopyClaim | undefined {
+    const hosted = this.#rooms.get(id)
+    if (hosted?.stoppedAfter === undefined || hosted.stream.journal?.hasEndedElsewhere === true) return undefined
+    return { id, epoch: hosted.epoch, tick: hosted.stoppedAfter }
+  }
+
   /** Which of this shard's copies would resume. `stopped` is the room itself, stopped for a migration. */
   #bestCopy(id: string): 'stopped' | 'standby' | 'stored' | undefined {
     const [stored, held] = [this.#recovery.claimOf(id), this.#node?.standby.held.get(id)]
-    const { epoch, stoppedAfter: tick } = this.#rooms.get(id) ?? {}
+    const stopped = this.#stoppedClaim(id)
     const source = this.#options.store?.syncsAll === true ? 'journal-of-every-tick' : 'stored'
     return chooseCopy<RecordedCopy & { readonly name: 'stopped' | 'standby' | 'stored' }>([
-      epoch && tick !== undefined ? { name: 'stopped', epoch, tick, source: 'stopped-room' } : undefined,
+      stopped && { name: 'stopped', ...stopped, source: 'stopped-room' },
       held && {
         name: 'standby',
         epoch: held.epoch,
@@ -504,7 +514,7 @@ export class HostedRooms {
       )
       return false
     }
-    const hasFile = this.#recordEpoch(id, hosted, inherits)
+    const hasFile = store !== undefined && recordEpoch(store, { id, epoch, stream }, inherits)
     this.#node?.standby.protect(id, epoch, stream, nowMs())
     if (store !== undefined) stream.writeTo(store, id, epoch, hasFile)
     this.#recovery.resumed(id)
@@ -513,25 +523,6 @@ export class HostedRooms {
     this.#publishListing(id, hosted)
     this.#options.onOpened?.(id)
     return true
-  }
-
-  /**
-   * Writes the journal before the room acts or gets a standby, where a crash would otherwise leave a wrong one: a late
-   * shard restores the file under an earlier epoch, even if the match has ended since. And without a standby, a migrated
-   * room needs its journal before the last owner deletes its own. Returns whether the file has the room's state.
-   */
-  #recordEpoch(id: string, { epoch, stream }: HostedEntry, inherits: boolean): boolean {
-    const { store } = this.#options
-    const stored = store?.load(id)
-    if (inherits) {
-      // Otherwise a crash before the first tick would leave a file that the coordinator takes for stale.
-      if (stored !== undefined) store?.receive?.({ id, epoch, journal: stored })
-      return true
-    }
-    // `began` deletes a sibling's file.
-    const hasOlderFile = stored !== undefined && store?.isOrphan?.(id) !== true
-    if (stream.room?.match.tick === 0 || !(hasOlderFile || store?.syncsAll === true)) return false
-    return store?.receive?.({ id, epoch, journal: { keyframe: stream.keyframe('for-restart'), records: [] } }) === true
   }
 
   #resumeStopped(id: string, epoch: RoomEpoch): void {
@@ -564,6 +555,7 @@ export class HostedRooms {
   }
 
   #storeForRejoin(id: string, { epoch, stream }: HostedEntry): void {
+    if (stream.journal?.hasEndedElsewhere === true) return
     void this.#options.store?.shelved(id)
     try {
       this.#recovery.stored.put({ id, epoch, journal: { keyframe: stream.keyframe(), records: [] } })

@@ -71,6 +71,8 @@ export interface MigrationCallbacks {
   bestHaltMs(room: string, nowMs?: number): number
   /** On the owner: whether the room must not stop yet, because `async` functions of its rules run. It bounds this time itself. */
   awaitsCalls?(room: string, nowMs: number): boolean
+  /** Whether the room is held for a rollback. */
+  awaitsRollback?(room: string): boolean
   /** On the owner: stops the room. Returns undefined if the room does not run here. */
   halt(room: string): StoppedAt | undefined
   /** On the owner: the migration has failed after the room was stopped. The room resumes here with a new epoch. */

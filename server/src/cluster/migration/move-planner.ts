@@ -22,6 +22,8 @@ export interface PlanFacts {
   readonly isUpgrade?: boolean
   /** The rooms that this shard runs and is not moving. */
   readonly rooms: readonly string[]
+  /** Only a drain moves a held room. On another shard it would fail again, and might then end before its rollback. */
+  readonly awaitsRollback?: (room: string) => boolean
   /** Number of migrations that are under way or waiting. */
   readonly moving: number
   isHolding(room: string, shardId: ShardId): boolean
@@ -191,7 +193,9 @@ export class MovePlanner {
     const isUneven = own > (1 + UNEVEN) * mean || its < (1 - UNEVEN) * mean
     const left = own - 1 / weightOf(this.#options.life)
     if (!isUneven || its >= mean || left < its + 1 / weightOf(to)) return undefined
-    const movable = rooms.filter((room) => nowMs >= (this.#failures.get(room)?.againMs ?? 0))
+    const movable = rooms.filter(
+      (room) => nowMs >= (this.#failures.get(room)?.againMs ?? 0) && facts.awaitsRollback?.(room) !== true,
+    )
     const room =
       movable.find((id) => facts.isHolding(id, to)) ?? movable[(this.#options.random() >>> 0) % movable.length]
     return room === undefined ? undefined : { room, to }

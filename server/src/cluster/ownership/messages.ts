@@ -95,8 +95,11 @@ const BODY = kindsOf('t', {
   /** To a coordinator: the sender runs this room, with the epoch that was reserved for it. */
   runs: CLAIM,
   registered: CLAIM,
-  /** From a coordinator, to a shard with a copy: the room has ended, or copies up to this epoch are out of date. */
-  over: CLAIM,
+  /**
+   * From a coordinator, to a shard with a copy: the room has ended, or copies up to this epoch are out of date.
+   * With `hasEnded`, it is from the last owner, and the receiver reports the end to later coordinators.
+   */
+  over: { ...CLAIM, hasEnded: optional(flag) },
   /** From a coordinator, to a shard with a copy: the shard `owner` has taken over the room. */
   taken: { owner: SHARD_ID, ...CLAIM },
 })

@@ -311,6 +311,8 @@ export class Ownership implements Protocol<RoomMessage> {
       case 'registered':
         return this.#owner.onReportAcked('runs', message.id, message.epoch)
       case 'over':
+        if (message.hasEnded === true && coordinator.rooms.isPlausibleEpoch(message.epoch))
+          this.#context.ended.note(message.id, message.epoch, nowMs)
         this.#context.callbacks.outdated?.(message.id, message.epoch)
         return this.#context.onRoomEnded(message.id, message.epoch)
       case 'taken':

@@ -20,6 +20,7 @@ class PlannersRig {
   nowMs = 0
   moves = 0
   isUpgrade = false
+  held = new Set<string>()
   readonly rooms: Set<string>[]
   readonly #planners: MovePlanner[]
   readonly #known: number[]
@@ -80,7 +81,8 @@ class PlannersRig {
     }
     const loadOf = (shardId: ShardId) => Math.min(1, roomsOf(shardId) / FULL)
     const facts = { view: this.#membership, rooms, moving: mine.length, isHolding: () => false, loadOf, roomsOf }
-    for (const plan of this.#planners[shard]?.next({ ...facts, isUpgrade: this.isUpgrade }, this.nowMs) ?? []) {
+    const more = { isUpgrade: this.isUpgrade, awaitsRollback: (room: string) => this.held.has(room) }
+    for (const plan of this.#planners[shard]?.next({ ...facts, ...more }, this.nowMs) ?? []) {
       this.moves++
       this.#moving.push({ from: shard, plan, endMs: this.nowMs + MOVE_MS })
       const moves = this.#moving.filter(({ from }) => from === shard).length
@@ -191,6 +193,16 @@ describe('draining', () => {
       planner.next({ ...facts, view: membership }, 20_000 + at)
     }
     expect(planner.nextMs).toBeGreaterThan(20_000)
+  })
+
+  it('moves a held room, which rebalancing leaves in place', () => {
+    const rig = new PlannersRig([6, 0, 0])
+    rig.held = new Set([...(rig.rooms[0] ?? [])].slice(1))
+    rig.run(60_000)
+    expect(rig.rooms[0]).toEqual(rig.held)
+    rig.drain(0)
+    rig.run(5_000)
+    expect(rig.counts[0]).toBe(0)
   })
 
   it('keeps rooms that no other shard has space for', () => {
