@@ -31,6 +31,8 @@ export class SimDatabase {
   readonly deleted = new Set<string>()
   /** Runs of which a restored backup may lack saves. */
   readonly undone = new Set<string>()
+  /** Runs whose newest save was refused. */
+  readonly refused = new Set<string>()
   /** For each run: when it has last been sent a save. */
   readonly #savedMs = new Map<string, number>()
   readonly #sqlite: SqliteStore
@@ -110,7 +112,9 @@ export class SimDatabase {
     if (!answer.ok) invariants.accuse('SQL failed', `${name}: ${answer.problem}`)
     else if (name === 'save') {
       this.counts[answer.result === 'saved' ? 'saves' : 'savesFenced']++
-      this.#savedMs.set((given as Given<'save'>).run, time.now())
+      const { run } = given as Given<'save'>
+      this.refused[answer.result === 'saved' ? 'delete' : 'add'](run)
+      this.#savedMs.set(run, time.now())
     }
     if (name === 'rate' && scores !== this.#scores()) this.results.push(given as Given<'rate'>)
     const left = mayDelete ? this.#runs() : []

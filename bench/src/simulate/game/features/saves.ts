@@ -106,8 +106,12 @@ export const saves: MakeFeature = (stage) => {
       })
     },
     whatIsWrong() {
-      for (const { key, run } of sessions)
-        if (run.state === 'lost' && mayGoBack(run.id ?? '')) stage.matches.excuses.add(key, 'refused by the database')
+      for (const { key, run } of sessions) {
+        const { id = '', state } = run
+        // Another process may have sent the last save of an ended match.
+        const isRefused = state === 'lost' || (ended.has(id) && database.refused.has(id))
+        if (isRefused && mayGoBack(id)) stage.matches.excuses.add(key, 'refused by the database')
+      }
       const { rows } = database
       const [rooms, purse] = [stage.running(), characterOf(stage.machines[0]?.build)]
       const seated = rooms.flatMap(({ players }) => [...players.values()])

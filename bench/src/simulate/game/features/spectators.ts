@@ -5,28 +5,36 @@ import { TICK_RATE } from '../schema.ts'
 
 export const DELAY_MS = 1_000
 
-export const spectators: MakeFeature = (stage) => ({
-  host: () => ({ spectators: {} }),
-  rules: () => ({ commands: { pressed: (room) => room.broadcast('news', { number: room.attributes.presses }) } }),
-  play(page) {
-    let last: number | undefined
-    page.room.onMessage('news', ({ number }) => {
-      // After a failure, a spectator misses what was within its delay.
-      const mayMiss = page.isSpectator && !isSmooth(stage, page)
-      if (last !== undefined && !page.counts.wasSetBack && (mayMiss ? number <= last : number !== last + 1))
-        page.accuse('broadcast missed or repeated', `${number} after ${last}`)
-      last = number
-    })
-  },
-  checkWorld(_world, page) {
-    const { match, room, isSpectator } = page ?? {}
-    if (isSpectator !== true || room === undefined || match === undefined || match.over !== undefined) return []
-    const owner = stage.roomOf(room.id)
-    // Only the owner that is still running knows the newest tick.
-    if (owner === undefined || stage.matches.of(room.id) !== match || !stage.isGentle || stage.has('versions'))
-      return []
-    const lateMs = ((owner.tick - room.stats.serverTick) * 1_000) / TICK_RATE
-    // After a move, the old shard plays on for spectators while the new one waits for its players.
-    return lateMs < DELAY_MS / 2 ? [`it watches only ${lateMs} ms late`] : []
-  },
-})
+export const spectators: MakeFeature = (stage) => {
+  /** When each tick of each room has run. */
+  const ranMs = new Map<string, number>()
+  return {
+    ticked: ({ id, match }) => void ranMs.set(`${id} ${match.tick}`, stage.time.now()),
+    host: () => ({ spectators: {} }),
+    rules: () => ({ commands: { pressed: (room) => room.broadcast('news', { number: room.attributes.presses }) } }),
+    play(page) {
+      let last: number | undefined
+      page.room.onMessage('news', ({ number }) => {
+        // After a failure, a spectator misses what was within its delay.
+        const mayMiss = page.isSpectator && !isSmooth(stage, page)
+        if (last !== undefined && !page.counts.wasSetBack && (mayMiss ? number <= last : number !== last + 1))
+          page.accuse('broadcast missed or repeated', `${number} after ${last}`)
+        last = number
+      })
+    },
+    checkWorld(_world, page) {
+      const { match, room, isSpectator } = page ?? {}
+      if (isSpectator !== true || room === undefined || match === undefined || match.over !== undefined) return []
+      const owner = stage.roomOf(room.id)
+      // Only the owner that is still running knows the newest tick.
+      if (owner === undefined || stage.matches.of(room.id) !== match || !stage.isGentle || stage.has('versions'))
+        return []
+      const { serverTick } = room.stats
+      // A held room's tick stands still. An idle room skips ticks, which have no time.
+      const seenMs = ranMs.get(`${room.id} ${serverTick}`)
+      const lateMs = seenMs === undefined ? ((owner.tick - serverTick) * 1_000) / TICK_RATE : stage.time.now() - seenMs
+      // After a move, the old shard plays on for spectators while the new one waits for its players.
+      return lateMs < DELAY_MS / 2 ? [`it watches only ${lateMs} ms late`] : []
+    },
+  }
+}
