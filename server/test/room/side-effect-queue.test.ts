@@ -288,6 +288,16 @@ describe('an effect', () => {
     expect(done).toEqual([1])
   })
 
+  it('of a tick that the database refuses is dropped, and named once in the log', () => {
+    const lines: string[] = []
+    const log = ({ message }: LogLine) => void lines.push(message)
+    const effects = new SideEffectQueue({ a() {} }, { id: 'r', publicSeed: 1, log })
+    for (const tick of [7, 8]) effects.add(tick, 'a', NO_DATA)
+    effects.dropAfter(7)
+    effects.dropAfter(7)
+    expect([effects.size, lines]).toEqual([1, [expect.stringContaining(': a (r/00000001/8/0).')]])
+  })
+
   it('runs on the shard that restored it, and not on the one that stopped', () => {
     const done: string[] = []
     const effects = () =>

@@ -16,6 +16,12 @@ export function givenUpLine(room: string, { id, name, data }: LostEffect, why: s
   return { level: 'error', event: GIVEN_UP, message, room }
 }
 
+export function droppedLine(room: string, effects: readonly LostEffect[]): LogLine {
+  const which = effects.map(({ name, id }) => `${name} (${id})`).join(', ')
+  const message = `these effects are dropped, because the database refuses to save the ticks that queued them: ${which}.`
+  return { level: 'warn', event: 'effects-dropped', message, room }
+}
+
 /** `oldest` is the effect that has been unfinished for the longest time. */
 export function tooManyEffects(
   name: string,

@@ -16,7 +16,7 @@ import { EffectIds } from './effect-ids.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import type { RepeatedEnd } from './older-editions/repeated-end.ts'
 import { EFFECTS, type PendingEffect } from './replicated-side-effects.ts'
-import { givenUpLine, tooManyEffects } from './side-effect-errors.ts'
+import { droppedLine, givenUpLine, tooManyEffects } from './side-effect-errors.ts'
 
 /** Standbys accept 4,096. */
 const MAX_PENDING = 4_000
@@ -125,7 +125,9 @@ export class SideEffectQueue implements StateOwner {
 
   /** Forgets the effects of later ticks, because the database has refused the room that has run those. */
   dropAfter(tick = Number.POSITIVE_INFINITY): void {
-    for (const effect of this.effects.values()) if (effect.tick > tick) this.forget(effect)
+    const dropped = [...this.effects.values()].filter((effect) => effect.tick > tick)
+    for (const effect of dropped) this.forget(effect)
+    if (dropped.length > 0) this.options.log(droppedLine(this.options.id, dropped))
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {
