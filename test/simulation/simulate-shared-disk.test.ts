@@ -49,6 +49,25 @@ describe('simulated shards that share a disk', () => {
     expect(await expectKept({ script })).toBeGreaterThan(1)
   })
 
+  it.each(['stays', 'is to migrate'])(
+    'resume a match that %s on a full disk, when its shard dies',
+    LONG,
+    async (what) => {
+      const script: RunSettings['script'] = ({ time, machines, play }) => {
+        const owner = () => machines.find(({ process }) => process?.played.running.has('match-1'))
+        const other = () => machines.find((machine) => machine !== owner())?.process?.shardId ?? ''
+        time.at(4_000, () => play.diskTrouble.begin('full', 3_000))
+        if (what !== 'stays')
+          time.at(4_200, () =>
+            owner()?.accept(({ node }, nowMs) => node.moves.move('match-1', other(), nowMs, () => {})),
+          )
+        time.at(5_000, () => owner()?.crash('crashes'))
+      }
+      const features = ['shared-disk', 'levels', 'retries'] as const
+      expect(await expectKept({ script, features, minutes: 0.3, faults: [] })).toBeGreaterThan(0)
+    },
+  )
+
   it('resume the matches of a shard that dies while it is overloaded', LONG, async () => {
     const script: RunSettings['script'] = ({ time, machines }) =>
       time.at(5_000, () => {

@@ -28,10 +28,14 @@ export class DiskTrouble {
   strike(random: SeededRandom): void {
     if (this.isRecent) return
     const forMs = TROUBLE_MS.min + (TROUBLE_MS.max - TROUBLE_MS.min) * random.next()
+    this.begin(KINDS[random.int(0, KINDS.length - 1)] ?? 'slow', forMs, MAX_CALL_MS * random.next())
+  }
+
+  begin(kind: (typeof KINDS)[number], forMs: number, slowMs = MAX_CALL_MS): void {
     this.count++
-    this.#kind = KINDS[random.int(0, KINDS.length - 1)] ?? 'slow'
+    this.#kind = kind
     this.#untilMs = this.#time.now() + forMs
-    this.#callMs = { slow: MAX_CALL_MS * random.next(), hung: forMs, full: 0 }[this.#kind]
+    this.#callMs = { slow: slowMs, hung: forMs, full: 0 }[this.#kind]
     this.#trace.add(this.#time.now(), `the disk is ${this.#kind} for`, -1, forMs)
   }
 

@@ -6,9 +6,10 @@ import { join } from 'node:path'
 import { describeDiskError } from '../log/disk-error.ts'
 import type { Disk } from './file-system.ts'
 import type { EndedFile, EndedJournal, NoteJournal } from './journal-store.ts'
+import { moveJournal } from './move-journal.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { readRestartFile } from './restart-file.ts'
-import { ENDING } from './restart-journal-writer.ts'
+import { ENDING, LEVEL } from './restart-journal-writer.ts'
 
 export const ENDED_NAME = /^(.+)\.\d+-\d+-\d+\.ended$/
 export const ENDED_LEVEL = '-level'
@@ -99,10 +100,10 @@ export class EndedJournalFiles {
     await this.#delete(path + ENDED_LEVEL)
   }
 
-  /** The level is copied, so that it lies beside the journal whenever this process dies. */
   #move(from: string, to: string, level: Uint8Array | undefined): void {
-    if (level !== undefined) this.#disk.writeFileSync(to + ENDED_LEVEL, level, { mode: 0o600 })
-    this.#disk.renameSync(from, to)
+    const fromLevel = from.endsWith(ENDING) ? from.slice(0, -ENDING.length) + LEVEL : from + ENDED_LEVEL
+    const copyLevel = () => level && this.#disk.writeFileSync(to + ENDED_LEVEL, level, { mode: 0o600 })
+    moveJournal(this.#disk, [from, to], [fromLevel, to + ENDED_LEVEL], copyLevel)
   }
 
   #pathOf(id: string, { generation, view, k }: RoomEpoch): string {

@@ -47,8 +47,8 @@ function formOf({ keyframe, records }: StoredJournal): NonNullable<RecordedCopy[
 export interface JournalProgress {
   /** True while the disk is slow or fails. The output of every tick then has to `sync`. */
   readonly isBehind: boolean
-  /** Whether a later owner on the same disk has ended the match since `handOff`, and has deleted this journal. */
-  readonly hasEndedElsewhere: boolean
+  /** Whether a later owner on the same disk has deleted or taken this journal since `handOff`. */
+  readonly isSuperseded: boolean
   /** Call this when the room stops for a migration. If it stays after all, begin another journal. */
   handOff(): void
 }
@@ -79,6 +79,8 @@ export interface JournalStore {
     readonly ended: { take(): Iterable<EndedJournal> }
     /** Frees the room id of a stored match that has ended. Undefined if it has no file, or if that fails. */
     retire(room: string): EndedFile | undefined
+    /** Takes the journal of the sibling from which the room has migrated. That needs no free space. */
+    adoptFromSibling(room: string): void
   }
   /**
    * Call this when a room starts to run here. `keyframe` returns the room's complete state. The store calls it

@@ -101,7 +101,7 @@ export class RoomJournal implements JournalProgress {
     return this.health !== 'saved' || this.isSlow
   }
 
-  get hasEndedElsewhere(): boolean {
+  get isSuperseded(): boolean {
     return this.#isHandedOff && !this.#folder.disk.existsSync(this.path)
   }
 
@@ -178,7 +178,7 @@ export class RoomJournal implements JournalProgress {
   }
 
   #replace(state: (() => MovingRoom) | undefined, nowMs = this.#folder.disk.clock.now()): void {
-    if (state === undefined || this.hasEndedElsewhere) return
+    if (state === undefined || this.isSuperseded) return
     const { pace, syncsAll } = this.#folder
     const { room, epoch, staggerMs } = this.#room
     this.#beganMs = nowMs

@@ -11,6 +11,7 @@ import { describeDiskError } from '../log/disk-error.ts'
 import { ENDED_LEVEL, EndedJournalFiles } from './ended-journal-files.ts'
 import type { Disk } from './file-system.ts'
 import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
+import { moveJournal } from './move-journal.ts'
 import { compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
 import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
@@ -117,12 +118,18 @@ export class StoredJournalFiles {
     const from = join(dir, id + ENDING)
     if (dir !== this.#dir && this.#disk.existsSync(from))
       this.#attempt(`take over ${from}`, () => {
-        // The level is copied, so that it lies beside the journal whenever this process dies.
-        this.#write(id, LEVEL, journal.keyframe.level)
-        this.#disk.renameSync(from, join(this.#dir, id + ENDING))
+        const levels = [join(dir, id + LEVEL), join(this.#dir, id + LEVEL)] as const
+        moveJournal(this.#disk, [from, join(this.#dir, id + ENDING)], levels, () =>
+          this.#write(id, LEVEL, journal.keyframe.level),
+        )
         this.#delete(join(dir, id + LEVEL))
       })
     this.read(id, this.#dir, isOrphan)
+  }
+
+  adoptFromSibling(id: string): void {
+    for (const dir of this.#siblingDirs) this.read(id, dir)
+    this.adopt(id)
   }
 
   put(room: StoppedRoom): boolean {

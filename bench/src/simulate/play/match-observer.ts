@@ -29,8 +29,9 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       const [setBacks, effects] = [matches.setBacks, matches.withKey(key)?.effects]
       // Like any reader of records, the witness begins with a keyframe. Until one is taken, records are empty.
       const beginning = beginningOf(room)
+      const isBeyondRecord = matches.isBeyondRecord(id, match.seeds.publicSeed, tick, way, room.end.haveHooksRun)
       // After a crash, another version computes the last ticks of a journal with its own steps.
-      if ((isUpgraded && how === 'restart') || matches.isBeyondRecord(id, match.seeds.publicSeed, tick, way)) {
+      if ((isUpgraded && how === 'restart') || isBeyondRecord) {
         matches.beginAnew(id, epoch, beginning, way)
       } else {
         matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way)

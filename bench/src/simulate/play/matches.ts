@@ -78,11 +78,13 @@ export class Matches {
    * Whether a copy may rightly have a state to which the room's record does not lead. A journal on disk may lack ticks, or
    * be of an earlier match. A standby may have its copy from before the room woke.
    */
-  isBeyondRecord(room: string, publicSeed: number, tick: number, how: Continued): boolean {
+  isBeyondRecord(room: string, publicSeed: number, tick: number, how: Continued, hasEnded: boolean): boolean {
     const match = this.of(room)
     if (match === undefined) return false
     // On a slow disk, the journal of the match before stays until the new match has committed a tick.
-    if (this.keepsMatches && match.first.head.publicSeed !== publicSeed && !match.hasFinalTicksAfter(0)) return true
+    // And a standby may have missed the message to drop an ended match.
+    if ((this.keepsMatches || hasEnded) && match.first.head.publicSeed !== publicSeed && !match.hasFinalTicksAfter(0))
+      return true
     if (how !== 'restart') return tick < match.first.base.tick && match.committedTick <= tick
     const isSame = match.first.head.publicSeed === publicSeed && match.over === undefined
     return !isSame || match.hasFinalTicksAfter(tick) || tick < match.first.base.tick || tick > match.newestTick

@@ -307,7 +307,7 @@ export class HostedRooms {
 
   #stoppedClaim(id: string): CopyClaim | undefined {
     const hosted = this.#rooms.get(id)
-    if (hosted?.stoppedAfter === undefined || hosted.stream.journal?.hasEndedElsewhere === true) return undefined
+    if (hosted?.stoppedAfter === undefined || hosted.stream.journal?.isSuperseded === true) return undefined
     return { id, epoch: hosted.epoch, tick: hosted.stoppedAfter }
   }
 
@@ -555,7 +555,7 @@ export class HostedRooms {
   }
 
   #storeForRejoin(id: string, { epoch, stream }: HostedEntry): void {
-    if (stream.journal?.hasEndedElsewhere === true) return
+    if (stream.journal?.isSuperseded === true) return
     void this.#options.store?.shelved(id)
     try {
       this.#recovery.stored.put({ id, epoch, journal: { keyframe: stream.keyframe(), records: [] } })

@@ -24,5 +24,8 @@ export function recordEpoch(store: JournalStore, { id, epoch, stream }: StartedR
   // `began` deletes a sibling's file.
   const hasOlderFile = stored !== undefined && store.isOrphan?.(id) !== true
   if (stream.room?.match.tick === 0 || !(hasOlderFile || store.syncsAll === true)) return false
-  return store.receive?.({ id, epoch, journal: { keyframe: stream.keyframe('for-restart'), records: [] } }) === true
+  const journal = { keyframe: stream.keyframe('for-restart'), records: [] }
+  if (store.receive?.({ id, epoch, journal }) === true) return true
+  if (store.syncsAll === true && stream.room?.match.game.defaults.waitsForDisk) store.files?.adoptFromSibling(id)
+  return false
 }
