@@ -96,13 +96,19 @@ it.each(Object.entries(CUTS))('a trade of what %s has cut changes both sides or 
 })
 
 it.each([...NAMES, ...DROPPED])('a sale of what %s has cut pays nothing if the item stays', async (_, changed) => {
-  const [name] = Object.keys(changed)
+  const name = Object.keys(changed)[0] as keyof typeof NEW
   const sell: KnightRules['onJoin'] = (room, player) => {
     const rest = JSON.parse(JSON.stringify(room.world.knight.ownedBy(player.seat)))[name]
     character.change(player, (data) => Object.assign(data, { [name]: rest, gold: data.gold + 1 }))
   }
-  const later = { ...showsOnly, onLeave: (room, player) => character.of(player)[name] && sell(room, player) }
-  const atOnce = { character, onJoin: (room, player) => showsOnly.onJoin(room, player) && sell(room, player) }
+  const later: KnightRules = {
+    ...showsOnly,
+    onLeave: (room, player) => character.of(player)[name] && sell(room, player),
+  }
+  const atOnce: KnightRules = {
+    character,
+    onJoin: (room, player) => showsOnly.onJoin?.(room, player) && sell(room, player),
+  }
   for (const rules of [later, atOnce]) {
     const { join, stop, database, events } = knightsLab(rules, withAnn(RICH), knights(changed, 'one', 3))
     await Promise.allSettled([join('ann')])
