@@ -15,6 +15,8 @@ export const ENDING = '.journal'
 /** A new file has this ending until it is complete. Then it replaces the old file. */
 export const BESIDE = '.journal.new'
 export const LEVEL = '.level'
+/** An upgrade may change the level. The new one has this ending for as long as the old journal needs the old one. */
+export const NEXT_LEVEL = '.level.new'
 
 const { O_APPEND, O_CREAT, O_TRUNC, O_WRONLY } = constants
 const FIRST_BYTES = 4_096
@@ -121,10 +123,12 @@ export class RestartJournalWriter {
   async #replace({ content, level, done }: Replacement, ticks: Uint8Array): Promise<void> {
     const beside = this.#base + BESIDE
     let file: OpenFile | undefined
+    let replacesLevel = false
     try {
       if (level !== undefined && !this.#isLevelSaved) {
         await this.#disk.writeFile(beside, level, { mode: 0o600 })
-        await this.#disk.rename(beside, this.#base + LEVEL)
+        replacesLevel = this.#disk.existsSync(this.#base + LEVEL)
+        await this.#disk.rename(beside, this.#base + (replacesLevel ? NEXT_LEVEL : LEVEL))
         this.#isLevelSaved = true
       }
       file = await this.#disk.open(beside, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
@@ -133,6 +137,7 @@ export class RestartJournalWriter {
       // Some file systems report a full disk only when the file is closed.
       if (!this.#pace.isSynced) await file.close()
       await this.#disk.rename(beside, this.#base + ENDING)
+      if (replacesLevel) await this.#disk.rename(this.#base + NEXT_LEVEL, this.#base + LEVEL)
     } catch (error) {
       // Half a file would only take up space, of which there may be too little. The first error has the cause.
       await Promise.allSettled([file?.close(), this.#disk.rm(beside, { force: true })])

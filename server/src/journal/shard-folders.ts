@@ -2,10 +2,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { ENDED_LEVEL, ENDED_NAME } from './ended-journal-files.ts'
-import type { Disk } from './file-system.ts'
+import { type Disk, REAL_DISK } from './file-system.ts'
 import { chooseJournal, type StoppedRoom } from './journal-store.ts'
 import { readRestartFile } from './restart-file.ts'
 import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
+import { settleLevel } from './settle-level.ts'
 import { ASIDE } from './stored-journal-files.ts'
 
 interface JournalPaths {
@@ -41,6 +42,7 @@ export function gatherJournals(dir: string, shards: number): void {
   for (const { folder, heir } of moves) {
     for (const name of readdirSync(folder)) {
       if (name.endsWith(BESIDE)) rmSync(join(folder, name))
+      if (name.endsWith(ENDING)) settleLevel(REAL_DISK, join(folder, name.slice(0, -ENDING.length)))
       const level = levelOf(name)
       if (level === undefined) continue
       const pathsIn = (place: string) => ({ journal: join(place, name), level: join(place, level) })

@@ -14,7 +14,8 @@ import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedR
 import { moveJournal } from './move-journal.ts'
 import { compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
-import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
+import { BESIDE, ENDING, LEVEL, NEXT_LEVEL } from './restart-journal-writer.ts'
+import { settleLevel } from './settle-level.ts'
 
 /** Added to the files of a match that did not resume. Only the newest are kept, and one of each room. */
 export const ASIDE = '.lost'
@@ -51,6 +52,7 @@ export class StoredJournalFiles {
       else if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length))
       else this.ended.find(dir, name)
     }
+    for (const name of names) if (name.endsWith(NEXT_LEVEL)) this.#delete(join(dir, name))
   }
 
   /** Reads a room's journal. If another folder has one too, deletes the older. */
@@ -69,6 +71,7 @@ export class StoredJournalFiles {
     const [path, levelPath] = [join(dir, id + ENDING), join(dir, id + LEVEL)]
     const damaged = (message: string) => void this.#note('journal-damaged', message)
     try {
+      settleLevel(disk, join(dir, id))
       // The level comes first, because a sibling that adopts the room deletes it last.
       const level = disk.existsSync(levelPath) ? new Uint8Array(disk.readFileSync(levelPath)) : undefined
       const content = new Uint8Array(disk.readFileSync(path))

@@ -14,6 +14,7 @@ import { openJournal, Replay } from '@tickmesh/shared'
 import { ByteWriter } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { REAL_DISK } from '../../../src/journal/file-system.ts'
 import { RestartJournals } from '../../../src/journal/restart-journals.ts'
 import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
 import type { Keyframe, TickRecord } from '../../../src/room/match/standby-stream.ts'
@@ -380,4 +381,23 @@ describe('journals on disk', () => {
     await folder.close()
     expect(opened().found).toEqual([{ id: 'den', epoch: EPOCH, tick: 501 }])
   })
+})
+
+it.each([
+  [0, 1],
+  [1, 1],
+  [2, 2],
+  [3, 2],
+])('a room whose level is replaced, and whose process dies after %i renames, has level %i', async (renames, kept) => {
+  const withLevel = (number: number) => () => ({ ...keyframe(number), level: bytes(number) })
+  const first = opened()
+  first.began('den', EPOCH, withLevel(1))
+  await first.close()
+  let left = renames
+  const rename = (from: string, to: string) => (left-- > 0 ? REAL_DISK.rename(from, to) : Promise.resolve())
+  const dying = new RestartJournals(dir, () => {}, false, { disk: { ...REAL_DISK, rename } })
+  dying.began('den', EPOCH, withLevel(2))
+  await dying.close()
+  expect(opened().load('den')?.keyframe).toMatchObject({ tick: kept, level: bytes(kept) })
+  expect(readdirSync(dir).sort()).toEqual(['den.journal', 'den.level'])
 })
