@@ -53,17 +53,18 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
     return void log({ level: 'error', event: 'journal-failed', message })
   })
   if (folder === undefined && shared === undefined) return undefined
-  const { volume = randomUUID(), journals, crashes } = folder ?? {}
+  const { volume = randomUUID(), journals, crashes, deployedMs } = folder ?? {}
   const startedMs = Date.now()
   // Clients keep their clock across the restart, so each process starts its own from the wall clock.
   const offsetMs = startedMs - timer.nowMs()
   const wallMs = () => timer.nowMs() + offsetMs
-  const handover = shared && new DeployHandover(shared, timer, name, { volume, startedMs })
+  const handover = shared && new DeployHandover(shared, timer, name, { volume, startedMs, code: setting.codeHash })
   const keeper = new RestartCoordinator({
     host,
     journals,
     crashes,
     handover,
+    deployedMs,
     database: database?.saves.database,
     timer,
     wallMs,

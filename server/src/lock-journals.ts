@@ -12,6 +12,8 @@ export interface JournalFolder {
   readonly volume: string
   readonly journals: RestartJournals
   readonly crashes: CrashLoopGuard
+  /** When this code replaced another in the folder. */
+  readonly deployedMs: number | undefined
   close(): Promise<void>
 }
 
@@ -34,7 +36,7 @@ export async function openJournalFolder(
     gatherJournals(dir, 0)
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
     const journals = new RestartJournals(dir, note, true)
-    return { volume, journals, crashes, close: () => journals.close().then(release) }
+    return { volume, journals, crashes, deployedMs: file.deployedMs, close: () => journals.close().then(release) }
   } catch (error) {
     release()
     throw error

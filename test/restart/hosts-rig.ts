@@ -91,7 +91,7 @@ export function hostsRig({
         options.codeHash,
       ),
       handover: sharesDatabase
-        ? new DeployHandover(saves.database, timer, 'game', { volume: disk.id, startedMs })
+        ? new DeployHandover(saves.database, timer, 'game', { volume: disk.id, startedMs, code: options.codeHash })
         : undefined,
     })
     const kept = keepsMatches && { keeper, restartMs: RESTART_MS, clusterMs: wallMs }

@@ -90,6 +90,25 @@ describe('a room that keeps failing after a deploy', () => {
     },
   )
 
+  it.each([
+    ['bad', true],
+    ['good', false],
+  ])('is held although no match has come through the handover, if the code is %s: %s', async (codeHash, isHeld) => {
+    const { rig, first, start, ann, enter, bugs } = await marketRig({
+      codeHash: 'good',
+      host: HOSTS['PostgreSQL alone'],
+    })
+    ann.client.send('win', {})
+    await rig.run(500)
+    await first.stop()
+    start({ codeHash })
+    await enter('bob')
+    await rig.run(500)
+    bugs.onTick = ALWAYS
+    await rig.run(8_000)
+    expect([rig.events().includes('matches-resumed'), rig.events().includes('room-held')]).toEqual([false, isHeld])
+  })
+
   it('sends a newcomer on who can take another room', async () => {
     const { rig, enter, ann } = await failing()
     await expect(enter('bob', 'den', { overflow: true })).rejects.toMatchObject({ code: 'ROOM_FULL' })

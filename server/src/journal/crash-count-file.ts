@@ -1,18 +1,23 @@
 /**
  * The file `server` in a journal folder. Its first line is `<volume> <crashes> <room>`. Its second is `?<suspect>`, or
- * empty. Its third is `=<code>`, or empty. Anything after that is left over from a longer note.
+ * empty. Its third is `=<code> <when it was deployed>`, or empty. Anything after that is left over from a longer note.
  */
 import { randomUUID } from 'node:crypto'
 import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { CrashLoopGuard, type CrashNote } from './crash-loop-guard.ts'
+import { CrashLoopGuard, type CrashNote, noteUnder } from './crash-loop-guard.ts'
 import { crashReporter } from './crashing-room-reporter.ts'
 
-export function parseServerFile(text: string): CrashNote & { readonly volume: string | undefined } {
-  const [, volume, crashes = 0, room, suspect, code] =
-    /^(\S+) (\d+) (\S+)?\n(?:(?:\?(\S+))?\n(?:=(\S+)\n)?)?/.exec(text) ?? []
-  return { volume, crashes: Number(crashes), room, suspect, code }
+interface ServerFile extends CrashNote {
+  readonly volume: string | undefined
+  readonly deployedMs: number | undefined
+}
+
+export function parseServerFile(text: string): ServerFile {
+  const [, volume, crashes = 0, room, suspect, code, deployed] =
+    /^(\S+) (\d+) (\S+)?\n(?:(?:\?(\S+))?\n(?:=(\S+) (\d+)?\n)?)?/.exec(text) ?? []
+  return { volume, crashes: Number(crashes), room, suspect, code, deployedMs: deployed ? Number(deployed) : undefined }
 }
 
 /** The note in another server's folder. */
@@ -27,6 +32,8 @@ export function crashNoteIn(dir: string): CrashNote {
 
 export class CrashCountFile {
   readonly path: string
+  /** After `read`: when this code replaced another in the folder, in ms since 1970. */
+  deployedMs: number | undefined
   #file: number | undefined
   #guard: CrashLoopGuard | undefined
   readonly #lines = new WeakMap<CrashNote, Uint8Array>()
@@ -40,8 +47,10 @@ export class CrashCountFile {
 
   /** Call this once, when no other server can write the file. */
   read(timer: TickTimer, code?: string): { readonly volume: string; readonly crashes: CrashLoopGuard } {
-    const { volume = randomUUID(), ...found } = parseServerFile(readFileSync(this.path, 'utf8'))
-    this.#write(volume, found)
+    const { volume: known, deployedMs, ...found } = parseServerFile(readFileSync(this.path, 'utf8'))
+    const volume = known ?? randomUUID()
+    this.deployedMs = known !== undefined && found.code !== code ? Date.now() : deployedMs
+    this.#write(volume, noteUnder(code, found))
     this.#guard = new CrashLoopGuard(found, (note) => this.#write(volume, note), timer, crashReporter, code)
     return { volume, crashes: this.#guard }
   }
@@ -51,7 +60,10 @@ export class CrashCountFile {
     const known = this.#lines.get(note)
     const { crashes, room = '', suspect, code } = note
     const line =
-      known ?? Buffer.from(`${volume} ${crashes} ${room}\n${suspect ? `?${suspect}` : ''}\n${code ? `=${code}` : ''}\n`)
+      known ??
+      Buffer.from(
+        `${volume} ${crashes} ${room}\n${suspect ? `?${suspect}` : ''}\n${code ? `=${code} ${this.deployedMs ?? ''}` : ''}\n`,
+      )
     if (known === undefined) this.#lines.set(note, line)
     try {
       if (this.#file !== undefined) writeSync(this.#file, line, 0, line.length, 0)

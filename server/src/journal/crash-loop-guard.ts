@@ -40,6 +40,11 @@ const MAX_CRASHES = 5
 /** Rooms that arrive later are not those of the previous process, even if one has the same id. */
 const BLAME_MS = RESTART_MS + 60_000
 
+/** The crashes of one release say nothing against the next. */
+export function noteUnder(code: string | undefined, found: CrashNote): CrashNote {
+  return found.code === code ? found : { crashes: Math.min(found.crashes, 1), code }
+}
+
 export class CrashLoopGuard implements CrashMonitor {
   readonly #write: (note: CrashNote) => void
   readonly #timer: TickTimer
@@ -64,8 +69,7 @@ export class CrashLoopGuard implements CrashMonitor {
     reporter?: CrashReporter,
     code?: string,
   ) {
-    // The crashes of one release say nothing against the next.
-    this.#previousNote = found.code === code ? found : { crashes: Math.min(found.crashes, 1) }
+    this.#previousNote = noteUnder(code, found)
     this.#code = code
     this.#write = write
     this.#timer = timer

@@ -15,6 +15,8 @@ export interface ServerName {
   /** Stays the same across restarts on one volume. The volume's lock proves that the earlier process has ended. */
   readonly volume: string
   readonly startedMs: number
+  /** Only in a built game. */
+  readonly code?: string | undefined
 }
 
 interface HandoverRecord {
@@ -53,6 +55,8 @@ export type Persists = () => boolean
 
 /** All methods reject with NOT_READY while the database is away, and may then be called again. */
 export class DeployHandover {
+  /** When this server started, if it has found a holder with other code. */
+  deployedMs: number | undefined
   readonly #database: Requests
   readonly #timer: TickTimer
   readonly #name: string
@@ -88,6 +92,7 @@ export class DeployHandover {
     for (let read = await timed(this.#read()); ; ) {
       const { holder = this.#own, wantedBy, state, text } = read
       if (this.#holds(read) && wantedBy === undefined && state === undefined) return 'acquired'
+      if (holder.code !== this.#own.code) this.deployedMs = this.#own.startedMs
       const isOwn = holder.volume === this.#own.volume
       const isSilent = asked?.text === text && timer.nowMs() >= this.#deadline(read, asked.ms, slowestMs)
       if (isOwn || isSilent || state === 'free') {

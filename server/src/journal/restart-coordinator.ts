@@ -18,6 +18,8 @@ import { countUnwritten, DISK_MS, STOP_MS, within } from './timeouts.ts'
 interface KeeperParts extends JournalParts {
   /** Only with a database that other servers can reach. */
   readonly handover?: DeployHandover | undefined
+  /** When this code replaced another in the journal folder. */
+  readonly deployedMs?: number | undefined
 }
 
 /** This long after the last room has resumed, all have had their first ticks. */
@@ -137,11 +139,12 @@ export class RestartCoordinator implements RoomKeeper {
   }
 
   async #arrive(mayAsk: boolean): Promise<void> {
-    const { handover, timer } = this.#parts
+    const { host, handover, timer, deployedMs } = this.#parts
     this.#state = 'arriving'
     try {
       const unreadable = handover === undefined ? [] : await this.#receive(handover, mayAsk)
       if (unreadable === 'refused') return
+      for (const ms of [deployedMs, handover?.deployedMs]) host().runner.recovery?.deploys.deployed(ms)
       const lost = unreadable.filter(({ id }) => this.#rooms.stored.load(id) === undefined)
       this.#provedMs = Number.POSITIVE_INFINITY
       this.#queue = this.#rooms.resumeAll(() => {

@@ -55,6 +55,7 @@ export class ShardJournals {
     this.store = new RestartJournals(journalDir, note, keepMatches, { disk, isShared, syncsAll })
     if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
     this.crashes = this.#crashCountFile?.read(timer, options.codeHash).crashes
+    host.runner.recovery?.deploys.deployed(this.#crashCountFile?.deployedMs)
     // After a crash of all shards, the first members also offer the rooms of a late sibling. Otherwise new rooms take
     // their names. After a clean stop, the supervisor admits no player until all shards are back.
     if (isShared && this.crashes?.followsCrash !== false)

@@ -1,4 +1,4 @@
-/** Learns from the matches that arrive whether this process's code is new. Each copy records the code that has run it. */
+/** Learns whether this process's code is new. Each copy, journal folder and handover records the code that has used it. */
 import type { StandbyHead } from '../../room/backup/keyframe-header.ts'
 import { type Release, ROLLBACK_MS } from './recovery-states.ts'
 
@@ -17,8 +17,12 @@ export class DeployTracker {
     // Without a name for the code, each clean stop counts as a deploy.
     const isDeploy =
       isUpgraded || head.code !== recorded.code || (recorded.code === undefined && head.isStopped === true)
-    const deployedMs = isDeploy ? wallMs : head.deployedMs
     this.#hasArrivals = true
+    this.deployed(isDeploy ? wallMs : head.deployedMs)
+  }
+
+  deployed(deployedMs: number | undefined): void {
+    const { recorded } = this
     if (deployedMs !== undefined) recorded.deployedMs = Math.max(deployedMs, recorded.deployedMs ?? deployedMs)
   }
 
