@@ -86,13 +86,11 @@ export class StoredRoomRecovery {
     const needsUpgrade = orphan !== undefined && upgrader?.isNeeded(orphan.keyframe) === true
     if (needsUpgrade && !upgrader.isAllowed && !hasEnded(replicaStatesOf(orphan))) return undefined
     const offered = this.claimOf(id)
-    if (chooseCopy([offered, claim]) !== offered)
-      this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded: isOfEarlierCluster || orphan !== undefined })
+    const isNeeded = isOfEarlierCluster || orphan !== undefined || this.#isOnlyCopyOfEnd(id)
+    if (chooseCopy([offered, claim]) !== offered) this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded })
     // All siblings offer an orphan. Those of its own version are asked first.
     if (needsUpgrade) return { ...claim, tick: 0 }
-    return isOfEarlierCluster || orphan !== undefined || this.#isOnlyCopyOfEnd(id)
-      ? claim
-      : { ...claim, mayBeStale: true }
+    return isNeeded ? claim : { ...claim, mayBeStale: true }
   }
 
   /** An ended match has left the lobby, so no coordinator misses it. But its journal has unfinished work, and revives nothing. */
