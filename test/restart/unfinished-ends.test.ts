@@ -109,3 +109,26 @@ describe('a version that cannot read the ended match', () => {
     expect(rig.events().filter((event) => event === 'effects-given-up')).toHaveLength(3)
   })
 })
+
+it.each(['den.journal', 'den.journal.lost'])(
+  'a stop lends a long unfinished match the name that 0.6.0 reads, and this release takes it back from %s',
+  LONG,
+  async (name) => {
+    const { rig, first, start, backend, setDown } = await unfinished()
+    const { files } = first
+    await rig.run(61_000)
+    const ended = endedFiles(first)
+    await first.stop()
+    expect([ended.length, endedFiles(first), files.has('den')]).toEqual([1, [], true])
+    setDown(false)
+    const wrapDisk = (disk) => {
+      disk.renameSync('den.journal', name)
+      return disk
+    }
+    const { keeper } = start({ wrapDisk })
+    expect([...files.keys()]).toEqual(ended)
+    await rig.finish(keeper.ready())
+    await rig.run(3_000)
+    expect([backend.answered.size, files.size]).toEqual([3, 0])
+  },
+)

@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 
 const ROOT = join(import.meta.dirname, '../..')
-const LOADER = ['--conditions=source', '--import', join(ROOT, 'scripts/load-sources.mjs')]
 const GAME = new URL('games/mine.ts', import.meta.url)
 
 const SHARD = ['--cluster=mine', '--name=shard-1', '--cluster-port=0', '--data-dir=data/cluster', '--standby=0']
@@ -25,16 +24,20 @@ export const SET_UPS = [
 export const asGuest = (name: string) => ({ guest: `the-secret-of-the-guest-${name}`, retryMs: 60_000 })
 
 export function startMine(folder: string, release: string, flags: readonly string[], pays = true) {
+  const source = `import { mineOf } from ${JSON.stringify(GAME)}
+    export const { game, rules, options } = mineOf('${release}', ${pays})`
+  return startBuilt(folder, source, flags)
+}
+
+/** `root` has the sources of Tickmesh. */
+export function startBuilt(folder: string, source: string, flags: readonly string[], root = ROOT) {
   for (const part of ['server', 'page']) mkdirSync(join(folder, 'dist', part), { recursive: true })
   writeFileSync(join(folder, 'dist/page/index.html'), '<!doctype html>')
-  writeFileSync(
-    join(folder, 'dist/server/game.mjs'),
-    `import { mineOf } from ${JSON.stringify(GAME)}
-    export const { game, rules, options } = mineOf('${release}', ${pays})`,
-  )
-  const command = [join(ROOT, 'tickmesh/src/cli/main.ts'), 'start', '--keep-matches', '--host=127.0.0.1', '--port=0']
+  writeFileSync(join(folder, 'dist/server/game.mjs'), source)
+  const loader = ['--conditions=source', '--import', join(root, 'scripts/load-sources.mjs')]
+  const command = [join(root, 'tickmesh/src/cli/main.ts'), 'start', '--keep-matches', '--host=127.0.0.1', '--port=0']
   const env = { ...process.env, NODE_ENV: 'production' }
-  const child = spawn(process.execPath, [...LOADER, ...command, ...flags], { cwd: folder, env })
+  const child = spawn(process.execPath, [...loader, ...command, ...flags], { cwd: folder, env })
   const closed = once(child, 'close')
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data))

@@ -1,6 +1,6 @@
 /**
  * The journals of ended matches whose effects or last save are unfinished, and whose room id is free again. Such a file is
- * named `<room>.<epoch>.ended`, so a new match cannot replace it. Releases up to 0.6.0 leave it alone.
+ * named `<room>.<epoch>.ended`, so a new match cannot replace it.
  */
 import { join } from 'node:path'
 import { describeDiskError } from '../log/disk-error.ts'
@@ -16,7 +16,13 @@ export const ENDED_LEVEL = '-level'
 
 type SetAside = (id: string, path: string, levelPath: string) => unknown
 
+export function endedName(id: string, { generation, view, k }: RoomEpoch): string {
+  return `${id}.${generation}-${view}-${k}.ended`
+}
+
 export class EndedJournalFiles {
+  /** The room id of each file in this folder, by its path. */
+  readonly unfinished = new Map<string, string>()
   readonly #dir: string
   readonly #note: NoteJournal
   readonly #disk: Disk
@@ -39,6 +45,7 @@ export class EndedJournalFiles {
     try {
       if (from !== to) this.#move(from, to, this.#levelOf(from))
       this.#found.set(name, id)
+      this.unfinished.set(to, id)
     } catch (error) {
       if (this.#disk.existsSync(from)) this.#failed(`take over ${from}`, error)
     }
@@ -71,12 +78,13 @@ export class EndedJournalFiles {
     try {
       if (level !== undefined) await this.#disk.writeFile(path + ENDED_LEVEL, level, { mode: 0o600 })
       await this.#disk.rename(join(this.#dir, id + ENDING), path)
+      this.unfinished.set(path, id)
       return path
     } catch (error) {
       const { cause, remedy } = describeDiskError(error)
       const problem = `cannot keep the journal of the ended match in the room "${id}" apart from the next one: ${cause}`
       this.#note('journal-replaced', `${problem}. A crash may lose its last effects and its last save. ${remedy}`)
-      return void (await this.remove(path))
+      return void (await this.#delete(path + ENDED_LEVEL))
     }
   }
 
@@ -85,6 +93,7 @@ export class EndedJournalFiles {
     const path = this.#pathOf(id, epoch)
     try {
       this.#move(from, path, level)
+      this.unfinished.set(path, id)
       return this.#fileAt(id, path)
     } catch (error) {
       return void this.#failed(`rename ${from}`, error)
@@ -92,10 +101,13 @@ export class EndedJournalFiles {
   }
 
   #fileAt(id: string, path: string): EndedFile {
-    return { remove: () => this.remove(path), setAside: () => this.#setAside(id, path, path + ENDED_LEVEL) }
+    const setAside = () => this.unfinished.delete(path) && this.#setAside(id, path, path + ENDED_LEVEL)
+    return { remove: () => this.remove(path), setAside }
   }
 
   async remove(path: string): Promise<void> {
+    // After the stop, the file belongs to the next process.
+    if (!this.unfinished.delete(path)) return
     await this.#delete(path)
     await this.#delete(path + ENDED_LEVEL)
   }
@@ -106,8 +118,8 @@ export class EndedJournalFiles {
     moveJournal(this.#disk, [from, to], [fromLevel, to + ENDED_LEVEL], copyLevel)
   }
 
-  #pathOf(id: string, { generation, view, k }: RoomEpoch): string {
-    return join(this.#dir, `${id}.${generation}-${view}-${k}.ended`)
+  #pathOf(id: string, epoch: RoomEpoch): string {
+    return join(this.#dir, endedName(id, epoch))
   }
 
   #levelOf(path: string): Uint8Array | undefined {

@@ -17,6 +17,8 @@ export const BESIDE = '.journal.new'
 export const LEVEL = '.level'
 /** An upgrade may change the level. The new one has this ending for as long as the old journal needs the old one. */
 export const NEXT_LEVEL = '.level.new'
+/** Added to the files of a match that did not resume. */
+export const ASIDE = '.lost'
 
 const { O_APPEND, O_CREAT, O_TRUNC, O_WRONLY } = constants
 const FIRST_BYTES = 4_096

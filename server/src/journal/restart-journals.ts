@@ -215,6 +215,7 @@ export class RestartJournals implements JournalStore {
     const running = [...this.#rooms.values()]
     for (const journal of running) journal.stop()
     await Promise.all([...running.map(({ file }) => file.close()), ...this.#closing.values()])
+    await this.files.lendEnded()
   }
 
   /** Writes the ticks that are waiting. Called a few times a second. */

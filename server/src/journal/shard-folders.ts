@@ -4,10 +4,10 @@ import { basename, dirname, join } from 'node:path'
 import { ENDED_LEVEL, ENDED_NAME } from './ended-journal-files.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { chooseJournal, type StoppedRoom } from './journal-store.ts'
+import { reclaimJournals } from './older-editions/lent-journals.ts'
 import { readRestartFile } from './restart-file.ts'
-import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
+import { ASIDE, BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
 import { settleLevel } from './settle-level.ts'
-import { ASIDE } from './stored-journal-files.ts'
 
 interface JournalPaths {
   readonly journal: string
@@ -40,6 +40,7 @@ export function gatherJournals(dir: string, shards: number): void {
     .map((number) => ({ folder: journalFolder(dir, number), heir: heirOf(number) }))
   if (shards > 0) moves.push({ folder: dir, heir: heirOf(1) })
   for (const { folder, heir } of moves) {
+    for (const place of [folder, heir]) if (existsSync(place)) reclaimJournals(REAL_DISK, place)
     for (const name of readdirSync(folder)) {
       if (name.endsWith(BESIDE)) rmSync(join(folder, name))
       if (name.endsWith(ENDING)) settleLevel(REAL_DISK, join(folder, name.slice(0, -ENDING.length)))

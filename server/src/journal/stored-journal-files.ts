@@ -12,13 +12,13 @@ import { ENDED_LEVEL, EndedJournalFiles } from './ended-journal-files.ts'
 import type { Disk } from './file-system.ts'
 import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
+import { lendJournal, reclaimJournals } from './older-editions/lent-journals.ts'
 import { compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
-import { BESIDE, ENDING, LEVEL, NEXT_LEVEL } from './restart-journal-writer.ts'
+import { ASIDE, BESIDE, ENDING, LEVEL, NEXT_LEVEL } from './restart-journal-writer.ts'
 import { settleLevel } from './settle-level.ts'
 
-/** Added to the files of a match that did not resume. Only the newest are kept, and one of each room. */
-export const ASIDE = '.lost'
+/** Only the newest files that are set aside are kept, and one of each room. */
 const MAX_ASIDE = 100
 
 interface StoredFile extends StoppedRoom {
@@ -100,6 +100,7 @@ export class StoredJournalFiles {
   siblingLeft(dir: string): void {
     this.#siblingDirs.add(dir)
     this.#attempt(`read ${dir}`, () => {
+      reclaimJournals(this.#disk, dir)
       for (const name of this.#disk.readdirSync(dir))
         if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length), dir)
         else this.ended.find(dir, name)
@@ -175,6 +176,8 @@ export class StoredJournalFiles {
     for (const dir of this.#siblingDirs) {
       const room = this.#disk.existsSync(join(dir, id + ENDING)) ? this.#parse(id, dir) : undefined
       if (room === undefined || compareEpochs(room.epoch, epoch) >= 0) continue
+      // A sibling that stops may have lent this name to an earlier match.
+      this.#attempt(`read ${dir}`, () => reclaimJournals(this.#disk, dir))
       this.#delete(join(dir, id + BESIDE))
       this.#deleteRoom(id, dir)
     }
@@ -186,6 +189,13 @@ export class StoredJournalFiles {
       room && this.ended.retireStored(join(room.dir, id + ENDING), id, room.epoch, room.journal.keyframe.level)
     if (file !== undefined) this.drop(id)
     return file
+  }
+
+  /** Call this last in a stop. Of several ended matches in one room, an older release can finish only one. */
+  async lendEnded(): Promise<void> {
+    const paths = new Map([...this.ended.unfinished].map(([path, id]) => [id, path]))
+    this.ended.unfinished.clear()
+    await Promise.allSettled([...paths].map(([id, path]) => lendJournal(this.#disk, path, join(this.#dir, id))))
   }
 
   setAside(id: string): string {
@@ -257,6 +267,7 @@ export class StoredJournalFiles {
 function filesIn(dir: string, disk: Disk): string[] {
   try {
     disk.mkdirSync(dir, { recursive: true, mode: 0o700 })
+    reclaimJournals(disk, dir)
     return disk.readdirSync(dir)
   } catch (error) {
     const { cause, remedy } = describeDiskError(error)
