@@ -155,6 +155,8 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
     const keyframe = keyframeOf(cluster)
     drop(cluster.room, 2)
     cluster.owner.server.host.close()
+    // The last save waits until the standby has the end.
+    cluster.rig.run(1_500)
     restart(cluster, keyframe)
     cluster.open()
     expect((await cluster.join()).welcome?.seat).toBe(1)
