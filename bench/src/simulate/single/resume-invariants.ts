@@ -30,7 +30,6 @@ export class ResumeInvariants {
     { core: KeptRoom; isStopped: boolean; mayLackSaves: boolean; lastActiveTick: number }
   >()
   #mayBeDamaged = false
-  readonly #endedRuns: string[] = []
   /** The rooms that have not resumed since they were opened. */
   readonly #opened = new Set<string>()
   /** The tick after which each room was last stopped for a deploy. */
@@ -109,7 +108,6 @@ export class ResumeInvariants {
   ended(id: string): void {
     this.#commit(id)
     this.#play.witness.ended(id)
-    this.#endedRuns.push(this.#runOf(id))
   }
 
   volumeLost(ids: Iterable<string>): void {
@@ -139,8 +137,6 @@ export class ResumeInvariants {
 
   logged(line: LogLine): void {
     const { event, room = '' } = line
-    // A room that has ended has no journal, so its last save is lost if the database is away during the stop.
-    if (event === 'saves-unfinished') for (const run of this.#endedRuns) this.#play.stage.matches.runsSetBack.add(run)
     const { matches } = this.#play.stage
     const isExcused = matches.excuses.for(matches.of(room)?.key ?? '', 'match') !== undefined
     // An older copy may be of any earlier build.
