@@ -250,6 +250,20 @@ it.each<Rules>([{ onLeave: kickAll }, { onLeave: (room) => room.close() }])(
   },
 )
 
+it('a kicked player who joins again before its seat is free does not win by that', async () => {
+  let beforeAdmission = () => {}
+  const authenticate = ({ auth }: { readonly auth: unknown }) => {
+    beforeAdmission()
+    return auth
+  }
+  const { match, join } = start(DUEL, { server: { authenticate } })
+  for (const name of DUEL.flat()) await join(name)
+  beforeAdmission = () => kickAll(match.room)
+  await expect(join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
+  await match.run(500)
+  expect(match.room.ranked?.state).toBe('over')
+})
+
 it('a match waits while its room is empty, and begins only when all are connected', async () => {
   const { match, join, calls } = start(DUEL)
   await (await join('bob')).leave()

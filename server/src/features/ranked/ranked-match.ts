@@ -134,7 +134,9 @@ export class RankedMatch implements RoomFeature {
       this.#changingTab.delete(account)
       this.#countTeams()
     }
-    if (!this.#changingTab.has(account)) this.#changingTab.set(account, timers.after(match.tick, CHANGE_TAB_MS, giveUp))
+    // A kicked player has left the match, even while it still has its seat.
+    if (!this.#changingTab.has(account) && earlier.connection.endReason?.code !== 'KICKED')
+      this.#changingTab.set(account, timers.after(match.tick, CHANGE_TAB_MS, giveUp))
     throw new NetError('NOT_READY', 'your other tab still has the seat, and leaves it now.', 'Try again in a second.')
   }
 
