@@ -90,10 +90,12 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
   }
 
   #appended(tick: number, session: Uint8Array): void {
+    // The record of an idle period has the last of its ticks.
+    const firstTick = Math.min(tick, this.#newestTick + 1)
     this.#newestTick = tick
     if (this.#sync === undefined) return
     if (session.length === 0 && this.#store?.syncsAll !== true && this.journal?.isBehind !== true) return
-    this.#queuedTick ??= tick
+    this.#queuedTick ??= firstTick
     if (this.#syncingTick === undefined) this.#syncQueued()
   }
 
