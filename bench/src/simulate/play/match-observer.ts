@@ -30,8 +30,11 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       // Like any reader of records, the witness begins with a keyframe. Until one is taken, records are empty.
       const beginning = beginningOf(room)
       const isBeyondRecord = matches.isBeyondRecord(id, match.seeds.publicSeed, tick, way, room.end.haveHooksRun)
+      // Until an upgraded room has ticked, its journal is that of the build before.
+      const { first, newestTick } = matches.of(id) ?? {}
+      const undoesUpgrade = tick === newestTick && tick === first?.base.tick && match.game.build !== first.game.build
       // After a crash, another version computes the last ticks of a journal with its own steps.
-      if ((isUpgraded && how === 'restart') || isBeyondRecord) {
+      if (((isUpgraded || undoesUpgrade) && how === 'restart') || isBeyondRecord) {
         matches.beginAnew(id, epoch, beginning, way)
       } else {
         matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way)
