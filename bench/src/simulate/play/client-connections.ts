@@ -43,6 +43,8 @@ class ConnectionEnd implements Link {
   peer: ConnectionEnd | undefined
   #receiver: LinkReceiver | undefined
   #ended = false
+  #sent = 0
+  #delivered = 0
   readonly #network: SimulatedNetwork
   readonly #time: Scheduler
   readonly #from: number
@@ -82,11 +84,15 @@ class ConnectionEnd implements Link {
     if (this.bufferedBytes > MAX_BUFFERED_BYTES)
       return this.close({ code: 'TOO_SLOW', message: 'more than 1 MB waits to be sent. Send less, or read faster.' })
     const { peer } = this
+    const place = this.#sent++
     this.#network.stream(
       this.#from,
       this.#to,
       () => {
         this.bufferedBytes -= copy.length
+        // The network gives up single messages, but TCP delivers nothing after a gap.
+        if (place !== this.#delivered) return this.breaks()
+        this.#delivered++
         peer?.takes(copy)
       },
       () => this.breaks(),

@@ -374,9 +374,7 @@ export class PlayedRooms {
       let hasTicked = false
       const heldTick = (): number => {
         const epoch = this.running.get(id)
-        // A shard without a lease confirms nothing, and its siblings may have looked for its journals already.
-        const mayConfirm = this.#sharesDisk && hasTicked && this.#shard.node.mayAct(this.#machine.clock.localMs)
-        if (mayConfirm && epoch !== undefined) witness.committed(id, epoch, standby.heldTick, true)
+        if (this.#sharesDisk && hasTicked && epoch !== undefined) witness.committed(id, epoch, standby.heldTick, true)
         return standby.heldTick
       }
       return {

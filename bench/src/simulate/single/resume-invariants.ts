@@ -89,6 +89,14 @@ export class ResumeInvariants {
     this.#play.witness.committed(id, epoch, Number.POSITIVE_INFINITY, false)
   }
 
+  /** Whether a killed match has not resumed yet, as when the database was away for a server's whole life. */
+  get hasKilledMatch(): boolean {
+    const { stage } = this.#play
+    return [...this.#rooms].some(
+      ([id, { isStopped }]) => !isStopped && stage.matches.of(id)?.over === undefined && stage.roomOf(id) === undefined,
+    )
+  }
+
   /** A stop on a full disk is like a kill. */
   notStored(id: string): void {
     this.diedUnwritten(id)
@@ -131,6 +139,16 @@ export class ResumeInvariants {
     this.#mayBeDamaged ||= why === 'power cut'
     for (const id of this.#rooms.keys()) {
       this.#lose(id, true)
+      this.#olderCopies.set(id, 'backup')
+    }
+  }
+
+  /** The database has the matches that were stopped, but no trace of those that were over by then. */
+  diskWentBackAfterHandover(): void {
+    const { matches } = this.#play.stage
+    for (const id of this.#rooms.keys()) {
+      if (matches.of(id)?.over === undefined) continue
+      for (const { room, key } of matches.all) if (room === id) matches.excuses.add(key, 'restored volume')
       this.#olderCopies.set(id, 'backup')
     }
   }

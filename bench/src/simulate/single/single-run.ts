@@ -261,7 +261,8 @@ export class SingleRun {
       counts.olderDisks++
       trace.add(time.now(), 'an older disk is restored', -1)
       this.#volume?.disk.restore(random)
-      if (!areInDatabase) kept.diskWentBack('restored volume')
+      if (areInDatabase) kept.diskWentBackAfterHandover()
+      else kept.diskWentBack('restored volume')
     }
     const { database } = this.play.stage
     const backup = database?.versions[random.int(0, database.versions.length - 1)]
@@ -278,7 +279,7 @@ export class SingleRun {
     this.history.add(build)
     this.#current.build = build
     this.#spare.build = build
-    this.kept.mayRefuse = !this.history.takesAll
+    this.kept.mayRefuse = !this.history.takesAll || this.kept.hasKilledMatch
   }
 
   #start(container: Container): void {
