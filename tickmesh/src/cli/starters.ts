@@ -1,8 +1,10 @@
 /** The starter games, and how one becomes a new project. */
+
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { builtinModules } from 'node:module'
 import { basename, dirname, join, sep } from 'node:path'
 import { provideTickmesh, startersFolder } from '../project/installed-package.ts'
+import { PRIVATE_FOR_GIT } from '../project/private-files.ts'
 
 export interface Starter {
   readonly name: string
@@ -23,6 +25,7 @@ const LEFT_BEHIND = new Set(['node_modules', 'dist', '.vite'])
 const LONGEST_NAME = 214
 /** What all games get. With pnpm's file in a starter, Vite would take that folder for the root of this repository. */
 const TOOL_FILES = {
+  '.gitignore': ['node_modules', '.yarn/install-state.gz', 'dist', '*.view.json', ...PRIVATE_FOR_GIT, ''].join('\n'),
   '.vscode/settings.json': `{
   // Suggests no inner names of Tickmesh, which are marked as deprecated.
   "editor.suggest.showDeprecated": false
@@ -72,10 +75,8 @@ export function copyStarter(starter: Starter, target: string): void {
     const parts = name.split(sep)
     const from = join(starter.folder, name)
     if (parts.some((part) => LEFT_BEHIND.has(part)) || statSync(from).isDirectory()) continue
-    // npm leaves files called .gitignore out of packages.
-    const file = basename(name) === 'gitignore' ? join(dirname(name), '.gitignore') : name
-    mkdirSync(dirname(join(target, file)), { recursive: true })
-    copyFileSync(from, join(target, file))
+    mkdirSync(dirname(join(target, name)), { recursive: true })
+    copyFileSync(from, join(target, name))
   }
   mkdirSync(join(target, '.vscode'), { recursive: true })
   for (const [name, text] of Object.entries(TOOL_FILES)) writeFileSync(join(target, name), text)

@@ -1,8 +1,11 @@
 /**
- * A dev server serves the files of the project to the whole network, but recordings and databases have secrets. So Vite must
+ * A dev server serves the files of the project to the whole network, but journals, recordings and databases have secrets. So Vite must
  * refuse them, as it refuses `.env`. A recording in `public` is still served.
  */
-import { resolveConfig, type UserConfig } from 'vite'
+
+import { resolve } from 'node:path'
+import { normalizePath, resolveConfig, type UserConfig } from 'vite'
+import { privateForVite } from '../project/private-files.ts'
 
 /** With their logs, locks and sockets. Other files in `data`, such as maps, may be meant for the page. */
 const DATABASES = ['**/*.{db,sqlite,sqlite3}{,-wal,-journal,.lock,.unfinished}', '**/.*.sock']
@@ -10,8 +13,9 @@ const DATABASES = ['**/*.{db,sqlite,sqlite3}{,-wal,-journal,.lock,.unfinished}',
 export async function hideSecrets(own: UserConfig): Promise<UserConfig> {
   // A list in the configuration replaces Vite's own, and is added to the project's.
   const usual = own.server?.fs?.deny === undefined ? await usualDenials() : []
+  const root = normalizePath(resolve(own.root ?? '.'))
   const watching = own.server?.watch === null ? {} : { watch: { ignored: DATABASES } }
-  return { server: { fs: { deny: [...usual, '*.tickmesh', ...DATABASES] }, ...watching } }
+  return { server: { fs: { deny: [...usual, ...privateForVite(root), ...DATABASES] }, ...watching } }
 }
 
 async function usualDenials(): Promise<string[]> {

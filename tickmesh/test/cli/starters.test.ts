@@ -15,7 +15,6 @@ describe('the starters', () => {
   it('become new projects with their own name and ignored files, without what playing them left behind', () => {
     const files = {
       'package.json': '{"name":"tag","description":"A game of tag","dependencies":{"tickmesh":"*","three":"1"}}',
-      gitignore: 'node_modules\n',
       'src/game.ts': 'export {}\n',
       'node_modules/.vite/x': '',
       'dist/page/index.html': '',
@@ -33,17 +32,20 @@ describe('the starters', () => {
       name: 'my-game',
       dependencies: { tickmesh: expect.stringMatching(/./), three: '1' },
     })
-    expect(readFileSync(join(target, '.gitignore'), 'utf8')).toBe('node_modules\n')
-    for (const name of ['gitignore', 'node_modules', 'dist']) expect(existsSync(join(target, name))).toBe(false)
+    expect(readFileSync(join(target, '.gitignore'), 'utf8').split('\n')).toEqual(
+      expect.arrayContaining([
+        'node_modules',
+        '*.key',
+        '*.view.json',
+        '.env*',
+        '!.env.example',
+        'data/journals',
+        '*.crash',
+      ]),
+    )
+    for (const name of ['node_modules', 'dist']) expect(existsSync(join(target, name))).toBe(false)
     for (const name of ['src/game.ts', 'pnpm-workspace.yaml', '.yarnrc.yml', '.vscode/settings.json'])
       expect(existsSync(join(target, name))).toBe(true)
-  })
-
-  it('keep the key of a cluster and the settings of a machine out of Git', () => {
-    for (const { folder: starter } of starters()) {
-      const ignored = readFileSync(join(starter, 'gitignore'), 'utf8').split('\n')
-      expect(ignored).toEqual(expect.arrayContaining(['*.key', '*.view.json', '.env']))
-    }
   })
 
   it('get only names that npm accepts', () => {

@@ -1,19 +1,18 @@
 /** Writes the Dockerfile of a game. All hosts build it. */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { LOCK_FILES } from '@tickmesh/server/internal'
+import { PRIVATE_FOR_DOCKER } from '../../project/private-files.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { KEPT_NOTE } from './previous-deployment.ts'
 import type { PackageFile, Project } from './read-project.ts'
 
 export const DOCKERIGNORE = `.git
 .yarn/cache
-**/.env*
-**/*.key
 **/node_modules
-data/*.db*
-data/journals
 dist
+${PRIVATE_FOR_DOCKER.join('\n')}
 `
 
 /** How the image runs Node. The benches start their servers alike. */

@@ -1,0 +1,29 @@
+/** The files of a project that have secrets. Git, Docker and the dev server all leave them out. */
+
+/** As in `.gitignore`: a pattern without a slash applies in every folder. */
+const PRIVATE_FILES = [
+  '.env*',
+  '*.key',
+  '*.tickmesh',
+  '*.crash',
+  '*.journal',
+  '*.journal.lost',
+  'data/*.db*',
+  'data/journals',
+]
+
+export const PRIVATE_FOR_GIT = [...PRIVATE_FILES, '!.env.example']
+
+/** A recording in `public` is meant for the page. */
+export const PRIVATE_FOR_DOCKER = [
+  ...PRIVATE_FILES.map((pattern) => (pattern.includes('/') ? pattern : `**/${pattern}`)),
+  '!public/**/*.tickmesh',
+]
+
+/** Vite matches absolute paths, and not their folders. `root` has forward slashes. */
+export function privateForVite(root: string): string[] {
+  const folder = root.replace(/[()[\]{}*?!+@|]/g, '\\$&')
+  return PRIVATE_FILES.flatMap((pattern) =>
+    pattern.includes('/') ? [`${folder}/${pattern}`, `${folder}/${pattern}/**`] : pattern,
+  )
+}
