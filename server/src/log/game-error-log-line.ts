@@ -1,6 +1,6 @@
 /** Creates log lines for errors that the game's code threw, and the messages that players get in such cases. */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import type { Log, LogLine } from './log-line.ts'
+import { type Log, type LogLine, withError } from './log-line.ts'
 
 export function failureLine(
   event: string,
@@ -9,7 +9,8 @@ export function failureLine(
   where: { room?: string; player?: string },
 ): LogLine {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
-  return { level: 'error', event, message: `${problem}: ${error.message}`, ...where, stack: error.stack ?? '' }
+  const message = `${problem}: ${error.message}`
+  return withError({ level: 'error', event, message, ...where, stack: error.stack ?? '' }, error)
 }
 
 /**

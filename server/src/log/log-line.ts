@@ -20,6 +20,15 @@ export interface LogLine {
   readonly tls?: boolean
   /** The stack trace, if the line reports an error. */
   readonly stack?: string
+  /**
+   * What was thrown, for an error tracker. No secrets are removed from it, so it is not enumerable: a spread and
+   * `JSON.stringify` leave it out. Lines about authentication and logins never have it.
+   */
+  readonly error?: Error
 }
 
 export type Log = (line: LogLine) => void
+
+export function withError(line: LogLine, error: Error | undefined): LogLine {
+  return error === undefined ? line : Object.defineProperty(line, 'error', { value: error })
+}

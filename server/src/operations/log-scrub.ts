@@ -1,6 +1,6 @@
 /** Removes secrets and control characters from log lines. Errors of a game's hooks may contain some. */
 import { stripVTControlCharacters } from 'node:util'
-import type { Log } from '../log/log-line.ts'
+import { type Log, withError } from '../log/log-line.ts'
 
 export const REDACTED = '[redacted]'
 
@@ -49,6 +49,8 @@ export function scrubText(text: string): string {
 
 /** Returns a log that removes secrets and control characters from each line, then passes it to `log`. */
 export function scrubbed(log: Log): Log {
-  return ({ stack, ...line }) =>
-    log({ ...line, message: scrubText(line.message), ...(stack !== undefined && { stack: scrubText(stack) }) })
+  return ({ stack, error, ...line }) => {
+    const texts = { message: scrubText(line.message), ...(stack !== undefined && { stack: scrubText(stack) }) }
+    return log(withError({ ...line, ...texts }, error))
+  }
 }

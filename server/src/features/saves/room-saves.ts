@@ -1,5 +1,6 @@
 /** Connects a room with its save session, its characters and its persistent world. Only rooms of a game that saves have this part. */
 
+import { withError } from '../../log/log-line.ts'
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
@@ -70,7 +71,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     this.#loads = loads
     this.#parts = parts
     this.#region = claims?.region
-    const log: RoomOptions['log'] = (line) => options.log({ ...line, room: options.id })
+    const log: RoomOptions['log'] = (line) => options.log(withError({ ...line, room: options.id }, line.error))
     const fields = savedFieldsOf({ game: match.game, rules })
     this.characters =
       rules.character &&
