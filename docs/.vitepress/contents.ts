@@ -36,6 +36,7 @@ export const parts: readonly Part[] = [
       page('guide/maps.md', 'Maps from Tiled', 'tiles, objects and walls as a level; drawing them, also with Phaser'),
       page('guide/testing.md', 'Testing', 'matches in virtual time, what tests can see, how long they take'),
       page('guide/measuring.md', 'Measuring your game', 'bad networks, costs, which setting helps; players per core'),
+      page('guide/live-editing.md', 'Editing while you play', 'what a save does to the match; opening a crash file'),
       page('guide/secrets-and-files.md', 'Secrets and files', '`.env`, and files that server code reads or writes'),
       page('guide/deploying.md', 'Deploying', 'Docker, Fly.io, Railway, Render, systemd; https'),
       page('guide/portals.md', 'Portals and Discord', 'itch.io, Poki, CrazyGames, activities; iframes, storage'),

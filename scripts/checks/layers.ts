@@ -13,7 +13,7 @@ const LAYERS = {
   'client-sdk/src/': `platform connection browser clock-sync interpolation input events prediction play diagnostics api
     session room regions join lobby page replay netgraph`,
   'server/src/': `env platform log tick store interest room features connections host transport journal cluster
-    database lobby shard operations settings doctor`,
+    database dev lobby shard operations settings doctor`,
   'server/src/room/': `state api match effects connection inputs players extension snapshots rules messages output
     seats lifecycle backup idle`,
   'server/src/cluster/': `core gossip membership tie-breaker consensus clock-sync ownership standby migration lobby

@@ -4,9 +4,11 @@ export { joinAddress } from './cluster/gossip/addresses.ts'
 export { advertisedHost, CLUSTER_PORT, checkClusterOptions, splitHostPort } from './cluster/net/cluster-options.ts'
 export { ownFile } from './database/sqlite-lock-socket.ts'
 export { UNKNOWN_OPERATION } from './database/thread-messages.ts'
+export type { DevMatches } from './dev/dev-matches.ts'
 export { namesInEnvFiles } from './env/env-files.ts'
 export { processVariable } from './env/normalize-setting.ts'
 export { pastOf } from './features/console/replay-buffer-controller.ts'
+export type { CrashReport } from './host/recovery/crash-report.ts'
 export { gatherJournals, journalFolder } from './journal/shard-folders.ts'
 export { otherRuntime, requireNode } from './platform/detect-js-runtime.ts'
 export { announceHangLimit, DEFAULT_HANG_MS, onHangLimit } from './platform/hang-limit.ts'
@@ -26,3 +28,7 @@ export {
 export { isPlayerKey } from './store/row-key.ts'
 export { portInUse } from './transport/listener.ts'
 export type { SharedPort } from './transport/shared-port.ts'
+
+/** Only `tickmesh dev` needs this code. */
+export const loadDevMatches = async () => (await import('./dev/dev-matches.ts')).DevMatches
+export const loadCrashReader = async () => (await import('./journal/crash-file.ts')).unpackCrash

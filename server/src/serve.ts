@@ -19,6 +19,7 @@ import { RequestEchoRoute } from './doctor/request-echo-route.ts'
 import { processVariable } from './env/normalize-setting.ts'
 import { betweenTickWorkOf } from './host/between-tick-work.ts'
 import { RoomHost } from './host/room-host.ts'
+import { CrashFolder } from './journal/crash-folder.ts'
 import type { KeptMatches } from './keep-matches-across-restarts.ts'
 import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
@@ -44,7 +45,7 @@ import type { Rules } from './room/api/rules-api.ts'
 import { ServerBans } from './server-bans.ts'
 import { type Server, type ServerParts, serverOf } from './server-handle.ts'
 import { checkRegion } from './settings/check-region.ts'
-import { journalDirOf } from './settings/journal-dir.ts'
+import { crashDirOf, journalDirOf } from './settings/journal-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
 import { type InnerOptions, NOT_THE_AUTHORS, type ServeOptions } from './settings/serve-options.ts'
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
@@ -206,6 +207,7 @@ async function openRooms<S extends Shape>(
   const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log)
   const kept = await keptOf(options, game, { database, log, host: () => host as unknown as RoomHost })
   opened.push(kept)
+  const crashDir = crashDirOf(options)
   const host: RoomHost<S> = new RoomHost<S>(game, rules, {
     ...kept?.hostOptions,
     ...cluster?.hostOptions,
@@ -216,6 +218,7 @@ async function openRooms<S extends Shape>(
     timer: new RealTickTimer(),
     saves: database?.saves,
     rewindsRooms: true,
+    crashFolder: crashDir === undefined ? undefined : new CrashFolder(crashDir, log),
     lacksWebRtc: options.webrtc === undefined,
     loginCheck,
     keepPast,
@@ -381,6 +384,7 @@ async function keptOf(
   { id }: Pick<Game, 'id'>,
   parts: { database: ServerDatabase | undefined; log: Log; host(): RoomHost },
 ): Promise<KeptMatches | undefined> {
+  if (options.devMatches !== undefined) return options.devMatches.keep({ ...parts, timer: outsideWorld().timer })
   const dir = journalDirOf(options)
   if (dir === undefined || options.cluster !== undefined) return undefined
   const { keepMatches } = await import('./keep-matches-across-restarts.ts')

@@ -19,6 +19,8 @@ import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './thread-mess
 export interface DatabaseOptions extends PlaceOptions {
   readonly cluster?: object
   readonly keepMatches?: boolean
+  /** Under `tickmesh dev`: what the server of the last edit has left. */
+  readonly devMatches?: { readonly memory: Store; readonly hasMatches: boolean } | undefined
   readonly region?: string
   readonly databaseConnections?: number
   /** On a shard with a supervisor: has the supervisor open the file for all its shards. Returns the file's path. */
@@ -101,9 +103,9 @@ async function storeOf(
   if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true, connections }, warn)
   if (shareDatabase !== undefined) return dialStore(await shareDatabase(where))
   if (cluster !== undefined) throw clusterNeedsPostgres(where)
-  if (where === 'memory') return new MemoryStore(Date.now, operatorsInMemory)
+  if (where === 'memory') return options.devMatches?.memory ?? new MemoryStore(Date.now, operatorsInMemory)
   // Matches that resume from journals continue their runs.
-  return openStore(where, { endsRuns: options.keepMatches !== true })
+  return openStore(where, { endsRuns: options.keepMatches !== true && options.devMatches?.hasMatches !== true })
 }
 
 export function clusterNeedsPostgres(where: string): NetError {

@@ -18,6 +18,7 @@ import { checkDelay, type SpectatorLimits } from '../features/spectators/spectat
 import type { Log } from '../log/log-line.ts'
 import { creationOptions } from '../room/api/creation-options.ts'
 import { LevelSender } from '../room/connection/level-sender.ts'
+import type { ServerPlayer } from '../room/players/player.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
 import { PlayerMessageHandler } from '../room/seats/player-message-handler.ts'
@@ -317,8 +318,18 @@ export class Admission {
     return new PlayerMessageHandler(room.parts, player, room.id, isInAdvance)
   }
 
+  /** Lets a new client continue as a player of a resumed match. */
+  private takeOver(room: ServerRoom, player: ServerPlayer, hello: HelloMessage, link: Link): Participant {
+    player.connection.client = this.capabilitiesOf(hello, room.match.game)
+    room.seats.resume(player, link)
+    return new PlayerMessageHandler(room.parts, player, room.id, false)
+  }
+
   /** Gives a new player a seat, or lets a spectator in. With a ticket, no limits of its address (`budget`) apply. */
   private place(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: PerIpLimits): Participant {
+    const takeOver = (room: ServerRoom, player: ServerPlayer) => this.takeOver(room, player, hello, link)
+    const inReplay = grant.isBot === true ? undefined : this.options.crashReplay?.admit(hello, takeOver)
+    if (inReplay !== undefined) return inReplay
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
     refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
     this.refuseIfStopped(this.runner.roomNamed(id), hello, grant)
@@ -333,11 +344,7 @@ export class Admission {
     if (known === undefined && this.routing !== undefined) throw this.roomGone(id)
     const room = known ?? this.open(id, hello, budget)
     const awaited = isBot ? awaitedBots(room.seats).find(({ who }) => who.botIndex === grant.botIndex) : undefined
-    if (awaited !== undefined) {
-      awaited.connection.client = this.capabilitiesOf(hello, room.match.game)
-      room.seats.resume(awaited, link)
-      return new PlayerMessageHandler(room.parts, awaited, room.id, false)
-    }
+    if (awaited !== undefined) return takeOver(room, awaited)
     room.ranked?.admit(grant.identity)
     const characters = isBot ? undefined : room.saves?.characters
     characters?.checkAccount(grant.identity)

@@ -19,8 +19,9 @@ import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { GameWithRules } from './hosted-games.ts'
 import type { LobbyGateway } from './lobby-gateway.ts'
+import type { CrashReport } from './recovery/crash-report.ts'
 import type { Crash } from './recovery/recovery-states.ts'
-import type { RoomCopies, RoomKeeper } from './restart-persistence-api.ts'
+import type { ReplayedMatch, RoomCopies, RoomKeeper } from './restart-persistence-api.ts'
 
 export const DEFAULT_MAX_ROOMS = 1000
 
@@ -165,6 +166,12 @@ export interface HostOptions {
   readonly codeHash?: string | undefined
   /** @internal Lets a room without a journal or standbys resume after a throw, too. Tests leave it off, to see the error. */
   readonly rewindsRooms?: boolean
+  /** @internal Under `tickmesh dev`: a room that throws waits for the next edit. */
+  readonly isEdited?: boolean
+  /** @internal Under `tickmesh dev --crash`. */
+  readonly crashReplay?: ReplayedMatch | undefined
+  /** @internal Keeps the last good state of rooms that fail. It calls `report` at once, or never. */
+  readonly crashFolder?: { keep(room: string, cause: string, report: () => CrashReport): unknown } | undefined
   /** @internal On a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
   /** @internal On a shard with `keepMatches`. */

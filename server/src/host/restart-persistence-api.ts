@@ -3,8 +3,10 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
+import type { EffectRules } from '../room/api/side-effect-api.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
+import type { ServerPlayer } from '../room/players/player.ts'
 
 /** How long clients wait for the next server. A host may need more than a minute to start a container. */
 export const RESTART_MS = 180_000
@@ -43,4 +45,12 @@ export interface RoomKeeper {
   ended(id: string): void
   /** Names the room whose code runs now, in case that crashes the process. */
   running(id?: string): void
+}
+
+/** The match of a crash file. */
+export interface ReplayedMatch {
+  /** Gives a new client the seat of one of its players, whichever room it asks for. Undefined if none is left. */
+  admit<Result>(hello: HelloMessage, takeOver: (room: ServerRoom, player: ServerPlayer) => Result): Result | undefined
+  /** Returns functions that only log. */
+  skip(effects: EffectRules | undefined): EffectRules
 }

@@ -250,6 +250,7 @@ export class RoomRunner {
         `the room "${id}" is ranked, but this shard has no queue.`,
         'Give all shards `lobby.queues`.',
       )
+    const ranking = this.options.saves?.ranking?.effects
     const makeToken: TokenMaker = (...given) => this.parts.tokensOf(room)(...given)
     // If the object began with a spread, V8 would give each room's a shape of its own, and read all of them slowly.
     const options = {
@@ -260,7 +261,7 @@ export class RoomRunner {
       ...(roomOptions && { created: roomOptions }),
       ...begins,
       ...cluster,
-      serverEffects: this.options.saves?.ranking?.effects,
+      serverEffects: this.options.crashReplay?.skip({ ...rules.effects, ...ranking }) ?? ranking,
       boards: this.options.saves?.boards,
       release: this.recovery?.deploys.recorded,
       travels,

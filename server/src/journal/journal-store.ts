@@ -124,7 +124,7 @@ export interface JournalStore {
   drop(room: string): void
   /**
    * Call this if the match of a stored journal does not come back. Nothing loads the journal again, but it is kept for
-   * the operator. Returns where.
+   * the operator. Returns where, or '' if this store keeps none.
    */
   setAside(room: string): string
 }

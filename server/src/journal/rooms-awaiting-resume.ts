@@ -92,7 +92,7 @@ export class RoomsAwaitingResume {
       if (store?.load(id) !== undefined) store.setAside(id)
       return finishWithoutWorld(this.#options, { id, journal, file }, error)
     }
-    refused(id, error, store?.load(id) && store.setAside(id))
+    refused(id, error, (store?.load(id) && store.setAside(id)) || undefined)
     abandonMatch(this.#options, id, ledger)
   }
 

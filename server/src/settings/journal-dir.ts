@@ -1,6 +1,15 @@
-import type { ServeOptions } from './serve-options.ts'
+import { join } from 'node:path'
+import type { InnerOptions, ServeOptions } from './serve-options.ts'
+
+const DEFAULT_DIR = 'data/journals'
 
 /** The folder for journals, or undefined if the server writes none. */
-export function journalDirOf({ cluster, keepMatches, matchesDir = 'data/journals' }: ServeOptions): string | undefined {
+export function journalDirOf({ cluster, keepMatches, matchesDir = DEFAULT_DIR }: ServeOptions): string | undefined {
   return cluster?.standby?.journalDir ?? (keepMatches === true ? matchesDir : undefined)
+}
+
+/** The folder for crash files. A server of your own that writes no journals keeps those only if it has `matchesDir`. */
+export function crashDirOf(options: InnerOptions): string | undefined {
+  const dir = journalDirOf(options) ?? options.matchesDir ?? (options.codeHash === undefined ? undefined : DEFAULT_DIR)
+  return dir === undefined || options.isUnderDev === true ? undefined : join(dir, 'crashes')
 }

@@ -6,6 +6,7 @@ import type { AllowedOrigins } from '../connections/allowed-origins.ts'
 import type { Authenticate } from '../connections/authentication.ts'
 import type { LoginProvider } from '../connections/login-options.ts'
 import type { DatabaseOptions } from '../database/server-database.ts'
+import type { DevMatches } from '../dev/dev-matches.ts'
 import type { HostOptions, TicketSettings } from '../host/host-options.ts'
 import type { GameWithRules } from '../host/hosted-games.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
@@ -30,6 +31,8 @@ export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'share
   readonly needsDatabase?: boolean
   /** `tickmesh dev` runs the server, on a loopback port. The author may use the console on that port without a token. */
   readonly isUnderDev?: boolean
+  /** Under `tickmesh dev`: takes the matches to the server of the next edit. */
+  readonly devMatches?: DevMatches | undefined
   /** Replaces `host` for WebRTC. Under `tickmesh dev --host`, Vite forwards only TCP to the loopback port. */
   readonly udpHost?: string
   /** The game has `webrtc: 'auto'`, which flags for ports or addresses may have replaced by an object. */
@@ -49,6 +52,7 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
   isOneMachine: undefined,
   needsDatabase: undefined,
   isUnderDev: undefined,
+  devMatches: undefined,
   udpHost: undefined,
   isRtcOptional: undefined,
   keepsOnDiskOnly: undefined,

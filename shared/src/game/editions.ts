@@ -56,6 +56,8 @@ export interface EditionDefaults {
   readonly afterThrow: 'close' | 'suspend' | 'resume'
   /** If a journal cannot be written, output waits for it. Otherwise it is emptied, and the match continues without it. */
   readonly waitsForDisk: boolean
+  /** Under `tickmesh dev`, matches continue through edits. */
+  readonly editsKeepMatches: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -82,6 +84,7 @@ const FIRST: EditionDefaults = {
   pressRolls: 'currentTick',
   afterThrow: 'close',
   waitsForDisk: false,
+  editsKeepMatches: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -124,6 +127,7 @@ const FOURTH: EditionDefaults = {
   declaresGrounded: true,
   afterThrow: 'resume',
   waitsForDisk: true,
+  editsKeepMatches: true,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

@@ -1,4 +1,5 @@
 /** `tickmesh dev`: plays the game of this folder while you write it. */
+
 import { stopOnSignals } from '@tickmesh/server/authors'
 import { isSlowDevice, SLOW_FRAME_MS } from '@tickmesh/shared/internal'
 import { renderUnicodeCompact } from 'uqr'
@@ -8,9 +9,12 @@ import { FLAG, readArguments, readPort, TEXT } from '../commands/command-line.ts
 import { ProjectError } from '../project/project-error.ts'
 import { type SharedGame, startSharing } from '../share/share-by-tunnel.ts'
 import { SharedPageBuilder } from '../share/shared-page-builder.ts'
+import { DEV_COMMAND, type DevCommand } from '../vite/dev-game.ts'
 import { badNetworkPlugin, type DevNetwork } from '../vite/network-conditioner.ts'
 import { devGameOf, tickmesh } from '../vite/plugin.ts'
 import { slowDevicePlugin } from '../vite/slow-device.ts'
+import { readCrash } from './dev-crash.ts'
+import { listenForKeys } from './dev-keys.ts'
 import { stopWithNpm } from './stop-with-npm.ts'
 
 const CLOSE_MS = 2_000
@@ -32,17 +36,24 @@ export async function run(args: readonly string[]): Promise<number> {
     device: TEXT,
     record: TEXT,
     share: FLAG,
+    'no-keep-matches': FLAG,
+    crash: TEXT,
+    seat: TEXT,
   })
-  const { port, host } = values
+  if (values.crash !== undefined && values.share)
+    throw new ProjectError("A crash file has players' data, so --crash cannot be used with --share.")
+  const crash = await readCrash(values.crash, values.seat)
+  const { port, host = crash && 'localhost' } = values
   // The game's server reads its settings from the variables.
   if (values.record !== undefined) process.env.TICKMESH_RECORD = values.record
+  if (values['no-keep-matches']) process.env.TICKMESH_KEEP_MATCHES = 'false'
   const network = readNetwork(values)
   const isSlow = isSlowDevice(values.device)
   const simulated = [network && badNetworkPlugin(network), isSlow && slowDevicePlugin]
   const share = values.share ? await startSharing() : undefined
   const page = share && new SharedPageBuilder()
-  const vite = await createServer({
-    plugins: [tickmesh(), listenOnAllAddresses, simulated, page?.plugin],
+  const vite: ViteDevServer = await createServer({
+    plugins: [tickmesh(), listenOnAllAddresses, simulated, page?.plugin, commandPlugin(crash, () => vite)],
     clearScreen: false,
     server: {
       ...(host === undefined ? {} : { host }),
@@ -64,6 +75,20 @@ export async function run(args: readonly string[]): Promise<number> {
   process.on('uncaughtException', (error) => devGameOf(vite)?.uncaught(error))
   if (page !== undefined) share?.(sharedGame(vite, page))
   return await new Promise<never>(() => {})
+}
+
+/** A plugin of its own, because the project's configuration may have the plugin of Tickmesh already. */
+function commandPlugin(crash: DevCommand['crash'], vite: () => ViteDevServer): Plugin<DevCommand> {
+  const actions = new Map<string, () => unknown>([
+    ['r', () => devGameOf(vite())?.startAfresh()],
+    ['c', () => devGameOf(vite())?.playCrash()],
+  ])
+  let isListening = false
+  const needsKeys = (): void => {
+    if (!isListening) listenForKeys(actions)
+    isListening = true
+  }
+  return { name: DEV_COMMAND, api: { crash, needsKeys } }
 }
 
 function sharedGame(vite: ViteDevServer, page: SharedPageBuilder): SharedGame {

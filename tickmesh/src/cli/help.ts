@@ -12,6 +12,8 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
       [--device slow]                       simulates a slow device: each display frame takes 30 ms longer
       [--share]                             prints a public URL, via a cloudflared or ngrok tunnel; also for start
       [--record folder]                     records each match, for tickmesh replay
+      [--no-keep-matches]                   starts a new match after each edit
+      [--crash FILE] [--seat 2]             opens a server's crash file, paused before the failure
   tickmesh check [--json] [--seconds 15]    finds mistakes in the game's definition and server logic (rules)
       [--room-options '{"map":"desert"}']   sets room.options for the test rooms
   tickmesh synctest                         tests determinism: clients and the server must compute the same state

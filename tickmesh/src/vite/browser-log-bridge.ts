@@ -11,6 +11,7 @@ import { type ExplainedError, ownPlaces } from './explain-error.ts'
 import { isProblem } from './server-log.ts'
 
 const LOG = 'tickmesh:log'
+const FIXED = 'tickmesh:fixed'
 const OPENED = 'tickmesh:opened'
 /** How Vite begins the lines that it prints for a page. */
 const FROM_PAGE = /\[(?:Unhandled |console\.)/
@@ -62,6 +63,11 @@ export class BrowserLogBridge {
     if (this.#vite.ws.clients.size > 0) this.#vite.ws.send(this.#overlayOf(error))
   }
 
+  /** Closes the overlay of pages that do not reload. */
+  hide(): void {
+    this.#vite.ws.send(FIXED)
+  }
+
   /** Call this when code has changed. An error that is not mended will come again. */
   forget(): void {
     this.#thrown = undefined
@@ -102,6 +108,7 @@ const print = { warn: console.warn, error: console.error }
 import('${base}@vite/client').then(({ createHotContext }) => {
   const hot = createHotContext('/tickmesh-log')
   hot.on('${LOG}', ({ level, message }) => print[level]('[tickmesh server] ' + message))
+  hot.on('${FIXED}', () => document.querySelector('vite-error-overlay')?.close())
   const ask = () => hot.send('${OPENED}')
   document.body ? ask() : addEventListener('DOMContentLoaded', ask)
 })

@@ -8,7 +8,7 @@ export interface ReloaderOptions<Code, Running extends Closable> {
   load(): Promise<Code>
   start(code: Code): Promise<Running>
   /** Called when newer code has been loaded, just before its server replaces the old one. */
-  onReplace(): void
+  onReplace(next: Code, old: Code | undefined): void
   /** The new code could not be loaded or started. The old server goes on. */
   onFailure(error: unknown): void
 }
@@ -92,7 +92,7 @@ export class GameReloader<Code, Running extends Closable> {
     const isReplacement = old !== undefined || this.#hasFailed
     // This code has been loaded. While it starts, only changes of the game itself lead to another reload.
     this.#hasFailed = false
-    if (isReplacement) this.#options.onReplace()
+    if (isReplacement) this.#options.onReplace(code, old?.code)
     this.#current = undefined
     await old?.game.close()
     try {

@@ -1,11 +1,9 @@
 /**
  * The Tickmesh Vite plugin. It runs the game server in the dev server's process, on the same port. When server code
- * or a file that it reads changes, the plugin restarts the game server and reloads the clients.
+ * or a file that it reads changes, the plugin replaces the game server: see dev-game.ts.
  */
 
-import type { Log } from '@tickmesh/server/authors'
-import type { InnerOptions } from '@tickmesh/server/internal'
-import { NetError } from '@tickmesh/shared/authors'
+import { relative } from 'node:path'
 import { checkOptions } from '@tickmesh/shared/internal'
 import {
   type DevEnvironment,
@@ -15,45 +13,25 @@ import {
   type UserConfig,
   type ViteDevServer,
 } from 'vite'
-import { findGameFile, GAME_FILES, type GameModule } from '../project/game-module.ts'
-import { serveGame } from '../project/serve-game.ts'
-import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
+import { findGameFile, GAME_FILES } from '../project/game-module.ts'
 import { firstUseInBuild, prepareFirstUse } from './await-physics.ts'
-import { BrowserLogBridge, consoleScript } from './browser-log-bridge.ts'
-import { proxyConnections, type ServedGame } from './connection-proxy.ts'
+import { consoleScript } from './browser-log-bridge.ts'
+import { proxyConnections } from './connection-proxy.ts'
 import { DeterministicMathHoister } from './deterministic-math-hoister.ts'
+import { DevGame, SAVING_MS } from './dev-game.ts'
 import { sendPageHeaders, withNonces } from './dev-headers.ts'
 import { answerAsBuilt } from './dev-url-fallback.ts'
-import { debuggerOptions, devOptions, keepEnvLoaded, loadEnvForBuild } from './env-and-settings.ts'
-import { type ExplainedError, explainError } from './explain-error.ts'
-import { FileReadTracker } from './file-read-tracker.ts'
-import { GameReloader } from './game-reloader.ts'
+import { keepEnvLoaded, loadEnvForBuild } from './env-and-settings.ts'
 import { hideSecrets } from './hide-secrets.ts'
 import { buildName } from './inject-build-name.ts'
-import { networkOptions } from './network-conditioner.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
 import { loadPhaserMath } from './phaser-server-shim.ts'
 import { requireRapier } from './require-rapier.ts'
 import { filesInBuild, filesInDev } from './server-assets.ts'
-import { environments, GAME_ENVIRONMENT, gameEnvironmentOf, importGame } from './server-environment.ts'
+import { environments, GAME_ENVIRONMENT, gameEnvironmentOf } from './server-environment.ts'
 import { importGuardInBuild, importGuardInDev, throwIfRefused } from './server-import-guard.ts'
-import { serverLog } from './server-log.ts'
 import { writeCodeHash } from './write-code-hash.ts'
 import { writeManifest } from './write-manifest.ts'
-
-interface RunningGame extends ServedGame {
-  readonly page: PageOptions
-  close(): Promise<void>
-}
-
-/** The game in a dev server. */
-export interface DevGame {
-  readonly reloader: GameReloader<GameModule, RunningGame>
-  readonly pages: BrowserLogBridge
-  readonly dataFiles: FileReadTracker
-  /** Reports an error that no code has caught. */
-  uncaught(error: unknown): void
-}
 
 export interface PluginOptions {
   /** @deprecated Has no effect: a build always contains the same client as `tickmesh dev`. */
@@ -61,10 +39,6 @@ export interface PluginOptions {
 }
 
 const NAME = 'tickmesh'
-const UNCAUGHT =
-  'No code caught this error, so it would end "tickmesh start". If it stays after you fix it, a timer of the old code still runs: restart "tickmesh dev".'
-/** How long an editor may take to write a file. */
-const SAVING_MS = 200
 
 /** Runs your game server inside Vite's dev server. `tickmesh dev` adds this plugin automatically. */
 export function tickmesh(options: PluginOptions = {}): Plugin {
@@ -77,7 +51,6 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
   let isFirst = true
   /** The configuration as the author wrote it. */
   let own: UserConfig = {}
-  /** The port of the game's server. It stays over reloads and restarts, so that an open console goes on. */
   const inner = { port: 0 }
   /** The hooks of a build. Vite warns if a plugin from `applyToEnvironment` has others, such as `config`. */
   const building: Plugin = { name: NAME, ...requireRapier }
@@ -127,7 +100,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       if (isFirst) keepEnvLoaded(vite)
       // Without an HTTP server, as in Vitest, there are no players.
       if (!isFirst || vite.httpServer === null) return undefined
-      game = gameIn(vite, inner)
+      game = new DevGame(vite, inner)
       const games = game.reloader
       reloaders.set(gameEnvironmentOf(vite), games)
       proxyConnections(vite, () => games.running())
@@ -180,13 +153,24 @@ function fileChanged(game: DevGame, { file, server, type, modules }: HotUpdateOp
   // Any new file may be the file that was missing.
   if (!isOurs && !reloader.hasFailed) return undefined
   if (environment === GAME_ENVIRONMENT) {
+    const isData = isOurs && !/\.[cm]?[jt]sx?$/.test(file) && !dataFiles.isCurrent(file)
+    if (isData) game.edit.dataFile = relative(server.config.root, file)
+    // A page may fetch a file without importing it.
+    const isImported = server.environments.client.moduleGraph.getModulesByFile(file) !== undefined
+    if (isImported || (isData && !isCode) || file.endsWith('.html')) game.edit.reachesPages = true
     // An event can arrive after a reload has already read the change.
     if (isCode || (isOurs && !dataFiles.isCurrent(file))) void reloader.reload()
     else if (reloader.hasFailed) void reloader.retry()
     // For 50 ms after an event, Vite drops those of the same file. So the reload may read a half-written file.
-    if (isOurs) setTimeout(() => dataFiles.isStale(file) && reloader.reload(), SAVING_MS).unref()
+    const { edit } = game
+    const reloadIfStale = (): void => {
+      if (!dataFiles.isStale(file)) return
+      Object.assign(game.edit, edit)
+      void reloader.reload()
+    }
+    if (isOurs) setTimeout(reloadIfStale, SAVING_MS).unref()
   }
-  // The pages reload when the new server is there.
+  // If the pages have to reload, they do so when the new server is there.
   return []
 }
 
@@ -197,94 +181,4 @@ export function devGameOf(vite: ViteDevServer): DevGame | undefined {
 
 function isTickmesh(plugin: unknown): boolean {
   return typeof plugin === 'object' && plugin !== null && 'name' in plugin && plugin.name === NAME
-}
-
-function gameIn(vite: ViteDevServer, inner: { port: number }): DevGame {
-  const { logger, root, plugins, server } = vite.config
-  const { host = false } = server
-  const exposed = host !== false && host !== 'localhost' && { udpHost: host === true ? '0.0.0.0' : host }
-  let failure: ExplainedError | undefined
-  const pages = new BrowserLogBridge(vite, () =>
-    reloader.running().then(() => (reloader.hasFailed ? failure : undefined)),
-  )
-  const print = serverLog(logger, root)
-  const logTo =
-    (own: Log): Log =>
-    (line) => {
-      pages.log(line)
-      return own(line)
-    }
-  const dataFiles = new FileReadTracker(root, (file) => vite.watcher.add(file))
-  const reloader: DevGame['reloader'] = new GameReloader({
-    load: () => loadSaved(gameEnvironmentOf(vite), dataFiles),
-    async start(module) {
-      // The old server has stopped, and may have logged errors on the way.
-      pages.forget()
-      const startAt = (port: number) =>
-        startBehindVite(module, logTo(module.options.log ?? print), { ...networkOptions(plugins), ...exposed, port })
-      const game = await startAt(inner.port).catch((error: unknown) => {
-        if (inner.port !== 0 && error instanceof NetError && error.code === 'PORT_IN_USE') return startAt(0)
-        throw error
-      })
-      if (game.port !== inner.port) logger.info(`  Console: http://127.0.0.1:${game.port}/dashboard\n`)
-      inner.port = game.port
-      return game
-    },
-    onReplace() {
-      logger.info('The game has changed: starting its server anew.', { timestamp: true })
-      vite.ws.send({ type: 'full-reload' })
-    },
-    onFailure(error) {
-      const { message, stack } = explainError(error, root)
-      failure = { message: `The game's server does not start.\n${message}`, stack }
-      logger.error(`${failure.message}\n${stack}`, { timestamp: true })
-      pages.show(failure)
-    },
-  })
-  const uncaught = (error: unknown): void => {
-    const { stack = String(error) } = error instanceof Error ? error : {}
-    const message = `${String(error)}\n${UNCAUGHT}`
-    if (pages.isNew(stack)) logTo(print)({ level: 'error', event: 'uncaught', message, stack })
-  }
-  return { reloader, pages, dataFiles, uncaught }
-}
-
-/**
- * Loads the game after a change. Editors may write a file in several steps, and Vite reports only the first of those that
- * follow each other closely. So code that fails is read once more.
- */
-async function loadSaved(environment: DevEnvironment, fileReadTracker: FileReadTracker): Promise<GameModule> {
-  try {
-    return await importAnew(environment, fileReadTracker)
-  } catch {
-    await new Promise((resolve) => setTimeout(resolve, SAVING_MS))
-    return await importAnew(environment, fileReadTracker)
-  }
-}
-
-function importAnew(environment: DevEnvironment, fileReadTracker: FileReadTracker): Promise<GameModule> {
-  environment.moduleGraph.invalidateAll()
-  fileReadTracker.forgetVersions()
-  return importGame(environment, fileReadTracker)
-}
-
-async function startBehindVite(module: GameModule, log: Log, network: InnerOptions): Promise<RunningGame> {
-  // If the pages use TLS, they speak it with Vite.
-  const { tls: _tls, trustedProxies = [], path = '/tickmesh', ...options } = devOptions(module.options)
-  const inner: InnerOptions = {
-    host: '127.0.0.1',
-    path,
-    trustedProxies: [...trustedProxies, 'loopback'],
-    // Here Vite is the proxy. It sets X-Forwarded-For, and passes on any X-Real-IP that a client sends.
-    trustRealIp: false,
-    // An edit of the rules should start a new match.
-    keepMatches: false,
-    isUnderDev: true,
-  }
-  const page = framedBy(module.page, options.frameAncestors)
-  const server = await serveGame(
-    { ...module, options: { ...debuggerOptions(), ...options, log } },
-    { ...inner, ...network },
-  )
-  return { path, page, port: server.port, close: () => server.close() }
 }

@@ -70,6 +70,11 @@ export class SampleProject {
     return this.#start(process.execPath, [...SOURCE_FLAGS, MAIN, ...args])
   }
 
+  /** Like `run`, with an open stdin. */
+  runWithInput(...args: readonly string[]): Running {
+    return this.#start(process.execPath, [...SOURCE_FLAGS, MAIN, ...args], {}, 'pipe')
+  }
+
   /** Runs a program of the author's own with Node. */
   runProgram(args: readonly string[], variables: Readonly<Record<string, string>>): Running {
     return this.#start(process.execPath, [...SOURCE_FLAGS, ...args], variables)

@@ -126,13 +126,3 @@ async function expectHeldInConsole(page: Page): Promise<void> {
   await shoot(page, 'room')
   await page.close()
 }
-
-it('`tickmesh dev` shows a rare throw, and the match plays on behind it', async () => {
-  await rm(join(game, 'data'), { recursive: true, force: true })
-  const port = await freePort()
-  const page = await playThroughRareThrow(
-    await packed.serve(game, port, [...TICKMESH, 'dev', `--port=${port}`, '--host=127.0.0.1']),
-  )
-  await page.locator('vite-error-overlay .message-body', { hasText: 'a rare mistake' }).waitFor()
-  await shoot(page, 'dev')
-})

@@ -67,6 +67,14 @@ export class DebugPause {
     room.time.handle.open(false)
   }
 
+  /** A client that connects during the pause would otherwise get its welcome and the world only after the next tick. */
+  #showWorld(nowMs: number): void {
+    const { match, time, seats, parts } = this.#room
+    const arrived = seats.players.filter(({ connection, snapshots }) => connection.isOpen && snapshots.wantsFull)
+    for (const { connection } of arrived) connection.outbox?.release(Number.POSITIVE_INFINITY)
+    if (arrived.length > 0) parts.replication.sendLast(arrived, match.tick, nowMs, time.dueMs(match.tick))
+  }
+
   #follow(): void {
     const { match, time, seats } = this.#room
     if (match.isOver) return
@@ -74,6 +82,7 @@ export class DebugPause {
     time.handle.shift()
     // This adds the time since the last call to the grace time of players who are away.
     seats.endReconnectWait()
+    this.#showWorld(nowMs)
     // The game's tab is hidden while the author looks at the console. Its timers may run once a minute, but it answers beats.
     if (nowMs - this.#askedMs >= ASK_MS) {
       this.#askedMs = nowMs

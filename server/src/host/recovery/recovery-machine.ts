@@ -60,6 +60,7 @@ function threw(state: RecoveryState, { hasLastGood }: Event<'threw'>, facts: Fac
   if (state.name === 'stored' || state.name === 'held' || state.name === 'over') return undefined
   if (!hasLastGood || (state.name === 'ending' && !state.mayRestore)) return { state: OVER, action: 'close' }
   if (state.name === 'ending') return { state: ending(false), action: 'rewind' }
+  if (facts.release === 'edited' && facts.mayHold) return { state: held(facts, true), action: 'rewind' }
   const failures = state.name === 'retrying' && !hasRecovered(state, facts) ? state.failures + 1 : 1
   if (failures < MAX_FAILURES)
     return { state: { name: 'retrying', failures, failedTick: facts.tick }, action: 'rewind' }

@@ -3,6 +3,8 @@ import type { EditionDefaults } from '@tickmesh/shared/internal'
 
 /** How long a deploy counts as new, and how long a room is held. Its clients give up soon after. */
 export const ROLLBACK_MS = 180_000
+/** How long a room and its clients wait for the edit that fixes an error. */
+export const EDIT_MS = 86_400_000
 
 export type RecoveryState =
   /** A copy that has not resumed yet. */
@@ -41,8 +43,9 @@ export type RecoveryEvent =
  * - `old`: it was not.
  * - `maybe-new`: the game is not built, so its code is unknown, but the process has started within that time.
  * - `maybe-old`: the same, in an older process.
+ * - `edited`: the author works on it under `tickmesh dev`, so the next save may fix it.
  */
-export type Release = 'new' | 'old' | 'maybe-new' | 'maybe-old'
+export type Release = 'new' | 'old' | 'maybe-new' | 'maybe-old' | 'edited'
 
 export interface Facts extends Pick<EditionDefaults, 'afterThrow'> {
   readonly nowMs: number
@@ -66,8 +69,8 @@ export interface Decision {
 
 export const OVER: RecoveryState = { name: 'over' }
 
-export function held({ nowMs }: Facts, mayRestore: boolean): RecoveryState {
-  return { name: 'held', untilMs: nowMs + ROLLBACK_MS, mayRestore }
+export function held({ nowMs, release }: Facts, mayRestore: boolean): RecoveryState {
+  return { name: 'held', untilMs: nowMs + (release === 'edited' ? EDIT_MS : ROLLBACK_MS), mayRestore }
 }
 
 export function ending(mayRestore: boolean): RecoveryState {

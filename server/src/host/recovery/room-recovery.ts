@@ -18,6 +18,7 @@ import type { ClosingRooms } from '../closing-rooms.ts'
 import type { HostOptions } from '../host-options.ts'
 import type { HostedGames } from '../hosted-games.ts'
 import type { RoomCopies } from '../restart-persistence-api.ts'
+import { crashReportOf } from './crash-report.ts'
 import { DeployTracker } from './deploy-tracker.ts'
 import { endWithoutWorld, type UnreadCopy } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
@@ -117,6 +118,7 @@ export class RoomRecovery {
     const { state, action } = this.#decide(room, { name: 'arrived', crash: crash?.kind }, STORED)
     if (action === 'enter') {
       this.failures++
+      if (room.backup.hasLastGood) this.#report(room, `The process has crashed: ${crash?.why}`)
       const message = `the room "${room.id}" ${OUTCOMES[state.name]}, because ${crash?.why}.`
       this.#log({ level: 'error', event: 'room-failed', message, room: room.id })
     }
@@ -129,9 +131,11 @@ export class RoomRecovery {
     const hasLastGood = this.#host.copiesOf(room) !== undefined && backup.hasLastGood
     const { state, action } = this.#decide(room, { name: 'threw', hasLastGood })
     this.failures++
+    if (hasLastGood) this.#report(room, String((error instanceof Error && error.stack) || error))
     const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
     if (replica === undefined) return false
-    const problem = `the room "${id}" ${OUTCOMES[state.name]}, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
+    const outcome = state.name === 'held' && this.#options.isEdited ? 'waits for your next edit' : OUTCOMES[state.name]
+    const problem = `the room "${id}" ${outcome}, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
     this.#log(failureLine('room-failed', problem, error, { room: id }))
     const next = this.#host.replace(room, replica)
     if (next !== undefined) this.#enter(next, state)
@@ -142,7 +146,7 @@ export class RoomRecovery {
   refuseIfHeld(room: ServerRoom, { resume, spectate, overflow }: HelloMessage, isBot: boolean): void {
     if (this.stateOf(room).name !== 'held') return
     const problem = 'the match is paused, because the last update has an error.'
-    const isNewPlayer = resume === undefined && spectate === undefined && !isBot
+    const isNewPlayer = resume === undefined && spectate === undefined && !isBot && !this.#options.isEdited
     if (isNewPlayer && overflow === true) throw new NetError('ROOM_FULL', problem, 'Join another room.')
     if (isNewPlayer) this.#handle(room, { name: 'newcomer' })
     throw new NetError('NOT_READY', problem, 'Try again in a moment.')
@@ -152,6 +156,10 @@ export class RoomRecovery {
   forget(room: ServerRoom): void {
     this.#timers.get(room)?.()
     this.#states.delete(room)
+  }
+
+  #report(room: ServerRoom, cause: string): void {
+    this.#options.crashFolder?.keep(room.id, cause, () => crashReportOf(room, cause))
   }
 
   #lastGoodOf({ id, backup }: ServerRoom): RoomReplica | undefined {
@@ -181,6 +189,7 @@ export class RoomRecovery {
     if (state.name !== 'held') return
     lifecycle.setBlocked('held', true)
     if (saves !== undefined) saves.onRowWanted = () => this.#handle(room, { name: 'row-wanted' })
+    if (this.#options.isEdited) return
     // The rollback may be unable to replay this version's ticks.
     const { withWayBack } = this.#host.games.upgrader
     this.#host.copiesOf(room)?.rewrite(() => backup.original ?? withWayBack(backup.keyframe('for-restart')))
@@ -209,7 +218,7 @@ export class RoomRecovery {
 
   #factsOf({ defaults: { afterThrow }, tickRate }: CompiledGame, tick: number, mayHold: boolean): Facts {
     const nowMs = this.#options.timer.nowMs()
-    const release = this.deploys.release(this.#wallMs, nowMs - this.#startedMs)
+    const release = this.#options.isEdited ? 'edited' : this.deploys.release(this.#wallMs, nowMs - this.#startedMs)
     return { afterThrow, nowMs, tick, tickRate, release, mayHold }
   }
 

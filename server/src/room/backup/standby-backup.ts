@@ -64,8 +64,8 @@ export class StandbyBackup {
   }
 
   /** The room as it was before the tick that has thrown. */
-  lastGood(): Keyframe {
-    return this.stream.lastGood()
+  lastGood(use: KeyframeUse = 'for-standby'): Keyframe {
+    return this.stream.lastGood(use)
   }
 
   /** False if a copy needs a record of each tick. */

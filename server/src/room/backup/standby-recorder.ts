@@ -167,10 +167,10 @@ export class StandbyRecorder implements Stepper {
   }
 
   /** Like `keyframe`, after a tick has thrown. Only a game's `opaque` keeps what that tick's steps have done. */
-  lastGood(): Keyframe {
+  lastGood(use: KeyframeUse): Keyframe {
     this.parts.match.sim.inputs.clear()
     this.restsUntil = undefined
-    return this.keyframeWith('for-standby', this.sessionLog.pack())
+    return this.keyframeWith(use, this.sessionLog.pack())
   }
 
   private keyframeWith(use: KeyframeUse, session: Uint8Array): Keyframe {

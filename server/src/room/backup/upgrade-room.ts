@@ -73,6 +73,11 @@ export interface MovingRoom extends Keyframe {
   readonly back?: Uint8Array
 }
 
+/** A copy may be known to be of another version, although its head does not show that. */
+interface MarkedKeyframe extends Keyframe {
+  readonly isOutdated?: boolean
+}
+
 export interface Upgrader {
   /** Adds to a keyframe of this version what the earlier build needs in a rollback. */
   withWayBack(keyframe: Keyframe): MovingRoom
@@ -128,7 +133,8 @@ export function* addWayBack({ game, rules }: NextVersion, keyframe: Keyframe): I
 }
 
 /** False if the keyframe does not describe its game, as in files of earlier releases of Tickmesh. */
-function needsUpgrade(game: CompiledGame, keyframe: Keyframe): boolean {
+function needsUpgrade(game: CompiledGame, keyframe: MarkedKeyframe): boolean {
+  if (keyframe.isOutdated === true) return true
   const from = unpackHead(keyframe.about)?.definition
   return (
     from !== undefined &&

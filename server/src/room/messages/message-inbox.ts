@@ -27,10 +27,13 @@ export interface MessageQuota {
   apply(byteLength: number, nowMs: number): boolean
 }
 
-interface WaitingMessage {
+export interface AppliedMessage {
   readonly player: ServerPlayer
   readonly index: number
   readonly values: Readonly<Record<string, unknown>>
+}
+
+interface WaitingMessage extends AppliedMessage {
   readonly byteLength: number
   readonly allowance: MessageQuota
   /** No earlier tick applies it. */
@@ -54,6 +57,10 @@ export class MessageInbox {
   isHeld = false
   /** How many messages of all players were applied. */
   applied = 0
+  /** What the newest tick has given to the rules, in case it fails. */
+  readonly ofTick: AppliedMessage[] = []
+  /** The messages of a crash file. The next tick gives them to the rules, without counting them. */
+  repeated: AppliedMessage[] = []
   private readonly match: Match
   private readonly hookRunner: HookRunner
   private readonly rpcResponder: RpcResponder
@@ -111,6 +118,9 @@ export class MessageInbox {
   }
 
   run(tick = Number.POSITIVE_INFINITY): void {
+    if (this.ofTick.length > 0) this.ofTick.length = 0
+    if (this.repeated.length > 0)
+      for (const { player, index, values } of this.repeated.splice(0)) this.call(player, index, values)
     if (this.dropping.length > 0)
       for (const { messages, connection } of this.dropping.splice(0)) if (messages.areDropped) connection.end(NO_MEMORY)
     if (this.isHeld) return
@@ -206,6 +216,7 @@ export class MessageInbox {
     player.messages.unconfirmed += message.byteLength + MESSAGE_COST
     if (!player.seated || player.messages.areIgnored) return
     const { running } = this.hookRunner.calls
+    this.ofTick.push(message)
     this.call(player, index, values)
     this.isAsync[index] ||= this.hookRunner.calls.running > running
   }

@@ -131,7 +131,7 @@ function keepSaid(session: ReplicatedSession, count: number, bytes: Uint8Array):
     session.saidBytes -= said.shift()?.length ?? 0
 }
 
-function isWho(value: unknown): boolean {
+export function isWho(value: unknown): value is IdentityNote {
   if (!isRecord(value)) return false
   const { id, ticketId = '', travelId = '', firstTick = 0, botIndex = 0 } = value
   return isName(id) && isName(ticketId) && isName(travelId) && isCount(firstTick) && isCount(botIndex)

@@ -207,7 +207,7 @@ export class ReplicatedPlayerSessions implements StateOwner {
 }
 
 /** Data that cannot be packed are left out, and are lost if another shard takes the room over. */
-function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log): IdentityNote {
+export function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log): IdentityNote {
   const { identity, options, ticketId, travelId, isBot, botIndex } = who
   const isTold = isPackable([identity ?? null])
   if (!isTold) {

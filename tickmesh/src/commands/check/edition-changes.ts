@@ -107,6 +107,11 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     after:
       'If you copy a field into a character, a cut string is saved, and a lost item, flag or name fails the change. Use `savedFields`.',
   },
+  editsKeepMatches: {
+    matters: () => true,
+    before: 'Under `tickmesh dev`, each edit starts a new match.',
+    after: 'Under `tickmesh dev`, matches continue through edits, unless you start with `--no-keep-matches`.',
+  },
   waitsForDisk: {
     matters: () => true,
     before: 'On a full or failing disk, a kept match continues without its journal, and a restart ends it.',

@@ -1,0 +1,144 @@
+/**
+ * Resumes the match of a crash file, paused before the tick that has failed. Stand-ins keep the players' seats, so that the
+ * rules see no one leave, and repeat what the players did in that tick. A client that joins replaces a stand-in.
+ */
+import { type CloseReason, type Link, NetError } from '@tickmesh/shared'
+import { runToCompletion } from '@tickmesh/shared/internal'
+import type { ServerDatabase } from '../database/server-database.ts'
+import { DebugPause } from '../features/console/debug-pause.ts'
+import type { ServerRoom } from '../features/server-room.ts'
+import { type CrashReport, type FailedTick, INPUT_ARRAYS } from '../host/recovery/crash-report.ts'
+import type { ReplayedMatch, RoomKeeper } from '../host/restart-persistence-api.ts'
+import type { KeepingHost } from '../journal/journaled-rooms.ts'
+import { replayJournal } from '../journal/resume-journal.ts'
+import type { Log } from '../log/log-line.ts'
+import type { EffectRules } from '../room/api/side-effect-api.ts'
+import type { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
+import { NO_LINK } from '../room/connection/player-connection.ts'
+import { RUN, SAVED_ROWS } from '../room/state/save-session-state.ts'
+import type { Requests } from '../store/database.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+
+export interface DevServerParts {
+  readonly host: () => KeepingHost
+  readonly database: ServerDatabase | undefined
+  readonly timer: TickTimer
+  readonly log: Log
+}
+
+/** Unlike `NO_LINK`, it counts as open. */
+const STAND_IN: Link = { ...NO_LINK }
+const LEFT: CloseReason = { code: 'LEFT', message: 'The player has left.' }
+
+export class CrashReplay implements ReplayedMatch {
+  /** The seat that the first client takes. */
+  #firstSeat: number | undefined
+  readonly #report: CrashReport
+  readonly #server: DevServerParts
+  readonly #keeper: RoomKeeper
+
+  constructor(report: CrashReport, server: DevServerParts, keeper: RoomKeeper) {
+    this.#report = report
+    this.#server = server
+    this.#keeper = keeper
+  }
+
+  get #room(): ServerRoom | undefined {
+    return this.#server.host().runner.roomNamed(this.#report.room)
+  }
+
+  /** Returns the seats that a client can take. Throws if this game cannot resume the match. */
+  async open(firstSeat?: number): Promise<number[]> {
+    const { host, database, log } = this.#server
+    const { room: id, keyframe, failedTick } = this.#report
+    const { runner, games } = host()
+    const options = { host: runner, upgrader: games.upgrader }
+    const replica = runToCompletion(replayJournal(options, id, { keyframe, records: [] }))
+    if (database !== undefined) await takeRows(database.saves.database, replica.ledger)
+    await this.#keeper.resumeStored()
+    const about = { created: replica.head.created, isRestarted: true }
+    const room = this.#keeper.open(id, (kept) => runner.restoreRoom(id, { ...kept, ...about }, replica))
+    const players = [...room.seats.reconnecting.missing]
+    for (const player of players) room.seats.resume(player, STAND_IN)
+    room.seats.reconnecting.cancel()
+    if (failedTick !== undefined && replica.isUpgraded) {
+      const message =
+        "the game's version has changed since the crash, so the players' inputs and messages are not repeated. Check out the deployed version to repeat them."
+      log({ level: 'warn', event: 'crash-upgraded', message, room: id })
+    } else if (failedTick !== undefined) repeat(room, failedTick)
+    DebugPause.of(room, log)
+    const seats = players.map(({ seat }) => seat)
+    if (firstSeat !== undefined && !seats.includes(firstSeat))
+      throw new NetError(
+        'BAD_ARGUMENT',
+        `no one plays in seat ${firstSeat}.`,
+        `The seats: ${seats.join(', ') || 'none'}.`,
+      )
+    this.#firstSeat = firstSeat
+    return seats
+  }
+
+  /** Lets the match run. Returns false if it is not paused. */
+  play(): boolean {
+    const pause = this.#room?.lifecycle.pause
+    pause?.end()
+    return pause !== undefined
+  }
+
+  admit: ReplayedMatch['admit'] = ({ game, spectate }, takeOver) => {
+    const room = this.#room
+    if (room?.match.game.id !== game || spectate !== undefined) return undefined
+    const { seats } = room
+    const free = seats.players.filter(({ connection, who }) => connection.link === STAND_IN && who.pass)
+    const player = free.find(({ seat }) => seat === this.#firstSeat) ?? free.find(({ who }) => !who.isBot) ?? free[0]
+    if (player === undefined) return undefined
+    const result = takeOver(room, player)
+    // Otherwise the rules would hear that the player has lost a connection.
+    seats.disconnected.forget(player)
+    return result
+  }
+
+  skip(effects: EffectRules = {}): EffectRules {
+    const skipping = (name: string) => () =>
+      this.#server.log({ level: 'warn', event: 'effect-skipped', message: `rules.effects.${name} would run now.` })
+    return Object.fromEntries(Object.keys(effects).map((name) => [name, skipping(name)]))
+  }
+}
+
+/** Moves the copy's save session to an empty database. The room's first save then fills the rows. */
+async function takeRows(database: Requests, ledger: ReplicaStateTables): Promise<void> {
+  const [old] = ledger.rowsOf(RUN)
+  if (old === undefined) return
+  const run = await database.request('openRun', null)
+  ledger.of(RUN).clear()
+  ledger.apply([RUN.noteOf({ ...old, id: run, known: [''] })])
+  for (const row of ledger.rowsOf(SAVED_ROWS)) {
+    const taken = await database.request('take', { run, key: row.key })
+    if (taken.kind === 'taken') ledger.apply([SAVED_ROWS.noteOf({ ...row, hold: taken.hold })])
+  }
+}
+
+/** Lets the room's next tick get the same messages, joins, leaves and inputs. */
+function repeat({ match, seats, parts }: ServerRoom, { players, messages, inputs }: FailedTick): void {
+  const before = [...seats.players]
+  parts.inbox.repeated = messages.flatMap((message) =>
+    before.filter(({ seat }) => seat === message.seat).map((player) => ({ ...message, player })),
+  )
+  for (const player of before) if (!players.some(({ who }) => who.id === player.id)) seats.leave(player, LEFT)
+  for (const { seat, who } of players)
+    if (!before.some(({ id }) => id === who.id)) seats.admit(STAND_IN, { ...who, wantedSeat: seat })
+  for (const player of seats.players) player.changeTick = 0
+  if (inputs.length === 0) return
+  const { stepper, sim } = match
+  match.stepper = {
+    step(tick) {
+      match.stepper = stepper
+      for (const { seat, row } of players) {
+        sim.setLevels(seat, Int32Array.from(row), 0)
+        sim.applyPresses(seat, Int32Array.from(row), 0, true)
+      }
+      for (const [at, name] of INPUT_ARRAYS.entries()) sim.inputs[name]?.set(inputs[at] ?? [])
+      stepper.step(tick)
+    },
+  }
+}

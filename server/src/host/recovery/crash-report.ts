@@ -1,0 +1,55 @@
+/** What an author needs to repeat a room's failure: its last good state, and what its players did in the next tick. */
+import { readSeatRow } from '../../room/match/seat-presence.ts'
+import type { ServerRoom } from '../../features/server-room.ts'
+import { packNotes, unpackNotes } from '../../room/backup/state-change-codec.ts'
+import type { Keyframe } from '../../room/match/standby-stream.ts'
+import type { AppliedMessage } from '../../room/messages/message-inbox.ts'
+import type { IdentityNote } from '../../room/players/session-state.ts'
+import { whoIs } from '../../room/seats/replicated-player-sessions.ts'
+
+export interface CrashReport {
+  readonly room: string
+  /** The error's stack, or what the last process has noted. */
+  readonly cause: string
+  readonly keyframe: Keyframe
+  /** Undefined if the process has crashed, or the room has failed outside a tick. */
+  readonly failedTick?: FailedTick | undefined
+}
+
+/** The arrays of `TickInputs` that a step can read. */
+export const INPUT_ARRAYS = ['pressed', 'pressTotals', 'lateTicks', 'stamps', 'drawsPast', 'slides'] as const
+
+export interface FailedTick {
+  /** All who had a seat at the failure. `row` has the held inputs and the counters of presses. */
+  readonly players: readonly { readonly seat: number; readonly who: IdentityNote; readonly row: readonly number[] }[]
+  readonly messages: readonly (Omit<AppliedMessage, 'player'> & { readonly seat: number })[]
+  /** In the order of `INPUT_ARRAYS`. Empty if the tick has failed before its steps. */
+  readonly inputs: readonly (readonly number[])[]
+}
+
+/** With these notes, a reader could take a seat or repeat a payout. Messages to clients may have tickets. */
+const LEFT_OUT = new Set(['secrets', 'said', 'effect', 'reserve', 'travel', 'due-travel'])
+
+/** Call this before anything else reads the room's last good tick, which clears the inputs. */
+export function crashReportOf(room: ServerRoom, cause: string): CrashReport {
+  const failedTick = failedTickOf(room)
+  const keyframe = room.backup.lastGood('for-restart')
+  const session = packNotes((unpackNotes(keyframe.session) ?? []).filter(([kind]) => !LEFT_OUT.has(kind)))
+  const isInTick = room.match.tick > keyframe.tick
+  return { room: room.id, cause, keyframe: { ...keyframe, session }, ...(isInTick && { failedTick }) }
+}
+
+function failedTickOf({ match: { game, sim, tick }, seats, parts, backup }: ServerRoom): FailedTick {
+  const players = seats.players
+    .filter(({ seated }) => seated)
+    .map((player) => {
+      const row = new Int32Array(game.inputWidth)
+      readSeatRow(game, sim.world.ints, player.seat, row)
+      return { seat: player.seat, who: whoIs(player, backup.parts.options.log), row: [...row] }
+    })
+  return {
+    players,
+    messages: parts.inbox.ofTick.map(({ player, index, values }) => ({ seat: player.seat, index, values })),
+    inputs: sim.world.tick === tick ? INPUT_ARRAYS.map((name) => [...(sim.inputs[name] ?? [])]) : [],
+  }
+}

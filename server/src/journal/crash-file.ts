@@ -1,0 +1,69 @@
+/** Writes and reads a crash file: one MessagePack map in gzip, whose checksum finds damage. */
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { NetError } from '@tickmesh/shared'
+import {
+  decodeControl,
+  encodeControl,
+  is,
+  isRecord,
+  listOf,
+  optional,
+  readerOf,
+  record,
+} from '@tickmesh/shared/internal'
+import type { CrashReport, FailedTick } from '../host/recovery/crash-report.ts'
+import type { Keyframe } from '../room/match/standby-stream.ts'
+import { isWho } from '../room/players/session-state.ts'
+import { COUNT, NAME } from '../room/state/state-change-validators.ts'
+
+const VERSION = 1
+const MAX_BYTES = 64 * 1024 * 1024
+const MAX_ITEMS = 1_048_576
+const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 32, maxElements: MAX_ITEMS, maxStringBytes: MAX_BYTES }
+
+const BYTES = is((value): value is Uint8Array => value instanceof Uint8Array)
+const INTS = listOf(
+  is((value): value is number => Number.isInteger(value)),
+  MAX_ITEMS,
+)
+const FAILED_TICK = record<FailedTick>({
+  players: listOf(record<FailedTick['players'][number]>({ seat: COUNT, who: is(isWho), row: INTS }), MAX_ITEMS),
+  messages: listOf(
+    record<FailedTick['messages'][number]>({ seat: COUNT, index: COUNT, values: is(isRecord) }),
+    MAX_ITEMS,
+  ),
+  inputs: listOf(INTS, MAX_ITEMS),
+})
+const readReport = readerOf(
+  record<CrashReport>({
+    room: NAME,
+    cause: is((value): value is string => typeof value === 'string'),
+    keyframe: record<Keyframe>({ tick: COUNT, about: BYTES, journal: BYTES, session: BYTES, level: optional(BYTES) }),
+    failedTick: optional(FAILED_TICK),
+  }),
+)
+
+export function packCrash(report: CrashReport): Uint8Array {
+  return gzipSync(encodeControl({ tickmeshCrash: VERSION, ...report }, LIMITS), { level: 1 })
+}
+
+/** Throws MALFORMED. `name` is for its message. */
+export function unpackCrash(file: Uint8Array, name: string): CrashReport {
+  const content = contentOf(file)
+  const version = isRecord(content) ? content.tickmeshCrash : undefined
+  if (typeof version === 'number' && version > VERSION)
+    throw new NetError('MALFORMED', `${name} is from a later release of Tickmesh.`, "Install the server's release.")
+  const report = version === VERSION ? readReport(content) : undefined
+  if (report !== undefined) return report
+  const remedy = 'Copy the file that the log line "crash-kept" names, in binary mode.'
+  throw new NetError('MALFORMED', `${name} is not a crash file, or is damaged.`, remedy)
+}
+
+function contentOf(file: Uint8Array): unknown {
+  try {
+    const decoded = decodeControl(new Uint8Array(gunzipSync(file, { maxOutputLength: MAX_BYTES })), LIMITS)
+    return decoded.ok ? decoded.value : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,74 @@
+/** Keeps the last good state of failed rooms in files, for `tickmesh dev --crash`. The shards of a machine may share the folder. */
+import { randomBytes } from 'node:crypto'
+import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { messageOf } from '@tickmesh/shared/internal'
+import type { CrashReport } from '../host/recovery/crash-report.ts'
+import type { Log } from '../log/log-line.ts'
+
+/** Beyond either, the oldest files are deleted. */
+const MAX_FILES = 20
+const MAX_BYTES = 32 * 1024 * 1024
+/** A bad release fails in every room, and must not push out the files of rarer errors. */
+const REPEAT_MS = 600_000
+/** Names sort by their time. */
+const OWN_NAME = /^\d{8}T\d{6}Z-[\da-f]{8}\.crash$/
+
+export class CrashFolder {
+  readonly #dir: string
+  readonly #log: Log
+  /** When each place in the code has last got a file. */
+  readonly #keptMs = new Map<string, number>()
+  #writing = Promise.resolve()
+
+  constructor(dir: string, log: Log) {
+    this.#dir = dir
+    this.#log = log
+  }
+
+  /** Calls `report` at once, or never. Resolves when the file is written, or the log says why not. */
+  keep(room: string, cause: string, report: () => CrashReport, nowMs = Date.now()): Promise<void> {
+    // Messages often contain values.
+    const place =
+      cause
+        .match(/^ +at .*/gm)
+        ?.slice(0, 5)
+        .join() ?? cause
+    for (const [known, keptMs] of this.#keptMs) if (Math.abs(nowMs - keptMs) >= REPEAT_MS) this.#keptMs.delete(known)
+    if (this.#keptMs.has(place) || this.#keptMs.size >= MAX_FILES) return this.#writing
+    this.#keptMs.set(place, nowMs)
+    this.#writing = this.#write(report, nowMs).catch((error: unknown) => {
+      const message = `cannot keep the state of the failed room in ${this.#dir}: ${messageOf(error)}`
+      this.#log({ level: 'warn', event: 'crash-not-kept', message, room })
+    })
+    return this.#writing
+  }
+
+  async #write(reportOf: () => CrashReport, nowMs: number): Promise<void> {
+    const report = reportOf()
+    await this.#writing
+    const bytes = (await import('./crash-file.ts')).packCrash(report)
+    if (bytes.length > MAX_BYTES) throw new Error(`it has ${bytes.length} bytes, and the limit is ${MAX_BYTES}`)
+    const time = new Date(nowMs).toISOString().replace(/[-:]|\.\d+/g, '')
+    const path = join(this.#dir, `${time}-${randomBytes(4).toString('hex')}.crash`)
+    await mkdir(this.#dir, { recursive: true, mode: 0o700 })
+    await this.#makeSpace(bytes.length)
+    await writeFile(path, bytes, { mode: 0o600, flag: 'wx' }).catch(async (error: unknown) => {
+      await rm(path, { force: true })
+      throw error
+    })
+    const message = `the state of the room "${report.room}" before its failure is in ${path}. Copy that into your project, and open it with "npx tickmesh dev --crash FILE".`
+    this.#log({ level: 'warn', event: 'crash-kept', message, room: report.room })
+  }
+
+  async #makeSpace(needed: number): Promise<void> {
+    const names = (await readdir(this.#dir)).filter((name) => OWN_NAME.test(name))
+    let bytes = needed
+    for (const [newer, name] of names.sort().reverse().entries()) {
+      const path = join(this.#dir, name)
+      // Another shard may have deleted it.
+      bytes += (await stat(path).catch(() => undefined))?.size ?? 0
+      if (newer + 1 >= MAX_FILES || bytes > MAX_BYTES) await rm(path, { force: true })
+    }
+  }
+}

@@ -1,0 +1,63 @@
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { encodeControl } from '@tickmesh/shared/internal'
+import { expect, it, onTestFinished } from 'vitest'
+import { packCrash, unpackCrash } from '../../src/journal/crash-file.ts'
+import { CrashFolder } from '../../src/journal/crash-folder.ts'
+
+const BYTES = Uint8Array.of(1, 2)
+const reportOf = (room: string, journal: Uint8Array = BYTES) => ({
+  room,
+  cause: '',
+  keyframe: { tick: 7, about: BYTES, journal, session: BYTES },
+})
+
+function folderRig(below = '') {
+  const dir = mkdtempSync(join(tmpdir(), 'crashes-'))
+  onTestFinished(() => rmSync(dir, { recursive: true }))
+  writeFileSync(join(dir, 'mine.crash'), packCrash(reportOf('mine')))
+  const events: string[] = []
+  const folder = new CrashFolder(join(dir, below), ({ event }) => void events.push(event))
+  return {
+    events,
+    fail: (room: string, line: number, minute: number, journal?: Uint8Array) =>
+      folder.keep(room, `Error: ${room}\n    at game.ts:${line}`, () => reportOf(room, journal), minute * 60_000),
+    rooms: () =>
+      readdirSync(dir)
+        .sort()
+        .map((name) => unpackCrash(readFileSync(join(dir, name)), name).room),
+  }
+}
+
+it('one place in the code gets one file in ten minutes', async () => {
+  const { fail, rooms } = folderRig()
+  await Promise.all([fail('../a', 1, 0), fail('b', 1, 9), fail('c', 2, 9), fail('d', 1, 10)])
+  expect(rooms()).toEqual(['../a', 'c', 'd', 'mine'])
+})
+
+it('the newest 20 files stay, and those that the operator has renamed', { tags: ['long'] }, async () => {
+  const { fail, rooms } = folderRig()
+  const all = Array.from({ length: 23 }, (_, n) => `room-${n}`)
+  for (const [n, room] of all.entries()) await fail(room, n, n)
+  expect(rooms()).toEqual([...all.slice(3), 'mine'])
+  for (const n of [30, 31]) await fail(`large-${n}`, n, n, randomBytes(17 * 2 ** 20))
+  expect(rooms()).toEqual(['large-31', 'mine'])
+})
+
+it('a folder that cannot be written is logged', async () => {
+  const { fail, events } = folderRig('mine.crash/below')
+  await fail('a', 1, 0)
+  expect(events).toEqual(['crash-not-kept'])
+})
+
+it('a cut, foreign or later file gets a clear error', () => {
+  const file = packCrash(reportOf('a'))
+  const ofVersion = (tickmeshCrash: number) => gzipSync(encodeControl({ tickmeshCrash }))
+  const cuts = Array.from(file, (_, length) => file.subarray(0, length))
+  for (const bad of [...cuts, gzipSync('text'), ofVersion(1)])
+    expect(() => unpackCrash(bad, 'x')).toThrow('x is not a crash file, or is damaged')
+  expect(() => unpackCrash(ofVersion(2), 'x')).toThrow('a later release')
+})

@@ -1,0 +1,198 @@
+/** The game in a dev server: replaces its server after each edit, and tells the terminal and the pages. */
+import type { Log, LogLine } from '@tickmesh/server/authors'
+import { type CrashReport, type DevMatches, loadDevMatches } from '@tickmesh/server/internal'
+import { NetError } from '@tickmesh/shared/authors'
+import type { Plugin, ViteDevServer } from 'vite'
+import type { GameModule } from '../project/game-module.ts'
+import { BrowserLogBridge } from './browser-log-bridge.ts'
+import { devOptions } from './env-and-settings.ts'
+import { type ExplainedError, explainError } from './explain-error.ts'
+import { FileReadTracker } from './file-read-tracker.ts'
+import { GameReloader } from './game-reloader.ts'
+import { networkOptions } from './network-conditioner.ts'
+import { type Edit, type EditPlan, keepsMatches, planEdit } from './plan-edit.ts'
+import { gameEnvironmentOf, importGame } from './server-environment.ts'
+import { serverLog } from './server-log.ts'
+import { isolated, type RunningGame, startBehindVite } from './start-behind-vite.ts'
+
+/** What `tickmesh dev` adds to plain Vite. */
+export interface DevCommand {
+  readonly crash?: { readonly report: CrashReport; readonly seat: number | undefined } | undefined
+  /** Called whenever a server starts whose matches the keys control. */
+  needsKeys(): void
+}
+
+export const DEV_COMMAND = 'tickmesh:dev-command'
+/** How long an editor may take to write a file. */
+export const SAVING_MS = 200
+const UNCAUGHT =
+  'No code caught this error, so it would end "tickmesh start". If it stays after you fix it, a timer of the old code still runs: restart "tickmesh dev".'
+
+export class DevGame {
+  readonly reloader: GameReloader<GameModule, RunningGame>
+  readonly pages: BrowserLogBridge
+  readonly dataFiles: FileReadTracker
+  edit: Edit = {}
+  readonly #vite: ViteDevServer
+  readonly #inner: { port: number }
+  readonly #command: DevCommand | undefined
+  readonly #print: Log
+  #matches: DevMatches | undefined
+  /** Set while one server replaces another. */
+  #plan: EditPlan | undefined
+  #failure: ExplainedError | undefined
+  /** False if the open pages have played on an earlier server. */
+  #arePagesNew = true
+
+  /** `inner` has the port of the game's server, which stays when Vite restarts, so that an open console goes on. */
+  constructor(vite: ViteDevServer, inner: { port: number }) {
+    const { logger, root } = vite.config
+    const plugins: readonly Plugin<DevCommand>[] = vite.config.plugins
+    this.#vite = vite
+    this.#inner = inner
+    this.#command = plugins.find(({ name }) => name === DEV_COMMAND)?.api
+    this.pages = new BrowserLogBridge(vite, () =>
+      this.reloader.running().then(() => (this.reloader.hasFailed ? this.#failure : undefined)),
+    )
+    this.#print = serverLog(logger, root)
+    this.dataFiles = new FileReadTracker(root, (file) => vite.watcher.add(file))
+    this.reloader = new GameReloader({
+      load: () => this.#loadSaved(),
+      start: (module) => this.#start(module),
+      onReplace: (next, old) => this.#replace(old, next),
+      onFailure: (error) => this.#failed(error),
+    })
+  }
+
+  /** Ends all matches, or opens the crash file again. */
+  startAfresh(): void {
+    this.edit.isAfresh = true
+    void this.reloader.reload()
+  }
+
+  /** Runs the match of the crash file. */
+  async playCrash(): Promise<void> {
+    await this.reloader.running()
+    if (this.#matches?.replay?.play()) this.#say('The match runs. Press r to go back.')
+  }
+
+  /** Reports an error that no code has caught. */
+  uncaught(error: unknown): void {
+    const { stack = String(error) } = error instanceof Error ? error : {}
+    const message = `${String(error)}\n${UNCAUGHT}`
+    if (this.pages.isNew(stack)) this.#log({ level: 'error', event: 'uncaught', message, stack })
+  }
+
+  /**
+   * Editors may write a file in several steps, and Vite reports only the first of those that follow each other closely. So
+   * code that fails is read once more.
+   */
+  async #loadSaved(): Promise<GameModule> {
+    const environment = gameEnvironmentOf(this.#vite)
+    const importAnew = async () => {
+      environment.moduleGraph.invalidateAll()
+      this.dataFiles.forgetVersions()
+      return await importGame(environment, this.dataFiles)
+    }
+    const loaded = await importAnew().catch(() => new Promise((end) => setTimeout(end, SAVING_MS)).then(importAnew))
+    const module = { ...loaded, options: devOptions(loaded.options) }
+    return this.#command?.crash === undefined ? module : isolated(module)
+  }
+
+  #replace(old: GameModule | undefined, next: GameModule): void {
+    const plan = planEdit(old, next, this.edit)
+    this.#plan = plan
+    this.edit = {}
+    this.#arePagesNew = false
+    if (plan.matches === 'end') this.#say(plan.line)
+    if (plan.matches !== 'resume') this.#reloadPages()
+  }
+
+  async #start(module: GameModule): Promise<RunningGame> {
+    const crash = this.#command?.crash
+    const isKept = crash !== undefined || keepsMatches(module)
+    const matches = isKept ? (this.#matches ?? new (await loadDevMatches())(crash?.report)) : undefined
+    const plan = this.#plan
+    this.#matches = matches
+    this.#plan = undefined
+    if (isKept) this.#command?.needsKeys()
+    // The old server has stopped, and may have logged errors on the way.
+    this.pages.forget()
+    if (plan?.matches === 'upgrade') matches?.outdate()
+    const game = await this.#listen(module, matches).catch((error: unknown) => {
+      // The old code starts again, and the pages have the new one.
+      this.edit.reachesPages = true
+      throw error
+    })
+    const close = (): Promise<void> => {
+      if (matches !== undefined) matches.keeps = (this.#plan?.matches ?? 'end') !== 'end'
+      return game.close()
+    }
+    if (matches !== undefined && plan !== undefined && plan.matches !== 'end') await this.#resume(matches, plan)
+    await this.#openCrash().catch((error: unknown) => close().then(() => Promise.reject(error)))
+    return { ...game, close }
+  }
+
+  async #listen(module: GameModule, devMatches: DevMatches | undefined): Promise<RunningGame> {
+    const { logger, plugins, server } = this.#vite.config
+    const { host = false } = server
+    const inner = this.#inner
+    const exposed = host !== false && host !== 'localhost' && { udpHost: host === true ? '0.0.0.0' : host }
+    const log: Log = (line) => this.#log(line, module.options.log)
+    const startAt = (port: number) =>
+      startBehindVite(module, { ...networkOptions(plugins), ...exposed, port, log, devMatches })
+    const game = await startAt(inner.port).catch((error: unknown) => {
+      if (inner.port !== 0 && error instanceof NetError && error.code === 'PORT_IN_USE') return startAt(0)
+      throw error
+    })
+    if (game.port !== inner.port) logger.info(`  Console: http://127.0.0.1:${game.port}/dashboard\n`)
+    inner.port = game.port
+    return game
+  }
+
+  async #resume(matches: DevMatches, { line }: EditPlan): Promise<void> {
+    const hasNewLevel = !this.#arePagesNew && matches.hasNewLevel
+    if (hasNewLevel) matches.outdate()
+    const isRunning = await matches.resume()
+    // Under plain Vite, its own shortcut restarts the dev server.
+    const key = this.#command === undefined ? 'r and Enter' : 'r'
+    this.#say(isRunning ? `The game has changed, and the match continues. Press ${key} to start a new one.` : line)
+    if (hasNewLevel || !isRunning) this.#reloadPages()
+    else this.pages.hide()
+  }
+
+  async #openCrash(): Promise<void> {
+    const [crash, replay] = [this.#command?.crash, this.#matches?.replay]
+    if (crash === undefined || replay === undefined) return
+    const seats = await replay.open(crash.seat)
+    const { keyframe } = crash.report
+    const joining = seats.length === 0 ? '' : ` A page that joins takes one of the seats ${seats.join(', ')}.`
+    this.#say(`The match is paused before tick ${keyframe.tick + 1}.${joining} Press c to continue.`)
+  }
+
+  #failed(error: unknown): void {
+    const { logger, root } = this.#vite.config
+    const { message, stack } = explainError(error, root)
+    this.#failure = { message: `The game's server does not start.\n${message}`, stack }
+    logger.error(`${this.#failure.message}\n${stack}`, { timestamp: true })
+    this.pages.show(this.#failure)
+    this.#matches?.pause()
+  }
+
+  #log(line: LogLine, own = this.#print): void {
+    // A page that is not in a match may never join again by itself.
+    if (line.event === 'match-not-resumed') this.#reloadPages()
+    if (line.event === 'join-rule-failed') this.edit.reachesPages = true
+    this.pages.log(line)
+    return own(line)
+  }
+
+  #reloadPages(): void {
+    if (!this.#arePagesNew) this.#vite.ws.send({ type: 'full-reload' })
+    this.#arePagesNew = true
+  }
+
+  #say(line: string): void {
+    this.#vite.config.logger.info(line, { timestamp: true })
+  }
+}
