@@ -209,7 +209,7 @@ export {
   requestOf,
   TOO_MANY,
 } from './requests/rpc-format.ts'
-export { DeterminismGuard } from './sim/determinism-guard.ts'
+export { DeterminismGuard, GUARDED_FUNCTIONS } from './sim/determinism-guard.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,

@@ -25,6 +25,11 @@ export interface EditionDefaults {
   readonly guessesLandings: boolean
   /** Only a `groundedFlag` makes a type a character. The field name `grounded` decides neither that nor the revision of `walk`. */
   readonly declaresGrounded: boolean
+  /**
+   * A match that cannot resume, or a captured `Math.sin`, is an error of `tickmesh check`. `checkGame` resumes a match, too,
+   * and a client in development warns of frequent corrections. Tests of older games may expect no such findings.
+   */
+  readonly strictCheck: boolean
   /** The option `direct` of `defineBots`. */
   readonly directBots: boolean
   /** The option `strict` of `accounts.change`. */
@@ -68,6 +73,7 @@ const FIRST: EditionDefaults = {
   steadyRiders: false,
   guessesLandings: false,
   declaresGrounded: false,
+  strictCheck: false,
   directBots: false,
   strictEdits: false,
   link: 'websocket',
@@ -122,6 +128,7 @@ const FOURTH: EditionDefaults = {
   interpolatesHiddenMoves: false,
   guessesLandings: false,
   declaresGrounded: true,
+  strictCheck: true,
   afterThrow: 'resume',
   waitsForDisk: true,
 }

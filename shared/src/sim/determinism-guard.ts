@@ -8,7 +8,7 @@ import { hasOwn } from '../platform/has-own.ts'
 
 const MATH =
   'sin cos tan asin acos atan atan2 sinh cosh tanh asinh acosh atanh exp expm1 log log2 log10 log1p pow hypot cbrt random'
-const GUARDED: Readonly<Record<string, readonly string[]>> = {
+export const GUARDED_FUNCTIONS: Readonly<Record<string, readonly string[]>> = {
   Math: MATH.split(' '),
   Date: ['now'],
   performance: ['now'],
@@ -50,7 +50,7 @@ export class DeterminismGuard {
 
   constructor() {
     const globals = globalThis as unknown as Record<string, Record<string, unknown> | undefined>
-    for (const [object, names] of Object.entries(GUARDED)) {
+    for (const [object, names] of Object.entries(GUARDED_FUNCTIONS)) {
       const host = globals[object]
       for (const name of names) {
         const original = host?.[name]

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { styleText } from 'node:util'
 import { checkOptions } from '@tickmesh/shared/internal'
+import { CapturedFunctionDetector } from '../commands/check/captured-function-detector.ts'
 import { type EditionChange, effectLines, offeredEditions } from '../commands/check/edition-changes.ts'
 import { adviseOnMath } from '../commands/check/lint-deterministic-math.ts'
 import { adviseOnKeys, adviseOnSource, readSource } from '../commands/check/lint-sources.ts'
@@ -66,10 +67,11 @@ async function check(
   uncaught: Promise<undefined>,
   editions: Offer[],
 ): Promise<readonly Problem[]> {
+  const captured = new CapturedFunctionDetector()
   let game: LoadedGame | undefined
   try {
     // After an uncaught error, a module may wait for ever.
-    game = await Promise.race([loadGame(root), uncaught])
+    game = await captured.whileLoading(() => Promise.race([loadGame(root), uncaught]))
   } catch (error) {
     return [problemOfLoading(error, root)]
   }
@@ -88,7 +90,8 @@ async function check(
       const forServer = async () => gamesOf(await game.forServer())[at] ?? one
       const copies = at === 0 ? game : { forServer, forPage: async () => (await forServer()).game }
       const checked = { ...one, games: all.filter((_, other) => other !== at) }
-      for (const problem of await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions }))
+      const found = await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions })
+      for (const problem of [...captured.take(one.game.defaults.strictCheck ? 'error' : 'warning'), ...found])
         problems.push(all.length === 1 ? problem : { ...problem, where: `${one.game.id}: ${problem.where}` })
     }
     return problems

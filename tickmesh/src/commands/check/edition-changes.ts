@@ -141,6 +141,12 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
       own: 'A press has its own numbers of `ctx.random()`, and keeps them if it is late. Seeded matches play differently.',
     },
   },
+  strictCheck: {
+    matters: () => true,
+    before: '`tickmesh check` only warns of a match that breaks when it resumes, and of `const { sin } = Math`.',
+    after:
+      '`tickmesh check` fails on a match that breaks when it resumes, and on `const { sin } = Math`. `checkGame` resumes a match, too.',
+  },
   strictEdits: {
     matters: ({ rules }) => rules.character !== undefined,
     before: "An operator's edit may add an item that is unlike the others in its list, unless it is `strict`.",
