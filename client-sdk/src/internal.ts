@@ -8,6 +8,7 @@ export {
 export { addStyle } from './browser/add-style.ts'
 export { realHost, takeFocus } from './browser/system-host.ts'
 export { readServerMessage } from './connection/read-server-message.ts'
+export { type CorrectionCount, topOwnCorrections } from './diagnostics/correction-counter.ts'
 export { InputLatch } from './input/deprecated.ts'
 export { InputAccumulator } from './input/input-accumulator.ts'
 export { drawnOrigin } from './input/shot-origin.ts'

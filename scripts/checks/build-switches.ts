@@ -18,7 +18,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // Both watch the prediction, and report mistakes.
   'join-custom-transport.ts': ['const { report'],
   'press-payload-queues.ts': ['this.overflowed ='],
-  'joined-room.ts': ['checkedSample(', 'throw undeclared('],
+  'joined-room.ts': ['checkedSample(', 'throw undeclared(', "'corrections'"],
+  'net-graph.ts': ['showTopCorrections('],
   // Throws if a motion reads an unknown name.
   'detect-motion-inputs.ts': ['const known ='],
   'quantize.ts': ['return usageError('],

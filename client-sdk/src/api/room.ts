@@ -20,6 +20,7 @@ import type {
   RequestName,
   SentValues,
 } from '@tickmesh/shared/internal'
+import type { CorrectionCount } from '../diagnostics/correction-counter.ts'
 import type { EventInfo } from '../events/event-tracker.ts'
 import type { Stall } from '../play/connection-stall-notifier.ts'
 import type { GameOptions, JoinAgainOptions } from './join-options.ts'
@@ -144,7 +145,12 @@ export interface Room<S extends Shape> {
    * For tools: the newest snapshot as the server sent it, without prediction or smoothing, and the estimated time of
    * the server's clock in ms.
    */
-  readonly debug: { readonly server: ReadonlyWorldView<S>; readonly serverNowMs: number }
+  readonly debug: {
+    readonly server: ReadonlyWorldView<S>
+    readonly serverNowMs: number
+    /** The corrections so far by field, the most frequent first. Only in development and in tests. */
+    readonly corrections?: readonly CorrectionCount[]
+  }
   /**
    * Called for each display frame (in Node: after each tick) with everything to draw.
    *

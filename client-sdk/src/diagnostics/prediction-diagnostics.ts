@@ -2,6 +2,7 @@
 import type { CompiledGame, CompiledPress, FrameHead, SnapshotSource, World } from '@tickmesh/shared/internal'
 import type { ClientHost } from '../platform/client-host.ts'
 import { type PredictionOptions, RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
+import { CorrectionCounter } from './correction-counter.ts'
 import type { Finding, Report } from './dev-warning.ts'
 import { MispredictionDetector } from './misprediction-detector.ts'
 import { MissingParentRefDetector } from './missing-parent-ref-detector.ts'
@@ -16,6 +17,7 @@ export function reportToConsole(host: Pick<ClientHost, 'warn'>): Report {
 
 export function predictionWithDiagnostics(report: Report): typeof RollbackPrediction {
   return class PredictionWithDiagnostics extends RollbackPrediction {
+    readonly #correctionCounter: CorrectionCounter
     readonly #snapshots: SnapshotSource & { readonly head?: FrameHead }
     readonly #fields: MispredictionDetector
     readonly #missingParentRefDetector: MissingParentRefDetector
@@ -27,11 +29,18 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
     #arePlatformsReported = false
 
     constructor(game: CompiledGame, seat: number, snapshots: SnapshotSource, options: PredictionOptions) {
-      super(game, seat, snapshots, options)
+      const counter = new CorrectionCounter(game, seat, report)
+      super(game, seat, snapshots, { ...options, smoothing: counting(options.smoothing, counter) })
+      this.#correctionCounter = counter
       this.#game = game
       this.#snapshots = snapshots
       this.#fields = new MispredictionDetector(game, seat, options.blocks, report)
       this.#missingParentRefDetector = new MissingParentRefDetector(game, seat)
+    }
+
+    /** For `room.debug`. */
+    get corrections(): CorrectionCounter['counts'] {
+      return this.#correctionCounter.counts
     }
 
     override get worlds(): readonly World[] {
@@ -60,8 +69,8 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
       // After a lost snapshot or a reconnect, the client does not know which inputs the server has used.
       const earlier = earlierTick === this.#comparedTick ? this.#snapshots.find(earlierTick) : undefined
       this.#comparedTick = tick
-      if (earlier !== undefined && earlierTick >= this.firstInputTick && !this.isLate)
-        this.#fields.compare({ earlier, predicted, snapshot, ticks: tick - earlierTick })
+      const isOnTime = earlier !== undefined && earlierTick >= this.firstInputTick && !this.isLate
+      if (isOnTime) this.#fields.compare({ earlier, predicted, snapshot, ticks: tick - earlierTick })
       const apart =
         earlier && this.#missingParentRefDetector.find({ earlier, predicted, snapshot, ticks: tick - earlierTick })
       if (apart !== undefined) report(apart)
@@ -70,8 +79,25 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
         this.#arePlatformsReported = finding !== undefined
         if (finding !== undefined) report(finding)
       }
-      return super.isAsPredicted(tick, predicted, snapshot)
+      const isRight = super.isAsPredicted(tick, predicted, snapshot)
+      if (isRight) this.#correctionCounter.onAsPredicted()
+      else this.#correctionCounter.onDifference(tick, predicted, snapshot, isOnTime)
+      return isRight
     }
+  }
+}
+
+/** Smoothing sees every rollback, so the counter needs no hook in the code that production clients load. */
+function counting(smoothing: PredictionOptions['smoothing'], counter: CorrectionCounter): typeof smoothing {
+  return {
+    get ownMoved() {
+      return smoothing.ownMoved
+    },
+    onCorrection(before, after, isPredicted, ...rest) {
+      const moved = smoothing.onCorrection(before, after, isPredicted, ...rest)
+      counter.onRollback(before, after, (type, row) => moved > 0 && isPredicted(type, row))
+      return moved
+    },
   }
 }
 

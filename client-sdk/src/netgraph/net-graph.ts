@@ -1,5 +1,5 @@
 /** The net graph: an overlay for development. It is an entry of its own, so that only pages that use it load it. */
-import { checkKeyCode, checkOptions, IN_DEVELOPMENT } from '@tickmesh/shared/internal'
+import { checkKeyCode, checkOptions, FULL_TEXTS, IN_DEVELOPMENT } from '@tickmesh/shared/internal'
 import type { RoomStats } from '../api/stats.ts'
 import { addStyle } from '../browser/add-style.ts'
 import { FrameRateMonitor } from './frame-rate-monitor.ts'
@@ -8,6 +8,7 @@ import type { BadNetwork } from './network-conditioner.ts'
 import { NetworkSliders } from './network-sliders.ts'
 import { StatsHistory } from './stats-history.ts'
 import { styleSheet } from './style.ts'
+import { showTopCorrections } from './top-corrections.ts'
 
 /** The part of a room that the graph reads. */
 export interface GraphedRoom {
@@ -142,6 +143,7 @@ class NetGraphOverlay implements NetGraph {
     this.frame = requestAnimationFrame(this.onFrame)
     if (this.room.open && this.history.record(this.room.stats, nowMs) && this.shown) this.canvas.draw(true)
     else if (!this.room.open && this.shown && this.canvas.live) this.canvas.draw(false)
+    if (FULL_TEXTS && this.shown) showTopCorrections(this.canvas.element, this.room)
     if (document.hidden || !this.room.open) this.frameRate.reset()
     if (this.frameRate.count(nowMs)) this.warning.textContent = this.frameRate.warning(this.history)
   }

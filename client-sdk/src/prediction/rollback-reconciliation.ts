@@ -64,7 +64,7 @@ export interface PredictionCounts {
 
 export interface PredictionOptions {
   readonly events: EventTracker | undefined
-  readonly smoothing: CorrectionSmoothing
+  readonly smoothing: Pick<CorrectionSmoothing, 'onCorrection' | 'ownMoved'>
   readonly development: boolean
   /** The store to which the handles in the snapshots belong. */
   readonly blocks?: CollectionBlockStore | undefined
@@ -109,7 +109,7 @@ export class RollbackPrediction {
   readonly #beforeRollback: Int32Array
   readonly #nextInput: Int32Array
   readonly #events: EventTracker | undefined
-  readonly #smoothing: CorrectionSmoothing
+  readonly #smoothing: PredictionOptions['smoothing']
   /** Only in edition 3. */
   readonly #unpredictable: UnpredictableEntities | undefined
   readonly #pressTickPredictor: PressTickPredictor

@@ -133,6 +133,8 @@ export class JoinedRoom {
         return clock.serverNow(host.now())
       },
     }
+    if (FULL_TEXTS)
+      Object.defineProperty(this.debug, 'corrections', { get: () => Reflect.get(client.prediction, 'corrections') })
   }
 
   get open(): boolean {

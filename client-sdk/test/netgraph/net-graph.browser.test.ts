@@ -179,6 +179,19 @@ describe('the net graph on a page', () => {
     await expect.poll(warning, { timeout: 30_000 }).toBe('')
   })
 
+  it('names the three most corrected fields, those of the player’s own entities first', async () => {
+    await page.goto(url)
+    const corrections = ['ball.x', 'ball.y', 'ball.z', 'car.x'].map((field, n) => ({
+      field,
+      count: 9 - n,
+      own: n === 3 ? 2 : 0,
+    }))
+    await page.evaluate((debug) => void Object.assign((window as unknown as Demo).room, { debug }), { corrections })
+    expect(await page.locator(`${GRAPH} canvas + p`).textContent()).toBe(
+      'Corrected: car.x 6 (2 own), ball.x 9 (0 own), ball.y 8 (0 own)',
+    )
+  })
+
   it('has more sliders if the link has datagrams', async () => {
     await page.goto(`${url}/?datagrams`)
     await page.locator(`${GRAPH} canvas`).waitFor()

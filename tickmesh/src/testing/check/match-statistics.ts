@@ -1,6 +1,7 @@
 /** What happened in the match that `checkGame` played, and what that says about the game. */
 
 import type { RoomStats } from '@tickmesh/client'
+import { type CorrectionCount, topOwnCorrections } from '@tickmesh/client/internal'
 import type { Room } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { median } from '../statistics.ts'
@@ -12,10 +13,14 @@ import type { ProblemCollector } from './problem.ts'
 const SLOW_SHARE = 0.5
 /** Players notice if more than this share of the snapshots corrects their own entity. */
 const CORRECTED_SHARE = 0.3
+/** Fewer corrections of one field are not worth a note. */
+const NOTED_CORRECTIONS = 3
 
 interface MatchEnd {
   /** Figures of a player with a good network. Its own entities should need no corrections. */
   readonly player: RoomStats
+  readonly corrections: readonly CorrectionCount[]
+  readonly notes: boolean
   /** The text of the game's files. Undefined: do not judge what is never used. */
   readonly source: string | undefined
 }
@@ -68,7 +73,7 @@ export class MatchStatistics {
     return { readers, moved, owned: this.#owned, changed: this.#changed }
   }
 
-  advise({ player, source }: MatchEnd, problemCollector: ProblemCollector): void {
+  advise({ player, corrections, source, notes }: MatchEnd, problemCollector: ProblemCollector): void {
     if (source !== undefined) this.#adviseOnUnused(source, problemCollector)
     const [tickMs, maxMs] = [median(this.#tickMs), (SLOW_SHARE * 1000) / this.#game.tickRate]
     if (tickMs > maxMs)
@@ -79,15 +84,25 @@ export class MatchStatistics {
         'Do less in each tick, or lower tickRate.',
       )
     const share = player.ownCorrections / Math.max(1, player.frames)
+    const fields = `The fields that differed first: ${topOwnCorrections(corrections) || 'hidden ones'}.`
     if (share > CORRECTED_SHARE)
       problemCollector.warn(
         'MISPREDICTED',
         'rules.onTick',
-        `On a good network, ${Math.round(100 * share)} % of the snapshots corrected the player's own entities, so they stutter.`,
+        `On a good network, ${Math.round(100 * share)} % of the snapshots corrected the player's own entities, so they stutter. ${fields}`,
         this.#game.physics === undefined
           ? "Move them in their step or motion, which browsers compute, too, and not in the rules. If players push each other, set predict: 'all'."
           : "Push bodies in a step or in onContact, which browsers compute, too, and not in the rules. If players touch other bodies, set predict: 'near' or 'all'.",
       )
+    else if (notes && corrections.some(({ own }) => own >= NOTED_CORRECTIONS))
+      problemCollector.add({
+        level: 'note',
+        code: 'CORRECTIONS',
+        where: 'match',
+        message: `On a good network, ${player.ownCorrections} of ${player.frames} snapshots corrected the player's own entities. ${fields}`,
+        remedy:
+          'That is normal if other players or the rules change these fields. If a step computes them from an entity that the client does not predict, include that in `predict`.',
+      })
   }
 
   /** Random players do not get everywhere, so what the source uses somewhere is not called unused. */

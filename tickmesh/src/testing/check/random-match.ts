@@ -121,7 +121,12 @@ export class RandomMatch {
     await this.#join(LATE_PATH, { name: 'Player' })
     await this.#run(part, record)
     this.#keepMoment()
-    const end = { player: first.room.stats, source }
+    const end = {
+      player: first.room.stats,
+      corrections: first.room.debug.corrections ?? [],
+      source,
+      notes: notes && screens,
+    }
     if (!this.#problemCollector.hasErrors) {
       const played = { ...record.played, moments: [...this.moments, ...this.#samples] }
       const idle = source === undefined ? [] : adviseOnInputs(this.#game, played, this.#problemCollector)
