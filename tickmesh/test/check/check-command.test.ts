@@ -72,3 +72,18 @@ it('tickmesh check does not give the all-clear without TypeScript', async () => 
   expect([code, output]).toEqual([0, expect.stringContaining('The check is incomplete')])
   expect(output).not.toMatch(/No problem found|warning/)
 })
+
+it('before edition 4, tickmesh check only warns of a captured Math.cos, and of a map that a restart empties', async () => {
+  const project = new SampleProject(new URL('sharing-game', import.meta.url))
+  onTestFinished(() => project.remove())
+  project.change('src/game.ts', 'let speed = 1', 'const { cos } = Math, logs = new Map()')
+  project.change('src/game.ts', 'speed * move.x', 'cos(1) * move.x')
+  const rules = 'logs.set(room.id, []) }, onTick(room) { logs.get(room.id).push(room.tick)'
+  project.change('src/game.ts', 'speed = Number(room.options.speed ?? 1)', rules)
+  const { code, output } = await tickmesh(project.folder, 'check', '--json', '--seconds', '1')
+  expect(JSON.parse(output).problems.slice(0, 2)).toMatchObject([
+    { code: 'NON_DETERMINISTIC', place: expect.stringMatching(/^src\/game\.ts:13:/) },
+    { code: 'THROWS_AFTER_RESUME', place: expect.stringMatching(/^src\/game\.ts:21:/) },
+  ])
+  expect(code).toBe(0)
+})

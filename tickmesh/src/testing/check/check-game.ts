@@ -9,12 +9,20 @@ import { findServerVariable, findUnsentState } from './find-state-outside-world.
 import { adviseOnDefinition, USES_DATE } from './lint-definition.ts'
 import { type Problem, ProblemCollector } from './problem.ts'
 import { RandomMatch } from './random-match.ts'
+import { findResumeProblems } from './resume-check.ts'
 import { type Copies, RoomIsolationCheck, type RoomIsolationOptions } from './room-isolation-check.ts'
 import type { RoomOptions } from './throwaway-match.ts'
 import { withUnknownOptions } from './unknown-options.ts'
 
 /** A game can work in spite of these, so they must not fail its tests. */
-const ONLY_IN_COMMAND = ['UNDECLARED_FIELD', 'WRONG_SAMPLE', 'HIDDEN_GUESS', 'CHILD_DRIFTS', 'AMBIGUOUS_FILE']
+const ONLY_IN_COMMAND = [
+  'UNDECLARED_FIELD',
+  'WRONG_SAMPLE',
+  'HIDDEN_GUESS',
+  'CHILD_DRIFTS',
+  'AMBIGUOUS_FILE',
+  'OFTEN_CORRECTED',
+]
 
 export interface CheckedGame<S extends Shape> {
   readonly game: Game<S>
@@ -46,8 +54,8 @@ export interface CheckOptions {
  *     expect(await checkGame({ game, rules })).toEqual([])
  *
  * `tickmesh check` runs your modules several times, but this function has only one copy of them. So it misses a
- * variable that gets the same value in all rooms, and a counter that only the rules use. In its short matches beside
- * other rooms, the check ignores errors and runs no effects.
+ * variable that gets the same value in all rooms, a counter that only the rules use, and some of what a restart loses.
+ * In its short matches beside other rooms, the check ignores errors and runs no effects.
  */
 export function checkGame<S extends Shape>(
   checked: CheckedGame<S>,
@@ -90,6 +98,9 @@ export async function checkWithCopies(
     const { moments } = match
     if (!isBroken && moments.length > 0)
       await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problemCollector)
+    if ((isCommand || game.defaults.strictCheck) && moments.length > 0 && !problemCollector.hasErrors)
+      for (const problem of await findResumeProblems({ copies, seed, seconds, roomOptions: roomOptions[0] }))
+        if (notes || problem.level !== 'note') problemCollector.add(problem)
     if (isCommand && !problemCollector.hasErrors) {
       const note = await findIdleBlockers({ game, rules, page: game, seed, id: 'idle', roomOptions: roomOptions[0] })
       if (note !== undefined) problemCollector.add(note)

@@ -1,12 +1,10 @@
 /** Finds out what keeps a room from going idle while its players do nothing. */
 import { whyNotIdle } from '@tickmesh/shared/internal'
 import type { Problem } from './problem.ts'
-import { type ScratchRoomOptions, ThrowawayMatch } from './throwaway-match.ts'
+import { type RunningRoom, type ScratchRoomOptions, ThrowawayMatch } from './throwaway-match.ts'
 
 /** Players rest after a little more than two seconds, and bodies need some time to come to rest. */
 const WAIT_SECONDS = 5
-
-type Room = NonNullable<ThrowawayMatch['room']>
 
 export async function findIdleBlockers(options: ScratchRoomOptions): Promise<Problem | undefined> {
   const side = new ThrowawayMatch(options)
@@ -38,7 +36,7 @@ export async function findIdleBlockers(options: ScratchRoomOptions): Promise<Pro
 }
 
 /** Notes whose step has last read something that differs from tick to tick. */
-function trackReader({ match: { sim } }: Room): { where?: string } {
+function trackReader({ match: { sim } }: RunningRoom): { where?: string } {
   const reader: { where?: string } = {}
   sim.context.onUnsteady = () => {
     const type = sim.world.find(sim.context.entityId)?.type

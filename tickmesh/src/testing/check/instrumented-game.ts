@@ -115,7 +115,7 @@ export class InstrumentedGame {
   #instrumentedRule(where: string, run: AnyFunction, refusal?: NetErrorCode): AnyFunction {
     const failed = (error: unknown, isAsync = true): void => {
       if (refusal !== undefined && (error as { readonly code?: unknown } | null)?.code === refusal) throw error
-      this.#threw(where, error, outcomeOf(where, refusal, isAsync))
+      this.#threw(where, error, outcomeOf(this.game, where, refusal, isAsync))
       // Otherwise the server would also report that the answer is missing.
       if (refusal === 'REQUEST_REFUSED') throw new NetError(refusal, 'The function failed.')
     }
@@ -145,7 +145,7 @@ export class InstrumentedGame {
         `Remove \`async\`. ${where.endsWith('.motion') ? 'A step' : 'It'} can ask the rules by \`ctx.command\`, and their functions may be async.`,
       )
     } catch (error) {
-      this.#threw(where, error, 'closes the room.')
+      this.#threw(where, error, outcomeOfTick(this.game))
     }
   }
 
@@ -186,12 +186,17 @@ export class InstrumentedGame {
   }
 }
 
+function outcomeOfTick({ defaults }: Game): string {
+  return defaults.afterThrow === 'resume' ? 'rewinds the room, and ends it if it keeps failing.' : 'closes the room.'
+}
+
 /** What the server does about an error of the rules: see the table in docs/manual/hook-timing.md. */
-function outcomeOf(where: string, refusal: NetErrorCode | undefined, isAsync: boolean): string {
+function outcomeOf(game: Game, where: string, refusal: NetErrorCode | undefined, isAsync: boolean): string {
   if (refusal !== undefined)
     return `${refusal === 'JOIN_REFUSED' ? 'keeps the player out' : 'fails the request'}. To refuse on purpose, throw new NetError('${refusal}', why).`
-  if (/^rules\.on(Create|Restore)$/.test(where)) return 'closes the room.'
-  if (!isAsync && /^rules\.(onTick|onDrain|timers|commands)/.test(where)) return 'closes the room.'
+  if (where === 'rules.onCreate') return 'closes the room.'
+  if (where === 'rules.onRestore') return outcomeOfTick(game)
+  if (!isAsync && /^rules\.(onTick|onDrain|timers|commands)/.test(where)) return outcomeOfTick(game)
   return !isAsync && where.startsWith('rules.messages.') ? 'removes the sender.' : 'is logged, and the match goes on.'
 }
 

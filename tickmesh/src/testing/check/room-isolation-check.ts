@@ -3,16 +3,23 @@
  * rooms of a process share the variables of the game's modules.
  */
 import type { Rules } from '@tickmesh/server/host'
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Bots } from '../../bots/define-bots.ts'
 import { detectOtherRooms } from './find-state-outside-world.ts'
 import { guessOptions } from './generate-room-options.ts'
 import type { ProblemCollector } from './problem.ts'
 import { type RoomOptions, type RoomState, ThrowawayMatch } from './throwaway-match.ts'
 import type { Difference, WorldCheckpoint } from './world-checkpoint.ts'
 
+export interface ServerCopy {
+  readonly game: Game
+  readonly rules: Rules
+  readonly bots?: Bots<Shape> | undefined
+}
+
 /** Gives the game as a process that has just started would have it, if it can. */
 export interface Copies {
-  forServer(): Promise<{ readonly game: Game; readonly rules: Rules }>
+  forServer(): Promise<ServerCopy>
   forPage(): Promise<Game>
 }
 

@@ -1,0 +1,170 @@
+import { defineBots, defineCharacter, defineGame, int, type Rules, type Shape, type ShapeOf } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { type CheckedGame, checkGame } from '../../src/testing/check/check-game.ts'
+import { findResumeProblems } from '../../src/testing/check/resume-check.ts'
+
+function farm(edition: 3 | 4) {
+  return defineGame({
+    id: 'farm',
+    edition,
+    tickRate: 10,
+    snapshotRate: 10,
+    input: {},
+    attributes: { room: { day: 0 }, player: { wage: 0 } },
+    messages: { toServer: { wave: {} } },
+    entities: { cow: { max: 200, fields: { size: int(0, 9), milk: int(0, 9999) } } },
+  })
+}
+type Farm = Rules<ShapeOf<ReturnType<typeof farm>>>
+type Room = Parameters<NonNullable<Farm['onTick']>>[0]
+/** `kept` stands for a variable of the game's module. */
+type Module = (kept: Map<unknown, number>) => Partial<Farm>
+
+function load(module: Module, edition: 3 | 4 = 4) {
+  const rules = { messages: { wave() {} }, ...module(new Map()) }
+  return { game: farm(edition), rules } as unknown as CheckedGame<Shape>
+}
+
+function check(fresh: () => CheckedGame<Shape>) {
+  const copies = { forServer: async () => fresh(), forPage: async () => fresh().game }
+  return findResumeProblems({ copies, seed: 1, seconds: 4, roomOptions: undefined })
+}
+
+async function found(module: Module, edition?: 3 | 4) {
+  return (await check(() => load(module, edition))).map(({ level, code, where }) => `${level} ${code} ${where}`)
+}
+
+function need(value: unknown): void {
+  if (value === undefined) throw new Error('it is gone')
+}
+
+const nextDay = (room: Room) => room.setAttributes({ day: room.attributes.day + 1 })
+const startDays = (room: Room) => void room.every(500, () => nextDay(room))
+const throwing: Module = (kept) => ({ onCreate: (room) => kept.set(room, 1), onTick: (room) => need(kept.get(room)) })
+const milking: Module = (kept) => ({
+  onCreate: (room) => kept.set(room.spawn('cow', {}).id, 1),
+  onTick(room) {
+    if (room.tick % 5 === 0) kept.set(room.spawn('cow', {}).id, 1)
+    for (const cow of room.world.cow) cow.milk += kept.get(cow.id) ?? 0
+  },
+})
+
+it('a throw after a resume is an error with its stack and the cure, and a warning before edition 4', async () => {
+  expect(await check(() => load(throwing))).toMatchObject([
+    {
+      level: 'error',
+      message: expect.stringContaining('it is gone'),
+      remedy: expect.stringContaining('onRestore'),
+      stack: expect.stringContaining('resume-check.test.ts'),
+    },
+  ])
+  expect(await found(throwing, 3)).toEqual(['warning THROWS_AFTER_RESUME rules.onTick'])
+})
+
+describe('a resumed match', { tags: ['long'] }, () => {
+  it.each<[string, Module]>([
+    ['onRestore', () => ({ onRestore: async () => need(await undefined) })],
+    ['onJoin', (kept) => ({ onCreate: () => kept.set(0, 1), onJoin: () => need(kept.get(0)) })],
+    ['onLeave', (kept) => ({ onJoin: (_, { id }) => kept.set(id, 1), onLeave: (_, { id }) => need(kept.get(id)) })],
+    ['onDispose', (kept) => ({ onCreate: () => kept.set(0, 1), onDispose: () => need(kept.get(0)) })],
+    [
+      'messages.wave',
+      (kept) => ({ onJoin: (_, { id }) => kept.set(id, 1), messages: { wave: (_, { id }) => need(kept.get(id)) } }),
+    ],
+  ])('throws in %s', async (where, module) => {
+    expect(await found(module)).toEqual([`error THROWS_AFTER_RESUME rules.${where}`])
+  })
+
+  it.each<[string, Partial<Farm>]>([
+    ['characters', { character: defineCharacter({ initial: { gold: 0 } }) }],
+    ['a persistent world', { lasting: true }],
+    ['interest', { interest: { visible: () => true } }],
+  ])('plays on with %s', async (_, feature) => {
+    expect(await found((kept) => ({ ...milking(kept), ...feature }))).toEqual([
+      'warning STOPS_AFTER_RESUME entities.cow',
+    ])
+  })
+
+  it.each<[string, (room: Room) => unknown]>([
+    ['attributes.room', nextDay],
+    ['attributes.player', (room) => room.players.get(1)?.setAttributes({ wage: room.tick })],
+    ['entities.cow', (room) => room.spawn('cow', {})],
+  ])('stops changing %s', async (where, change) => {
+    const module: Module = (kept) => ({ onCreate: () => kept.set(0, 1), onTick: (room) => kept.has(0) && change(room) })
+    expect(await found(module)).toEqual([`warning STOPS_AFTER_RESUME ${where}`])
+  })
+
+  it.each<[string, Partial<Farm>, string]>([
+    ['a repeating callback', { onCreate: startDays }, 'error CALLBACK_LOST room.every'],
+    ['one that onRestore forgets', { onCreate: startDays, onRestore() {} }, 'warning CALLBACK_LOST room.every'],
+    [
+      'the end of a long round',
+      { onCreate: (room) => room.after(600_000, () => room.close()) },
+      'warning CALLBACK_LOST room.after',
+    ],
+    [
+      'a countdown, at another moment',
+      { onCreate: (room) => room.after(1_500, () => nextDay(room)) },
+      'warning CALLBACK_LOST room.after',
+    ],
+    [
+      'one of two',
+      { onCreate: (room) => [startDays(room), room.after(9_000, () => room.close())], onRestore: startDays },
+      'warning CALLBACK_LOST room.after',
+    ],
+  ])('loses %s', async (_, rules, problem) => {
+    expect(await found(() => rules)).toEqual([problem])
+  })
+
+  it.each<[string, Module]>([
+    [
+      'rebuilds its map',
+      (kept) => ({ ...milking(kept), onRestore: ({ world }) => [...world.cow].map(({ id }) => kept.set(id, 1)) }),
+    ],
+    ['restarts its callback', () => ({ onCreate: startDays, onRestore: startDays })],
+    [
+      'restarts it with other code',
+      () => ({ onCreate: startDays, onRestore: (same) => same.every(500, () => nextDay(same)) }),
+    ],
+    [
+      'restarts it after an await',
+      () => ({ onCreate: startDays, onRestore: (room) => new Promise(setImmediate).then(() => startDays(room)) }),
+    ],
+    ['restarts it in onTick', (kept) => ({ onTick: (room) => kept.has(room) || [kept.set(room, 1), startDays(room)] })],
+    ['has named timers', () => ({ timers: { nextDay }, onCreate: (room) => room.scheduleEvery('nextDay', 500) })],
+    ['defers work by one tick', () => ({ onJoin: (room) => room.after(0, () => nextDay(room)) })],
+    ['throws without a restart, too', () => ({ onDispose: () => need(undefined) })],
+  ])('has no finding if it %s', async (_, module) => {
+    expect(await found(module)).toEqual([])
+  })
+
+  it('is copied earlier if it is short, and gets a note if it is too short', async () => {
+    const endingAt = (tick: number) =>
+      found(() => ({ onTick: (room) => room.tick === tick && room.close(), onRestore: () => need(undefined) }))
+    expect(await endingAt(15)).toEqual(['error THROWS_AFTER_RESUME rules.onRestore'])
+    expect(await endingAt(2)).toEqual(['note NOT_REACHED rules.onRestore'])
+  })
+
+  it('gets only a note if onRestore closes it', async () => {
+    const problems = await found(() => ({ onCreate: startDays, onRestore: (room) => room.close() }), 3)
+    expect(problems).toEqual(['note NOT_REACHED rules.onRestore'])
+  })
+
+  it('has its bots', async () => {
+    const problems = await check(() => {
+      let plan: object | undefined
+      const checked = load(() => ({ onCreate: () => (plan = {}) }))
+      const play = () => {
+        need(plan)
+        return {}
+      }
+      return { ...checked, bots: defineBots(checked.game, { fill: 4, play }) }
+    })
+    expect(problems).toMatchObject([{ code: 'THROWS_AFTER_RESUME', where: 'bots.play' }])
+  })
+
+  it('is part of checkGame only from edition 4 on', async () => {
+    expect(await checkGame(load(throwing), { seconds: 1 })).toMatchObject([{ code: 'THROWS_AFTER_RESUME' }])
+    expect(await checkGame(load(throwing, 3), { seconds: 1 })).toEqual([])
+  })
+})
