@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest'
 import { type CheckedGame, checkGame } from '../../src/testing/check/check-game.ts'
 import { findResumeProblems } from '../../src/testing/check/resume-check.ts'
 
-function farm(edition: 3 | 4) {
+function farm(edition: 3 | 4, tickRate: number) {
   return defineGame({
     id: 'farm',
     edition,
-    tickRate: 10,
+    tickRate,
     snapshotRate: 10,
     input: {},
     attributes: { room: { day: 0 }, player: { wage: 0 } },
@@ -20,9 +20,9 @@ type Room = Parameters<NonNullable<Farm['onTick']>>[0]
 /** `kept` stands for a variable of the game's module. */
 type Module = (kept: Map<unknown, number>) => Partial<Farm>
 
-function load(module: Module, edition: 3 | 4 = 4) {
+function load(module: Module, edition: 3 | 4 = 4, tickRate = 10) {
   const rules = { messages: { wave() {} }, ...module(new Map()) }
-  return { game: farm(edition), rules } as unknown as CheckedGame<Shape>
+  return { game: farm(edition, tickRate), rules } as unknown as CheckedGame<Shape>
 }
 
 function check(fresh: () => CheckedGame<Shape>) {
@@ -148,6 +148,17 @@ describe('a resumed match', { tags: ['long'] }, () => {
   it('gets only a note if onRestore closes it', async () => {
     const problems = await found(() => ({ onCreate: startDays, onRestore: (room) => room.close() }), 3)
     expect(problems).toEqual(['note NOT_REACHED rules.onRestore'])
+  })
+
+  it('has no finding if it comes to rest anyway, just as the comparison begins', async () => {
+    let lastTick = Infinity
+    const coasting: Module = () => ({
+      onTick: (room) => room.tick <= lastTick && nextDay(room),
+      onRestore: (room) => (lastTick = room.tick + 17),
+    })
+    // The first run only learns the tick.
+    await check(() => load(coasting, 4, 60))
+    expect(await check(() => load(coasting, 4, 60))).toEqual([])
   })
 
   it('has its bots', async () => {

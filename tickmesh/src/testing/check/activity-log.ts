@@ -12,14 +12,16 @@ interface Activity {
   readonly name: string
   /** The newest value for each entity id or seat. */
   readonly values: Map<number, unknown>
-  /** In how many ticks a value has changed. */
-  changes: number
+  /** The ticks in which a value has changed. */
+  readonly changes: number[]
 }
 
 export class ActivityLog {
   /** The entities whose fields count. Those that spawn after a restart have lost nothing, and would hide the others. */
   readonly ids: ReadonlySet<number>
   readonly #activities = new Map<string, Activity>()
+  #firstTick = Infinity
+  #tick = 0
 
   constructor(ids: ReadonlySet<number>) {
     this.ids = ids
@@ -30,7 +32,9 @@ export class ActivityLog {
   }
 
   /** Call this after each tick. */
-  look({ match: { game, sim }, forRules }: RunningRoom): void {
+  look({ match: { game, sim, tick }, forRules }: RunningRoom): void {
+    this.#tick = tick
+    this.#firstTick = Math.min(this.#firstTick, tick)
     const { ints } = sim.world
     for (const type of game.entities) {
       const where = `${type.grid ? 'grids' : 'entities'}.${type.name}`
@@ -55,18 +59,21 @@ export class ActivityLog {
 
   /** What keeps changing here, and exists but never changes in `other`. Only the first for each part of the game. */
   missingIn(other: ActivityLog): Activity[] {
+    // The other log begins a few ticks later, and things may have come to rest meanwhile.
+    const isLogged = (tick: number) => tick > other.#firstTick
     const missing = [...this.#activities.values()].filter(
-      ({ name, changes }) => changes >= MIN_CHANGES && other.#activities.get(name)?.changes === 0,
+      ({ name, changes }) =>
+        changes.filter(isLogged).length >= MIN_CHANGES && other.#activities.get(name)?.changes.length === 0,
     )
     return missing.filter((one) => one === missing.find(({ where }) => where === one.where))
   }
 
   #note(where: string, name: string, now: readonly (readonly [key: number, value: unknown])[]): void {
     if (now.length === 0) return
-    const activity = this.#activities.get(name) ?? { where, name, values: new Map(), changes: 0 }
+    const activity: Activity = this.#activities.get(name) ?? { where, name, values: new Map(), changes: [] }
     const { values } = activity
     this.#activities.set(name, activity)
-    if (now.some(([key, value]) => values.has(key) && values.get(key) !== value)) activity.changes++
+    if (now.some(([key, value]) => values.has(key) && values.get(key) !== value)) activity.changes.push(this.#tick)
     for (const [key, value] of now) values.set(key, value)
   }
 }
