@@ -111,6 +111,9 @@ import('${base}@vite/client').then(({ createHotContext }) => {
   hot.on('${FIXED}', () => document.querySelector('vite-error-overlay')?.close())
   const ask = () => hot.send('${OPENED}')
   document.body ? ask() : addEventListener('DOMContentLoaded', ask)
+  const style = new CSSStyleSheet()
+  style.insertRule('body:has(vite-error-overlay) tickmesh-status { display: none !important }')
+  document.adoptedStyleSheets.push(style)
 })
 }`
   return { tag: 'script', attrs: { nonce: NONCE }, children, injectTo: 'head' }
