@@ -15,7 +15,7 @@ import { type Assignment, TakeoverQueue } from './takeover-queue.ts'
 
 /** Caps the cached answers per coordinator, the epochs of migrated rooms, and repeated reports of closed rooms. */
 const MAX_KEPT = 20_000
-/** How many shards besides its coordinator learn that a migrated room has ended. One of them may be out of reach. */
+/** How many shards besides its coordinator learn that an inherited room has ended. One of them may be out of reach. */
 const END_WITNESSES = 2
 const NO_EPOCH = { generation: 0, view: 0, k: 0 }
 
@@ -40,8 +40,8 @@ export class RoomOwner {
   readonly #reports = new Map<string, Report>()
   /** The new owners' epochs of rooms that were moved away. The coordinator may not know of the migration yet. */
   readonly #migratedEpochs = new Map<string, RoomEpoch>()
-  /** The owned rooms that have migrated here. An old owner that has not heard the result still has a copy. */
-  readonly #migratedIn = new Set<string>()
+  /** The owned rooms that another shard has run before. Either end of an unfinished migration may still have a copy. */
+  readonly #inherited = new Set<string>()
   readonly #takeoverQueue: TakeoverQueue
 
   constructor(context: OwnershipContext) {
@@ -137,7 +137,7 @@ export class RoomOwner {
 
   ended(id: string, nowMs: number): void {
     const { ended, installed, send, shardId } = this.#context
-    const witnesses = this.#migratedIn.has(id) ? installed?.ring.successorsOf(id, END_WITNESSES) : undefined
+    const witnesses = this.#inherited.has(id) ? installed?.ring.successorsOf(id, END_WITNESSES) : undefined
     const epoch = this.#release(id)
     if (epoch === undefined) return
     ended.note(id, epoch, nowMs)
@@ -156,7 +156,7 @@ export class RoomOwner {
     const mine = this.owned.get(id)
     if (mine !== undefined && !this.#context.rules.isSuperseded(mine, epoch)) return
     this.#acquire(id, epoch)
-    this.#migratedIn.add(id)
+    this.#inherited.add(id)
     this.#report('runs', id, epoch, nowMs)
   }
 
@@ -200,7 +200,7 @@ export class RoomOwner {
   closeAll(): void {
     const ids = [...this.owned.keys(), ...this.#stopped.keys()]
     this.owned.clear()
-    this.#migratedIn.clear()
+    this.#inherited.clear()
     this.#stopped.clear()
     this.onMembershipChange()
     for (const id of ids) this.#context.callbacks.close(id, 'removed')
@@ -208,6 +208,7 @@ export class RoomOwner {
 
   #takeOver(id: string, epoch: RoomEpoch): boolean {
     if (this.owned.has(id) || !this.#context.callbacks.takeOver(id, epoch)) return false
+    this.#inherited.add(id)
     this.#acquire(id, epoch)
     return true
   }
@@ -222,7 +223,7 @@ export class RoomOwner {
   #release(id: string): RoomEpoch | undefined {
     const epoch = this.owned.get(id)
     this.owned.delete(id)
-    this.#migratedIn.delete(id)
+    this.#inherited.delete(id)
     this.#reports.delete(`runs ${id}`)
     return epoch
   }
