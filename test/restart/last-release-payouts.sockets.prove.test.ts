@@ -1,14 +1,5 @@
 /** Real processes of 0.6.0 and of this code take each other's matches, with payouts in flight. */
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { join } from 'tickmesh/client'
@@ -160,8 +151,8 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     await expectPaidOnce('11', '12')
   })
 
-  it('although 0.6.0 would repeat an effect of onDispose: it logs them, and keeps the journal', async () => {
-    const { folder, start, enter, untilAsked, expectPaidOnce } = await bankRig()
+  it('although 0.6.0 would repeat an effect of onDispose: it logs them, and the next upgrade pays', async () => {
+    const { start, enter, untilAsked, expectPaidOnce } = await bankRig()
     const first = await start('this code')
     const { client } = await enter('mint', 1)
     client.send('finish', {})
@@ -171,8 +162,6 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     const visitor = await enter('hall', 2)
     await expect.poll(() => old.output().match(/effects\.pay \(mint\S+ was given up/g)?.length, PATIENCE).toBe(2)
     await old.stop('SIGTERM')
-    const journal = `${folder}/a/data/journals/mint.journal`
-    renameSync(`${journal}.lost`, journal)
     await start('this code')
     await visitor.earn(0)
     await expectPaidOnce('1', 'result')

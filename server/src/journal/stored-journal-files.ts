@@ -4,7 +4,8 @@
  *
  * If part of a file is damaged, the rest of the file is ignored, and this is logged.
  */
-import { join } from 'node:path'
+
+import { basename, join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import { hashLevel, isRoomId } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../log/disk-error.ts'
@@ -13,6 +14,7 @@ import type { Disk } from './file-system.ts'
 import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
 import { lendJournal, reclaimJournals } from './older-editions/lent-journals.ts'
+import { FINISHED, takeBackRefusedEnd } from './older-editions/refused-ends.ts'
 import { compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
 import { ASIDE, BESIDE, ENDING, LEVEL, NEXT_LEVEL } from './restart-journal-writer.ts'
@@ -41,7 +43,13 @@ export class StoredJournalFiles {
     this.#note = note
     this.#disk = disk
     this.#isSynced = isSynced
-    this.ended = new EndedJournalFiles(dir, note, disk, (id, ...paths) => this.#moveAside(dir, id, ...paths))
+    this.ended = new EndedJournalFiles(dir, note, disk, (id, path, levelPath) => {
+      const name = new TextEncoder().encode(basename(path))
+      this.#attempt(`mark ${path} as finished`, () =>
+        disk.writeFileSync(join(dir, id + FINISHED), name, { mode: 0o600 }),
+      )
+      return this.#moveAside(dir, id, path, levelPath)
+    })
     const names = new Set(filesIn(dir, disk))
     for (const name of names) {
       // The process died before it had completed a file, or between a level and its journal.
@@ -50,9 +58,17 @@ export class StoredJournalFiles {
         : name.endsWith(`.ended${ENDED_LEVEL}`) && !names.has(name.slice(0, -ENDED_LEVEL.length))
       if (name.endsWith(BESIDE) || isStray) this.#delete(join(dir, name))
       else if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length))
+      else if (name.endsWith(ENDING + ASIDE)) this.#takeBack(name)
       else this.ended.find(dir, name)
     }
     for (const name of names) if (name.endsWith(NEXT_LEVEL)) this.#delete(join(dir, name))
+  }
+
+  #takeBack(aside: string): void {
+    this.#attempt(`read ${join(this.#dir, aside)}`, () => {
+      const name = takeBackRefusedEnd(this.#disk, this.#dir, aside.slice(0, -(ENDING + ASIDE).length))
+      if (name !== undefined) this.ended.find(this.#dir, name)
+    })
   }
 
   /** Reads a room's journal. If another folder has one too, deletes the older. */
@@ -224,7 +240,7 @@ export class StoredJournalFiles {
     if (names.length <= MAX_ASIDE) return
     const ages = new Map(names.map((name) => [name, this.#disk.statSync(join(dir, name)).mtimeMs]))
     const [oldest = ''] = names.sort((a, b) => (ages.get(a) ?? 0) - (ages.get(b) ?? 0))
-    for (const name of [oldest, oldest.slice(0, -ending.length) + LEVEL + ASIDE]) this.#delete(join(dir, name))
+    for (const end of [ending, LEVEL + ASIDE, FINISHED]) this.#delete(join(dir, oldest.slice(0, -ending.length) + end))
   }
 
   #deleteRoom(id: string, dir: string): void {
