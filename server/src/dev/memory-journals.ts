@@ -1,8 +1,8 @@
 /** Keeps stopped rooms for the next server of the same process. It has no ticks, because no server outlives the process. */
 
 import { claimOf, type JournalStore, type StoppedRoom, type StoredJournal } from '../journal/journal-store.ts'
-import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { RoomEpoch } from '../journal/owner-epoch.ts'
+import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 
 export class MemoryJournals implements JournalStore {
   readonly stopped = new Map<string, StoppedRoom>()

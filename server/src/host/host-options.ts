@@ -19,7 +19,7 @@ import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { GameWithRules } from './hosted-games.ts'
 import type { LobbyGateway } from './lobby-gateway.ts'
-import type { CrashReport } from './recovery/crash-report.ts'
+import type { CrashKeeper } from './recovery/crash-report.ts'
 import type { Crash } from './recovery/recovery-states.ts'
 import type { ReplayedMatch, RoomCopies, RoomKeeper } from './restart-persistence-api.ts'
 
@@ -170,8 +170,8 @@ export interface HostOptions {
   readonly isEdited?: boolean
   /** @internal Under `tickmesh dev --crash`. */
   readonly crashReplay?: ReplayedMatch | undefined
-  /** @internal Keeps the last good state of rooms that fail. It calls `report` at once, or never. */
-  readonly crashFolder?: { keep(room: string, cause: string, report: () => CrashReport): unknown } | undefined
+  /** @internal Keeps the last good state of rooms that fail. */
+  readonly crashFolder?: CrashKeeper | undefined
   /** @internal On a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
   /** @internal On a shard with `keepMatches`. */

@@ -232,6 +232,7 @@ export class RoomFacade {
     const { key } = options
     const { effects, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)
+    match.effectCalls++
     effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key), match.occasion)
   }
 

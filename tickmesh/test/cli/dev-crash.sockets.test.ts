@@ -6,8 +6,7 @@ import { expect, it, onTestFailed, onTestFinished, vi } from 'vitest'
 import { unpackCrash } from '../../../server/src/journal/crash-file.ts'
 import { unpackNotes } from '../../../server/src/room/backup/state-change-codec.ts'
 import { SampleProject } from './sample-project.ts'
-import { game } from './vault-game/src/game.ts'
-import { rules } from './vault-game/src/server.ts'
+import { game, rules } from './vault-game/src/server.ts'
 
 vi.setConfig({ testTimeout: 90_000 })
 const PATIENT = { timeoutMs: 20_000 }
@@ -50,7 +49,7 @@ async function openCrash(provoke: Provoke) {
   const file = /is in (.*\.crash)/.exec(logged('crash-kept')?.message ?? '')?.[1] ?? ''
   project.variables.TICKMESH_MAX_BUSY_SHARE = '1'
   const dev = project.runWithInput('dev', '--port', '0', '--host', '127.0.0.1', '--crash', file, '--seat', '2')
-  onTestFailed(() => console.log(dev.text()))
+  onTestFailed(() => void process.stderr.write(dev.text()))
   const [, address = ''] = await dev.prints(/machine: +(http:\S+)/)
   await dev.prints(/paused before tick \d+\. .* seats 1, 2\./)
   const press = (key: string) => dev.process.stdin?.write(`${key}\n`)

@@ -14,7 +14,7 @@ async function develop(variables: Record<string, string>, ...flags: string[]) {
   Object.assign(project.variables, { TICKMESH_MAX_BUSY_SHARE: '1' }, variables)
   const dev = project.runWithInput('dev', '--port', '0', '--host', '127.0.0.1', ...flags)
   onTestFinished(() => project.remove())
-  onTestFailed(() => console.log(dev.text()))
+  onTestFailed(() => void process.stderr.write(dev.text()))
   const [, address = ''] = await dev.prints(/(http:\S+)/)
   await dev.prints(/Console/)
   const enter = async () => {

@@ -30,7 +30,7 @@ it('a hundred saves keep the match, and leave no server behind', { timeout: 900_
     expect(await room.request('earn', {}, PATIENT)).toEqual({ gold, shifts: wage - 1 })
   }
   const counts = [...dev.text().matchAll(/census (.*)/g)].map(([, text = '']) => JSON.parse(text))
-  console.log(`versions, handles and MB after every 20 saves: ${JSON.stringify(counts)}`)
+  process.stdout.write(`versions, handles and MB after every 20 saves: ${JSON.stringify(counts)}\n`)
   const [early, last] = [counts[1], counts.at(-1)]
   for (const [at, slack] of [2, 5, 10].entries()) expect(last[at]).toBeLessThanOrEqual(early[at] + slack)
   expect(dev.text()).not.toContain('MaxListeners')

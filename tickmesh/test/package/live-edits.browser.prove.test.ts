@@ -134,5 +134,7 @@ it.each([
   await packed.stop()
   const fresh = await play(folder, type, '--no-keep-matches')
   const anew = [await timeOf(CONSTANT, fresh.read), await timeOf(OF_RULES, fresh.read)]
-  console.log(`${starter}, ms for a constant and for the rules: ${kept.join(', ')} kept; ${anew.join(', ')} anew`)
+  process.stdout.write(
+    `${starter}, ms for a constant and for the rules: ${kept.join(', ')} kept; ${anew.join(', ')} anew\n`,
+  )
 })

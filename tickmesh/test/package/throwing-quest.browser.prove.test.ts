@@ -14,7 +14,7 @@ const TOKEN = 'a-token-that-may-change'
 /** The first potion that is dropped throws, in the same tick. */
 const RARE = `if (room.world.parcel.count > 0 && count++ === 0) throw new Error('a rare mistake')`
 const LATER = `if (count++ > 20 * game.tickRate) throw new Error('a mistake in the release')`
-const soon = (read) => expect.poll(read, { timeout: 120_000, interval: 250 })
+const soon = <T>(read: () => T) => expect.poll(read, { timeout: 120_000, interval: 250 })
 const shoot = (page: Page, name: string) =>
   page.screenshot({ path: join(repository, `test-output/throwing-quest/${name}.png`) })
 

@@ -11,7 +11,7 @@ import { tickmesh } from '../../src/vite/plugin.ts'
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'tickmesh-code-')))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-const installed = (name, version, dependencies = {}) => ({
+const installed = (name: string, version: string, dependencies = {}) => ({
   [`node_modules/${name}/package.json`]: JSON.stringify({ name, version, dependencies, type: 'module' }),
   [`node_modules/${name}/index.js`]: 'export const pay = 1',
 })
@@ -39,12 +39,12 @@ async function build(changes = {}) {
     writeFileSync(join(root, file), text)
   }
   const builder = await createBuilder({ root, plugins: [tickmesh()], logLevel: 'silent' })
-  await builder.build(builder.environments.game)
+  if (builder.environments.game) await builder.build(builder.environments.game)
   return join(root, 'dist/server')
 }
 
-const hashIn = async (server) => (await loadBuiltGame({ server })).codeHash
-let first = ''
+const hashIn = async (server: string) => (await loadBuiltGame({ server, page: '' })).codeHash
+let first: string | undefined
 beforeAll(async () => {
   first = await hashIn(await build())
 })

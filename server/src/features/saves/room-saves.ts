@@ -1,7 +1,7 @@
 /** Connects a room with its save session, its characters and its persistent world. Only rooms of a game that saves have this part. */
 
-import { withError } from '../../log/log-line.ts'
 import { type CloseReason, NetError } from '@tickmesh/shared'
+import { withError } from '../../log/log-line.ts'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'

@@ -1,7 +1,8 @@
 /** What an author needs to repeat a room's failure: its last good state, and what its players did in the next tick. */
-import { readSeatRow } from '../../room/match/seat-presence.ts'
+
 import type { ServerRoom } from '../../features/server-room.ts'
 import { packNotes, unpackNotes } from '../../room/backup/state-change-codec.ts'
+import { readSeatRow } from '../../room/match/seat-presence.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { AppliedMessage } from '../../room/messages/message-inbox.ts'
 import type { IdentityNote } from '../../room/players/session-state.ts'
@@ -14,6 +15,11 @@ export interface CrashReport {
   readonly keyframe: Keyframe
   /** Undefined if the process has crashed, or the room has failed outside a tick. */
   readonly failedTick?: FailedTick | undefined
+}
+
+export interface CrashKeeper {
+  /** Calls `report` at once, or never. */
+  keep(room: string, cause: string, report: () => CrashReport): unknown
 }
 
 /** The arrays of `TickInputs` that a step can read. */

@@ -17,7 +17,7 @@ import {
 } from './recovery-states.ts'
 
 /** A room keeps failing if it throws this often, and never runs for `RECOVERED_SECONDS` in between. */
-export const MAX_FAILURES = 3
+const MAX_FAILURES = 3
 export const RECOVERED_SECONDS = 10
 
 type Event<Name> = Extract<RecoveryEvent, { readonly name: Name }>

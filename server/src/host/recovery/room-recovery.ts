@@ -6,19 +6,21 @@
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage } from '@tickmesh/shared/internal'
+import type { Saves } from '../../features/saves/saves.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { Log } from '../../log/log-line.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
+import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { PendingRoomWork } from '../../room/room.ts'
 import { RESTART_WAIT_MS } from '../../room/seats/reconnecting-players.ts'
+import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { ClosingRooms } from '../closing-rooms.ts'
-import type { HostOptions } from '../host-options.ts'
 import type { HostedGames } from '../hosted-games.ts'
 import type { RoomCopies } from '../restart-persistence-api.ts'
-import { crashReportOf } from './crash-report.ts'
+import { type CrashKeeper, crashReportOf } from './crash-report.ts'
 import { DeployTracker } from './deploy-tracker.ts'
 import { endWithoutWorld, type UnreadCopy } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
@@ -36,6 +38,17 @@ export interface RecoveryHost {
   replace(room: ServerRoom, replica: RoomReplica): ServerRoom | undefined
   /** Restores and closes an ended match, while another room may have its id. */
   closeUnregistered(id: string, replica: RoomReplica): PendingRoomWork
+}
+
+/** A part of `HostOptions`, which pure code cannot import. */
+interface RecoveryOptions extends Pick<RoomOptions, 'caller' | 'restartMs'> {
+  readonly timer: TickTimer
+  readonly saves?: Saves | undefined
+  readonly codeHash?: string | undefined
+  readonly clusterMs?: (() => number) | undefined
+  readonly wallMs?: (() => number) | undefined
+  readonly isEdited?: boolean
+  readonly crashFolder?: CrashKeeper | undefined
 }
 
 export const GAME_ERROR: CloseReason = {
@@ -62,13 +75,13 @@ export class RoomRecovery {
   /** How often a room's code has thrown, or has been blamed for a crash. */
   failures = 0
   readonly #host: RecoveryHost
-  readonly #options: HostOptions
+  readonly #options: RecoveryOptions
   readonly #log: Log
   readonly #startedMs: number
   readonly #states = new WeakMap<ServerRoom, RecoveryState>()
   readonly #timers = new WeakMap<ServerRoom, () => void>()
 
-  constructor(host: RecoveryHost, options: HostOptions, log: Log) {
+  constructor(host: RecoveryHost, options: RecoveryOptions, log: Log) {
     this.#host = host
     this.#options = options
     this.#log = log

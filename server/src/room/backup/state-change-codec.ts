@@ -1,6 +1,7 @@
 /** Turns notes into bytes, and back. A reader skips the kinds that it does not know, because a later release wrote them. */
-import { REFUSED_BY_OLDER } from '../lifecycle/closing-state.ts'
+
 import { ByteReader, ByteWriter, decodeControl, encodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
+import { REFUSED_BY_OLDER } from '../lifecycle/closing-state.ts'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
 

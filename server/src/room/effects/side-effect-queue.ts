@@ -50,8 +50,6 @@ export class SideEffectQueue implements StateOwner {
   readonly state = EFFECTS
   /** How much the data of all unfinished effects take, packed. */
   bytes = 0
-  /** How often the rules have called `room.effect`. */
-  asked = 0
   private readonly rules: EffectRules
   private readonly options: EffectsOptions
   private readonly keys: KeyedSideEffectQueues
@@ -86,7 +84,6 @@ export class SideEffectQueue implements StateOwner {
   add(tick: number, name: string, { data, bytes }: CheckedData, key?: string, occasion?: Occasion): void {
     const { id: room, log } = this.options
     if (this.stopped !== undefined) return log(givenUpLine(room, { name, data }, this.stopped))
-    this.asked++
     if (this.isRepeat(tick, name, data)) return
     const replaced = this.replacedBy(name, key)
     this.refuseIfFull(name, data, bytes, replaced)

@@ -72,11 +72,11 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
   inbox.clear()
   seats.end(reason, callsRules)
   if (!callsRules || saves?.isWaking === true) return false
-  const [{ asked }, { running }] = [effects, hooks.calls]
+  const [{ effectCalls }, { running }] = [match, hooks.calls]
   match.occasion = returns ? undefined : END_OF_MATCH
   hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
   match.occasion = undefined
-  end.barsOlderReleases = effects.asked > asked
+  end.barsOlderReleases = match.effectCalls > effectCalls
   return hooks.calls.running > running
 }
 

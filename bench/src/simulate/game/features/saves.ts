@@ -112,15 +112,7 @@ export const saves: MakeFeature = (stage) => {
         const isRefused = state === 'lost' || (ended.has(id) && database.refused.has(id))
         if (isRefused && mayGoBack(id)) stage.matches.excuses.add(key, 'refused by the database')
       }
-      const { rows } = database
-      const [rooms, purse] = [stage.running(), characterOf(stage.machines[0]?.build)]
-      const seated = rooms.flatMap(({ players }) => [...players.values()])
-      const ground = rows.filter(({ key }) => key.startsWith('room:')).flatMap((row) => database.census.coinsIn(row))
-      return [
-        ...seated.flatMap((one) => differs(`${one.identity}`, purse.of(one), purseIn(rows, `${one.identity}`))),
-        ...rooms.flatMap(({ id, world }) => (id === TOWN ? differs('the ground', coinsOn(world), ground) : [])),
-        ...differs('the list of seats', seated.map(({ identity }) => identity).sort(), database.census.accounts),
-      ]
+      return differencesFromDatabase(stage, database)
     },
     finish() {
       for (const { account, act, isDurable } of accepted) {
@@ -132,4 +124,18 @@ export const saves: MakeFeature = (stage) => {
     },
     counts: () => ({ ...counts, ...database.counts, ...losses, actsAccepted: accepted.length }),
   }
+}
+
+type Stage = Parameters<MakeFeature>[0]
+
+function differencesFromDatabase(stage: Stage, database: NonNullable<Stage['database']>): string[] {
+  const { rows } = database
+  const [rooms, purse] = [stage.running(), characterOf(stage.machines[0]?.build)]
+  const seated = rooms.flatMap(({ players }) => [...players.values()])
+  const ground = rows.filter(({ key }) => key.startsWith('room:')).flatMap((row) => database.census.coinsIn(row))
+  return [
+    ...seated.flatMap((one) => differs(`${one.identity}`, purse.of(one), purseIn(rows, `${one.identity}`))),
+    ...rooms.flatMap(({ id, world }) => (id === TOWN ? differs('the ground', coinsOn(world), ground) : [])),
+    ...differs('the list of seats', seated.map(({ identity }) => identity).sort(), database.census.accounts),
+  ]
 }

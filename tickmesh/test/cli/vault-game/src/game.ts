@@ -1,4 +1,4 @@
-import { defineGame, serverOnly, int, press, request, stick } from 'tickmesh'
+import { defineGame, int, press, request, serverOnly, stick } from 'tickmesh'
 
 export const game = defineGame({
   id: 'vault',

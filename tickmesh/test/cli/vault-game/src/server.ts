@@ -8,7 +8,7 @@ const worker = defineCharacter({ initial: { shifts: 0 } })
 
 export const rules = defineRules(game, {
   character: worker,
-  effects: { pay: () => console.log('paid') },
+  effects: { pay: () => void process.stdout.write('paid\n') },
   onJoin: (room, { seat }) => void room.spawn('miner', { owner: seat, curse: seat === 3 ? 9 : 0 }),
   onLeave: (room) => room.effect('pay'),
   onTick(room) {
