@@ -29,6 +29,11 @@ const PAUSE_ACTS = 10
 /** Short, so that the town often falls asleep. */
 const ROOM_IDLE_MS = 500
 
+/** Another process may have sent the last save of an ended match. */
+function isRefused({ id = '', state }: SaveSession, ended: ReadonlySet<string>, refused: ReadonlySet<string>): boolean {
+  return state === 'lost' || (ended.has(id) && refused.has(id))
+}
+
 export const saves: MakeFeature = (stage) => {
   const { database } = stage
   if (database === undefined) throw new Error('this feature needs a database.')
@@ -106,12 +111,9 @@ export const saves: MakeFeature = (stage) => {
       })
     },
     whatIsWrong() {
-      for (const { key, run } of sessions) {
-        const { id = '', state } = run
-        // Another process may have sent the last save of an ended match.
-        const isRefused = state === 'lost' || (ended.has(id) && database.refused.has(id))
-        if (isRefused && mayGoBack(id)) stage.matches.excuses.add(key, 'refused by the database')
-      }
+      for (const { key, run } of sessions)
+        if (isRefused(run, ended, database.refused) && mayGoBack(run.id ?? ''))
+          stage.matches.excuses.add(key, 'refused by the database')
       const { rows } = database
       const [rooms, purse] = [stage.running(), characterOf(stage.machines[0]?.build)]
       const seated = rooms.flatMap(({ players }) => [...players.values()])
