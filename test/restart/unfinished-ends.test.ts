@@ -73,6 +73,27 @@ describe('after a new match has taken the room id', () => {
   })
 })
 
+it.each(['kill', 'kill, kill', 'stop'])(
+  'a persistent world skips no tick if another server makes its last save, after: %s',
+  async (ways) => {
+    const bells = []
+    const rules = { lasting: (id) => id === 'den', timers: { bell: ({ tick }) => void bells.push(tick) } }
+    const { rig, first, start, enter, setDown } = await unfinished({ rules })
+    let server = first
+    for (const how of ways.split(', ')) {
+      await rig.run(500)
+      await server[how]()
+      server = start()
+      await rig.finish(server.keeper.ready())
+    }
+    const lastTick = bells.splice(0).at(-1)
+    setDown(false)
+    await rig.run(3_000)
+    await (await enter('ann')).ask('look')
+    expect(bells.slice(0, 2)).toEqual([lastTick + 1, lastTick + 2])
+  },
+)
+
 describe('a version that cannot read the ended match', () => {
   it.each([
     ['kill', 'a volume'],

@@ -135,11 +135,17 @@ export class PersistentWorld implements SaveSessionWorld {
 
   /** Keeps the world as it is now for the last save. Returns false if that is not possible. */
   freeze(): boolean {
-    if (this.#parts.end.reason === UNFIT) return false
+    const { end, match } = this.#parts
+    if (end.reason === UNFIT) return false
+    const { world } = match.sim
+    const { tick } = world
+    end.savedTick ??= tick
+    world.tick = end.savedTick
     this.#last = this.#tried(() => {
-      this.#parts.match.sim.settle()
+      match.sim.settle()
       return this.#capture()
     })
+    world.tick = tick
     return this.#last !== 'unfit'
   }
 

@@ -5,7 +5,7 @@ import { RepeatedEnd } from '../effects/older-editions/repeated-end.ts'
 import { EFFECTS } from '../effects/replicated-side-effects.ts'
 import type { Rows, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
-import { NAME } from '../state/state-change-validators.ts'
+import { COUNT, NAME } from '../state/state-change-validators.ts'
 import type { EndStage, RoomClosePolicy } from './room-close-policy.ts'
 
 const STAGES: readonly unknown[] = ['due', 'ended', 'reverted', 'unrecorded'] satisfies EndStage[]
@@ -15,6 +15,7 @@ export const CLOSING = table<{
   message: string
   stage?: EndStage | undefined
   barsOlderReleases?: boolean | undefined
+  savedTick?: number | undefined
 }>({
   kind: 'closing',
   lasts: 'session',
@@ -23,6 +24,7 @@ export const CLOSING = table<{
     message: NAME,
     stage: optional(is((value): value is EndStage => STAGES.includes(value))),
     barsOlderReleases: optional(flag),
+    savedTick: optional(COUNT),
   },
   max: 1,
 })
@@ -49,13 +51,14 @@ export function closingState(end: RoomClosePolicy): StateOwner {
     note(notes) {
       if (end.reason === undefined) return
       const stage = end.stage === 'unknown' ? undefined : end.stage
-      const { barsOlderReleases } = end
-      notes.push(CLOSING.noteOf({ message: end.reason.message.slice(0, 1000), stage, barsOlderReleases }))
+      const { barsOlderReleases, savedTick } = end
+      notes.push(CLOSING.noteOf({ message: end.reason.message.slice(0, 1000), stage, barsOlderReleases, savedTick }))
       if (barsOlderReleases) notes.push(REFUSED_BY_OLDER)
     },
     adopt({ ledger, match }) {
-      for (const { message, stage = 'unknown', barsOlderReleases = false } of ledger.rowsOf(CLOSING)) {
+      for (const { message, stage = 'unknown', barsOlderReleases = false, savedTick } of ledger.rowsOf(CLOSING)) {
         end.stage = stage
+        end.savedTick = savedTick
         end.barsOlderReleases = barsOlderReleases
         if (stage === 'unknown')
           end.repeatedEnd = new RepeatedEnd(ledger.rowsOf(EFFECTS).filter(({ tick }) => tick === match.tick))
