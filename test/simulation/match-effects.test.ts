@@ -2,6 +2,8 @@
 import { expect, it } from 'vitest'
 import { Invariants } from '../../bench/src/simulate/invariants.ts'
 import { MatchEffects } from '../../bench/src/simulate/play/match-effects.ts'
+import type { Beginning } from '../../bench/src/simulate/play/match-versions.ts'
+import { Matches } from '../../bench/src/simulate/play/matches.ts'
 import { Trace } from '../../bench/src/simulate/trace.ts'
 
 function makeEffects() {
@@ -48,4 +50,23 @@ it('with an excuse, effects of lost ticks may come again with another id', () =>
   store(8, 2)
   store(9, 2)
   expect([effects.count, effects.repeated, rules()]).toEqual([2, 0, []])
+})
+
+it.each([
+  { tick: 90, isExcused: true, violations: 0 },
+  { tick: 110, isExcused: true, violations: 1 },
+  { tick: 90, isExcused: false, violations: 1 },
+])('after an older copy has ended, a saved effect still counts as committed if it was: %o', (row) => {
+  const invariants = new Invariants(new Trace(), () => 0)
+  const ignore = () => undefined
+  const matches = new Matches(invariants, true, ignore, ignore)
+  const epoch = { generation: 1, view: 1, k: 1 }
+  const at = (tick: number) => ({ base: { tick }, head: { publicSeed: 0xab } }) as Beginning
+  matches.opened('town', epoch, at(120))
+  matches.of('town')?.committed(epoch, 100, true)
+  if (row.isExcused) matches.excuseAll('restored volume')
+  matches.beginAnew('town', epoch, at(40), 'restart')
+  matches.ended('town', 'ended')
+  matches.tookEffect('town', `town/000000ab/${row.tick}/0`, 1)
+  expect(invariants.violations).toHaveLength(row.violations)
 })

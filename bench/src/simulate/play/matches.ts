@@ -133,7 +133,14 @@ export class Matches {
   tookEffect(room: string, id: string, number: number): void {
     const match = this.all.findLast((other) => other.room === room && id.startsWith(other.effects.prefix))
     if (match === undefined) this.#invariants.accuse('effect of an unknown match', id)
-    else match.effects.stored(id, number, match.sentTick)
+    else match.effects.stored(id, number, this.#sentTickOf(match))
+  }
+
+  /** If an older copy of the match has ended, the saved world may still have effects that were committed after that copy. */
+  #sentTickOf({ key, over, sentTick }: Match): number {
+    if (over === undefined || this.excuses.for(key, 'ticks') === undefined) return sentTick
+    const records = this.all.filter((record) => record.key === key)
+    return Math.max(sentTick, ...records.map((record) => Math.min(record.sentTick, record.newestTick)))
   }
 
   lost(room: string, epoch: RoomEpoch): void {
