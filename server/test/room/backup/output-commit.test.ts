@@ -250,11 +250,11 @@ describe('a room with standbys', () => {
     server.run(100)
     const ended = core.match.tick
     expect(stream.records.at(-1)?.tick).toBe(ended)
-    expect(stream.notes().at(-1)).toEqual(['closing', 'Over.', 'due'])
+    expect(stream.notes().at(-1)).toEqual(['closing', 'Over.', 'due', false])
     expect(client.of('bye')).toEqual([])
     hold(ended)
     server.run(100)
-    expect([stream.notes().at(-1), client.of('bye')]).toEqual([['closing', 'Over.', 'ended'], []])
+    expect([stream.notes().at(-1), client.of('bye')]).toEqual([['closing', 'Over.', 'ended', false], []])
     hold(ended + 1)
     server.run(1)
     expect(client.of('bye')[0]).toMatchObject({ code: 'ROOM_CLOSED', message: 'Over.' })
@@ -265,7 +265,7 @@ describe('a room with standbys', () => {
     const { server, core, line: stream } = protectedRoom()
     server.run(1_200)
     expect(core.match.isOver).toBe(true)
-    expect(stream.notes().at(-1)).toEqual(['closing', expect.stringContaining('it was empty'), 'ended'])
+    expect(stream.notes().at(-1)).toEqual(['closing', expect.stringContaining('it was empty'), 'ended', false])
   })
 
   it('closes after about a second if no standby answers, but tells no client until one does', () => {
