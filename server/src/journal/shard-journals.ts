@@ -28,7 +28,7 @@ export interface ShardJournalOptions {
   readonly log: Log
 }
 
-type Members = readonly { readonly name: string }[]
+type Members = readonly { readonly name: string; readonly life?: string }[]
 
 export class ShardJournals {
   /** Undefined if the shard writes no journals. */
@@ -41,6 +41,7 @@ export class ShardJournals {
   readonly #crashCountFile: CrashCountFile | undefined
   readonly #lastWrites: unknown[] = []
   #siblings: Members = []
+  #shardId: string | undefined
   /** The room that each absent sibling has blamed. The blame expires, because a retired sibling never returns. */
   readonly #blamed = new Map<string, { readonly room: string | undefined; readonly untilMs: number }>()
 
@@ -78,9 +79,16 @@ export class ShardJournals {
     const { journalDir = '' } = this.#options
     if (!this.isShared) return
     const folderOf = (name: string) => join(dirname(journalDir), name)
-    const gone = this.#siblings.filter(({ name }) => !members.some((member) => member.name === name))
+    const before = this.#siblings
+    const shardId = members.find(({ name }) => name === basename(journalDir))?.life
+    // A shard that was absent itself cannot tell what became of a sibling's rooms.
+    const hasStayed = shardId === this.#shardId
+    this.#shardId = shardId
+    const gone = before.filter(({ name }) => !members.some((member) => member.name === name))
     this.#siblings = members.filter(({ name }) => name !== basename(journalDir))
-    for (const { name } of this.#siblings) {
+    for (const { name, life } of this.#siblings) {
+      const last = before.find((sibling) => sibling.name === name)
+      if (hasStayed && last?.life !== life) this.store?.files.handBack(folderOf(name), last !== undefined)
       this.store?.files.siblingJoined(folderOf(name))
       this.#blamed.delete(name)
     }

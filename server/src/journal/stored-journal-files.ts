@@ -8,14 +8,16 @@ import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import { hashLevel, isRoomId } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../log/disk-error.ts'
+import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import { ENDED_LEVEL, EndedJournalFiles } from './ended-journal-files.ts'
 import type { Disk } from './file-system.ts'
 import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
 import { lendJournal, reclaimJournals } from './older-editions/lent-journals.ts'
-import { compareEpochs, type RoomEpoch } from './owner-epoch.ts'
+import { type CopyClaim, compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
 import { ASIDE, BESIDE, ENDING, LEVEL, NEXT_LEVEL } from './restart-journal-writer.ts'
+import { replicaStatesOf } from './resume-journal.ts'
 import { settleLevel } from './settle-level.ts'
 
 /** Only the newest files that are set aside are kept, and one of each room. */
@@ -34,6 +36,9 @@ export class StoredJournalFiles {
   readonly #disk: Disk
   readonly #isSynced: boolean
   readonly #siblingDirs = new Set<string>()
+  /** The folders of removed siblings that may still have a lease, with the files that each had at the removal. */
+  readonly #firstScans = new Map<string, ReadonlySet<string>>()
+  readonly #handedBack: CopyClaim[] = []
 
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
   constructor(dir: string, note: NoteJournal, disk: Disk, isSynced: boolean) {
@@ -101,15 +106,55 @@ export class StoredJournalFiles {
     this.#siblingDirs.add(dir)
     this.#attempt(`read ${dir}`, () => {
       reclaimJournals(this.#disk, dir)
-      for (const name of this.#disk.readdirSync(dir))
+      const names = new Set(this.#disk.readdirSync(dir))
+      this.#firstScans.set(dir, names)
+      for (const name of names)
         if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length), dir)
         else this.ended.find(dir, name)
     })
   }
 
+  findLateOrphans(isWanted: (id: string) => boolean): string[] {
+    const found = [...this.#firstScans].flatMap(([dir, seen]) => {
+      const ids = this.#roomsIn(dir).filter((id) => !seen.has(id + ENDING) && isWanted(id))
+      for (const id of ids) this.read(id, dir)
+      return ids
+    })
+    this.#firstScans.clear()
+    return found
+  }
+
+  /**
+   * Call this before `siblingJoined`, when a sibling returns. `isImmediate`: the same membership has removed it.
+   * Not every file counts, because a stalled process may write its journal again after another shard has taken it.
+   */
+  handBack(dir: string, isImmediate: boolean): void {
+    if (!this.#siblingDirs.has(dir)) return
+    const seen = this.#firstScans.get(dir)
+    const isNew = (id: string) => isImmediate || seen?.has(id + ENDING) === false
+    for (const id of this.#roomsIn(dir)) {
+      const known = this.rooms.get(id)
+      const room = known?.dir === dir ? known : isNew(id) ? this.#parse(id, dir) : undefined
+      if (room !== undefined && !hasEnded(replicaStatesOf(room.journal))) this.#handedBack.push(claimOf(room))
+    }
+  }
+
+  takeHandedBack(): CopyClaim[] {
+    return this.#handedBack.splice(0)
+  }
+
+  #roomsIn(dir: string): string[] {
+    let names: string[] = []
+    this.#attempt(`read ${dir}`, () => {
+      names = this.#disk.readdirSync(dir)
+    })
+    return names.filter((name) => name.endsWith(ENDING)).map((name) => name.slice(0, -ENDING.length))
+  }
+
   /** The sibling offers the journals in its folder itself, and may write them again. */
   siblingJoined(dir: string): void {
     this.#siblingDirs.add(dir)
+    this.#firstScans.delete(dir)
     for (const room of this.rooms.values()) if (room.dir === dir) this.rooms.delete(room.id)
   }
 

@@ -203,6 +203,8 @@ export class HostedRooms {
       }
       return [...claims.values()]
     },
+    handedBack: () => this.#options.store?.files?.takeHandedBack() ?? [],
+    findLateCopies: (isWanted) => this.#options.store?.files?.findLateOrphans(isWanted) ?? [],
     lost: (id) => {
       this.counts.lost++
       this.#options.note(

@@ -83,6 +83,8 @@ export function listingCallbacks(
     continued: (id) => host.continued?.(id),
     outdated: (id, epoch) => host.outdated?.(id, epoch),
     holds: () => host.holds(),
+    handedBack: () => host.handedBack?.() ?? [],
+    findLateCopies: (isWanted) => host.findLateCopies?.(isWanted) ?? [],
     lost: (id, epoch) => {
       recoveringRoomListings.lost(id, epoch, nowMs())
       host.lost(id, epoch)

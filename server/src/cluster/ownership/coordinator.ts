@@ -93,11 +93,13 @@ export class Coordinator {
   }
 
   find(from: ShardId, request: number, id: string, nowMs: number): void {
+    this.#failover.claimLateCopies(nowMs)
     this.assignment.prioritize(id, nowMs)
     this.#context.send(from, { t: 'found', request, answer: this.#answerFor(id, nowMs) }, nowMs)
   }
 
   create(from: ShardId, asked: Parameters<OwnerAssignment['create']>[1], nowMs: number): void {
+    this.#failover.claimLateCopies(nowMs)
     const isKnown =
       this.rooms.locations.has(asked.id) || this.#failover.has(asked.id) || this.#ownerMayRejoin(asked.id, nowMs)
     this.assignment.create(from, asked, isKnown ? this.#answerFor(asked.id, nowMs) : undefined, nowMs)

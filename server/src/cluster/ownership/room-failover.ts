@@ -20,6 +20,7 @@ export class RoomFailover {
   readonly #copies = new Map<string, readonly StandbyCandidate[]>()
   /** When to try again to check all rooms. Undefined: nothing has changed since the last check. */
   #dueMs: number | undefined = Number.NEGATIVE_INFINITY
+  #hasLookedAgain = false
 
   constructor(
     context: OwnershipContext,
@@ -56,6 +57,22 @@ export class RoomFailover {
     if (copies.length > 0) this.markDirty()
   }
 
+  /**
+   * A removed shard can start rooms until its lease ends, and so after all members have reported their copies. Call this
+   * before deciding that a room does not exist.
+   */
+  claimLateCopies(nowMs: number): void {
+    const { callbacks, rules, shardId } = this.#context
+    if (this.#hasLookedAgain || !rules.mayAssignOwner(this.#rooms.knowledge(nowMs))) return
+    this.#hasLookedAgain = true
+    const ids = new Set(
+      callbacks.findLateCopies?.((id) => this.#rooms.coordinates(id) && !this.#rooms.locations.has(id)),
+    )
+    if (ids.size === 0) return
+    const copies = [...callbacks.holds()].filter(({ id, epoch }) => ids.has(id) && this.#rooms.isPlausibleEpoch(epoch))
+    this.claimedCopies(shardId, copies)
+  }
+
   /** No shard can be asked to resume the room now. `standbys`: the shards with a copy that were not asked yet. */
   postponed(id: string, standbys: readonly StandbyCandidate[], nowMs: number): void {
     this.#copies.set(id, standbys)
@@ -73,6 +90,7 @@ export class RoomFailover {
       this.#dueMs = nextCheckMs(knowledge)
       return false
     }
+    this.claimLateCopies(nowMs)
     this.#dueMs = undefined
     for (const [id, standbys] of [...this.#copies]) this.#recoverRoom(id, standbys, nowMs)
     return true

@@ -98,3 +98,28 @@ it.each(['is retired', 'has died'])('the ended journal of a shard that %s moves 
   expect([...files.ended.take()]).toMatchObject([{ id: 'den', journal: { keyframe: { tick: 20 } } }])
   await expect.poll(() => readdirSync(two)).toEqual([])
 })
+
+it.each([
+  ['write leave', 1],
+  ['leave write', 1],
+  ['write leave expire', 1],
+  ['leave write expire', 1],
+  ['leave expire write', 0],
+  ['write leave vanish', 0],
+  ['write leave adopt write', 0],
+  ['write leave drop write expire', 0],
+])('a returning sibling gets back only a match that cannot have run elsewhere: %s', (order, count) => {
+  const { two, open } = folders()
+  const files = open()
+  const steps: Record<string, () => unknown> = {
+    write: () => write(two, at(1, 20)),
+    leave: () => files.siblingLeft(two),
+    expire: () => files.findLateOrphans(() => true),
+    vanish: () => rmSync(join(two, 'den.journal')),
+    adopt: () => files.adopt('den'),
+    drop: () => files.drop('den'),
+  }
+  for (const step of order.split(' ')) steps[step]?.()
+  files.handBack(two, false)
+  expect([files.takeHandedBack().length, files.takeHandedBack()]).toEqual([count, []])
+})
