@@ -9,6 +9,7 @@ import { afterEach, expect, it } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { ownCheckout } from '../../../scripts/rigs/own-checkout.ts'
 import { readmeCommands, withArguments } from '../../../scripts/rigs/readme-commands.ts'
+import { chosenRows } from '../../../scripts/rigs/rounds.ts'
 import { run, Servers } from './commands.ts'
 
 const clone = ownCheckout()
@@ -38,6 +39,9 @@ const CHECKS: Readonly<Record<string, (command: string) => Promise<void>>> = {
 
 afterEach(() => servers.stop())
 
-it.for(readmeCommands().inClone)('%s works in a clone', { timeout: 600_000 }, async (command) => {
+/** The site takes minutes to build. */
+const COMMANDS = chosenRows(readmeCommands().inClone, (command) => command !== 'npm run docs')
+
+it.for(COMMANDS)('%s works in a clone', { timeout: 600_000 }, async (command) => {
   await (CHECKS[command]?.(command) ?? run(clone, withArguments(command)))
 })
