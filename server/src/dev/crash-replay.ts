@@ -7,6 +7,7 @@ import { runToCompletion } from '@tickmesh/shared/internal'
 import type { ServerDatabase } from '../database/server-database.ts'
 import { DebugPause } from '../features/console/debug-pause.ts'
 import type { ServerRoom } from '../features/server-room.ts'
+import { pause } from '../host/quiesce-rooms.ts'
 import { type CrashReport, type FailedTick, INPUT_ARRAYS } from '../host/recovery/crash-report.ts'
 import type { ReplayedMatch, RoomKeeper } from '../host/restart-persistence-api.ts'
 import type { KeepingHost } from '../journal/journaled-rooms.ts'
@@ -28,6 +29,7 @@ export interface DevServerParts {
 
 /** Unlike `NO_LINK`, it counts as open. */
 const STAND_IN: Link = { ...NO_LINK }
+const POLL_MS = 50
 const LEFT: CloseReason = { code: 'LEFT', message: 'The player has left.' }
 
 export class CrashReplay implements ReplayedMatch {
@@ -66,6 +68,7 @@ export class CrashReplay implements ReplayedMatch {
         "the game's version has changed since the crash, so the players' inputs and messages are not repeated. Check out the deployed version to repeat them."
       log({ level: 'warn', event: 'crash-upgraded', message, room: id })
     } else if (failedTick !== undefined) repeat(room, failedTick)
+    hideClients(room)
     DebugPause.of(room, log)
     const seats = players.map(({ seat }) => seat)
     if (firstSeat !== undefined && !seats.includes(firstSeat))
@@ -78,11 +81,15 @@ export class CrashReplay implements ReplayedMatch {
     return seats
   }
 
-  /** Lets the match run. Returns false if it is not paused. */
-  play(): boolean {
-    const pause = this.#room?.lifecycle.pause
-    pause?.end()
-    return pause !== undefined
+  /** Lets the match run, and says what has become of its next tick. */
+  async play(): Promise<'passed' | 'failed' | 'not-paused'> {
+    const room = this.#room
+    if (room?.lifecycle.pause === undefined) return 'not-paused'
+    const { match } = room
+    const { tick } = match
+    room.lifecycle.pause.end()
+    while (!match.isOver && match.tick === tick) await pause(this.#server.timer, POLL_MS)
+    return match.isOver ? 'failed' : 'passed'
   }
 
   admit: ReplayedMatch['admit'] = ({ game, spectate }, takeOver) => {
@@ -91,11 +98,7 @@ export class CrashReplay implements ReplayedMatch {
     const { seats } = room
     const free = seats.players.filter(({ connection, who }) => connection.link === STAND_IN && who.pass)
     const player = free.find(({ seat }) => seat === this.#firstSeat) ?? free.find(({ who }) => !who.isBot) ?? free[0]
-    if (player === undefined) return undefined
-    const result = takeOver(room, player)
-    // Otherwise the rules would hear that the player has lost a connection.
-    seats.disconnected.forget(player)
-    return result
+    return player && takeOver(room, player)
   }
 
   skip(effects: EffectRules = {}): EffectRules {
@@ -115,6 +118,22 @@ async function takeRows(database: Requests, ledger: ReplicaStateTables): Promise
   for (const row of ledger.rowsOf(SAVED_ROWS)) {
     const taken = await database.request('take', { run, key: row.key })
     if (taken.kind === 'taken') ledger.apply([SAVED_ROWS.noteOf({ ...row, hold: taken.hold })])
+  }
+}
+
+/** Until the next tick, the rules notice no client that takes or leaves a seat. That could keep the tick from failing. */
+function hideClients({ match, seats }: ServerRoom): void {
+  const { tick } = match
+  const [leave, resume] = [seats.leave.bind(seats), seats.resume.bind(seats)]
+  const isBefore = () => match.tick === tick && !match.isOver
+  seats.resume = (player, ...rest) => {
+    resume(player, ...rest)
+    if (isBefore()) seats.disconnected.forget(player)
+  }
+  seats.leave = (player, ...rest) => {
+    if (!isBefore()) return leave(player, ...rest)
+    player.connection.detach()
+    seats.resume(player, STAND_IN)
   }
 }
 

@@ -25,6 +25,11 @@ export interface DevCommand {
 export const DEV_COMMAND = 'tickmesh:dev-command'
 /** How long an editor may take to write a file. */
 export const SAVING_MS = 200
+const OUTCOMES = {
+  passed: 'The tick has run without an error.',
+  failed: 'The match has stopped.',
+  'not-paused': 'The match is not paused.',
+}
 const UNCAUGHT =
   'No code caught this error, so it would end "tickmesh start". If it stays after you fix it, a timer of the old code still runs: restart "tickmesh dev".'
 
@@ -73,7 +78,8 @@ export class DevGame {
   /** Runs the match of the crash file. */
   async playCrash(): Promise<void> {
     await this.reloader.running()
-    if (this.#matches?.replay?.play()) this.#say('The match runs. Press r to go back.')
+    const outcome = await this.#matches?.replay?.play()
+    if (outcome !== undefined) this.#say(`${OUTCOMES[outcome]} Press r to go back to the paused match.`)
   }
 
   /** Reports an error that no code has caught. */
@@ -104,7 +110,7 @@ export class DevGame {
     this.#plan = plan
     this.edit = {}
     this.#arePagesNew = false
-    if (plan.matches === 'end') this.#say(plan.line)
+    if (plan.matches === 'end' && this.#command?.crash === undefined) this.#say(plan.line)
     if (plan.matches !== 'resume') this.#reloadPages()
   }
 
@@ -166,7 +172,10 @@ export class DevGame {
     if (crash === undefined || replay === undefined) return
     const seats = await replay.open(crash.seat)
     const { keyframe } = crash.report
-    const joining = seats.length === 0 ? '' : ` A page that joins takes one of the seats ${seats.join(', ')}.`
+    const joining =
+      seats.length === 0
+        ? ''
+        : ` The first page takes ${crash.seat === undefined ? 'one' : `seat ${crash.seat}`} of the seats ${seats.join(', ')}.`
     this.#say(`The match is paused before tick ${keyframe.tick + 1}.${joining} Press c to continue.`)
   }
 

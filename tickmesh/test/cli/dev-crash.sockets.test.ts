@@ -67,6 +67,11 @@ it('a step throws again with the same inputs, and its author plays on after the 
   const kinds = unpackNotes(unpackCrash(readFileSync(file), file).keyframe.session)?.map(([kind]) => kind)
   expect([kinds?.includes('who'), kinds?.includes('secrets')]).toEqual([true, false])
 
+  for (const name of ['one-visitor', 'the-next']) {
+    const visitor = await enter(url, name)
+    expect(visitor.seat).toBe(2)
+    await visitor.leave()
+  }
   press('c')
   const [, line] = await dev.prints(/the tunnel falls on 1 gold\s+at src\/game\.ts:(\d+)/)
   expect(Number(line)).toBe(project.lineOf('src/game.ts', 'the tunnel'))
@@ -75,8 +80,13 @@ it('a step throws again with the same inputs, and its author plays on after the 
   await dev.prints(/paused before/)
   const author = await enter(url, 'the-author')
   expect(author.seat).toBe(2)
-  await soon(() => author.debug.server.miner.ownedBy(2)?.gold).toBe(1)
+  let drawn: number | undefined
+  author.onFrame((view) => {
+    drawn = view.miner.ownedBy(2)?.gold
+  })
+  await soon(() => drawn).toBe(1)
   press('c')
+  await dev.prints(/The tick has run without an error/)
   expect(await author.request('earn', {}, PATIENT)).toEqual({ gold: 2, shifts: 2 })
   await author.leave()
   await dev.prints(/rules\.effects\.pay would run/)

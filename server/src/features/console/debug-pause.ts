@@ -67,22 +67,33 @@ export class DebugPause {
     room.time.handle.open(false)
   }
 
-  /** A client that connects during the pause would otherwise get its welcome and the world only after the next tick. */
+  /** In a kept match, a client that connects now would otherwise get its welcome and the world only after the next tick. */
   #showWorld(nowMs: number): void {
-    const { match, time, seats, parts } = this.#room
-    const arrived = seats.players.filter(({ connection, snapshots }) => connection.isOpen && snapshots.wantsFull)
-    for (const { connection } of arrived) connection.outbox?.release(Number.POSITIVE_INFINITY)
-    if (arrived.length > 0) parts.replication.sendLast(arrived, match.tick, nowMs, time.dueMs(match.tick))
+    const room = this.#room
+    const { match, time, seats, parts } = room
+    const arrived = seats.players.filter(
+      ({ seated, connection, snapshots, input }) => seated && connection.isOpen && snapshots.wantsFull && !input.direct,
+    )
+    if (arrived.length === 0) return
+    const flush = (): void => {
+      for (const { connection } of arrived) connection.outbox?.release(Number.POSITIVE_INFINITY)
+    }
+    // A paused client does not begin to predict, and so would not draw its own entities.
+    room.released()
+    flush()
+    parts.replication.sendLast(arrived, match.tick, nowMs, time.dueMs(match.tick))
+    room.ticksPaused(PAUSED)
+    flush()
   }
 
   #follow(): void {
-    const { match, time, seats } = this.#room
+    const { match, time, seats, backup } = this.#room
     if (match.isOver) return
     const nowMs = time.nowMs()
     time.handle.shift()
     // This adds the time since the last call to the grace time of players who are away.
     seats.endReconnectWait()
-    this.#showWorld(nowMs)
+    if (backup.parts.options.restartMs !== undefined) this.#showWorld(nowMs)
     // The game's tab is hidden while the author looks at the console. Its timers may run once a minute, but it answers beats.
     if (nowMs - this.#askedMs >= ASK_MS) {
       this.#askedMs = nowMs
