@@ -230,9 +230,9 @@ export class RoomFacade {
   effect(name: string, data?: unknown, options: { readonly key?: string | undefined } = {}): void {
     if (this.#options.development) checkOptions('room.effect', options)
     const { key } = options
-    const { effects, hooks, match } = this.#awake
+    const { effects, end, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)
-    match.effectCalls++
+    end.effectCalls++
     effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key), match.occasion)
   }
 

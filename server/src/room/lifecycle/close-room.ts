@@ -72,11 +72,11 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
   inbox.clear()
   seats.end(reason, callsRules)
   if (!callsRules || saves?.isWaking === true) return false
-  const [{ effectCalls }, { running }] = [match, hooks.calls]
+  const [{ effectCalls }, { running }] = [end, hooks.calls]
   match.occasion = returns ? undefined : END_OF_MATCH
   hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
   match.occasion = undefined
-  end.barsOlderReleases = match.effectCalls > effectCalls
+  end.barsOlderReleases = end.effectCalls > effectCalls
   return hooks.calls.running > running
 }
 

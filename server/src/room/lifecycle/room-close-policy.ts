@@ -56,6 +56,8 @@ export class RoomClosePolicy {
   repeatedEnd: RepeatedEnd | undefined
   /** True if releases up to 0.6.0 must not finish this match from its copy. */
   barsOlderReleases = false
+  /** How often the rules have called `room.effect`. It shows whether `onDispose` has. */
+  effectCalls = 0
   /** The tick of a persistent world's last save. An ended copy is past it, because each record of the end takes a tick. */
   savedTick: number | undefined
   /** True if the room ends without `onRestore`. */

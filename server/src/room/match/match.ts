@@ -55,8 +55,6 @@ export class Match {
   inTick = false
   /** Set while `onLeave` or `onDispose` runs, up to its first `await`. Their effects are named after it. */
   occasion: Occasion | undefined = undefined
-  /** How often the rules have called `room.effect`. */
-  effectCalls = 0
   /** True once the match has ended here, or runs on another shard. */
   isOver = false
   /** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */
