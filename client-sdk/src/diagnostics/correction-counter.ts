@@ -37,7 +37,7 @@ export class CorrectionCounter {
   readonly #seat: number
   readonly #report: Report
   readonly #counts = new Map<string, CorrectionCount>()
-  /** By entity id, the first field that differs in the snapshot. By the present, the error has spread to other fields. */
+  /** Maps an entity's id to its first mispredicted field in the snapshot. Later ticks spread the error to other fields. */
   readonly #causes = new Map<number, CompiledField | undefined>()
   /** The tick of the snapshot, if neither another player nor a late input can explain its difference. */
   #loneTick: number | undefined

@@ -2,11 +2,11 @@
 import { compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 
 /**
- * Of one owner's copies, a later source has all that clients were told, whatever the ticks say. A sibling's journal may
+ * Ranks one owner's copies. A source later in this list has all confirmed output, whatever its tick. A sibling's journal may
  * have grown since it was read, and a standby resumes sooner than a journal.
  */
 const SOURCES = ['unfinished-migration', 'stored', 'standby', 'journal-of-every-tick', 'stopped-room'] as const
-/** Of the same tick, more versions of the game can read a later form. */
+/** Ranks copies of the same tick. More versions of the game can read a form that is later in this list. */
 const FORMS = ['ticks', 'keyframe', 'keyframe-with-way-back'] as const
 
 export interface RecordedCopy {
@@ -16,7 +16,7 @@ export interface RecordedCopy {
   readonly form?: (typeof FORMS)[number]
 }
 
-/** Returns the copy of the latest owner, and then the best by source, tick and form. Of equal copies, the first wins. */
+/** Returns the copy of the latest owner, and then the best by source, tick and form. In a tie, the first copy wins. */
 export function chooseCopy<Copy extends RecordedCopy>(copies: readonly (Copy | undefined)[]): Copy | undefined {
   let best: Copy | undefined
   for (const copy of copies) if (copy !== undefined && (best === undefined || compare(copy, best) > 0)) best = copy

@@ -37,7 +37,7 @@ export class EndedJournalFiles {
     this.#disk = disk
   }
 
-  /** Call this for each file of a process that has gone. Of several siblings, the one whose rename succeeds gets it. */
+  /** Call this for each file of a process that has gone. If siblings race for the file, the first to rename it wins. */
   find(dir: string, name: string): void {
     const id = ENDED_NAME.exec(name)?.[1]
     if (id === undefined) return

@@ -252,7 +252,7 @@ export class StoredJournalFiles {
     return file
   }
 
-  /** Call this last in a stop. Of several ended matches in one room, an older release can finish only one. */
+  /** Call this last in a stop. An older release can finish only one ended match per room. */
   async lendEnded(): Promise<void> {
     const paths = new Map([...this.ended.unfinished].map(([path, id]) => [id, path]))
     this.ended.unfinished.clear()

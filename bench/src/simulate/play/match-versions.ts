@@ -40,7 +40,7 @@ interface Stage extends Beginning {
 export class MatchVersions {
   /** How often an earlier version continued the match, because the shards of the new one had died. */
   undone = 0
-  /** By tick, the keyframes of an ended match that has resumed. Its players' entities vanish then, outside any record. */
+  /** The keyframes of a resumed, ended match, keyed by tick. Resuming removes its players' entities without a record. */
   readonly vacated = new Map<number, Uint8Array>()
   readonly #room: string
   readonly #invariants: Invariants

@@ -16,7 +16,7 @@ export class EffectIds {
   /** The ids in the copy from which the room has resumed. Its ticks may have started effects for the next one. */
   readonly #inherited = new Set<string>()
   #occasion: Occasion | undefined
-  /** By name, so that a payout's id does not depend on which other effects its hook starts. */
+  /** Counts each effect name separately, so that a payout's id does not depend on which other effects its hook starts. */
   readonly #countOf = new Map<string, number>()
 
   constructor(room: string, seed: number) {

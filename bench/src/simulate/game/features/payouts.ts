@@ -30,7 +30,7 @@ export const payouts: MakeFeature = (stage) => {
   const ledger = new PayoutLedger((rule, what) => stage.accuse(rule, what))
   const backend = new ExternalService(stage.fork(), ({ id, data }) => ledger.book(id, String(data)), BACKEND_MS)
   const keys = new WeakMap<object, string>()
-  /** The match of each player for whom `onJoin` has run. */
+  /** Maps each player to its match, once `onJoin` has run. */
   const joined = new Map<string, string>()
   /** The match of each payout that is due now or later. */
   const promised = new Map<string, string>()
