@@ -159,7 +159,8 @@ function roomOf(revision: number) {
   const server = new TestServer(game, rules)
   const records = []
   const standby = line((record) => records.push(record))
-  const room = server.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
+  // Without attributes, an empty room would end within the second.
+  const room = server.host.runner.openRoom('main', { epoch: [1, 1, 1], created: { private: true }, standby })
   room.match.sim.world.physicsRevision = revision
   server.run(100)
   const copy = room.backup.keyframe('for-restart')
@@ -184,6 +185,7 @@ describe('a room that another shard continues', () => {
     const room = next.host.runner.restoreRoom('main', { epoch: [1, 2, 1], created: {}, standby: line() }, replica)
     expect([replica.replayed > 60, replica.diverged]).toEqual([true, undefined])
     expect(unpackHead(room.backup.keyframe().about).physicsRevision).toBe(after)
+    room.lifecycle.goOn()
     expect(next.join().welcome.physicsRevision).toBe(after)
   })
 
