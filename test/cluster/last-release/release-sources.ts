@@ -48,7 +48,7 @@ export function extract(commit: string, paths: readonly string[]): string {
 
 /** Like `extract`, for the packages, which then import each other. */
 export function unpackRelease(commit: string, ...otherPaths: string[]): string {
-  const release = extract(commit, [...Object.values(PACKAGES), 'tickmesh', ...otherPaths])
+  const release = extract(commit, [...Object.values(PACKAGES), 'tickmesh', 'package-lock.json', ...otherPaths])
   mkdirSync(join(release, 'node_modules/@tickmesh'), { recursive: true })
   symlinkSync(join(root, 'node_modules'), join(release, '../node_modules'))
   for (const [name, path] of Object.entries(PACKAGES))
