@@ -7,7 +7,7 @@ import { NOT_MIGRATED } from './database/thread-messages.ts'
 import type { HostOptions } from './host/host-options.ts'
 import { RESTART_MS } from './host/restart-persistence-api.ts'
 import { DeployHandover } from './journal/deploy-handover.ts'
-import type { JournalStore } from './journal/journal-store.ts'
+import { isAmong, type JournalStore, type StoppedRoom } from './journal/journal-store.ts'
 import type { KeepingHost } from './journal/journaled-rooms.ts'
 import { RestartCoordinator } from './journal/restart-coordinator.ts'
 import { unpackRooms } from './journal/room-archive-codec.ts'
@@ -90,12 +90,15 @@ export async function collectMatches(setting: DatabaseSetting, store: JournalSto
   if (shared === undefined) return
   const failed = (message: string) => log({ level: 'error', event: 'handover-failed', message })
   const untilMs = timer.nowMs() + COLLECT_MS
-  const keep = (text: string): boolean => {
+  const unpack = (text: string): StoppedRoom[] => {
     const { rooms, unreadable } = unpackRooms(text)
     for (const { id, problem } of unreadable)
       failed(`the match in the room "${id}" resumes only from a disk, because ${problem}`)
-    return rooms.every((room) => store.receive?.(room))
+    return rooms
   }
+  const keep = (text: string, ended: string): boolean =>
+    unpack(text).every((room) => store.receive?.(room)) &&
+    unpack(ended).every((room) => isAmong(store.found, room) || store.files?.ended.put(room))
   await new DeployHandover(shared, timer, name, { volume: '', startedMs: 0 })
     .collect(() => timer.nowMs() < untilMs, keep)
     .catch((error: unknown) => failed(`cannot look for a single server's matches in the database: ${messageOf(error)}`))

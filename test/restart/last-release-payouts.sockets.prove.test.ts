@@ -75,7 +75,7 @@ async function playThrough({ enter, untilAsked, expectPaidOnce }, replace, prepa
 
 describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 }, () => {
   beforeAll(() => {
-    roots['0.6.0'] = unpackRelease(RELEASE_0_6, 'package.json', 'package-lock.json', 'test/package.json')
+    roots['0.6.0'] = unpackRelease(RELEASE_0_6, 'package.json', 'test/package.json')
     mkdirSync(dirname(`${roots['0.6.0']}/${GAME}`), { recursive: true })
     copyFileSync(`${roots['this code']}/${GAME}`, `${roots['0.6.0']}/${GAME}`)
   })
@@ -151,19 +151,25 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     await expectPaidOnce('11', '12')
   })
 
-  it('although 0.6.0 would repeat an effect of onDispose: it logs them, and the next upgrade pays', async () => {
-    const { start, enter, untilAsked, expectPaidOnce } = await bankRig()
-    const first = await start('this code')
-    const { client } = await enter('mint', 1)
-    client.send('finish', {})
-    await untilAsked(2)
-    await first.stop('SIGKILL')
-    const old = await start('0.6.0')
-    const visitor = await enter('hall', 2)
-    await expect.poll(() => old.output().match(/effects\.pay \(mint\S+ was given up/g)?.length, PATIENCE).toBe(2)
-    await old.stop('SIGTERM')
-    await start('this code')
-    await visitor.earn(0)
-    await expectPaidOnce('1', 'result')
-  })
+  it.each([
+    ['one volume', 'SIGKILL', 'a', 'a'],
+    ['no volume', 'SIGTERM', 'b', 'c'],
+  ])(
+    'although 0.6.0 would repeat an effect of onDispose: it logs them, and the next upgrade pays, with %s',
+    async (_, signal, second, third) => {
+      const { start, enter, untilAsked, expectPaidOnce } = await bankRig(second === 'a' ? [] : [await database()])
+      const first = await start('this code')
+      const { client } = await enter('mint', 1)
+      client.send('finish', {})
+      await untilAsked(2)
+      await first.stop(signal)
+      const old = await start('0.6.0', { volume: second })
+      const visitor = await enter('hall', 2)
+      await expect.poll(() => old.output().match(/effects\.pay \(mint\S+ was given up/g)?.length, PATIENCE).toBe(2)
+      await old.stop('SIGTERM')
+      await start('this code', { volume: third })
+      await visitor.earn(0)
+      await expectPaidOnce('1', 'result')
+    },
+  )
 })

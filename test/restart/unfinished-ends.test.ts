@@ -73,6 +73,62 @@ describe('after a new match has taken the room id', () => {
   })
 })
 
+describe('without a volume', () => {
+  const host = HOSTS['PostgreSQL alone']
+  const full = (calls) => ({
+    ...calls,
+    writeFileSync(path, ...more) {
+      if (path.includes('.ended')) throw Object.assign(new Error('no space'), { code: 'ENOSPC' })
+      calls.writeFileSync(path, ...more)
+    },
+  })
+
+  it.each([
+    ['one deploy', []],
+    ['two deploys', [['stop', 8_000]]],
+    ['a server that dies at once', [['kill', 500]]],
+    ['a server with a full disk', [['stop', 8_000, full]]],
+  ])('a match whose room id is taken pays and saves after %s', LONG, async (_, between) => {
+    const { rig, first, start, enter, backend, booked, saved, setDown } = await unfinished({ host })
+    await enter('bob')
+    await first.stop()
+    for (const [how, ms, wrapDisk] of between) {
+      const server = start({ wrapDisk })
+      await rig.finish(server.keeper.ready())
+      await rig.run(ms)
+      await server[how]()
+    }
+    setDown(false)
+    start()
+    await rig.run(10_000)
+    expect([await saved(), booked(), backend.answered.size]).toEqual([SAVED, ALL_PAID, 3])
+  })
+
+  it('payouts that have failed for two minutes move on, and leave nothing in the database', async () => {
+    const parts = []
+    const line = (store) => ({
+      ask(name, given, answer) {
+        if (name === 'writeHandover') parts.push(given)
+        store.ask(name, given, answer)
+      },
+    })
+    const { rig, first, ann, start, enter, backend, booked } = await marketRig({ host, line })
+    backend.isDown = true
+    await ann.ask('sell')
+    ann.client.send('win', {})
+    await rig.run(120_000)
+    await first.stop()
+    backend.isDown = false
+    start()
+    await enter('bob', 'hall')
+    await rig.run(8_000)
+    expect([booked(), backend.answered.size]).toEqual([ALL_PAID, 3])
+    const store = rig.database.link({ index: 0, accept: (run) => run() })
+    const read = ({ name, part }) => new Promise((resolve) => store.ask('readHandover', { name, part }, resolve))
+    expect(await rig.finish(Promise.all(parts.map(read)))).toEqual([{ ok: true, result: '' }])
+  })
+})
+
 it.each(['kill', 'kill, kill', 'stop'])(
   'a persistent world skips no tick if another server makes its last save, after: %s',
   async (ways) => {

@@ -6,10 +6,11 @@
  * host may not route to it yet, or ever. The holder acknowledges at once, stops its rooms, stores them in parts, and
  * makes the asker the holder. A holder that does not acknowledge counts as dead.
  */
-import { isRecord, parseJson } from '@tickmesh/shared/internal'
+
 import { pause } from '../host/quiesce-rooms.ts'
 import type { Requests } from '../store/database.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { HandoverRows, type Persists, type StoredText, type Versioned } from './handover-rows.ts'
 
 export interface ServerName {
   /** Stays the same across restarts on one volume. The volume's lock proves that the earlier process has ended. */
@@ -20,8 +21,6 @@ export interface ServerName {
 }
 
 interface HandoverRecord {
-  /** Grows with each change, so that a late request never matches. */
-  readonly serial: number
   readonly holder: ServerName
   readonly wantedBy?: ServerName | undefined
   /** A holder that is `leaving` stores its rooms now. Once it is `free`, any server may take them. */
@@ -32,9 +31,14 @@ interface HandoverRecord {
   readonly parts?: number | undefined
   /** Parts that the holder has fetched. They stay until it has proved itself, in case it dies together with its disk. */
   readonly spare?: { readonly parts: number; readonly startedMs: number } | undefined
+  /**
+   * Ended matches with unfinished work, and the volume that has fetched them. Releases up to 0.6.0 pass this field on, and
+   * never delete its parts, so those outlast a rollback.
+   */
+  readonly ended?: (StoredText & { readonly fetchedBy?: string }) | undefined
 }
 
-type Read = Partial<HandoverRecord> & { readonly text: string }
+type Read = Versioned<HandoverRecord>
 
 /** The holder looks at the record four times a second, so it has this long to acknowledge on a quick database. */
 const ACKNOWLEDGE_MS = 2_000
@@ -44,34 +48,26 @@ const ROUND_TRIPS = 6
 const SILENT_MS = 8_000
 const HEARTBEAT_MS = 2_000
 const ASK_MS = 50
-const RETRY_MS = 250
-/** Each request has 3 s, so a part must be small enough for a slow connection. */
-const PART_LENGTH = 65_536
-/** One of the usual four connections stays free for the record. */
-const PARTS_AT_ONCE = 3
-
-/** Whether to repeat a request that has failed. */
-export type Persists = () => boolean
 
 /** All methods reject with NOT_READY while the database is away, and may then be called again. */
 export class DeployHandover {
   /** When this server started, if it has found a holder with other code. */
   deployedMs: number | undefined
-  readonly #database: Requests
+  readonly #rows: HandoverRows<HandoverRecord>
+  /** Holds the parts of `ended`. Its own record only guards their deletion. */
+  readonly #endedRows: HandoverRows<object>
   readonly #timer: TickTimer
-  readonly #name: string
   readonly #own: ServerName
 
   #releases = 0
   /** Whether a server on this volume was the last to run the rooms. */
   #wasLast = false
-  #failedMs = Number.NEGATIVE_INFINITY
   #acknowledgedMs = Number.NEGATIVE_INFINITY
 
   constructor(database: Requests, timer: TickTimer, name: string, own: ServerName) {
-    this.#database = database
+    this.#rows = new HandoverRows(database, timer, name)
+    this.#endedRows = new HandoverRows(database, timer, `${name}\nended`)
     this.#timer = timer
-    this.#name = name
     this.#own = own
   }
 
@@ -89,7 +85,7 @@ export class DeployHandover {
       slowestMs = Math.max(slowestMs, timer.nowMs() - fromMs)
       return answer
     }
-    for (let read = await timed(this.#read()); ; ) {
+    for (let read = await timed(this.#rows.read()); ; ) {
       const { holder = this.#own, wantedBy, state, text } = read
       if (this.#holds(read) && wantedBy === undefined && state === undefined) return 'acquired'
       if (holder.code !== this.#own.code) this.deployedMs = this.#own.startedMs
@@ -100,17 +96,17 @@ export class DeployHandover {
         const spare = read.spare?.startedMs === holder.startedMs ? read.spare.parts : 0
         const parts = read.parts ?? (isOwn ? undefined : spare)
         this.#wasLast = isOwn && state === 'free'
-        const next = await this.#swap(read, { holder: this.#own, wantedBy: undefined, state: undefined, parts })
+        const next = await this.#rows.swap(read, { holder: this.#own, wantedBy: undefined, state: undefined, parts })
         if (this.#holds(next)) return isSilent && read.parts === undefined && spare === 0 ? 'seized' : 'acquired'
         read = next
       } else if (!mayAsk() || (asked !== undefined && wantedBy === undefined)) return 'refused'
       else if (wantedBy === undefined) {
-        read = await timed(this.#swap(read, { wantedBy: this.#own }))
+        read = await timed(this.#rows.swap(read, { wantedBy: this.#own }))
         if (read.wantedBy !== undefined) asked = { text: read.text, ms: timer.nowMs() }
       } else {
         if (asked?.text !== text) asked = { text, ms: timer.nowMs() }
         await pause(timer, ASK_MS)
-        read = await timed(this.#read())
+        read = await timed(this.#rows.read())
       }
     }
   }
@@ -121,36 +117,49 @@ export class DeployHandover {
     const isBusy = state === 'leaving' || holder.startedMs > this.#own.startedMs
     const quickMs = isBusy ? SILENT_MS : ACKNOWLEDGE_MS + ROUND_TRIPS * slowestMs
     // After an outage, the holder may find its way back later than this server.
-    return Math.max(sinceMs + Math.min(quickMs, SILENT_MS), this.#failedMs + SILENT_MS)
+    return Math.max(sinceMs + Math.min(quickMs, SILENT_MS), this.#rows.failedMs + SILENT_MS)
   }
 
   /**
    * For a new holder: passes the packed rooms to `keep`, which must store them. It is not called if no other server came in
    * between, so that the journals on this volume are current. Returns whether this server is still the holder.
    */
-  async fetch(persists: Persists, keep: (rooms: string, isOwn: boolean) => void): Promise<boolean> {
-    let read = await this.#repeat(persists, () => this.#read())
-    if (this.#holds(read) && read.parts !== undefined) keep(await this.#readRooms(read, persists), this.#wasLast)
-    while (this.#holds(read) && read.parts !== undefined) {
-      const spare = { parts: read.parts, startedMs: this.#own.startedMs }
-      read = await this.#repeat(persists, () => this.#swap(read, { parts: undefined, spare }))
+  async fetch(
+    persists: Persists,
+    keep: (rooms: string, isOwn: boolean) => void,
+    keepEnded: (rooms: string) => void,
+  ): Promise<boolean> {
+    const { volume, startedMs } = this.#own
+    let read = await this.#rows.read(persists)
+    const hasEnded = () => read.ended !== undefined && read.ended.fetchedBy !== volume
+    if (!this.#holds(read)) return false
+    if (read.parts !== undefined) keep(await this.#rows.readText(read, persists), this.#wasLast)
+    if (hasEnded()) keepEnded(await this.#endedRows.readText(read.ended ?? {}, persists))
+    while (this.#holds(read) && (read.parts !== undefined || hasEnded())) {
+      const spare = { parts: read.parts ?? 0, startedMs }
+      const ended = read.ended && { ...read.ended, fetchedBy: volume }
+      read = await this.#rows.swap(read, { parts: undefined, spare, ended }, { persists })
     }
     return this.#holds(read)
   }
 
   /** For a shard: passes the rooms that a single server has left to `keep`. If that stores them, no server is the holder. */
-  async collect(persists: Persists, keep: (rooms: string) => boolean): Promise<void> {
-    const read = await this.#repeat(persists, () => this.#read())
+  async collect(persists: Persists, keep: (rooms: string, ended: string) => boolean): Promise<void> {
+    const read = await this.#rows.read(persists)
     if (read.parts === undefined) return
-    const rooms = await this.#readRooms(read, persists)
+    const rooms = await this.#rows.readText(read, persists)
+    const ended = await this.#endedRows.readText(read.ended ?? {}, persists)
     // Another shard may have deleted some of the parts meanwhile.
-    if ((await this.#repeat(persists, () => this.#read())).text !== read.text || !keep(rooms)) return
-    await this.#repeat(persists, () => this.#swap({ text: read.text, serial: read.serial ?? 0 }, {}, true))
+    if ((await this.#rows.read(persists)).text !== read.text || !keep(rooms, ended)) return
+    await this.#dropParts({ text: read.text, serial: read.serial ?? 0, ended: read.ended }, persists)
   }
 
-  async #readRooms({ stored, parts = 0 }: Read, persists: Persists): Promise<string> {
-    const read = (at: number) => this.#database.request('readHandover', { name: this.#name, part: `${stored} ${at}` })
-    return (await this.#eachPart(parts, persists, read)).join('')
+  async #dropParts(read: Read, persists: Persists = () => false): Promise<void> {
+    const how = { persists, dropsParts: true }
+    // The guard is read first, so that it no longer matches once a release has begun.
+    const guard = read.ended && (await this.#endedRows.read(persists))
+    const { ended } = await this.#rows.swap(read, { spare: undefined, ended: undefined }, how)
+    if (guard !== undefined && ended === undefined) await this.#endedRows.swap(guard, {}, how)
   }
 
   /**
@@ -163,87 +172,48 @@ export class DeployHandover {
     isLeaving: boolean,
     isProved: () => boolean,
   ): Promise<'held' | 'wanted' | 'lost'> {
-    const read = await this.#read()
+    const read = await this.#rows.read()
     const { wantedBy, state } = read
     if (!this.#holds(read)) return 'lost'
     if (state === undefined && !isLeaving) {
-      if (wantedBy === undefined && read.spare !== undefined && isProved())
-        await this.#swap(read, { spare: undefined }, true)
+      if (wantedBy === undefined && read.spare !== undefined && isProved()) await this.#dropParts(read)
       if (wantedBy === undefined) return 'held'
       if (wantedBy.startedMs <= this.#own.startedMs && hasClients()) {
-        await this.#swap(read, { wantedBy: undefined })
+        await this.#rows.swap(read, { wantedBy: undefined })
         return 'held'
       }
     }
     if (state === 'leaving' && this.#timer.nowMs() < this.#acknowledgedMs + HEARTBEAT_MS) return 'wanted'
     this.#acknowledgedMs = this.#timer.nowMs()
-    return this.#holds(await this.#swap(read, { state: 'leaving' })) ? 'wanted' : 'lost'
+    return this.#holds(await this.#rows.swap(read, { state: 'leaving' })) ? 'wanted' : 'lost'
   }
 
   /** Stores the stopped rooms for the server that has asked, or else for any. False if another server has seized them. */
-  async release(rooms: string, persists: Persists): Promise<boolean> {
+  async release(rooms: string, endedRooms: string, persists: Persists): Promise<boolean> {
     this.#wasLast = false
     const stored = `${this.#own.volume} ${this.#own.startedMs} ${++this.#releases}`
-    const parts = Math.ceil(rooms.length / PART_LENGTH)
-    const write = (at: number) => {
-      const text = rooms.slice(at * PART_LENGTH, (at + 1) * PART_LENGTH)
-      return this.#database.request('writeHandover', { name: this.#name, part: `${stored} ${at}`, text })
-    }
-    let read = await this.#repeat(persists, () => this.#read())
+    let read = await this.#rows.read(persists)
     // A late request to delete the spare parts would also delete the new ones. After any swap, it no longer matches.
     while (this.#holds(read) && read.spare !== undefined && read.state === undefined)
-      read = await this.#repeat(persists, () => this.#swap(read, { state: 'leaving' }))
-    await this.#eachPart(parts, persists, write)
+      read = await this.#rows.swap(read, { state: 'leaving' }, { persists })
+    const { parts } = await this.#rows.writeText(stored, rooms, persists)
+    // An empty entry makes the next holder delete the earlier parts.
+    const ended = endedRooms === '' ? read.ended && {} : await this.#writeEnded(stored, endedRooms, persists)
     while (read.stored !== stored && this.#holds(read)) {
       const { wantedBy } = read
       const state = wantedBy === undefined ? 'free' : undefined
-      const change = { holder: wantedBy ?? this.#own, wantedBy: undefined, state, stored, parts } as const
-      read = await this.#repeat(persists, () => this.#swap(read, change))
+      const change = { holder: wantedBy ?? this.#own, wantedBy: undefined, state, stored, parts, ended } as const
+      read = await this.#rows.swap(read, change, { persists })
     }
     return read.stored === stored
   }
 
+  async #writeEnded(stored: string, rooms: string, persists: Persists): Promise<StoredText> {
+    await this.#endedRows.swap(await this.#endedRows.read(persists), {}, { persists })
+    return this.#endedRows.writeText(stored, rooms, persists)
+  }
+
   #holds({ holder, state }: Read): boolean {
     return holder?.volume === this.#own.volume && holder.startedMs === this.#own.startedMs && state !== 'free'
-  }
-
-  async #eachPart<Result>(count: number, persists: Persists, ask: (at: number) => Promise<Result>): Promise<Result[]> {
-    const results: Result[] = []
-    let next = 0
-    const work = async (): Promise<void> => {
-      for (let at = next++; at < count; at = next++) results[at] = await this.#repeat(persists, () => ask(at))
-    }
-    await Promise.all(Array.from({ length: PARTS_AT_ONCE }, work))
-    return results
-  }
-
-  async #repeat<Result>(persists: Persists, ask: () => Promise<Result>): Promise<Result> {
-    for (; ; await pause(this.#timer, RETRY_MS)) {
-      try {
-        return await ask()
-      } catch (error) {
-        if (!persists()) throw error
-      }
-    }
-  }
-
-  #read(): Promise<Read> {
-    return this.#parsed(this.#database.request('readHandover', { name: this.#name }))
-  }
-
-  /** Returns the record as it is afterwards, also if it was not `read` any more. */
-  #swap(read: Read, change: Partial<HandoverRecord>, dropsParts = false): Promise<Read> {
-    const { text: before, serial = 0, ...rest } = read
-    const record = JSON.stringify({ serial: serial + 1, ...rest, ...change })
-    return this.#parsed(this.#database.request('swapHandover', { name: this.#name, before, record, dropsParts }))
-  }
-
-  async #parsed(request: Promise<string>): Promise<Read> {
-    const text = await request.catch((error: unknown) => {
-      this.#failedMs = this.#timer.nowMs()
-      throw error
-    })
-    const record = parseJson(text)
-    return { ...(isRecord(record) && record), text }
   }
 }

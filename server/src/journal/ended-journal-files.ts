@@ -2,14 +2,16 @@
  * The journals of ended matches whose effects or last save are unfinished, and whose room id is free again. Such a file is
  * named `<room>.<epoch>.ended`, so a new match cannot replace it.
  */
+
 import { join } from 'node:path'
+import { hashLevel } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../log/disk-error.ts'
 import type { Disk } from './file-system.ts'
-import type { EndedFile, EndedJournal, NoteJournal } from './journal-store.ts'
+import type { EndedFile, EndedJournal, NoteJournal, StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
-import { readRestartFile } from './restart-file.ts'
-import { ENDING, LEVEL } from './restart-journal-writer.ts'
+import { packStopped, readRestartFile } from './restart-file.ts'
+import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
 
 export const ENDED_NAME = /^(.+)\.\d+-\d+-\d+\.ended$/
 export const ENDED_LEVEL = '-level'
@@ -52,6 +54,23 @@ export class EndedJournalFiles {
     if (from !== to) void this.#delete((this.#found.has(name) ? from : to) + ENDED_LEVEL)
   }
 
+  /** Stores an ended match from another volume. Returns false if that fails. */
+  put(room: StoppedRoom): boolean {
+    const { id, epoch, journal } = room
+    const [path, { level }] = [this.#pathOf(id, epoch), journal.keyframe]
+    if (this.unfinished.has(path)) return true
+    try {
+      if (level !== undefined) this.#disk.writeFileSync(path + ENDED_LEVEL, level, { mode: 0o600 })
+      this.#disk.writeFileSync(path + BESIDE, packStopped(room, level && hashLevel(level)), { mode: 0o600 })
+      this.#disk.renameSync(path + BESIDE, path)
+    } catch (error) {
+      this.#failed(`save ${path}`, error)
+      return false
+    }
+    this.find(this.#dir, endedName(id, epoch))
+    return true
+  }
+
   /** A journal counts as taken once the caller asks for the next. */
   *take(): Iterable<EndedJournal> {
     for (const [name, id] of this.#found) {
@@ -64,7 +83,7 @@ export class EndedJournalFiles {
   #read(id: string, path: string): EndedJournal | undefined {
     try {
       const file = readRestartFile(new Uint8Array(this.#disk.readFileSync(path)), this.#levelOf(path))
-      if (file !== undefined) return { id, journal: file.journal, file: this.#fileAt(id, path) }
+      if (file !== undefined) return { id, epoch: file.epoch, journal: file.journal, file: this.#fileAt(id, path) }
       this.#note('journal-damaged', `cannot finish the ended match in ${path}, which is damaged. Delete the file`)
     } catch (error) {
       this.#failed(`read ${path}`, error)

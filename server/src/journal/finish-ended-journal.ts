@@ -11,22 +11,25 @@ import {
   replicaStatesOf,
 } from './resume-journal.ts'
 
-/** Each step computes one tick. */
-export function* finishEndedJournal(options: ResumeOptions, ended: EndedJournal): IncrementalWork {
+/** Each step computes one tick. The result resolves when the work is done. */
+export function* finishEndedJournal(options: ResumeOptions, ended: EndedJournal): IncrementalWork<Promise<unknown>> {
   const { id, journal, file } = ended
   try {
     if (!hasEnded(replicaStatesOf(journal))) throw new Error('its journal lacks the end, as after a power cut')
     const replica = yield* replayJournal(options, id, journal)
-    void blaming(options.keeping?.crashes, id, () => options.host.recovery?.finishEnded(id, replica))?.then(
-      file?.remove,
-    )
+    const finished = blaming(options.keeping?.crashes, id, () => options.host.recovery?.finishEnded(id, replica))
+    return Promise.resolve(finished?.then(file?.remove))
   } catch (error) {
-    finishWithoutWorld(options, ended, error)
+    return finishWithoutWorld(options, ended, error)
   }
 }
 
 /** Effects and characters are plain data, which any version can read. `error` says why the rest cannot be restored. */
-export function finishWithoutWorld(options: ResumeOptions, { id, journal, file }: EndedJournal, error: unknown): void {
+export function finishWithoutWorld(
+  options: ResumeOptions,
+  { id, journal, file }: EndedJournal,
+  error: unknown,
+): Promise<unknown> {
   const [{ keyframe }, ledger] = [journal, replicaStatesOf(journal)]
   const mayRun = hasEnded(ledger) && crashRefusal(options, id, keyframe) === undefined
   const result = mayRun ? 'Its effects still run, but a persistent room keeps its last save' : 'Its effects do not run'
@@ -35,5 +38,5 @@ export function finishWithoutWorld(options: ResumeOptions, { id, journal, file }
   const finish = () => options.host.recovery?.finishEnded(id, { keyframe, ledger })
   const finished = mayRun ? blaming(options.keeping?.crashes, id, finish) : undefined
   if (finished === undefined) abandonMatch(options, id, ledger)
-  void Promise.resolve(finished).then(file?.setAside)
+  return Promise.resolve(finished).then(file?.setAside)
 }

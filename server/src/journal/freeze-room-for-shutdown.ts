@@ -31,19 +31,28 @@ export function freezeRoom(
  * committed, this server tries, too. Its effects have the same ids in both.
  */
 export function freezeEnded(
-  { games }: Pick<RoomHost, 'games'>,
+  host: Pick<RoomHost, 'games'>,
   id: string,
   stream: RoomStandbyStream,
   log: Log,
 ): MovingRoom | undefined {
   const ending = stream.room?.ending
   if (ending?.state !== 'committing' && ending?.state !== 'finishing') return undefined
+  const state = stateOfEnded(host, id, stream, log)
+  ending.abandon(UPDATING)
+  return state
+}
+
+export function stateOfEnded(
+  { games }: Pick<RoomHost, 'games'>,
+  id: string,
+  stream: RoomStandbyStream,
+  log: Log,
+): MovingRoom | undefined {
   try {
     return games.upgrader.withWayBack(stream.keyframe('for-restart'))
   } catch (error) {
     const message = `only the same version can finish the ended match, because its state cannot be written: ${messageOf(error)}`
     return void log({ level: 'error', event: 'journal-failed', message, room: id })
-  } finally {
-    ending.abandon(UPDATING)
   }
 }

@@ -5,7 +5,7 @@
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import type { Keyframe, TickRecord } from '../room/match/standby-stream.ts'
 import { chooseCopy, type RecordedCopy } from './choose-copy.ts'
-import type { CopyClaim, RoomEpoch } from './owner-epoch.ts'
+import { type CopyClaim, compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 
 export type NoteJournal = (
   event:
@@ -34,6 +34,10 @@ export function claimOf({ id, epoch, journal: { keyframe, records } }: StoppedRo
   return { id, epoch, tick: records.at(-1)?.tick ?? keyframe.tick }
 }
 
+export function isAmong(claims: readonly CopyClaim[], room: StoppedRoom): boolean {
+  return claims.some(({ id, epoch }) => id === room.id && compareEpochs(epoch, room.epoch) === 0)
+}
+
 /** Passes what the journals record to `chooseCopy`. */
 export function chooseJournal(...rooms: readonly (StoppedRoom | undefined)[]): StoppedRoom | undefined {
   return chooseCopy(rooms.map((room) => room && { ...claimOf(room), form: formOf(room.journal), room }))?.room
@@ -56,6 +60,7 @@ export interface JournalProgress {
 /** An ended match whose effects or last save may be unfinished. */
 export interface EndedJournal {
   readonly id: string
+  readonly epoch: RoomEpoch
   readonly journal: StoredJournal
   readonly file: EndedFile | undefined
 }
@@ -76,7 +81,7 @@ type Begin<Result> = (
 export interface JournalStore {
   readonly files?: {
     /** Each journal that another process has left is taken once. */
-    readonly ended: { take(): Iterable<EndedJournal> }
+    readonly ended: { take(): Iterable<EndedJournal>; put(room: StoppedRoom): boolean }
     /** Frees the room id of a stored match that has ended. Undefined if it has no file, or if that fails. */
     retire(room: string): EndedFile | undefined
     /** Takes the journal of the sibling from which the room has migrated. That needs no free space. */

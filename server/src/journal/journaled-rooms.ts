@@ -11,7 +11,8 @@ import { RUN } from '../room/state/save-session-state.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { CrashLoopGuard } from './crash-loop-guard.ts'
-import { freezeEnded, freezeRoom } from './freeze-room-for-shutdown.ts'
+import type { DeployHandover } from './deploy-handover.ts'
+import { freezeEnded, freezeRoom, stateOfEnded } from './freeze-room-for-shutdown.ts'
 import type { JournalStore, StoppedRoom } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { blaming, replicaStatesOf } from './resume-journal.ts'
@@ -27,6 +28,8 @@ export interface JournalParts {
   readonly journals?: JournalStore | undefined
   readonly crashes?: CrashLoopGuard | undefined
   readonly database?: Store | undefined
+  /** Only with a database that other servers can reach. */
+  readonly handover?: DeployHandover | undefined
   readonly timer: TickTimer
   readonly wallMs: () => number
   readonly log: Log
@@ -77,7 +80,7 @@ export class JournaledRooms {
 
   /** Whether any room runs, or has ended and still needs its journal. */
   get isInUse(): boolean {
-    return this.#rooms.size + this.#finishing > 0
+    return this.#rooms.size + this.#finishing + this.stored.unfinished.size > 0
   }
 
   /** Set while a room has closed, but its journal lacks the end. No new room may take its id until then. */
@@ -87,12 +90,18 @@ export class JournaledRooms {
   }
 
   close(id: string): void {
-    const finished = this.#rooms.get(id)?.stream.room?.ending?.whenFinished
-    if (!this.#rooms.delete(id)) return
-    if (finished !== undefined) this.#finishing++
-    this.#parts.journals?.ended(
+    const { host, journals, handover, log } = this.#parts
+    const { epoch, stream } = this.#rooms.get(id) ?? {}
+    if (epoch === undefined || stream === undefined) return
+    this.#rooms.delete(id)
+    const { whenFinished, hasDurableWork } = stream.room?.ending ?? {}
+    const keyframe = handover !== undefined && hasDurableWork ? stateOfEnded(host(), id, stream, log) : undefined
+    if (keyframe !== undefined)
+      void whenFinished?.then(this.stored.track({ id, epoch, journal: { keyframe, records: [] } }))
+    if (whenFinished !== undefined) this.#finishing++
+    journals?.ended(
       id,
-      finished?.finally(() => this.#finishing--),
+      whenFinished?.finally(() => this.#finishing--),
     )
   }
 

@@ -3,21 +3,22 @@
  * because only that proves that the host routes players here. They stop when this server stops, or when the next one
  * asks for them. docs/decisions/042-matches-follow-their-clients.md gives the reasons.
  */
+
 import { NetError } from '@tickmesh/shared'
 import { type HelloMessage, messageOf } from '@tickmesh/shared/internal'
 import { DEFAULT_ROOM } from '../host/default-room.ts'
 import { quiesceRooms } from '../host/quiesce-rooms.ts'
 import { RESTART_MS, type RoomKeeper, type Vacate } from '../host/restart-persistence-api.ts'
-import type { DeployHandover, Persists } from './deploy-handover.ts'
+import type { DeployHandover } from './deploy-handover.ts'
+import type { Persists } from './handover-rows.ts'
 import type { StoppedRoom } from './journal-store.ts'
 import { JournaledRooms, type JournalParts } from './journaled-rooms.ts'
+import { isRefusedByOlderReleases } from './older-editions/refused-ends.ts'
 import type { ResumeQueue } from './resume-queue.ts'
 import { packRooms, type UnpackedRooms, unpackRooms } from './room-archive-codec.ts'
 import { countUnwritten, DISK_MS, STOP_MS, within } from './timeouts.ts'
 
 interface KeeperParts extends JournalParts {
-  /** Only with a database that other servers can reach. */
-  readonly handover?: DeployHandover | undefined
   /** When this code replaced another in the journal folder. */
   readonly deployedMs?: number | undefined
 }
@@ -171,25 +172,36 @@ export class RestartCoordinator implements RoomKeeper {
     if (acquired !== 'refused') this.#lookIn(POLL_MS, handover)
     let unreadable: UnpackedRooms['unreadable'] = []
     const keep = (text: string, isOwn: boolean): void => {
-      try {
-        const got = unpackRooms(text)
-        unreadable = got.unreadable
-        this.#rooms.receive(
-          got.rooms,
-          unreadable.map(({ id }) => id),
-          isOwn,
-        )
-      } catch (error) {
-        this.#failed(
-          `the previous server's matches are damaged in the database, so only those on this disk resume: ${messageOf(error)}`,
-        )
-      }
+      const got = this.#unpack(text)
+      if (got === undefined) return
+      unreadable = got.unreadable
+      this.#rooms.receive(
+        got.rooms,
+        unreadable.map(({ id }) => id),
+        isOwn,
+      )
     }
-    if (acquired !== 'refused' && (await handover.fetch(this.#persists(), keep))) return unreadable
+    const keepEnded = (text: string): void => {
+      const { rooms = [], unreadable = [] } = this.#unpack(text) ?? {}
+      for (const room of rooms) this.#rooms.stored.putEnded(room)
+      for (const { id, problem } of unreadable)
+        this.#failed(`an ended match of the room "${id}" cannot be finished, because ${problem}`)
+    }
+    if (acquired !== 'refused' && (await handover.fetch(this.#persists(), keep, keepEnded))) return unreadable
     const message =
       'a newer server with this database runs the matches, so this one refuses its clients. That is normal during a deploy. If both are meant to run, give each its own --deployment.'
     if (asks()) this.#parts.log({ level: 'warn', event: 'matches-elsewhere', message })
     return 'refused'
+  }
+
+  #unpack(text: string): UnpackedRooms | undefined {
+    try {
+      return unpackRooms(text)
+    } catch (error) {
+      return void this.#failed(
+        `the previous server's matches are damaged in the database, so only those on this disk resume: ${messageOf(error)}`,
+      )
+    }
   }
 
   #reportUnreadable(unreadable: UnpackedRooms['unreadable']): void {
@@ -255,7 +267,9 @@ export class RestartCoordinator implements RoomKeeper {
     stopped: readonly StoppedRoom[],
   ): Promise<'released' | 'seized' | 'on-disk'> {
     try {
-      return (await handover.release(packRooms(stopped), this.#persists(stopped.length > 0))) ? 'released' : 'seized'
+      const ended = [...this.#rooms.stored.unfinished.values(), ...stopped.filter(isRefusedByOlderReleases)]
+      const persists = this.#persists(stopped.length + ended.length > 0)
+      return (await handover.release(packRooms(stopped), packRooms(ended), persists)) ? 'released' : 'seized'
     } catch (error) {
       this.#failed(`only a server on this volume can resume the matches: ${messageOf(error)}`)
       return 'on-disk'

@@ -13,8 +13,16 @@ import { type IncrementalWork, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
 import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import { chooseCopy } from './choose-copy.ts'
+import { endedName } from './ended-journal-files.ts'
 import { finishEndedJournal, finishWithoutWorld } from './finish-ended-journal.ts'
-import { claimOf, type JournalStore, type StoppedRoom, type StoredJournal } from './journal-store.ts'
+import {
+  claimOf,
+  type EndedJournal,
+  isAmong,
+  type JournalStore,
+  type StoppedRoom,
+  type StoredJournal,
+} from './journal-store.ts'
 import type { CopyClaim } from './owner-epoch.ts'
 import { abandonMatch, type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
 
@@ -29,7 +37,11 @@ export function isOfOtherVersion(error: unknown): boolean {
 }
 
 export class RoomsAwaitingResume {
+  /** Ended matches without a room id whose work is unfinished here, by `endedName`. A handover passes them on. */
+  readonly unfinished = new Map<string, StoppedRoom>()
   readonly #options: StoredOptions
+  /** Received ones that the disk has not taken, and whose work has yet to start. */
+  readonly #endedInMemory = new Set<StoppedRoom>()
   /** Copies that the disk may lack. Each has been a running room of one server, so `maxRooms` bounds them. */
   readonly #inMemory = new Map<string, StoppedRoom>()
 
@@ -63,6 +75,21 @@ export class RoomsAwaitingResume {
     else this.#inMemory.set(room.id, room)
   }
 
+  /** Adds an ended match from another place, unless it is here already. */
+  putEnded(room: StoppedRoom): void {
+    const name = endedName(room.id, room.epoch)
+    if (this.unfinished.has(name) || isAmong(this.claims, room)) return
+    this.unfinished.set(name, room)
+    if (this.#options.store?.files?.ended.put(room) !== true) this.#endedInMemory.add(room)
+  }
+
+  /** Lists the match as `unfinished` until the returned function is called. */
+  track(room: StoppedRoom): () => void {
+    const name = endedName(room.id, room.epoch)
+    this.unfinished.set(name, room)
+    return () => void this.unfinished.delete(name)
+  }
+
   /** Each step computes one tick. Returns undefined if the room has no copy, or is given up. */
   *replay(id: string): IncrementalWork<Upgraded | undefined> {
     const { store } = this.#options
@@ -84,13 +111,15 @@ export class RoomsAwaitingResume {
   giveUp(id: string, error: unknown): void {
     const { store, refused } = this.#options
     const journal = this.load(id)
-    if (journal === undefined) return
+    const epoch = this.claims.find((claim) => claim.id === id)?.epoch
+    if (journal === undefined || epoch === undefined) return
     this.#inMemory.delete(id)
     const ledger = replicaStatesOf(journal)
     if (hasEnded(ledger)) {
       const file = store?.files?.retire(id)
       if (store?.load(id) !== undefined) store.setAside(id)
-      return finishWithoutWorld(this.#options, { id, journal, file }, error)
+      const room = { id, epoch, journal }
+      return void finishWithoutWorld(this.#options, { ...room, file }, error).then(this.track(room))
     }
     refused(id, error, (store?.load(id) && store.setAside(id)) || undefined)
     abandonMatch(this.#options, id, ledger)
@@ -98,10 +127,18 @@ export class RoomsAwaitingResume {
 
   /** Starts the unfinished work of ended matches that have given up their room ids. Each step computes one tick. */
   *finishEnded(): IncrementalWork {
-    for (const ended of this.#options.store?.files?.ended.take() ?? []) {
-      yield* finishEndedJournal(this.#options, ended)
-      yield ended.journal.keyframe.journal.length
+    for (const ended of this.#options.store?.files?.ended.take() ?? []) yield* this.#finish(ended)
+    for (const room of this.#endedInMemory) {
+      yield* this.#finish({ ...room, file: undefined })
+      this.#endedInMemory.delete(room)
     }
+  }
+
+  *#finish(ended: EndedJournal): IncrementalWork {
+    const untrack = this.track({ ...ended, file: undefined })
+    const finished = yield* finishEndedJournal(this.#options, ended)
+    void finished.then(untrack)
+    yield ended.journal.keyframe.journal.length
   }
 
   /** Deletes the copies of a room that has continued elsewhere. */

@@ -1,8 +1,10 @@
 /** Takes back the ended matches that a release up to 0.6.0 has set aside, because it would have repeated their `onDispose`. */
+
 import { join } from 'node:path'
 import { CLOSING } from '../../room/lifecycle/closing-state.ts'
 import { ENDED_LEVEL, endedName } from '../ended-journal-files.ts'
 import type { Disk } from '../file-system.ts'
+import type { StoppedRoom } from '../journal-store.ts'
 import { moveJournal } from '../move-journal.ts'
 import { readRestartFile } from '../restart-file.ts'
 import { ASIDE, ENDING, LEVEL } from '../restart-journal-writer.ts'
@@ -11,14 +13,17 @@ import { replicaStatesOf } from '../resume-journal.ts'
 /** This file has the name of the ended journal that a later release has set aside, after it has done what it could. */
 export const FINISHED = `.finished${ASIDE}`
 
+export function isRefusedByOlderReleases({ journal }: Pick<StoppedRoom, 'journal'>): boolean {
+  return replicaStatesOf(journal).rowsOf(CLOSING)[0]?.barsOlderReleases === true
+}
+
 /** Returns the file's new name, if it is such a match. */
 export function takeBackRefusedEnd(disk: Disk, dir: string, id: string): string | undefined {
   const [path, levelPath] = [join(dir, id + ENDING + ASIDE), join(dir, id + LEVEL + ASIDE)]
   const read = (from: string) => (disk.existsSync(from) ? new Uint8Array(disk.readFileSync(from)) : undefined)
   const [bytes, level] = [read(path), read(levelPath)]
   const file = bytes && readRestartFile(bytes, level)
-  if (file === undefined || replicaStatesOf(file.journal).rowsOf(CLOSING)[0]?.barsOlderReleases !== true)
-    return undefined
+  if (file === undefined || !isRefusedByOlderReleases(file)) return undefined
   const name = endedName(id, file.epoch)
   if (new TextDecoder().decode(read(join(dir, id + FINISHED))) === name) return undefined
   const to = join(dir, name)

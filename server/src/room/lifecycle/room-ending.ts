@@ -108,7 +108,7 @@ export class RoomEnding {
 
   /** Call this when a player wants to join a new room with this room's id. */
   makeWay(): void {
-    if (!this.#hasDurableWork || this.#ageMs >= SHORT_KEEP_MS) this.release()
+    if (!this.hasDurableWork || this.#ageMs >= SHORT_KEEP_MS) this.release()
   }
 
   /** Lets the copies go, unless they lack the end. */
@@ -145,7 +145,7 @@ export class RoomEnding {
   }
 
   /** Whether there is work that a copy could finish. */
-  get #hasDurableWork(): boolean {
+  get hasDurableWork(): boolean {
     const { effects, save } = this.#parts
     return effects.size > 0 || (this.#hadCopies && save?.state === 'ending' && save.isUnsaved)
   }
@@ -153,7 +153,7 @@ export class RoomEnding {
   #settle(): void {
     const { hooks, lastSave } = this.#parts
     if (this.state === 'committing' || this.state === 'over') return
-    const isBusy = this.#hasDurableWork || (this.#hadCopies && hooks.running > 0)
+    const isBusy = this.hasDurableWork || (this.#hadCopies && hooks.running > 0)
     if (!isBusy || this.#ageMs >= KEEP_MS) this.release()
     if (isBusy && this.#ageMs < MAX_MS) return
     this.#leave()
