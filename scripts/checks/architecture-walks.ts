@@ -60,3 +60,14 @@ export function outdatedWalks(files: readonly SourceFile[]): string[] {
     return [...problems, `${PAGE}:${first + 1} has a table of ${rows.length} files. It must have 1 to ${maxFiles}`]
   })
 }
+
+/** Returns one line of text for each type on the page that no source file declares. */
+export function unknownTypes(files: readonly SourceFile[]): string[] {
+  const code = files.filter(({ path }) => path.includes('/src/')).flatMap(({ lines }) => lines)
+  const declared = new Set(code.map((line) => /^(?:export )?(?:class|interface|type) (\w+)/.exec(line)?.[1]))
+  return (files.find(({ path }) => path === PAGE)?.lines ?? []).flatMap((line, index) =>
+    [...line.matchAll(/`([A-Z][a-z]\w+)`/g)]
+      .filter(([, name]) => !declared.has(name))
+      .map(([, name]) => `${PAGE}:${index + 1} names the type ${name}, which does not exist`),
+  )
+}

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { lockViolations } from '../package/lock-file.ts'
 import { packageFieldProblems } from '../package/package-fields.ts'
-import { outdatedWalks } from './architecture-walks.ts'
+import { outdatedWalks, unknownTypes } from './architecture-walks.ts'
 import { switchedBehaviour } from './build-switches.ts'
 import { brokenLinks } from './doc-links.ts'
 import { optionProblems, TABLE } from './known-options.ts'
@@ -150,6 +150,7 @@ const rules: readonly Rule[] = [
     check: (files) => largeTypes(files.filter(({ path }) => sources.test(path))),
   },
   { name: 'the ways through the code in ARCHITECTURE.md name functions that exist', check: outdatedWalks },
+  { name: 'ARCHITECTURE.md names types that exist', check: unknownTypes },
   { name: 'links in the docs lead somewhere', check: (files) => brokenLinks(root, files) },
   {
     name: 'the root package has the entries and dependencies of the packages in it',
