@@ -68,7 +68,7 @@ export function dialStore(file: string): Promise<StoreRpcClient> {
   return store.open().catch((error: unknown) => Promise.reject(unusable(file, error)))
 }
 
-/** Owners up to 22f92827 do not check the name of an operation, and fail with this TypeError. */
+/** Owners up to 0.4.0 do not check the name of an operation, and fail with this TypeError. */
 function upgradeReply(reply: Reply): Reply {
   const isUnknown = !reply.outcome.ok && reply.outcome.problem.includes("reading 'isDurable'")
   return isUnknown ? { id: reply.id, outcome: failure(UNKNOWN_OPERATION) } : reply

@@ -30,7 +30,7 @@ const PARTS: ReadonlySet<string> = new Set<PeerEnvelope['part']>([
 /** Beyond this many, the oldest shard gets msgpack until its next commit arrives. */
 const MAX_BINARY_PEERS = 4_096
 
-/** Sends commits in their binary form to the shards that can read it. Those of be14f7d3 and earlier cannot. */
+/** Sends commits in their binary form to the shards that can read it. Those of 0.5.0 and earlier cannot. */
 export class PeerCodec {
   readonly #cluster: string
   readonly #binaryPeers = new Map<ShardId, true>()

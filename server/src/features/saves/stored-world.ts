@@ -40,7 +40,7 @@ declare function atob(base64: string): string
 
 /** Raise this when the keyframe's layout changes, and keep reading the earlier ones: worlds sleep for years. */
 const WORLD_FORMAT = 2
-/** The same layout, with nothing set aside. Releases up to b2cfbdd0 read only this format. */
+/** The same layout, with nothing set aside. Releases up to 0.3.0 read only this format. */
 const PLAIN_FORMAT = 1
 const SUM_DIGITS = 8
 /** A multiple of 3, so that the pieces of base64 fit together. */

@@ -10,7 +10,7 @@ const NOTE_LIMITS = { ...SERVER_CONTROL_LIMITS, maxBytes: 327_680, maxStringByte
 const MAX_NOTES = 262_144
 const NOTHING = new Uint8Array(0)
 
-/** Releases up to b2cfbdd0 refuse a copy with any other kind of note. Never add to this list. */
+/** Releases up to 0.3.0 refuse a copy with any other kind of note. Never add to this list. */
 const FIRST_KINDS = new Set([
   ...['who', 'gone', 'secrets', 'away', 'played', 'heard', 'said', 'travel', 'reserve', 'unreserve'],
   ...['timer', 'timer-off', 'effect', 'effect-done', 'random', 'listing', 'closing', 'run', 'row', 'row-off'],

@@ -83,7 +83,7 @@ export class PlayerTeams implements StateOwner {
     this.#kept.note(notes, which)
   }
 
-  /** Shards up to b2cfbdd0 do not note teams. The world's column or the roster has them then. */
+  /** Shards up to 0.3.0 do not note teams. The world's column or the roster has them then. */
   adopt({ ledger }: ResumeContext): void {
     const { game, ints } = this.#world
     for (const player of this.#players) {

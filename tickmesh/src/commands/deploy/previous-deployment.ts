@@ -36,7 +36,7 @@ export function readImage(dockerfile: string, hostFile: string): Image {
     ),
     ...Object.entries(startVariables(`tickmesh start ${flags}`) ?? {}).filter(([name]) => FINDS_DATA.test(name)),
   ])
-  // The images of Tickmesh 22f92827 and earlier got none of the author's settings.
+  // The images of Tickmesh 0.4.0 and earlier got none of the author's settings.
   const ignoredSettings =
     dockerfile.includes('tickmesh.js') && !/^(?:ENTRYPOINT \["bash"|# Your settings)/m.test(dockerfile)
   const noted = dockerfile.split(KEPT_NOTE)[1]?.match(/.*/)?.[0].split(', ') ?? []
