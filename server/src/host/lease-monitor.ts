@@ -17,7 +17,7 @@ export class LeaseMonitor {
   private sinceMs = 0
   private readonly loop: TickLoop
   private readonly timer: TickTimer
-  private readonly mayAct: () => boolean
+  readonly mayAct: () => boolean
   private readonly log: Log
   private cancelLook: (() => void) | undefined
   private stopped = false

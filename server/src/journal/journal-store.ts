@@ -86,10 +86,10 @@ export interface JournalStore {
     retire(room: string): EndedFile | undefined
     /** Takes the journal of the sibling from which the room has migrated. That needs no free space. */
     adoptFromSibling(room: string): void
-    /** Reads the journals that siblings have begun since their removal. Call this once their leases have ended. */
-    findLateOrphans(isWanted: (room: string) => boolean): string[]
-    /** Returns, once, the matches that no shard had taken over when their own shard returned. */
-    takeHandedBack(): CopyClaim[]
+    /** Reads the journals of this cluster generation that absent siblings have, and that are not known yet. */
+    findLateOrphans(generation: number, isWanted: (room: string) => boolean): CopyClaim[]
+    /** Whether the room's journal is in this server's folder now. */
+    has(room: string): boolean
   }
   /**
    * Call this when a room starts to run here. `keyframe` returns the room's complete state. The store calls it

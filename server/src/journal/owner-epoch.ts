@@ -17,6 +17,8 @@ export interface CopyClaim {
   readonly tick: number
   /** @internal The cluster has run without this copy's shard, so it may have continued or ended the room meanwhile. */
   readonly mayBeStale?: boolean | undefined
+  /** @internal Its journal is still on the shared disk, where a takeover or the match's end would have removed it. */
+  readonly isOwnerless?: boolean | undefined
 }
 
 /** Returns a negative number if `a` is older than `b`. */

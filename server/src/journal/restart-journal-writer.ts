@@ -49,6 +49,7 @@ export class RestartJournalWriter {
   readonly #disk: Disk
   readonly #pace: Pace
   readonly #failed: (error: unknown) => void
+  readonly #mayWrite: () => boolean
   readonly #writer = new ByteWriter()
   #buffer = new Uint8Array(FIRST_BYTES)
   #length = 0
@@ -57,8 +58,9 @@ export class RestartJournalWriter {
   /** What the write that has not begun will do. */
   #next: Replacement | 'append' | undefined
 
-  /** `base` is the file's path without its ending. */
-  constructor(base: string, pace: Pace, failed: (error: unknown) => void, disk = REAL_DISK) {
+  /** `base` is the file's path without its ending. `mayWrite` is asked just before a new file takes that name. */
+  constructor(base: string, pace: Pace, failed: (error: unknown) => void, disk = REAL_DISK, mayWrite = () => true) {
+    this.#mayWrite = mayWrite
     this.#base = base
     this.#disk = disk
     this.#pace = pace
@@ -138,6 +140,7 @@ export class RestartJournalWriter {
       if (ticks.length > 0) await file.writeFile(ticks)
       // Some file systems report a full disk only when the file is closed.
       if (!this.#pace.isSynced) await file.close()
+      if (!this.#mayWrite()) throw new Error('this shard has no lease')
       await this.#disk.rename(beside, this.#base + ENDING)
       if (replacesLevel) await this.#disk.rename(this.#base + NEXT_LEVEL, this.#base + LEVEL)
     } catch (error) {

@@ -18,8 +18,8 @@ import { StoredJournalFiles } from './stored-journal-files.ts'
 
 interface FolderOptions {
   readonly disk?: Disk
-  /** Whether other shards of this machine resume rooms from this folder. */
-  readonly isShared?: boolean
+  /** Set if other shards of this machine resume rooms from this folder. `id` changes each time the shard rejoins. */
+  readonly shard?: { id(): string | undefined; hasLease(): boolean } | undefined
   readonly syncsAll?: boolean
 }
 
@@ -27,7 +27,7 @@ export class RestartJournals implements JournalStore {
   readonly sync: JournalStore['sync']
   readonly syncsAll: boolean
   readonly files: StoredJournalFiles
-  readonly #isShared: boolean
+  readonly #shard: FolderOptions['shard']
 
   readonly #dir: string
   readonly #log: DiskTroubleLog
@@ -42,11 +42,11 @@ export class RestartJournals implements JournalStore {
 
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
   constructor(dir: string, note: NoteJournal, isSynced = false, options: FolderOptions = {}) {
-    const { disk = REAL_DISK, isShared = false, syncsAll = false } = options
+    const { disk = REAL_DISK, shard, syncsAll = false } = options
     this.sync = isSynced ? (room) => this.#rooms.get(room)?.sync() : undefined
     this.syncsAll = syncsAll
-    this.files = new StoredJournalFiles(dir, note, disk, isSynced)
-    this.#isShared = isShared
+    this.files = new StoredJournalFiles(dir, note, disk, isSynced, shard && { syncsAll, hasLease: shard.hasLease })
+    this.#shard = shard
 
     this.#dir = dir
     this.#log = new DiskTroubleLog(note, isSynced)
@@ -76,7 +76,7 @@ export class RestartJournals implements JournalStore {
   }
 
   adopt(room: string): void {
-    if (this.#isShared) this.files.adopt(room)
+    if (this.#shard !== undefined) this.files.adopt(room)
   }
 
   drop(room: string): void {
@@ -100,8 +100,10 @@ export class RestartJournals implements JournalStore {
     const inherits = mayInherit && closing === undefined && stored !== undefined
     this.files.forget(room)
     const [base, staggerMs] = [join(this.#dir, room), ++this.#begun * FLUSH_MS]
+    const [shard, shardId] = [this.#shard, this.#shard?.id()]
+    const hasLease = shard && (() => shard.id() === shardId && shard.hasLease())
     const journal = new RoomJournal(
-      { room, epoch, keyframe, base, inherits, waitsForDisk, staggerMs },
+      { room, epoch, keyframe, base, inherits, waitsForDisk, hasLease, staggerMs },
       this.#folder,
       closing,
     )

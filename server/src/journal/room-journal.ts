@@ -43,6 +43,8 @@ interface JournaledRoom {
   readonly base: string
   readonly inherits: boolean
   readonly waitsForDisk: boolean
+  /** On a shared disk: whether the lease under which the room began still holds. */
+  readonly hasLease: (() => boolean) | undefined
   /** Rooms that begin together begin their next files at different times, because each snapshot delays the ticks. */
   readonly staggerMs: number
 }
@@ -88,7 +90,13 @@ export class RoomJournal implements JournalProgress {
     this.#content = room.inherits ? 'inherited' : 'outdated'
     this.epoch = room.epoch
     this.path = room.base + ENDING
-    this.file = new RestartJournalWriter(room.base, folder.pace, (error) => this.#failed(error), folder.disk)
+    this.file = new RestartJournalWriter(
+      room.base,
+      folder.pace,
+      (error) => this.#failed(error),
+      folder.disk,
+      () => this.#mayWrite,
+    )
     if (after !== undefined) this.file.queue(() => after)
     if (!room.inherits) this.#replace(keyframe)
   }
@@ -109,6 +117,11 @@ export class RoomJournal implements JournalProgress {
   handOff(): void {
     this.#isHandedOff = this.#folder.disk.existsSync(this.path)
     this.#rewriteMs = Number.POSITIVE_INFINITY
+  }
+
+  /** Without the lease, a sibling may have taken the journal. A second file would bring the match back after its end. */
+  get #mayWrite(): boolean {
+    return this.#room.hasLease?.() !== false || this.#folder.disk.existsSync(this.path)
   }
 
   get #awaitsRetry(): boolean {
@@ -207,6 +220,11 @@ export class RoomJournal implements JournalProgress {
 
   #failed(error: unknown): void {
     const { pace, disk, failed } = this.#folder
+    if (!this.#mayWrite) {
+      // The disk is not at fault. The retry succeeds if the lease returns.
+      this.health = 'failed'
+      return
+    }
     if (this.health === 'refilling' || this.health === 'emptied') this.#release('emptied')
     else this.health = 'failed'
     if (this.#room.waitsForDisk || !pace.isSynced) return failed(this, error)

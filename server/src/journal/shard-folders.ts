@@ -18,13 +18,13 @@ export function journalFolder(dir: string, number: number): string {
   return join(dir, `shard-${number}`)
 }
 
-/** The names of the other shards' folders that have journals. */
+/** The names of the other shards' folders. */
 export function siblingsOf(folder: string, disk: Disk): string[] {
-  const dir = dirname(folder)
-  return disk
-    .readdirSync(dir)
-    .filter((name) => /^shard-\d+$/.test(name) && name !== basename(folder))
-    .filter((name) => disk.readdirSync(join(dir, name)).some((file) => file.endsWith('.journal')))
+  return disk.readdirSync(dirname(folder)).filter((name) => /^shard-\d+$/.test(name) && name !== basename(folder))
+}
+
+export function hasJournals(folder: string, disk: Disk): boolean {
+  return disk.readdirSync(folder).some((file) => file.endsWith(ENDING))
 }
 
 /**

@@ -2,6 +2,7 @@
 import { basename, dirname, join } from 'node:path'
 import { quiesceRooms, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomHost } from '../host/room-host.ts'
+import { describeDiskError } from '../log/disk-error.ts'
 import type { Log } from '../log/log-line.ts'
 import type { StandbyMode } from '../room/match/standby-stream.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
@@ -13,7 +14,7 @@ import type { NoteJournal } from './journal-store.ts'
 import { keepAsClosed } from './keep-closed-room.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { RestartJournals } from './restart-journals.ts'
-import { siblingsOf } from './shard-folders.ts'
+import { hasJournals, siblingsOf } from './shard-folders.ts'
 import { countUnwritten, STOP_MS } from './timeouts.ts'
 
 export interface ShardJournalOptions {
@@ -38,6 +39,7 @@ export class ShardJournals {
   readonly isShared: boolean
   readonly #options: ShardJournalOptions
   readonly #host: RoomHost
+  readonly #note: NoteJournal
   readonly #crashCountFile: CrashCountFile | undefined
   readonly #lastWrites: unknown[] = []
   #siblings: Members = []
@@ -51,16 +53,20 @@ export class ShardJournals {
     this.isShared = isShared
     this.#options = options
     this.#host = host
+    this.#note = note
     if (journalDir === undefined) return
     const syncsAll = isShared && !hasStandbys
-    this.store = new RestartJournals(journalDir, note, keepMatches, { disk, isShared, syncsAll })
+    const shard = isShared ? { id: () => this.#shardId, hasLease: host.runner.lease.mayAct } : undefined
+    this.store = new RestartJournals(journalDir, note, keepMatches, { disk, shard, syncsAll })
     if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
     this.crashes = this.#crashCountFile?.read(timer, options.codeHash).crashes
     host.runner.recovery?.deploys.deployed(this.#crashCountFile?.deployedMs)
     // After a crash of all shards, the first members also offer the rooms of a late sibling. Otherwise new rooms take
     // their names. After a clean stop, the supervisor admits no player until all shards are back.
     if (isShared && this.crashes?.followsCrash !== false)
-      this.#siblings = siblingsOf(journalDir, disk).map((name) => ({ name }))
+      this.#siblings = siblingsOf(journalDir, disk)
+        .filter((name) => hasJournals(this.#folderOf(name), disk))
+        .map((name) => ({ name }))
   }
 
   /**
@@ -78,26 +84,45 @@ export class ShardJournals {
   membersChanged(members: Members): void {
     const { journalDir = '' } = this.#options
     if (!this.isShared) return
-    const folderOf = (name: string) => join(dirname(journalDir), name)
-    const before = this.#siblings
+    const isAbsent = (name: string) => !members.some((member) => member.name === name)
     const shardId = members.find(({ name }) => name === basename(journalDir))?.life
-    // A shard that was absent itself cannot tell what became of a sibling's rooms.
-    const hasStayed = shardId === this.#shardId
+    if (shardId !== this.#shardId) this.#findAbsentSiblings(isAbsent)
     this.#shardId = shardId
-    const gone = before.filter(({ name }) => !members.some((member) => member.name === name))
+    const gone = this.#siblings.filter(({ name }) => isAbsent(name))
     this.#siblings = members.filter(({ name }) => name !== basename(journalDir))
-    for (const { name, life } of this.#siblings) {
-      const last = before.find((sibling) => sibling.name === name)
-      if (hasStayed && last?.life !== life) this.store?.files.handBack(folderOf(name), last !== undefined)
-      this.store?.files.siblingJoined(folderOf(name))
+    for (const { name } of this.#siblings) {
+      this.store?.files.siblingJoined(this.#folderOf(name))
       this.#blamed.delete(name)
     }
     for (const { name } of gone) {
-      this.store?.files.siblingLeft(folderOf(name))
-      const note = crashNoteIn(folderOf(name))
+      this.store?.files.siblingLeft(this.#folderOf(name))
+      const note = crashNoteIn(this.#folderOf(name))
       this.crashes?.inherit(note)
-      this.#blamed.set(name, { room: note.room, untilMs: this.#options.timer.nowMs() + SIBLING_MS })
+      this.#blame(name, note.room)
     }
+  }
+
+  /** A shard that joins has not seen which siblings were removed before. */
+  #findAbsentSiblings(isAbsent: (name: string) => boolean): void {
+    const { journalDir = '', disk = REAL_DISK } = this.#options
+    try {
+      for (const name of siblingsOf(journalDir, disk).filter(isAbsent)) {
+        const folder = this.#folderOf(name)
+        this.store?.files.siblingAbsent(folder)
+        if (hasJournals(folder, disk)) this.#blame(name, crashNoteIn(folder).room)
+      }
+    } catch (error) {
+      const { cause, remedy } = describeDiskError(error)
+      this.#note('journal-failed', `cannot read ${dirname(journalDir)}: ${cause}. ${remedy}`)
+    }
+  }
+
+  #folderOf(name: string): string {
+    return join(dirname(this.#options.journalDir ?? ''), name)
+  }
+
+  #blame(sibling: string, room: string | undefined): void {
+    this.#blamed.set(sibling, { room, untilMs: this.#options.timer.nowMs() + SIBLING_MS })
   }
 
   /** A room that blocks its shard waits for that shard, which resumes it if it recovers, and refuses it after a restart. */

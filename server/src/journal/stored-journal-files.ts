@@ -10,7 +10,7 @@ import { NetError } from '@tickmesh/shared'
 import { hashLevel, isRoomId } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../log/disk-error.ts'
 import { hasEnded } from '../room/lifecycle/closing-state.ts'
-import { ENDED_LEVEL, EndedJournalFiles } from './ended-journal-files.ts'
+import { ENDED_LEVEL, EndedJournalFiles, endedName } from './ended-journal-files.ts'
 import type { Disk } from './file-system.ts'
 import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
@@ -30,6 +30,13 @@ interface StoredFile extends StoppedRoom {
   readonly isOrphan: boolean
 }
 
+/** A folder from which other shards resume rooms. */
+export interface SharedFolder {
+  /** Whether the journals replace the standbys. An end that is in a journal is then committed. */
+  readonly syncsAll: boolean
+  hasLease(): boolean
+}
+
 export class StoredJournalFiles {
   readonly rooms = new Map<string, StoredFile>()
   readonly ended: EndedJournalFiles
@@ -38,12 +45,13 @@ export class StoredJournalFiles {
   readonly #disk: Disk
   readonly #isSynced: boolean
   readonly #siblingDirs = new Set<string>()
-  /** The folders of removed siblings that may still have a lease, with the files that each had at the removal. */
-  readonly #firstScans = new Map<string, ReadonlySet<string>>()
-  readonly #handedBack: CopyClaim[] = []
+  /** The folders of siblings that are not members, each with the rooms whose journals `findLateOrphans` has passed over. */
+  readonly #absent = new Map<string, Set<string>>()
+  readonly #shared: SharedFolder | undefined
 
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
-  constructor(dir: string, note: NoteJournal, disk: Disk, isSynced: boolean) {
+  constructor(dir: string, note: NoteJournal, disk: Disk, isSynced: boolean, shared?: SharedFolder) {
+    this.#shared = shared
     this.#dir = dir
     this.#note = note
     this.#disk = disk
@@ -81,7 +89,7 @@ export class StoredJournalFiles {
     const [room, known] = [this.#parse(id, dir), this.rooms.get(id)]
     if (room === undefined) return
     if (known !== undefined && known.dir !== dir) {
-      if (chooseJournal(room, known) === known) return this.#deleteRoom(id, dir)
+      if (chooseJournal(room, known) === known) return this.#discard(id, dir)
       this.drop(id)
     }
     this.rooms.set(id, { ...room, dir, isOrphan })
@@ -119,44 +127,39 @@ export class StoredJournalFiles {
 
   /** Finds the orphans in the folder of a sibling that has left the cluster. */
   siblingLeft(dir: string): void {
-    this.#siblingDirs.add(dir)
+    this.siblingAbsent(dir)
     this.#attempt(`read ${dir}`, () => {
       reclaimJournals(this.#disk, dir)
-      const names = new Set(this.#disk.readdirSync(dir))
-      this.#firstScans.set(dir, names)
-      for (const name of names)
+      for (const name of this.#disk.readdirSync(dir))
         if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length), dir)
         else this.ended.find(dir, name)
     })
   }
 
-  findLateOrphans(isWanted: (id: string) => boolean): string[] {
-    const found = [...this.#firstScans].flatMap(([dir, seen]) => {
-      const ids = this.#roomsIn(dir).filter((id) => !seen.has(id + ENDING) && isWanted(id))
-      for (const id of ids) this.read(id, dir)
-      return ids
-    })
-    this.#firstScans.clear()
+  /** The sibling is not a member. It may have left before this shard joined, or may still be starting. */
+  siblingAbsent(dir: string): void {
+    this.#siblingDirs.add(dir)
+    this.#absent.set(dir, new Set())
+  }
+
+  findLateOrphans(generation: number, isWanted: (id: string) => boolean): CopyClaim[] {
+    const found: CopyClaim[] = []
+    for (const [dir, passedOver] of this.#absent)
+      for (const id of this.#roomsIn(dir)) {
+        if (this.rooms.get(id)?.dir === dir || passedOver.has(id) || !isWanted(id)) continue
+        const room = this.#parse(id, dir)
+        // After a clean stop of all shards, a sibling that starts late resumes its rooms itself.
+        if (room?.epoch.generation !== generation) passedOver.add(id)
+        else {
+          this.read(id, dir)
+          found.push(claimOf(room))
+        }
+      }
     return found
   }
 
-  /**
-   * Call this before `siblingJoined`, when a sibling returns. `isImmediate`: the same membership has removed it.
-   * Not every file counts, because a stalled process may write its journal again after another shard has taken it.
-   */
-  handBack(dir: string, isImmediate: boolean): void {
-    if (!this.#siblingDirs.has(dir)) return
-    const seen = this.#firstScans.get(dir)
-    const isNew = (id: string) => isImmediate || seen?.has(id + ENDING) === false
-    for (const id of this.#roomsIn(dir)) {
-      const known = this.rooms.get(id)
-      const room = known?.dir === dir ? known : isNew(id) ? this.#parse(id, dir) : undefined
-      if (room !== undefined && !hasEnded(replicaStatesOf(room.journal))) this.#handedBack.push(claimOf(room))
-    }
-  }
-
-  takeHandedBack(): CopyClaim[] {
-    return this.#handedBack.splice(0)
+  has(id: string, dir = this.#dir): boolean {
+    return this.#disk.existsSync(join(dir, id + ENDING))
   }
 
   #roomsIn(dir: string): string[] {
@@ -170,7 +173,7 @@ export class StoredJournalFiles {
   /** The sibling offers the journals in its folder itself, and may write them again. */
   siblingJoined(dir: string): void {
     this.#siblingDirs.add(dir)
-    this.#firstScans.delete(dir)
+    this.#absent.delete(dir)
     for (const room of this.rooms.values()) if (room.dir === dir) this.rooms.delete(room.id)
   }
 
@@ -184,15 +187,17 @@ export class StoredJournalFiles {
     if (dir !== this.#dir && this.#disk.existsSync(from))
       this.#attempt(`take over ${from}`, () => {
         const levels = [join(dir, id + LEVEL), join(this.#dir, id + LEVEL)] as const
+        this.#delete(join(dir, id + BESIDE))
         moveJournal(this.#disk, [from, join(this.#dir, id + ENDING)], levels, () =>
           this.#write(id, LEVEL, journal.keyframe.level),
         )
-        this.#delete(join(dir, id + LEVEL))
+        this.#deleteRoom(id, dir)
       })
     this.read(id, this.#dir, isOrphan)
   }
 
   adoptFromSibling(id: string): void {
+    if (this.#shared?.hasLease() === false) return
     for (const dir of this.#siblingDirs) this.read(id, dir)
     this.adopt(id)
   }
@@ -202,6 +207,7 @@ export class StoredJournalFiles {
     const { level } = journal.keyframe
     const known = this.rooms.get(id)
     if (chooseJournal(known, room) === known) return true
+    if (this.#shared?.hasLease() === false && !this.has(id)) return false
     if (known?.dir !== this.#dir) this.drop(id)
     return this.#attempt(`save ${join(this.#dir, id + ENDING)}`, () => {
       if (level !== this.rooms.get(id)?.journal.keyframe.level) this.#write(id, LEVEL, level)
@@ -226,7 +232,18 @@ export class StoredJournalFiles {
   drop(id: string): void {
     const dir = this.rooms.get(id)?.dir
     this.rooms.delete(id)
-    if (dir !== undefined) this.#deleteRoom(id, dir)
+    if (dir !== undefined) this.#discard(id, dir)
+  }
+
+  /** A shard can die after it has reported a match's end, but before it has renamed the only copy of the unfinished work. */
+  #discard(id: string, dir: string): void {
+    const room = this.#shared?.syncsAll === true && this.has(id, dir) ? this.#parse(id, dir) : undefined
+    if (room !== undefined && hasEnded(replicaStatesOf(room.journal))) {
+      const file = this.ended.retireStored(join(dir, id + ENDING), id, room.epoch, room.journal.keyframe.level)
+      if (file === undefined) return
+      this.ended.find(this.#dir, endedName(id, room.epoch))
+    }
+    this.#deleteRoom(id, dir)
   }
 
   /**
@@ -235,12 +252,10 @@ export class StoredJournalFiles {
    */
   dropEarlier(id: string, epoch: RoomEpoch): void {
     for (const dir of this.#siblingDirs) {
-      const room = this.#disk.existsSync(join(dir, id + ENDING)) ? this.#parse(id, dir) : undefined
+      const room = this.has(id, dir) ? this.#parse(id, dir) : undefined
       if (room === undefined || compareEpochs(room.epoch, epoch) >= 0) continue
-      // A sibling that stops may have lent this name to an earlier match.
-      this.#attempt(`read ${dir}`, () => reclaimJournals(this.#disk, dir))
-      this.#delete(join(dir, id + BESIDE))
-      this.#deleteRoom(id, dir)
+      // An earlier match that has ended cannot return, and may have unfinished work.
+      if (!hasEnded(replicaStatesOf(room.journal))) this.#deleteRoom(id, dir)
     }
   }
 
@@ -289,6 +304,8 @@ export class StoredJournalFiles {
   }
 
   #deleteRoom(id: string, dir: string): void {
+    // A stalled sibling may be about to rename this file, which would bring the journal back.
+    if (dir !== this.#dir) this.#delete(join(dir, id + BESIDE))
     for (const ending of [ENDING, LEVEL]) this.#delete(join(dir, id + ending))
   }
 

@@ -90,13 +90,21 @@ export class StoredRoomRecovery {
     if (chooseCopy([offered, claim]) !== offered) this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded })
     // All siblings offer an orphan. Those of its own version are asked first.
     if (needsUpgrade) return { ...claim, tick: 0 }
-    return isNeeded ? claim : { ...claim, mayBeStale: true }
+    return isNeeded ? claim : { ...claim, mayBeStale: true, ...(this.#isOnSharedDisk(id) && { isOwnerless: true }) }
   }
 
-  /** An ended match has left the lobby, so no coordinator misses it. But its journal has unfinished work, and revives nothing. */
-  #isOnlyCopyOfEnd(id: string): boolean {
+  /** A sibling that resumes a room moves its journal, and a shard without a lease never creates one. */
+  #isOnSharedDisk(id: string): boolean {
     const { store } = this.#options
-    const journal = store?.syncsAll === true ? store.load(id) : undefined
+    return store?.syncsAll === true && store.files?.has(id) === true
+  }
+
+  /**
+   * An ended match has left the lobby, so no coordinator misses it. But its journal has unfinished work, and revives nothing.
+   * With standbys, a journal does not show whether they got the end, or have since finished it. So it may be stale.
+   */
+  #isOnlyCopyOfEnd(id: string): boolean {
+    const journal = this.#isOnSharedDisk(id) ? this.#options.store?.load(id) : undefined
     return journal !== undefined && hasEnded(replicaStatesOf(journal))
   }
 

@@ -203,8 +203,7 @@ export class HostedRooms {
       }
       return [...claims.values()]
     },
-    handedBack: () => this.#options.store?.files?.takeHandedBack() ?? [],
-    findLateCopies: (isWanted) => this.#options.store?.files?.findLateOrphans(isWanted) ?? [],
+    findLateCopies: (...asked) => this.#options.store?.files?.findLateOrphans(...asked) ?? [],
     lost: (id) => {
       this.counts.lost++
       this.#options.note(

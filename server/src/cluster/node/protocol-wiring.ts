@@ -83,8 +83,7 @@ export function listingCallbacks(
     continued: (id) => host.continued?.(id),
     outdated: (id, epoch) => host.outdated?.(id, epoch),
     holds: () => host.holds(),
-    handedBack: () => host.handedBack?.() ?? [],
-    findLateCopies: (isWanted) => host.findLateCopies?.(isWanted) ?? [],
+    findLateCopies: (...asked) => host.findLateCopies?.(...asked) ?? [],
     lost: (id, epoch) => {
       recoveringRoomListings.lost(id, epoch, nowMs())
       host.lost(id, epoch)

@@ -61,10 +61,8 @@ export interface OwnershipCallbacks {
   outdated?(id: string, epoch: RoomEpoch): void
   /** The rooms that this shard does not run, but could resume, for example because it is their standby. */
   holds(): Iterable<CopyClaim>
-  /** @internal Called after `holds`. The ownerless rooms whose copies this shard leaves to a shard that has returned. */
-  handedBack?(): Iterable<CopyClaim>
-  /** @internal Looks for copies that removed shards have written until their leases ended. `holds` then has these rooms. */
-  findLateCopies?(isWanted: (id: string) => boolean): readonly string[]
+  /** @internal Finds copies that removed shards have written until their leases ended. `holds` then has those it can resume. */
+  findLateCopies?(generation: number, isWanted: (id: string) => boolean): readonly CopyClaim[]
   /** The room's owner is gone, and no shard could resume it. Usually called on only one shard of the cluster. */
   lost(id: string, epoch: RoomEpoch): void
   /** Closes a room, because this shard does not own it any more, or because this shard has left the cluster. */

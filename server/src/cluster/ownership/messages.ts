@@ -51,7 +51,10 @@ const BODY = kindsOf('t', {
     chunk: COUNT,
     chunks: COUNT,
     rooms: CLAIMS,
-    held: listOf(record<CopyClaim>({ ...CLAIM, tick: COUNT, mayBeStale: optional(flag) }), CHUNK_ROOMS),
+    held: listOf(
+      record<Omit<CopyClaim, 'isOwnerless'>>({ ...CLAIM, tick: COUNT, mayBeStale: optional(flag) }),
+      CHUNK_ROOMS,
+    ),
     gone: CLAIMS,
     over: CLAIMS,
   },

@@ -329,10 +329,12 @@ export class Ownership implements Protocol<RoomMessage> {
     const claims = new Map([...shardIds].map((shardId) => [shardId, noClaims()]))
     const claimsFor = (id: string) => claims.get(ring.coordinatorOf(id))
     for (const claim of this.#owner.claims()) claimsFor(claim.id)?.rooms.push(claim)
-    for (const { id, epoch, tick, mayBeStale } of callbacks.holds())
-      if (!this.#owner.owned.has(id)) claimsFor(id)?.held.push({ id, epoch, tick, ...(mayBeStale && { mayBeStale }) })
-    // The lobby may never have listed these rooms, and the returned shard's copies would then count as stale.
-    for (const { id, epoch } of callbacks.handedBack?.() ?? []) coordinator.rooms.markOwnerless(id, epoch)
+    for (const { id, epoch, tick, mayBeStale, isOwnerless } of callbacks.holds()) {
+      if (this.#owner.owned.has(id)) continue
+      claimsFor(id)?.held.push({ id, epoch, tick, ...(mayBeStale && { mayBeStale }) })
+      // The lobby may never have listed the room.
+      if (isOwnerless) coordinator.rooms.markOwnerless(id, epoch)
+    }
     for (const claim of coordinator.rooms.ownerless.claims())
       if (!coordinator.rooms.coordinates(claim.id)) claimsFor(claim.id)?.gone.push(claim)
     for (const claim of ended.recent(nowMs)) claimsFor(claim.id)?.over.push(claim)

@@ -65,11 +65,14 @@ export class RoomFailover {
     const { callbacks, rules, shardId } = this.#context
     if (this.#hasLookedAgain || !rules.mayAssignOwner(this.#rooms.knowledge(nowMs))) return
     this.#hasLookedAgain = true
-    const ids = new Set(
-      callbacks.findLateCopies?.((id) => this.#rooms.coordinates(id) && !this.#rooms.locations.has(id)),
-    )
-    if (ids.size === 0) return
-    const copies = [...callbacks.holds()].filter(({ id, epoch }) => ids.has(id) && this.#rooms.isPlausibleEpoch(epoch))
+    const rooms = this.#rooms
+    const isWanted = (id: string) => rooms.coordinates(id) && !rooms.locations.has(id)
+    const found = callbacks.findLateCopies?.(rooms.installed.membership.generation, isWanted) ?? []
+    if (found.length === 0) return
+    // A shard that stops claims no copies. These rooms then wait for their shard, or for the next coordinator.
+    for (const { id, epoch } of found) if (rooms.isPlausibleEpoch(epoch)) rooms.markOwnerless(id, epoch)
+    const ids = new Set(found.map(({ id }) => id))
+    const copies = [...callbacks.holds()].filter(({ id, epoch }) => ids.has(id) && rooms.isPlausibleEpoch(epoch))
     this.claimedCopies(shardId, copies)
   }
 

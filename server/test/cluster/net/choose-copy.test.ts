@@ -99,27 +99,16 @@ it.each(['is retired', 'has died'])('the ended journal of a shard that %s moves 
   await expect.poll(() => readdirSync(two)).toEqual([])
 })
 
-it.each([
-  ['write leave', 1],
-  ['leave write', 1],
-  ['write leave expire', 1],
-  ['leave write expire', 1],
-  ['leave expire write', 0],
-  ['write leave vanish', 0],
-  ['write leave adopt write', 0],
-  ['write leave drop write expire', 0],
-])('a returning sibling gets back only a match that cannot have run elsewhere: %s', (order, count) => {
+it("a coordinator finds an absent sibling's journal whenever it appears, unless an earlier cluster has left it", () => {
   const { two, open } = folders()
   const files = open()
-  const steps: Record<string, () => unknown> = {
-    write: () => write(two, at(1, 20)),
-    leave: () => files.siblingLeft(two),
-    expire: () => files.findLateOrphans(() => true),
-    vanish: () => rmSync(join(two, 'den.journal')),
-    adopt: () => files.adopt('den'),
-    drop: () => files.drop('den'),
-  }
-  for (const step of order.split(' ')) steps[step]?.()
-  files.handBack(two, false)
-  expect([files.takeHandedBack().length, files.takeHandedBack()]).toEqual([count, []])
+  const find = (generation: number) => files.findLateOrphans(generation, () => true)
+  files.siblingAbsent(two)
+  expect(find(1)).toEqual([])
+  write(two, at(1, 20))
+  expect([find(1), find(1)]).toEqual([[{ id: 'den', ...at(1, 20) }], []])
+  files.siblingJoined(two)
+  expect(find(1)).toEqual([])
+  files.siblingAbsent(two)
+  expect([find(2), files.rooms.size]).toEqual([[], 0])
 })
