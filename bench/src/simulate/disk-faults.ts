@@ -11,7 +11,7 @@ const FATES = ['whole', 'cut', 'cut', 'older', 'older', 'empty'] as const
 
 /** A restore or a power cut may lose much, which would hide other losses. So only two seeds in five have any. */
 export const hasRestores = (seed: number): boolean => seed % 5 < 2
-/** A crash loop takes much of a run's time. */
+/** Only one seed in five has crash loops, because they take much of a run's time. */
 export const hasCrashLoops = (seed: number): boolean => seed % 5 === 2
 
 export class DiskFaults {

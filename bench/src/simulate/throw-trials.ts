@@ -17,7 +17,7 @@ export interface Hosting {
   readonly crashLoop: (() => Promise<void>) | undefined
 }
 
-/** One more than the servers' limit. */
+/** One crash more than a server needs to detect a crash loop. */
 export const LOOP_CRASHES = 6
 export const PATCHES = { fix: 1, bad: 2 }
 const BACK_MS = { afterThrow: 1_500, afterRollback: 15_000 }
@@ -42,7 +42,7 @@ export async function runThrowTrials(stage: RunFeatureContext, seed: number, hos
   const pages = stage.pages()
   const rooms = [...new Set(pages.map(({ room }) => room.id))]
 
-  /** An idle room runs no step, so this keeps all awake. */
+  /** Reports `rule` unless `isSo` comes true in time. It keeps waking the rooms, because an idle one runs no step. */
   async function expect(rule: string, withinMs: number, isSo: () => boolean): Promise<void> {
     const look = () => {
       for (const id of rooms) coreOf(stage, id)?.time.handle.wake()

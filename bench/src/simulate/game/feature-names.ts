@@ -30,7 +30,7 @@ const SHARES = {
 
 export type FeatureName = keyof typeof SHARES | 'attachments'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
-/** No seed chooses the last one. */
+/** `attachments` runs only if `--features` names it. */
 export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments']
 
 export interface FeatureChoice {
@@ -42,7 +42,7 @@ export interface FeatureChoice {
   readonly hasSaves?: boolean | undefined
   /** Runs a single server with `keepMatches` instead of a cluster. */
   readonly isSingle?: boolean
-  /** Puts the shards on this many physical machines, three or more (zones.ts). By default, one per shard. */
+  /** The number of physical machines that share the shards, at least three (zones.ts). By default, each shard has its own. */
   readonly machines?: number | undefined
 }
 

@@ -20,7 +20,7 @@ export class ExternalService {
   readonly #take: (effect: Effect) => void
   readonly #maxMs: number
 
-  /** `maxMs` is the longest time of each way. */
+  /** `maxMs` is the longest delay of a request, and also of its answer. */
   constructor(random: SeededRandom, take: (effect: Effect) => void, maxMs = MAX_MS) {
     this.#maxMs = maxMs
     this.#random = random

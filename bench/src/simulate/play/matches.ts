@@ -136,7 +136,7 @@ export class Matches {
     else match.effects.stored(id, number, this.#sentTickOf(match))
   }
 
-  /** If an older copy of the match has ended, the saved world may still have effects that were committed after that copy. */
+  /** The newest tick whose effects may be sent. After an excused set-back, the saved world may have effects of lost ticks. */
   #sentTickOf({ key, over, sentTick }: Match): number {
     if (over === undefined || this.excuses.for(key, 'ticks') === undefined) return sentTick
     const records = this.all.filter((record) => record.key === key)

@@ -5,7 +5,7 @@ import type { Matches } from './matches.ts'
 
 /** The message of each error that the simulated game throws on purpose. */
 export const BUG = 'a simulated bug'
-/** The manual's number of throws after which a room keeps failing. */
+/** After this many throws, the manual lets a server hold or end the room. */
 const KEEPS_FAILING = 3
 
 export class RoomFailures {

@@ -13,7 +13,7 @@ import type { KeptRoom, Restoring, TickRecord } from '../play/gameplay-api.ts'
 import type { GameplayDriver } from '../play/gameplay-driver.ts'
 
 const MAX_LOST_TICKS = TICK_RATE
-/** A hook that awaits `room.save()` waits for the disk, too. */
+/** The errors that a troubled disk explains. A hook stays unfinished if it awaits `room.save()`, which waits for the disk. */
 const DISK_EVENTS = ['journal-failed', 'matches-stored', 'work-unfinished']
 const DATABASE_EVENTS = ['run-lost', 'handover-failed', 'saves-unfinished', 'work-unfinished']
 
@@ -30,6 +30,7 @@ export class ResumeInvariants {
     { core: KeptRoom; isStopped: boolean; mayLackSaves: boolean; lastActiveTick: number }
   >()
   #mayBeDamaged = false
+  readonly #killedUnderOtherBuild = new Set<string>()
   /** The rooms that have not resumed since they were opened. */
   readonly #opened = new Set<string>()
   /** The tick after which each room was last stopped for a deploy. */
@@ -89,12 +90,13 @@ export class ResumeInvariants {
     this.#play.witness.committed(id, epoch, Number.POSITIVE_INFINITY, false)
   }
 
-  /** Whether a killed match has not resumed yet, as when the database was away for a server's whole life. */
-  get hasKilledMatch(): boolean {
+  /** Call this for each new build. It may refuse a killed match that no server has resumed yet, as during a database outage. */
+  released(takesAll: boolean): void {
     const { stage } = this.#play
-    return [...this.#rooms].some(
-      ([id, { isStopped }]) => !isStopped && stage.matches.of(id)?.over === undefined && stage.roomOf(id) === undefined,
-    )
+    this.mayRefuse = !takesAll
+    for (const [id, { isStopped }] of this.#rooms)
+      if (!isStopped && stage.matches.of(id)?.over === undefined && stage.roomOf(id) === undefined)
+        this.#killedUnderOtherBuild.add(id)
   }
 
   /** A stop on a full disk is like a kill. */
@@ -143,7 +145,7 @@ export class ResumeInvariants {
     }
   }
 
-  /** The database has the matches that were stopped, but no trace of those that were over by then. */
+  /** The handover outranks an older disk's journals, except those of matches that had ended, which it does not list. */
   diskWentBackAfterHandover(): void {
     const { matches } = this.#play.stage
     for (const id of this.#rooms.keys()) {
@@ -156,7 +158,8 @@ export class ResumeInvariants {
   logged(line: LogLine): void {
     const { event, room = '' } = line
     const { matches } = this.#play.stage
-    const isExcused = matches.excuses.for(matches.of(room)?.key ?? '', 'match') !== undefined
+    const isExcused =
+      this.#killedUnderOtherBuild.has(room) || matches.excuses.for(matches.of(room)?.key ?? '', 'match') !== undefined
     // An older copy may be of any earlier build.
     const mayRefuse = this.mayRefuse || isExcused || (this.#olderCopies.has(room) && this.#play.has('versions'))
     // This line is about an earlier match in the room. The ledger and the saves show whether that has lost anything.
@@ -190,6 +193,7 @@ export class ResumeInvariants {
   #runs(core: KeptRoom, epoch: RoomEpoch): void {
     this.#olderCopies.delete(core.id)
     this.#opened.delete(core.id)
+    this.#killedUnderOtherBuild.delete(core.id)
     this.#rooms.set(core.id, { core, isStopped: false, mayLackSaves: true, lastActiveTick: 0 })
     this.#play.witness.committed(core.id, epoch, Number.POSITIVE_INFINITY, false)
   }

@@ -279,7 +279,7 @@ export class SingleRun {
     this.history.add(build)
     this.#current.build = build
     this.#spare.build = build
-    this.kept.mayRefuse = !this.history.takesAll || this.kept.hasKilledMatch
+    this.kept.released(this.history.takesAll)
   }
 
   #start(container: Container): void {

@@ -29,7 +29,7 @@ const PAUSE_ACTS = 10
 /** Short, so that the town often falls asleep. */
 const ROOM_IDLE_MS = 500
 
-/** Another process may have sent the last save of an ended match. */
+/** Whether the database has refused the run. Its session misses that if another process has sent the last save. */
 function isRefused({ id = '', state }: SaveSession, ended: ReadonlySet<string>, refused: ReadonlySet<string>): boolean {
   return state === 'lost' || (ended.has(id) && refused.has(id))
 }
