@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
 import { packNotes, unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { DEPARTURES, OutgoingPlayerTransfers } from '../../server/src/room/seats/outgoing-player-transfers.ts'
@@ -23,4 +23,14 @@ it('a room and its standbys keep the newest 1,000 departures, and forget those t
   nowMs = 60_000
   send('late')
   expect([copy('changes', standby), copy('all')]).toEqual([['late'], ['late']])
+})
+
+it('a departure outlasts an outage if the copy still has the seat of its player', () => {
+  const remember = vi.fn()
+  const options = { id: 'main', graceMs: 15_000, clock: { nowMs: () => 100_000 }, travels: { remember } }
+  const players = [{ id: 'seated', connection: { end() {} } }]
+  const rows = ['gone', 'seated'].map((player) => ({ departure: { player, to: { room: 'inn' }, untilMs: 45_000 } }))
+  const match = { book: { epochMs: 0 }, tick: 1, sim: { game: { tickRate: 20 } } }
+  new OutgoingPlayerTransfers('town', players, {}, options).adopt({ ledger: { rowsOf: () => rows }, match })
+  expect(remember.mock.calls.map(([, untilMs]) => untilMs)).toEqual([45_000, 145_000])
 })

@@ -95,7 +95,7 @@ export class OutgoingPlayerTransfers implements StateOwner {
 
   #depart(player: ServerPlayer, to: Travel): void {
     const { known = null, newest = null } = player.who.pass?.secrets() ?? {}
-    this.#keep({ player: player.id, known, newest, to, untilMs: this.#clusterMs + this.#options.graceMs + SLACK_MS })
+    this.#keep({ player: player.id, known, newest, to, untilMs: this.#expiryMs })
     this.#output.dismiss(player, travelReason(to))
   }
 
@@ -119,9 +119,18 @@ export class OutgoingPlayerTransfers implements StateOwner {
     const lastTickMs = match.book.epochMs + (match.tick * 1000) / match.sim.game.tickRate
     for (const { departure } of ledger.rowsOf(DEPARTURES)) {
       const leftMs = departure.untilMs - this.#options.graceMs - SLACK_MS
-      this.#keep(departure, leftMs > lastTickMs - ASKED_MS)
-      this.#playerOf(departure.player)?.connection.end(travelReason(departure.to))
+      const player = this.#playerOf(departure.player)
+      // This player may not have heard of its destination. Like a seat, that must outlast the time without a server.
+      this.#keep(
+        player === undefined ? departure : { ...departure, untilMs: this.#expiryMs },
+        leftMs > lastTickMs - ASKED_MS,
+      )
+      player?.connection.end(travelReason(departure.to))
     }
+  }
+
+  get #expiryMs(): number {
+    return this.#clusterMs + this.#options.graceMs + SLACK_MS
   }
 
   get #clusterMs(): number {
