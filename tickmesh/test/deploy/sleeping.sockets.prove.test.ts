@@ -61,7 +61,8 @@ it.each([
   async function visit(link: 'webrtc' | 'websocket', count: number) {
     const player = await join(game, proxy.url, { auth: 'ann', link, retryMs: 60_000 })
     onTestFinished(() => void player.leave())
-    expect(await player.request('harvest', {})).toEqual({ harvests: count, crops: count })
+    // A visitor who gets in just before the stop has its answer from the next server.
+    expect(await player.request('harvest', {}, { timeoutMs: 60_000 })).toEqual({ harvests: count, crops: count })
     return player
   }
   /** These checks take more than twice the server's delay. */
