@@ -35,6 +35,9 @@ const OUTDATED: Record<string, readonly string[]> = {
   ],
 }
 
+/** Faults of old recipes that the command has since learned to warn of. `checkGame` does not report them to old games. */
+const NEW_WARNINGS = ['CALLBACK_LOST']
+
 const configOf = (outdated: readonly string[] = []) => `export default {
   cacheDir: '.cache',
   ssr: { resolve: { conditions: ['source', 'node'] } },
@@ -87,10 +90,16 @@ describe.skipIf(!hasLastRelease).each(RELEASES)("with today's packages, %s's", (
     const folder = unpackPrograms(release, [...PATHS, 'shared/src', 'client-sdk/src', 'tickmesh/src'])
     // It also imports two inner files of `tickmesh check`, which must be today's, like the rest of the packages.
     const inner = [RELEASE_0_4, RELEASE_0_5].includes(release) ? 'check' : 'testing/check'
-    for (const file of ['check-game.ts', 'unknown-options.ts']) {
-      const today = new URL(`../../tickmesh/src/testing/check/${file}`, import.meta.url)
-      writeFileSync(join(folder, 'tickmesh/src', inner, file), `export * from '${today}'`)
-    }
+    const today = new URL('../../tickmesh/src/testing/check', import.meta.url)
+    const write = (file, code) => writeFileSync(join(folder, 'tickmesh/src', inner, file), code)
+    write('unknown-options.ts', `export * from '${today}/unknown-options.ts'`)
+    write(
+      'check-game.ts',
+      `import { checkWithCopies as check } from '${today}/check-game.ts'
+      export * from '${today}/check-game.ts'
+      const isNew = ({ level, code }) => level === 'warning' && ${JSON.stringify(NEW_WARNINGS)}.includes(code)
+      export const checkWithCopies = async (...given) => (await check(...given)).filter((problem) => !isNew(problem))`,
+    )
     const failure = await failureOf(release, folder, ['docs/test/guide.test.ts'])
     if (failure !== undefined) expect.fail(failure)
   })
