@@ -31,10 +31,12 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       const beginning = beginningOf(room)
       const isBeyondRecord = matches.isBeyondRecord(id, match.seeds.publicSeed, tick, way, room.end.haveHooksRun)
       // Until an upgraded room has ticked, its journal is that of the build before.
-      const { first, newestTick } = matches.of(id) ?? {}
+      const { first, newestTick, continued } = matches.of(id) ?? {}
       const undoesUpgrade = tick === newestTick && tick === first?.base.tick && match.game.build !== first.game.build
+      // A record that began with a restart lacks that build, so it cannot follow a rollback by a deploy either.
+      const lacksBuild = undoesUpgrade && !isUpgraded && how === 'deploy' && (continued?.restart ?? 0) > 0
       // After a crash, another version computes the last ticks of a journal with its own steps.
-      if (((isUpgraded || undoesUpgrade) && how === 'restart') || isBeyondRecord) {
+      if (((isUpgraded || undoesUpgrade) && how === 'restart') || lacksBuild || isBeyondRecord) {
         matches.beginAnew(id, epoch, beginning, way)
       } else {
         matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way)
