@@ -5,7 +5,10 @@ import {
   type CompiledGame,
   createFrameHead,
   decodeFrameHead,
+  decodeLifetimes,
   EventLog,
+  type LifeEvent,
+  type Lifetimes,
   nextPriorNumber,
   PROVISIONAL_SNAPSHOT,
   SnapshotDecoder,
@@ -41,6 +44,9 @@ export class SnapshotBuffer extends SnapshotRing {
   /** Undefined unless this client predicts more than its own entities. */
   remoteInputs: RemoteInputs | undefined
   readonly decoder: SnapshotDecoder
+  readonly lifetimes: Lifetimes | undefined
+  /** The spawns and despawns that came with each snapshot. */
+  readonly #lifeEvents = new Array<Map<number, LifeEvent> | undefined>(KEPT_TICKS)
   readonly #game: CompiledGame
   readonly #seat: number
   readonly #reader = new ByteReader()
@@ -56,6 +62,8 @@ export class SnapshotBuffer extends SnapshotRing {
     super(KEPT_TICKS, game)
     this.#game = game
     this.#seat = seat
+    if (game.defaults.drawsLifetimes)
+      this.lifetimes = { game, find: (_type, id, _isSpawn, tick) => this.#lifeEvents[tick % KEPT_TICKS]?.get(id) }
     this.newest = new Int32Array(game.worldInts)
     this.events = new EventLog(game, KEPT_TICKS)
     this.decoder = new SnapshotDecoder(game)
@@ -100,14 +108,15 @@ export class SnapshotBuffer extends SnapshotRing {
 
   /** Decodes the snapshot in the message whose header was just read, and keeps it. */
   decode(bytes: Uint8Array): SnapshotResult {
-    const { tick, baselineTick, bodyBytes, prior: announced } = this.head
+    const { tick, baselineTick, bodyBytes, lifetimeBytes = 0, prior: announced } = this.head
     const { newest, events, decoder } = this
     if (tick <= this.newestTick || (announced > 0 && announced !== this.#lastPriorNumber)) return 'old'
     const prior = announced > 0 ? this.#lastPrior : this.#prior
     const baseline = this.find(baselineTick)
     if (baselineTick >= 0 && baseline === undefined) return 'no-baseline'
     const bodyAt = this.#reader.position
-    const tailAt = bodyAt + (bodyBytes < 0 ? this.#reader.left : bodyBytes)
+    const tailEnd = bytes.length - lifetimeBytes
+    const tailAt = bodyBytes < 0 ? tailEnd : bodyAt + bodyBytes
     const from = baseline === undefined ? tick : baselineTick
     const earlier = this.find(this.#baselineOf[from % KEPT_TICKS] ?? -1)
     const body = decoder.decodeBody(
@@ -125,8 +134,12 @@ export class SnapshotBuffer extends SnapshotRing {
     // After a takeover while idle, the new owner can have another baseline for the same tick. A sound message then looks
     // damaged, so only a full one counts as malformed.
     if (body !== 'ok') return body === 'malformed' && !baseline ? body : 'wrong-body'
-    const tail = decoder.decodeTail(bytes, tailAt, bytes.length - tailAt, this.#seat, baseline, newest)
+    const tail = decoder.decodeTail(bytes, tailAt, tailEnd - tailAt, this.#seat, baseline, newest)
     if (tail !== 'ok') return tail === 'malformed' && !baseline ? tail : 'wrong-tail'
+    const lifeEvents =
+      lifetimeBytes > 0 ? decodeLifetimes(this.#game, this.#reader.start(bytes, tailEnd), baseline, newest) : undefined
+    if (lifetimeBytes > 0 && !lifeEvents) return baseline ? 'wrong-tail' : 'malformed'
+    this.#lifeEvents[tick % KEPT_TICKS] = lifeEvents
     this.#baselineOf[tick % KEPT_TICKS] = baselineTick
     this.#prior = prior
     // A gap between snapshots does not count, because the screen may still show those before it.

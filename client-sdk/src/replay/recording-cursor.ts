@@ -1,6 +1,15 @@
 /** Moves through a recording, and composes the world of any moment, also between two ticks. It reads no clock. */
+
 import { type Journal, Replay } from '@tickmesh/shared'
-import { copyWorld, FRACTION_ONE, interpolate, LOCKED_SHOWN, saveWorld, World } from '@tickmesh/shared/internal'
+import {
+  copyWorld,
+  FRACTION_ONE,
+  interpolate,
+  LOCKED_SHOWN,
+  perTickLifetimes,
+  saveWorld,
+  World,
+} from '@tickmesh/shared/internal'
 
 /** A recording begins before its first player has joined. This is how long the tape looks for a player. */
 const FIRST_PLAYER_SECONDS = 10
@@ -34,6 +43,7 @@ export class RecordingCursor {
     this.#before = replay.world.ints.slice()
     this.#drawn = new Int32Array(game.worldInts)
     this.shown = new World(game, { viewsLocked: LOCKED_SHOWN, blocks })
+    this.shown.lifetimes = perTickLifetimes(game)
     this.shown.level = journal.level
     this.shown.physicsRevision = physicsRevision
     blocks?.pin(this.shown.ints)

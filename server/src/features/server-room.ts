@@ -48,7 +48,7 @@ export class ServerRoom extends CoreRoom {
     }
 
     const { spectators } = options
-    const feed = spectators && new SpectatorFeed(match.sim, tools, news, options, spectators, onPlainType)
+    const feed = spectators && new SpectatorFeed(match, tools, news, options, spectators, onPlainType)
     const parts = { ...this.core, rules, seats: this.seats, output, feed, handle, options, dismiss }
     features.add(feed && new SpectatorFeature(feed, this.core))
     const watches = features.add(kept.add(game.watch && new KillCams(this.core, tools, interest)))

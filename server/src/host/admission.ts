@@ -391,6 +391,7 @@ export class Admission {
       hasOtherPage,
       takesPriors: takesPriors === true,
       takesPieces: takesPieces === true,
+      takesLifetimes: hello.takesLifetimes === true,
       takesRests: takesRests === true,
       takesGroups: takesGroups === true,
       takesWatch: hello.takesWatch === true,

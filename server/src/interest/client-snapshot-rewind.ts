@@ -12,7 +12,7 @@ import {
   type SnapshotSource,
   tablesBase,
 } from '@tickmesh/shared/internal'
-import type { CompiledInterest } from './compiled-interest.ts'
+import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import type { DeadReckoningCache } from './dead-reckoning-cache.ts'
 import { type VisibleSetHistory, WAITING } from './visible-set-history.ts'
 
@@ -61,6 +61,25 @@ export class ClientSnapshotRewind {
     }
     if (game.teams !== undefined) this.fillTeamFields(sent, start, end, truth, out)
     return isWhole
+  }
+
+  /** Like `fill`, but writes only the counts and the ids. */
+  fillIds(sent: VisibleSetHistory, tick: number, out: Int32Array): boolean {
+    const record = sent.find(tick)
+    const truth = record < 0 ? undefined : this.history.find(tick)
+    if (truth === undefined) return false
+    const { tables } = this.setup
+    const { rows, lags } = sent
+    const isWhole = !sent.isPartial(record)
+    for (let index = 0, n = sent.start(record), end = sent.end(record); index < tables.length; index++) {
+      const { first, max, plan } = tables[index] as InterestTable
+      let count = 0
+      for (; n < end && (rows[n] as number) < first + max; n++)
+        if (isWhole || lags[n] !== WAITING)
+          out[plan.ids + count++] = truth[plan.ids + (rows[n] as number) - first] as number
+      out[HEADER_COUNTS + index] = count
+    }
+    return true
   }
 
   /** Teammates get `teamOnly` fields with each snapshot, even if it leaves out the entity's other fields. */

@@ -91,7 +91,7 @@ export class CulledHitTargets implements SeatViews {
     const { ints } = past
     const ids = type.base + COLUMN_ID * type.rows
     const fraction = stamp[2] ?? 0
-    const all = mergeTable(type, older, newer, older === newer ? 0 : fraction, whole)
+    const all = mergeTable(type, older, newer, older === newer ? 0 : fraction, whole, past.lifetimes)
     const shown = ints[HEADER_COUNTS + type.index] ?? 0
     let count = shown
     let end = 0

@@ -221,7 +221,7 @@ export class Interest implements SeatViews {
     this.sink[0] = this.viewers[seat]?.touch() ?? 0
   }
 
-  of(seat: number): SnapshotSource {
+  of(seat: number): RewindCache {
     return this.rewindCache.of(seat, this.viewers[seat]?.sent)
   }
 }

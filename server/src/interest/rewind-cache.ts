@@ -35,10 +35,15 @@ export class RewindCache implements SnapshotSource {
   }
 
   /** Selects the client whose past snapshots `find` returns from now on. */
-  of(seat: number, sent: VisibleSetHistory | undefined): SnapshotSource {
+  of(seat: number, sent: VisibleSetHistory | undefined): this {
     this.seat = seat
     this.sent = sent
     return this
+  }
+
+  /** Writes only the counts and ids of the selected client's snapshot. Returns false if it is not stored. */
+  fillIds(tick: number, out: Int32Array): boolean {
+    return this.sent !== undefined && this.past.fillIds(this.sent, tick, out)
   }
 
   /** Drops a seat's snapshots. Call this when the seat gets another player. */

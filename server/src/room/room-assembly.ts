@@ -1,4 +1,5 @@
 /** Builds the parts of a room in three groups, and gives each part the others that it uses. */
+
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
 import { monitorStepReads } from '../interest/reads/step-read-monitor.ts'
@@ -38,6 +39,7 @@ import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
 import { type PlayersOptions, ReplicatedPlayerSessions } from './seats/replicated-player-sessions.ts'
 import { ReplicatedReservations } from './seats/replicated-reservations.ts'
 import { Seats } from './seats/seats.ts'
+import { PlayerLifetimes } from './snapshots/player-lifetimes.ts'
 import { hasSecrets } from './snapshots/public-state.ts'
 import { type MotionMismatchListener, Replication } from './snapshots/replication.ts'
 import { ReplicatedStateRegistry } from './state/replicated-state-registry.ts'
@@ -94,7 +96,10 @@ export function assembleTraffic(core: CoreParts, tools: GameCodecs, options: Roo
   const interest =
     rules.interest && makeInterest(tools, rules.interest, history, sim, () => hooks.room, options, match.watchedTicks)
   const stepWatch = monitorStepReads(sim, interest, () => hooks.room, options)
-  const sources = { history, held: history, events: sim.events, world: sim.world, interest }
+  if (interest?.setup.rule.visible !== undefined)
+    match.lifetimes?.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
+  const lifetimes = match.lifetimes && new PlayerLifetimes(match.lifetimes, history, interest)
+  const sources = { history, held: history, events: sim.events, world: sim.world, interest, lifetimes }
   const replication = new Replication(game, tools, sources, options, onPlainType)
   const changes = new AttributeBroadcast(match, players, (bytes, change) => {
     hooks.checks.attributesSent(change)

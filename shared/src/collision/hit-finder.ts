@@ -25,6 +25,9 @@ export interface Present {
   readonly world: Readonly<Record<string, unknown>>
 }
 
+/** Says whether the entity `id`, which is in this row of a rewound world, has teleported since. */
+export type TeleportCheck = (typeIndex: number, id: number, ints: Int32Array, row: number) => boolean
+
 /** The entity that shoots. */
 interface Shooter {
   readonly id: number
@@ -41,7 +44,7 @@ export type FieldOf = (name: string | undefined) => Column | undefined
 
 export interface Findable {
   /** @internal `ctx.seenBy` gets its finder from a hitbox, so that games without hitboxes do not load that code. */
-  finder(targets: readonly Target[], present?: Present): HitFinder
+  finder(targets: readonly Target[], present?: Present, hasTeleported?: TeleportCheck): HitFinder
 }
 
 /** Like the queries of one shape, for the parts of the entity in a row. hitbox-part-finder.ts implements them. */
@@ -84,6 +87,8 @@ export interface Hit {
   id: number
   type: string | undefined
   part: string | undefined
+  /** It is never false, so that a usual hit still equals one that a game's test has written out without it. */
+  teleported: true | undefined
   distance: number
   x: number
   y: number
@@ -102,11 +107,13 @@ export function numberAt(world: World, compiled: Column | undefined, row: number
 export class HitFinder {
   readonly #targets: readonly Target[]
   readonly #present: Present | undefined
-  readonly #hit: Hit = { id: 0, type: '', part: undefined, distance: 0, x: 0, y: 0, z: 0 }
+  readonly #hasTeleported: TeleportCheck | undefined
+  readonly #hit: Hit = { id: 0, type: '', part: undefined, teleported: undefined, distance: 0, x: 0, y: 0, z: 0 }
   /** The x, y, z and radius of the query that starts next. */
   readonly #sphere = new Float64Array(4)
 
-  constructor(targets: readonly Target[], present?: Present) {
+  constructor(targets: readonly Target[], present?: Present, hasTeleported?: TeleportCheck) {
+    this.#hasTeleported = hasTeleported
     this.#targets = targets
     this.#present = present
   }
@@ -143,6 +150,7 @@ export class HitFinder {
     let hitId = 0
     let hitType: string | undefined
     let hitPart: string | undefined
+    let hitTeleported = false
     for (let index = 0; index < targets.length; index++) {
       const target = targets[index] as Target
       const { type, hitbox } = target
@@ -155,17 +163,20 @@ export class HitFinder {
         const distance = rayAgainst(moment, target, row, ox, oy, oz, dx, dy, dz, nearest)
         if (distance < 0 || (distance >= nearest && hitId !== 0)) continue
         const { part } = hitbox
+        const teleported = this.#hasTeleported?.(type.index, id, moment.ints, row) === true
         if (passes(query, table, row, this.#present, type.name, id)) continue
         nearest = distance
         hitId = id
         hitType = type.name
         hitPart = part
+        hitTeleported = teleported
       }
     }
     if (hitId === 0 && wall < 0) return undefined
     hit.id = hitId
     hit.type = hitType
     hit.part = hitPart
+    hit.teleported = hitTeleported || undefined
     hit.distance = nearest
     hit.x = ox + dx * nearest
     hit.y = oy + dy * nearest
@@ -178,7 +189,7 @@ export class HitFinder {
     x: number,
     y: number,
     radius: number,
-    visit: (id: number, type: string, part?: string) => void,
+    visit: (id: number, type: string, part?: string, teleported?: true) => void,
     z: number,
   ): void {
     const targets = this.#targets
@@ -197,7 +208,8 @@ export class HitFinder {
         for (let row = candidates?.next(0) ?? 0; row < count; row = candidates?.next(row + 1) ?? row + 1) {
           if (!table.livesAt(row) || !touches(moment, target, row, x, y, z, radius)) continue
           const id = moment.ints[target.ids + row] ?? 0
-          if (hitbox.part === undefined) visit(id, type.name)
+          if (this.#hasTeleported?.(type.index, id, moment.ints, row)) visit(id, type.name, hitbox.part, true)
+          else if (hitbox.part === undefined) visit(id, type.name)
           else visit(id, type.name, hitbox.part)
         }
       } finally {

@@ -5,7 +5,7 @@
 import { checkOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
 import { NetError } from '../errors/error.ts'
-import { type Findable, HitFinder, type Present, type Target } from './hit-finder.ts'
+import { type Findable, HitFinder, type Present, type Target, type TeleportCheck } from './hit-finder.ts'
 import {
   box3Queries,
   boxQueries,
@@ -233,8 +233,8 @@ function placed<H>(queries: Queries2 | Queries3, own: Readonly<Record<string, un
   return Object.freeze(Object.assign(Object.create(queries, { finder: { value: finder } }), own))
 }
 
-export function finder(targets: readonly Target[], present?: Present): HitFinder {
-  return new HitFinder(targets, present)
+export function finder(targets: readonly Target[], present?: Present, hasTeleported?: TeleportCheck): HitFinder {
+  return new HitFinder(targets, present, hasTeleported)
 }
 
 /**

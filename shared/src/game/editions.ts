@@ -11,6 +11,8 @@ export interface EditionDefaults {
   readonly jumpsUphill: boolean
   /** Clients draw riders on their platform and keep joints closed, and lag compensation does the same. */
   readonly drawsCarried: boolean
+  /** An interpolated entity is drawn and hit from the tick of its spawn to that of its despawn, and moves all that time. */
+  readonly drawsLifetimes: boolean
   /** A ray starts at the fields that the shooter's hitbox names, even if the shooter also has `x` and `y`. */
   readonly raysStartAtHitbox: boolean
   /** A leaderboard entry stays if `boards` no longer returns its score. */
@@ -68,6 +70,7 @@ export interface EditionDefaults {
 const FIRST: EditionDefaults = {
   jumpsUphill: false,
   drawsCarried: false,
+  drawsLifetimes: false,
   raysStartAtHitbox: false,
   keepsOmittedScores: false,
   budgetSparesMovement: false,
@@ -125,6 +128,7 @@ const THIRD: EditionDefaults = {
 
 const FOURTH: EditionDefaults = {
   ...THIRD,
+  drawsLifetimes: true,
   restoresCutValues: false,
   watchAfterMove: 'continues',
   pressRolls: 'own',

@@ -245,14 +245,17 @@ export interface SeenWorld<S extends Shape, Self = EntityBase> {
   /**
    * Calls `visit` for each entity whose hitbox touches the circle around (x, y). A 3D hitbox must touch the sphere
    * around (x, y, z) instead; `z` is 0 by default. Of the parts that touch it, `part` is the one that was declared first.
+   * `teleported` is true if the entity has teleported since it was seen.
    */
   within(
     x: number,
     y: number,
     radius: number,
-    visit: (id: EntityId, type: EntityName<S>, part: PartName<S, Hittable<S>>) => void,
+    visit: (id: EntityId, type: EntityName<S>, part: PartName<S, Hittable<S>>, teleported?: true) => void,
     z?: number,
   ): void
+  /** For an entity that you have found in `world`: whether it has teleported since, like a hit's `teleported`. */
+  hasTeleported(id: EntityId): boolean
 }
 
 type HitboxesOf<S extends Shape> = NonNullable<S['hitboxes']>
@@ -307,6 +310,8 @@ export interface RayHit<S extends Shape = Shape> {
   readonly type: EntityName<S>
   /** The name in `parts` of the shape that was hit. Undefined if the hitbox is one shape. */
   readonly part?: string | undefined
+  /** True if the entity has called `teleported()` since it was seen. After a respawn, such a hit should do no damage. */
+  readonly teleported?: true | undefined
   readonly distance: number
   readonly x: number
   readonly y: number

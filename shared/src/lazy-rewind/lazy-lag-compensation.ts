@@ -45,7 +45,7 @@ export class LazyLagCompensation {
     this.#sim = sim
     this.#tables = new LazyRewoundTables(past, history)
     this.#readers = new Int32Array(game.entities.length).fill(NO_STEP)
-    this.#seen = new RewoundWorld(past, context, drawnOf, context.observers, inputs)
+    this.#seen = new RewoundWorld(past, context, drawnOf, context.observers, inputs, live)
     this.#finder = this.#seen.finder && new LazyHitFinder(this.#seen.finder, this.#tables)
     this.#seen.finder = this.#finder
     past.rewindTable = (index) => this.#read(index)
@@ -102,7 +102,9 @@ export class LazyLagCompensation {
     const fraction = inputs.stamps[owner * STAMP_WIDTH + 2] ?? 0
     if (older < 0) return false
     const seat = views === undefined && game.predict !== 'near' && !game.attachments && !live.riders ? 0 : owner
-    if (this.#isCurrent && tables.seat === seat && stamp[0] === older && stamp[1] === newer && stamp[2] === fraction)
+    const lifetimes = inputs.lifetimesOf(owner)
+    const isSameViewer = tables.seat === seat && tables.world.lifetimes === lifetimes
+    if (this.#isCurrent && isSameViewer && stamp[0] === older && stamp[1] === newer && stamp[2] === fraction)
       return true
     const isInQuery = this.#finder?.leaveView() === true
     const source = views?.of(seat) ?? tables.history
@@ -114,6 +116,7 @@ export class LazyLagCompensation {
     stamp[0] = older
     stamp[1] = newer
     stamp[2] = fraction
+    tables.world.lifetimes = lifetimes
     tables.world.level = live.level
     tables.world.physicsRevision = live.physicsRevision
     tables.empty(first)

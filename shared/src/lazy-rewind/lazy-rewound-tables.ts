@@ -87,7 +87,7 @@ export class LazyRewoundTables {
     for (let row = 0; row < kept; row++) copyRow(type, ints, row, before, row)
     clearRows(type, before, kept, before[HEADER_COUNTS + index] as number)
     before[HEADER_COUNTS + index] = kept
-    const count = mergeTable(type, a, b, a === b ? 0 : (this.stamp[2] as number), ints)
+    const count = mergeTable(type, a, b, a === b ? 0 : (this.stamp[2] as number), ints, this.world.lifetimes)
     clearRows(type, ints, count, kept)
     ints[HEADER_COUNTS + index] = count
     this.#states[index] = LOADED

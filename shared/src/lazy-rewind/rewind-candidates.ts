@@ -1,7 +1,7 @@
 /** Rewinds only those entities of one type that a query may touch. Each gets the values that its whole table would give it. */
 import { HEADER_COUNTS } from '../game/compiled-game.ts'
 import { copyRow, findRow } from '../world/entity-rows.ts'
-import { lerpRow } from '../world/interpolation.ts'
+import { lerpPartialRow, lerpRow } from '../world/interpolation.ts'
 import { RowSet } from '../world/row-set.ts'
 import type { LazyRewoundTables } from './lazy-rewound-tables.ts'
 import type { QueryVolume, TargetType } from './query-volume.ts'
@@ -46,12 +46,12 @@ export class RewindCandidates {
     if (a === undefined || b === undefined || queries[type.index] === MAX_QUERIES) return -1
     queries[type.index] = (queries[type.index] as number) + 1
     this.#count = 0
-    if (views !== undefined) this.#addShown(queryVolume, out)
+    if (views !== undefined && !this.#addShown(queryVolume, out)) return -1
     if (views !== undefined && views.hidden?.has(type) !== true) return this.#count
     const pair = this.#pairOf(a, b)
     if (!pair.isUsable) return -1
     pair.search(queryVolume, a, b, this.#found)
-    const isDone = this.#addFound(pair, a, b, out)
+    const isDone = this.#addFound(queryVolume, pair, a, b, out)
     this.#found.clear()
     return isDone ? this.#count : -1
   }
@@ -67,30 +67,57 @@ export class RewindCandidates {
     return pair
   }
 
-  /** With interest, a client's snapshots have only its surroundings, and may be older than the room's. */
-  #addShown(queryVolume: QueryVolume, out: Int32Array): void {
+  /**
+   * With interest, a client's snapshots have only its surroundings, and may be older than the room's. Returns false if
+   * they have more entities than a table holds.
+   */
+  #addShown(queryVolume: QueryVolume, out: Int32Array): boolean {
     const { target } = this
     const { type, ids } = target
     const a = this.#tables.snapshot(0)
     const b = this.#tables.snapshot(1)
     const countA = a[HEADER_COUNTS + type.index] as number
     const countB = b[HEADER_COUNTS + type.index] as number
-    for (let rowA = 0, rowB = 0, rows = 0; (rowA < countA || rowB < countB) && rows < type.max; rows++) {
+    for (let rowA = 0, rowB = 0, rows = 0; rowA < countA || rowB < countB; rows++) {
+      if (rows === type.max) return false
       const idA = rowA < countA ? (a[ids + rowA] as number) : NO_MORE
       const idB = rowB < countB ? (b[ids + rowB] as number) : NO_MORE
-      const from = idA <= idB ? a : b
-      const fromRow = idA <= idB ? rowA : rowB
-      const to = idB <= idA ? b : a
-      const toRow = idB <= idA ? rowB : rowA
-      if (queryVolume.mayTouch(target, from, fromRow, to, toRow))
-        lerpRow(type, from, fromRow, to, toRow, this.#tables.stamp[2] as number, out, this.#count++)
+      if (idA !== idB) {
+        if (this.#placePartial(queryVolume, a, b, idB < idA, idB < idA ? rowB : rowA, out))
+          copyRow(type, out, type.max, out, this.#count++)
+      } else if (queryVolume.mayTouch(target, a, rowA, b, rowB))
+        lerpRow(type, a, rowA, b, rowB, this.#tables.stamp[2] as number, out, this.#count++)
       if (idA <= idB) rowA++
       if (idB <= idA) rowB++
     }
+    return true
+  }
+
+  /** Writes an entity that only one snapshot has to the spare row. Returns true if it exists, and the query may touch it. */
+  #placePartial(
+    queryVolume: QueryVolume,
+    a: Int32Array,
+    b: Int32Array,
+    isSpawn: boolean,
+    row: number,
+    out: Int32Array,
+  ): boolean {
+    const { type } = this.target
+    const { stamp, world } = this.#tables
+    return (
+      lerpPartialRow(type, a, b, isSpawn, row, stamp[2] as number, out, type.max, world.lifetimes) &&
+      queryVolume.mayTouch(this.target, out, type.max, out, type.max)
+    )
   }
 
   /** Returns false if sorting the rows in would take longer than rewinding the whole table. */
-  #addFound(pair: SnapshotBroadphase, a: Int32Array, b: Int32Array, out: Int32Array): boolean {
+  #addFound(
+    queryVolume: QueryVolume,
+    pair: SnapshotBroadphase,
+    a: Int32Array,
+    b: Int32Array,
+    out: Int32Array,
+  ): boolean {
     let moves = 0
     const { type, ids } = this.target
     const { views, stamp } = this.#tables
@@ -100,12 +127,13 @@ export class RewindCandidates {
       const rowB = pair.rowsB[at] as number
       const id = (rowA < 0 ? b[ids + rowB] : a[ids + rowA]) as number
       if (views !== undefined && (this.#isShown(0, id) || this.#isShown(1, id))) continue
+      const isPartial = rowA < 0 || rowB < 0
+      if (isPartial && !this.#placePartial(queryVolume, a, b, rowA < 0, Math.max(rowA, rowB), out)) continue
       let to = this.#count++
       for (; to > 0 && (out[ids + to - 1] as number) > id; to--) copyRow(type, out, to - 1, out, to)
       moves += this.#count - 1 - to
       if (moves > pair.count) return false
-      if (rowA < 0) copyRow(type, b, rowB, out, to)
-      else if (rowB < 0) copyRow(type, a, rowA, out, to)
+      if (isPartial) copyRow(type, out, type.max, out, to)
       else lerpRow(type, a, rowA, b, rowB, stamp[2] as number, out, to)
     }
     return true

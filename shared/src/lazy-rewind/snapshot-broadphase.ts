@@ -15,13 +15,15 @@ export class SnapshotBroadphase {
   /** False if the two snapshots have more entities than a table holds, or one without a finite place. */
   isUsable = false
   count = 0
-  /** For each entity, in the order of ids: its row in either snapshot, or -1 if that one does not count. */
+  /** For each entity, in the order of ids: its row in either snapshot, or -1 if that one lacks it. */
   readonly rowsA: Int32Array
   readonly rowsB: Int32Array
   readonly #target: TargetType
   readonly #xs: Float64Array
   readonly #first = new Int32Array(STRIPS)
   readonly #next: Int32Array
+  /** The first of the entities that are in only one snapshot. Their paths are unknown here, so they are in no strip. */
+  #firstPartial = NONE
   #minX = 0.5
   #stripsPerUnit = 0.5
   #maxMove = 0.5
@@ -55,8 +57,7 @@ export class SnapshotBroadphase {
       maxX = Math.max(maxX, x)
       this.#xs[count] = x
       this.rowsA[count] = idA <= idB ? rowA++ : NONE
-      this.rowsB[count] = moves || idB < idA ? rowB : NONE
-      if (idB <= idA) rowB++
+      this.rowsB[count] = idB <= idA ? rowB++ : NONE
     }
     this.count = count
     this.isUsable = Number.isFinite(maxX - minX + maxMove)
@@ -64,7 +65,13 @@ export class SnapshotBroadphase {
     this.#maxMove = maxMove * 1.01
     this.#stripsPerUnit = (STRIPS - 1) / (maxX - minX || 1)
     this.#first.fill(NONE)
+    this.#firstPartial = NONE
     for (let at = 0; at < count; at++) {
+      if (this.rowsA[at] === NONE || this.rowsB[at] === NONE) {
+        this.#next[at] = this.#firstPartial
+        this.#firstPartial = at
+        continue
+      }
       const strip = (((this.#xs[at] as number) - minX) * this.#stripsPerUnit) | 0
       this.#next[at] = this.#first[strip] as number
       this.#first[strip] = at
@@ -73,16 +80,14 @@ export class SnapshotBroadphase {
 
   /** Adds to `found` the entities that the probe may touch. */
   search(queryVolume: QueryVolume, a: Int32Array, b: Int32Array, found: RowSet): void {
+    for (let at = this.#firstPartial; at !== NONE; at = this.#next[at] as number) found.add(at)
     const from = Math.max(0, Math.min(STRIPS, (queryVolume.minX - this.#maxMove - this.#minX) * this.#stripsPerUnit))
     const to = Math.min(STRIPS - 1, (queryVolume.maxX + this.#maxMove - this.#minX) * this.#stripsPerUnit)
     for (let strip = from | 0; strip <= to; strip++) {
       for (let at = this.#first[strip] as number; at !== NONE; at = this.#next[at] as number) {
         const rowA = this.rowsA[at] as number
         const rowB = this.rowsB[at] as number
-        const isNew = rowA === NONE
-        const stays = rowB === NONE
-        if (queryVolume.mayTouch(this.#target, isNew ? b : a, isNew ? rowB : rowA, stays ? a : b, stays ? rowA : rowB))
-          found.add(at)
+        if (queryVolume.mayTouch(this.#target, a, rowA, b, rowB)) found.add(at)
       }
     }
   }

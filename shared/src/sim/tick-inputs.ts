@@ -2,8 +2,10 @@
  * The new button presses of all players in one tick, and what their screens showed at that time. Buttons and directions
  * that players hold are in the world instead.
  */
+
 import type { CompiledGame } from '../game/compiled-game.ts'
 import type { View } from '../world/entity-view.ts'
+import type { Lifetimes } from '../world/lifetimes.ts'
 import type { ShotOrigin } from './lag-compensation/shot-origin.ts'
 
 /** Number of integers that describe what a player's screen showed. STAMP_INTS in input-ring.ts explains them. */
@@ -31,6 +33,9 @@ export class TickInputs {
   drawsPast: Uint8Array | undefined
   /** By seat: 1 if the client's hello has `slides`. */
   slides: Uint8Array | undefined
+  /** On a server: 1 for each seat whose client draws by `lifetimes`. Journals lack both. */
+  drawsLifetimes: Uint8Array | undefined
+  lifetimes: Lifetimes | undefined
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: ShotOrigin | undefined
   /** Called before a step gets an entity as its screen drew it. */
@@ -63,6 +68,10 @@ export class TickInputs {
     const lateTicks = this.lateTicks[seat] ?? 0
     if (lateTicks > 0) this.isRepeatable = false
     return lateTicks
+  }
+
+  lifetimesOf(seat: number): Lifetimes | undefined {
+    return this.drawsLifetimes?.[seat] === 1 ? this.lifetimes : undefined
   }
 
   hasPress(seat: number): boolean {

@@ -2,6 +2,7 @@
  * Plays the screen of another player on a client. The server has composed each snapshot as that screen showed it, so the client
  * only moves from one snapshot to the next. A snapshot is due when the client's own screen reaches the tick in which it was sent.
  */
+
 import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { ByteReader } from '../bytes/byte-reader.ts'
 import { fromRaw } from '../fields/quantize.ts'
@@ -20,6 +21,7 @@ import { SnapshotReassembler } from '../wire/snapshots/snapshot-reassembler.ts'
 import { saveWorld } from '../world/copy-and-compare.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from '../world/event-log.ts'
 import { FRACTION_ONE, interpolate } from '../world/interpolation.ts'
+import { perTickLifetimes } from '../world/lifetimes.ts'
 import { SnapshotRing } from '../world/snapshot-ring.ts'
 import { seatOfKey } from '../world/spawn-key.ts'
 import { World } from '../world/world.ts'
@@ -93,6 +95,7 @@ export class KillCamPlayback implements WatchedScreen {
     this.#log = new EventLog(game, 1)
     this.#drawn = new Int32Array(game.worldInts)
     this.world = new World(game, { strict, viewsLocked: LOCKED_SHOWN, blocks: this.#blocks })
+    this.world.lifetimes = perTickLifetimes(game)
     this.view = { ...this.world.byName, find: (id: number) => this.world.find(id) }
     this.#blocks?.keepFor(MAX_BUFFERED_SNAPSHOTS)
     this.#blocks?.pin(this.world.ints)

@@ -5,9 +5,17 @@
 
 import type { AnyField } from '../fields/field.ts'
 import { floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
-import { COLUMN_ID, type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '../game/compiled-game.ts'
+import {
+  COLUMN_ID,
+  type CompiledEntity,
+  type CompiledField,
+  type CompiledGame,
+  HEADER_COUNTS,
+  HEADER_TICK,
+} from '../game/compiled-game.ts'
 import { tablesBase } from './copy-and-compare.ts'
 import { clearRows, copyRow, teleportsOf } from './entity-rows.ts'
+import { type Lifetimes, lifetimeWindow, movedRaw } from './lifetimes.ts'
 import type { World } from './world.ts'
 
 /** The time between two snapshots is divided into this many steps. */
@@ -52,6 +60,45 @@ export function lerpRow(
   }
 }
 
+/**
+ * Like `lerpRow`, for an entity that is in `row` of only `b` (`isSpawn`) or of only `a`. It moves between that row and
+ * its spawn or despawn, and stands still if those are unknown. Returns false if it does not exist at this moment.
+ */
+export function lerpPartialRow(
+  type: CompiledEntity,
+  a: Int32Array,
+  b: Int32Array,
+  isSpawn: boolean,
+  row: number,
+  fraction: number,
+  out: Int32Array,
+  to: number,
+  lifetimes: Lifetimes | undefined,
+): boolean {
+  const from = isSpawn ? b : a
+  const tick = b[HEADER_TICK] as number
+  const span = lifetimes?.isPerTick ? 1 : tick - (a[HEADER_TICK] as number)
+  const event = lifetimes?.find(type, from[type.base + COLUMN_ID * type.rows + row] as number, isSpawn, tick)
+  if (!lifetimes || !event || span > lifetimeWindow(lifetimes.game)) {
+    copyRow(type, from, row, out, to)
+    return true
+  }
+  const age = Math.min(event.age, span)
+  // Stamps round their fraction down. Rounding this one down, too, keeps an entity in step with the events of its tick.
+  const hasHappened = fraction >= Math.floor(((span - age) * FRACTION_ONE) / span)
+  if (hasHappened !== isSpawn) return false
+  copyRow(type, from, row, out, to)
+  const ticks = isSpawn ? -age : span - age
+  const share = Math.min(FRACTION_ONE, Math.round(((isSpawn ? fraction - FRACTION_ONE : fraction) * span) / ticks))
+  for (let i = 0; i < type.fields.length; i++) {
+    const { field, offset } = type.fields[i] as CompiledField
+    if (!field.smooth) continue
+    const end = (age < span ? event.values[i] : undefined) ?? movedRaw(lifetimes.game, type, from, row, i, ticks)
+    out[offset + to] = lerpRaw(field, from[offset + row] as number, end, share)
+  }
+  return true
+}
+
 /** Does for one type what `interpolate` does, and returns the number of rows. */
 export function mergeTable(
   type: CompiledEntity,
@@ -59,6 +106,8 @@ export function mergeTable(
   b: Int32Array,
   fraction: number,
   out: Int32Array,
+  lifetimes?: Lifetimes,
+  showsSpawns = true,
 ): number {
   const ids = type.base + COLUMN_ID * type.rows
   const countA = a[HEADER_COUNTS + type.index] ?? 0
@@ -66,19 +115,26 @@ export function mergeTable(
   let rowA = 0
   let rowB = 0
   let to = 0
-  while ((rowA < countA || rowB < countB) && to < type.max) {
+  while ((rowA < countA || rowB < countB) && to <= type.max) {
     const idA = rowA < countA ? (a[ids + rowA] ?? 0) : NO_MORE
     const idB = rowB < countB ? (b[ids + rowB] ?? 0) : NO_MORE
     if (idA === idB) lerpRow(type, a, rowA++, b, rowB++, fraction, out, to++)
-    else if (idA < idB) copyRow(type, a, rowA++, out, to++)
-    else copyRow(type, b, rowB++, out, to++)
+    else {
+      const isSpawn = idB < idA
+      const row = isSpawn ? rowB++ : rowA++
+      if ((showsSpawns || !isSpawn) && lerpPartialRow(type, a, b, isSpawn, row, fraction, out, to, lifetimes)) to++
+    }
   }
-  return to
+  if (to <= type.max) return to
+  // The table has overflowed into its spare row, as after a long gap. New entities then wait for `b`.
+  const count = lifetimes ? mergeTable(type, a, b, fraction, out, lifetimes, false) : type.max
+  clearRows(type, out, count, to)
+  return count
 }
 
 /**
  * Fills `out` with the world `fraction`/256 (0 to 255) of the way from snapshot `a` to the later snapshot `b`. An
- * entity that is in only one of them stands where that snapshot has it. An entity that teleported stays at its old
+ * entity that is in only one of them follows `out.lifetimes`. An entity that teleported stays at its old
  * place until `b` is reached. Everything but entities is taken from `a`.
  */
 export function interpolate(game: CompiledGame, a: Int32Array, b: Int32Array, fraction: number, out: World): void {
@@ -90,7 +146,7 @@ export function interpolate(game: CompiledGame, a: Int32Array, b: Int32Array, fr
     const type = game.entities[index]
     if (type === undefined) continue
     const before = ints[HEADER_COUNTS + index] ?? 0
-    const rows = mergeTable(type, a, b, fraction, ints)
+    const rows = mergeTable(type, a, b, fraction, ints, out.lifetimes)
     ints[HEADER_COUNTS + index] = rows
     clearRows(type, ints, rows, before)
   }

@@ -35,6 +35,7 @@ import {
   type PlayerInputView,
   type SeatInputViewClass,
 } from './input-view.ts'
+import type { Lifetimes } from './lifetimes.ts'
 import { rememberTable } from './scratch-world-copy.ts'
 import { Table, type TableHost } from './table.ts'
 
@@ -108,10 +109,14 @@ export class World implements TableHost {
   observedInputs: readonly PlayerInputView[] | undefined
   /** @internal */
   observer: WorldObserver | undefined
+  /** @internal A server notes here where each entity ends. */
+  onDespawn: ((typeIndex: number, row: number) => void) | undefined
   misused: string | undefined
   hasPlatforms: boolean | undefined
   /** @internal `walk` sets this if its mesh has platforms. */
   riders: Riders | undefined
+  /** @internal Tells `interpolate` when the entities were spawned and despawned that it writes to this world. */
+  lifetimes: Lifetimes | undefined
   /** @internal Set in the world of a server's `ctx.seenBy`, where a table may be empty until this is called for it. */
   rewindTable: ((index: number) => void) | undefined
   /** @deprecated Objects follow their entities by themselves. Called before and after entities get other rows. */
@@ -300,6 +305,7 @@ export class World implements TableHost {
     const at = table.type.base + COLUMN_FLAGS * table.type.rows + view.row
     this.ints[at] = (this.ints[at] ?? 0) | FLAG_DEAD
     this.#dirty[table.type.index] = 1
+    this.onDespawn?.(table.type.index, view.row)
     this.observer?.lost(view, view.owner)
   }
 

@@ -138,5 +138,7 @@ export function raycast(from: object, dx: number, dy: number, dz: number, option
   if (length === 0 || !(maxDistance >= 0)) return undefined
   for (let axis = 0; axis < 3; axis++) ray[NORMAL + axis] = (ray[NORMAL + axis] ?? 0) / length
   ray[DISTANCE] = Math.min(ENDLESS, maxDistance)
-  return rays.cast(seen?.moment ?? world, (from as View).id, options.types)
+  const hit = rays.cast(seen?.moment ?? world, (from as View).id, options.types)
+  if (hit !== undefined) hit.teleported = seen?.hasTeleported(hit.id) || undefined
+  return hit
 }

@@ -6,6 +6,8 @@ import { DISTANCE, NORMAL, POINT, TOUCH_LENGTH } from './engine-interface.ts'
 /** What a ray has hit. The object is reused by the next ray. */
 export interface BodyHit extends Omit<Contact, 'speed'> {
   readonly distance: number
+  /** With the option `in`: true if the body has called `teleported()` since it was seen. */
+  readonly teleported?: true | undefined
 }
 
 export class ContactRecord implements Contact, BodyHit {
@@ -22,6 +24,7 @@ export class ContactRecord implements Contact, BodyHit {
   normalZ = 0
   speed = 0
   distance = 0
+  teleported: true | undefined
 
   /** Call this when `touch` is filled. */
   with(id: number, type: string, isSensor: boolean): this {

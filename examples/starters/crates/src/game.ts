@@ -131,7 +131,7 @@ function lift(player: Player, ctx: Context): void {
   for (const turn of [0, -0.4, 0.4, -0.8, 0.8]) {
     const hit = physics.raycast(player, cos(aim + turn), 0, sin(aim + turn), options)
     const crate = hit && ctx.world.crate.get(hit.id)
-    if (!crate || crate.held) continue
+    if (!crate || crate.held || hit.teleported) continue
     crate.held = true
     crate.carrier = player.id
     ctx.emit('act', { x, z, kind: 'lift' })

@@ -169,7 +169,7 @@ function shoot(me: Soldier, { yaw, pitch }: Aim, ctx: Context): void {
   const end = { x: eyes.x + way.x * far, y: eyes.y + way.y * far, z: eyes.z + way.z * far }
   ctx.emit('shot', { by: me.owner, ...withinReach(end), hit: hit ? (hit.part ?? 'wall') : 'air' })
   const victim = hit && ctx.world.soldier.get(hit.id)?.owner
-  if (!victim || !hit.part) return
+  if (!victim || !hit.part || hit.teleported) return
   const weapon = hit.part === 'head' ? 'head' : 'rifle'
   ctx.command('hit', { by: me.owner, victim, weapon, damage: RIFLE.damage[hit.part] })
 }
@@ -186,7 +186,11 @@ function launch(me: Soldier, { yaw, pitch }: Aim, ctx: Context): void {
 function explode(rocket: Rocket, struck: number | undefined, ctx: Context): void {
   const { x, y, z, owner: by } = rocket
   const me = ctx.world.soldier.ownedBy(by)
-  const enemies = [...ctx.seenBy(rocket).world.soldier].filter(({ team }) => team !== (me ?? rocket).team)
+  const seen = ctx.seenBy(rocket)
+  // An enemy that has respawned since it was seen is no longer here.
+  const enemies = [...seen.world.soldier].filter(
+    ({ id, team }) => team !== (me ?? rocket).team && !seen.hasTeleported(id),
+  )
   let hasHit = false
   for (const target of me ? [me, ...enemies] : enemies) {
     const [dx, dy, dz] = [target.x - x, target.y + target.height * 0.7 - y, target.z - z]

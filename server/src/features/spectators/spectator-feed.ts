@@ -5,6 +5,7 @@
  * To a spectator, the delayed match looks like a live one, because the server shifts all times by the delay. The game's
  * server code does not know about spectators.
  */
+
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import {
   type CompiledGame,
@@ -21,6 +22,7 @@ import { failureLine } from '../../log/game-error-log-line.ts'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
 import { packToClient } from '../../room/connection/player-connection.ts'
 import { startFrom } from '../../room/connection/snapshot-ack-tracker.ts'
+import type { Match } from '../../room/match/match.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { RoomNotifier } from '../../room/output/room-notifier.ts'
 import { welcomeOf } from '../../room/output/welcome.ts'
@@ -33,6 +35,7 @@ import { TREND_TICKS } from '../../room/snapshots/baseline-selector.ts'
 import { type MotionMismatchListener, Replication } from '../../room/snapshots/replication.ts'
 import { DelayBuffer } from './delay-buffer.ts'
 import { DelayedBroadcastLog } from './delayed-broadcast-log.ts'
+import { DelayedLifetimes } from './delayed-lifetimes.ts'
 import { type FeedParts, type SpectatedRoom, Spectator } from './spectator.ts'
 import { checkDelay, type SpectatorLimits } from './spectator-limits.ts'
 
@@ -76,6 +79,7 @@ export class SpectatorFeed {
   private readonly news: RoomNotifier
   private readonly limits: SpectatorLimits
   private readonly past: DelayBuffer
+  private readonly lifetimes: DelayedLifetimes | undefined
   private readonly log: DelayedBroadcastLog
   private readonly audiences: Audience[] = []
   private readonly maxDelayTicks: number
@@ -88,7 +92,7 @@ export class SpectatorFeed {
   private finale: Finale | undefined
 
   constructor(
-    sim: Simulation,
+    { sim, history, lifetimes }: Pick<Match, 'sim' | 'history' | 'lifetimes'>,
     tools: GameCodecs,
     news: RoomNotifier,
     options: RoomOptions,
@@ -104,6 +108,7 @@ export class SpectatorFeed {
     this.maxDelayTicks = this.ticksOf(limits.maxDelayMs)
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
     this.past = new DelayBuffer(game, sim, ticks)
+    this.lifetimes = lifetimes && new DelayedLifetimes(lifetimes, history, ticks)
     this.log = new DelayedBroadcastLog(game.roomAttributes)
     const { held, events, blocks } = this.past
     const world = {
@@ -116,7 +121,8 @@ export class SpectatorFeed {
         return sim.world.physicsRevision
       },
     }
-    this.replication = new Replication(game, tools, { history: this.past, held, events, world }, options, onPlainType)
+    const sources = { history: this.past, held, events, world, lifetimes: this.lifetimes }
+    this.replication = new Replication(game, tools, sources, options, onPlainType)
     const serverMs = () => options.clock.nowMs() + (options.clusterOffsetMs ?? 0)
     this.parts = {
       ignoredMessages: 0,
@@ -273,6 +279,7 @@ export class SpectatorFeed {
   keep(tick: number): void {
     this.newestTick = tick
     this.past.keep(tick)
+    this.lifetimes?.keep(tick)
   }
 
   /** Sends each spectator what it may see now. Call `keep` for this tick first. */

@@ -43,7 +43,7 @@ export class KillCams implements RoomFeature, StateOwner {
     this.#players = players
     this.#tools = tools
     this.#interest = interest
-    this.#screens = new PlayerViewHistory(match.game, match.sim, match.watchedTicks, interest)
+    this.#screens = new PlayerViewHistory(match.game, match.sim, match.watchedTicks, interest, match.lifetimes)
     if (match.game.defaults.watchAfterMove === 'endsWithCallback') this.#deadlines = new KillCamDeadlines(hooks)
     timers.observer = this.#deadlines
   }

@@ -15,6 +15,7 @@ import {
   findRow,
   HEADER_COUNTS,
   HEADER_SEED,
+  type HistoryLifetimes,
   interpolate,
   KillCamSmoothing,
   layoutOf,
@@ -55,13 +56,14 @@ export interface Screen {
   slides?: KillCamSmoothing | undefined
 }
 
-/** What is kept for each seat and tick: the view stamp, 1 if the player has pressed something, and its `drawsPast`. */
+/** What is kept for each seat and tick: the view stamp, 1 if the player has pressed something, and how its client draws. */
 const OLDER = 0
 const NEWER = 1
 const FRACTION = 2
 const PRESSED = 3
 const DRAWS_PAST = 4
-const WIDTH = 5
+const DRAWS_LIFETIMES = 5
+const WIDTH = 6
 /** An entity that moves by fewer steps of a field in a tick does not show well when it was drawn. */
 const MIN_WAY = 8
 
@@ -80,6 +82,7 @@ export class PlayerViewHistory implements EventSource {
   readonly #layout: SnapshotLayout
   readonly #sim: Simulation
   readonly #past: DelayBuffer
+  readonly #lifetimes: HistoryLifetimes | undefined
   readonly #stamps: SnapshotRing
   /** For each tick: the length of the origins of its shots, and the origins. */
   readonly #origins: SnapshotRing
@@ -108,11 +111,18 @@ export class PlayerViewHistory implements EventSource {
   #turn = 0
   #screen: Screen | undefined
 
-  constructor(game: CompiledGame, sim: Simulation, ticks: number, interest: Interest | undefined) {
+  constructor(
+    game: CompiledGame,
+    sim: Simulation,
+    ticks: number,
+    interest: Interest | undefined,
+    lifetimes: HistoryLifetimes | undefined,
+  ) {
     this.#game = game
     this.#layout = layoutOf(game)
     this.#sim = sim
     this.#past = new DelayBuffer(game, sim, ticks, 'everything')
+    this.#lifetimes = lifetimes?.over(this.#past)
     this.#stamps = new SnapshotRing(ticks, game.seatRows * WIDTH)
     this.#origins = new SnapshotRing(ticks, 1 + game.maxPlayers * MAX_ORIGIN_INTS)
     this.#interest = interest
@@ -143,8 +153,10 @@ export class PlayerViewHistory implements EventSource {
       for (let n = 0; n < STAMP_WIDTH; n++) row[seat * WIDTH + n] = inputs.stamps[seat * STAMP_WIDTH + n] ?? -1
       row[seat * WIDTH + PRESSED] = inputs.hasPress(seat) ? 1 : 0
     }
-    for (let seat = 1; seat < this.#game.seatRows; seat++)
+    for (let seat = 1; seat < this.#game.seatRows; seat++) {
       row[seat * WIDTH + DRAWS_PAST] = inputs.drawsPast?.[seat] ?? 0
+      row[seat * WIDTH + DRAWS_LIFETIMES] = inputs.drawsLifetimes?.[seat] ?? 0
+    }
   }
 
   /**
@@ -157,6 +169,7 @@ export class PlayerViewHistory implements EventSource {
     if (truth === undefined || stamps === undefined) return false
     const at = screen.seat * WIDTH
     this.#screen = screen
+    this.#seen.lifetimes = stamps[at + DRAWS_LIFETIMES] === 1 ? this.#lifetimes : undefined
     this.#seen.level = this.#sim.world.level
     this.#seen.physicsRevision = this.#sim.world.physicsRevision
     if (!this.#see(tick, stamps[at + OLDER] ?? -1, stamps[at + NEWER] ?? -1, stamps[at + FRACTION] ?? 0)) {

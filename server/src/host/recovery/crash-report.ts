@@ -23,7 +23,15 @@ export interface CrashKeeper {
 }
 
 /** The arrays of `TickInputs` that a step can read. */
-export const INPUT_ARRAYS = ['pressed', 'pressTotals', 'lateTicks', 'stamps', 'drawsPast', 'slides'] as const
+export const INPUT_ARRAYS = [
+  'pressed',
+  'pressTotals',
+  'lateTicks',
+  'stamps',
+  'drawsPast',
+  'slides',
+  'drawsLifetimes',
+] as const
 
 export interface FailedTick {
   /** All who had a seat at the failure. `row` has the held inputs and the counters of presses. */

@@ -1,8 +1,11 @@
 /** The state of one match: the world and its latest snapshots, random numbers, attributes, and how the lobby shows it. */
+
 import { NetError, SeededRandom } from '@tickmesh/shared'
 import {
   type CompiledGame,
+  DespawnLog,
   DeterminismGuard,
+  HistoryLifetimes,
   LazyLagCompensation,
   Simulation,
   SnapshotRing,
@@ -40,6 +43,8 @@ export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
   readonly history: SnapshotRing
+  /** Undefined unless the edition draws entities from their spawn to their despawn. */
+  readonly lifetimes: HistoryLifetimes | undefined
   readonly origins: ShotOriginValidator
   readonly random: SeededRandom
   readonly attributes: AttributeSet
@@ -83,6 +88,7 @@ export class Match {
         return this.past.seenBy(owner, views)
       },
     }
+    if (game.defaults.drawsLifetimes) this.lifetimes = this.trackLifetimes()
     this.sim.publicSeed = publicSeed
     this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
     if (game.attachments !== undefined) this.sim.inputs.slides = new Uint8Array(game.seatRows)
@@ -95,6 +101,24 @@ export class Match {
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')
     this.listing = firstListing(created)
+  }
+
+  private trackLifetimes(): HistoryLifetimes {
+    const { game, history } = this
+    const { world, inputs } = this.sim
+    const despawns = game.entities.map((type) => new DespawnLog(type, Math.max(history.capacity, this.watchedTicks)))
+    const lifetimes = new HistoryLifetimes(game, history, despawns)
+    world.onDespawn = (index, row) => despawns[index]?.add(this.openTick, world.ints, row)
+    inputs.drawsLifetimes = new Uint8Array(game.seatRows)
+    inputs.lifetimes = {
+      game,
+      find(type, id, isSpawn, tick) {
+        // A replay rewinds without lifetimes, so it needs the result of this tick.
+        inputs.isRepeatable = false
+        return lifetimes.find(type, id, isSpawn, tick)
+      },
+    }
+    return lifetimes
   }
 
   /** How many players the room takes. After the rules have lowered this, it may still have more. */

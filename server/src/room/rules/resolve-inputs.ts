@@ -15,12 +15,14 @@ export function resolveInputs(
   hookRunner: HookRunner,
 ): void {
   sim.inputs.clear()
-  const { drawsPast, slides } = sim.inputs
+  const { drawsPast, slides, drawsLifetimes } = sim.inputs
   for (let i = 0; i < players.length; i++) {
     const player = players[i]
     if (player === undefined || !player.seated) continue
     if (drawsPast !== undefined) drawsPast[player.seat] = player.connection.client.drawsCarried === true ? 0 : 1
     if (slides !== undefined) slides[player.seat] = player.connection.client.slides === true ? 1 : 0
+    if (drawsLifetimes !== undefined)
+      drawsLifetimes[player.seat] = player.connection.client.takesLifetimes === true ? 1 : 0
     const inputTick = player.input.resolve(tick, player.seat, sim)
     origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)
     if (player.input.plausibility.raised !== 0) raiseSuspicions(hookRunner, player, tick)

@@ -1,4 +1,5 @@
 /** What the encoder reads to encode a snapshot. One object is reused for all snapshots. */
+
 import type {
   BodyInput,
   BodyPart,
@@ -9,6 +10,7 @@ import type {
   World,
 } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
+import type { LifetimeLists } from './player-lifetimes.ts'
 
 export interface ReplicationSources {
   readonly history: SnapshotSource
@@ -19,6 +21,7 @@ export interface ReplicationSources {
   readonly world: Pick<World, 'game' | 'level' | 'blocks' | 'physicsRevision'>
   /** Selects the part of the world that each client gets. Undefined: all clients get the whole world. */
   readonly interest?: Interest | undefined
+  readonly lifetimes?: LifetimeLists | undefined
 }
 
 export class EncoderInput implements BodyInput {

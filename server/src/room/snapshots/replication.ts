@@ -64,6 +64,7 @@ export class Replication {
   private readonly memory: PacketBuffer
   private readonly history: SnapshotSource
   private readonly world: ReplicationSources['world']
+  private readonly lifetimes: ReplicationSources['lifetimes']
   private readonly stuckMs: number
   private readonly interest: Interest | undefined
   /** Used only with interest management: collects the packets of a tick and sends them together. */
@@ -116,6 +117,7 @@ export class Replication {
     this.memory = tools.memory
     this.history = sources.history
     this.world = sources.world
+    this.lifetimes = sources.lifetimes
     this.stuckMs = options.stuckMs
     this.interest = sources.interest
     if (sources.interest !== undefined) this.batch = new PacketBatch(this.memory, game.maxPlayers)
@@ -354,11 +356,23 @@ export class Replication {
     }
   }
 
+  private writeLifetimes(player: ServerPlayer, at: number): number {
+    const { lifetimes, memory } = this
+    if (lifetimes === undefined || player.connection.client.takesLifetimes !== true) return at
+    const length = lifetimes.write(player, this.body)
+    const { bytes } = lifetimes
+    while (at + length > memory.bytes.length) memory.grow()
+    for (let i = 0; i < length; i++) memory.bytes[at + i] = bytes[i] as number
+    return at + length
+  }
+
   private sendPacket(player: ServerPlayer, baselineTick: number, bodyEnd: number, nowMs: number): void {
     const { memory, body } = this
     if (player.snapshots.remoteInputs !== undefined) this.sendRemoteInputs(player, player.snapshots.remoteInputs)
-    const end = player.seat === 0 ? bodyEnd : this.writeTail(player.seat, bodyEnd)
-    const headBytes = this.writeHead(player, baselineTick, end > bodyEnd ? bodyEnd - BODY_AT : -1, nowMs)
+    const tailEnd = player.seat === 0 ? bodyEnd : this.writeTail(player.seat, bodyEnd)
+    const end = this.writeLifetimes(player, tailEnd)
+    this.head.lifetimeBytes = end - tailEnd
+    const headBytes = this.writeHead(player, baselineTick, tailEnd > bodyEnd ? bodyEnd - BODY_AT : -1, nowMs)
     const start = BODY_AT - headBytes
     for (let i = 0; i < headBytes; i++) memory.bytes[start + i] = memory.head[i] ?? 0
     const lane = baselineTick === FULL || this.isLast ? 'reliable' : 'datagram'

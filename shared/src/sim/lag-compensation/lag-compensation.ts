@@ -51,7 +51,7 @@ export class LagCompensation {
       drawn ??= makePastWorld(live.game, options.strict, options.predicting, live.blocks)
       return entityAtShotOrigin(entity, live, inputs, drawn)
     }
-    this.#seen = new RewoundWorld(this.#rewound, present, drawnOf, observers, inputs)
+    this.#seen = new RewoundWorld(this.#rewound, present, drawnOf, observers, inputs, live)
   }
 
   /** Call this when a tick begins, because the snapshots may have changed. */
@@ -70,12 +70,15 @@ export class LagCompensation {
     const { game, riders } = this.#live
     const isNear = game.predict === 'near'
     const seat = views === undefined && !isNear && !game.attachments && !riders ? 0 : owner
-    const isBuilt = stamp[0] === older && stamp[1] === newer && stamp[2] === fraction
+    const lifetimes = this.#snapshots.lifetimes ?? this.#inputs.lifetimesOf(owner)
+    const isBuilt =
+      this.#rewound.lifetimes === lifetimes && stamp[0] === older && stamp[1] === newer && stamp[2] === fraction
     if (older >= 0 && isBuilt && this.#seat === seat) return this.#select(this.#rewound)
     this.#rewound.level = this.#live.level
     this.#rewound.physicsRevision = this.#live.physicsRevision
     const source = views?.of(seat) ?? this.#snapshots
     if (older < 0) return this.#select(this.#live)
+    this.#rewound.lifetimes = lifetimes
     const before = rememberWorld(this.#rewound)
     if (!worldAtStamp(source, older, newer, fraction, this.#rewound)) return this.#select(this.#live)
     this.#seat = seat

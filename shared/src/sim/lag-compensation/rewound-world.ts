@@ -3,14 +3,16 @@
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
-import type { Hit, HitFinder, Present, RayQuery, Target } from '../../collision/hit-finder.ts'
+import type { Hit, HitFinder, Present, RayQuery, Target, TeleportCheck } from '../../collision/hit-finder.ts'
 import { checkRayStop } from '../../collision/ray-obstacles.ts'
 import { LOCKED_PAST, RowView } from '../../fields/row-view.ts'
 import { COLUMN_ID, type CompiledEntity, type CompiledGame } from '../../game/compiled-game.ts'
 import { copyWorld } from '../../world/copy-and-compare.ts'
+import { teleportsOf } from '../../world/entity-rows.ts'
 import type { View } from '../../world/entity-view.ts'
 import { advanceByMotion } from '../../world/extrapolation.ts'
 import { interpolate } from '../../world/interpolation.ts'
+import type { Lifetimes } from '../../world/lifetimes.ts'
 import { World } from '../../world/world.ts'
 import type { TickInputs } from '../tick-inputs.ts'
 
@@ -18,7 +20,7 @@ export type { Hit, Present, RayQuery }
 
 export type Finder = Pick<HitFinder, keyof HitFinder>
 
-export type Visit = (id: number, type: string, part?: string) => void
+export type Visit = (id: number, type: string, part?: string, teleported?: true) => void
 
 /** The entity that casts a ray, with the ray's default origin. */
 export type Shooter = { readonly id: number } & Partial<RayQuery['origin']>
@@ -34,6 +36,8 @@ export interface QueryObserver {
 }
 
 export interface SnapshotSource {
+  /** On a client: the spawns and despawns that came with the snapshots. */
+  readonly lifetimes?: Lifetimes | undefined
   find(tick: number): Int32Array | undefined
 }
 
@@ -72,6 +76,7 @@ export function worldAtStamp(
   const b = source.find(newer)
   if (a === undefined || b === undefined) return false
   if (older !== newer) {
+    if (source.lifetimes) out.lifetimes = source.lifetimes
     interpolate(out.game, a, b, fraction, out)
   } else {
     copyWorld(out.game, a, out.ints)
@@ -127,6 +132,7 @@ export class RewoundWorld {
   /** The callback of the innermost running `within`. */
   #visit: Visit | undefined
   readonly #inputs: TickInputs | undefined
+  readonly #live: World
   readonly #shooter = { id: 0, x: 0, y: 0, z: 0 }
 
   constructor(
@@ -135,16 +141,18 @@ export class RewoundWorld {
     drawn = (entity: View) => entity,
     observers: readonly QueryObserver[] = [],
     inputs?: TickInputs,
+    live = moment,
   ) {
     const { game } = moment
     this.drawn = drawn
     this.#observers = observers
     this.#inputs = inputs
+    this.#live = live
     this.moment = moment
     this.world = moment.byName
     this.finder = game.entities
       .find(({ hitbox }) => hitbox !== undefined)
-      ?.hitbox?.finder(hitboxTargetsOf(game), present)
+      ?.hitbox?.finder(hitboxTargetsOf(game), present, this.#teleportedSince)
   }
 
   show(moment: World): void {
@@ -154,6 +162,21 @@ export class RewoundWorld {
 
   get self(): View {
     return this.drawn(this.viewer)
+  }
+
+  hasTeleported(id: number): boolean {
+    const now = this.#live.find(id)
+    const table = now && this.moment.byName[now.type]
+    if (table === undefined) return false
+    this.moment.rewindTable?.(table.type.index)
+    const row = table.rowOf(id)
+    return row >= 0 && this.#teleportedSince(table.type.index, id, this.moment.ints, row)
+  }
+
+  readonly #teleportedSince: TeleportCheck = (typeIndex, id, ints, row) => {
+    const table = this.#live.table(typeIndex)
+    const now = table.rowOf(id)
+    return now >= 0 && teleportsOf(table.type, this.#live.ints, now) !== teleportsOf(table.type, ints, row)
   }
 
   /** Where a ray from this entity starts. The screen of one player says nothing about where another one shoots from. */
@@ -210,8 +233,9 @@ export class RewoundWorld {
     }
   }
 
-  readonly #observe: Visit = (id, type, part) => {
+  readonly #observe: Visit = (id, type, part, teleported) => {
     for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.found?.(id, part)
-    this.#visit?.(id, type, part)
+    if (teleported) this.#visit?.(id, type, part, teleported)
+    else this.#visit?.(id, type, part)
   }
 }

@@ -73,6 +73,8 @@ export interface HelloMessage {
   readonly created?: PlainObject
   /** True if the client can join snapshots that come in pieces. */
   readonly takesPieces?: boolean
+  /** The client reads the spawns and despawns at the end of a snapshot packet, and draws by them. */
+  readonly takesLifetimes?: boolean
   /** True if the client would like to send only the inputs that change. */
   readonly holdsInputs?: boolean
   /** True if the client can go idle while the world is still. */

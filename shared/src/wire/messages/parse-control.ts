@@ -158,6 +158,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     countsWarnings: flag,
     takesPriors: flag,
     takesPieces: flag,
+    takesLifetimes: flag,
     takesRests: flag,
     takesGroups: flag,
     takesWatch: flag,

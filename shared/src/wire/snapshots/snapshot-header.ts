@@ -53,10 +53,12 @@ export interface FrameHead {
    * Length of the public part of the snapshot. The player's private part follows it. -1 if there is no private part.
    */
   bodyBytes: number
+  /** Length of the list of spawns and despawns that ends the message. Undefined or 0 if there is none. */
+  lifetimeBytes?: number | undefined
 }
 
 const MAX_USED_COUNT = 32
-export const MAX_FRAME_HEAD_BYTES = 40
+export const MAX_FRAME_HEAD_BYTES = 45
 
 const FULL = 1
 const USUAL_COUNT = 2
@@ -66,6 +68,8 @@ const HAS_NEWEST = 16
 const HAS_ECHO = 32
 const HAS_RARE = 64
 const HAS_TAIL = 128
+/** A bit in the byte with `usedCount`. */
+const HAS_LIFETIMES = 128
 const RARE_LATE = 4
 const RARE_REFUSED = 8
 const NO_MARGIN = -128
@@ -88,12 +92,13 @@ export function createFrameHead(): FrameHead {
     overload: 0,
     prior: 0,
     bodyBytes: -1,
+    lifetimeBytes: undefined,
   }
 }
 
 /** Writes the header, after the byte with the message's kind. Values out of range are clamped. */
 export function encodeFrameHead(writer: ByteWriter, head: FrameHead, ticksPerSnapshot: number): void {
-  const { tick, baselineTick, newestInputTick } = head
+  const { tick, baselineTick, newestInputTick, lifetimeBytes = 0 } = head
   const count = clamp(head.usedCount, MAX_USED_COUNT)
   const all = maskOf(count)
   const mask = head.usedMask & all
@@ -105,7 +110,7 @@ export function encodeFrameHead(writer: ByteWriter, head: FrameHead, ticksPerSna
     (head.lateInputs > 0 ? RARE_LATE : 0) |
     (head.refusedPresses > 0 ? RARE_REFUSED : 0)
   let flags = full ? FULL : 0
-  if (count === ticksPerSnapshot) flags |= USUAL_COUNT
+  if (count === ticksPerSnapshot && lifetimeBytes === 0) flags |= USUAL_COUNT
   if (afterLast) flags |= LAST_SNAPSHOT
   if (mask === all) flags |= ALL_USED
   if (newestInputTick >= 0) flags |= HAS_NEWEST
@@ -115,7 +120,7 @@ export function encodeFrameHead(writer: ByteWriter, head: FrameHead, ticksPerSna
   writer.u8(flags)
   if (full) writer.u32(tick)
   else writer.u16(tick)
-  if (count !== ticksPerSnapshot) writer.u8(count)
+  if ((flags & USUAL_COUNT) === 0) writer.u8(lifetimeBytes > 0 ? count | HAS_LIFETIMES : count)
   if (!full && !afterLast) writer.varint(tick - baselineTick)
   if (mask !== all) for (let bit = 0; bit < count; bit += 8) writer.u8((mask >>> bit) & 255)
   if (newestInputTick >= 0) writer.signedVarint(newestInputTick - tick)
@@ -131,6 +136,7 @@ export function encodeFrameHead(writer: ByteWriter, head: FrameHead, ticksPerSna
     if (head.refusedPresses > 0) writer.u8(clamp(head.refusedPresses, 255))
   }
   if (head.bodyBytes >= 0) writer.varint(head.bodyBytes)
+  if (lifetimeBytes > 0) writer.varint(lifetimeBytes)
 }
 
 /**
@@ -147,7 +153,8 @@ export function decodeFrameHead(
   const flags = reader.u8()
   const full = (flags & FULL) !== 0
   const tick = full ? reader.u32() : unwrapTick(reader.u16(), expectedNearTick)
-  const usedCount = (flags & USUAL_COUNT) !== 0 ? ticksPerSnapshot : reader.u8()
+  const countByte = (flags & USUAL_COUNT) !== 0 ? ticksPerSnapshot : reader.u8()
+  const usedCount = countByte & ~HAS_LIFETIMES
   if (tick < 0 || tick > 0x7fff_ffff || usedCount > MAX_USED_COUNT) return false
   const baselineTick = readBaseline(reader, flags, tick, usedCount)
   const all = maskOf(usedCount)
@@ -161,7 +168,9 @@ export function decodeFrameHead(
   const late = (rare & RARE_LATE) !== 0 ? reader.u8() : 0
   const refused = (rare & RARE_REFUSED) !== 0 ? reader.u8() : 0
   const bodyBytes = (flags & HAS_TAIL) !== 0 ? reader.varint() : -1
-  if (!reader.ok || bodyBytes > reader.left || baselineTick < -1 || (usedMask & ~all) !== 0) return false
+  const lifetimeBytes = countByte === usedCount ? undefined : reader.varint()
+  if (lifetimeBytes === 0 || Math.max(0, bodyBytes) + (lifetimeBytes ?? 0) > reader.left) return false
+  if (!reader.ok || baselineTick < -1 || (usedMask & ~all) !== 0) return false
   if (hold > MAX_SIXTEENTHS || send > MAX_SIXTEENTHS) return false
   if ((flags & HAS_NEWEST) !== 0 && !(newestInputTick >= 0 && newestInputTick <= 0x7fff_ffff)) return false
   head.tick = tick
@@ -178,6 +187,7 @@ export function decodeFrameHead(
   head.overload = rare & 3
   head.prior = rare >> 4
   head.bodyBytes = bodyBytes
+  head.lifetimeBytes = lifetimeBytes
   return true
 }
 

@@ -50,6 +50,11 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
     after: '`walk` raises a jump up a slope, unless you pass `jumpsUphill: false`.',
   },
+  drawsLifetimes: {
+    matters: ({ game }) => game.predict !== 'all' && game.entities.length > 0,
+    before: 'An interpolated entity stands still for its first and its last snapshot interval.',
+    after: 'An interpolated entity is drawn and hit from the tick of its spawn to that of its despawn.',
+  },
   drawsCarried: {
     matters: hasCarried,
     before: 'Other players on moving platforms, and jointed bodies, are drawn at their own interpolated positions.',
