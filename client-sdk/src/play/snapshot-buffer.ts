@@ -14,6 +14,7 @@ import {
   SnapshotDecoder,
   SnapshotRing,
   TAGGED_SNAPSHOT,
+  unlistedEvent,
 } from '@tickmesh/shared/internal'
 import type { RemoteInputs } from '../prediction/remote-inputs.ts'
 
@@ -45,6 +46,8 @@ export class SnapshotBuffer extends SnapshotRing {
   remoteInputs: RemoteInputs | undefined
   readonly decoder: SnapshotDecoder
   readonly lifetimes: Lifetimes | undefined
+  /** True if the welcome has `sendsLifetimes`. */
+  hasAllLifetimes = false
   /** The spawns and despawns that came with each snapshot. */
   readonly #lifeEvents = new Array<Map<number, LifeEvent> | undefined>(KEPT_TICKS)
   readonly #game: CompiledGame
@@ -63,7 +66,11 @@ export class SnapshotBuffer extends SnapshotRing {
     this.#game = game
     this.#seat = seat
     if (game.defaults.drawsLifetimes)
-      this.lifetimes = { game, find: (_type, id, _isSpawn, tick) => this.#lifeEvents[tick % KEPT_TICKS]?.get(id) }
+      this.lifetimes = {
+        game,
+        find: (_type, id, isSpawn, tick) =>
+          this.#lifeEvents[tick % KEPT_TICKS]?.get(id) ?? (this.hasAllLifetimes ? unlistedEvent(isSpawn) : undefined),
+      }
     this.newest = new Int32Array(game.worldInts)
     this.events = new EventLog(game, KEPT_TICKS)
     this.decoder = new SnapshotDecoder(game)

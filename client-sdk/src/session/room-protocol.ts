@@ -252,6 +252,7 @@ export class RoomProtocol implements SessionRoom {
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
     this.client.sender.takesOrigins = welcome.takesOrigins === true
     const { snapshots, display, prediction } = this.client
+    snapshots.hasAllLifetimes = welcome.sendsLifetimes === true
     display.playback.expectsThinning = this.#seat !== 0 && welcome.takesSwitch !== true
     for (const user of [snapshots.decoder, ...display.screen.worlds, ...prediction.worlds])
       user.physicsRevision = welcome.physicsRevision ?? 1

@@ -12,7 +12,7 @@ import {
 } from '../game/compiled-game.ts'
 import type { DespawnLog } from './despawn-log.ts'
 import { findRow, teleportsOf } from './entity-rows.ts'
-import { isDrawnByAll, type LifeEvent, type Lifetimes, lifetimeWindow, movedRaw } from './lifetimes.ts'
+import { isDrawnByAll, type LifeEvent, type Lifetimes, lifetimeWindow, movedRaw, unlistedEvent } from './lifetimes.ts'
 import type { SnapshotRing } from './snapshot-ring.ts'
 
 export class HistoryLifetimes implements Lifetimes {
@@ -42,17 +42,16 @@ export class HistoryLifetimes implements Lifetimes {
     return new HistoryLifetimes(this.game, history, this.#despawns, this.secretTypes)
   }
 
-  find(type: CompiledEntity, id: number, isSpawn: boolean, tick: number): LifeEvent | undefined {
+  find(type: CompiledEntity, id: number, isSpawn: boolean, tick: number): LifeEvent {
     const event = this.#event
     const window = lifetimeWindow(this.game)
-    for (let i = 0; i < type.fields.length; i++) event.values[i] = undefined
-    event.age = isSpawn ? window : 0
-    // The entity has only entered or left the client's interest. With a `linear` motion, it moves for the whole interval.
-    if (type.grid !== undefined || this.#rowAt(type, id, tick - event.age) >= 0)
-      return type.linear.length > 0 ? event : undefined
+    // The entity may only have entered or left the client's interest.
+    if (type.grid !== undefined || this.#rowAt(type, id, isSpawn ? tick - window : tick) >= 0)
+      return unlistedEvent(isSpawn)
     let at = tick
     while (at > tick - window && this.#rowAt(type, id, at - 1) >= 0 === isSpawn) at--
-    if (at === tick - window || this.#history.find(at - 1) === undefined) return undefined
+    if (at === tick - window || this.#history.find(at - 1) === undefined) return unlistedEvent(isSpawn)
+    for (let i = 0; i < type.fields.length; i++) event.values[i] = undefined
     event.age = tick - at
     if (this.secretTypes[type.index] === 1) return event
     if (isSpawn) this.#readFirstValues(type, id, at, tick)

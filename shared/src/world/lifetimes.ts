@@ -26,6 +26,14 @@ export interface Lifetimes {
   find(type: CompiledEntity, id: number, isSpawn: boolean, tick: number): LifeEvent | undefined
 }
 
+const BEFORE_OLDER: LifeEvent = { age: MAX_TICKS_PER_SNAPSHOT, values: [] }
+const AT_NEWER: LifeEvent = { age: 0, values: [] }
+
+/** What holds for an entity that a player's packet does not list: it exists and moves for the whole interval. */
+export function unlistedEvent(isSpawn: boolean): LifeEvent {
+  return isSpawn ? BEFORE_OLDER : AT_NEWER
+}
+
 /** Lifetimes count only between snapshots that are at most this many ticks apart. */
 export function lifetimeWindow({ ticksPerSnapshot }: CompiledGame): number {
   return Math.min(MAX_TICKS_PER_SNAPSHOT, 4 * ticksPerSnapshot)
@@ -33,8 +41,7 @@ export function lifetimeWindow({ ticksPerSnapshot }: CompiledGame): number {
 
 /** Replays and kill cams have a world for each tick, so every spawn and despawn happens at the newer one. */
 export function perTickLifetimes(game: CompiledGame): Lifetimes | undefined {
-  const event = { age: 0, values: [] }
-  return game.defaults.drawsLifetimes ? { game, isPerTick: true, find: () => event } : undefined
+  return game.defaults.drawsLifetimes ? { game, isPerTick: true, find: () => AT_NEWER } : undefined
 }
 
 /** True if a `LifeEvent` can have a value for this field. */

@@ -36,7 +36,7 @@ export interface QueryObserver {
 }
 
 export interface SnapshotSource {
-  /** On a client: the spawns and despawns that came with the snapshots. */
+  /** @internal On a client: the spawns and despawns that came with the snapshots. */
   readonly lifetimes?: Lifetimes | undefined
   find(tick: number): Int32Array | undefined
 }

@@ -225,6 +225,8 @@ export interface WelcomeMessage {
   readonly mixesKeys?: boolean
   /** True if inputs may say where the screen drew the player. */
   readonly takesOrigins?: boolean
+  /** Packets list all spawns and despawns, so any other entity that comes or goes lives for the whole interval. */
+  readonly sendsLifetimes?: boolean
   /** The answer to `maySwitch`: the server understands a hello with `switches` or `probes`. */
   readonly takesSwitch?: boolean
   /** @internal The server has WebRTC turned off, so the client need not try it. */

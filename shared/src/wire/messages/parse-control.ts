@@ -250,6 +250,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   physicsRevision: optional(isCount),
   mixesKeys: optional(isBoolean),
   takesOrigins: optional(isBoolean),
+  sendsLifetimes: optional(isBoolean),
   takesSwitch: optional(isBoolean),
   lacksWebRtc: optional(isBoolean),
 }

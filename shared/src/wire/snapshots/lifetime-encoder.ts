@@ -65,6 +65,11 @@ export class LifetimeEncoder {
     const isCurrent = findRow(type, this.#current, this.#current[countAt] as number, id) >= 0
     const event = isCurrent === isSpawn ? this.#lifetimes.find(type, id, isSpawn, this.#tick) : undefined
     if (event === undefined) return
+    let hasValues = false
+    for (let i = 0; i < type.fields.length && event.age < this.#maxAge; i++) hasValues ||= event.values[i] !== undefined
+    // Players assume `unlistedEvent`. Spectators, whose lists have no baseline, do not.
+    const isAssumed = isSpawn ? event.age >= this.#maxAge : event.age === 0 && !hasValues
+    if (isAssumed && this.#baseline !== undefined) return
     this.#isEmpty = false
     this.#reserve(16 + 5 * type.fields.length)
     const bits = this.#bits
@@ -76,15 +81,13 @@ export class LifetimeEncoder {
     if (row < 0) bits.write(id, 31)
     else bits.write(row, bitsFor(count))
     bits.write(Math.min(event.age, this.#maxAge), bitsFor(this.#maxAge + 1))
-    this.#writeValues(type, event)
+    bits.write(hasValues ? 1 : 0, 1)
+    if (hasValues) this.#writeValues(type, event)
   }
 
-  #writeValues({ fields }: CompiledEntity, { age, values }: LifeEvent): void {
+  #writeValues({ fields }: CompiledEntity, { values }: LifeEvent): void {
     const bits = this.#bits
-    let hasValues = false
-    for (let i = 0; i < fields.length && age < this.#maxAge; i++) hasValues ||= values[i] !== undefined
-    bits.write(hasValues ? 1 : 0, 1)
-    for (let i = 0; hasValues && i < fields.length; i++) {
+    for (let i = 0; i < fields.length; i++) {
       const { field } = fields[i] as CompiledField
       const raw = values[i]
       if (isDrawnByAll(field)) bits.write(raw === undefined ? 0 : 1, 1)
