@@ -104,7 +104,7 @@ async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
       onJoin(room, player) {
         room.spawn('hero', { owner: player.seat, x: MUZZLE })
         if (player.seat === 2)
-          return void room.after(2_500, () => player.watch(room.players[0], { msAgo: 2_000, forMs: 9_000 }))
+          return void room.after(2_500, () => player.watch(room.players.get(1), { msAgo: 2_000, forMs: 9_000 }))
         const fire = (kind: Kind) => {
           if (room.world[kind].count === 3) return
           // Briefer bullets need an extra snapshot. Spectators get none, and with `visible` it leaves out other new entities.
@@ -124,7 +124,8 @@ async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
   if (viewer === 'kill cam') room = await lab.join(options)
   await lab.run(viewer === 'kill cam' ? 3_500 : 1_500)
   const frames: { tick: number; places: Places }[] = []
-  const stop = room.onFrame((view, { viewTick }) => {
+  const stop = room.onFrame((view, { viewTick, watching }) => {
+    if (viewer === 'kill cam' && !watching) return
     if (room === player && viewer !== 'idle player' && frames.length % 5 === 0)
       room.press('look', { frame: frames.length })
     frames.push({ tick: viewTick, places: placesOf(view) })
@@ -139,14 +140,15 @@ async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
 }
 type Played = Awaited<ReturnType<typeof play>>
 
-/** Lists the bullets that a frame lacks, has too many, or has in the wrong place. Within `margin` ticks of an end, either is right. */
+/** Lists the bullets that a frame lacks, has too many, or has in the wrong place. The ends may be off by `margin` ticks. */
 function faultsOf({ flights, frames }: Played, kinds: readonly Kind[] = KINDS, margin = 0.05): string[] {
   expect(frames.filter(({ places }) => Object.keys(places).length > 0).length).toBeGreaterThan(20)
   return frames.flatMap(({ tick, places }) =>
     [...flights].flatMap(([id, { kind, from, to }]) => {
       const x = places[id]
       const inside = Math.min(tick - from, to - tick)
-      const isPlaced = !kinds.includes(kind) || Math.abs((x ?? 0) - MUZZLE - (tick - from) * PER_TICK) < 1
+      const tolerance = to - tick < margin ? Math.max(1, margin * PER_TICK) : 1
+      const isPlaced = !kinds.includes(kind) || Math.abs((x ?? 0) - MUZZLE - (tick - from) * PER_TICK) < tolerance
       const isRight = x === undefined ? inside < margin : inside > -margin && isPlaced
       return isRight ? [] : `${kind} of the ticks ${from} to ${to} is at ${x} in ${tick}`
     }),

@@ -251,7 +251,7 @@ export interface SeenWorld<S extends Shape, Self = EntityBase> {
     x: number,
     y: number,
     radius: number,
-    visit: (id: EntityId, type: EntityName<S>, part: PartName<S, Hittable<S>>, teleported?: true) => void,
+    visit: (id: EntityId, type: EntityName<S>, part: PartName<S, Hittable<S>>, teleported?: boolean) => void,
     z?: number,
   ): void
   /** For an entity that you have found in `world`: whether it has teleported since, like a hit's `teleported`. */
