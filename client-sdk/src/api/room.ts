@@ -150,6 +150,11 @@ export interface Room<S extends Shape> {
     readonly serverNowMs: number
     /** The corrections so far by field, the most frequent first. Only in development and in tests. */
     readonly corrections?: readonly CorrectionCount[]
+    /**
+     * How much faster the server's clock runs than this device's, in whole percent; negative if it is slower. Either
+     * clock may be the wrong one. Undefined while they agree within about 1 %.
+     */
+    readonly clockDriftPct?: number | undefined
   }
   /**
    * Called for each display frame (in Node: after each tick) with everything to draw.

@@ -1,5 +1,6 @@
 /** The net graph: an overlay for development. It is an entry of its own, so that only pages that use it load it. */
 import { checkKeyCode, checkOptions, FULL_TEXTS, IN_DEVELOPMENT } from '@tickmesh/shared/internal'
+import type { Room } from '../api/room.ts'
 import type { RoomStats } from '../api/stats.ts'
 import { addStyle } from '../browser/add-style.ts'
 import { FrameRateMonitor } from './frame-rate-monitor.ts'
@@ -145,6 +146,13 @@ class NetGraphOverlay implements NetGraph {
     else if (!this.room.open && this.shown && this.canvas.live) this.canvas.draw(false)
     if (FULL_TEXTS && this.shown) showTopCorrections(this.canvas.element, this.room)
     if (document.hidden || !this.room.open) this.frameRate.reset()
-    if (this.frameRate.count(nowMs)) this.warning.textContent = this.frameRate.warning(this.history)
+    if (this.frameRate.count(nowMs)) this.warning.textContent = this.warningText()
+  }
+
+  private warningText(): string {
+    const { open, debug }: Partial<Room<never>> = this.room
+    const driftPct = open && debug?.clockDriftPct
+    if (!driftPct) return this.frameRate.warning(this.history)
+    return `The server's clock runs ${Math.abs(driftPct)} % ${driftPct > 0 ? 'faster' : 'slower'} than this device's`
   }
 }

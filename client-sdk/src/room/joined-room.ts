@@ -65,7 +65,11 @@ export class JoinedRoom {
   readonly observers: RoomObserver[] = []
   readonly protocol: RoomProtocol
   readonly client: RoomClient
-  readonly debug: { readonly server: Readonly<Record<string, unknown>>; readonly serverNowMs: number }
+  readonly debug: {
+    readonly server: Readonly<Record<string, unknown>>
+    readonly serverNowMs: number
+    readonly clockDriftPct: number | undefined
+  }
   readonly joinAgain: RoomJoins['joinAgain']
   readonly joinDestination: RoomJoins['joinDestination']
   level: object | undefined
@@ -131,6 +135,9 @@ export class JoinedRoom {
       },
       get serverNowMs() {
         return clock.serverNow(host.now())
+      },
+      get clockDriftPct() {
+        return clock.driftDetector.driftPct
       },
     }
     if (FULL_TEXTS)

@@ -117,6 +117,7 @@ export class RoomProtocol implements SessionRoom {
     const { client } = this
     if (!sleeps && !client.inSync(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
       this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
+    this.#exchange.reportDrift()
     const request = client.snapshots.remoteInputs?.request()
     if (request) this.#sendControl(request)
     const nextMs = this.session.watch(nowMs, client.idle.isOn, client.timeline.isSilent)

@@ -179,6 +179,22 @@ describe('the net graph on a page', () => {
     await expect.poll(warning, { timeout: 30_000 }).toBe('')
   })
 
+  it('names a clock that runs fast or slow, for as long as it does', async () => {
+    await page.goto(url)
+    const warning = () => page.locator(`${GRAPH} .warning`).textContent()
+    for (const [clockDriftPct, text] of [
+      [3, /server's clock runs 3 % faster/],
+      [-7, /server's clock runs 7 % slower/],
+      [undefined, /^(?!.*clock)/],
+    ] as const) {
+      await page.evaluate((clockDriftPct) => {
+        const { room } = window as unknown as Demo
+        Object.assign(room, { debug: { clockDriftPct } })
+      }, clockDriftPct)
+      await expect.poll(warning, { timeout: 30_000 }).toMatch(text)
+    }
+  })
+
   it('names the three most corrected fields, those of the player’s own entities first', async () => {
     await page.goto(url)
     const corrections = ['ball.x', 'ball.y', 'ball.z', 'car.x'].map((field, n) => ({

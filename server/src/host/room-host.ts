@@ -16,6 +16,7 @@ import { TimeSlicedJobs } from '../tick/time-sliced-jobs.ts'
 import { Admission } from './admission.ts'
 import { Bans } from './bans.ts'
 import { Bots } from './bot-seats.ts'
+import { ClockDriftLog } from './clock-drift-log.ts'
 import { MIN_WAIT_MS } from './closing-rooms.ts'
 import { CrossRoomTravel } from './cross-room-travel.ts'
 import { HibernatedRooms } from './hibernated-rooms.ts'
@@ -84,6 +85,7 @@ export class RoomHost<S extends Shape = Shape> {
     const measuresAlways = directory !== undefined && timer.idleMs !== undefined
     this.sessions = new Sessions(timer, () => {
       this.bans.check()
+      this.door.clockDrift?.check()
       // The lobby's bans also free seats that are kept without a session.
       return (
         joinQueue.look() || measuresAlways || (options.banned !== undefined && !this.admission.resumeTokens.isEmpty)
@@ -142,6 +144,7 @@ export class RoomHost<S extends Shape = Shape> {
       lobby,
       keeper: options.keeper,
       region: options.region,
+      clockDrift: new ClockDriftLog(this.sessions, log),
       serverMs: () => options.clusterMs?.() ?? timer.nowMs(),
       sessionEnded: (session: Session) => this.sessions.delete(session),
       peerDropped: (code) => void this.dropped.set(code, (this.dropped.get(code) ?? 0) + 1),

@@ -25,6 +25,7 @@ export interface SessionHost {
   readonly directory: RoomDirectory | undefined
   /** Undefined if this server has no lobby. */
   readonly lobby: LobbyGateway | undefined
+  readonly clockDrift?: { onReport(session: object): void; check(): void }
   /** The time that clients synchronize to, in ms. */
   serverMs(): number
   sessionEnded(session: object): void

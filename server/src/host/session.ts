@@ -304,6 +304,8 @@ export class Session implements LinkReceiver, InputReader {
         return participant.leave({ code: 'LEFT', message: 'The player left.' })
       case 'ping':
         participant.player.connection.client.pingedMs = this.timeouts.lastReceivedMs
+        participant.player.connection.client.clockDriftPct = message.drift
+        if (message.drift !== undefined) this.host.clockDrift?.onReport(this)
         if (message.ack !== undefined) participant.acknowledge(message.ack)
         return participant.player.connection.sendNow(
           packToClient({ t: 'pong', id: message.id, serverMs: participant.serverMs() }),

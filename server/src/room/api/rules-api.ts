@@ -162,6 +162,11 @@ export interface Suspicion {
    * input-contradicts it is always 1. It is 0 if a bad network can explain what happened.
    */
   readonly amount: number
+  /**
+   * Set while the client says that the server's clock runs this many percent faster than its own. That makes honest
+   * players look suspicious. A cheat can say so too, so believe it only if the log has `server-clock-drift`.
+   */
+  readonly claimedClockDriftPct?: number
 }
 
 /** Options of `player.watch`. */

@@ -52,6 +52,8 @@ interface ClientCapabilities {
   mayDoubt?: boolean
   /** When the client's last ping arrived. */
   pingedMs?: number
+  /** The `drift` of that ping. A client can lie about it, so no check may depend on it. */
+  clockDriftPct?: number | undefined
 }
 
 /** After these codes, a player may return to its seat: the connection was lost by accident. */

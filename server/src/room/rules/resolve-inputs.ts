@@ -33,11 +33,13 @@ function raiseSuspicions(hookRunner: HookRunner, player: ServerPlayer, tick: num
   const { plausibility } = player.input
   if (hookRunner.rules.onSuspicion === undefined) return plausibility.clearRaised()
   const { raised } = plausibility
+  const { clockDriftPct } = player.connection.client
+  const claim = clockDriftPct === undefined ? undefined : { claimedClockDriftPct: clockDriftPct }
   const suspicions: Suspicion[] = []
   for (const [index, kind] of SUSPICION_KINDS.entries()) {
     if ((raised & (1 << index)) === 0) continue
     const [count, share] = [plausibility.totals[index] ?? 0, plausibility.shareOf(index)]
-    suspicions.push({ kind, tick, count, share, amount: plausibility.amountOf(index) })
+    suspicions.push({ kind, tick, count, share, amount: plausibility.amountOf(index), ...claim })
   }
   plausibility.clearRaised()
   for (const what of suspicions)

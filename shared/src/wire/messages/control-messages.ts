@@ -130,6 +130,8 @@ export interface PingMessage {
   readonly id: number
   /** The newest snapshot that the client has, while it makes no inputs that could acknowledge it. */
   readonly ack?: number
+  /** How much faster the server's clock runs than the client's, in whole percent. Left out while they agree. */
+  readonly drift?: number
 }
 
 export interface PongMessage {

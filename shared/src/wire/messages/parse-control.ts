@@ -184,10 +184,11 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
   return accept(hello as unknown as HelloMessage)
 }
 
-function parsePing({ id, ack }: Fields): Parsed<PingMessage> {
+function parsePing({ id, ack, drift }: Fields): Parsed<PingMessage> {
   if (!isWhole(id, 0, 0xffff)) return refuse('ping.id must be a whole number from 0 to 65535')
-  if (ack === undefined) return accept({ t: 'ping', id })
-  return isWhole(ack, 0, MAX_TICK) ? accept({ t: 'ping', id, ack }) : refuse('ping.ack must be a tick')
+  if (ack !== undefined && !isWhole(ack, 0, MAX_TICK)) return refuse('ping.ack must be a tick')
+  if (drift !== undefined && !isWhole(drift, -50, 50)) return refuse('ping.drift must be a whole number from -50 to 50')
+  return accept({ t: 'ping', id, ...(ack !== undefined && { ack }), ...(drift ? { drift } : {}) })
 }
 
 function parseTyped(value: Fields): Parsed<TypedMessage> {
