@@ -54,8 +54,8 @@ test.each([
   ['definition', 'Field types', 'definition/message-field-types.ts'],
   ['definition', 'Inputs', 'game/input.ts'],
   ['definition', 'Motion', 'game/motion.ts'],
-  ['hitboxes', 'Hitboxes and rays', 'collision/hitbox.ts'],
-  ['hitboxes', 'Hitboxes and rays', 'collision/hitbox-parts.ts'],
+  ['hitboxes', 'Hitboxes and rays', 'definition/hitbox-shapes.ts'],
+  ['hitboxes', 'Hitboxes and rays', 'definition/hitbox-parts.ts'],
 ])('%s.md, "%s", has all public functions of %s', (page, heading, path) => {
   const functions = namesIn(read(`shared/src/${path}`), /^export function (\w+)/gm).filter((name) => name in tickmesh)
   expect(missing(functions, page, heading)).toEqual([])

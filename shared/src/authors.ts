@@ -4,8 +4,7 @@ export { parentRef } from './attachments/parent-ref.ts'
 export type { Grid, List, ReadonlyGrid, ReadonlyList } from './blocks/collection-types.ts'
 export { list, record, textField } from './collections/collection-fields.ts'
 export { grid } from './collections/grid.ts'
-export { box, box3, capsule, capsule3, circle, type Hitbox, sphere } from './collision/hitbox.ts'
-export { parts } from './collision/hitbox-parts.ts'
+export type { Hitbox } from './collision/hitbox.ts'
 export { rayBox, rayCapsule, rayCircle, rayOrientedBox, raySegment } from './collision/rays2d.ts'
 export { rayBox3, rayCapsule3, raySphere, rayYawBox3 } from './collision/rays3d.ts'
 export { type BoxWall, keepOut, type LineWall, type RoundWall, type Wall } from './collision/wall-collision.ts'
@@ -17,6 +16,8 @@ export {
   type GameDefinition,
   type Predict,
 } from './definition/define-game.ts'
+export { parts } from './definition/hitbox-parts.ts'
+export { box, box3, capsule, capsule3, circle, sphere } from './definition/hitbox-shapes.ts'
 export { bytes, text } from './definition/message-field-types.ts'
 export { ownerOnly, serverOnly, teamOnly } from './definition/visibility-modifiers.ts'
 export { NetError, type NetErrorCode } from './errors/error.ts'

@@ -37,6 +37,7 @@ export { usageError } from './errors/usage-error.ts'
 export type { AnyField } from './fields/field.ts'
 export { isGroundedFlag } from './fields/grounded-flag.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw, wrapRawAngle } from './fields/quantize.ts'
+export type { Releases } from './fields/row-view.ts'
 export {
   LOCKED_GONE,
   LOCKED_IDLE,
@@ -210,6 +211,7 @@ export {
   TOO_MANY,
 } from './requests/rpc-format.ts'
 export { DeterminismGuard, GUARDED_FUNCTIONS } from './sim/determinism-guard.ts'
+export { type HitboxRewind, hitboxRewindOf } from './sim/lag-compensation/hitbox-rewind.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,
@@ -218,12 +220,20 @@ export {
   type SnapshotSource,
   worldAtStamp,
 } from './sim/lag-compensation/rewound-world.ts'
-export { isOriginField, MAX_ORIGIN_INTS, originKey, type ShotOrigin } from './sim/lag-compensation/shot-origin.ts'
+export {
+  FRAME_LAG_KEY,
+  frameLagOf,
+  isOriginField,
+  MAX_ORIGIN_INTS,
+  originKey,
+  type ShotOrigin,
+} from './sim/lag-compensation/shot-origin.ts'
 export {
   type NearDrawing,
   type NearFrame,
   type NearLagCompensator,
   type NearPrediction,
+  type NearRewind,
   nearPredictionOf,
 } from './sim/near-prediction.ts'
 export { type UnpredictableEntities, unpredictableEntitiesOf } from './sim/older-editions/unpredictable-entities.ts'
@@ -231,6 +241,17 @@ export { Simulation, type SimulationOptions } from './sim/simulation.ts'
 export { MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepObserver } from './sim/step-observer.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
+export {
+  INTERPOLATED,
+  PREDICTED,
+  RELEASED,
+  releasedTick,
+  rowById,
+  sampleRow,
+  surplusOf,
+  type Timeline,
+  timelineOf,
+} from './sim/timeline.ts'
 export { ClockDiscipline } from './time/clock-discipline.ts'
 export { type ClockEstimate, ClockFilter } from './time/clock-filter.ts'
 export { type IncrementalWork, runToCompletion } from './time/incremental-work.ts'

@@ -89,11 +89,14 @@ it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and 
 })
 
 /** A monster that only the server steps stands on the ferry, and wears a hat. Returns both as drawn and as judged. */
-async function shootAtMonster(revision?: number, edition = 2, grounded = bool()) {
+async function shootAtMonster(revision?: number, edition = 2, grounded = bool(), hovers = 0) {
   const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded, tick: int(0, 1e9) }
   const stand = (entity, ctx) => {
     entity.tick = ctx.tick
-    walk(entity, ctx.dt, solidMesh(ctx.level), { radius: 0.4, height: 1.8 })
+    const isGiant = hovers > 0 && entity.owner === 0
+    walk(entity, ctx.dt, solidMesh(ctx.level), { radius: 0.4, height: isGiant ? 6 : 1.8 })
+    const { x, y } = platformAt(ferry, ctx.tick / 60)
+    if (isGiant) Object.assign(entity, { x, y: y + 5 + hovers, vy: 0 })
   }
   const placesIn = ({ monster, hat }) => [monster.at(0)?.x, hat.at(0)?.x]
   const result = { drawn: [0], judged: [0], across: 0 }
@@ -140,6 +143,12 @@ it('in edition 4, only a type with a groundedFlag rides, and both are hit as dra
   const named = await shootAtMonster(undefined, 4)
   expect(declared.across - named.across).toBeGreaterThan(0.5)
   expect(Math.max(...declared.errors, ...named.errors)).toBeLessThan(4 / 60)
+})
+
+it('in edition 4, client and server agree on whether a giant high above a platform rides', {
+  tags: ['long'],
+}, async () => {
+  expect(Math.max(...(await shootAtMonster(undefined, 4, groundedFlag(), 7)).errors)).toBeLessThan(4 / 60)
 })
 
 it('a rider that no client predicts, and its child, are drawn and rewound on the platform', async () => {

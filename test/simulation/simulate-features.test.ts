@@ -43,8 +43,8 @@ describe('the features of the simulated game', () => {
     expect(result.ticksHeld).toBeGreaterThan(20)
   })
 
-  it('keep a load on its cart through faults, upgrades and saves', LONG, async () => {
-    const features = ['attachments', 'interest', 'spectators', 'rest', 'saves', 'versions', 'watch'] as const
+  it('keep a load on its cart, and judge darts as drawn, through faults, upgrades and saves', LONG, async () => {
+    const features = ['attachments', 'shots', 'interest', 'spectators', 'rest', 'saves', 'versions', 'watch'] as const
     const result = await runSimulation(settingsOf(4, { ...anything, features }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
   })

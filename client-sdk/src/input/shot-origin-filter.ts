@@ -2,7 +2,14 @@
  * Decides which inputs keep their origin, and so carry it to the server: those that shoot. An origin is either sent or removed
  * before a step uses it, so client and server start each ray at the same place.
  */
-import { type CompiledGame, type InputRing, isSameInput, type ShotOrigin, type View } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  FRAME_LAG_KEY,
+  type InputRing,
+  isSameInput,
+  type ShotOrigin,
+  type View,
+} from '@tickmesh/shared/internal'
 
 /** After a shot without a press, no input of a moving player is left out for this long, because more shots will follow. */
 const HELD_FIRE_S = 3
@@ -39,7 +46,7 @@ export class ShotOriginFilter {
     const inputs = this.#inputs
     const slot = inputs.find(tick)
     const origin = inputs.origins[slot]
-    if (origin?.some((int, n) => int !== this.#last?.[n])) this.#movedTick = tick
+    if (origin?.some((int, n) => int !== this.#last?.[n] && origin[n & ~1] !== FRAME_LAG_KEY)) this.#movedTick = tick
     this.#last = origin
     this.#hasPress = hasPress
     const isStill = tick - this.#movedTick > STILL_TICKS && isSameInput(inputs, tick, tick - 1)

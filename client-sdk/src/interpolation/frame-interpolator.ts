@@ -12,11 +12,15 @@ import {
   copyWorld,
   FRACTION_ONE,
   HEADER_COUNTS,
+  INTERPOLATED,
   interpolate,
   LOCKED_SHOWN,
   makePastWorld,
+  PREDICTED,
+  RELEASED,
   type SnapshotSource,
   saveWorld,
+  surplusOf,
   type View,
   World,
   worldAtStamp,
@@ -24,10 +28,6 @@ import {
 import type { CorrectionSmoothing } from './correction-smoothing.ts'
 import type { ViewStamp } from './interpolation-clock.ts'
 import type { PredictedToInterpolatedBlend } from './predicted-to-interpolated-blend.ts'
-
-const INTERPOLATED = 0
-const PREDICTED = 1
-const TRANSITIONING = 2
 
 export class FrameInterpolator {
   /** Undefined for a spectator, who predicts nothing. */
@@ -41,7 +41,7 @@ export class FrameInterpolator {
   readonly #predicts: (view: View, world: World) => boolean
   /**
    * The world of the last display frame. For each of its entities, `#previousModes` says whether it was
-   * PREDICTED, INTERPOLATED, or TRANSITIONING from one to the other. `#modes` says the same for the frame that is being composed.
+   * PREDICTED, INTERPOLATED, or RELEASED. `#modes` says the same for the frame that is being composed.
    */
   readonly drawn: Int32Array
   #previousModes: Uint8Array
@@ -128,6 +128,7 @@ export class FrameInterpolator {
     const { type } = past
     const out = this.world.ints
     const countThen = drawn[HEADER_COUNTS + index] ?? 0
+    let surplus = surplusOf(past, this.present, this.#predicts)
     let rowPast = 0
     let rowPresent = 0
     let then = 0
@@ -150,12 +151,13 @@ export class FrameInterpolator {
         exists = inPresent
         if (exists) copyRow(type, this.present.ints, rowPresent, out, to)
       } else if (leaving?.has(type, id, wasPredicted)) {
-        mode = TRANSITIONING
+        mode = RELEASED
         // Whatever has changed at the moment of the last frame is a correction.
         if (was !== undefined && leaving.sample(type, id, out, to, true))
           smoothing.onSwitch(type, id, drawn, then, out, to, true, true)
         exists = leaving.sample(type, id, out, to, false)
-      } else if (exists) copyRow(type, this.past.ints, rowPast, out, to)
+      } else if (!inPresent && surplus-- > 0) exists = false
+      else if (exists) copyRow(type, this.past.ints, rowPast, out, to)
       if (exists) {
         const hasSwitched =
           mode === PREDICTED ? was !== undefined && was !== PREDICTED : mode === INTERPOLATED && was === PREDICTED

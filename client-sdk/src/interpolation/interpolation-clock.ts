@@ -16,6 +16,8 @@ export interface ViewStamp {
   fraction: number
   /** Where the screen drew the player itself. Undefined if no frame was drawn. */
   origin?: ShotOrigin | undefined
+  /** The time at which the screen drew predicted entities. It is -1 if no frame was drawn. */
+  presentTick?: number
 }
 
 /** Snapshots right after joining are ignored, because full snapshots and bursts of messages delay them. */

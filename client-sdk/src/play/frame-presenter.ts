@@ -2,6 +2,7 @@
 import {
   type CollectionBlockStore,
   type CompiledGame,
+  FRACTION_ONE,
   type NearDrawing,
   nearPredictionOf,
   type SnapshotRing,
@@ -52,6 +53,7 @@ export class FramePresenter {
       const [live] = prediction.worlds
       this.near = game.attachments?.screenFor(this, near) ?? near
       this.screen.leaving = new PredictedToInterpolatedBlend(game, this)
+      for (const world of prediction.worlds) world.releases = this.screen.leaving
       this.screen.drawBodies = (next) => {
         live?.riders?.draw(this)
         this.near?.draw(this.screen.world, this, next)
@@ -70,6 +72,7 @@ export class FramePresenter {
     this.smoothing.decay(nowMs - this.advancedMs || 0)
     this.advancedMs = nowMs
     this.playback.stamp.origin = undefined
+    this.playback.stamp.presentTick = -1
     return true
   }
 
@@ -97,6 +100,8 @@ export class FramePresenter {
     const { stamp } = this.playback
     const isDrawn = this.screen.compose(this.snapshots, stamp, present, next, fraction, this.smoothing)
     if (isDrawn) stamp.origin = drawnOrigin(this.screen.world, this.prediction.seat, present, next)
+    // Even at its start, a tick shows its births and teleports.
+    if (isDrawn) stamp.presentTick = this.prediction.tick + Math.max(fraction, present === next ? 0 : 1 / FRACTION_ONE)
     return isDrawn
   }
 }

@@ -16,15 +16,20 @@ import {
   firstDifference,
   HEADER_COUNTS,
   HEADER_TICK,
+  type HitboxRewind,
+  hitboxRewindOf,
   InputRing,
+  PREDICTED,
   predictsAll,
   pressOffset,
   SEAT_LEVELS,
+  type ShotOrigin,
   Simulation,
   SnapshotRing,
   type SnapshotSource,
   saveWorld,
   TICK_STAMP,
+  timelineOf,
   type UnpredictableEntities,
   unpredictableEntitiesOf,
   usesOwnHeldInputs,
@@ -131,7 +136,9 @@ export class RollbackPrediction {
    * `history` keeps only the ticks of which snapshots are expected. If a snapshot has another tick, the client
    * resimulates.
    */
-  readonly #historyInterval: number
+  #historyInterval: number
+  /** Set if a press reports the time of its frame, because it may be a shot. */
+  readonly #shots: HitboxRewind | undefined
   /** The tick of the newest snapshot that arrived, and of the newest one that was reconciled. */
   #snapshotTick = -1
   #reconciledTick = -1
@@ -152,7 +159,11 @@ export class RollbackPrediction {
       game.predict === 'near'
         ? { find: (tick: number) => (tick > this.#snapshotTick ? this.history : received).find(tick) }
         : received
-    const simulation = { side: 'client', development, guard, snapshots, blocks: options.blocks } as const
+    const ticks = {
+      find: (tick: number) =>
+        (tick > this.#reconciledTick ? undefined : received.find(tick)) ?? this.history.find(tick),
+    }
+    const simulation = { side: 'client', development, guard, snapshots, ticks, blocks: options.blocks } as const
     this.#sim = new Simulation(game, simulation)
     this.#tentativeSim = new Simulation(game, { ...simulation, eventTicks: 1 })
     options.blocks?.pin(this.#sim.world.ints)
@@ -177,7 +188,8 @@ export class RollbackPrediction {
     this.#smoothing = options.smoothing
     const syncTestTicks = options.syncTestTicks ?? (development ? 1 : 0)
     if (Test !== undefined && syncTestTicks > 0) this.#syncTest = new Test(this.#sim, this.history, syncTestTicks)
-    const readsAll = game.predict === 'near' || syncTestTicks > 0
+    if (game.defaults.rewindsPredicted) this.#shots = hitboxRewindOf(game)
+    const readsAll = game.predict === 'near' || this.#shots || syncTestTicks > 0
     this.#historyInterval = readsAll ? 1 : game.ticksPerSnapshot
   }
 
@@ -206,8 +218,7 @@ export class RollbackPrediction {
 
   /** True if the screen draws this entity in the present. With 'near', it then moves each body to its own moment. */
   predicts(view: View, world: World): boolean {
-    if (this.#game.predict !== 'near') return this.#sim.predicts(view, world) && !this.#unpredictable?.has(view.id)
-    return this.#game.attachments?.isAhead(view, this.seat, world) ?? view.owner === this.seat
+    return timelineOf(view, this.seat, world) === PREDICTED && !this.#unpredictable?.has(view.id)
   }
 
   /**
@@ -240,6 +251,8 @@ export class RollbackPrediction {
   #simulateTick(tick: number): void {
     this.#stepWithInputs(this.#sim, tick)
     if (this.#resimulateWithRemotes(this.#sim, tick)) return
+    // A game without hitboxes needs each tick only once a step has called `ctx.seenBy`.
+    if (this.#sim.context.past && this.#game.defaults.rewindsPredicted) this.#historyInterval = 1
     // If `history` already has this tick, that copy is outdated, so replace it.
     if ((tick - this.#reconciledTick) % this.#historyInterval === 0 || this.history.find(tick) !== undefined)
       this.history.put(tick, this.#sim.world.ints)
@@ -275,8 +288,20 @@ export class RollbackPrediction {
       if ((accumulator.presses[press] ?? 0) > 0 && stamp !== undefined)
         inputs.setStamp(slot, 1 + press, stamp.older, stamp.newer, stamp.fraction)
     }
-    inputs.origins[slot] = (accumulator.pressStamp() ?? shown).origin
+    inputs.origins[slot] = this.#originOf(accumulator, shown, tick)
     accumulator.clearPresses(shown)
+  }
+
+  #originOf(accumulator: InputAccumulator, shown: ViewStamp, tick: number): ShotOrigin | undefined {
+    const pressed = accumulator.pressStamp()
+    return pressed && this.#shots
+      ? this.#shots.timedOrigin(pressed.origin, tick, pressed.presentTick)
+      : (pressed ?? shown).origin
+  }
+
+  #setOrigin({ inputs, seat }: Simulation, origin: ShotOrigin | undefined): void {
+    inputs.origins = origin
+    inputs.frameLags[seat] = this.#shots?.frameLagOf(origin, this.#game) ?? -1
   }
 
   /**
@@ -319,7 +344,7 @@ export class RollbackPrediction {
       sim.setLevels(sim.seat, inputs.rows, inputs.rowOffset(slot))
       this.#loadViewStamp(sim, inputs.stampOffset(slot, TICK_STAMP))
     }
-    sim.inputs.origins = inputs.origins[slot]
+    this.#setOrigin(sim, inputs.origins[slot])
     this.#applyPresses(sim, tick)
     sim.step(tick)
     sim.settle()
@@ -342,7 +367,7 @@ export class RollbackPrediction {
       if (usesOwnHeldInputs(inputs, pressSlot, stampAt))
         sim.setLevels(sim.seat, inputs.rows, inputs.rowOffset(pressSlot))
       predictor.apply(sim, tick, inputs.rows, inputs.rowOffset(pressSlot))
-      sim.inputs.origins = inputs.origins[pressSlot]
+      this.#setOrigin(sim, inputs.origins[pressSlot])
     }
   }
 
@@ -372,7 +397,7 @@ export class RollbackPrediction {
       sim.setLevels(sim.seat, this.#nextInput, 0)
       this.#pressTickPredictor.apply(sim, this.tick + 1, this.#nextInput, 0)
       const seen = accumulator.pressStamp() ?? shown
-      sim.inputs.origins = seen.origin
+      this.#setOrigin(sim, this.#originOf(accumulator, shown, this.tick + 1))
       this.#setViewStamp(sim, seen.older, seen.newer, seen.fraction)
       sim.step(this.tick + 1)
       sim.settle()
@@ -402,7 +427,7 @@ export class RollbackPrediction {
     // Smooth the correction even if the history lacks this tick, as when a failover resumes from an earlier one.
     const wasSimulated = tick <= this.tick && tick > this.tick - HISTORY_TICKS
     this.#reconciledTick = tick
-    this.history.neededFrom = tick - SPARE_TICKS
+    this.history.neededFrom = tick - SPARE_TICKS - this.inputDelayTicks
     const predicted = tick <= this.tick ? this.history.find(tick) : undefined
     this.#unpredictable?.compare(confirmed, predicted, snapshot)
     if (predicted !== undefined && this.isAsPredicted(tick, predicted, snapshot)) {

@@ -49,6 +49,14 @@ const entities = {
 const hat = { max: MAX, fields: { ...place, on: parentRef() }, hitbox: circle(4) }
 const plain = defineGame({ id: 'plain', maxPlayers: 3, input: {}, entities })
 const attached = defineGame({ id: 'attached', maxPlayers: 3, input: {}, entities: { ...entities, hat } })
+const predicting = Object.entries({
+  own: 'own',
+  all: 'all',
+  chosen: ({ id }: { id: number }, seat: number) => id % 4 === seat,
+} as const).flatMap(([id, predict]) => [
+  defineGame({ id, edition: 4, maxPlayers: 3, predict, input: {}, entities }),
+  defineGame({ id: `${id}-attached`, edition: 4, maxPlayers: 3, predict, input: {}, entities: { ...entities, hat } }),
+])
 
 /** Entities come, go, move and teleport. Seat 0 has the room's world. The others lack entities, and have the rest a little off. */
 function fill(world: World, seed: number, tick: number, seat: number) {
@@ -64,7 +72,7 @@ function fill(world: World, seed: number, tick: number, seat: number) {
       const isViewer = index === 0 && n <= 3
       const teleports = now.next() < 0.1
       if ((!isViewer && now.next() < 0.2) || ++count > MAX || (seat > 0 && own.next() < 0.5)) continue
-      const entity = world.spawn(index, 100 * index + n, isViewer ? n : 0)
+      const entity = world.spawn(index, 100 * index + n, isViewer || (n <= 3 && index % 2 === 1) ? n : 0)
       world.assign(entity, values)
       if (teleports) entity.teleported()
     }
@@ -122,8 +130,10 @@ function play({ context, inputs, world, game }: Simulation, seed: number): strin
     )()
   }
   for (let tick = 0; tick < 12; tick++) {
-    context.begin(4)
+    world.tick = 3
+    context.begin(3)
     for (const seat of [1, 2, 3]) {
+      if (game.edition === 4) inputs.frameLags[seat] = pick(-1, -1, 100, 400)
       const between = Math.floor(256 * random.next())
       const odd = pick<Stamp>([2, 2, 0], [2, 2, 5], [2, 3, 9], [-1, -1, 0])
       inputs.setStamp(seat, ...pick<Stamp>([0, 1, between], [1, 2, between], [0, 2, between], odd))
@@ -137,7 +147,7 @@ function play({ context, inputs, world, game }: Simulation, seed: number): strin
 }
 
 it.each(
-  [plain, attached].flatMap((game) =>
+  [plain, attached, ...predicting].flatMap((game) =>
     ['none', 'shown', 'hidden'].map((interest) => [game.id, interest, game] as const),
   ),
 )('a lazy rewind has the results of a whole one: %s game, interest %s', (_, interest, game) => {
@@ -145,7 +155,7 @@ it.each(
     const open = roomOf(game, interest, seed)
     expect(play(open(true), seed)).toEqual(play(open(false), seed))
   })
-  fc.assert(property, { numRuns: rounds(10, 150) })
+  fc.assert(property, { numRuns: rounds(game.edition === 4 ? 2 : 10, 150) })
 })
 
 it.each(['none', 'shown', 'hidden'])(

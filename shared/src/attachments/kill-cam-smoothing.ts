@@ -19,6 +19,8 @@ export class KillCamSmoothing {
   /** The moments of the frame's two timelines. Set them before `finish`. */
   pastTick = 0.5
   presentTick = 0.5
+  /** The older snapshot of the frame's view stamp. */
+  snapshotTick = -1
   readonly #frames
   readonly #live: World
   #seat = 0
@@ -95,6 +97,7 @@ export class KillCamSmoothing {
     }
     const histories = links.ownerAt(at) === 0 ? undefined : policy.historiesOf(this.#live)
     const history = isAhead ? histories?.present : histories?.past
+    if (world.game.defaults.rewindsPredicted) this.#jumps.snapshotTick = this.snapshotTick
     this.#jumps.tick = isAhead ? this.presentTick : this.pastTick
     if (history !== undefined) this.#jumps.add(history, kind, world.ints, row, isAhead ? present : past, world)
     const isShifted =

@@ -17,6 +17,11 @@ const LANDING_MS = 50
 export class MovingPlatformOffsets {
   /** The entity's own moment, with its fraction. Set it before `add`. */
   tick = 0.5
+  /**
+   * The tick of any snapshot of the client, if the history has every tick; else -1. A client learns of a new parent with
+   * its next snapshot, and not all clients get the same ticks.
+   */
+  snapshotTick = -1
   /** The result of `measure`: x, y and z. */
   readonly shift = new Float64Array(3)
   /** A hash of the spans and parents behind `shift`. While it stays the same, `shift` is continuous. */
@@ -105,8 +110,9 @@ export class MovingPlatformOffsets {
   protected fadeIn(spans: Int32Array, at: number, interval: number, kind: HierarchyType, { game }: World): void {
     const { progress } = this
     const tickMs = 1000 / game.tickRate
-    const ticks = this.tick - (spans[at + SINCE] as number)
-    const ageMs = (ticks + interval) * tickMs
+    let since = spans[at + SINCE] as number
+    if (this.snapshotTick >= 0) since += (((this.snapshotTick - since) % interval) + interval) % interval
+    const ageMs = Math.max(0, this.tick - since + interval) * tickMs
     const stands = kind.grounded !== undefined && spans[at + IN_AIR] === 0
     const verticalMs = stands ? Math.max(LANDING_MS, interval * tickMs) : FADE_MS
     progress[0] = Math.min(1, ageMs / FADE_MS)

@@ -60,7 +60,8 @@ export class TransformPropagator implements Propagator {
     const { ints, tick, game } = this.#world
     this.#note()
     this.#histories?.present.note(ints, tick - 1)
-    if ((tick - 1) % game.ticksPerSnapshot === 0) this.#histories?.past.note(ints, tick - 1)
+    if (game.defaults.rewindsPredicted || (tick - 1) % game.ticksPerSnapshot === 0)
+      this.#histories?.past.note(ints, tick - 1)
     const { count } = links
     this.#waits.fill(0)
     for (let n = 0; n < count; n++) {

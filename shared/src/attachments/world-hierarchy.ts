@@ -91,6 +91,13 @@ export class WorldHierarchy implements Hierarchy {
     return this.#valueAt(at, COLUMN_OWNER)
   }
 
+  holderAt(at: number): number {
+    let seat = 0
+    for (let link = at; link >= 0 && seat === 0; link = this.parents[link] as number)
+      seat = this.drivers[link] || this.ownerAt(link)
+    return seat
+  }
+
   idAt(at: number): number {
     return this.#valueAt(at, COLUMN_ID)
   }

@@ -43,7 +43,9 @@ export interface Column {
 export type FieldOf = (name: string | undefined) => Column | undefined
 
 export interface Findable {
-  /** @internal `ctx.seenBy` gets its finder from a hitbox, so that games without hitboxes do not load that code. */
+  /** @internal A hitbox brings its `HitboxRewind`, so that games without hitboxes do not load that code. */
+  rewind(): object
+  /** @internal */
   finder(targets: readonly Target[], present?: Present, hasTeleported?: TeleportCheck): HitFinder
 }
 
@@ -101,6 +103,10 @@ export function numberAt(world: World, compiled: Column | undefined, row: number
   const { field, offset } = compiled
   if (field.kind === 'float32') return world.floats[offset + row] ?? 0
   return (world.ints[offset + row] ?? 0) * field.step
+}
+
+export function finder(targets: readonly Target[], present?: Present, hasTeleported?: TeleportCheck): HitFinder {
+  return new HitFinder(targets, present, hasTeleported)
 }
 
 /** The next ray changes the returned hit. */

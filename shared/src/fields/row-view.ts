@@ -93,6 +93,8 @@ export interface ViewHost {
   readonly watchWrite?: WriteObserver | undefined
   /** @internal */
   readonly observer?: WorldObserver | undefined
+  /** @internal */
+  readonly releases?: Releases | undefined
   /** The contents of lists, texts and grids. Undefined if the game has none, or if only motions use this world. */
   readonly blocks?: CollectionBlockStore | undefined
 }
@@ -142,4 +144,12 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
   if (!(view.locked > UNLOCKED && view.world.strict)) return view.locked > UNLOCKED
   const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']
   throw new NetError('READ_ONLY', `${place} was ${action}, but ${why}.`, remedy)
+}
+
+/** Says when players have let go of entities. Each result is a tick, or -1 if there was no recent release. */
+export interface Releases {
+  heldUntil(id: number, seat: number): number
+  newestOf(seat: number): number
+  /** Game code has taken an entity from this owner. */
+  givenAway?(id: number, owner: number): void
 }

@@ -10,6 +10,10 @@ export interface Hierarchy {
   /** By an entity's index: 1 if it has a parent or a child. */
   readonly isLinked: Uint8Array
   ownerAt(at: number): number
+  idAt(at: number): number
+  indexOf(entity: object): number
+  /** The seat that steers or owns the entity, or else its nearest such ancestor; 0 if there is none. */
+  holderAt(at: number): number
 }
 
 /** Moves the children of one simulation with their parents. */
@@ -26,7 +30,7 @@ export interface Riders {
   /** True if the entities of this type may ride. */
   carries(type: number): boolean
   /** Does the same for lag compensation, if the client in `seat` draws them so. */
-  rewind(seen: object, seat: number, stamp: Int32Array, inputs: object): void
+  rewind(seen: object, frame: object, inputs: object): void
   /** Moves all riders from the moment of a view stamp to `tick`. Returns true if there are any. `supports` gets each one's platform, from 1, at its type's `base` plus its row. */
   carryAll(seen: object, stamp: Int32Array, tick: number, supports?: Int32Array): boolean
 }

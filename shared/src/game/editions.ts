@@ -65,6 +65,8 @@ export interface EditionDefaults {
   readonly waitsForDisk: boolean
   /** Under `tickmesh dev`, matches continue through edits. */
   readonly editsKeepMatches: boolean
+  /** `ctx.seenBy` has predicted and released entities where the player drew them, and not at the view stamp. */
+  readonly rewindsPredicted: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -94,6 +96,7 @@ const FIRST: EditionDefaults = {
   afterThrow: 'close',
   waitsForDisk: false,
   editsKeepMatches: false,
+  rewindsPredicted: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -139,6 +142,7 @@ const FOURTH: EditionDefaults = {
   afterThrow: 'resume',
   waitsForDisk: true,
   editsKeepMatches: true,
+  rewindsPredicted: true,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

@@ -1,7 +1,8 @@
 /** Runs each ray or circle of `ctx.seenBy` on only the entities that it may touch. */
 import type { Hit, RayQuery, World } from '../collision/hit-finder.ts'
 import { cos, sin } from '../math/trig.ts'
-import { type Finder, hitboxTargetsOf, type Shooter, type Visit } from '../sim/lag-compensation/rewound-world.ts'
+import { hitboxTargetsOf } from '../sim/lag-compensation/hitbox-rewind.ts'
+import type { Finder, Shooter, Visit } from '../sim/lag-compensation/rewound-world.ts'
 import type { LazyRewoundTables } from './lazy-rewound-tables.ts'
 import { PartiallyRewoundWorld } from './partially-rewound-world.ts'
 import type { TargetType } from './query-volume.ts'
@@ -32,10 +33,14 @@ export class LazyHitFinder implements Finder {
     for (const near of this.#near) near?.forget(tick)
   }
 
-  /** Call this before the view changes. Returns true if a query is running, which then needs the whole tables. */
-  leaveView(): boolean {
-    for (let depth = 0; depth < this.#depth; depth++) this.#queries[depth]?.switchToTable()
+  /** A running query needs the whole tables of the next view. */
+  get isInQuery(): boolean {
     return this.#depth > 0
+  }
+
+  /** Call this before the view changes. */
+  leaveView(): void {
+    for (let depth = 0; depth < this.#depth; depth++) this.#queries[depth]?.switchToTable()
   }
 
   raycast(moment: World, from: Shooter, angle: number, query: RayQuery): Hit | undefined {

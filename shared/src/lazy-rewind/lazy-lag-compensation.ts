@@ -11,14 +11,12 @@ import {
   type SeatViews,
   type SnapshotSource,
 } from '../sim/lag-compensation/rewound-world.ts'
-import { type NearLagCompensator, nearPredictionOf } from '../sim/near-prediction.ts'
 import type { Simulation } from '../sim/simulation.ts'
-import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
 import type { View } from '../world/entity-view.ts'
-import { FRACTION_ONE } from '../world/interpolation.ts'
 import { LazyHitFinder } from './lazy-hit-finder.ts'
 import { LazyRewoundTables } from './lazy-rewound-tables.ts'
 import { rewindAttachments } from './rewind-attachments.ts'
+import { ServerSeenFrame } from './server-seen-frame.ts'
 
 const NO_STEP = -2
 
@@ -31,8 +29,6 @@ export class LazyLagCompensation {
   readonly #byName = {}
   /** For each type, the entity whose step has last read its table. That step may hold the table over its next `seenBy`. */
   readonly #readers: Int32Array
-  #near: NearLagCompensator | undefined
-  #isCurrent = false
 
   constructor(sim: Simulation, history: SnapshotSource) {
     const { game, world: live, inputs, context } = sim
@@ -43,11 +39,12 @@ export class LazyLagCompensation {
       return entityAtShotOrigin(entity, live, inputs, drawn)
     }
     this.#sim = sim
-    this.#tables = new LazyRewoundTables(past, history)
+    this.#tables = new LazyRewoundTables(past, history, new ServerSeenFrame(sim, history))
     this.#readers = new Int32Array(game.entities.length).fill(NO_STEP)
     this.#seen = new RewoundWorld(past, context, drawnOf, context.observers, inputs, live)
     this.#finder = this.#seen.finder && new LazyHitFinder(this.#seen.finder, this.#tables)
     this.#seen.finder = this.#finder
+    this.#seen.frame = this.#tables.frame
     past.rewindTable = (index) => this.#read(index)
     for (const { name, index } of game.entities) {
       const table = past.byName[name]
@@ -61,7 +58,7 @@ export class LazyLagCompensation {
 
   /** Call this when a tick begins. */
   forget(): void {
-    this.#isCurrent = false
+    this.#tables.frame.forget()
     for (let index = 0; index < this.#readers.length; index++) this.#readers[index] = NO_STEP
   }
 
@@ -73,10 +70,8 @@ export class LazyLagCompensation {
   seenBy(owner: number, views: SeatViews | undefined): RewoundWorld {
     const seen = this.#seen
     if (this.#open(owner, views)) {
-      const { stamp, world } = this.#tables
-      const older = stamp[0] as number
-      seen.tick = older + (((stamp[1] as number) - older || FRACTION_ONE) * (stamp[2] as number)) / FRACTION_ONE
-      seen.moment = world
+      seen.tick = this.#tables.frame.viewTick
+      seen.moment = this.#tables.world
       seen.world = this.#byName
     } else {
       seen.tick = this.#sim.world.tick
@@ -89,46 +84,27 @@ export class LazyLagCompensation {
   #read(index: number): void {
     const tables = this.#tables
     this.#readers[index] = this.#sim.context.entityId
-    if (this.#isCurrent || (tables.snapshot(0) && tables.snapshot(1))) tables.fill(index)
+    if (tables.frame.isCurrent || (tables.snapshot(0) && tables.snapshot(1))) tables.fill(index)
   }
 
   /** Returns false if the input has no view stamp, or if its snapshots are no longer stored. */
   #open(owner: number, views: SeatViews | undefined): boolean {
-    const { game, world: live, inputs } = this.#sim
+    const live = this.#sim.world
     const tables = this.#tables
-    const { stamp } = tables
-    const older = inputs.stamps[owner * STAMP_WIDTH] ?? -1
-    const newer = inputs.stamps[owner * STAMP_WIDTH + 1] ?? -1
-    const fraction = inputs.stamps[owner * STAMP_WIDTH + 2] ?? 0
-    if (older < 0) return false
-    const seat = views === undefined && game.predict !== 'near' && !game.attachments && !live.riders ? 0 : owner
-    const lifetimes = inputs.lifetimesOf(owner)
-    const isSameViewer = tables.seat === seat && tables.world.lifetimes === lifetimes
-    if (this.#isCurrent && isSameViewer && stamp[0] === older && stamp[1] === newer && stamp[2] === fraction)
-      return true
-    const isInQuery = this.#finder?.leaveView() === true
-    const source = views?.of(seat) ?? tables.history
-    const first = source.find(older)
-    if (first === undefined || source.find(newer) === undefined) return false
-    this.#isCurrent = true
-    tables.seat = seat
-    tables.views = views
-    stamp[0] = older
-    stamp[1] = newer
-    stamp[2] = fraction
-    tables.world.lifetimes = lifetimes
+    const state = tables.frame.open(owner, views, this.#finder)
+    if (state !== 'new') return state === 'same'
+    tables.world.lifetimes = tables.frame.lifetimes
     tables.world.level = live.level
     tables.world.physicsRevision = live.physicsRevision
-    tables.empty(first)
-    this.#fillAtOnce(isInQuery)
+    tables.empty(tables.snapshot(0))
+    this.#fillAtOnce(this.#finder?.isInQuery === true)
     return true
   }
 
   /** Children, near bodies and riders depend on the present, which the step goes on to change. So they cannot wait. */
   #fillAtOnce(isInQuery: boolean): void {
-    const { game, world: live, inputs, context } = this.#sim
+    const { game, world: live, context } = this.#sim
     const tables = this.#tables
-    const { world, seat, stamp } = tables
     const isNear = game.predict === 'near'
     if (game.attachments) rewindAttachments(tables, live, game.attachments as Attachments & HierarchyPredictionPolicy)
     for (let index = 0; index < game.entities.length; index++) {
@@ -136,12 +112,7 @@ export class LazyLagCompensation {
       const isHeld = this.#readers[index] === context.entityId || (isInQuery && game.entities[index]?.hitbox)
       if (isMoved || isHeld) tables.complete(index)
     }
-    game.attachments?.keepPlayback(world)
-    if (isNear) {
-      this.#near ??= nearPredictionOf(game)?.hitsFor(game)
-      this.#near?.show(world, seat, stamp, tables.history, live, inputs)
-    }
-    live.riders?.rewind(world, seat, stamp, inputs)
+    tables.frame.moveBodies(tables.world)
     for (let index = 0; index < game.entities.length; index++) if (!tables.isEmpty(index)) tables.fill(index)
   }
 }

@@ -1,14 +1,14 @@
 /** A rewound world whose tables stay empty until something reads them. */
 import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled-game.ts'
 import { MAX_EXTRAPOLATED_TICKS, type SeatViews, type SnapshotSource } from '../sim/lag-compensation/rewound-world.ts'
-import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
+import type { SeenFrame } from '../sim/lag-compensation/seen-frame.ts'
 import { tablesBase } from '../world/copy-and-compare.ts'
 import { clearRows, copyRow } from '../world/entity-rows.ts'
 import { moveTable } from '../world/extrapolation.ts'
 import { mergeTable } from '../world/interpolation.ts'
 import type { World } from '../world/world.ts'
 
-/** The states of a table, in their order. It gets what the client had, then what was hidden, and then its objects follow. */
+/** The states of a table, in their order. It gets what the client had, then what was hidden, and then what was predicted. */
 const EMPTY = 0
 const LOADED = 1
 const COMPLETE = 2
@@ -17,9 +17,8 @@ const FILLED = 3
 export class LazyRewoundTables {
   readonly world: World
   readonly history: SnapshotSource
-  readonly stamp = new Int32Array(STAMP_WIDTH).fill(-1)
-  seat = -1
-  views: SeatViews | undefined
+  readonly frame: SeenFrame
+  readonly stamp: Int32Array
   /** For each type, how many queries have done without its table in this view. */
   readonly queries: Int32Array
   readonly #states: Uint8Array
@@ -28,19 +27,25 @@ export class LazyRewoundTables {
   readonly #before: Int32Array
   #hasSeats = false
 
-  constructor(world: World, history: SnapshotSource) {
+  constructor(world: World, history: SnapshotSource, frame: SeenFrame) {
     const { entities, worldInts } = world.game
     this.world = world
     this.history = history
+    this.frame = frame
+    this.stamp = frame.stamp
     this.queries = new Int32Array(entities.length)
     this.#states = new Uint8Array(entities.length)
     this.#keptRows = new Int32Array(entities.length)
     this.#before = new Int32Array(worldInts)
   }
 
+  get views(): SeatViews | undefined {
+    return this.frame.views
+  }
+
   /** The older (0) or newer (1) snapshot, as the client had it. */
   snapshot(which: 0 | 1): Int32Array {
-    return (this.views?.of(this.seat) ?? this.history).find(this.stamp[which] as number) as Int32Array
+    return this.frame.source.find(this.stamp[which] as number) as Int32Array
   }
 
   /** For how many ticks the client has moved the entities beyond its newest snapshot. */
@@ -69,6 +74,10 @@ export class LazyRewoundTables {
   fill(index: number): void {
     if (this.#states[index] === FILLED) return
     this.complete(index)
+    if (this.frame.present) {
+      this.frame.retimeTable(this.world.table(index).type, this.world)
+      this.#adopt()
+    }
     this.world.table(index).objects.follow(this.#before, this.world.ints)
     this.#states[index] = FILLED
   }

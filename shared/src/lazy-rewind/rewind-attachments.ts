@@ -18,19 +18,25 @@ export function rewindAttachments(
 ): void {
   const { world, extrapolatedTicks } = tables
   const { schema } = hierarchyPredictionPolicy
-  // A motion asks who steers its entity. With 'near', a body may have its parent from any other tick.
-  const kinds = extrapolatedTicks > 0 || live.game.predict === 'near' ? schema.kinds : schema.attachable
+  // A motion asks who steers its entity. A near body or a released entity may have its parent from any other tick.
+  const kinds =
+    extrapolatedTicks > 0 || live.game.predict === 'near' || tables.frame.hasReleased ? schema.kinds : schema.attachable
   for (let n = 0; n < kinds.length; n++) tables.load((kinds[n] as HierarchyType).type.index)
   for (let tick = 0; tick < extrapolatedTicks; tick++) advanceByMotion(world, 1 / world.game.tickRate)
   if ((tables.stamp[2] as number) > 0) hierarchyPredictionPolicy.mixed(world, tables.snapshot(0), tables.snapshot(1))
   for (let n = 0; n < kinds.length; n++) tables.complete((kinds[n] as HierarchyType).type.index)
-  const links = hierarchyPredictionPolicy.linksOf(live)
-  for (let n = 0; n < links.count; n++)
-    tables.complete(schema.kindAt(links.parents[links.children[n] as number] as number).type.index)
+  completeLinked(tables, hierarchyPredictionPolicy, live)
+  if (tables.frame.present) completeLinked(tables, hierarchyPredictionPolicy, tables.frame.present.world)
   const formerParents = hierarchyPredictionPolicy.historiesOf(live)?.present.parentTypes
   for (let n = 0; n < schema.kinds.length; n++) if (formerParents?.[n] === 1) tables.complete(n)
   completeParents(tables, schema, world)
   completeParents(tables, schema, live)
+}
+
+function completeLinked(tables: LazyRewoundTables, policy: HierarchyPredictionPolicy, world: World): void {
+  const links = policy.linksOf(world)
+  for (let n = 0; n < links.count; n++)
+    tables.complete(policy.schema.kindAt(links.parents[links.children[n] as number] as number).type.index)
 }
 
 function completeParents(tables: LazyRewoundTables, { attachable, kinds }: HierarchySchema, world: World): void {

@@ -1,5 +1,6 @@
 /** Rewinds only those entities of one type that a query may touch. Each gets the values that its whole table would give it. */
 import { HEADER_COUNTS } from '../game/compiled-game.ts'
+import { INTERPOLATED } from '../sim/timeline.ts'
 import { copyRow, findRow } from '../world/entity-rows.ts'
 import { lerpPartialRow, lerpRow } from '../world/interpolation.ts'
 import { RowSet } from '../world/row-set.ts'
@@ -35,6 +36,28 @@ export class RewindCandidates {
 
   /** Writes the rows to `out` in the order of their ids, and returns their count. Returns -1 if the whole table is needed. */
   gather(queryVolume: QueryVolume, out: Int32Array): number {
+    const { frame } = this.#tables
+    const { target } = this
+    const { type, ids } = target
+    // A released entity is at neither of the times that are searched here.
+    let count = frame.hasReleased ? -1 : this.#gatherPlayback(queryVolume, out)
+    if (count < 0 || !frame.present || !frame.mayRetime(type, out, count)) return count
+    count = frame.retimeRows(type, out, count)
+    const present = frame.present.world.ints
+    for (let row = 0; row < (present[HEADER_COUNTS + type.index] as number); row++) {
+      if (frame.timelineAt(type, row) === INTERPOLATED) continue
+      const id = present[ids + row] as number
+      // An entity that playback lacks may be hidden, or take the place of another in a full table.
+      if (!this.#isShown(0, id) || !this.#isShown(1, id)) return -1
+      if (!queryVolume.mayTouch(target, present, row, present, row) || findRow(type, out, count, id) >= 0) continue
+      let to = count++
+      for (; to > 0 && (out[ids + to - 1] as number) > id; to--) copyRow(type, out, to - 1, out, to)
+      copyRow(type, present, row, out, to)
+    }
+    return count
+  }
+
+  #gatherPlayback(queryVolume: QueryVolume, out: Int32Array): number {
     const tables = this.#tables
     const { type } = this.target
     const { views, stamp, history, queries } = tables

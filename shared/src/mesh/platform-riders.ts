@@ -4,11 +4,12 @@
  */
 
 import { PlatformRiderPoses, type Ride, type RiderType } from '../attachments/platform-rider-poses.ts'
-import { type AttachmentDisplay, FRAME_TICKS } from '../attachments/render-frame-api.ts'
+import type { AttachmentDisplay } from '../attachments/render-frame-api.ts'
 import { RowView } from '../fields/row-view.ts'
 import type { Riders } from '../game/attachments.ts'
 import { COLUMN_ID, type CompiledEntity, type CompiledField } from '../game/compiled-game.ts'
 import { WALK_REVISION } from '../game/physics.ts'
+import type { SeenFrame } from '../sim/lag-compensation/seen-frame.ts'
 import type { TickInputs } from '../sim/tick-inputs.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'
 import { invalidateSpatialIndex, type Table, type View, World } from '../world/world.ts'
@@ -29,7 +30,7 @@ const shift = /* @__PURE__ */ new Float64Array(3)
 interface WalkerType extends RiderType {
   readonly axes: readonly CompiledField[]
   hasWalked: boolean
-  /** As `walk` was last given them: for this type, or else for any. */
+  /** Up to edition 3, these are what `walk` was last given for this type, or else for any. */
   solid: CollisionMesh
   radius: number
   height: number
@@ -53,6 +54,7 @@ class PlatformRiders implements Riders {
   readonly #world: World
   /** Indexed by entity type. A client does not step every character, so it finds character types by their `groundedFlag`. */
   readonly #types: readonly (WalkerType | undefined)[]
+  readonly #largest = { radius: 0, height: 0, isOfPlayer: false }
   #drawn: RenderedCharacters | undefined
 
   constructor(world: World, solid: CollisionMesh) {
@@ -62,14 +64,30 @@ class PlatformRiders implements Riders {
 
   note(walker: View, solid: CollisionMesh, size: { readonly radius: number; readonly height: number }): void {
     const { type } = this.#world.byName[walker.type] as Table
+    const isShared = this.#world.game.defaults.rewindsPredicted
+    if (isShared && !this.#measure(walker, size)) return
     for (let index = 0; index < this.#types.length; index++) {
       const known = this.#types[index]
-      if (known === undefined || (known.hasWalked && index !== type.index)) continue
+      if (known === undefined || (!isShared && known.hasWalked && index !== type.index)) continue
       known.hasWalked = index === type.index
       known.solid = solid
-      known.radius = size.radius
-      known.height = size.height
+      known.radius = (isShared ? this.#largest : size).radius
+      known.height = (isShared ? this.#largest : size).height
     }
+  }
+
+  /**
+   * A client may walk only its own character, and the server walks all. Both must find the same riders, so the largest
+   * size of a player's character counts for every type. Returns false if this walker does not count.
+   */
+  #measure({ owner }: View, size: { readonly radius: number; readonly height: number }): boolean {
+    const largest = this.#largest
+    if (owner === 0 && largest.isOfPlayer) return false
+    if (owner !== 0 && !largest.isOfPlayer) largest.radius = largest.height = 0
+    largest.isOfPlayer = owner !== 0
+    largest.radius = Math.max(largest.radius, size.radius)
+    largest.height = Math.max(largest.height, size.height)
+    return true
   }
 
   draw(display: AttachmentDisplay): void {
@@ -78,10 +96,9 @@ class PlatformRiders implements Riders {
   }
 
   /** Earlier releases left riders in the past, so replays do. New journals have the result of a tick that moves one. */
-  rewind(seen: World, seat: number, viewStamp: Int32Array, inputs: TickInputs): void {
-    if (inputs.isReplayed || inputs.drawsPast?.[seat] === 1) return
-    const { tick, game } = this.#world
-    if (this.carryAll(seen, viewStamp, tick - game.inputDelayTicks - FRAME_TICKS)) inputs.isRepeatable = false
+  rewind(seen: World, frame: SeenFrame, inputs: TickInputs): void {
+    if (inputs.isReplayed || inputs.drawsPast?.[frame.seat] === 1 || seen.game.predict === 'all') return
+    if (this.carryAll(seen, frame.stamp, frame.presentTick)) inputs.isRepeatable = false
   }
 
   carries(type: number): boolean {

@@ -42,9 +42,16 @@ export interface NearDrawing {
 }
 
 export interface NearLagCompensator {
-  /**
-   * `world` is what playback showed to the player in `seat`, at the view stamp in `stamp`. Replaces its bodies. `ticks`
-   * has the worlds since then. The present is the tick before the one that `live` is computing.
-   */
-  show(world: World, seat: number, stamp: Int32Array, ticks: SnapshotSource, live: World, inputs: TickInputs): void
+  /** `world` has the playback of `frame`. Replaces its bodies. */
+  show(world: World, frame: NearRewind, live: World, inputs: TickInputs): void
+}
+
+/** What the physics uses of a `SeenFrame`. */
+export interface NearRewind {
+  readonly seat: number
+  readonly stamp: Int32Array
+  readonly ticks: SnapshotSource
+  readonly presentTick: number
+  /** Without it, the present is the tick before the running one. */
+  readonly present: { readonly world: World } | undefined
 }

@@ -49,6 +49,8 @@ export interface SimulationOptions {
    */
   readonly guard?: DeterminismGuard | undefined
   readonly snapshots: SnapshotSource
+  /** @internal A client's predicted ticks. A server has each tick among its `snapshots`. */
+  readonly ticks?: SnapshotSource | undefined
   /** Seed for `ctx.secretRandom`. Only the server has this seed. */
   readonly secretSeed?: number
   /** For how many ticks events are kept; 128 by default. */
@@ -89,6 +91,7 @@ export class Simulation {
       strict: options.development,
       secretSeed: options.secretSeed ?? 0,
       snapshots: options.snapshots,
+      ticks: options.ticks,
     })
     this.actAsRules()
     this.#bodies = game.physics?.stepperFor(this.world, this.context)

@@ -42,6 +42,7 @@ export interface ContextOptions {
   readonly strict: boolean
   readonly secretSeed: number
   readonly snapshots: SnapshotSource
+  readonly ticks?: SnapshotSource | undefined
 }
 
 export class SimulationContext {

@@ -27,6 +27,11 @@ export class TickInputs {
   isReplayed = false
   readonly stamps: Int32Array
   /**
+   * @internal For each seat, how long before the tick of its input the screen drew predicted entities, in 256ths of a tick.
+   * It is -1 unless a press has reported it.
+   */
+  readonly frameLags: Int32Array
+  /**
    * On a server: 1 for each seat whose client leaves riders of platforms and joined bodies in the past. Journals lack
    * this: a replay judges all seats that way, and has the result of each tick in which a seat was judged otherwise.
    */
@@ -48,12 +53,14 @@ export class TickInputs {
     this.pressed = new Int32Array(game.seatRows * (this.#presses + values))
     this.pressTotals = new Int32Array(game.seatRows)
     this.lateTicks = new Int32Array(game.seatRows)
+    this.frameLags = new Int32Array(game.seatRows).fill(-1)
     this.stamps = new Int32Array(game.seatRows * STAMP_WIDTH).fill(-1)
   }
 
   clear(): void {
     this.pressed.fill(0)
     this.stamps.fill(-1)
+    this.frameLags.fill(-1)
   }
 
   setStamp(seat: number, older: number, newer: number, fraction: number): void {

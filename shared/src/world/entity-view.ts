@@ -74,7 +74,9 @@ function defineIdentity(proto: object, entity: CompiledEntity): void {
         if (this.locked && refuse(this, `${entity.name}.owner`)) return
         const before = this.owner
         this.ints[ownerOffset + this.row] = checkedSeat(this.world, seat, `${entity.name}.owner`)
-        if (seat !== before) this.world.observer?.lost(this, before)
+        if (seat === before) return
+        this.world.observer?.lost(this, before)
+        this.world.releases?.givenAway?.(this.id, before)
       },
     },
   })

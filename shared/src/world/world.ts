@@ -8,7 +8,7 @@ import { FULL_TEXTS } from '#texts'
 import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { hashInts } from '../bytes/hash.ts'
 import { usageError } from '../errors/usage-error.ts'
-import { UNLOCKED, type WorldObserver, type WriteObserver } from '../fields/row-view.ts'
+import { type Releases, UNLOCKED, type WorldObserver, type WriteObserver } from '../fields/row-view.ts'
 import type { Riders } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
@@ -111,6 +111,8 @@ export class World implements TableHost {
   observer: WorldObserver | undefined
   /** @internal A server notes here where each entity ends. */
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
+  /** @internal Set in the simulated worlds of rooms and players. */
+  releases: Releases | undefined
   misused: string | undefined
   hasPlatforms: boolean | undefined
   /** @internal `walk` sets this if its mesh has platforms. */

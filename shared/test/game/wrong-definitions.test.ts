@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { box, circle, sphere } from '../../src/collision/hitbox.ts'
 import { compileGame } from '../../src/definition/compile.ts'
+import { box, circle, sphere } from '../../src/definition/hitbox-shapes.ts'
 import { text } from '../../src/definition/message-field-types.ts'
 import { ownerOnly, serverOnly } from '../../src/definition/visibility-modifiers.ts'
 import { NetError } from '../../src/errors/error.ts'

@@ -4,9 +4,9 @@
  * bundles it.
  */
 
-import { box, box3, capsule, capsule3, circle, sphere } from '../../src/collision/hitbox.ts'
 import { raySegment } from '../../src/collision/rays2d.ts'
 import { keepOut } from '../../src/collision/wall-collision.ts'
+import { box, box3, capsule, capsule3, circle, sphere } from '../../src/definition/hitbox-shapes.ts'
 import { exp, log } from '../../src/math/exponential.ts'
 import { acos, asin, atan, atan2 } from '../../src/math/inverse-trig.ts'
 import { pow } from '../../src/math/pow.ts'

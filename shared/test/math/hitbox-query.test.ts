@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { Hitbox2, Hitbox3 } from '../../src/collision/hitbox.ts'
-import { box, box3, capsule, capsule3, circle, sphere } from '../../src/collision/hitbox.ts'
+import { box, box3, capsule, capsule3, circle, sphere } from '../../src/definition/hitbox-shapes.ts'
 import { real } from './real.ts'
 import { distance2, distance3, faultOfHit } from './solids.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { box, box3, capsule, capsule3, circle, sphere } from '../../src/collision/hitbox.ts'
+import { box, box3, capsule, capsule3, circle, sphere } from '../../src/definition/hitbox-shapes.ts'
 import { NetError } from '../../src/errors/error.ts'
 
 describe('a hitbox declaration', () => {

@@ -1,7 +1,7 @@
 /** A small shooter game for tests, with steps that use everything that a step can do, and simulations of this game. */
 
-import { circle } from '../../src/collision/hitbox.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
+import { circle } from '../../src/definition/hitbox-shapes.ts'
 import { serverOnly } from '../../src/definition/visibility-modifiers.ts'
 import { angle, bool, entityRef, fixed, int } from '../../src/fields/field.ts'
 import { toRaw } from '../../src/fields/quantize.ts'

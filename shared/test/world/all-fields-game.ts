@@ -1,7 +1,7 @@
 /** A game with a field of every kind, and worlds of it. */
 
-import { circle } from '../../src/collision/hitbox.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
+import { circle } from '../../src/definition/hitbox-shapes.ts'
 import { ownerOnly, serverOnly } from '../../src/definition/visibility-modifiers.ts'
 import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import { axis2, press } from '../../src/game/input.ts'

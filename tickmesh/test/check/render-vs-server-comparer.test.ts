@@ -1,5 +1,6 @@
 /** What `tickmesh check` says about the screens: each faulty game beside its fixed twin. */
 import {
+  circle,
   defineGame,
   defineRules,
   entityRef,
@@ -266,3 +267,41 @@ it('a jump that only a screen has is reported, and a slide is not', async () => 
   expect(await findings(boarding(2))).toMatchObject(warning('JUMPS_ON_SCREEN', 'hero', 'edition: 4'))
   expect(await findings(boarding(3))).toEqual([])
 })
+
+it.each([
+  ['its own drone', 3, 1, undefined, undefined, true],
+  ['a drone that a function selects', 2, 0, () => true, undefined, true],
+  ['an interpolated drone', 3, 0, undefined, undefined, false],
+  ['other types', 3, 1, undefined, ['hero'], false],
+  ['its own drone', 4, 1, undefined, undefined, false],
+] as const)(
+  'a shot at %s in edition %i is reported only if it misses',
+  { tags: ['long'] },
+  async (_, edition, owner, predict, types, warns) => {
+    const moving = { fields: { ...at, vx: place }, hitbox: circle(5), motion: linear(['x', 'vx']) }
+    const game = defineGame({
+      id: 'drones',
+      edition,
+      tickRate: 20,
+      maxPlayers: 1,
+      ...(predict && { predict }),
+      input: {},
+      entities: {
+        hero: {
+          ...moving,
+          step(hero, _input, ctx) {
+            ctx.move(hero)
+            ctx.seenBy(hero).raycast(hero, 0, types && { types })
+          },
+        },
+        drone: moving,
+      },
+    })
+    const rules = defineRules(game, {
+      onJoin: (room, { seat }) =>
+        void [room.spawn('hero', { owner: seat, vx: 9 }), room.spawn('drone', { owner, vx: 20 })],
+    })
+    const found = (await findings({ game, rules })).filter(({ code }) => code === 'PREDICTED_TARGET')
+    expect(found).toMatchObject(warns ? warning('PREDICTED_TARGET', 'drone.hitbox', 'edition: 4') : [])
+  },
+)

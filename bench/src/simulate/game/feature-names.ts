@@ -28,10 +28,10 @@ const SHARES = {
   retries: 0.75,
 } as const
 
-export type FeatureName = keyof typeof SHARES | 'attachments'
+export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
-/** No seed chooses the last one. */
-export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments']
+/** No seed chooses the last two. */
+export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots']
 
 export interface FeatureChoice {
   /** If left out, the seed chooses. */

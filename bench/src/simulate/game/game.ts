@@ -21,6 +21,7 @@ import { ranked } from './features/ranked.ts'
 import { requests } from './features/requests.ts'
 import { saves } from './features/saves.ts'
 import { secrets } from './features/secrets.ts'
+import { shots } from './features/shots.ts'
 import { spawns } from './features/spawns.ts'
 import { spectators } from './features/spectators.ts'
 import { teams } from './features/teams.ts'
@@ -56,6 +57,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   deaths: [deaths],
   watch: [watch],
   attachments: [attachments],
+  shots: [shots],
   // Shards then have `keepMatches` and no standbys, and resume each other's journals.
   'shared-disk': [],
   payouts: [payouts],
@@ -80,9 +82,13 @@ export function makeGame(
   ])
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
   const usual = defineGame(definition as never) as unknown as Game<Sim>
-  const game = features.has('retries') ? { ...usual, defaults: { ...usual.defaults, ...RETRIES } } : usual
+  const rewindsPredicted = features.has('shots')
+  const game = { ...usual, defaults: { ...usual.defaults, ...(features.has('retries') && RETRIES), rewindsPredicted } }
   if (!features.has('attachments')) return game
-  // The attachments of edition 3 have no option. The other defaults stay.
-  const steady = defineGame({ ...(definition as object), edition: 3 } as never) as unknown as Game<Sim>
+  // The attachments of editions 3 and 4 have no option. The other defaults stay.
+  const steady = defineGame({
+    ...(definition as object),
+    edition: rewindsPredicted ? 4 : 3,
+  } as never) as unknown as Game<Sim>
   return { ...steady, edition: game.edition, defaults: { ...game.defaults, steadyRiders: true } }
 }

@@ -2,11 +2,13 @@
 import {
   angle,
   axis2,
-  bool,
+  circle,
   clamp,
   entityRef,
   enumeration,
+  fixed,
   grid,
+  groundedFlag,
   int,
   level,
   list,
@@ -166,9 +168,15 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
     // A hero may be replaced twice in a tick, and despawned entities keep their rows until it ends.
     deaths: { entities: { hero: { max: 3 * SEATS } } },
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
+    shots: {
+      entities: {
+        hero: { fields: { sighted: count() } },
+        dart: { max: 64, fields: { x: fixed(0, SIZE, 1), y: place() }, hitbox: circle(1) },
+      },
+    },
     attachments: {
       entities: {
-        hero: { fields: { on: parentRef(), grounded: bool() } },
+        hero: { fields: { on: parentRef(), grounded: groundedFlag() } },
         cart: { max: 1, fields: { x: place(), y: place(), heading: angle(12) } },
         load: { max: 1, fields: { x: place(), y: place(), on: parentRef({ turns: true }) } },
       },

@@ -16,6 +16,7 @@ import {
   HEADER_COUNTS,
   HEADER_SEED,
   type HistoryLifetimes,
+  INTERPOLATED,
   interpolate,
   KillCamSmoothing,
   layoutOf,
@@ -24,14 +25,24 @@ import {
   MAX_WINDOW_TICKS,
   makePastWorld,
   originKey,
+  PREDICTED,
+  RELEASED,
+  releasedTick,
+  rowById,
   SEAT_PRESENT,
   type Simulation,
   type SnapshotLayout,
   SnapshotRing,
   STAMP_WIDTH,
+  sampleRow,
   seatOfKey,
+  surplusOf,
+  type Table,
+  type Timeline,
   type TypePlan,
   teleportsOf,
+  timelineOf,
+  type View,
   World,
   worldAtStamp,
 } from '@tickmesh/shared/internal'
@@ -63,7 +74,9 @@ const FRACTION = 2
 const PRESSED = 3
 const DRAWS_PAST = 4
 const DRAWS_LIFETIMES = 5
-const WIDTH = 6
+/** How long before the tick the screen drew predicted entities, if a press has reported that; else -1. */
+const FRAME_LAG = 6
+const WIDTH = 7
 /** An entity that moves by fewer steps of a field in a tick does not show well when it was drawn. */
 const MIN_WAY = 8
 
@@ -88,8 +101,6 @@ export class PlayerViewHistory implements EventSource {
   readonly #origins: SnapshotRing
   readonly #interest: Interest | undefined
   readonly #views: ClientSnapshotRewind | undefined
-  /** With interest management, the present of others may be hidden from the player, so only its own entities count. */
-  readonly #predict: Exclude<CompiledGame['predict'], 'near'>
   readonly #seen: World
   /** The view stamp of `#seen`. */
   readonly #seenStamp = new Int32Array(STAMP_WIDTH)
@@ -97,7 +108,6 @@ export class PlayerViewHistory implements EventSource {
   #played: Int32Array | undefined
   /** The platforms of the riders in `#seen`. */
   readonly #platforms: Int32Array
-  /** Only for a `predict` function, and for attachments. */
   readonly #present: World
   /** A screen is drawn from two snapshots. */
   readonly #snapshots: readonly Int32Array[]
@@ -107,6 +117,10 @@ export class PlayerViewHistory implements EventSource {
   readonly #drawnFields: readonly (readonly number[])[]
   readonly #eventStarts: Int32Array
   readonly #unusedSlides: KillCamSmoothing[] = []
+  readonly #times = { viewTick: 0.5, presentTick: 0.5 }
+  #isLagKnown = false
+  /** With interest, the last snapshot that the player was sent up to the composed tick. */
+  #newestSent: Int32Array | undefined
   #eventCount = 0
   #turn = 0
   #screen: Screen | undefined
@@ -127,7 +141,6 @@ export class PlayerViewHistory implements EventSource {
     this.#origins = new SnapshotRing(ticks, 1 + game.maxPlayers * MAX_ORIGIN_INTS)
     this.#interest = interest
     this.#views = interest?.viewsIn(this.#past)
-    this.#predict = interest !== undefined || game.predict === 'near' ? 'own' : game.predict
     this.blocks = this.#past.blocks
     this.ints = this.#past.events.ints
     this.world = new World(game)
@@ -152,6 +165,8 @@ export class PlayerViewHistory implements EventSource {
     for (let seat = 1; hasInputs && seat < this.#game.seatRows; seat++) {
       for (let n = 0; n < STAMP_WIDTH; n++) row[seat * WIDTH + n] = inputs.stamps[seat * STAMP_WIDTH + n] ?? -1
       row[seat * WIDTH + PRESSED] = inputs.hasPress(seat) ? 1 : 0
+      const lag = inputs.hasPress(seat) ? (inputs.frameLags[seat] ?? -1) : -1
+      if (lag >= 0) row[seat * WIDTH + FRAME_LAG] = lag + (inputs.lateTicks[seat] ?? 0) * FRACTION_ONE
     }
     for (let seat = 1; seat < this.#game.seatRows; seat++) {
       row[seat * WIDTH + DRAWS_PAST] = inputs.drawsPast?.[seat] ?? 0
@@ -177,12 +192,18 @@ export class PlayerViewHistory implements EventSource {
       while (!this.#see(tick, newest, newest, 0)) if (tick - --newest > MAX_WINDOW_TICKS) return false
     }
     this.acts = stamps[at + PRESSED] === 1
-    this.#estimateOwnLag(screen)
+    this.#estimateOwnLag(screen, stamps[at + FRAME_LAG] ?? -1)
+    this.#times.viewTick = tick - this.viewLag / FRACTION_ONE
+    this.#times.presentTick = tick - this.ownLag / FRACTION_ONE
     if (stamps[at + DRAWS_PAST] === 1) this.#platforms.fill(0)
     const played = stamps[at + DRAWS_PAST] === 1 ? this.#seen.ints : this.#carryRiders(tick)
-    if (typeof this.#predict === 'function') this.#present.load(truth)
+    copyWorld(this.#game, truth, this.#present.ints)
+    this.#present.adopt()
+    this.#present.level = this.#seen.level
+    this.#newestSent = this.#findNewestSent(tick)
     this.#copySeats(truth)
-    if (this.#game.attachments || this.#sim.world.riders || typeof this.#predict === 'function')
+    const maySwitch = this.#interest ? this.#newestSent !== undefined : typeof this.#game.predict === 'function'
+    if (this.#game.attachments || this.#sim.world.riders || maySwitch)
       screen.slides ??= (this.#unusedSlides.pop() ?? new KillCamSmoothing(this.world, this.#sim.world)).start(
         screen.seat,
       )
@@ -190,6 +211,7 @@ export class PlayerViewHistory implements EventSource {
       this.#mergeTable(this.#layout.types[index] as TypePlan, truth, screen, tick)
     this.world.level = this.#seen.level
     if (screen.slides !== undefined) {
+      screen.slides.snapshotTick = this.#seenStamp[OLDER] as number
       screen.slides.pastTick = tick - this.viewLag / FRACTION_ONE
       screen.slides.presentTick = tick - this.ownLag / FRACTION_ONE
       screen.slides.finish(played, this.#drawnPresent(tick) ?? truth, truth)
@@ -229,7 +251,14 @@ export class PlayerViewHistory implements EventSource {
    * A screen draws its own entities somewhere within the tick before that of its next input. The view stamp shows how that
    * varies from tick to tick, because the two moments of a display frame keep their distance.
    */
-  #estimateOwnLag(screen: Screen): void {
+  #estimateOwnLag(screen: Screen, reported: number): void {
+    this.#isLagKnown = reported >= 0
+    if (this.#isLagKnown) {
+      this.ownLag = reported
+      this.viewLag = Math.max(this.viewLag, reported)
+      screen.gap = this.viewLag - reported
+      return
+    }
     const min = this.#game.inputDelayTicks * FRACTION_ONE
     const lag = screen.gap < 0 ? min + FRACTION_ONE / 2 : this.viewLag - screen.gap
     this.ownLag = Math.min(this.viewLag, min + FRACTION_ONE, Math.max(min, lag))
@@ -269,23 +298,27 @@ export class PlayerViewHistory implements EventSource {
     const { ints } = this.world
     const seenCount = seen[HEADER_COUNTS + index] ?? 0
     const presentCount = present[HEADER_COUNTS + index] ?? 0
+    let surplus = type.grid !== undefined ? 0 : surplusOf(this.#seen.table(index), this.#present, this.#predicts)
     let to = 0
     for (let old = 0, now = 0; (old < seenCount || now < presentCount) && to < type.max; ) {
       const order =
         old === seenCount ? 1 : now === presentCount ? -1 : (seen[ids + old] ?? 0) - (present[ids + now] ?? 0)
-      const row = order >= 0 ? now : old
-      const isPredicted =
-        this.#predict === 'own' || type.grid !== undefined
-          ? (order >= 0 ? present : seen)[owners + row] === screen.seat
-          : this.#predicts(order >= 0 ? this.#present : this.#seen, index, row, screen.seat)
-      if (order >= 0 && isPredicted) {
+      const entity = order >= 0 ? this.#present.table(index).viewAt(now) : this.#seen.table(index).viewAt(old)
+      const timeline = type.grid !== undefined ? INTERPOLATED : this.#timelineOf(entity)
+      if (timeline === RELEASED) {
+        const moment = releasedTick(this.#heldUntil(entity), this.#times)
+        if (sampleRow(type, entity.id, this.#past, moment, ints, to)) {
+          screen.slides?.note(index, to)
+          to++
+        }
+      } else if (order >= 0 && timeline === PREDICTED) {
         copyRow(type, present, now, ints, to)
         const id = present[ids + now] ?? 0
         this.#placeAsDrawn(type, id, tick, to)
         if (present[owners + now] === screen.seat && id < FIRST_KEYED_ID) this.#placeAsShot(type, id, tick, to, screen)
         screen.slides?.note(index, to)
         to++
-      } else if (order <= 0 && !isPredicted) {
+      } else if (order <= 0 && timeline === INTERPOLATED && (order === 0 || surplus-- <= 0)) {
         copyRow(type, seen, old, ints, to)
         screen.slides?.note(index, to, this.#platforms[type.base + old])
         to++
@@ -296,10 +329,34 @@ export class PlayerViewHistory implements EventSource {
     ints[HEADER_COUNTS + index] = to
   }
 
-  #predicts(world: World, index: number, row: number, seat: number): boolean {
-    const predict = this.#predict
-    if (typeof predict !== 'function') return true
-    return predict(world.table(index).viewAt(row), seat, this.#present.byName, this.#seen.level)
+  #timelineOf(entity: View): Timeline {
+    const { seat } = this.#screen as Screen
+    if (!this.#showsPresentOf(entity)) return entity.owner === seat ? PREDICTED : INTERPOLATED
+    return timelineOf(entity, seat, this.#present, this.#heldUntil(entity), this.#times)
+  }
+
+  /** With interest, the present of an entity may be a secret. That of an unowned one in the player's view is not. */
+  #showsPresentOf(entity: View): boolean {
+    const { defaults, predict } = this.#game
+    if (this.#interest === undefined) return defaults.rewindsPredicted || predict !== 'near'
+    if (this.#newestSent === undefined || entity.owner !== 0) return false
+    const { type } = this.#seen.byName[entity.type] as Table
+    const row = rowById(type, this.#newestSent, entity.id)
+    return row >= 0 && teleportsOf(type, this.#newestSent, row) === teleportsOf(type, entity.ints, entity.row)
+  }
+
+  #findNewestSent(tick: number): Int32Array | undefined {
+    const { defaults, predict, ticksPerSnapshot } = this.#game
+    if (this.#interest === undefined || !defaults.rewindsPredicted || predict === 'own') return undefined
+    let sent: Int32Array | undefined
+    for (let at = tick; sent === undefined && at >= tick - ticksPerSnapshot; at--) sent = this.#snapshotOf(at)
+    return sent
+  }
+
+  readonly #predicts = (entity: View): boolean => this.#timelineOf(entity) === PREDICTED
+
+  #heldUntil({ id }: View): number {
+    return this.#sim.world.releases?.heldUntil(id, (this.#screen as Screen).seat) ?? -1
   }
 
   /** The world at the moment of the screen's predicted entities. Only attachments need it. */
@@ -349,7 +406,7 @@ export class PlayerViewHistory implements EventSource {
       ints[drawn.offset + to] = raw
       const end = after[drawn.offset + rowAfter] ?? 0
       const way = rowBefore < 0 || drawn.field.kind === 'float32' ? 0 : end - (before[drawn.offset + rowBefore] ?? 0)
-      if (Math.abs(way) < longest) continue
+      if (this.#isLagKnown || Math.abs(way) < longest) continue
       const lag = Math.round(((end - raw) * FRACTION_ONE) / way)
       if (lag < 0 || lag > Math.min(maxLag, this.viewLag)) continue
       longest = Math.abs(way)
@@ -362,7 +419,8 @@ export class PlayerViewHistory implements EventSource {
   #listEvents(screen: Screen, tick: number): void {
     const decidedTo = screen.viewer?.heardTo ?? tick
     const ownTo = Math.min(decidedTo, tick)
-    const otherTo = Math.min(decidedTo, this.#predict === 'all' ? tick : tick - Math.ceil(this.viewLag / FRACTION_ONE))
+    const isAllPresent = this.#game.predict === 'all' && this.#interest === undefined
+    const otherTo = Math.min(decidedTo, isAllPresent ? tick : tick - Math.ceil(this.viewLag / FRACTION_ONE))
     this.#eventCount = 0
     this.#addEvents(screen, true, screen.ownEventsTo < 0 ? ownTo - 1 : screen.ownEventsTo, ownTo)
     if (this.#eventCount > 0) this.acts = true

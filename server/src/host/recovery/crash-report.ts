@@ -31,6 +31,7 @@ export const INPUT_ARRAYS = [
   'drawsPast',
   'slides',
   'drawsLifetimes',
+  'frameLags',
 ] as const
 
 export interface FailedTick {

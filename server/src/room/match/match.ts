@@ -14,6 +14,7 @@ import {
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
 import { RngHistory } from './older-editions/rng-history.ts'
+import { ReleaseLog } from './release-log.ts'
 import type { RoomOptions } from './room-options.ts'
 import { ShotOriginValidator } from './shot-origin-validator.ts'
 
@@ -46,6 +47,7 @@ export class Match {
   /** Undefined unless the edition draws entities from their spawn to their despawn. */
   readonly lifetimes: HistoryLifetimes | undefined
   readonly origins: ShotOriginValidator
+  private readonly releases: ReleaseLog | undefined
   readonly random: SeededRandom
   readonly attributes: AttributeSet
   readonly window: RewindWindow = { oldestView: 0, oldestKept: 0 }
@@ -98,6 +100,8 @@ export class Match {
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
+    if (game.defaults.rewindsPredicted && game.predict !== 'all')
+      this.sim.world.releases = this.releases = new ReleaseLog(this.sim, this.watchedTicks || this.keptTicks)
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')
     this.listing = firstListing(created)
@@ -138,6 +142,7 @@ export class Match {
   /** Stores the snapshot of the tick that has just been computed. */
   store(): void {
     this.sim.settle()
+    this.releases?.noteParents()
     const { ints, blocks } = this.sim.world
     if (this.tick <= this.history.newestTick) this.past?.snapshotChanged(this.tick)
     this.history.put(this.tick, ints)

@@ -9,7 +9,9 @@
 import {
   type CompiledEntity,
   type CompiledGame,
+  FRACTION_ONE,
   findRow,
+  frameLagOf,
   fromRaw,
   HEADER_COUNTS,
   type InputRing,
@@ -100,6 +102,10 @@ export class ShotOriginValidator {
     const slot = ring.find(inputTick)
     const origin = slot < 0 ? source : ring.origins[slot]
     if (origin === undefined) return
+    const { game, sim } = this.match
+    if (!('origin' in origin)) sim.inputs.frameLags[seat] = frameLagOf(origin, game)
+    // A direct bot has no input delay.
+    else if (game.inputDelayTicks > 0 && game.defaults.rewindsPredicted) sim.inputs.frameLags[seat] = FRACTION_ONE
     this.claims[seat] = origin
     this.claimTicks[seat] = inputTick
   }

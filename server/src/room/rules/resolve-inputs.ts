@@ -6,6 +6,7 @@
 import { SUSPICION_KINDS } from '../api/cheat-suspicion-kinds.ts'
 import type { Suspicion } from '../api/rules-api.ts'
 import type { Match } from '../match/match.ts'
+import { ReleaseLog } from '../match/release-log.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { HookRunner } from './hook-runner.ts'
 
@@ -15,6 +16,7 @@ export function resolveInputs(
   hookRunner: HookRunner,
 ): void {
   sim.inputs.clear()
+  const { releases } = sim.world
   const { drawsPast, slides, drawsLifetimes } = sim.inputs
   for (let i = 0; i < players.length; i++) {
     const player = players[i]
@@ -23,6 +25,7 @@ export function resolveInputs(
     if (slides !== undefined) slides[player.seat] = player.connection.client.slides === true ? 1 : 0
     if (drawsLifetimes !== undefined)
       drawsLifetimes[player.seat] = player.connection.client.takesLifetimes === true ? 1 : 0
+    if (releases instanceof ReleaseLog) releases.isDirect[player.seat] = player.input.direct === undefined ? 0 : 1
     const inputTick = player.input.resolve(tick, player.seat, sim)
     origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)
     if (player.input.plausibility.raised !== 0) raiseSuspicions(hookRunner, player, tick)

@@ -2,6 +2,7 @@
 import { AttachmentSystem } from '../attachment-system.ts'
 import type { HierarchyType } from '../hierarchy-schema.ts'
 import { DISTANCE, IN_AIR, measured, ParentHistory, type ParentTickRanges, SPARE } from '../parent-history.ts'
+import { LiveFamilyLagCompensation } from './live-families.ts'
 
 /** The floats of a span: the greatest horizontal distance from the parent's origin at which the entity has stood on it. */
 const REACH = SPARE
@@ -11,6 +12,7 @@ const START = SPARE + 2
 
 export class AttachmentsWithGuessedLandings extends AttachmentSystem {
   protected override readonly History = GuessingParentHistory
+  protected override readonly Rewind = LiveFamilyLagCompensation
 }
 
 class GuessingParentHistory extends ParentHistory {

@@ -7,13 +7,13 @@ import type { Simulation } from '../../sim/simulation.ts'
 import type { TickInputs } from '../../sim/tick-inputs.ts'
 import type { World } from '../../world/world.ts'
 import { AttachmentSystem } from '../attachment-system.ts'
-import { ChildLagCompensation } from '../child-lag-compensation.ts'
 import { type HierarchySchema, type HierarchyType, parentIdOf } from '../hierarchy-schema.ts'
 import { MovingPlatformOffsets } from '../moving-platform-offsets.ts'
 import { type ParentHistories, ParentHistory, SINCE } from '../parent-history.ts'
 import { MAX_SLIDE_MS, SLIDE_MS } from '../platform-rider-poses.ts'
 import { TransformPropagator } from '../transform-propagator.ts'
 import type { WorldHierarchy } from '../world-hierarchy.ts'
+import { LiveFamilyLagCompensation } from './live-families.ts'
 import { RoundingDriftWarning } from './rounding-drift-warning.ts'
 
 export class UnsteadyAttachments extends AttachmentSystem {
@@ -66,7 +66,7 @@ class DriftingPropagator extends TransformPropagator {
 }
 
 /** Takes what a screen predicts from the live tick, and repeats the slide onto a parent. */
-class BoardingLagCompensation extends ChildLagCompensation {
+class BoardingLagCompensation extends LiveFamilyLagCompensation {
   protected override readonly frameTicks = 0
   readonly #histories: ParentHistories | undefined
 

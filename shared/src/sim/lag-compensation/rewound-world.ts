@@ -3,10 +3,10 @@
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
-import type { Hit, HitFinder, Present, RayQuery, Target, TeleportCheck } from '../../collision/hit-finder.ts'
+import type { Hit, HitFinder, Present, RayQuery, TeleportCheck } from '../../collision/hit-finder.ts'
 import { checkRayStop } from '../../collision/ray-obstacles.ts'
-import { LOCKED_PAST, RowView } from '../../fields/row-view.ts'
-import { COLUMN_ID, type CompiledEntity, type CompiledGame } from '../../game/compiled-game.ts'
+import { LOCKED_PAST } from '../../fields/row-view.ts'
+import type { CompiledEntity, CompiledGame } from '../../game/compiled-game.ts'
 import { copyWorld } from '../../world/copy-and-compare.ts'
 import { teleportsOf } from '../../world/entity-rows.ts'
 import type { View } from '../../world/entity-view.ts'
@@ -15,6 +15,7 @@ import { interpolate } from '../../world/interpolation.ts'
 import type { Lifetimes } from '../../world/lifetimes.ts'
 import { World } from '../../world/world.ts'
 import type { TickInputs } from '../tick-inputs.ts'
+import { type HitboxRewind, hitboxRewindOf } from './hitbox-rewind.ts'
 
 export type { Hit, Present, RayQuery }
 
@@ -98,22 +99,6 @@ export function makePastWorld(
   return new World(game, { strict, hidesServerFields, viewsLocked: LOCKED_PAST, blocks })
 }
 
-export function hitboxTargetsOf(game: CompiledGame): Target[] {
-  const targets: Target[] = []
-  for (const type of game.entities) {
-    const { hitbox } = type
-    if (hitbox === undefined) continue
-    const fieldOf = (name: string | undefined) => type.fields.find((field) => field.name === name)
-    const z = hitbox.dimensions === 3 ? fieldOf(hitbox.z) : undefined
-    const [x, y, angle] = [fieldOf(hitbox.x), fieldOf(hitbox.y), fieldOf(hitbox.angle)]
-    const isZUp = game.up === 'z'
-    const queries = hitbox.kind === 'parts' ? hitbox.queriesFor(fieldOf, isZUp) : hitbox
-    const ids = type.base + COLUMN_ID * type.rows
-    targets.push({ type, ids, hitbox: queries, isZUp, radius: queries.reach(), x, y, z, angle })
-  }
-  return targets
-}
-
 /**
  * What `ctx.seenBy` returns: the world as a player saw it. Do not keep it: the next call of `seenBy` changes this
  * object, and the next ray changes the returned hit.
@@ -124,6 +109,8 @@ export class RewoundWorld {
   /** The entity that `ctx.seenBy` was called with. */
   declare viewer: View
   tick = 0
+  /** @internal The `SeenFrame` that `moment` shows. */
+  frame: object | undefined
   /** @internal Returns one of the viewer's entities as its screen drew it. */
   drawn: (entity: View) => View
   /** @internal Undefined if the game has no hitbox. Its clients then do not load that code. */
@@ -133,7 +120,7 @@ export class RewoundWorld {
   #visit: Visit | undefined
   readonly #inputs: TickInputs | undefined
   readonly #live: World
-  readonly #shooter = { id: 0, x: 0, y: 0, z: 0 }
+  readonly #hitboxes: HitboxRewind | undefined
 
   constructor(
     moment: World,
@@ -150,9 +137,8 @@ export class RewoundWorld {
     this.#live = live
     this.moment = moment
     this.world = moment.byName
-    this.finder = game.entities
-      .find(({ hitbox }) => hitbox !== undefined)
-      ?.hitbox?.finder(hitboxTargetsOf(game), present, this.#teleportedSince)
+    this.#hitboxes = hitboxRewindOf(game)
+    this.finder = this.#hitboxes?.finder(game, present, this.#teleportedSince)
   }
 
   show(moment: World): void {
@@ -184,24 +170,10 @@ export class RewoundWorld {
     return from.owner === this.viewer?.owner ? this.drawn(from) : from
   }
 
-  /** Reads the position from the fields that the entity's hitbox names. The next ray changes the result. */
   #shooterOf(from: View, query: RayQuery, dimensions: 2 | 3): Shooter {
     if (query.origin) return from
     const drawn = this.originOf(from)
-    const hitbox = drawn instanceof RowView ? this.moment.byName[drawn.type]?.type.hitbox : undefined
-    const hasXY = 'x' in drawn && 'y' in drawn
-    const prefersXY = !this.moment.game.defaults.raysStartAtHitbox || hitbox?.dimensions !== dimensions
-    if (hitbox === undefined || (hasXY && prefersXY)) return drawn
-    const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
-    // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
-    if ((hitbox.x === 'x' && hitbox.y === 'y' && z === 'z') || this.#inputs?.isReplayed) return drawn
-    if (this.#inputs) this.#inputs.isRepeatable = false
-    const shooter = this.#shooter
-    shooter.id = from.id
-    shooter.x = Reflect.get(drawn, hitbox.x)
-    shooter.y = Reflect.get(drawn, hitbox.y)
-    shooter.z = Reflect.get(drawn, z) ?? 0
-    return shooter
+    return this.#hitboxes?.shooterOf(drawn, this.moment, dimensions, this.#inputs) ?? drawn
   }
 
   raycast(from: View, angle: number, query: RayQuery = ANY_RAY): Hit | undefined {

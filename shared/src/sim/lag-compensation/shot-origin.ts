@@ -4,8 +4,9 @@
  */
 
 import type { AnyField } from '../../fields/field.ts'
-import { COLUMN_ID, type CompiledEntity } from '../../game/compiled-game.ts'
+import { COLUMN_ID, type CompiledEntity, type CompiledGame } from '../../game/compiled-game.ts'
 import { teleportsOf } from '../../world/entity-rows.ts'
+import { FRACTION_ONE } from '../../world/interpolation.ts'
 
 export type ShotOrigin = readonly number[]
 
@@ -23,4 +24,23 @@ export function originKey(type: CompiledEntity, ints: Int32Array, row: number): 
 /** Angles are left out, because a player aims by its input, which is newer than the drawn angle. */
 export function isOriginField({ smooth, kind, visibility }: AnyField): boolean {
   return smooth && kind !== 'angle' && visibility !== 'server'
+}
+
+/** The origin of a press may end with this key, which belongs to no entity, and the value for `TickInputs.frameLags`. */
+export const FRAME_LAG_KEY = -1
+/** The frames of a slower display count as newer than they were. */
+const MIN_DISPLAY_HZ = 30
+
+/** Returns the lag that an origin reports, limited to what a display can have shown, or -1. */
+export function frameLagOf(origin: ShotOrigin | undefined, game: CompiledGame): number {
+  if (!origin || origin[origin.length - 2] !== FRAME_LAG_KEY || !game.defaults.rewindsPredicted) return -1
+  const min = game.inputDelayTicks * FRACTION_ONE
+  const max = min + (1 + Math.ceil(game.tickRate / MIN_DISPLAY_HZ)) * FRACTION_ONE
+  return Math.max(min, Math.min(max, origin[origin.length - 1] ?? 0))
+}
+
+/** Returns the origin of a press in the input of `tick`. If there is room, it also has the time of its frame. */
+export function timedOrigin(origin: ShotOrigin | undefined, tick: number, presentTick = -1): ShotOrigin | undefined {
+  if (presentTick < 0 || origin?.length === MAX_ORIGIN_INTS) return origin
+  return [...(origin ?? []), FRAME_LAG_KEY, Math.ceil((tick - presentTick) * FRACTION_ONE) | 0]
 }

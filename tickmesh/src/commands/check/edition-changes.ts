@@ -157,6 +157,13 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     after:
       '`tickmesh check` fails on a match that breaks when it resumes, and on `const { sin } = Math`. `checkGame` resumes a match, too.',
   },
+  rewindsPredicted: {
+    matters: ({ game }) =>
+      game.entities.some(({ hitbox, step }) => hitbox !== undefined || /seenBy/.test(String(step))),
+    before: "`ctx.seenBy` has predicted entities, such as the player's own, at another time than the player saw them.",
+    after:
+      "`ctx.seenBy` has predicted entities, such as the player's own, where the player saw them. Use `skip` to spare them.",
+  },
   strictEdits: {
     matters: ({ rules }) => rules.character !== undefined,
     before: "An operator's edit may add an item that is unlike the others in its list, unless it is `strict`.",

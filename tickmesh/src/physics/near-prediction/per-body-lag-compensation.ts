@@ -7,7 +7,7 @@ import {
   FRACTION_ONE,
   HEADER_COUNTS,
   type NearLagCompensator,
-  type SnapshotSource,
+  type NearRewind,
   saveWorld,
   type TickInputs,
   type World,
@@ -33,25 +33,28 @@ export class PerBodyLagCompensation implements NearLagCompensator {
     this.#played = new Int32Array(game.worldInts)
   }
 
-  show(world: World, seat: number, stamp: Int32Array, ticks: SnapshotSource, live: World, inputs: TickInputs): void {
-    const { tick } = live
+  show(world: World, frame: NearRewind, live: World, inputs: TickInputs): void {
+    const { seat, stamp, ticks } = frame
+    const drawn = frame.present?.world
     const older = stamp[0] ?? 0
     const newer = stamp[1] ?? 0
     const past = (stamp[2] ?? 0) * (older === newer ? FRACTION_ONE : newer - older)
     const timeline = this.#timeline
     timeline.begin(older)
-    const present = timeline.momentOf(tick - 1)
+    const present = drawn ? ((frame.presentTick - older) * FRACTION_ONE) | 0 : timeline.momentOf(live.tick - 1)
     if (present <= past) return
     // With interest management, playback may differ from the stored ticks. So it stands in for them at its moment. If
     // it had no snapshot, the screen showed the prediction instead, which the stored ticks are nearer to.
     saveWorld(world, this.#played)
     if (older !== newer) timeline.addAt(past, this.#played, true)
-    for (let at = older === newer ? older : older + (past >> 8) + 1; at < tick; at++)
+    for (let at = older === newer ? older : older + (past >> 8) + 1; timeline.momentOf(at) < present; at++)
       timeline.add(at, ticks.find(at), true)
+    if (drawn) timeline.addAt(present, drawn.ints, true)
+    else timeline.add(live.tick - 1, ticks.find(live.tick - 1), true)
     const bodies = this.#bodyTrajectories
     bodies.clear()
     bodies.list(timeline, past, timeline.momentOf(newer), present, never)
-    claimAttached(bodies, live, seat)
+    claimAttached(bodies, drawn ?? live, seat)
     // Earlier releases ignored joints here, so replays do. New journals have the result of a tick in which they count.
     const countsJoints = keepsJoinedTogether(live) && !inputs.isReplayed && inputs.drawsPast?.[seat] !== 1
     if (countsJoints && groupJoined(bodies, timeline.worldAt(timeline.indexAt(present)))) inputs.isRepeatable = false

@@ -18,6 +18,7 @@ import { adviseOnBounds } from './lint-field-ranges.ts'
 import { adviseOnRounding } from './lint-quantization-loss.ts'
 import { addLoggedProblem } from './logged-problems.ts'
 import { MatchStatistics } from './match-statistics.ts'
+import { watchPredictedTargets } from './predicted-target-detector.ts'
 import type { ProblemCollector, Verdict } from './problem.ts'
 import { RenderVsServerComparer } from './render-vs-server-comparer.ts'
 import type { RoomOptions } from './throwaway-match.ts'
@@ -109,6 +110,8 @@ export class RandomMatch {
     }
     const [first, second, third] = this.#players
     if (first === undefined) return
+    const sim = this.#lab.host.runner.rooms.get('main')?.match.sim
+    if (screens && sim !== undefined) watchPredictedTargets(sim, this.#problemCollector)
     if (bots !== undefined) this.#letBotsPlay(bots)
     await this.#run(part, record)
     this.#keepMoment()

@@ -1,0 +1,103 @@
+/** The parts of lag compensation that only a game with a hitbox needs. */
+import { HitFinder, type Present, type Target, type TeleportCheck } from '../../collision/hit-finder.ts'
+import { floatOfBits } from '../../fields/quantize.ts'
+import { RowView } from '../../fields/row-view.ts'
+import {
+  COLUMN_ID,
+  type CompiledEntity,
+  type CompiledField,
+  type CompiledGame,
+  HEADER_COUNTS,
+} from '../../game/compiled-game.ts'
+import { teleportsOf } from '../../world/entity-rows.ts'
+import { lerpRaw } from '../../world/interpolation.ts'
+import type { View, World } from '../../world/world.ts'
+import type { TickInputs } from '../tick-inputs.ts'
+import { rowById } from '../timeline.ts'
+import { frameLagOf, timedOrigin } from './shot-origin.ts'
+
+export const hitboxRewind = () => ({ finder, shooterOf, extrapolate, timedOrigin, frameLagOf })
+export type HitboxRewind = ReturnType<typeof hitboxRewind>
+
+/** Undefined if the game has no hitbox. */
+export function hitboxRewindOf({ entities }: CompiledGame): HitboxRewind | undefined {
+  return entities.find(({ hitbox }) => hitbox)?.hitbox?.rewind() as HitboxRewind | undefined
+}
+
+function finder(game: CompiledGame, present: Present | undefined, hasTeleported: TeleportCheck): HitFinder {
+  return new HitFinder(hitboxTargetsOf(game), present, hasTeleported)
+}
+
+export function hitboxTargetsOf(game: CompiledGame): Target[] {
+  const targets: Target[] = []
+  for (const type of game.entities) {
+    const { hitbox } = type
+    if (hitbox === undefined) continue
+    const fieldOf = (name: string | undefined) => type.fields.find((field) => field.name === name)
+    const z = hitbox.dimensions === 3 ? fieldOf(hitbox.z) : undefined
+    const [x, y, angle] = [fieldOf(hitbox.x), fieldOf(hitbox.y), fieldOf(hitbox.angle)]
+    const isZUp = game.up === 'z'
+    const queries = hitbox.kind === 'parts' ? hitbox.queriesFor(fieldOf, isZUp) : hitbox
+    const ids = type.base + COLUMN_ID * type.rows
+    targets.push({ type, ids, hitbox: queries, isZUp, radius: queries.reach(), x, y, z, angle })
+  }
+  return targets
+}
+
+const shooter = { id: 0, x: 0, y: 0, z: 0 }
+
+/** Reads the position from the fields that the entity's hitbox names. The next ray changes the result. */
+function shooterOf(
+  drawn: View,
+  moment: World,
+  dimensions: 2 | 3,
+  inputs: TickInputs | undefined,
+): { readonly id: number } {
+  const hitbox = drawn instanceof RowView ? moment.byName[drawn.type]?.type.hitbox : undefined
+  const hasXY = 'x' in drawn && 'y' in drawn
+  const prefersXY = !moment.game.defaults.raysStartAtHitbox || hitbox?.dimensions !== dimensions
+  if (hitbox === undefined || (hasXY && prefersXY)) return drawn
+  const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
+  // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
+  if ((hitbox.x === 'x' && hitbox.y === 'y' && z === 'z') || inputs?.isReplayed) return drawn
+  if (inputs) inputs.isRepeatable = false
+  shooter.id = drawn.id
+  shooter.x = Reflect.get(drawn, hitbox.x)
+  shooter.y = Reflect.get(drawn, hitbox.y)
+  shooter.z = Reflect.get(drawn, z) ?? 0
+  return shooter
+}
+
+/**
+ * A press may report a frame within the running tick, which has no result yet. So this moves the entities of `after`, which
+ * `out` has, on by `fraction`/256 of their move since `before`. Other fields than position and rotation must not overshoot.
+ */
+function extrapolate(
+  type: CompiledEntity,
+  before: Int32Array,
+  after: Int32Array,
+  fraction: number,
+  out: Int32Array,
+): void {
+  for (let row = 0; row < (after[HEADER_COUNTS + type.index] as number); row++) {
+    const old = rowById(type, before, after[type.base + COLUMN_ID * type.rows + row] as number)
+    if (old < 0 || teleportsOf(type, before, old) !== teleportsOf(type, after, row)) continue
+    for (let n = 0; n < type.fields.length; n++) {
+      const { name, field, offset } = type.fields[n] as CompiledField
+      if (!field.smooth || !(field.kind === 'angle' || isPlacement(type, name))) continue
+      const raw = lerpRaw(field, after[offset + row] as number, before[offset + old] as number, -fraction)
+      if (field.kind !== 'float32') out[offset + row] = Math.min(field.rawMax, Math.max(field.rawMin, raw))
+      else if (Number.isFinite(floatOfBits(raw))) out[offset + row] = raw
+    }
+  }
+}
+
+function isPlacement({ hitbox }: CompiledEntity, name: string): boolean {
+  if (name === 'x' || name === 'y' || name === 'z') return true
+  return (
+    name === hitbox?.x ||
+    name === hitbox?.y ||
+    name === hitbox?.angle ||
+    (hitbox?.dimensions === 3 && name === hitbox.z)
+  )
+}
