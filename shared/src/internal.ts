@@ -144,6 +144,7 @@ export { Replica, type ReplicaHead } from './journal/replica.ts'
 export { continueFrom, copySnapshots } from './journal/resume-simulation.ts'
 export { hashTick } from './journal/world-delta.ts'
 export { LazyLagCompensation } from './lazy-rewind/lazy-lag-compensation.ts'
+export { ServerSeenFrame } from './lazy-rewind/server-seen-frame.ts'
 export { beginLevel, finishLevel, unpackLevelIncrementally } from './level/incremental-level-codec.ts'
 export { hashLevel, type PackedLevel } from './level/level-codec.ts'
 export type { LevelDownload } from './level/level-download.ts'
@@ -212,6 +213,7 @@ export {
 } from './requests/rpc-format.ts'
 export { DeterminismGuard, GUARDED_FUNCTIONS } from './sim/determinism-guard.ts'
 export { type HitboxRewind, hitboxRewindOf } from './sim/lag-compensation/hitbox-rewind.ts'
+export { LagCompensation } from './sim/lag-compensation/lag-compensation.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,

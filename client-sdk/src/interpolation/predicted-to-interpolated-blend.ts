@@ -3,18 +3,15 @@ import {
   COLUMN_OWNER,
   type CompiledEntity,
   type CompiledGame,
-  makePastWorld,
+  hitboxRewindOf,
   type NearFrame,
-  PREDICTED,
   type Releases,
   releasedTick,
   rowById,
   sampleRow,
-  timelineOf,
-  type World,
 } from '@tickmesh/shared/internal'
 
-type Frame = NearFrame & { readonly prediction: { readonly seat: number } }
+type Frame = Required<NearFrame> & { readonly prediction: { readonly seat: number } }
 
 export class PredictedToInterpolatedBlend implements Releases {
   readonly #game: CompiledGame
@@ -27,7 +24,6 @@ export class PredictedToInterpolatedBlend implements Releases {
   #next: Int32Array | undefined
   #lastTick = 0
   #newest = -1
-  #earlier: World | undefined
   viewTick = 0
   presentTick = 0
 
@@ -61,18 +57,12 @@ export class PredictedToInterpolatedBlend implements Releases {
     return this.entities.has(id)
   }
 
-  /** Several ticks may have run since the last frame. */
   #lastHeldTick(id: number): number {
     const { prediction, screen } = this.#frame
-    let tick = Math.ceil(this.presentTick) - 1
-    for (let ints = this.find(tick); ints && tick > Math.ceil(this.#lastTick); ints = this.find(--tick)) {
-      this.#earlier ??= makePastWorld(this.#game, false, true, screen?.present.blocks)
-      this.#earlier.level = screen?.present.level
-      this.#earlier.load(ints)
-      const entity = this.#earlier.find(id)
-      if (!entity || timelineOf(entity, prediction.seat, this.#earlier) === PREDICTED) break
-    }
-    return tick
+    const tick = Math.ceil(this.presentTick) - 1
+    return (
+      hitboxRewindOf(this.#game)?.lastHeldTick(id, prediction.seat, screen.present, this, this.#lastTick, tick) ?? tick
+    )
   }
 
   heldUntil(id: number): number {

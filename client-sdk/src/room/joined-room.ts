@@ -57,21 +57,21 @@ export interface RoomObserver {
 }
 
 export class JoinedRoom {
-  readonly id: string
-  readonly region: string | undefined
-  readonly seat: Seat
-  readonly resumed: boolean
-  readonly created: Welcome['created']
+  declare readonly id: string
+  declare readonly region: string | undefined
+  declare readonly seat: Seat
+  declare readonly resumed: boolean
+  declare readonly created: Welcome['created']
   readonly observers: RoomObserver[] = []
-  readonly protocol: RoomProtocol
-  readonly client: RoomClient
+  declare readonly protocol: RoomProtocol
+  declare readonly client: RoomClient
   readonly debug: {
     readonly server: Readonly<Record<string, unknown>>
     readonly serverNowMs: number
     readonly clockDriftPct: number | undefined
   }
-  readonly joinAgain: RoomJoins['joinAgain']
-  readonly joinDestination: RoomJoins['joinDestination']
+  declare readonly joinAgain: RoomJoins['joinAgain']
+  declare readonly joinDestination: RoomJoins['joinDestination']
   level: object | undefined
   /** Keeps Vue from wrapping the room in a proxy, for which private fields do not work. */
   readonly [Symbol.toStringTag] = 'Room'

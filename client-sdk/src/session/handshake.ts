@@ -55,10 +55,10 @@ export interface LinkOptions {
 
 export class Handshake implements LinkReceiver {
   owner: HandshakeOwner
-  readonly link: Link
+  declare readonly link: Link
   /** The kind of the dialled link, before the page's `wrapLink` has wrapped it. */
-  readonly kind: CarrierKind
-  readonly url: string
+  declare readonly kind: CarrierKind
+  declare readonly url: string
   sentMs = 0
   readonly #host: ClientHost
   readonly #cancel: () => void

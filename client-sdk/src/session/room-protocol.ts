@@ -41,16 +41,16 @@ export interface ProtocolOptions extends RoomClientOptions, SessionOptions {
 }
 
 export class RoomProtocol implements SessionRoom {
-  readonly session: Session
-  readonly client: RoomClient
-  readonly outbox: Outbox
-  readonly loop: RoomLoop
-  readonly ending: RoomShutdown
-  readonly attributes: RoomAttributes
-  readonly messages: GameMessageEncoder
-  readonly notices: ServerNotices
+  declare readonly session: Session
+  declare readonly client: RoomClient
+  declare readonly outbox: Outbox
+  declare readonly loop: RoomLoop
+  declare readonly ending: RoomShutdown
+  declare readonly attributes: RoomAttributes
+  declare readonly messages: GameMessageEncoder
+  declare readonly notices: ServerNotices
   /** Undefined if the game has no level. */
-  readonly download: LevelDownload | undefined
+  declare readonly download: LevelDownload | undefined
   /** How many pieces of large snapshots have arrived. */
   pieces = 0
   /** As the listeners got it last. The session's own state also changes in planned moves, which no client notices. */

@@ -14,7 +14,9 @@ import {
 } from '@tickmesh/shared'
 import {
   type CompiledGame,
+  LagCompensation,
   LazyLagCompensation,
+  ServerSeenFrame,
   Simulation,
   SnapshotEncoder,
   type SnapshotSource,
@@ -94,7 +96,11 @@ function roomOf(game: CompiledGame, interest: string, seed: number) {
     const shown = { of: (seat: number) => pages[seat - 1] as SnapshotSource }
     fill(sim.world, seed, 3, 0)
     sim.context.views = { shown, hidden: new CulledHitTargets(setup, shown, history) }[interest]
-    if (isLazy) sim.context.past = new LazyLagCompensation(sim, history)
+    const { world, inputs, context } = sim
+    const options = { predicting: false, strict: false, snapshots: history }
+    context.past = isLazy
+      ? new LazyLagCompensation(sim, history)
+      : new LagCompensation(world, inputs, options, context, context.observers, new ServerSeenFrame(sim, history))
     return sim
   }
 }

@@ -46,12 +46,12 @@ export interface ContextOptions {
 }
 
 export class SimulationContext {
-  readonly dt: number
+  declare readonly dt: number
   /** True from the first time that a step has got the present world, and so the entities of others. */
   hasLooked = false
   /** If true, a client computes only its own entities. That is enough while `hasLooked` is false. */
   skipsOthers = false
-  readonly predicting: boolean
+  declare readonly predicting: boolean
   /** Lets `tickmesh check` find the step that sets `unsteady`. */
   onUnsteady: (() => void) | undefined
   /** The snapshots that each player's client received, for `seenBy`. Undefined if all players receive the same ones. */
@@ -64,13 +64,13 @@ export class SimulationContext {
   droppedCommands = 0
   /** @internal */
   readonly observers: StepObserver[] = []
-  readonly game: CompiledGame
+  declare readonly game: CompiledGame
   // Servers that keep a copy of the room need the next five values to go on with the same random numbers and ids.
   seat = 0
   draws = 0
   secretDraws = 0
-  readonly spawned: Uint8Array
-  readonly emitted: Uint8Array
+  declare readonly spawned: Uint8Array
+  declare readonly emitted: Uint8Array
   /** The entity whose step runs. */
   entityId = 0
   #tick = 0

@@ -10,12 +10,12 @@ import { type HitboxRewind, hitboxRewindOf } from './hitbox-rewind.ts'
 import type { SnapshotSource } from './rewound-world.ts'
 
 export class DrawnPresent {
-  readonly world: World
+  declare readonly world: World
   /** How long before the running tick the world is, in 256ths of a tick. Set it to -1 if the stored ticks have changed. */
   lag = -1
   /** The stored ticks from which the world is made. */
-  after: Int32Array
-  before: Int32Array
+  declare after: Int32Array
+  declare before: Int32Array
   readonly #ticks: SnapshotSource
   readonly #isFilled: Uint8Array
   readonly #hitboxes: HitboxRewind | undefined

@@ -1,7 +1,7 @@
 /** The parts of lag compensation that only a game with a hitbox needs. */
 import { HitFinder, type Present, type Target, type TeleportCheck } from '../../collision/hit-finder.ts'
 import { floatOfBits } from '../../fields/quantize.ts'
-import { RowView } from '../../fields/row-view.ts'
+import { LOCKED_PAST, RowView } from '../../fields/row-view.ts'
 import {
   COLUMN_ID,
   type CompiledEntity,
@@ -11,12 +11,12 @@ import {
 } from '../../game/compiled-game.ts'
 import { teleportsOf } from '../../world/entity-rows.ts'
 import { lerpRaw } from '../../world/interpolation.ts'
-import type { View, World } from '../../world/world.ts'
+import { type View, World } from '../../world/world.ts'
 import type { TickInputs } from '../tick-inputs.ts'
-import { rowById } from '../timeline.ts'
+import { PREDICTED, rowById, timelineOf } from '../timeline.ts'
 import { frameLagOf, timedOrigin } from './shot-origin.ts'
 
-export const hitboxRewind = () => ({ finder, shooterOf, extrapolate, timedOrigin, frameLagOf })
+export const hitboxRewind = () => ({ finder, shooterOf, extrapolate, timedOrigin, frameLagOf, lastHeldTick })
 export type HitboxRewind = ReturnType<typeof hitboxRewind>
 
 /** Undefined if the game has no hitbox. */
@@ -100,4 +100,28 @@ function isPlacement({ hitbox }: CompiledEntity, name: string): boolean {
     name === hitbox?.angle ||
     (hitbox?.dimensions === 3 && name === hitbox.z)
   )
+}
+
+const earlierWorlds = /* @__PURE__ */ new WeakMap<World, World>()
+
+/** Several ticks may run between two frames. Returns the last one up to `tick` in which the seat predicted the entity. */
+function lastHeldTick(
+  id: number,
+  seat: number,
+  present: World,
+  ticks: { find(tick: number): Int32Array | undefined },
+  lastFrameTick: number,
+  tick: number,
+): number {
+  const { game, blocks, level } = present
+  for (let ints = ticks.find(tick); ints && tick > Math.ceil(lastFrameTick); ints = ticks.find(--tick)) {
+    const world =
+      earlierWorlds.get(present) ?? new World(game, { hidesServerFields: true, viewsLocked: LOCKED_PAST, blocks })
+    earlierWorlds.set(present, world)
+    world.level = level
+    world.load(ints)
+    const entity = world.find(id)
+    if (!entity || timelineOf(entity, seat, world) === PREDICTED) break
+  }
+  return tick
 }

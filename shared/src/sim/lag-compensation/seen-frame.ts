@@ -33,7 +33,7 @@ export class SeenFrame {
   /** Undefined in older editions, which leave predicted entities at the view stamp. */
   readonly present: DrawnPresent | undefined
   /** Has the result of each tick, which on a client is predicted. */
-  readonly ticks: SnapshotSource
+  declare readonly ticks: SnapshotSource
   /** False once the tick for which the frame was opened is over. */
   isCurrent = false
   /** True if the seat may draw an entity that it has released. */
@@ -258,7 +258,7 @@ export class SeenFrame {
       const timeline = findRow(type, ints, count, id) < 0 ? this.timelineAt(type, row) : INTERPOLATED
       if (
         timeline !== INTERPOLATED &&
-        this.#mayShow(type, present, row) &&
+        !this.isHidden?.(type, present, row) &&
         this.#sample(type, id, timeline, added, news)
       )
         news++
@@ -278,15 +278,8 @@ export class SeenFrame {
     return total
   }
 
-  /** False if interest hides the entity from the seat, and shots pass through hidden entities. */
-  #mayShow(type: CompiledEntity, present: Int32Array, row: number): boolean {
-    const { views } = this
-    if (!views || views.hidden?.has(type) || present[type.base + COLUMN_OWNER * type.rows + row] === this.seat)
-      return true
-    let sent: Int32Array | undefined
-    for (let tick = this.#tick - 1; !sent && tick >= (this.stamp[1] as number); tick--) sent = this.source.find(tick)
-    return !!sent && rowById(type, sent, present[type.base + COLUMN_ID * type.rows + row] as number) >= 0
-  }
+  /** True if interest hides this row of the present from the seat's shots. */
+  protected isHidden?(type: CompiledEntity, present: Int32Array, row: number): boolean
 }
 
 /** True if a player owns one of the first `count` rows. */
