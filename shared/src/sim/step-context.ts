@@ -46,7 +46,8 @@ export interface ContextOptions {
 }
 
 export class SimulationContext {
-  declare readonly dt: number
+  // With `declare`, V8 would store this unboxed, and allocate a number for each motion that gets it.
+  readonly dt: number
   /** True from the first time that a step has got the present world, and so the entities of others. */
   hasLooked = false
   /** If true, a client computes only its own entities. That is enough while `hasLooked` is false. */
