@@ -152,7 +152,7 @@ export interface Room<S extends Shape> {
     readonly corrections?: readonly CorrectionCount[]
     /**
      * How much faster the server's clock runs than this device's, in whole percent; negative if it is slower. Either
-     * clock may be the wrong one. Undefined while they agree within about 1 %.
+     * clock may be the wrong one. Undefined while they agree within about 1 %, and in a production page without the net graph.
      */
     readonly clockDriftPct?: number | undefined
   }

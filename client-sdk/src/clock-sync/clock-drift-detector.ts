@@ -45,6 +45,14 @@ export class ClockDriftDetector {
   readonly #start = new Offset()
   #moves = 0
   #lastDrift = 0
+  #takenPct: number | undefined
+
+  /** Whether the drift has changed since the last call. The server must then be told, because it cannot measure it. */
+  takeChange(): boolean {
+    const hasChanged = this.driftPct !== this.#takenPct
+    this.#takenPct = this.driftPct
+    return hasChanged
+  }
 
   onSample(sentMs: number, serverReceivedMs: number, serverSentMs: number, receivedMs: number): void {
     const now = this.#now

@@ -3,7 +3,7 @@
  * run backwards. If it was clearly wrong, it is set to a new value at once. `steps` counts how often that happened.
  */
 import { ClockDiscipline, ClockFilter } from '@tickmesh/shared/internal'
-import { ClockDriftDetector } from './clock-drift-detector.ts'
+import type { ClockDriftDetector } from './clock-drift-detector.ts'
 
 /** If a message seems to come from later than this, the local clock probably stood still in a sleeping machine. */
 const MAX_FUTURE_MS = 250
@@ -20,7 +20,7 @@ export class ClockSync {
   jitterMs = 0
   /** How often the clock was set at once instead of gradually, including the first time. */
   steps = 0
-  readonly driftDetector = new ClockDriftDetector()
+  driftDetector: ClockDriftDetector | undefined
   readonly #filter = new ClockFilter()
   #discipline = new ClockDiscipline()
   /** True if the clock was corrected only roughly. The next answer of the server sets it precisely. */
@@ -42,7 +42,7 @@ export class ClockSync {
     this.observe(receivedMs)
     // If the page was suspended after the request was sent, ignore the answer: it is unknown when it really arrived.
     if (sentMs < this.#wokeAtMs) return
-    this.driftDetector.onSample(sentMs, serverReceivedMs, serverSentMs, receivedMs)
+    this.driftDetector?.onSample(sentMs, serverReceivedMs, serverSentMs, receivedMs)
     if (!this.#filter.addSample(sentMs, serverReceivedMs, serverSentMs, receivedMs)) return
     const estimate = this.#filter.estimate(receivedMs)
     if (estimate === undefined) return

@@ -26,7 +26,7 @@ export class ServerTickEstimator {
   tickZeroMs: number
   /** True if other servers can take over the room when its server dies. */
   isProtected = false
-  readonly #clock: ClockSync
+  readonly clock: ClockSync
   readonly #tickMs: number
   #pausedTick = Number.NaN
   #isSilent = false
@@ -36,7 +36,7 @@ export class ServerTickEstimator {
   #gapMs = 0
 
   constructor(clock: ClockSync, tickZeroMs: number, tickMs: number) {
-    this.#clock = clock
+    this.clock = clock
     this.tickZeroMs = tickZeroMs
     this.#tickMs = tickMs
   }
@@ -56,7 +56,7 @@ export class ServerTickEstimator {
 
   /** The tick that is due by the newest known schedule, also while the estimate stands still. */
   #runningTickAt(nowMs: number): number {
-    return (this.#clock.serverNow(nowMs) - this.tickZeroMs) / this.#tickMs
+    return (this.clock.serverNow(nowMs) - this.tickZeroMs) / this.#tickMs
   }
 
   /** The time in the match by which presses get old. If the server was late, its next notice sets this time back. */

@@ -25,13 +25,13 @@ interface SampleObserver {
 export class InputAccumulator {
   observer: SampleObserver | undefined
   /** The current value of each input that can be held, in the order of `game.levels`. */
-  declare readonly held: Int32Array
+  readonly held: Int32Array
   /** For each kind of press, how many the next tick takes. */
-  declare readonly presses: Int32Array
+  readonly presses: Int32Array
   /** For each kind of press, what the screen showed when the player last pressed it. */
-  declare readonly pressStamps: readonly ViewStamp[]
+  readonly pressStamps: readonly ViewStamp[]
   /** The values of the presses that wait. Undefined if no press of the game has values. */
-  declare readonly queues: PressQueues | undefined
+  readonly queues: PressQueues | undefined
   /** Presses that were dropped because there were too many since the last tick, or because they got too old. */
   dropped = 0
   /** Set this when play is stalled. It stays true until the presses of that time have got their ticks. */

@@ -32,18 +32,18 @@ import type { PredictedToInterpolatedBlend } from './predicted-to-interpolated-b
 export class FrameInterpolator {
   /** Undefined for a spectator, who predicts nothing. */
   leaving: PredictedToInterpolatedBlend | undefined
-  declare readonly world: World
+  readonly world: World
   /** Moves the bodies, children and riders of a composed frame. `next` is the newer predicted world. */
   drawBodies: ((next: Int32Array) => void) | undefined
   readonly #game: CompiledGame
-  declare readonly past: World
-  declare readonly present: World
+  readonly past: World
+  readonly present: World
   readonly #predicts: (view: View, world: World) => boolean
   /**
    * The world of the last display frame. For each of its entities, `#previousModes` says whether it was
    * PREDICTED, INTERPOLATED, or RELEASED. `#modes` says the same for the frame that is being composed.
    */
-  declare readonly drawn: Int32Array
+  readonly drawn: Int32Array
   #previousModes: Uint8Array
   #modes: Uint8Array
 

@@ -1,8 +1,10 @@
 /** The net graph: an overlay for development. It is an entry of its own, so that only pages that use it load it. */
+
 import { checkKeyCode, checkOptions, FULL_TEXTS, IN_DEVELOPMENT } from '@tickmesh/shared/internal'
 import type { Room } from '../api/room.ts'
 import type { RoomStats } from '../api/stats.ts'
 import { addStyle } from '../browser/add-style.ts'
+import { watchClockDrift } from '../diagnostics/watch-clock-drift.ts'
 import { FrameRateMonitor } from './frame-rate-monitor.ts'
 import { GraphCanvas } from './graph-canvas.ts'
 import type { BadNetwork } from './network-conditioner.ts'
@@ -57,6 +59,7 @@ const AROUND_PX = 28
  */
 export function netGraph(room: GraphedRoom, options: NetGraphOptions = {}): NetGraph {
   checkOptions('netGraph', options)
+  watchClockDrift(room)
   return new NetGraphOverlay(room, options)
 }
 

@@ -17,13 +17,13 @@ import { PredictedToInterpolatedBlend } from '../interpolation/predicted-to-inte
 import type { RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
 
 export class FramePresenter {
-  declare readonly playback: InterpolationClock
-  declare readonly screen: FrameInterpolator
-  declare readonly smoothing: CorrectionSmoothing
+  readonly playback: InterpolationClock
+  readonly screen: FrameInterpolator
+  readonly smoothing: CorrectionSmoothing
   /** The moment at which predicted entities were drawn last, in ticks. */
   drawnTick = 0
-  declare readonly snapshots: SnapshotRing
-  declare readonly prediction: RollbackPrediction
+  readonly snapshots: SnapshotRing
+  readonly prediction: RollbackPrediction
   /** Draws children, and the bodies of a game with `predict: 'near'`. Spectators see everything in the past, and have none. */
   readonly near: NearDrawing | undefined
   /** The screen of another player. Undefined unless the game is `watchable`. */

@@ -38,16 +38,16 @@ const MAX_IDLE_RESERVE_MS = 5
 const NOTICE_MS = 300
 
 export class RoomClient {
-  declare readonly snapshots: SnapshotBuffer
-  declare readonly prediction: RollbackPrediction
-  declare readonly display: FramePresenter
+  readonly snapshots: SnapshotBuffer
+  readonly prediction: RollbackPrediction
+  readonly display: FramePresenter
   /** Undefined if the game has no events. */
   readonly events: EventTracker | undefined
-  declare readonly latch: InputAccumulator
-  declare readonly pressClock: PressAgeClock
-  declare readonly lead: InputLeadController
-  declare readonly timeline: ServerTickEstimator
-  declare readonly idle: IdleMode
+  readonly latch: InputAccumulator
+  readonly pressClock: PressAgeClock
+  readonly lead: InputLeadController
+  readonly timeline: ServerTickEstimator
+  readonly idle: IdleMode
   readonly counts: NetcodeCounters = createCounters()
   readonly #game: CompiledGame
   readonly #tickMs: number

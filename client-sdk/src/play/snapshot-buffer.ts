@@ -38,13 +38,13 @@ export class SnapshotBuffer extends SnapshotRing {
   /** Like `newestTick`, but without the snapshots that an idle client assumes. */
   decodedTick = -1
   /** The newest snapshot, and the events since its baseline. */
-  declare readonly newest: Int32Array
-  declare readonly events: EventLog
+  readonly newest: Int32Array
+  readonly events: EventLog
   /** Has the lists, texts and grids of all worlds of this client. */
-  declare readonly blocks: CollectionBlockStore | undefined
+  readonly blocks: CollectionBlockStore | undefined
   /** Undefined unless this client predicts more than its own entities. */
   remoteInputs: RemoteInputs | undefined
-  declare readonly decoder: SnapshotDecoder
+  readonly decoder: SnapshotDecoder
   readonly lifetimes: Lifetimes | undefined
   /** True if the welcome has `sendsLifetimes`. */
   hasAllLifetimes = false

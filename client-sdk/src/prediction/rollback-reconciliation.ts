@@ -88,9 +88,9 @@ export interface PredictionOptions {
 const MAX_INPUT_DELAY_TICKS = 30
 
 export class RollbackPrediction {
-  declare readonly inputs: InputRing
+  readonly inputs: InputRing
   /** The world after simulated ticks, from a little before the newest snapshot on. See `#historyInterval`. */
-  declare readonly history: SnapshotRing
+  readonly history: SnapshotRing
   readonly counts: PredictionCounts = {
     rollbacks: 0,
     resimulatedTicks: 0,
@@ -105,8 +105,8 @@ export class RollbackPrediction {
   /** From this tick on, every tick has an input. Earlier ticks may have been skipped. */
   firstInputTick = 0
   /** The client predicts at most this far ahead of the newest snapshot. Then it waits for the next one. */
-  declare readonly maxAheadTicks: number
-  declare readonly inputDelayTicks: number
+  readonly maxAheadTicks: number
+  readonly inputDelayTicks: number
   readonly backlog: PendingPressPreview | undefined
   readonly #game: CompiledGame
   readonly #sim: Simulation

@@ -17,6 +17,7 @@ import type { RoomStats } from '../api/stats.ts'
 import { ClockSync } from '../clock-sync/clock-sync.ts'
 import { checkedSample } from '../diagnostics/check-input-sample.ts'
 import type { Report } from '../diagnostics/dev-warning.ts'
+import { watchClockDrift } from '../diagnostics/watch-clock-drift.ts'
 import type { EventInfo } from '../events/event-tracker.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import type { Stall } from '../play/connection-stall-notifier.ts'
@@ -57,21 +58,17 @@ export interface RoomObserver {
 }
 
 export class JoinedRoom {
-  declare readonly id: string
-  declare readonly region: string | undefined
-  declare readonly seat: Seat
-  declare readonly resumed: boolean
-  declare readonly created: Welcome['created']
+  readonly id: string
+  readonly region: string | undefined
+  readonly seat: Seat
+  readonly resumed: boolean
+  readonly created: Welcome['created']
   readonly observers: RoomObserver[] = []
-  declare readonly protocol: RoomProtocol
-  declare readonly client: RoomClient
-  readonly debug: {
-    readonly server: Readonly<Record<string, unknown>>
-    readonly serverNowMs: number
-    readonly clockDriftPct: number | undefined
-  }
-  declare readonly joinAgain: RoomJoins['joinAgain']
-  declare readonly joinDestination: RoomJoins['joinDestination']
+  readonly protocol: RoomProtocol
+  readonly client: RoomClient
+  readonly debug: { readonly server: Readonly<Record<string, unknown>>; readonly serverNowMs: number }
+  readonly joinAgain: RoomJoins['joinAgain']
+  readonly joinDestination: RoomJoins['joinDestination']
   level: object | undefined
   /** Keeps Vue from wrapping the room in a proxy, for which private fields do not work. */
   readonly [Symbol.toStringTag] = 'Room'
@@ -136,10 +133,8 @@ export class JoinedRoom {
       get serverNowMs() {
         return clock.serverNow(host.now())
       },
-      get clockDriftPct() {
-        return clock.driftDetector.driftPct
-      },
     }
+    if (FULL_TEXTS) watchClockDrift(this)
     if (FULL_TEXTS)
       Object.defineProperty(this.debug, 'corrections', { get: () => Reflect.get(client.prediction, 'corrections') })
   }

@@ -15,7 +15,6 @@ export class ClockSyncPinger {
   readonly #send: (message: object) => void
   readonly #sentMs = new Map<number, number>()
   #lastId = 0
-  #reportedDriftPct: number | undefined
 
   constructor(host: ClientHost, clock: ClockSync, send: (message: object) => void) {
     this.#host = host
@@ -33,13 +32,7 @@ export class ClockSyncPinger {
     this.lastMs = this.#host.now()
     this.#sentMs.set(this.#lastId, this.lastMs)
     for (const id of this.#sentMs.keys()) if (this.#sentMs.size > MAX_PINGS) this.#sentMs.delete(id)
-    this.#reportedDriftPct = this.#clock.driftDetector.driftPct
-    this.#send({ t: 'ping', id: this.#lastId, ack, drift: this.#reportedDriftPct })
-  }
-
-  /** Tells the server when the drift between the clocks has changed, because only a client can measure it. */
-  reportDrift(): void {
-    if (this.#clock.driftDetector.driftPct !== this.#reportedDriftPct) this.ping()
+    this.#send({ t: 'ping', id: this.#lastId, ack, drift: this.#clock.driftDetector?.driftPct })
   }
 
   /** Returns when the ping was sent that this answers; NaN if that is unknown. */

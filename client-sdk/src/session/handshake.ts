@@ -55,10 +55,10 @@ export interface LinkOptions {
 
 export class Handshake implements LinkReceiver {
   owner: HandshakeOwner
-  declare readonly link: Link
+  readonly link: Link
   /** The kind of the dialled link, before the page's `wrapLink` has wrapped it. */
-  declare readonly kind: CarrierKind
-  declare readonly url: string
+  readonly kind: CarrierKind
+  readonly url: string
   sentMs = 0
   readonly #host: ClientHost
   readonly #cancel: () => void

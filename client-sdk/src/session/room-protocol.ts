@@ -41,16 +41,16 @@ export interface ProtocolOptions extends RoomClientOptions, SessionOptions {
 }
 
 export class RoomProtocol implements SessionRoom {
-  declare readonly session: Session
-  declare readonly client: RoomClient
-  declare readonly outbox: Outbox
-  declare readonly loop: RoomLoop
-  declare readonly ending: RoomShutdown
-  declare readonly attributes: RoomAttributes
-  declare readonly messages: GameMessageEncoder
-  declare readonly notices: ServerNotices
+  readonly session: Session
+  readonly client: RoomClient
+  readonly outbox: Outbox
+  readonly loop: RoomLoop
+  readonly ending: RoomShutdown
+  readonly attributes: RoomAttributes
+  readonly messages: GameMessageEncoder
+  readonly notices: ServerNotices
   /** Undefined if the game has no level. */
-  declare readonly download: LevelDownload | undefined
+  readonly download: LevelDownload | undefined
   /** How many pieces of large snapshots have arrived. */
   pieces = 0
   /** As the listeners got it last. The session's own state also changes in planned moves, which no client notices. */
@@ -117,7 +117,7 @@ export class RoomProtocol implements SessionRoom {
     const { client } = this
     if (!sleeps && !client.inSync(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
       this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
-    this.#exchange.reportDrift()
+    if (client.timeline.clock.driftDetector?.takeChange()) this.#exchange.ping()
     const request = client.snapshots.remoteInputs?.request()
     if (request) this.#sendControl(request)
     const nextMs = this.session.watch(nowMs, client.idle.isOn, client.timeline.isSilent)

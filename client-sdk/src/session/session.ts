@@ -92,9 +92,9 @@ const NO_WELCOME: CloseReason = { code: 'TIMED_OUT', message: '' }
 export const CONNECTED: ConnectionState = { state: 'connected', attempt: 0, waitMs: 0 }
 
 export class Session {
-  declare readonly link: SwappableLink
-  declare readonly reconnects: ReconnectCounters
-  declare readonly where: RoomFailoverAddresses
+  readonly link: SwappableLink
+  readonly reconnects: ReconnectCounters
+  readonly where: RoomFailoverAddresses
   readonly #host: ClientHost
   readonly #room: SessionRoom
   readonly #options: SessionOptions

@@ -60,11 +60,11 @@ export interface SimulationOptions {
 }
 
 export class Simulation {
-  declare readonly game: CompiledGame
-  declare readonly world: World
-  declare readonly inputs: TickInputs
-  declare readonly events: EventLog
-  declare readonly context: SimulationContext
+  readonly game: CompiledGame
+  readonly world: World
+  readonly inputs: TickInputs
+  readonly events: EventLog
+  readonly context: SimulationContext
   /** The client's own seat. 0 on the server. */
   seat = 0
   readonly #predicting: boolean

@@ -46,13 +46,12 @@ export interface ContextOptions {
 }
 
 export class SimulationContext {
-  // With `declare`, V8 would store this unboxed, and allocate a number for each motion that gets it.
   readonly dt: number
   /** True from the first time that a step has got the present world, and so the entities of others. */
   hasLooked = false
   /** If true, a client computes only its own entities. That is enough while `hasLooked` is false. */
   skipsOthers = false
-  declare readonly predicting: boolean
+  readonly predicting: boolean
   /** Lets `tickmesh check` find the step that sets `unsteady`. */
   onUnsteady: (() => void) | undefined
   /** The snapshots that each player's client received, for `seenBy`. Undefined if all players receive the same ones. */
@@ -65,13 +64,13 @@ export class SimulationContext {
   droppedCommands = 0
   /** @internal */
   readonly observers: StepObserver[] = []
-  declare readonly game: CompiledGame
+  readonly game: CompiledGame
   // Servers that keep a copy of the room need the next five values to go on with the same random numbers and ids.
   seat = 0
   draws = 0
   secretDraws = 0
-  declare readonly spawned: Uint8Array
-  declare readonly emitted: Uint8Array
+  readonly spawned: Uint8Array
+  readonly emitted: Uint8Array
   /** The entity whose step runs. */
   entityId = 0
   #tick = 0

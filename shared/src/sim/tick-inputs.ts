@@ -16,21 +16,21 @@ export class TickInputs {
    * How often each button was pressed in this tick, at index `seat * game.presses.length + press`. Then follow the values
    * of these presses. They are not in the world, so no snapshot can show them to other players.
    */
-  declare readonly pressed: Int32Array
+  readonly pressed: Int32Array
   /** For each seat, how often its player has pressed buttons since it took the seat, including this tick. */
-  declare readonly pressTotals: Int32Array
+  readonly pressTotals: Int32Array
   /** For each seat with a press: how many ticks after the tick of its input the press is applied. */
-  declare readonly lateTicks: Int32Array
+  readonly lateTicks: Int32Array
   /** False if this tick's steps have used something that journals lack. Standbys and recordings then get its result. */
   isRepeatable = true
   /** True if these inputs come from a journal, which an earlier release may have written. */
   isReplayed = false
-  declare readonly stamps: Int32Array
+  readonly stamps: Int32Array
   /**
    * @internal For each seat, how long before the tick of its input the screen drew predicted entities, in 256ths of a tick.
    * It is -1 unless a press has reported it.
    */
-  declare readonly frameLags: Int32Array
+  readonly frameLags: Int32Array
   /**
    * On a server: 1 for each seat whose client leaves riders of platforms and joined bodies in the past. Journals lack
    * this: a replay judges all seats that way, and has the result of each tick in which a seat was judged otherwise.

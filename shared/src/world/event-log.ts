@@ -13,14 +13,14 @@ export const EVENT_KEY = 1
 export const EVENT_FIELDS = 2
 
 export class EventLog {
-  declare readonly stride: number
-  declare readonly maxPerTick: number
-  declare readonly ints: Int32Array
+  readonly stride: number
+  readonly maxPerTick: number
+  readonly ints: Int32Array
   /** Number of events that were dropped because their tick was full. */
   dropped = 0
   /** The kind of the event that was dropped last. */
   droppedIndex = 0
-  declare readonly historyTicks: number
+  readonly historyTicks: number
   readonly #ticks: Int32Array
   readonly #counts: Int32Array
 

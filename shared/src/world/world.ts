@@ -80,18 +80,18 @@ function viewClasses(game: CompiledGame): ViewClasses {
 }
 
 export class World implements TableHost {
-  declare readonly game: CompiledGame
-  declare readonly ints: Int32Array
-  declare readonly floats: Float32Array
-  declare readonly tables: readonly Table[]
+  readonly game: CompiledGame
+  readonly ints: Int32Array
+  readonly floats: Float32Array
+  readonly tables: readonly Table[]
   /** The world as game code gets it. A grid's name leads to the grid, and not to the table of its chunks. */
-  declare readonly byName: Readonly<Record<string, Table>>
-  declare readonly strict: boolean
-  declare readonly hidesServerFields: boolean
+  readonly byName: Readonly<Record<string, Table>>
+  readonly strict: boolean
+  readonly hidesServerFields: boolean
   viewsLocked: number
   wake: (() => void) | undefined
-  declare readonly lastSeat: number
-  declare readonly blocks: CollectionBlockStore | undefined
+  readonly lastSeat: number
+  readonly blocks: CollectionBlockStore | undefined
   clamping = false
   /** The level of the room, for the game's code that runs on this world. */
   level: object | undefined
@@ -126,7 +126,7 @@ export class World implements TableHost {
   /** Number of spawns that failed because the table was full. */
   overflows = 0
   /** For each entity type, the number of spawns that failed. */
-  declare readonly overflowsOf: Int32Array
+  readonly overflowsOf: Int32Array
   readonly #settled: Int32Array
   readonly #dirty: Uint8Array
   readonly #inputViews: PlayerInputView[] = []

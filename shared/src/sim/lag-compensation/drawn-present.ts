@@ -10,12 +10,12 @@ import { type HitboxRewind, hitboxRewindOf } from './hitbox-rewind.ts'
 import type { SnapshotSource } from './rewound-world.ts'
 
 export class DrawnPresent {
-  declare readonly world: World
+  readonly world: World
   /** How long before the running tick the world is, in 256ths of a tick. Set it to -1 if the stored ticks have changed. */
   lag = -1
   /** The stored ticks from which the world is made. */
-  declare after: Int32Array
-  declare before: Int32Array
+  after: Int32Array
+  before: Int32Array
   readonly #ticks: SnapshotSource
   readonly #isFilled: Uint8Array
   readonly #hitboxes: HitboxRewind | undefined

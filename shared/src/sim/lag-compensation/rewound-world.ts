@@ -104,17 +104,17 @@ export function makePastWorld(
  * object, and the next ray changes the returned hit.
  */
 export class RewoundWorld {
-  declare world: Readonly<Record<string, unknown>>
-  declare moment: World
+  world: Readonly<Record<string, unknown>>
+  moment: World
   /** The entity that `ctx.seenBy` was called with. */
   declare viewer: View
   tick = 0
   /** @internal The `SeenFrame` that `moment` shows. */
   frame: object | undefined
   /** @internal Returns one of the viewer's entities as its screen drew it. */
-  declare drawn: (entity: View) => View
+  drawn: (entity: View) => View
   /** @internal Undefined if the game has no hitbox. Its clients then do not load that code. */
-  declare finder: Finder | undefined
+  finder: Finder | undefined
   readonly #observers: readonly QueryObserver[]
   /** The callback of the innermost running `within`. */
   #visit: Visit | undefined

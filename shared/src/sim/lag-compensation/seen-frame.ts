@@ -33,7 +33,7 @@ export class SeenFrame {
   /** Undefined in older editions, which leave predicted entities at the view stamp. */
   readonly present: DrawnPresent | undefined
   /** Has the result of each tick, which on a client is predicted. */
-  declare readonly ticks: SnapshotSource
+  readonly ticks: SnapshotSource
   /** False once the tick for which the frame was opened is over. */
   isCurrent = false
   /** True if the seat may draw an entity that it has released. */

@@ -19,29 +19,29 @@ export const STAMP_INTS = 3
 export const TICK_STAMP = 0
 
 export class InputRing {
-  declare readonly capacity: number
+  readonly capacity: number
   /**
    * Number of integers in `rows` for each tick: first the state of each button and direction, then for each kind of
    * press how often it has happened so far.
    */
-  declare readonly width: number
+  readonly width: number
   /** How many of them are buttons and directions that players hold (`game.levels`), and how many are kinds of presses. */
-  declare readonly levels: number
-  declare readonly presses: number
+  readonly levels: number
+  readonly presses: number
   /** Number of integers in `stamps` for each tick. */
-  declare readonly stampWidth: number
+  readonly stampWidth: number
   /** For each place in the ring, the tick that is stored there, or -1. */
-  declare readonly ticks: Int32Array
+  readonly ticks: Int32Array
   /** The inputs of all stored ticks, with `width` integers for each. */
-  declare readonly rows: Int32Array
-  declare readonly stamps: Int32Array
+  readonly rows: Int32Array
+  readonly stamps: Int32Array
   /** For each place in the ring, where the screen drew the player. Only inputs that may shoot have that. */
-  declare readonly origins: (ShotOrigin | undefined)[]
+  readonly origins: (ShotOrigin | undefined)[]
   newestTick = -1
   /** The press counters of the first stored tick are at least this high. 0 for a new player. */
-  declare readonly baseCounters: Int32Array
+  readonly baseCounters: Int32Array
   /** Undefined if no press of the game has values. */
-  declare readonly pressLog: PressLog | undefined
+  readonly pressLog: PressLog | undefined
   readonly #mask: number
 
   /** `capacity` must be a power of two, and at least 16. */
