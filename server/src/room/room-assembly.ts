@@ -17,7 +17,7 @@ import { FeatureRegistry } from './extension/feature-registry.ts'
 import { InputPacketQueue } from './inputs/input-packet-queue.ts'
 import { closingState } from './lifecycle/closing-state.ts'
 import { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
-import { Match } from './match/match.ts'
+import { Match, watchedTicksOf } from './match/match.ts'
 import { LobbyListingState, RandomGeneratorState } from './match/replicated-match-state.ts'
 import type { RoomOptions } from './match/room-options.ts'
 import { RoomTickClock } from './match/room-tick-clock.ts'
@@ -94,7 +94,8 @@ export function assembleTraffic(core: CoreParts, tools: GameCodecs, options: Roo
     log(plainTypeLine(type, wholeRoom, connection.client.hasOtherPage, { room, player }))
 
   const interest =
-    rules.interest && makeInterest(tools, rules.interest, history, sim, () => hooks.room, options, match.watchedTicks)
+    rules.interest &&
+    makeInterest(tools, rules.interest, history, sim, () => hooks.room, options, watchedTicksOf(match))
   const stepWatch = monitorStepReads(sim, interest, () => hooks.room, options)
   if (interest?.setup.rule.visible !== undefined)
     match.lifetimes?.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))

@@ -7,7 +7,7 @@ import type { WatchOptions } from '../../room/api/rules-api.ts'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
-import type { Match } from '../../room/match/match.ts'
+import { type Match, watchedTicksOf } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { TickTimers } from '../../room/rules/tick-timers.ts'
@@ -43,7 +43,7 @@ export class KillCams implements RoomFeature, StateOwner {
     this.#players = players
     this.#tools = tools
     this.#interest = interest
-    this.#screens = new PlayerViewHistory(match.game, match.sim, match.watchedTicks, interest, match.lifetimes)
+    this.#screens = new PlayerViewHistory(match.game, match.sim, watchedTicksOf(match), interest, match.lifetimes)
     if (match.game.defaults.watchAfterMove === 'endsWithCallback') this.#deadlines = new KillCamDeadlines(hooks)
     timers.observer = this.#deadlines
   }
@@ -154,7 +154,7 @@ export class KillCams implements RoomFeature, StateOwner {
   }
 
   skipped(from: number, to: number): void {
-    for (let tick = Math.max(from, to - this.#match.watchedTicks) + 1; tick <= to; tick++)
+    for (let tick = Math.max(from, to - watchedTicksOf(this.#match)) + 1; tick <= to; tick++)
       this.#screens.keep(tick, false)
   }
 

@@ -40,6 +40,11 @@ export interface Occasion {
   readonly firstTick: number
 }
 
+/** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */
+export function watchedTicksOf({ game: { watch, tickRate }, history }: Match): number {
+  return watch === undefined ? 0 : Math.ceil((watch.maxMsAgo * tickRate) / 1000) + history.capacity
+}
+
 export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
@@ -64,8 +69,6 @@ export class Match {
   occasion: Occasion | undefined = undefined
   /** True once the match has ended here, or runs on another shard. */
   isOver = false
-  /** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */
-  readonly watchedTicks: number
   private readonly maxRewindTicks: number
   private readonly keptTicks: number
   /** Made when a step first calls `ctx.seenBy`. */
@@ -79,8 +82,6 @@ export class Match {
     this.maxRewindTicks = Math.floor((maxRewindMs * game.tickRate) / 1000)
     this.keptTicks = Math.max(this.maxRewindTicks, 64) + 2 * game.ticksPerSnapshot + 2
     this.history = new SnapshotRing(this.keptTicks + staleTicks, game)
-    const agoTicks = Math.ceil(((game.watch?.maxMsAgo ?? 0) * game.tickRate) / 1000)
-    this.watchedTicks = game.watch === undefined ? 0 : agoTicks + this.history.capacity
     const guard = development ? new DeterminismGuard() : undefined
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
     this.sim.context.past = {
@@ -101,7 +102,7 @@ export class Match {
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
     if (game.defaults.rewindsPredicted && game.predict !== 'all')
-      this.sim.world.releases = this.releases = new ReleaseLog(this.sim, this.watchedTicks || this.keptTicks)
+      this.sim.world.releases = this.releases = new ReleaseLog(this.sim, watchedTicksOf(this) || this.keptTicks)
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')
     this.listing = firstListing(created)
@@ -110,7 +111,7 @@ export class Match {
   private trackLifetimes(): HistoryLifetimes {
     const { game, history } = this
     const { world, inputs } = this.sim
-    const despawns = game.entities.map((type) => new DespawnLog(type, Math.max(history.capacity, this.watchedTicks)))
+    const despawns = game.entities.map((type) => new DespawnLog(type, Math.max(history.capacity, watchedTicksOf(this))))
     const lifetimes = new HistoryLifetimes(game, history, despawns)
     world.onDespawn = (index, row) => despawns[index]?.add(this.openTick, world.ints, row)
     inputs.drawsLifetimes = new Uint8Array(game.seatRows)
