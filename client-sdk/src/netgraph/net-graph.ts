@@ -4,7 +4,7 @@ import { checkKeyCode, checkOptions, FULL_TEXTS, IN_DEVELOPMENT } from '@tickmes
 import type { Room } from '../api/room.ts'
 import type { RoomStats } from '../api/stats.ts'
 import { addStyle } from '../browser/add-style.ts'
-import { watchClockDrift } from '../diagnostics/watch-clock-drift.ts'
+import { checkClockDrift } from '../diagnostics/check-clock-drift.ts'
 import { FrameRateMonitor } from './frame-rate-monitor.ts'
 import { GraphCanvas } from './graph-canvas.ts'
 import type { BadNetwork } from './network-conditioner.ts'
@@ -59,7 +59,7 @@ const AROUND_PX = 28
  */
 export function netGraph(room: GraphedRoom, options: NetGraphOptions = {}): NetGraph {
   checkOptions('netGraph', options)
-  watchClockDrift(room)
+  checkClockDrift(room)
   return new NetGraphOverlay(room, options)
 }
 

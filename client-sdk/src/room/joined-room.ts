@@ -15,9 +15,9 @@ import { Listeners, listenersOf } from '../api/listeners.ts'
 import type { ConnectionState, FrameInfo, Notice, RoomPlayer, Unsubscribe } from '../api/room.ts'
 import type { RoomStats } from '../api/stats.ts'
 import { ClockSync } from '../clock-sync/clock-sync.ts'
+import { checkClockDrift } from '../diagnostics/check-clock-drift.ts'
 import { checkedSample } from '../diagnostics/check-input-sample.ts'
 import type { Report } from '../diagnostics/dev-warning.ts'
-import { watchClockDrift } from '../diagnostics/watch-clock-drift.ts'
 import type { EventInfo } from '../events/event-tracker.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import type { Stall } from '../play/connection-stall-notifier.ts'
@@ -134,7 +134,7 @@ export class JoinedRoom {
         return clock.serverNow(host.now())
       },
     }
-    if (FULL_TEXTS) watchClockDrift(this)
+    if (FULL_TEXTS) checkClockDrift(this)
     if (FULL_TEXTS)
       Object.defineProperty(this.debug, 'corrections', { get: () => Reflect.get(client.prediction, 'corrections') })
   }

@@ -3,7 +3,7 @@ import { ClockDriftDetector } from '../clock-sync/clock-drift-detector.ts'
 import type { RoomClient } from '../play/room-client.ts'
 
 /** Does nothing for an object that only looks like a room, which the net graph also takes. */
-export function watchClockDrift(room: object): void {
+export function checkClockDrift(room: object): void {
   const { client, debug }: { readonly client?: Partial<RoomClient>; readonly debug?: object } = room
   const clock = client?.timeline?.clock
   if (clock === undefined || debug === undefined || 'clockDriftPct' in debug) return
