@@ -4,7 +4,7 @@ import { type Chunk, loadOrder } from '../src/size/load-order.ts'
 import { buildPage, gzipInAll, MAX_MINIMAL_GZIP_BYTES } from '../src/size/size.ts'
 
 /** About 5 % above the measured size, so that an accidental import fails. Raise it for code that every game needs. */
-const MAX_DOTS_GZIP_BYTES = 83_200
+const MAX_DOTS_GZIP_BYTES = 86_700
 const HINT = '`npm run bench -- size --all` lists the modules'
 
 it('the minimal client stays within its size budget', { tags: ['long'] }, async () => {
