@@ -37,6 +37,7 @@ export { usageError } from './errors/usage-error.ts'
 export type { AnyField } from './fields/field.ts'
 export { isGroundedFlag } from './fields/grounded-flag.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw, wrapRawAngle } from './fields/quantize.ts'
+export type { Releases } from './fields/row-view.ts'
 export {
   LOCKED_GONE,
   LOCKED_IDLE,
@@ -143,6 +144,7 @@ export { Replica, type ReplicaHead } from './journal/replica.ts'
 export { continueFrom, copySnapshots } from './journal/resume-simulation.ts'
 export { hashTick } from './journal/world-delta.ts'
 export { LazyLagCompensation } from './lazy-rewind/lazy-lag-compensation.ts'
+export { ServerSeenFrame } from './lazy-rewind/server-seen-frame.ts'
 export { beginLevel, finishLevel, unpackLevelIncrementally } from './level/incremental-level-codec.ts'
 export { hashLevel, type PackedLevel } from './level/level-codec.ts'
 export type { LevelDownload } from './level/level-download.ts'
@@ -210,6 +212,8 @@ export {
   TOO_MANY,
 } from './requests/rpc-format.ts'
 export { DeterminismGuard, GUARDED_FUNCTIONS } from './sim/determinism-guard.ts'
+export { type HitboxRewind, hitboxRewindOf } from './sim/lag-compensation/hitbox-rewind.ts'
+export { LagCompensation } from './sim/lag-compensation/lag-compensation.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,
@@ -218,12 +222,20 @@ export {
   type SnapshotSource,
   worldAtStamp,
 } from './sim/lag-compensation/rewound-world.ts'
-export { isOriginField, MAX_ORIGIN_INTS, originKey, type ShotOrigin } from './sim/lag-compensation/shot-origin.ts'
+export {
+  FRAME_LAG_KEY,
+  frameLagOf,
+  isOriginField,
+  MAX_ORIGIN_INTS,
+  originKey,
+  type ShotOrigin,
+} from './sim/lag-compensation/shot-origin.ts'
 export {
   type NearDrawing,
   type NearFrame,
   type NearLagCompensator,
   type NearPrediction,
+  type NearRewind,
   nearPredictionOf,
 } from './sim/near-prediction.ts'
 export { type UnpredictableEntities, unpredictableEntitiesOf } from './sim/older-editions/unpredictable-entities.ts'
@@ -231,6 +243,17 @@ export { Simulation, type SimulationOptions } from './sim/simulation.ts'
 export { MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepObserver } from './sim/step-observer.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
+export {
+  INTERPOLATED,
+  PREDICTED,
+  RELEASED,
+  releasedTick,
+  rowById,
+  sampleRow,
+  surplusOf,
+  type Timeline,
+  timelineOf,
+} from './sim/timeline.ts'
 export { ClockDiscipline } from './time/clock-discipline.ts'
 export { type ClockEstimate, ClockFilter } from './time/clock-filter.ts'
 export { type IncrementalWork, runToCompletion } from './time/incremental-work.ts'
@@ -368,6 +391,8 @@ export { blankPrior, parsePrior } from './wire/snapshots/compression-prior.ts'
 export type { BodyInput, BodyPart } from './wire/snapshots/encoder-input.ts'
 export { linearTick } from './wire/snapshots/field-residuals.ts'
 export { nextPriorNumber, PRIOR_ENTRY_BYTES } from './wire/snapshots/learned-prior.ts'
+export { decodeLifetimes } from './wire/snapshots/lifetime-decoder.ts'
+export { LifetimeEncoder } from './wire/snapshots/lifetime-encoder.ts'
 export { hasPrivateChanges } from './wire/snapshots/private-state-codec.ts'
 export { type DecodeStatus, SnapshotDecoder } from './wire/snapshots/snapshot-decoder.ts'
 export { SnapshotEncoder } from './wire/snapshots/snapshot-encoder.ts'
@@ -395,11 +420,14 @@ export {
   SnapshotReassembler,
 } from './wire/snapshots/snapshot-reassembler.ts'
 export { copyWorld, firstDifference, isSameWorld, saveWorld, tablesBase } from './world/copy-and-compare.ts'
+export { DespawnLog } from './world/despawn-log.ts'
 export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/entity-rows.ts'
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'
 export { advanceByMotion, moveEntity } from './world/extrapolation.ts'
+export { HistoryLifetimes } from './world/history-lifetimes.ts'
 export { heldInputOffset, pressOffset } from './world/input-view.ts'
 export { FRACTION_ONE, interpolate, lerpRaw, lerpRow, mergeTable } from './world/interpolation.ts'
+export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlistedEvent } from './world/lifetimes.ts'
 export { packedLevelOf, useLevel } from './world/load-level.ts'
 export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'
 export { seatOfKey } from './world/spawn-key.ts'

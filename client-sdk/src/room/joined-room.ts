@@ -15,6 +15,7 @@ import { Listeners, listenersOf } from '../api/listeners.ts'
 import type { ConnectionState, FrameInfo, Notice, RoomPlayer, Unsubscribe } from '../api/room.ts'
 import type { RoomStats } from '../api/stats.ts'
 import { ClockSync } from '../clock-sync/clock-sync.ts'
+import { checkClockDrift } from '../diagnostics/check-clock-drift.ts'
 import { checkedSample } from '../diagnostics/check-input-sample.ts'
 import type { Report } from '../diagnostics/dev-warning.ts'
 import type { EventInfo } from '../events/event-tracker.ts'
@@ -133,6 +134,7 @@ export class JoinedRoom {
         return clock.serverNow(host.now())
       },
     }
+    if (FULL_TEXTS) checkClockDrift(this)
     if (FULL_TEXTS)
       Object.defineProperty(this.debug, 'corrections', { get: () => Reflect.get(client.prediction, 'corrections') })
   }

@@ -32,7 +32,7 @@ export class ClockSyncPinger {
     this.lastMs = this.#host.now()
     this.#sentMs.set(this.#lastId, this.lastMs)
     for (const id of this.#sentMs.keys()) if (this.#sentMs.size > MAX_PINGS) this.#sentMs.delete(id)
-    this.#send({ t: 'ping', id: this.#lastId, ack })
+    this.#send({ t: 'ping', id: this.#lastId, ack, drift: this.#clock.driftDetector?.driftPct })
   }
 
   /** Returns when the ping was sent that this answers; NaN if that is unknown. */

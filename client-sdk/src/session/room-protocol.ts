@@ -117,6 +117,7 @@ export class RoomProtocol implements SessionRoom {
     const { client } = this
     if (!sleeps && !client.inSync(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
       this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
+    if (client.timeline.clock.driftDetector?.takeChange()) this.#exchange.ping()
     const request = client.snapshots.remoteInputs?.request()
     if (request) this.#sendControl(request)
     const nextMs = this.session.watch(nowMs, client.idle.isOn, client.timeline.isSilent)
@@ -252,6 +253,7 @@ export class RoomProtocol implements SessionRoom {
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
     this.client.sender.takesOrigins = welcome.takesOrigins === true
     const { snapshots, display, prediction } = this.client
+    snapshots.hasAllLifetimes = welcome.sendsLifetimes === true
     display.playback.expectsThinning = this.#seat !== 0 && welcome.takesSwitch !== true
     for (const user of [snapshots.decoder, ...display.screen.worlds, ...prediction.worlds])
       user.physicsRevision = welcome.physicsRevision ?? 1

@@ -11,6 +11,8 @@ export interface EditionDefaults {
   readonly jumpsUphill: boolean
   /** Clients draw riders on their platform and keep joints closed, and lag compensation does the same. */
   readonly drawsCarried: boolean
+  /** An interpolated entity is drawn and hit from the tick of its spawn to that of its despawn, and moves all that time. */
+  readonly drawsLifetimes: boolean
   /** A ray starts at the fields that the shooter's hitbox names, even if the shooter also has `x` and `y`. */
   readonly raysStartAtHitbox: boolean
   /** A leaderboard entry stays if `boards` no longer returns its score. */
@@ -63,11 +65,14 @@ export interface EditionDefaults {
   readonly waitsForDisk: boolean
   /** Under `tickmesh dev`, matches continue through edits. */
   readonly editsKeepMatches: boolean
+  /** `ctx.seenBy` has predicted and released entities where the player drew them, and not at the view stamp. */
+  readonly rewindsPredicted: boolean
 }
 
 const FIRST: EditionDefaults = {
   jumpsUphill: false,
   drawsCarried: false,
+  drawsLifetimes: false,
   raysStartAtHitbox: false,
   keepsOmittedScores: false,
   budgetSparesMovement: false,
@@ -91,6 +96,7 @@ const FIRST: EditionDefaults = {
   afterThrow: 'close',
   waitsForDisk: false,
   editsKeepMatches: false,
+  rewindsPredicted: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -125,6 +131,7 @@ const THIRD: EditionDefaults = {
 
 const FOURTH: EditionDefaults = {
   ...THIRD,
+  drawsLifetimes: true,
   restoresCutValues: false,
   watchAfterMove: 'continues',
   pressRolls: 'own',
@@ -135,6 +142,7 @@ const FOURTH: EditionDefaults = {
   afterThrow: 'resume',
   waitsForDisk: true,
   editsKeepMatches: true,
+  rewindsPredicted: true,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

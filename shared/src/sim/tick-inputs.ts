@@ -2,8 +2,10 @@
  * The new button presses of all players in one tick, and what their screens showed at that time. Buttons and directions
  * that players hold are in the world instead.
  */
+
 import type { CompiledGame } from '../game/compiled-game.ts'
 import type { View } from '../world/entity-view.ts'
+import type { Lifetimes } from '../world/lifetimes.ts'
 import type { ShotOrigin } from './lag-compensation/shot-origin.ts'
 
 /** Number of integers that describe what a player's screen showed. STAMP_INTS in input-ring.ts explains them. */
@@ -25,12 +27,20 @@ export class TickInputs {
   isReplayed = false
   readonly stamps: Int32Array
   /**
+   * @internal For each seat, how long before the tick of its input the screen drew predicted entities, in 256ths of a tick.
+   * It is -1 unless a press has reported it.
+   */
+  readonly frameLags: Int32Array
+  /**
    * On a server: 1 for each seat whose client leaves riders of platforms and joined bodies in the past. Journals lack
    * this: a replay judges all seats that way, and has the result of each tick in which a seat was judged otherwise.
    */
   drawsPast: Uint8Array | undefined
   /** By seat: 1 if the client's hello has `slides`. */
   slides: Uint8Array | undefined
+  /** On a server: 1 for each seat whose client draws by `lifetimes`. Journals lack both. */
+  drawsLifetimes: Uint8Array | undefined
+  lifetimes: Lifetimes | undefined
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: ShotOrigin | undefined
   /** Called before a step gets an entity as its screen drew it. */
@@ -43,12 +53,14 @@ export class TickInputs {
     this.pressed = new Int32Array(game.seatRows * (this.#presses + values))
     this.pressTotals = new Int32Array(game.seatRows)
     this.lateTicks = new Int32Array(game.seatRows)
+    this.frameLags = new Int32Array(game.seatRows).fill(-1)
     this.stamps = new Int32Array(game.seatRows * STAMP_WIDTH).fill(-1)
   }
 
   clear(): void {
     this.pressed.fill(0)
     this.stamps.fill(-1)
+    this.frameLags.fill(-1)
   }
 
   setStamp(seat: number, older: number, newer: number, fraction: number): void {
@@ -63,6 +75,10 @@ export class TickInputs {
     const lateTicks = this.lateTicks[seat] ?? 0
     if (lateTicks > 0) this.isRepeatable = false
     return lateTicks
+  }
+
+  lifetimesOf(seat: number): Lifetimes | undefined {
+    return this.drawsLifetimes?.[seat] === 1 ? this.lifetimes : undefined
   }
 
   hasPress(seat: number): boolean {

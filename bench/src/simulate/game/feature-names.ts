@@ -28,10 +28,10 @@ const SHARES = {
   retries: 0.75,
 } as const
 
-export type FeatureName = keyof typeof SHARES | 'attachments'
+export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
-/** `attachments` runs only if `--features` names it. */
-export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments']
+/** The last two run only if `--features` names them. */
+export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots']
 
 export interface FeatureChoice {
   /** If left out, the seed chooses. */

@@ -31,6 +31,8 @@ interface ClientCapabilities {
   takesPriors: boolean
   takesPieces: boolean
   takesRests: boolean
+  /** The client draws entities from their spawn to their despawn, if packets list those. Direct bots do not. */
+  takesLifetimes?: boolean
   /** The client can send the inputs of several ticks at once. */
   takesGroups?: boolean
   /** The server has told the client to send the inputs of this many ticks at once. */
@@ -50,6 +52,8 @@ interface ClientCapabilities {
   mayDoubt?: boolean
   /** When the client's last ping arrived. */
   pingedMs?: number
+  /** The `drift` of that ping. A client can lie about it, so no check may depend on it. */
+  clockDriftPct?: number | undefined
 }
 
 /** After these codes, a player may return to its seat: the connection was lost by accident. */

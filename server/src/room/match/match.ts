@@ -1,8 +1,11 @@
 /** The state of one match: the world and its latest snapshots, random numbers, attributes, and how the lobby shows it. */
+
 import { NetError, SeededRandom } from '@tickmesh/shared'
 import {
   type CompiledGame,
+  DespawnLog,
   DeterminismGuard,
+  HistoryLifetimes,
   LazyLagCompensation,
   Simulation,
   SnapshotRing,
@@ -11,6 +14,7 @@ import {
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
 import { RngHistory } from './older-editions/rng-history.ts'
+import { ReleaseLog } from './release-log.ts'
 import type { RoomOptions } from './room-options.ts'
 import { ShotOriginValidator } from './shot-origin-validator.ts'
 
@@ -36,11 +40,19 @@ export interface Occasion {
   readonly firstTick: number
 }
 
+/** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */
+export function watchedTicksOf({ game: { watch, tickRate }, history }: Match): number {
+  return watch === undefined ? 0 : Math.ceil((watch.maxMsAgo * tickRate) / 1000) + history.capacity
+}
+
 export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
   readonly history: SnapshotRing
+  /** Undefined unless the edition draws entities from their spawn to their despawn. */
+  readonly lifetimes: HistoryLifetimes | undefined
   readonly origins: ShotOriginValidator
+  private readonly releases: ReleaseLog | undefined
   readonly random: SeededRandom
   readonly attributes: AttributeSet
   readonly window: RewindWindow = { oldestView: 0, oldestKept: 0 }
@@ -57,8 +69,6 @@ export class Match {
   occasion: Occasion | undefined = undefined
   /** True once the match has ended here, or runs on another shard. */
   isOver = false
-  /** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */
-  readonly watchedTicks: number
   private readonly maxRewindTicks: number
   private readonly keptTicks: number
   /** Made when a step first calls `ctx.seenBy`. */
@@ -72,8 +82,6 @@ export class Match {
     this.maxRewindTicks = Math.floor((maxRewindMs * game.tickRate) / 1000)
     this.keptTicks = Math.max(this.maxRewindTicks, 64) + 2 * game.ticksPerSnapshot + 2
     this.history = new SnapshotRing(this.keptTicks + staleTicks, game)
-    const agoTicks = Math.ceil(((game.watch?.maxMsAgo ?? 0) * game.tickRate) / 1000)
-    this.watchedTicks = game.watch === undefined ? 0 : agoTicks + this.history.capacity
     const guard = development ? new DeterminismGuard() : undefined
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
     this.sim.context.past = {
@@ -83,6 +91,7 @@ export class Match {
         return this.past.seenBy(owner, views)
       },
     }
+    if (game.defaults.drawsLifetimes) this.lifetimes = this.trackLifetimes()
     this.sim.publicSeed = publicSeed
     this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
     if (game.attachments !== undefined) this.sim.inputs.slides = new Uint8Array(game.seatRows)
@@ -92,9 +101,29 @@ export class Match {
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
+    if (game.defaults.rewindsPredicted && game.predict !== 'all')
+      this.sim.world.releases = this.releases = new ReleaseLog(this.sim, watchedTicksOf(this) || this.keptTicks)
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')
     this.listing = firstListing(created)
+  }
+
+  private trackLifetimes(): HistoryLifetimes {
+    const { game, history } = this
+    const { world, inputs } = this.sim
+    const despawns = game.entities.map((type) => new DespawnLog(type, Math.max(history.capacity, watchedTicksOf(this))))
+    const lifetimes = new HistoryLifetimes(game, history, despawns)
+    world.onDespawn = (index, row) => despawns[index]?.add(this.openTick, world.ints, row)
+    inputs.drawsLifetimes = new Uint8Array(game.seatRows)
+    inputs.lifetimes = {
+      game,
+      find(type, id, isSpawn, tick) {
+        // A replay rewinds without lifetimes, so it needs the result of this tick.
+        inputs.isRepeatable = false
+        return lifetimes.find(type, id, isSpawn, tick)
+      },
+    }
+    return lifetimes
   }
 
   /** How many players the room takes. After the rules have lowered this, it may still have more. */
@@ -114,6 +143,7 @@ export class Match {
   /** Stores the snapshot of the tick that has just been computed. */
   store(): void {
     this.sim.settle()
+    this.releases?.noteParents()
     const { ints, blocks } = this.sim.world
     if (this.tick <= this.history.newestTick) this.past?.snapshotChanged(this.tick)
     this.history.put(this.tick, ints)

@@ -6,6 +6,7 @@
 import { SUSPICION_KINDS } from '../api/cheat-suspicion-kinds.ts'
 import type { Suspicion } from '../api/rules-api.ts'
 import type { Match } from '../match/match.ts'
+import { ReleaseLog } from '../match/release-log.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { HookRunner } from './hook-runner.ts'
 
@@ -15,12 +16,16 @@ export function resolveInputs(
   hookRunner: HookRunner,
 ): void {
   sim.inputs.clear()
-  const { drawsPast, slides } = sim.inputs
+  const { releases } = sim.world
+  const { drawsPast, slides, drawsLifetimes } = sim.inputs
   for (let i = 0; i < players.length; i++) {
     const player = players[i]
     if (player === undefined || !player.seated) continue
     if (drawsPast !== undefined) drawsPast[player.seat] = player.connection.client.drawsCarried === true ? 0 : 1
     if (slides !== undefined) slides[player.seat] = player.connection.client.slides === true ? 1 : 0
+    if (drawsLifetimes !== undefined)
+      drawsLifetimes[player.seat] = player.connection.client.takesLifetimes === true ? 1 : 0
+    if (releases instanceof ReleaseLog) releases.isDirect[player.seat] = player.input.direct === undefined ? 0 : 1
     const inputTick = player.input.resolve(tick, player.seat, sim)
     origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)
     if (player.input.plausibility.raised !== 0) raiseSuspicions(hookRunner, player, tick)
@@ -31,11 +36,13 @@ function raiseSuspicions(hookRunner: HookRunner, player: ServerPlayer, tick: num
   const { plausibility } = player.input
   if (hookRunner.rules.onSuspicion === undefined) return plausibility.clearRaised()
   const { raised } = plausibility
+  const { clockDriftPct } = player.connection.client
+  const claim = clockDriftPct === undefined ? undefined : { claimedClockDriftPct: clockDriftPct }
   const suspicions: Suspicion[] = []
   for (const [index, kind] of SUSPICION_KINDS.entries()) {
     if ((raised & (1 << index)) === 0) continue
     const [count, share] = [plausibility.totals[index] ?? 0, plausibility.shareOf(index)]
-    suspicions.push({ kind, tick, count, share, amount: plausibility.amountOf(index) })
+    suspicions.push({ kind, tick, count, share, amount: plausibility.amountOf(index), ...claim })
   }
   plausibility.clearRaised()
   for (const what of suspicions)

@@ -3,22 +3,25 @@
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
-import type { Hit, HitFinder, Present, RayQuery, Target } from '../../collision/hit-finder.ts'
+import type { Hit, HitFinder, Present, RayQuery, TeleportCheck } from '../../collision/hit-finder.ts'
 import { checkRayStop } from '../../collision/ray-obstacles.ts'
-import { LOCKED_PAST, RowView } from '../../fields/row-view.ts'
-import { COLUMN_ID, type CompiledEntity, type CompiledGame } from '../../game/compiled-game.ts'
+import { LOCKED_PAST } from '../../fields/row-view.ts'
+import type { CompiledEntity, CompiledGame } from '../../game/compiled-game.ts'
 import { copyWorld } from '../../world/copy-and-compare.ts'
+import { teleportsOf } from '../../world/entity-rows.ts'
 import type { View } from '../../world/entity-view.ts'
 import { advanceByMotion } from '../../world/extrapolation.ts'
 import { interpolate } from '../../world/interpolation.ts'
+import type { Lifetimes } from '../../world/lifetimes.ts'
 import { World } from '../../world/world.ts'
 import type { TickInputs } from '../tick-inputs.ts'
+import { type HitboxRewind, hitboxRewindOf } from './hitbox-rewind.ts'
 
 export type { Hit, Present, RayQuery }
 
 export type Finder = Pick<HitFinder, keyof HitFinder>
 
-export type Visit = (id: number, type: string, part?: string) => void
+export type Visit = (id: number, type: string, part?: string, teleported?: true) => void
 
 /** The entity that casts a ray, with the ray's default origin. */
 export type Shooter = { readonly id: number } & Partial<RayQuery['origin']>
@@ -34,6 +37,8 @@ export interface QueryObserver {
 }
 
 export interface SnapshotSource {
+  /** @internal On a client: the spawns and despawns that came with the snapshots. */
+  readonly lifetimes?: Lifetimes | undefined
   find(tick: number): Int32Array | undefined
 }
 
@@ -72,6 +77,7 @@ export function worldAtStamp(
   const b = source.find(newer)
   if (a === undefined || b === undefined) return false
   if (older !== newer) {
+    if (source.lifetimes) out.lifetimes = source.lifetimes
     interpolate(out.game, a, b, fraction, out)
   } else {
     copyWorld(out.game, a, out.ints)
@@ -93,22 +99,6 @@ export function makePastWorld(
   return new World(game, { strict, hidesServerFields, viewsLocked: LOCKED_PAST, blocks })
 }
 
-export function hitboxTargetsOf(game: CompiledGame): Target[] {
-  const targets: Target[] = []
-  for (const type of game.entities) {
-    const { hitbox } = type
-    if (hitbox === undefined) continue
-    const fieldOf = (name: string | undefined) => type.fields.find((field) => field.name === name)
-    const z = hitbox.dimensions === 3 ? fieldOf(hitbox.z) : undefined
-    const [x, y, angle] = [fieldOf(hitbox.x), fieldOf(hitbox.y), fieldOf(hitbox.angle)]
-    const isZUp = game.up === 'z'
-    const queries = hitbox.kind === 'parts' ? hitbox.queriesFor(fieldOf, isZUp) : hitbox
-    const ids = type.base + COLUMN_ID * type.rows
-    targets.push({ type, ids, hitbox: queries, isZUp, radius: queries.reach(), x, y, z, angle })
-  }
-  return targets
-}
-
 /**
  * What `ctx.seenBy` returns: the world as a player saw it. Do not keep it: the next call of `seenBy` changes this
  * object, and the next ray changes the returned hit.
@@ -119,6 +109,8 @@ export class RewoundWorld {
   /** The entity that `ctx.seenBy` was called with. */
   declare viewer: View
   tick = 0
+  /** @internal The `SeenFrame` that `moment` shows. */
+  frame: object | undefined
   /** @internal Returns one of the viewer's entities as its screen drew it. */
   drawn: (entity: View) => View
   /** @internal Undefined if the game has no hitbox. Its clients then do not load that code. */
@@ -127,7 +119,8 @@ export class RewoundWorld {
   /** The callback of the innermost running `within`. */
   #visit: Visit | undefined
   readonly #inputs: TickInputs | undefined
-  readonly #shooter = { id: 0, x: 0, y: 0, z: 0 }
+  readonly #live: World
+  readonly #hitboxes: HitboxRewind | undefined
 
   constructor(
     moment: World,
@@ -135,16 +128,17 @@ export class RewoundWorld {
     drawn = (entity: View) => entity,
     observers: readonly QueryObserver[] = [],
     inputs?: TickInputs,
+    live = moment,
   ) {
     const { game } = moment
     this.drawn = drawn
     this.#observers = observers
     this.#inputs = inputs
+    this.#live = live
     this.moment = moment
     this.world = moment.byName
-    this.finder = game.entities
-      .find(({ hitbox }) => hitbox !== undefined)
-      ?.hitbox?.finder(hitboxTargetsOf(game), present)
+    this.#hitboxes = hitboxRewindOf(game)
+    this.finder = this.#hitboxes?.finder(game, present, this.#teleportedSince)
   }
 
   show(moment: World): void {
@@ -156,29 +150,30 @@ export class RewoundWorld {
     return this.drawn(this.viewer)
   }
 
+  hasTeleported(id: number): boolean {
+    const now = this.#live.find(id)
+    const table = now && this.moment.byName[now.type]
+    if (table === undefined) return false
+    this.moment.rewindTable?.(table.type.index)
+    const row = table.rowOf(id)
+    return row >= 0 && this.#teleportedSince(table.type.index, id, this.moment.ints, row)
+  }
+
+  readonly #teleportedSince: TeleportCheck = (typeIndex, id, ints, row) => {
+    const table = this.#live.table(typeIndex)
+    const now = table.rowOf(id)
+    return now >= 0 && teleportsOf(table.type, this.#live.ints, now) !== teleportsOf(table.type, ints, row)
+  }
+
   /** Where a ray from this entity starts. The screen of one player says nothing about where another one shoots from. */
   originOf(from: View): View {
     return from.owner === this.viewer?.owner ? this.drawn(from) : from
   }
 
-  /** Reads the position from the fields that the entity's hitbox names. The next ray changes the result. */
   #shooterOf(from: View, query: RayQuery, dimensions: 2 | 3): Shooter {
     if (query.origin) return from
     const drawn = this.originOf(from)
-    const hitbox = drawn instanceof RowView ? this.moment.byName[drawn.type]?.type.hitbox : undefined
-    const hasXY = 'x' in drawn && 'y' in drawn
-    const prefersXY = !this.moment.game.defaults.raysStartAtHitbox || hitbox?.dimensions !== dimensions
-    if (hitbox === undefined || (hasXY && prefersXY)) return drawn
-    const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
-    // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
-    if ((hitbox.x === 'x' && hitbox.y === 'y' && z === 'z') || this.#inputs?.isReplayed) return drawn
-    if (this.#inputs) this.#inputs.isRepeatable = false
-    const shooter = this.#shooter
-    shooter.id = from.id
-    shooter.x = Reflect.get(drawn, hitbox.x)
-    shooter.y = Reflect.get(drawn, hitbox.y)
-    shooter.z = Reflect.get(drawn, z) ?? 0
-    return shooter
+    return this.#hitboxes?.shooterOf(drawn, this.moment, dimensions, this.#inputs) ?? drawn
   }
 
   raycast(from: View, angle: number, query: RayQuery = ANY_RAY): Hit | undefined {
@@ -210,8 +205,9 @@ export class RewoundWorld {
     }
   }
 
-  readonly #observe: Visit = (id, type, part) => {
+  readonly #observe: Visit = (id, type, part, teleported) => {
     for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.found?.(id, part)
-    this.#visit?.(id, type, part)
+    if (teleported) this.#visit?.(id, type, part, teleported)
+    else this.#visit?.(id, type, part)
   }
 }

@@ -73,6 +73,8 @@ export interface HelloMessage {
   readonly created?: PlainObject
   /** True if the client can join snapshots that come in pieces. */
   readonly takesPieces?: boolean
+  /** The client reads the spawns and despawns at the end of a snapshot packet, and draws by them. */
+  readonly takesLifetimes?: boolean
   /** True if the client would like to send only the inputs that change. */
   readonly holdsInputs?: boolean
   /** True if the client can go idle while the world is still. */
@@ -128,6 +130,8 @@ export interface PingMessage {
   readonly id: number
   /** The newest snapshot that the client has, while it makes no inputs that could acknowledge it. */
   readonly ack?: number
+  /** How much faster the server's clock runs than the client's, in whole percent. Left out while they agree. */
+  readonly drift?: number
 }
 
 export interface PongMessage {
@@ -223,6 +227,8 @@ export interface WelcomeMessage {
   readonly mixesKeys?: boolean
   /** True if inputs may say where the screen drew the player. */
   readonly takesOrigins?: boolean
+  /** Packets list all spawns and despawns, so any other entity that comes or goes lives for the whole interval. */
+  readonly sendsLifetimes?: boolean
   /** The answer to `maySwitch`: the server understands a hello with `switches` or `probes`. */
   readonly takesSwitch?: boolean
   /** @internal The server has WebRTC turned off, so the client need not try it. */

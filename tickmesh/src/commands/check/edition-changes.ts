@@ -50,6 +50,11 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
     after: '`walk` raises a jump up a slope, unless you pass `jumpsUphill: false`.',
   },
+  drawsLifetimes: {
+    matters: ({ game }) => game.predict !== 'all' && game.entities.length > 0,
+    before: 'An interpolated entity stands still for its first and its last snapshot interval.',
+    after: 'An interpolated entity is drawn and hit from the tick of its spawn to that of its despawn.',
+  },
   drawsCarried: {
     matters: hasCarried,
     before: 'Other players on moving platforms, and jointed bodies, are drawn at their own interpolated positions.',
@@ -151,6 +156,13 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     before: '`tickmesh check` only warns of a match that breaks when it resumes, and of `const { sin } = Math`.',
     after:
       '`tickmesh check` fails on a match that breaks when it resumes, and on `const { sin } = Math`. `checkGame` resumes a match, too.',
+  },
+  rewindsPredicted: {
+    matters: ({ game }) =>
+      game.entities.some(({ hitbox, step }) => hitbox !== undefined || /seenBy/.test(String(step))),
+    before: "`ctx.seenBy` has predicted entities, such as the player's own, at another time than the player saw them.",
+    after:
+      "`ctx.seenBy` has predicted entities, such as the player's own, where the player saw them. Use `skip` to spare them.",
   },
   strictEdits: {
     matters: ({ rules }) => rules.character !== undefined,
