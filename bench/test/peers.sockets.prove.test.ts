@@ -4,6 +4,7 @@ import { promisify } from 'node:util'
 import { beforeAll, expect, it } from 'vitest'
 import { ownCheckout } from '../../scripts/rigs/own-checkout.ts'
 import { whyNot } from '../../server/test/transport/native-uws.ts'
+import type { DuelResult } from '../src/latency/duel/duel-table.ts'
 import { CONTENDER_IDS } from '../src/peers/contenders.ts'
 import { WAITING } from '../src/peers/dice/waiting-workload.ts'
 import { DEFAULTS, KEYBOARD } from '../src/peers/driving/driving-workloads.ts'
@@ -17,12 +18,14 @@ const node = (args: string) => promisify(execFile)(process.execPath, args.split(
 
 const canRun = (id: string) => !id.endsWith('-uws') || whyNot('uWebSockets.js') === undefined
 
-async function bench<Row>(options: string): Promise<Row[]> {
+async function jsonOf(command: string) {
   const { stdout } = await node(
-    `--conditions=source --import ./scripts/load-sources.mjs bench/src/main.ts peers ${options} --json`,
+    `--conditions=source --import ./scripts/load-sources.mjs bench/src/main.ts ${command} --json`,
   )
-  return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}').servers
+  return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}')
 }
+
+const bench = async <Row>(options: string): Promise<Row[]> => (await jsonOf(`peers ${options}`)).servers
 
 /** On a busy machine a round may be late, and then has no medians. */
 function firstRound<Round>({ measurements: [round] }: { measurements: (Round | string)[] }): Round {
@@ -74,4 +77,31 @@ it.for([
 it('the code for the peers fits the types of their packages', { timeout: TIMEOUT_MS }, async () => {
   const { stdout } = await node('node_modules/typescript/bin/tsc -p bench/peers').catch((failed) => failed)
   expect(stdout).toBe('')
+})
+
+/** The figures of Tickmesh, and of Colyseus with its long and its short buffer. */
+async function duel(options: string) {
+  const { rows }: DuelResult = await jsonOf(`latency --duel --rounds 1 ${options}`)
+  expect(rows).toHaveLength(3)
+  return rows.flatMap(({ rounds }) => rounds)
+}
+
+it('on a clean path, both frameworks hit, and a longer buffer shows as latency', { timeout: TIMEOUT_MS }, async () => {
+  const figures = await duel('--virtual --only clean --seconds 15')
+  for (const { hitsPct, correctionsPerMinute } of figures) {
+    expect(hitsPct).toBeGreaterThan(95)
+    expect(correctionsPerMinute).toBeLessThan(5)
+  }
+  const [tickmesh = 0, long = 0, short = 0] = figures.map(({ latencyMs }) => latencyMs)
+  expect(Math.abs(long - short - 50)).toBeLessThan(20)
+  expect(tickmesh).toBeGreaterThan(90)
+  expect(tickmesh).toBeLessThan(long)
+})
+
+it('the duel runs in real time, never faster than the profile allows', { timeout: TIMEOUT_MS }, async () => {
+  for (const { hitsPct, latencyMs, bytesUp } of await duel('--only lte --warm-up 6 --seconds 5')) {
+    expect(hitsPct).toBeGreaterThan(0)
+    expect(latencyMs).toBeGreaterThan(90)
+    expect(bytesUp).toBeGreaterThan(100)
+  }
 })

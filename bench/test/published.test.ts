@@ -129,6 +129,17 @@ it('a disturbed round of the large room is left out', () => {
   )
 })
 
+it('if the timers of one duel were late, no framework has a figure on that network', () => {
+  const row = (network: string, timersLateP99Ms: number) => ({
+    network,
+    rounds: [{ hitsPct: 99, latencyMs: 120, timersLateP99Ms }],
+  })
+  const rows = [row('clean', 1), row('lte', 1), row('lte', 9)]
+  expect(block('duel', { duel: [{ rows, loads: [1], seconds: 5, colyseusVersion: '1' }] })).toMatch(
+    /`clean` \| 99.0 % at 120 ms.*`lte` \| no figure \| no figure.*invalid: `lte`/s,
+  )
+})
+
 it('every starter is measured', () => {
   expect(new Set(STARTERS)).toEqual(new Set(starters().map(({ name }) => name)))
 })

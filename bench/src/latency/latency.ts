@@ -15,6 +15,7 @@
  *     --out file.json       also writes the result to this file
  *     --html report.html    writes a report
  *     --compare old.json    compares the result with an older one
+ *     --duel                compares with Colyseus instead, with the options of `duel/duel.ts`
  *
  * The time starts when the page calls `room.press` in its event handler, and ends with the display frame
  * (`room.onFrame`) in which the page can draw the effect. Input device, browser, GPU and display are not included. They
@@ -41,15 +42,15 @@ import { SNAPSHOT_RATE, TICK_RATE } from './latency-game.ts'
 import type { LatencyCell, LatencyResult } from './latency-result.ts'
 import { showAgreement, showCells } from './latency-tables.ts'
 import type { PlayReal, RealReport } from './real-process.ts'
+import { judgeTimers } from './timer-lateness.ts'
 import { type CellPlan, DRAIN_MS, playVirtual } from './virtual-cell.ts'
 
 const SECOND = 1000
-/** If the 99th percentile of the timers' lateness is above this, the machine is too busy to measure in real time. */
-const LATE_TIMERS_MS = 4
 
 type Plan = ReturnType<typeof planOf>
 
 export async function run(args: readonly string[]): Promise<void> {
+  if (args.includes('--duel')) return (await import('./duel/duel.ts')).run(args)
   const plan = planOf(args)
   const deliver = await prepareDelivery(plan.given)
   const { cell } = plan
@@ -180,12 +181,4 @@ function judgeOwnScreen(cells: readonly LatencyCell[]): void {
   heading('Own screen')
   const text = `in ${virtual.length - missed.length} of ${virtual.length} simulated conditions, the next display frame shows a press (p99); the worst condition needs ${worst}`
   console.log(`  ${styleText(missed.length === 0 ? 'green' : 'red', text)}`)
-}
-
-function judgeTimers(lateMs: number | undefined): void {
-  if (lateMs === undefined) return
-  const text = `this machine's timers fired up to ${lateMs} ms late (p99)`
-  if (lateMs <= LATE_TIMERS_MS) progress(text)
-  else
-    console.log(`  ${styleText('yellow', `${text}. It is too busy, so the figures over real sockets are unreliable`)}`)
 }

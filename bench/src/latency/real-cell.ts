@@ -3,33 +3,29 @@
  * run in one process, so that they share a clock. There is no display: a timer decides when a frame is drawn.
  */
 
-import { createServer } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
-import { type ClientHost, connectWebSocket, joinOver, type Room } from '@tickmesh/client'
-import { RealTickTimer, RoomHost, WsTransport } from '@tickmesh/server/advanced'
+import { connectWebSocket, joinOver, type Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
 import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { pressTimes } from '../../../tickmesh/src/commands/bench/random-press-times.ts'
 import { type Condition, directionOf } from '../../../tickmesh/src/traces/network-conditions.ts'
-import { listen } from '../listen.ts'
 import { startTcpRelay } from '../relay/tcp-relay.ts'
 import { type LatencyShape, latencyRules } from './latency-game.ts'
 import type { PressRecord } from './press-log.ts'
 import { PLAYERS, PressTracer } from './press-tracer.ts'
+import { hostWithDisplay, serveOnWebSocket } from './real-hosts.ts'
 import { type CellPlan, DRAIN_MS } from './virtual-cell.ts'
 
 const LOCAL = '127.0.0.1'
 const now = (): number => performance.now()
 
-interface Listening {
-  readonly port: number
-  close(): void
-}
-
 /** Resolves with the presses of both players when the measurement has ended. */
 export async function playReal(condition: Condition, plan: CellPlan): Promise<readonly PressRecord[]> {
   const follower = new PressTracer(now)
-  const server = await startServer(follower)
+  let players = 0
+  const server = await serveOnWebSocket(follower.game, latencyRules, {
+    tap: (link) => new LinkSniffer(link, follower.tapServer(players++)),
+  })
   const direction = directionOf(condition, plan.jitterShape)
   const relay = await startTcpRelay({
     listenPort: 0,
@@ -60,29 +56,6 @@ export async function playReal(condition: Condition, plan: CellPlan): Promise<re
   return follower.logs.flatMap(({ records }) => records)
 }
 
-async function startServer(follower: PressTracer): Promise<Listening> {
-  const host = new RoomHost<LatencyShape>(follower.game, latencyRules, {
-    timer: new RealTickTimer(),
-    development: false,
-  })
-  const transport = new WsTransport()
-  const http = createServer()
-  let players = 0
-  http.on('upgrade', (request, socket, head) => {
-    transport.handleUpgrade(request, socket, head, (link) => {
-      host.accept(new LinkSniffer(link, follower.tapServer(players++)))
-    })
-  })
-  return {
-    port: await listen(http),
-    close() {
-      host.close()
-      http.close()
-      http.closeAllConnections()
-    },
-  }
-}
-
 async function joinTapped(
   follower: PressTracer,
   index: number,
@@ -92,25 +65,4 @@ async function joinTapped(
   const host = hostWithDisplay(displayHz)
   const link = await connectWebSocket(url, { scheduler: host })
   return joinOver(follower.game, new LinkSniffer(link, follower.tapClient(index)), host, { development: false })
-}
-
-/** Gives the client Node's clock and timers, and a timer that stands in for the display. */
-function hostWithDisplay(displayHz: number): ClientHost {
-  const frameMs = 1000 / displayHz
-  const after = (ms: number, run: () => void) => {
-    const timer = setTimeout(run, Math.max(0, ms))
-    return () => clearTimeout(timer)
-  }
-  return {
-    now,
-    at: (timeMs, run) => after(timeMs - now(), run),
-    requestFrame(run) {
-      const nowMs = now()
-      // A timer may fire slightly too early. Without the 0.25, the same frame could then be drawn twice.
-      const next = (Math.floor(nowMs / frameMs + 0.25) + 1) * frameMs
-      return after(Math.ceil(next - nowMs), run)
-    },
-    isAway: () => false,
-    random: Math.random,
-  }
 }

@@ -5,7 +5,7 @@ import { installPeers, PEERS_FOLDER } from './peers-folder.ts'
 export function buildPeers(): Promise<URL> {
   installPeers()
   const clients = ['colyseus', 'nengi', 'socket-io'].flatMap((peer) => [`${peer}-client`, `dice/${peer}-dice-client`])
-  const entries = ['server-process', 'dice/dice-server-process', ...clients]
+  const entries = ['server-process', 'dice/dice-server-process', 'colyseus-duel', ...clients]
   // Node cannot load the sources of nengi without a compiler.
   const compiled = ['nengi', 'eventemitter3', 'utf8']
   return buildInto(

@@ -27,6 +27,7 @@ const PARTS = {
     full: '--rounds 3 --seconds 6',
     quick: '--warm-up 1 --seconds 3',
   },
+  duel: { command: 'latency --duel --rounds 1', full: '--seconds 50', quick: '--warm-up 3 --seconds 2' },
   dots: cores('dots'),
   crates: cores('crates'),
   land: cores('land'),

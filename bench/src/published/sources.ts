@@ -1,6 +1,7 @@
 import type { StarterResult } from '../cores/cores.ts'
 import type { FailoverResult } from '../failover/failover.ts'
 import type { RoomCost } from '../interest/interest.ts'
+import type { DuelResult } from '../latency/duel/duel-table.ts'
 import type { WorkloadResult } from '../peers/workloads/run-workload.ts'
 import type { RestartPauses } from '../restart/restart.ts'
 import { PART_NAMES, type PartName, type Starter } from './parts.ts'
@@ -9,6 +10,7 @@ import type { Results } from './results.ts'
 interface Outputs extends Record<Starter | 'setups' | 'shard-kills', Partial<Record<Starter, StarterResult>>> {
   peers: WorkloadResult
   waiting: WorkloadResult
+  duel: DuelResult
   failover: FailoverResult
   vanish: FailoverResult
   restart: { pauses: RestartPauses }

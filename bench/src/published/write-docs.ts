@@ -1,6 +1,7 @@
 /** Writes each table between `<!-- figures NAME -->` and `<!-- /figures -->` on its page, and draws the chart. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { largeRoomTable, setupsTable, startersTables } from './capacity-tables.ts'
+import { duelSummary } from './duel-summary.ts'
 import { headlinesTable } from './headlines.ts'
 import { PART_NAMES } from './parts.ts'
 import { failoverTable, restartTable, shardKillsTable } from './pause-tables.ts'
@@ -15,6 +16,7 @@ const BLOCKS: readonly (readonly [file: string, name: string, render: (sources: 
   ['docs/benchmarks/servers.md', 'large-room', largeRoomTable],
   ['docs/benchmarks/servers.md', 'restart', restartTable],
   ['docs/benchmarks/workloads.md', 'waiting', (sources) => peersTables(sources, 'waiting')],
+  ['docs/benchmarks/networks.md', 'duel', duelSummary],
   ['docs/benchmarks/starters.md', 'starters', startersTables],
   ['docs/benchmarks/cluster.md', 'failover', failoverTable],
   ['docs/benchmarks/cluster.md', 'shard-kills', shardKillsTable],

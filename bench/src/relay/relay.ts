@@ -3,7 +3,7 @@
  * the way.
  */
 import { Impairment, type ImpairmentOptions, NetError } from '@tickmesh/shared'
-import type { ImpairmentChange, Scheduler } from '@tickmesh/shared/internal'
+import type { ImpairmentChange, NetworkTrace, Scheduler } from '@tickmesh/shared/internal'
 
 export interface RelayOptions {
   /** The port for clients. 0 chooses a free port. */
@@ -16,6 +16,8 @@ export interface RelayOptions {
   readonly out?: ImpairmentOptions
   /** Describes the simulated network from the target back to the clients. */
   readonly in?: ImpairmentOptions
+  /** Adds delays that change over time, from the relay's start. All connections share them, as on one radio link. */
+  readonly trace?: ReturnType<NetworkTrace> | undefined
   /** Called with a description when the relay has a problem, for example when it cannot reach the target. */
   readonly onProblem?: (problem: string) => void
 }
@@ -51,6 +53,7 @@ export class RelayModels {
   readonly #in: Impairment
   readonly #outSeed: number
   readonly #inSeed: number
+  readonly #trace: RelayOptions['trace']
   readonly #live = new Set<PathModels>()
   #made = 0
   #frozenUntilMs = 0
@@ -59,14 +62,15 @@ export class RelayModels {
     this.#clock = clock
     this.#out = new Impairment(options.out)
     this.#in = new Impairment(options.in)
+    this.#trace = options.trace
     this.#outSeed = options.out?.seed ?? 1
     this.#inSeed = options.in?.seed ?? 2
   }
 
   make(): PathModels {
     const models = {
-      out: new Impairment({ seed: this.#outSeed + 2 * this.#made }),
-      in: new Impairment({ seed: this.#inSeed + 2 * this.#made }),
+      out: new Impairment({ seed: this.#outSeed + 2 * this.#made }).follow(this.#trace?.up),
+      in: new Impairment({ seed: this.#inSeed + 2 * this.#made }).follow(this.#trace?.down),
     }
     this.#made++
     models.out.change(this.#out.options)
