@@ -91,7 +91,7 @@ describe.skipIf(!hasLastRelease).each(RELEASES)("with today's packages, %s's", (
     // It also imports two inner files of `tickmesh check`, which must be today's, like the rest of the packages.
     const inner = [RELEASE_0_4, RELEASE_0_5].includes(release) ? 'check' : 'testing/check'
     const today = new URL('../../tickmesh/src/testing/check', import.meta.url)
-    const write = (file, code) => writeFileSync(join(folder, 'tickmesh/src', inner, file), code)
+    const write = (file: string, code: string) => writeFileSync(join(folder, 'tickmesh/src', inner, file), code)
     write('unknown-options.ts', `export * from '${today}/unknown-options.ts'`)
     write(
       'check-game.ts',

@@ -9,7 +9,7 @@ import { describeDiskError } from '../log/disk-error.ts'
 import type { Disk } from './file-system.ts'
 import type { EndedFile, EndedJournal, NoteJournal, StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
-import type { RoomEpoch } from './owner-epoch.ts'
+import { endedName, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
 import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
 
@@ -17,10 +17,6 @@ export const ENDED_NAME = /^(.+)\.\d+-\d+-\d+\.ended$/
 export const ENDED_LEVEL = '-level'
 
 type SetAside = (id: string, path: string, levelPath: string) => unknown
-
-export function endedName(id: string, { generation, view, k }: RoomEpoch): string {
-  return `${id}.${generation}-${view}-${k}.ended`
-}
 
 export class EndedJournalFiles {
   /** The room id of each file in this folder, by its path. */

@@ -25,3 +25,8 @@ export interface CopyClaim {
 export function compareEpochs(a: RoomEpoch, b: RoomEpoch): number {
   return a.generation - b.generation || a.view - b.view || a.k - b.k
 }
+
+/** Tells an ended match from later ones in its room. Its journal has this file name. */
+export function endedName(id: string, { generation, view, k }: RoomEpoch): string {
+  return `${id}.${generation}-${view}-${k}.ended`
+}

@@ -13,7 +13,6 @@ import { type IncrementalWork, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
 import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import { chooseCopy } from './choose-copy.ts'
-import { endedName } from './ended-journal-files.ts'
 import { finishEndedJournal, finishWithoutWorld } from './finish-ended-journal.ts'
 import {
   claimOf,
@@ -23,7 +22,7 @@ import {
   type StoppedRoom,
   type StoredJournal,
 } from './journal-store.ts'
-import type { CopyClaim } from './owner-epoch.ts'
+import { type CopyClaim, endedName } from './owner-epoch.ts'
 import { abandonMatch, type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
 
 export interface StoredOptions extends ResumeOptions {

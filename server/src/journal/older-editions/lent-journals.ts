@@ -2,9 +2,11 @@
  * Releases up to 0.6.0 ignore `.ended` files. So that a rollback finishes such a match, a stop lends it its room's journal
  * name, if that is free. An empty file marks the loan, and a later release undoes it before it reads the folder.
  */
+
 import { join } from 'node:path'
-import { ENDED_LEVEL, endedName } from '../ended-journal-files.ts'
+import { ENDED_LEVEL } from '../ended-journal-files.ts'
 import type { Disk } from '../file-system.ts'
+import { endedName } from '../owner-epoch.ts'
 import { readRestartFile } from '../restart-file.ts'
 import { ASIDE, ENDING, LEVEL } from '../restart-journal-writer.ts'
 

@@ -2,10 +2,11 @@
 
 import { join } from 'node:path'
 import { CLOSING } from '../../room/lifecycle/closing-state.ts'
-import { ENDED_LEVEL, endedName } from '../ended-journal-files.ts'
+import { ENDED_LEVEL } from '../ended-journal-files.ts'
 import type { Disk } from '../file-system.ts'
 import type { StoppedRoom } from '../journal-store.ts'
 import { moveJournal } from '../move-journal.ts'
+import { endedName } from '../owner-epoch.ts'
 import { readRestartFile } from '../restart-file.ts'
 import { ASIDE, ENDING, LEVEL } from '../restart-journal-writer.ts'
 import { replicaStatesOf } from '../resume-journal.ts'
