@@ -176,6 +176,9 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     const { machines } = this.stage
     const owner = ownerOf(machines, id)
     if (owner === undefined || isLeftBehind(machines, owner)) return this.stage.matches.lost(id, match.epoch)
+    // `dismissed` learns of a removal only from `onLeave`, which waits while the room is paused.
+    const seated = owner.process?.played.host.runner.roomNamed(id)?.seats.players.find((one) => one.id === player)
+    if ((seated?.leaveReason ?? seated?.connection.endReason)?.code === 'ROOM_LOST') return
     accuse('player lost its seat', `${code}: ${message}`)
   }
 
