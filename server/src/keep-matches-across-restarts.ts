@@ -97,7 +97,7 @@ export async function collectMatches(setting: DatabaseSetting, store: JournalSto
     return rooms
   }
   const keep = (text: string, ended: string): boolean =>
-    unpack(text).every((room) => store.receive?.(room)) &&
+    unpack(text).every((room) => store.files?.put(room)) &&
     unpack(ended).every((room) => isAmong(store.found, room) || store.files?.ended.put(room))
   await new DeployHandover(shared, timer, name, { volume: '', startedMs: 0 })
     .collect(() => timer.nowMs() < untilMs, keep)

@@ -1,6 +1,11 @@
 /** An ended match's payouts and last save outlive its room id and its version of the game. In virtual time. */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { defineGame, int, request } from 'tickmesh'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
+import { collectMatches } from '../../server/src/keep-matches-across-restarts.ts'
+import { Database } from '../../server/src/store/database.ts'
 import { HOSTS, marketRig } from './market-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -102,6 +107,20 @@ describe('without a volume', () => {
     start()
     await rig.run(10_000)
     expect([await saved(), booked(), backend.answered.size]).toEqual([SAVED, ALL_PAID, 3])
+  })
+
+  it('a shard collects the running and the ended match before it has a lease', async () => {
+    const { rig, first, enter } = await unfinished({ host })
+    await enter('bob')
+    await first.stop()
+    const [dir, log] = [mkdtempSync(`${tmpdir()}/tickmesh-collect-`), () => {}]
+    const store = new RestartJournals(dir, log, true, { shard: { id: () => undefined, hasLease: () => false } })
+    onTestFinished(() => store.close().then(() => rmSync(dir, { recursive: true })))
+    const timer = { nowMs: () => rig.time.now(), wakeAt: (ms, run) => rig.time.at(ms, run) }
+    const shared = rig.database.link({ index: 0, accept: (run) => run() })
+    const database = { shared, saves: { database: new Database(shared, timer, log) } }
+    await rig.finish(collectMatches({ database, name: 'game', timer, log }, store))
+    expect(readdirSync(dir).sort()).toEqual([expect.stringMatching(/^den\..+\.ended$/), 'den.journal'])
   })
 
   it('payouts that have failed for two minutes move on, and leave nothing in the database', async () => {

@@ -82,6 +82,8 @@ export interface JournalStore {
   readonly files?: {
     /** Each journal that another process has left is taken once. */
     readonly ended: { take(): Iterable<EndedJournal>; put(room: StoppedRoom): boolean }
+    /** Like `receive`, for a shard that has yet to join its cluster, and so has no lease. */
+    put(room: StoppedRoom): boolean
     /** Frees the room id of a stored match that has ended. Undefined if it has no file, or if that fails. */
     retire(room: string): EndedFile | undefined
     /** Takes the journal of the sibling from which the room has migrated. That needs no free space. */

@@ -68,6 +68,8 @@ export class RestartJournals implements JournalStore {
   }
 
   receive(room: StoppedRoom): boolean {
+    // A sibling may have taken the room's journal, and a second file would bring the match back.
+    if (this.#shard?.hasLease() === false && !this.files.has(room.id)) return false
     return !this.#rooms.has(room.id) && !this.#closing.has(room.id) && this.files.put(room)
   }
 

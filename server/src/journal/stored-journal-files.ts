@@ -207,7 +207,6 @@ export class StoredJournalFiles {
     const { level } = journal.keyframe
     const known = this.rooms.get(id)
     if (chooseJournal(known, room) === known) return true
-    if (this.#shared?.hasLease() === false && !this.has(id)) return false
     if (known?.dir !== this.#dir) this.drop(id)
     return this.#attempt(`save ${join(this.#dir, id + ENDING)}`, () => {
       if (level !== this.rooms.get(id)?.journal.keyframe.level) this.#write(id, LEVEL, level)
