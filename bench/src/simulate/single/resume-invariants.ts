@@ -69,6 +69,8 @@ export class ResumeInvariants {
     const core = witness.restore({ epoch, replica, how: isStopped ? 'deploy' : 'restart' }, restore)
     // Unlike a cluster without standbys, a single server writes its journal before it answers or saves.
     for (const run of stage.matches.runsSetBack) if (!excused.has(run)) stage.matches.runsSetBack.delete(run)
+    // A handover also has ended matches, which no server has stopped.
+    if (core.end.haveHooksRun) this.#stoppedTicks.set(id, core.match.tick)
     this.counts[isStopped ? 'resumedAfterStop' : 'resumedAfterKill']++
     this.#runs(core, epoch)
     return core
