@@ -80,6 +80,15 @@ export const OF_0_4: readonly Correction[] = [
     },
   },
   {
+    reason: "That clamp of an honest player's view also moved a hit in the projectile recipe, which records no views.",
+    fields: /^(tank\.health$|ball\.|event |hooks$)/,
+    applies: ({ tick, release, replay }) =>
+      release.clampedTicks.includes(tick) &&
+      replay.clampedTicks.length === 0 &&
+      stateAt(release, 'tank.health', tick) !== stateAt(replay, 'tank.health', tick),
+    spreads: true,
+  },
+  {
     reason: 'A delay that was no congestion made the server skip snapshots, so a shot was judged between distant ones.',
     fields: OF_A_SHOT,
     applies({ tick, release, replay }) {

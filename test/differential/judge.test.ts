@@ -22,6 +22,7 @@ function traceOf(parts: Partial<Trace>): Trace {
     bytes: {},
     drawn: {},
     skippedTicks: [],
+    clampedTicks: [],
     resumes: [],
     views: {},
     calmUntilTick: 200,

@@ -45,6 +45,8 @@ export interface Trace {
   readonly drawn: Series<number>
   /** The ticks in which the server sent a player no snapshot, because of congestion. They are not compared. */
   readonly skippedTicks: number[]
+  /** The ticks by which the server had clamped another view stamp. They are not compared. */
+  readonly clampedTicks: number[]
   /** The view ticks with which the live clients predicted their shots, by `hero.shot`. They are not compared. */
   readonly views: Record<number, number[]>
   /** For each resume: the last tick before it, and how many players were connected at once after it. */

@@ -48,6 +48,7 @@ export async function playMatch(
     bytes: {},
     drawn: {},
     skippedTicks: [],
+    clampedTicks: [],
     resumes: [],
     views,
     calmUntilTick: 0,

@@ -19,6 +19,7 @@ export class ServerRecorder {
   readonly #game: Game
   readonly #trace: Trace
   #framesSkipped = 0
+  #clampedStamps = 0
 
   constructor(game: Game, trace: Trace) {
     this.#game = game
@@ -58,6 +59,9 @@ export class ServerRecorder {
     const { framesSkipped } = room.stats
     if (framesSkipped > this.#framesSkipped) this.#trace.skippedTicks.push(room.tick)
     this.#framesSkipped = framesSkipped
+    const clampedStamps = players.reduce((sum, { stats }) => sum + stats.clampedStamps, 0)
+    if (clampedStamps > this.#clampedStamps) this.#trace.clampedTicks.push(room.tick)
+    this.#clampedStamps = clampedStamps
   }
 
   #readGrids(world: object): void {
