@@ -58,6 +58,22 @@ async function database() {
   return `--database=postgres://admin@127.0.0.1:${postgres.port}/postgres?sslmode=disable`
 }
 
+async function mixedCluster(from, to, flags = []) {
+  const [seed, ...others] = await freePorts(3)
+  const rig = await bankRig(['--cluster=bank', '--data-dir=data/cluster', await database(), ...flags])
+  const shard = (release, port, ...more) =>
+    rig.start(release, { volume: `${port}`, more: [`--name=s${port}`, `--cluster-port=${port}`, ...more] })
+  const first = await shard(from, seed)
+  const metrics = (await first.url()).replace('ws:', 'http:').replace('/tickmesh', '/metrics')
+  const addStandbys = async () => {
+    await Promise.all(others.map((port) => shard(to, port, `--join=127.0.0.1:${seed}`)))
+    const read = async () => (await (await fetch(metrics)).text()).split('\n')
+    const isSafe = expect.arrayContaining(['tickmesh_cluster_members 3', 'tickmesh_cluster_rooms_unsafe 0'])
+    await expect.poll(read, PATIENCE).toEqual(isSafe)
+  }
+  return { rig, first, addStandbys, restart: (release) => shard(release, seed, `--join=127.0.0.1:${others[0]}`) }
+}
+
 /** One match runs on after a player has left, and another ends. Then `replace` ends their server. */
 async function playThrough({ enter, untilAsked, expectPaidOnce }, replace, prepare = async () => {}) {
   const [stays, leaves, wins] = await Promise.all(['pit', 'pit', 'den', 'den'].map((room, at) => enter(room, at + 1)))
@@ -96,22 +112,29 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
       })
 
       it('of a shard in a mixed cluster', async () => {
-        const [seed, ...others] = await freePorts(3)
-        const rig = await bankRig(['--cluster=bank', '--data-dir=data/cluster', await database()])
-        const shard = (release, port, ...more) =>
-          rig.start(release, { volume: `${port}`, more: [`--name=s${port}`, `--cluster-port=${port}`, ...more] })
-        const first = await shard(from, seed)
-        const metrics = (await first.url()).replace('ws:', 'http:').replace('/tickmesh', '/metrics')
-        const addStandbys = async () => {
-          await Promise.all(others.map((port) => shard(to, port, `--join=127.0.0.1:${seed}`)))
-          const read = async () => (await (await fetch(metrics)).text()).split('\n')
-          const isSafe = expect.arrayContaining(['tickmesh_cluster_members 3', 'tickmesh_cluster_rooms_unsafe 0'])
-          await expect.poll(read, PATIENCE).toEqual(isSafe)
-        }
+        const { rig, first, addStandbys } = await mixedCluster(from, to)
         await playThrough(rig, () => first.stop(signal), addStandbys)
       })
     })
   })
+
+  it.each(['SIGTERM', 'SIGKILL'])(
+    'although a standby of 0.6.0 refuses the end: the next upgrade pays, after %s',
+    async (signal) => {
+      const { rig, first, addStandbys, restart } = await mixedCluster('this code', '0.6.0', ['--keep-matches'])
+      const { client } = await rig.enter('mint', 1)
+      await addStandbys()
+      client.send('finish', {})
+      await rig.untilAsked(2)
+      await expect.poll(first.output, PATIENCE).toContain('the answer is lost')
+      await first.stop(signal)
+      const old = await restart('0.6.0')
+      await rig.enter('hall', 2)
+      await old.stop('SIGTERM')
+      await restart('this code')
+      await rig.expectPaidOnce('1', 'result')
+    },
+  )
 
   it('in a rollback without a volume', async () => {
     const rig = await bankRig([await database()])

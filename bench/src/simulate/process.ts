@@ -63,7 +63,7 @@ export class Process implements Accused {
         hash: hashText,
         build: 'simulated',
         holders: around.standbys,
-        returnMs: around.sharedDisk && RETURN_MS,
+        returnMs: around.keepMatches === true ? RETURN_MS : undefined,
         standbyMode: this.played.mode,
       },
       this.#host(),

@@ -25,6 +25,7 @@ export interface SimEnvironment {
   readonly steps: readonly StepFaults[]
   /** Each room in which real clients play has this many standbys: shards with a live copy of the room. */
   readonly standbys: number
+  readonly keepMatches?: boolean
   /** Set if all shards have their journals on one disk. */
   readonly sharedDisk: DiskFiles | undefined
   /** True if shards are slow, but have no other fault. */

@@ -12,6 +12,7 @@ import { moveJournal } from './move-journal.ts'
 import { endedName, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
 import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
+import { withoutEffect } from './without-effect.ts'
 
 export const ENDED_NAME = /^(.+)\.\d+-\d+-\d+\.ended$/
 export const ENDED_LEVEL = '-level'
@@ -57,14 +58,32 @@ export class EndedJournalFiles {
     if (this.unfinished.has(path)) return true
     try {
       if (level !== undefined) this.#disk.writeFileSync(path + ENDED_LEVEL, level, { mode: 0o600 })
-      this.#disk.writeFileSync(path + BESIDE, packStopped(room, level && hashLevel(level)), { mode: 0o600 })
-      this.#disk.renameSync(path + BESIDE, path)
+      this.#write(path, room)
     } catch (error) {
       this.#failed(`save ${path}`, error)
       return false
     }
     this.find(this.#dir, endedName(id, epoch))
     return true
+  }
+
+  #write(path: string, room: StoppedRoom): void {
+    const { level } = room.journal.keyframe
+    this.#disk.writeFileSync(path + BESIDE, packStopped(room, level && hashLevel(level)), { mode: 0o600 })
+    this.#disk.renameSync(path + BESIDE, path)
+  }
+
+  /** Keeps the next process from running this effect of the room. */
+  dropEffect(id: string, effectId: string): void {
+    for (const [path, room] of this.unfinished) {
+      const ended = room === id ? this.#read(id, path) : undefined
+      const journal = ended && withoutEffect(ended.journal, effectId)
+      try {
+        if (ended && journal) this.#write(path, { id, epoch: ended.epoch, journal })
+      } catch (error) {
+        this.#failed(`save ${path}`, error)
+      }
+    }
   }
 
   /** A journal counts as taken once the caller asks for the next. */

@@ -116,6 +116,8 @@ export interface JournalStore {
    * that the next process can finish the room's effects and its last save.
    */
   ended(room: string, finished?: Promise<void>): void
+  /** @internal Marks an effect as done in a journal that has stayed after `ended`. */
+  dropEffect?(room: string, effectId: string): unknown
   /**
    * Call this when the room is closed because this shard has left the cluster. Its journal is kept: if all shards were
    * restarted, the room continues from it. `last` is its final state, which replaces the journal's ticks. Resolves

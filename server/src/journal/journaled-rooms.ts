@@ -147,14 +147,18 @@ export class JournaledRooms {
 
   /** Begins to resume the stored rooms. Calls `done` when each has resumed or is given up. */
   resumeAll(done: () => void): ResumeQueue {
-    const { crashes, database, timer, log } = this.#parts
+    const { host, crashes, database, timer, log } = this.#parts
+    const keys = host().runner.recovery?.effectKeys
     const rooms = new Map(this.stored.claims.map(({ id, epoch }) => [id, epoch]))
     this.ended.clear()
     crashes?.start()
+    this.stored.followEffects()
+    if (keys !== undefined) keys.isResuming = true
     const report = (count: number): void => {
       const message = `${count} of ${rooms.size} matches of the previous server resume.`
       if (rooms.size > 0) log({ level: 'info', event: 'matches-resumed', message })
       rooms.clear()
+      keys?.resumed()
       done()
     }
     const runsOf = (id: string): string[] => {

@@ -21,6 +21,8 @@ interface FolderOptions {
   /** Set if other shards of this machine resume rooms from this folder. `id` changes each time the shard rejoins. */
   readonly shard?: { id(): string | undefined; hasLease(): boolean } | undefined
   readonly syncsAll?: boolean
+  /** Whether the next process may join a running cluster on other machines. */
+  readonly rejoins?: boolean
 }
 
 export class RestartJournals implements JournalStore {
@@ -30,6 +32,7 @@ export class RestartJournals implements JournalStore {
   readonly #shard: FolderOptions['shard']
 
   readonly #dir: string
+  readonly #rejoins: boolean
   readonly #log: DiskTroubleLog
   readonly #folder: JournalFolderParts
   readonly #rooms = new Map<string, RoomJournal>()
@@ -49,6 +52,7 @@ export class RestartJournals implements JournalStore {
     this.#shard = shard
 
     this.#dir = dir
+    this.#rejoins = options.rejoins === true
     this.#log = new DiskTroubleLog(note, isSynced)
     this.#folder = {
       disk,
@@ -147,6 +151,11 @@ export class RestartJournals implements JournalStore {
     })
   }
 
+  async dropEffect(room: string, effectId: string): Promise<void> {
+    await this.#closing.get(room)
+    this.files.ended.dropEffect(room, effectId)
+  }
+
   #delete(name: string): Promise<void> {
     const path = join(this.#dir, name)
     return this.#folder.disk.rm(path, { force: true }).catch((error: unknown) => this.files.notDeleted(path, error))
@@ -219,6 +228,8 @@ export class RestartJournals implements JournalStore {
     const running = [...this.#rooms.values()]
     for (const journal of running) journal.stop()
     await Promise.all([...running.map(({ file }) => file.close()), ...this.#closing.values()])
+    // An older release that joins a running cluster would delete a lent journal as stale.
+    if (this.#rejoins) this.files.ended.unfinished.clear()
     await this.files.lendEnded()
   }
 

@@ -24,6 +24,7 @@ import {
 } from './journal-store.ts'
 import { type CopyClaim, endedName } from './owner-epoch.ts'
 import { abandonMatch, type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
+import { withoutEffect } from './without-effect.ts'
 
 export interface StoredOptions extends ResumeOptions {
   readonly store?: JournalStore | undefined
@@ -87,6 +88,20 @@ export class RoomsAwaitingResume {
     const name = endedName(room.id, room.epoch)
     this.unfinished.set(name, room)
     return () => void this.unfinished.delete(name)
+  }
+
+  /** Call this before any room opens. Ended matches then keep no keyed effect that is done or replaced. */
+  followEffects(): void {
+    const { host, store } = this.#options
+    const keys = host.recovery?.effectKeys
+    if (keys === undefined) return
+    keys.onObsolete = (room, effectId) => {
+      store?.dropEffect?.(room, effectId)
+      for (const [name, { id, epoch, journal: before }] of this.unfinished) {
+        const journal = id === room ? withoutEffect(before, effectId) : undefined
+        if (journal !== undefined) this.unfinished.set(name, { id, epoch, journal })
+      }
+    }
   }
 
   /** Each step computes one tick. Returns undefined if the room has no copy, or is given up. */

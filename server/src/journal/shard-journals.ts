@@ -57,7 +57,7 @@ export class ShardJournals {
     if (journalDir === undefined) return
     const syncsAll = isShared && !hasStandbys
     const shard = isShared ? { id: () => this.#shardId, hasLease: host.runner.lease.mayAct } : undefined
-    this.store = new RestartJournals(journalDir, note, keepMatches, { disk, shard, syncsAll })
+    this.store = new RestartJournals(journalDir, note, keepMatches, { disk, shard, syncsAll, rejoins: !isShared })
     if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
     this.crashes = this.#crashCountFile?.read(timer, options.codeHash).crashes
     host.runner.recovery?.deploys.deployed(this.#crashCountFile?.deployedMs)

@@ -14,7 +14,7 @@ import type { RoomEpoch } from './owner-epoch.ts'
 
 /** A room whose ticks are sent to standbys. */
 export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed' | 'parts' | 'saves'> &
-  Partial<Pick<ServerRoom, 'ending'>>
+  Partial<Pick<ServerRoom, 'end' | 'ending'>>
 
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1
@@ -26,6 +26,8 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
   mayRest = false
   urls: readonly string[] = []
   standbys: readonly string[] = []
+  /** Whether a standby runs a release up to 0.6.0. */
+  hasOlderStandby = false
   room: StreamedRoom | undefined
   /** True on a single server, where only the journal gets the ticks. */
   isJournalOnly = false
@@ -138,8 +140,9 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.room?.backup.mayRestChanged()
   }
 
-  standbysChanged(standbys: readonly string[], urls: readonly string[], mode: StandbyMode): void {
+  standbysChanged(standbys: readonly string[], urls: readonly string[], mode: StandbyMode, hasOlder = false): void {
     this.mode = mode
+    this.hasOlderStandby = hasOlder
     this.standbys = standbys
     if (urls.length === this.urls.length && urls.every((url, at) => url === this.urls[at])) return
     this.urls = urls

@@ -2,8 +2,11 @@
  * Offers a shard's stored rooms to the cluster. Each room's coordinator then asks the shard with the newest copy to resume
  * it, and tells the others that theirs are no longer needed.
  */
+
 import { type IncrementalWork, messageOf, UpgradeRefusal } from '@tickmesh/shared/internal'
 import { RoomReplica } from '../room/backup/room-replica.ts'
+import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
+import { staleLine } from '../room/effects/side-effect-errors.ts'
 import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import type { StandbyReplica } from '../room/match/standby-stream.ts'
 import { chooseCopy } from './choose-copy.ts'
@@ -48,6 +51,7 @@ export class StoredRoomRecovery {
   constructor(options: OfferOptions) {
     this.#options = options
     this.stored = new RoomsAwaitingResume({ ...options, refused: (...given) => this.#refused(...given) })
+    this.stored.followEffects()
   }
 
   /** Returns false if the caller must close the copy. */
@@ -100,8 +104,7 @@ export class StoredRoomRecovery {
   }
 
   /**
-   * An ended match has left the lobby, so no coordinator misses it. But its journal has unfinished work, and revives nothing.
-   * With standbys, a journal does not show whether they got the end, or have since finished it. So it may be stale.
+   * Without standbys, no coordinator misses an ended match. But its journal has unfinished work, and revives nothing.
    */
   #isOnlyCopyOfEnd(id: string): boolean {
     const journal = this.#isOnSharedDisk(id) ? this.#options.store?.load(id) : undefined
@@ -139,7 +142,7 @@ export class StoredRoomRecovery {
   /** Copies up to this epoch are out of date. */
   outdated(id: string, epoch: RoomEpoch): void {
     const own = this.claimOf(id)?.epoch
-    if (own !== undefined && compareEpochs(own, epoch) <= 0) this.#drop(id)
+    if (own !== undefined && compareEpochs(own, epoch) <= 0) this.#dropStale(id)
   }
 
   /** The match does not resume here. */
@@ -147,6 +150,15 @@ export class StoredRoomRecovery {
     // A sibling may have taken the file.
     this.#options.store?.adopt?.(id)
     if (this.#offers.get(id)?.isNeeded !== false) this.stored.giveUp(id, new UnsafeResumeError(why))
+    this.#dropStale(id)
+  }
+
+  /** This shard cannot know whether a standby has run the copy's effects, or the match was lost. So it logs them. */
+  #dropStale(id: string): void {
+    const { store, log } = this.#options
+    const journal = store?.syncsAll === true ? undefined : this.stored.load(id)
+    if (journal !== undefined)
+      for (const effect of replicaStatesOf(journal).rowsOf(EFFECTS)) log?.(staleLine(id, effect))
     this.#drop(id)
   }
 

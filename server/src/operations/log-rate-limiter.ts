@@ -3,7 +3,7 @@
  * are logged, and the rest are counted. Operators' actions and effects that were given up are all logged: they may stand nowhere else.
  */
 import type { Log, LogLine } from '../log/log-line.ts'
-import { GIVEN_UP } from '../room/effects/side-effect-errors.ts'
+import { GIVEN_UP, STALE } from '../room/effects/side-effect-errors.ts'
 import { OPERATOR_ACTION } from '../store/audit-log.ts'
 
 export interface LogLimitClock {
@@ -37,7 +37,7 @@ export class LogRateLimiter {
   }
 
   readonly take: Log = (line) => {
-    if (line.event === GIVEN_UP || line.event === OPERATOR_ACTION) return this.log(line)
+    if (line.event === GIVEN_UP || line.event === STALE || line.event === OPERATOR_ACTION) return this.log(line)
     const nowMs = this.clock.nowMs()
     const kind = this.kindOf(line, nowMs)
     kind.newest = line

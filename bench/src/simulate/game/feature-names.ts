@@ -28,10 +28,10 @@ const SHARES = {
   retries: 0.75,
 } as const
 
-export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots'
+export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'kept-journals'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
-/** The last two run only if `--features` names them. */
-export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots']
+/** The last three run only if `--features` names them. */
+export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots', 'kept-journals']
 
 export interface FeatureChoice {
   /** If left out, the seed chooses. */

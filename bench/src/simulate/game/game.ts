@@ -60,6 +60,8 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   shots: [shots],
   // Shards then have `keepMatches` and no standbys, and resume each other's journals.
   'shared-disk': [],
+  // With `journals`, shards then have both standbys and `keepMatches`.
+  'kept-journals': [],
   payouts: [payouts],
   throws: [throws],
   // The game then recovers from failures as in edition 4.

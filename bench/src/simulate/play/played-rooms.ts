@@ -94,7 +94,7 @@ export class PlayedRooms {
       entropy,
       graceMs: GRACE_MS,
       roomIdleMs: ROOM_IDLE_MS,
-      restartMs: this.#sharesDisk ? RESTART_MS : undefined,
+      restartMs: this.#around.keepMatches === true ? RESTART_MS : undefined,
       maxRooms: MAX_ROOMS,
       directory: this.#gate,
       holdSeats: (...asked) => this.#holdSeats(...asked),
@@ -142,7 +142,8 @@ export class PlayedRooms {
     const { files, beforeWrite } = this.#machine.journals
     const trouble = this.#around.play().diskTrouble
     const disk = new SimDisk(files, { timer, trouble, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
-    const options = { journalDir: self.name, keepMatches: isShared, isOneMachine: isShared, disk, timer, log }
+    const { keepMatches } = this.#around
+    const options = { journalDir: self.name, keepMatches, isOneMachine: isShared, disk, timer, log }
     const journals = new ShardJournals(options, this.host as RoomHost, note, !isShared)
     const { store } = journals
     // A shared disk replaces the standbys, so it gets their stricter checks.

@@ -2,9 +2,11 @@
  * The rooms of one shard. Starts, restores, moves and closes them as the cluster decides, connects each room with its
  * standbys, and lists them in the lobby.
  */
+
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
 import { chooseCopy, type RecordedCopy } from '../../journal/choose-copy.ts'
+import { keepEndFromOlderStandbys } from '../../journal/older-editions/older-standbys.ts'
 import { abandonMatch, blaming, crashRefusal, replayRefusal } from '../../journal/resume-journal.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
 import { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
@@ -114,9 +116,15 @@ export class HostedRooms {
     )
   }
 
-  /** A room has ended. It leaves the lobby, but keeps its standbys until the game has finished its work: see `over`. */
+  /**
+   * A room has ended. It keeps its standbys until the game has finished its work: see `over`. If they die with this shard,
+   * its journal counts only if the cluster misses the room. So such a room stays in the lobby, hidden.
+   */
   ended(id: string): void {
-    this.#listingPublisher.unlist(id)
+    const [{ store }, hosted] = [this.#options, this.#rooms.get(id)]
+    if (hosted === undefined || store?.sync === undefined || store.syncsAll === true)
+      return this.#listingPublisher.unlist(id)
+    this.#listingPublisher.hide(id, hosted.epoch)
   }
 
   /**
@@ -124,6 +132,7 @@ export class HostedRooms {
    * reported to the cluster.
    */
   over(id: string): boolean {
+    this.#listingPublisher.unlist(id)
     return this.#forget(id, 'ended')
   }
 
@@ -226,11 +235,16 @@ export class HostedRooms {
     loadOf: (shardId) => this.#node?.lobby.loadOf(shardId) ?? 0,
 
     // Standbys
-    heldTo: (id, tick) => this.#rooms.get(id)?.stream.heldTo(tick),
-    holdersChanged: (id, standbys, mode) => {
+    heldTo: (id, tick) => {
+      const stream = this.#rooms.get(id)?.stream
+      stream?.heldTo(tick)
+      if (stream?.hasOlderStandby === true && stream.room?.ending !== undefined)
+        void keepEndFromOlderStandbys(this.#options.store, id, stream.room)
+    },
+    holdersChanged: (id, standbys, mode, hasOlder) => {
       const isTold = this.#options.carries !== true
       const urls = isTold ? standbys.flatMap((shardId) => this.#memberOf(shardId)?.url ?? []) : []
-      this.#rooms.get(id)?.stream.standbysChanged(standbys, urls, mode)
+      this.#rooms.get(id)?.stream.standbysChanged(standbys, urls, mode, hasOlder)
     },
     mayRestChanged: (id, mayRest) => this.#rooms.get(id)?.stream.mayRestChanged(mayRest),
     openReplica: (id, _epoch, keyframe) => {

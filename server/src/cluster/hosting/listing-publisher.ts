@@ -26,6 +26,7 @@ export interface ListingContext {
 }
 
 const NO_ATTRIBUTES = {}
+const HIDDEN: RoomListing = { state: 'closed', attributes: { private: true } }
 
 export class ListingPublisher {
   readonly #lobby: () => LobbyApi | undefined
@@ -53,6 +54,12 @@ export class ListingPublisher {
         `cannot update the room "${id}" in the lobby, which shows its previous entry or none. The cause: ${String(error)}`,
       )
     }
+  }
+
+  /** No list shows the room any more, but the cluster still misses it if this shard dies. */
+  hide(id: string, epoch: RoomEpoch): void {
+    const match = { listing: HIDDEN, seats: this.#listed.get(id)?.maxPlayers ?? 1 }
+    this.list(id, epoch, { match, seats: { free: { takenByPeople: 0 } } }, { draining: false, standbys: [] })
   }
 
   unlist(id: string): void {

@@ -145,7 +145,7 @@ export class RoomCopies {
     const have = this.#incoming.add(arriving, bytes, offset, nowMs)
     this.#context.counts.bytesReceived += have - before
     const { build } = this.#context.options
-    this.#context.send(from, { t: 'got', room, epoch, line, bytes: have, build })
+    this.#context.send(from, { t: 'got', room, epoch, line, bytes: have, build, finishesEnds: true })
     if (have === arriving.size) this.#open(room, arriving, nowMs)
   }
 

@@ -512,7 +512,8 @@ export class RoomReplicator {
     if (!isOtherMode && String(standbys) === String(this.#reported)) return
     this.#reported = standbys
     this.#mode = mode
-    callbacks.holdersChanged(this.id, standbys, mode)
+    const hasOlder = all.some(({ capabilities }) => capabilities.finishesEnds === false)
+    callbacks.holdersChanged(this.id, standbys, mode, hasOlder)
     if (isOtherMode) for (const standby of all) if (standby.state !== 'leaving') standby.restart(nowMs)
   }
 }

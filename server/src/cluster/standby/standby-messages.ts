@@ -53,8 +53,8 @@ const MESSAGE = kindsOf('t', {
    * has the lengths of its three parts, and then that of the level if there is one.
    */
   hold: { ...OF_STREAM, build: BUILD, tick: COUNT, sizes: SIZES, offset: COUNT, bytes: bytes(CHUNK_BYTES) },
-  /** Standby to owner: how many bytes of the keyframe have arrived. */
-  got: { ...OF_STREAM, bytes: COUNT, build: BUILD },
+  /** Standby to owner: how many bytes of the keyframe have arrived. Releases up to 0.6.0 leave out `finishesEnds`. */
+  got: { ...OF_STREAM, bytes: COUNT, build: BUILD, finishesEnds: optional(MARK) },
   /**
    * Owner to standby: consecutive ticks, starting with tick `from`.
    * - `records`: two items for each tick, the `journal` and the `session` of its `TickRecord`. If it is empty, the

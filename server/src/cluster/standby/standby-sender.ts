@@ -62,7 +62,7 @@ export class StandbySender implements StandbyState {
   /** The standby has all ticks up to this tick. -1: it has none. */
   tick = -1
   /** What the standby has said so far: the version of its game code, and whether it can follow a room that is idle. */
-  readonly capabilities: { build?: string; takesRests?: boolean } = {}
+  readonly capabilities: { build?: string; takesRests?: boolean; finishesEnds?: boolean } = {}
   /** Sequence number of the newest keyframe that was sent to the standby. 0 if none was sent. */
   line = 0
   /**
@@ -165,6 +165,7 @@ export class StandbySender implements StandbyState {
   acknowledged(message: Acknowledgement, nowMs: number): void {
     if (message.t === 'got') {
       this.capabilities.build = message.build
+      this.capabilities.finishesEnds = message.finishesEnds === true
       this.#onBytesAcked(message.bytes, nowMs)
       return
     }

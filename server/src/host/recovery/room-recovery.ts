@@ -119,6 +119,10 @@ export class RoomRecovery {
     return work.ending?.whenFinished
   }
 
+  get effectKeys(): KeyedSideEffectQueues {
+    return this.#host.effectKeys
+  }
+
   /** Whether a copy must not even be read after this crash. */
   refuses(copy: Keyframe | RoomReplica, { kind }: Crash): boolean {
     const { game } = copy instanceof RoomReplica ? copy : this.#host.games.ofCopy(copy)

@@ -9,7 +9,13 @@ import type { PendingEffect } from './replicated-side-effects.ts'
 
 export interface UnfinishedEffect extends PendingEffect {
   /** The effects of the room that has started this effect. */
-  readonly room: { hurry(key: string): void; finish(effect: UnfinishedEffect): void }
+  readonly room: {
+    hurry(key: string): void
+    finish(effect: UnfinishedEffect): void
+    dropFromCopies(effect: UnfinishedEffect): void
+  }
+  /** Whether the effect comes from the copy that its room has resumed from. */
+  readonly isInherited: boolean
   readonly bytes: number
   running: boolean
   startedMs: number
@@ -24,6 +30,10 @@ export interface UnfinishedEffect extends PendingEffect {
 const MAX_WAIT_MS = 8_000
 
 export class KeyedSideEffectQueues {
+  /** True while stored matches wait to resume. Their effects are older than any new one, so none runs yet. */
+  isResuming = false
+  /** Called when an effect of an ended room must never run again, so that its stored journal can drop it. */
+  onObsolete: ((room: string, id: string) => void) | undefined
   /** By key, oldest first. */
   private readonly effects = new Map<string, UnfinishedEffect[]>()
   /** By key, the functions that tell those who wait until no effect with this key is left. */
@@ -32,9 +42,16 @@ export class KeyedSideEffectQueues {
   add(effect: UnfinishedEffect): void {
     const { key } = effect
     if (key === undefined) return
-    const others = this.effects.get(key)
-    if (others === undefined) this.effects.set(key, [effect])
-    else others.push(effect)
+    const all = this.effects.get(key) ?? []
+    const firstNew = this.isResuming && effect.isInherited ? all.findIndex(({ isInherited }) => !isInherited) : -1
+    all.splice(firstNew < 0 ? all.length : firstNew, 0, effect)
+    this.effects.set(key, all)
+  }
+
+  /** Call this when all stored matches have resumed. */
+  resumed(): void {
+    this.isResuming = false
+    for (const key of this.waiting.keys()) this.tellIfDone(key)
   }
 
   delete(effect: UnfinishedEffect): void {
@@ -42,12 +59,17 @@ export class KeyedSideEffectQueues {
     const all = key === undefined ? undefined : this.effects.get(key)
     if (key === undefined || all === undefined) return
     const left = all.filter((other) => other !== effect)
-    if (left.length > 0) {
-      this.effects.set(key, left)
-      return
-    }
-    this.effects.delete(key)
-    for (const tell of this.waiting.get(key) ?? []) tell()
+    if (left.length > 0) this.effects.set(key, left)
+    else this.effects.delete(key)
+    this.tellIfDone(key)
+  }
+
+  private isDone(key: string): boolean {
+    return !this.isResuming && !this.effects.has(key)
+  }
+
+  private tellIfDone(key: string): void {
+    if (this.isDone(key)) for (const tell of this.waiting.get(key) ?? []) tell()
   }
 
   /** Returns all unfinished effects with the same name and key, oldest first. */
@@ -58,7 +80,7 @@ export class KeyedSideEffectQueues {
   /** Resolves when no effect with this key is unfinished. Rejects with TIMED_OUT after 8 s. */
   done(key: string, timer: TickTimer): Promise<void> {
     for (const room of new Set(this.effects.get(key)?.map((effect) => effect.room))) room.hurry(key)
-    if (!this.effects.has(key)) return Promise.resolve()
+    if (this.isDone(key)) return Promise.resolve()
     const done = new Promise<void>((resolve, reject) => {
       const waiting = this.waiting.get(key) ?? new Set()
       this.waiting.set(key, waiting)

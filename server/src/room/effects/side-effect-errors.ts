@@ -4,8 +4,9 @@ import { LimitError } from '../api/limit-error.ts'
 import type { UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
-/** The log never leaves out lines with this event, because each has data that exist nowhere else. */
+/** The log never leaves out lines with these events, because each has data that may exist nowhere else. */
 export const GIVEN_UP = 'effects-given-up'
+export const STALE = 'effects-stale'
 
 type LostEffect = Pick<PendingEffect, 'name' | 'data'> & { readonly id?: string }
 
@@ -20,6 +21,11 @@ export function droppedLine(room: string, effects: readonly LostEffect[]): LogLi
   const which = effects.map(({ name, id }) => `${name} (${id})`).join(', ')
   const message = `these effects are dropped, because the database refuses to save the ticks that queued them: ${which}.`
   return { level: 'warn', event: 'effects-dropped', message, room }
+}
+
+export function staleLine(room: string, { id, name, data }: PendingEffect): LogLine {
+  const message = `rules.effects.${name} (${id}) does not run here, because this shard's copy of its match is out of date. A standby has taken it over, unless the room was logged as lost. Its data: ${JSON.stringify(data ?? null)}`
+  return { level: 'warn', event: STALE, message, room }
 }
 
 /** `oldest` is the effect that has been unfinished for the longest time. */

@@ -37,6 +37,8 @@ export interface Afterlife {
   committedTick(): number
   /** An `async` function of the rules has gone on after the end, and has started an effect. */
   added(): void
+  /** The copies must drop an effect. */
+  dropped(): void
   /** No effect is left. */
   done(): void
 }
@@ -111,7 +113,7 @@ export class SideEffectQueue implements StateOwner {
     if (!isPending && (followsAwait || repeatedEnd.haveHooksRun === 'unknown')) return false
     // An effect that is done has used up its id.
     if (!isPending) ids.inTick(tick)
-    const isRepeated = (effect: PendingEffect) => !followsAwait && effect.tick === tick && !ids.isInherited(effect.id)
+    const isRepeated = (effect: UnfinishedEffect) => !followsAwait && effect.tick === tick && !effect.isInherited
     const earlier = [...this.effects.values()].filter(isRepeated)
     for (const effect of earlier) this.forget(effect)
     if (repeatedEnd.haveHooksRun === 'yes') return true
@@ -171,7 +173,16 @@ export class SideEffectQueue implements StateOwner {
 
   private keep(pending: PendingEffect, bytes: number): void {
     const fresh = { running: false, startedMs: 0, isSlow: false, attempts: 0, failures: 0 }
-    const effect = { ...pending, key: pending.key, room: this, bytes, dueMs: Number.NEGATIVE_INFINITY, ...fresh }
+    const isInherited = this.ids.isInherited(pending.id)
+    const effect = {
+      ...pending,
+      key: pending.key,
+      room: this,
+      isInherited,
+      bytes,
+      dueMs: Number.NEGATIVE_INFINITY,
+      ...fresh,
+    }
     this.effects.set(effect)
     this.bytes += bytes
     this.keys.add(effect)
@@ -190,6 +201,7 @@ export class SideEffectQueue implements StateOwner {
   private isReplaced(effect: UnfinishedEffect, committedTick: number): boolean {
     if (effect.key === undefined) return false
     const alike = this.keys.like(effect)
+    for (const older of alike.slice(0, alike.indexOf(effect))) if (older.room !== this) older.room.dropFromCopies(older)
     const newer = alike.findLast(({ room, tick, running }) => room === this && !running && tick <= committedTick)
     if (newer === undefined || newer === effect) return false
     newer.failures = Math.max(newer.failures, effect.failures)
@@ -199,7 +211,7 @@ export class SideEffectQueue implements StateOwner {
   }
 
   private runIfDue(effect: UnfinishedEffect, nowMs: number): void {
-    if (effect.dueMs > nowMs) return
+    if (effect.dueMs > nowMs || (effect.key !== undefined && this.keys.isResuming)) return
     if (effect.key === undefined || !this.keys.like(effect).some(({ running }) => running)) this.perform(effect, nowMs)
   }
 
@@ -265,8 +277,16 @@ export class SideEffectQueue implements StateOwner {
 
   /** Forgets an effect that is done, or that a newer one has replaced. */
   finish(effect: UnfinishedEffect): void {
+    if (effect.key !== undefined) this.dropFromCopies(effect)
     this.forget(effect)
     this.endIfDone()
+  }
+
+  /** Rooms resume in any order, so an outdated write in one room's copy could overwrite a newer one of another room. */
+  dropFromCopies(effect: UnfinishedEffect): void {
+    if (!this.effects.keepLocal(effect) || this.afterlife === undefined) return
+    this.afterlife.dropped()
+    this.keys.onObsolete?.(this.options.id, effect.id)
   }
 
   private forget(effect: UnfinishedEffect): void {

@@ -54,7 +54,7 @@ export function closeRoom(
   end.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'
   end.barsOlderReleases ||= end.stage === 'reverted'
   const copies = hasCopies ? copiesOf(parts, options, endOutput, isDisposing) : undefined
-  copies?.record()
+  copies?.record('end')
   // A closure over `options` would keep the room in memory.
   const released = () => onEffectsDone?.(id)
   const remains = { effects, hooks: hooks.calls, save: saves?.run, lastSave: saves?.lastSave, timer, released }
@@ -90,11 +90,11 @@ function copiesOf(
   return {
     endOutput,
     isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
-    record() {
-      // Each further record has an effect that has followed an `await`.
-      if (isDisposing && recordedTick >= 0) end.barsOlderReleases = true
+    record(what) {
+      if (isDisposing && what === 'added') end.barsOlderReleases = true
       try {
-        recordedTick = backup.recordEnd()
+        const tick = backup.recordEnd()
+        if (what !== 'dropped') recordedTick = tick
       } catch (error) {
         const problem = 'cannot record the end of the match, so a crash could bring it back. The cause'
         log(failureLine('journal-failed', problem, error, { room: id }))

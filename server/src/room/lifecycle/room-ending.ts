@@ -13,8 +13,8 @@ import type { LastSaveControl, SaveStatus } from '../extension/room-feature.ts'
 
 /** The room's standbys and journal. */
 export interface EndCopies {
-  /** Sends them what has changed since the last record. */
-  record(): void
+  /** Sends them what has changed since the last record. Nothing waits for a record that only drops an effect. */
+  record(what: 'end' | 'added' | 'dropped'): void
   /** Whether they have all records. */
   isCommitted(): boolean
   /** Sends the clients what has waited. With a reason, it only disconnects them. */
@@ -80,7 +80,8 @@ export class RoomEnding {
     const { effects, save } = this.#parts
     effects.outlive({
       committedTick: () => (this.#mayRunEffects ? (save?.acceptedTick ?? Number.POSITIVE_INFINITY) : -1),
-      added: () => this.#copies?.record(),
+      added: () => this.#copies?.record('added'),
+      dropped: () => this.#copies?.record('dropped'),
       done: () => this.#settle(),
     })
     this.advance()

@@ -59,6 +59,7 @@ export class ReplicatedTable<Row extends object, Kept extends Row = Row> impleme
   readonly #rows = new Map<unknown, Kept>()
   /** The keys of the rows that the standbys lack, the oldest change first. Undefined in a room without standbys. */
   #changed: Set<unknown> | undefined
+  #local: WeakSet<Kept> | undefined
 
   constructor(state: Table<Row>) {
     this.state = state
@@ -96,17 +97,27 @@ export class ReplicatedTable<Row extends object, Kept extends Row = Row> impleme
     this.#changed?.add(key)
   }
 
+  /** Removes a row from the copies, but not from this table. Returns false if that has happened before. */
+  keepLocal(row: Kept): boolean {
+    this.#local ??= new WeakSet()
+    if (this.#local.has(row)) return false
+    this.#local.add(row)
+    this.revision++
+    this.touch(this.state.keyOf(row))
+    return true
+  }
+
   note(notes: StateNote[], which: 'all' | 'changes'): void {
     const { state } = this
     if (which === 'all') {
-      for (const row of this.#rows.values()) notes.push(state.noteOf(row))
+      for (const row of this.#rows.values()) if (!this.#local?.has(row)) notes.push(state.noteOf(row))
       return
     }
     this.#changed ??= new Set()
     if (this.#changed.size === 0) return
     for (const key of this.#changed) {
       const row = this.#rows.get(key)
-      notes.push(row === undefined ? state.offNoteOf(key) : state.noteOf(row))
+      notes.push(row === undefined || this.#local?.has(row) ? state.offNoteOf(key) : state.noteOf(row))
     }
     this.#changed.clear()
   }

@@ -8,6 +8,7 @@ import { RestartJournals } from '../../../src/journal/restart-journals.ts'
 import { StoredRoomRecovery } from '../../../src/journal/stored-room-recovery.ts'
 import { packHead } from '../../../src/room/backup/keyframe-header.ts'
 import { packNotes } from '../../../src/room/backup/state-change-codec.ts'
+import { EFFECTS } from '../../../src/room/effects/replicated-side-effects.ts'
 import { CLOSING } from '../../../src/room/lifecycle/closing-state.ts'
 
 const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, secretSeed: 3, publicSeed: 4 }
@@ -25,7 +26,7 @@ function twoShards(syncsAll = true) {
     const disk = { ...REAL_DISK, every: () => () => {} }
     const shard = { id: () => state.id, hasLease: () => state.hasLease }
     const store = new RestartJournals(dir, note, true, { disk, shard, syncsAll })
-    const recovery = new StoredRoomRecovery({ store, note, nowMs: () => 0, host: { openReplica: vi.fn() } })
+    const recovery = new StoredRoomRecovery({ store, note, log: note, nowMs: () => 0, host: { openReplica: vi.fn() } })
     return { dir, note, state, disk, store, recovery }
   }
   const [owner, sibling] = [open('shard-1'), open('shard-2')]
@@ -99,4 +100,16 @@ it('the end of a later match leaves the unfinished work of an earlier one on dis
   sibling.store.files.siblingJoined(owner.dir)
   sibling.store.files.dropEarlier('den', { ...EPOCH, k: 2 })
   expect(readdirSync(owner.dir)).toEqual(['den.journal'])
+})
+
+it('a shard with standbys logs the effects of a stale journal', () => {
+  const { store, recovery, note } = twoShards(false).owner
+  store.receive(
+    roomOf({ ...RUNNING, session: packNotes([EFFECTS.noteOf({ id: 'den/7', tick: 20, name: 'pay', data: 5 })]) }),
+  )
+  recovery.claims(1)
+  recovery.outdated('den', EPOCH)
+  expect(note.mock.calls).toMatchObject([
+    [{ event: 'effects-stale', message: expect.stringMatching(/pay \(den\/7\).*: 5$/) }],
+  ])
 })
