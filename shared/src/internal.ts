@@ -102,6 +102,7 @@ export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './g
 export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
 export { hasRevision, PHYSICS_REVISION, revisionNote } from './game/physics.ts'
 export type { Requests } from './game/rpc-types.ts'
+export { SERVER_EDITIONS, type ServerDefaults, serverDefaults } from './game/server-editions.ts'
 export { MAX_TEAM, type Teams } from './game/teams.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
 export {

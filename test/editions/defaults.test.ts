@@ -1,5 +1,5 @@
 /** The table of editions, and the defaults that no other test file has a rig for. */
-import { codeFingerprint, EDITIONS } from '@tickmesh/shared/internal'
+import { codeFingerprint, EDITIONS, SERVER_EDITIONS } from '@tickmesh/shared/internal'
 import { bool, defineBots, defineCharacter, defineGame, fixed, int, level, press } from 'tickmesh'
 import { testMatch, testUpgrade } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
@@ -35,7 +35,10 @@ describe('an edition', () => {
       pressRolls: ['currentTick', 'pressTick', 'pressTickOnceRead'],
       restoresCutValues: [true, true, true],
     }
-    const columns = Object.keys(EDITIONS[1]).map((name) => [name, [1, 2, 3].map((edition) => EDITIONS[edition][name])])
+    const columns = [EDITIONS, SERVER_EDITIONS].flatMap((table) =>
+      Object.keys(table[1]).map((name) => [name, [1, 2, 3].map((edition) => table[edition][name])]),
+    )
+    expect(Object.keys(SERVER_EDITIONS)).toEqual(Object.keys(EDITIONS))
     expect(Object.fromEntries(columns.filter(([, values]) => values.some((value) => value !== false)))).toEqual(
       released,
     )

@@ -4,8 +4,7 @@
  */
 
 import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
-import type { EpochTriple } from '@tickmesh/shared/internal'
-import { isRegionalCode } from '@tickmesh/shared/internal'
+import { type EpochTriple, isRegionalCode, serverDefaults } from '@tickmesh/shared/internal'
 import { HAS_SHARDS } from '#shards'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
@@ -205,7 +204,8 @@ export class RoomRunner {
     // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
     const byCode = this.options.region !== undefined &&
       isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
-    const isUncopied = this.options.rewindsRooms === true && game.defaults.afterThrow === 'resume' && !cluster?.standby
+    const isUncopied =
+      this.options.rewindsRooms === true && serverDefaults(game).afterThrow === 'resume' && !cluster?.standby
     const make = (kept?: Partial<ClusterRoom>) =>
       this.register(
         this.makeRoom(id, hosted, begins, { ...cluster, ...byCode, ...kept }, (made, batchTicks) =>

@@ -14,6 +14,7 @@ import {
   maxSnapshots,
   predictsAll,
   type SnapshotLayout,
+  serverDefaults,
   type TypePlan,
 } from '@tickmesh/shared/internal'
 import type { ExtentBox, UntypedInterest } from './interest-api.ts'
@@ -179,7 +180,7 @@ function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTab
     movement: Uint8Array.from(plan.fields, ({ offset }) => {
       const found = plan.type.fields.find((each) => each.offset === offset)
       const isMovement = found !== undefined && (found.field.smooth || found === x || found === y)
-      return Number(isMovement && rule.budgetBytesPerSecond === undefined && game.defaults.budgetSparesMovement)
+      return Number(isMovement && rule.budgetBytesPerSecond === undefined && serverDefaults(game).budgetSparesMovement)
     }),
   }
 }

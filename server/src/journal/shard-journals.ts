@@ -1,5 +1,7 @@
 /** A shard's journal folder, its siblings' folders on the same disk, and how the shard stops. */
+
 import { basename, dirname, join } from 'node:path'
+import { serverDefaults } from '@tickmesh/shared/internal'
 import { quiesceRooms, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import { describeDiskError } from '../log/disk-error.ts'
@@ -76,7 +78,7 @@ export class ShardJournals {
   get mode(): StandbyMode {
     const games = this.#host.games.all.map(({ game }) => game)
     if (games.some(({ opaque }) => opaque !== undefined)) return 'inputs'
-    const isExpensive = games.every(({ physics, defaults }) => physics !== undefined && defaults.replicatesPhysicsState)
+    const isExpensive = games.every((game) => game.physics !== undefined && serverDefaults(game).replicatesPhysicsState)
     return isExpensive || this.store?.syncsAll === true ? 'states' : 'inputs'
   }
 

@@ -1,6 +1,6 @@
 /** Builds the parts of a room in three groups, and gives each part the others that it uses. */
 
-import type { CompiledGame } from '@tickmesh/shared/internal'
+import { type CompiledGame, serverDefaults } from '@tickmesh/shared/internal'
 import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
 import { monitorStepReads } from '../interest/reads/step-read-monitor.ts'
 import { plainTypeLine } from '../log/game-error-log-line.ts'
@@ -114,7 +114,7 @@ export function assembleTraffic(core: CoreParts, tools: GameCodecs, options: Roo
   const groups = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox, game)
   const news = new RoomNotifier({ match, time, players, changes, features, groups }, options)
   core.kept.add(news.announcement.kept)
-  const commit = standby && new OutputCommit(standby, players, game.defaults.afterThrow === 'resume')
+  const commit = standby && new OutputCommit(standby, players, serverDefaults(game).afterThrow === 'resume')
   const output = new RoomOutput({ match, time, players, news, replication, features, commit, end }, options)
   return { interest, stepWatch, replication, onPlainType, changes, arrived, inbox, groups, news, commit, output }
 }

@@ -3,7 +3,8 @@
  * change a tuned game. Other code reads `game.defaults`, never the edition's number, and lets an explicit option win.
  *
  * A released row never changes. To change a default, add a column in which the released rows keep today's behaviour,
- * and describe it in tickmesh/src/commands/check/edition-changes.ts.
+ * and describe it in tickmesh/src/commands/check/edition-changes.ts. Every client downloads this table, so a column that
+ * only servers read belongs in server-editions.ts.
  */
 
 export interface EditionDefaults {
@@ -15,10 +16,6 @@ export interface EditionDefaults {
   readonly drawsLifetimes: boolean
   /** A ray starts at the fields that the shooter's hitbox names, even if the shooter also has `x` and `y`. */
   readonly raysStartAtHitbox: boolean
-  /** A leaderboard entry stays if `boards` no longer returns its score. */
-  readonly keepsOmittedScores: boolean
-  /** The default budget of `interest` does not delay movement that clients cannot extrapolate. */
-  readonly budgetSparesMovement: boolean
   /** A client interpolates a rival with hidden fields while its predictions of it keep failing, whatever `predict` says. */
   readonly interpolatesHiddenMoves: boolean
   /** A child of a turning parent does not drift. Players slide onto a parent, and their jumps are drawn and hit relative to it. */
@@ -32,39 +29,12 @@ export interface EditionDefaults {
    * and a client in development warns of frequent corrections. Tests of older games may expect no such findings.
    */
   readonly strictCheck: boolean
-  /** The option `direct` of `defineBots`. */
-  readonly directBots: boolean
-  /** The option `strict` of `accounts.change`. */
-  readonly strictEdits: boolean
   /** The option of `join`. */
   readonly link: 'websocket' | 'auto'
   /** The option of `join`. */
   readonly resumeAfterReload: boolean
-  /** The option of `defineRules`. */
-  readonly upgrade: boolean
-  /** The option of `serve`, under `tickmesh start`. */
-  readonly keepMatches: boolean
-  /** With `keepMatches`, `standby.holders` is 0 for the `--shards` of one machine, which share their journals. */
-  readonly failsOverByDisk: boolean
-  /** In a game with `physics`, `standby.mode` is `states`, but for a sample of the rooms. */
-  readonly replicatesPhysicsState: boolean
-  /** A room batches its ticks with datagram players, even if that delays the game's messages. */
-  readonly batchesDatagrams: boolean
-  /** A `change` of one character keeps what a copy in a field has lost, except for a clamped number. */
-  readonly restoresCutValues: boolean
-  /** What a `player.watch` does when its match resumes from a copy, which lacks the callbacks of `room.after`. */
-  readonly watchAfterMove: 'ends' | 'continues' | 'endsWithCallback'
   /** Which numbers `ctx.random()` gives a player's steps in a tick that applies a press, perhaps late. */
   readonly pressRolls: 'currentTick' | 'pressTick' | 'pressTickOnceRead' | 'own'
-  /**
-   * `resume`: a room that throws resumes from its last good tick. `close`: it closes, or is held if it has just resumed.
-   * `suspend`: the same, but no newcomer ends the hold.
-   */
-  readonly afterThrow: 'close' | 'suspend' | 'resume'
-  /** If a journal cannot be written, output waits for it. Otherwise it is emptied, and the match continues without it. */
-  readonly waitsForDisk: boolean
-  /** Under `tickmesh dev`, matches continue through edits. */
-  readonly editsKeepMatches: boolean
   /** `ctx.seenBy` has predicted and released entities where the player drew them, and not at the view stamp. */
   readonly rewindsPredicted: boolean
 }
@@ -74,28 +44,14 @@ const FIRST: EditionDefaults = {
   drawsCarried: false,
   drawsLifetimes: false,
   raysStartAtHitbox: false,
-  keepsOmittedScores: false,
-  budgetSparesMovement: false,
   interpolatesHiddenMoves: false,
   steadyRiders: false,
   guessesLandings: false,
   declaresGrounded: false,
   strictCheck: false,
-  directBots: false,
-  strictEdits: false,
   link: 'websocket',
   resumeAfterReload: false,
-  upgrade: false,
-  keepMatches: false,
-  failsOverByDisk: false,
-  replicatesPhysicsState: false,
-  batchesDatagrams: false,
-  restoresCutValues: true,
-  watchAfterMove: 'ends',
   pressRolls: 'currentTick',
-  afterThrow: 'close',
-  waitsForDisk: false,
-  editsKeepMatches: false,
   rewindsPredicted: false,
 }
 
@@ -104,9 +60,6 @@ const SECOND: EditionDefaults = {
   jumpsUphill: true,
   drawsCarried: true,
   raysStartAtHitbox: true,
-  keepsOmittedScores: true,
-  budgetSparesMovement: true,
-  watchAfterMove: 'continues',
   pressRolls: 'pressTick',
 }
 
@@ -115,33 +68,19 @@ const THIRD: EditionDefaults = {
   interpolatesHiddenMoves: true,
   steadyRiders: true,
   guessesLandings: true,
-  directBots: true,
-  strictEdits: true,
   link: 'auto',
   resumeAfterReload: true,
-  upgrade: true,
-  keepMatches: true,
-  failsOverByDisk: true,
-  replicatesPhysicsState: true,
-  batchesDatagrams: true,
-  watchAfterMove: 'endsWithCallback',
   pressRolls: 'pressTickOnceRead',
-  afterThrow: 'suspend',
 }
 
 const FOURTH: EditionDefaults = {
   ...THIRD,
   drawsLifetimes: true,
-  restoresCutValues: false,
-  watchAfterMove: 'continues',
   pressRolls: 'own',
   interpolatesHiddenMoves: false,
   guessesLandings: false,
   declaresGrounded: true,
   strictCheck: true,
-  afterThrow: 'resume',
-  waitsForDisk: true,
-  editsKeepMatches: true,
   rewindsPredicted: true,
 }
 

@@ -6,6 +6,7 @@
 
 import type { BotGateway, Room } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { serverDefaults } from '@tickmesh/shared/internal'
 import type { BotEnvironment } from './bot-environment.ts'
 import { ClientBot } from './client-bot.ts'
 import type { Bots } from './define-bots.ts'
@@ -132,7 +133,7 @@ class BotBackfill<S extends Shape> implements InspectableBackfill<S> {
   }
 
   private send(id: string, room: RoomBots<S>, index = freeIndex(room)): void {
-    const Kind = (this.bots.direct ?? this.game.defaults.directBots) ? DirectBot : ClientBot
+    const Kind = (this.bots.direct ?? serverDefaults(this.game).directBots) ? DirectBot : ClientBot
     const bot = new Kind(this.game, this.bots, index, this.setting)
     room.bots.push(bot)
     const forget = (): void => {

@@ -1,12 +1,12 @@
 /** Decides whether `tickmesh start` keeps matches although no option says so. */
 import type { ServeOptions } from '@tickmesh/server/authors'
 import type { InnerOptions } from '@tickmesh/server/internal'
-import type { EditionDefaults } from '@tickmesh/shared/internal'
+import { type ServerDefaults, serverDefaults } from '@tickmesh/shared/internal'
 import { type GameModule, gamesOf } from './game-module.ts'
 
 /** A default of the whole server must not change a game of an earlier edition. */
-export function isServerDefault(module: GameModule, name: keyof EditionDefaults): boolean {
-  return gamesOf(module).every(({ game }) => game.defaults[name] === true)
+export function isServerDefault(module: GameModule, name: keyof ServerDefaults): boolean {
+  return gamesOf(module).every(({ game }) => serverDefaults(game)[name] === true)
 }
 
 /** Returns the options to add, if any. `isOneMachine`: `cluster` is that of `--shards`, without other machines. */

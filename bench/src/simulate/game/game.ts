@@ -1,5 +1,7 @@
 /** Puts the simulated game together from the features that a run has. */
+
 import { defineGame, type Game } from '@tickmesh/shared'
+import { serverDefaults } from '@tickmesh/shared/internal'
 import { type BuildName, buildOf } from './builds.ts'
 import { type Feature, type MakeFeature, merge } from './feature.ts'
 import type { FeatureName } from './feature-names.ts'
@@ -83,12 +85,13 @@ export function makeGame(
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
   const usual = defineGame(definition as never) as unknown as Game<Sim>
   const rewindsPredicted = features.has('shots')
-  const game = { ...usual, defaults: { ...usual.defaults, ...(features.has('retries') && RETRIES), rewindsPredicted } }
+  const server = features.has('retries') && { serverDefaults: { ...serverDefaults(usual), ...RETRIES } }
+  const game = { ...usual, defaults: { ...usual.defaults, rewindsPredicted }, ...server }
   if (!features.has('attachments')) return game
   // The attachments of editions 3 and 4 have no option. The other defaults stay.
   const steady = defineGame({
     ...(definition as object),
     edition: rewindsPredicted ? 4 : 3,
   } as never) as unknown as Game<Sim>
-  return { ...steady, edition: game.edition, defaults: { ...game.defaults, steadyRiders: true } }
+  return { ...steady, edition: game.edition, defaults: { ...game.defaults, steadyRiders: true }, ...server }
 }

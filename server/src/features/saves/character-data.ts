@@ -1,6 +1,13 @@
 /** Turns a character into the text that is saved, and back. Data that would not come back the same is refused. */
 import { NetError } from '@tickmesh/shared'
-import { type CharacterDefinition, type CompiledGame, equalPlain, isRecord, messageOf } from '@tickmesh/shared/internal'
+import {
+  type CharacterDefinition,
+  type CompiledGame,
+  equalPlain,
+  isRecord,
+  messageOf,
+  serverDefaults,
+} from '@tickmesh/shared/internal'
 import { LimitError } from '../../room/api/limit-error.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import { playerKey } from '../../store/row-key.ts'
@@ -47,7 +54,7 @@ const MAX_NAME = 64
 
 /** The definition with the game's defaults. Games of different editions may share a character. */
 export function definitionIn(game: CompiledGame, definition: Definition): Definition {
-  return game.defaults.keepsOmittedScores ? definition : { ...definition, deletesOmittedScores: true }
+  return serverDefaults(game).keepsOmittedScores ? definition : { ...definition, deletesOmittedScores: true }
 }
 
 export function nameOf({ name = 'main' }: Definition): string {

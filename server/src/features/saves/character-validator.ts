@@ -1,5 +1,7 @@
 /** Loads a stored character for an operator, and checks what the operator makes of it, with the code of joins and of `change`. */
+
 import { NetError } from '@tickmesh/shared'
+import { serverDefaults } from '@tickmesh/shared/internal'
 import type { Content } from '../../store/store-api.ts'
 import { type CharacterChange, differences, typosOf, withChanges } from './admin-character-edits.ts'
 import {
@@ -44,7 +46,7 @@ export class CharacterValidator {
         names.length === 0 ? 'Give its rules a `character`.' : `Name one of: ${names.join(', ')}.`,
       )
     this.definition = definitionIn(own[0].game.game, own[0].definition)
-    this.isStrict = own[0].game.game.defaults.strictEdits
+    this.isStrict = serverDefaults(own[0].game.game).strictEdits
     this.#games = own.map(({ game }) => game)
     this.fields = this.#games.flatMap(savedFieldsOf)
   }

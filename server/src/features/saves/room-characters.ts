@@ -1,7 +1,13 @@
 /** The characters of a room's players: loads each before `onJoin`, lets the rules change it, and frees it after `onLeave`. */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { CHARACTERS, type CharacterAccess, equalPlain, type WriteObserver } from '@tickmesh/shared/internal'
+import {
+  CHARACTERS,
+  type CharacterAccess,
+  equalPlain,
+  serverDefaults,
+  type WriteObserver,
+} from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Log } from '../../log/log-line.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
@@ -147,7 +153,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const data = saved ?? unpackCharacter(this.#parts.definition, 0, null, this.#parts.fields)
     const slot = new LoadedCharacter(player, key, data, this.#parts)
     const { match, hooks } = this.#parts
-    if (match.game.defaults.restoresCutValues) slot.reads = new CharacterReads(slot, hooks)
+    if (serverDefaults(match.game).restoresCutValues) slot.reads = new CharacterReads(slot, hooks)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
     this.truncations.track(seat, slot)

@@ -1,7 +1,7 @@
 /** Implements `player.watch`: streams one player's view to another, live or as a kill cam. */
 
 import { NetError } from '@tickmesh/shared'
-import { checkOptions } from '@tickmesh/shared/internal'
+import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
 import type { WatchOptions } from '../../room/api/rules-api.ts'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
@@ -44,7 +44,7 @@ export class KillCams implements RoomFeature, StateOwner {
     this.#tools = tools
     this.#interest = interest
     this.#screens = new PlayerViewHistory(match.game, match.sim, watchedTicksOf(match), interest, match.lifetimes)
-    if (match.game.defaults.watchAfterMove === 'endsWithCallback') this.#deadlines = new KillCamDeadlines(hooks)
+    if (serverDefaults(match.game).watchAfterMove === 'endsWithCallback') this.#deadlines = new KillCamDeadlines(hooks)
     timers.observer = this.#deadlines
   }
 
@@ -104,7 +104,7 @@ export class KillCams implements RoomFeature, StateOwner {
   }
 
   #keep(watcher: ServerPlayer, { watched, msAgo, ticksAgo, secrets, lastTick }: Omit<Watch, keyof Screen>): void {
-    if (this.#match.game.defaults.watchAfterMove === 'ends') return
+    if (serverDefaults(this.#match.game).watchAfterMove === 'ends') return
     const endTick =
       lastTick < LAST_TICK || this.#deadlines === undefined ? lastTick : this.#deadlines.tickOf(watcher) - ticksAgo
     const limit = endTick < LAST_TICK ? Math.max(0, endTick) : undefined
@@ -133,7 +133,7 @@ export class KillCams implements RoomFeature, StateOwner {
    */
   adopt({ ledger }: ResumeContext): void {
     const { tick, game } = this.#match
-    if (game.defaults.watchAfterMove === 'ends') return
+    if (serverDefaults(game).watchAfterMove === 'ends') return
     for (const { lastTick = Number.POSITIVE_INFINITY, msAgo, ticksAgo, secrets, ...ids } of ledger.rowsOf(WATCHES)) {
       const watcher = this.#players.find(({ id }) => id === ids.watcher)
       const watched = this.#players.find(({ id }) => id === ids.watched)

@@ -1,5 +1,5 @@
 /** The states and events of recovery-machine.ts. */
-import type { EditionDefaults } from '@tickmesh/shared/internal'
+import type { ServerDefaults } from '@tickmesh/shared/internal'
 
 /** How long a deploy counts as new, and how long a room is held. Its clients give up soon after. */
 export const ROLLBACK_MS = 180_000
@@ -47,7 +47,7 @@ export type RecoveryEvent =
  */
 export type Release = 'new' | 'old' | 'maybe-new' | 'maybe-old' | 'edited'
 
-export interface Facts extends Pick<EditionDefaults, 'afterThrow'> {
+export interface Facts extends Pick<ServerDefaults, 'afterThrow'> {
   readonly nowMs: number
   readonly tick: number
   readonly tickRate: number

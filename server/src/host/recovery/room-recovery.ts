@@ -5,7 +5,7 @@
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import type { CompiledGame, HelloMessage } from '@tickmesh/shared/internal'
+import { type CompiledGame, type HelloMessage, serverDefaults } from '@tickmesh/shared/internal'
 import type { Saves } from '../../features/saves/saves.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
@@ -229,7 +229,9 @@ export class RoomRecovery {
     return decide(state, event, this.#factsOf(match.game, forRules.tick, mayHold))
   }
 
-  #factsOf({ defaults: { afterThrow }, tickRate }: CompiledGame, tick: number, mayHold: boolean): Facts {
+  #factsOf(game: CompiledGame, tick: number, mayHold: boolean): Facts {
+    const { tickRate } = game
+    const { afterThrow } = serverDefaults(game)
     const nowMs = this.#options.timer.nowMs()
     const release = this.#options.isEdited ? 'edited' : this.deploys.release(this.#wallMs, nowMs - this.#startedMs)
     return { afterThrow, nowMs, tick, tickRate, release, mayHold }

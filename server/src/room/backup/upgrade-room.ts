@@ -17,6 +17,7 @@ import {
   revisionNote,
   runToCompletion,
   SchemaConversion,
+  serverDefaults,
   UpgradeRefusal,
   upgradeMatch,
   useLevel,
@@ -109,7 +110,7 @@ export function refusalOf(
 
 /** Whether running matches move to this version. */
 export function allowsUpgrade({ game, rules }: Pick<NextVersion, 'game' | 'rules'>): boolean {
-  return Boolean(rules.upgrade ?? (game.defaults.upgrade || rules.lasting))
+  return Boolean(rules.upgrade ?? (serverDefaults(game).upgrade || rules.lasting))
 }
 
 export function upgraderOf(next: NextVersion): Upgrader {

@@ -3,7 +3,7 @@
  * before the third has run. So the room runs all three when the third is due, and each client sends their inputs in one
  * message. The process then wakes up less often, and reads fewer messages. Decision 035 gives the reasons.
  */
-import { type CompiledGame, MAX_BATCH_TICKS } from '@tickmesh/shared/internal'
+import { type CompiledGame, MAX_BATCH_TICKS, serverDefaults } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -68,7 +68,7 @@ export class TickBatching {
     inbox: TickBatching['inbox'],
     game: CompiledGame,
   ) {
-    this.allowsDatagrams = game.defaults.batchesDatagrams || game.toServer.length + game.toClient.length === 0
+    this.allowsDatagrams = serverDefaults(game).batchesDatagrams || game.toServer.length + game.toClient.length === 0
     this.size = size
     this.tickRate = time.handle.rate
     this.slowMs = (MAX_DELAY * 1000) / this.tickRate / (size - 1)

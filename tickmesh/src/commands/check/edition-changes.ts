@@ -5,6 +5,8 @@ import {
   type EditionDefaults,
   IMPLIED_EDITION,
   predictsAll,
+  SERVER_EDITIONS,
+  type ServerDefaults,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
 import { isUndeclaredRider } from '../../testing/check/lint-definition.ts'
@@ -16,6 +18,10 @@ export interface EditionChange {
   /** Sentences about how the game behaves in the edition `to`. */
   readonly effects: readonly string[]
 }
+
+type Defaults = EditionDefaults & ServerDefaults
+
+const defaultsOf = (edition: number): Partial<Defaults> => ({ ...EDITIONS[edition], ...SERVER_EDITIONS[edition] })
 
 interface Column {
   matters(game: ProjectGame): boolean
@@ -44,7 +50,7 @@ function hasHitboxElsewhere(type: CompiledEntity): boolean {
   return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
 }
 
-const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValue<EditionDefaults[Name]> } = {
+const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defaults[Name]> } = {
   jumpsUphill: {
     matters: ({ game }) => game.entities.some(canWalk),
     before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
@@ -210,13 +216,13 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
 }
 
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
-  const effects = (Object.keys(COLUMNS) as (keyof EditionDefaults)[])
-    .filter((name) => EDITIONS[from]?.[name] !== EDITIONS[to]?.[name] && COLUMNS[name].matters(game))
+  const effects = (Object.keys(COLUMNS) as (keyof Defaults)[])
+    .filter((name) => defaultsOf(from)[name] !== defaultsOf(to)[name] && COLUMNS[name].matters(game))
     .flatMap((name) => {
       const column: Column | ColumnByValue<string> = COLUMNS[name]
       return 'byValue' in column
-        ? (column.byValue[String(EDITIONS[to]?.[name])] ?? [])
-        : column[EDITIONS[to]?.[name] === EDITIONS[1]?.[name] ? 'before' : 'after']
+        ? (column.byValue[String(defaultsOf(to)[name])] ?? [])
+        : column[defaultsOf(to)[name] === defaultsOf(1)[name] ? 'before' : 'after']
     })
   return { from, to, effects }
 }

@@ -4,7 +4,7 @@
  */
 import type { Room, Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared/authors'
-import { requestOf } from '@tickmesh/shared/internal'
+import { requestOf, serverDefaults } from '@tickmesh/shared/internal'
 import type { ProblemCollector, Verdict } from './problem.ts'
 
 type AnyFunction = (...args: never[]) => unknown
@@ -186,8 +186,10 @@ export class InstrumentedGame {
   }
 }
 
-function outcomeOfTick({ defaults }: Game): string {
-  return defaults.afterThrow === 'resume' ? 'rewinds the room, and ends it if it keeps failing.' : 'closes the room.'
+function outcomeOfTick(game: Game): string {
+  return serverDefaults(game).afterThrow === 'resume'
+    ? 'rewinds the room, and ends it if it keeps failing.'
+    : 'closes the room.'
 }
 
 /** What the server does about an error of the rules: see the table in docs/manual/hook-timing.md. */
