@@ -35,3 +35,13 @@ it('a server that is overloaded before its core is full gets an invalid row', as
   expect(players).toBeLessThanOrEqual(100)
   expect(problem).toMatch(/not full.*50 % of snapshots/)
 })
+
+it.each([0.001, 0.003, 0.006])('the search continues until extra snapshots stop, at %d a player', async (cost) => {
+  const loadOf = (players: number): Load => {
+    const hasExtras = 1.9 * cost * players < 0.8
+    const cpuShare = (hasExtras ? 1.9 : 1) * cost * players
+    return { players, cpuShare, hasExtras, cpuShares: [], memoryMb: 0, snapshotsPerSecond: 20, problem: undefined }
+  }
+  const full = await nearFullCore(loadOf(24), 8, async (players) => loadOf(players))
+  expect(full).toMatchObject({ hasExtras: false, cpuShare: expect.closeTo(0.8, 1), problem: undefined })
+})

@@ -276,6 +276,42 @@ describe('a room whose players aim all the time', () => {
     expect(match.troubles.slice(0, 2)).toEqual(troubles)
   })
 
+  it.each([3, 4] as const)('batches despite loss on a busy server only from edition 4 on: %i', async (edition) => {
+    const match = new Match({}, { groupsTicks: true, game: makeTurrets(60, 20, edition) })
+    const { extras } = match.lab.host.runner.loop
+    await match.join({ displayHz: 60 })
+    const { room } = await match.join({ path: { ...path, ordered: false, loss: 0.05 } })
+    await match.lab.run(6_000)
+    const [troubles] = match.troubles
+    const single = { wakes: 60, messages: [60, expect.closeTo(120, -1)] }
+    expect(await match.second()).toMatchObject(single)
+    const { leadMs } = room.stats
+    extras.areAllowed = false
+    await match.lab.run(1_500)
+    expect(await match.second()).toMatchObject(edition === 4 ? { wakes: 20, messages: [20, 40] } : single)
+    expect(room.stats.leadMs > leadMs + 45).toBe(edition === 4)
+    extras.areAllowed = true
+    await match.lab.run(1_500)
+    expect(await match.second()).toMatchObject(single)
+    expect(room.stats.leadMs).toBeLessThan(leadMs + 20)
+    expect(match.troubles[0]).toEqual(troubles)
+  })
+
+  it('sends no extra snapshots on a busy server, even with single ticks', async () => {
+    const match = new Match({ groupsTicks: false }, { game: makeTurrets(60, 20, 4) })
+    let packets = 0
+    const tapServer = (link: Link) =>
+      new LinkSniffer(link, { onSend: (bytes) => void (bytes[0] !== CONTROL && packets++) })
+    await match.join({ path: { ...path, ordered: false, loss: 0.05 }, tapServer })
+    await match.lab.run(1_000)
+    for (const rate of [60, 20]) {
+      match.lab.host.runner.loop.extras.areAllowed = rate === 60
+      packets = 0
+      await match.lab.run(1_000)
+      expect(packets).toBe(rate)
+    }
+  })
+
   it('takes single inputs from an older page, and few from a player who does not aim', { tags: ['long'] }, async () => {
     const match = new Match()
     await match.start({ tapClient: asOlderPage })

@@ -21,6 +21,8 @@ import type { StarterGame } from './starter-game.ts'
 export const SETUPS = {
   plain: { TICKMESH_SHARDS: 'off', TICKMESH_KEEP_MATCHES: 'false', TICKMESH_WEBRTC: 'false' },
   deployed: {},
+  // In all others, one WebRTC player of each room loses datagrams.
+  lossless: {},
   shards: { TICKMESH_SHARDS: '2' },
   standbys: { TICKMESH_SHARDS: '2', TICKMESH_STANDBY: '1' },
 } as const
@@ -72,7 +74,7 @@ export async function measureCpu(game: StarterGame, setup: Setup, plan: CpuPlan)
   const play = async (server: StartedGame): Promise<CpuRow[]> => {
     const shards = [...(await server.metric('tickmesh_rooms')).keys()].map((shard) => shard.replace('-', '='))
     const urls = shards.length === 0 ? [server.url] : shards.map((query) => `${server.url}?${query}`)
-    const crowd = new LightweightClients(module.game, urls, roomSize, hasWebRtc)
+    const crowd = new LightweightClients(module.game, urls, roomSize, hasWebRtc, setup !== 'lossless')
     const link = hasWebRtc ? 'WebRTC' : 'WebSocket'
     const about = { starter: game.name, setup, link, shards: urls.length, roomSize } as const
     const measure = async (players: number, settleMs = hasWebRtc ? WEBRTC_SETTLE_MS : SETTLE_MS): Promise<Load> => {
@@ -122,7 +124,7 @@ async function loadOf(url: string, crowd: LightweightClients, game: CompiledGame
     cpuShares.push((1000 * (after.cpuSeconds - last.cpuSeconds)) / (after.atMs - last.atMs))
   }
   crowd.throwFailure()
-  const { atMs, cpuSeconds, ticks, lostTicks, states, lateStates, inputs } = grown(before, after)
+  const { atMs, cpuSeconds, ticks, lostTicks, states, lateStates, inputs, statesPerLossyPlayer } = grown(before, after)
   const { length: players } = crowd.players
   const playerSeconds = (players * atMs) / 1000
   return {
@@ -131,6 +133,7 @@ async function loadOf(url: string, crowd: LightweightClients, game: CompiledGame
     cpuShares,
     memoryMb: after.memoryBytes / 1e6,
     snapshotsPerSecond: states / playerSeconds,
+    hasExtras: (1000 * statesPerLossyPlayer) / atMs > 1.2 * game.snapshotRate,
     problem: overloadOf({
       ticks: ticks / (ticks + lostTicks),
       snapshots: states / playerSeconds / game.snapshotRate,

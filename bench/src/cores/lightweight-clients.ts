@@ -1,4 +1,5 @@
 /** The players of one server, in full rooms. With shards, each one gets the same number of rooms. */
+
 import { setTimeout as wait } from 'node:timers/promises'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { GameMessageEncoder } from '../../../client-sdk/src/session/game-message-encoder.ts'
@@ -6,6 +7,7 @@ import { sum } from '../figures.ts'
 import { RtcSocket } from '../load/rtc-socket.ts'
 import { Swarm } from '../load/swarm.ts'
 import { type Wire, WirePlayer, wireOf } from '../players/wire-player.ts'
+import { LossySocket } from './lossy-socket.ts'
 import { randomHands } from './random-inputs.ts'
 
 const AS_A_PAGE = { takesPriors: true, takesPieces: true, takesGroups: true, followsQueries: true, drawsCarried: true }
@@ -19,11 +21,13 @@ export class LightweightClients extends Swarm<WirePlayer> {
   readonly #wire: Wire
   readonly #urls: readonly URL[]
   readonly #roomSize: number
+  readonly #hasLoss: boolean
   #ids = 0
 
-  /** `urls` has one address for each process that runs rooms. */
-  constructor(game: CompiledGame, urls: readonly string[], roomSize: number, hasWebRtc: boolean) {
+  /** `urls` has one address for each process that runs rooms. With `hasLoss`, each room's first WebRTC player loses datagrams. */
+  constructor(game: CompiledGame, urls: readonly string[], roomSize: number, hasWebRtc: boolean, hasLoss = false) {
     super(game.tickRate)
+    this.#hasLoss = hasWebRtc && hasLoss
     this.#wire = {
       ...wireOf(game),
       hello: { ...AS_A_PAGE, create: true, guest: '' },
@@ -60,6 +64,7 @@ export class LightweightClients extends Swarm<WirePlayer> {
     const place = { port: Number(url.port), path: url.pathname + url.search, room }
     const make = (seed: number) => {
       const wire = { ...this.#wire, steer: randomHands(this.#wire.game, seed) }
+      if (this.#hasLoss && seed % this.#roomSize === 0) wire.datagramSocket = LossySocket
       return new WirePlayer(wire, { ...place, seed, options: { name: `Player ${seed}` } })
     }
     const first = make(this.players.length)
@@ -72,6 +77,8 @@ export class LightweightClients extends Swarm<WirePlayer> {
 
   get counts() {
     const total = (name: 'states' | 'lateStates' | 'inputs') => sum(this.players.map((player) => player[name]))
-    return { states: total('states'), lateStates: total('lateStates'), inputs: total('inputs') }
+    const lossy = this.players.filter((_player, n) => this.#hasLoss && n % this.#roomSize === 0)
+    const statesPerLossyPlayer = sum(lossy.map(({ states }) => states / lossy.length))
+    return { statesPerLossyPlayer, states: total('states'), lateStates: total('lateStates'), inputs: total('inputs') }
   }
 }

@@ -8,6 +8,8 @@ export interface Load {
   readonly cpuShares: readonly number[]
   readonly memoryMb: number
   readonly snapshotsPerSecond: number
+  /** Lossy players get extra snapshots. The server would give them up for more players, so it is not full. */
+  readonly hasExtras?: boolean
   /** Why the figures do not count. */
   readonly problem: string | undefined
 }
@@ -25,6 +27,8 @@ const MIN_SHARE = 0.95
 /** From this share of a core, admission control rejects new players. */
 const AIMED_CORE = 0.8
 const NEAR_FULL_CORE = 0.7
+/** At this share, which includes WebRTC's threads, the main thread is busy enough to stop extra snapshots. */
+const AIMED_WITH_EXTRAS = 1
 const MAX_GROWTH = 5
 const MAX_TRIES = 4
 
@@ -44,8 +48,10 @@ export async function nearFullCore(usual: Load, step: number, measure: (players:
   let held = usual
   let failed: Load | undefined
   let sharePerPlayer = usual.cpuShare / usual.players
-  for (let tries = 0; tries < MAX_TRIES && held.cpuShare < NEAR_FULL_CORE; tries++) {
-    const aimed = held.players + (AIMED_CORE - held.cpuShare) / sharePerPlayer
+  const isFull = () => held.cpuShare >= NEAR_FULL_CORE && !held.hasExtras
+  const maxTries = MAX_TRIES + (usual.hasExtras ? 2 : 0)
+  for (let tries = 0; tries < maxTries && !isFull(); tries++) {
+    const aimed = held.players + ((held.hasExtras ? AIMED_WITH_EXTRAS : AIMED_CORE) - held.cpuShare) / sharePerPlayer
     const max = failed === undefined ? held.players * MAX_GROWTH : (held.players + failed.players) / 2
     const load = await measure(Math.max(held.players + step, step * Math.floor(Math.min(aimed, max) / step)))
     if (load.problem !== undefined) {
@@ -54,10 +60,10 @@ export async function nearFullCore(usual: Load, step: number, measure: (players:
     }
     // Further players cost less than the first. The bound keeps noise from making them seem free.
     const slope = (load.cpuShare - held.cpuShare) / (load.players - held.players)
-    sharePerPlayer = Math.max(slope, load.cpuShare / load.players / 2)
+    sharePerPlayer = Math.max(slope, load.cpuShare / load.players / (load.hasExtras === held.hasExtras ? 2 : 1))
     held = load
   }
-  if (held.cpuShare >= NEAR_FULL_CORE) return held
-  const why = failed === undefined ? `after ${MAX_TRIES} steps` : `at ${failed.players} players: ${failed.problem}`
+  if (isFull()) return held
+  const why = failed === undefined ? `after ${maxTries} steps` : `at ${failed.players} players: ${failed.problem}`
   return { ...held, problem: `the core is not full; the search ended ${why}` }
 }

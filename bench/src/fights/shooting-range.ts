@@ -50,6 +50,8 @@ export interface RangeSettings {
   readonly seconds: number
   readonly seed: number
   readonly maxRewindMs?: number
+  /** The server has no time for extra snapshots, so the room batches its ticks despite loss. */
+  readonly isBusy?: boolean
   /** Changes what the pages send. */
   readonly tap?: (link: Link, game: RangeGame) => Link
   /** Gets each step of the server: where the player is, and where its ray has started if it shot. */
@@ -68,11 +70,12 @@ export interface RangeResult {
 
 const countOf = (result: RangeResult, isBeside: boolean): Count => (isBeside ? result.beside : result.onHead)
 
-function makeGame({ speed, onStep }: RangeSettings, result: RangeResult) {
+function makeGame({ speed, onStep, isBusy }: RangeSettings, result: RangeResult) {
   const place = fixed(-100, 100, PLACE_STEP)
   const aim = { yaw: angle(16), pitch: angle(16), isBeside: bool() }
   return defineGame({
     id: 'range',
+    ...(isBusy && { edition: 4 }),
     input: { strafe: axis(), ...aim, trigger: button(), click: press(aim) },
     entities: {
       player: {
@@ -124,6 +127,7 @@ export async function playRange(settings: RangeSettings): Promise<RangeResult> {
     groupsTicks: true,
     ...(maxRewindMs !== undefined && { maxRewindMs }),
   })
+  lab.host.runner.loop.extras.areAllowed = !settings.isBusy
   const random = new SeededRandom(seed)
   const repeat = (minMs: number, maxMs: number, run: () => void): void =>
     void lab.scheduler.at(lab.scheduler.now() + minMs + random.next() * (maxMs - minMs), () => {

@@ -13,6 +13,7 @@ const SECONDS = 25
 const NETWORKS = [
   { name: 'WebSocket', link: 'ordered', lossPct: 0, atLeast: 99.9 },
   { name: 'datagrams, 2 % loss', link: 'datagram', lossPct: 2, atLeast: 99 },
+  { name: 'datagrams, 2 % loss, busy server', link: 'datagram', lossPct: 2, atLeast: 99, isBusy: true },
   { name: 'WebSocket, 2 % loss', link: 'ordered', lossPct: 2, atLeast: 99 },
   { name: 'WebSocket, 2 % loss, rewinding 1 s', link: 'ordered', lossPct: 2, atLeast: 99, maxRewindMs: 1_000 },
 ] as const

@@ -62,12 +62,16 @@ export class InputLeadController {
     this.targetMs = this.#clamp(this.targetMs)
   }
 
-  /** `movingMs` is when the server last announced a migration. While none is near, the lead grows by `extraMs`. */
-  advance(nowMs: number, movingMs = Number.NEGATIVE_INFINITY, extraMs = 0): number {
+  /**
+   * `movingMs` is when the server last announced a migration. While none is near, the lead grows by `extraMs`, and by as
+   * much of `lossMs` as lag compensation allows.
+   */
+  advance(nowMs: number, movingMs = Number.NEGATIVE_INFINITY, extraMs = 0, lossMs = 0): number {
     const elapsed = Number.isNaN(this.#updatedMs) ? 0 : Math.max(0, nowMs - this.#updatedMs)
     this.#updatedMs = nowMs
     const spareMs = Math.max(0, this.uplink.limitMs - this.targetMs)
-    const reserveMs = nowMs < movingMs + MIGRATION_MS ? Math.min(MIGRATION_RESERVE_MS, spareMs) : extraMs
+    const reserveMs =
+      nowMs < movingMs + MIGRATION_MS ? Math.min(MIGRATION_RESERVE_MS, spareMs) : extraMs + Math.min(lossMs, spareMs)
     this.leadMs = this.uplink.approach(this.leadMs, this.#clamp(this.targetMs + reserveMs), elapsed)
     return this.leadMs
   }

@@ -212,6 +212,7 @@ export class RoomProtocol implements SessionRoom {
         return this.#onIdle(message.tick)
       case 'group':
         this.client.sender.batchTicks = message.ticks
+        this.client.sender.reserveMs = message.reserveMs ?? 0
         return
       case 'prior':
         return this.client.snapshots.addPrior(message.entries)

@@ -400,6 +400,7 @@ export class Admission {
       maySwitch: hello.maySwitch === true,
       lacksWebRtc: this.options.lacksWebRtc === true,
       batchTicks: 1,
+      hasReserve: false,
       level: game.level && new LevelSender(hello.level),
     }
   }

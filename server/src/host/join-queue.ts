@@ -49,7 +49,7 @@ interface Waiter extends JoinQueueRequest {
 }
 
 interface JoinQueueParts {
-  readonly loop: Pick<TickLoop, 'headroom' | 'played'>
+  readonly loop: Pick<TickLoop, 'headroom' | 'played' | 'extras'>
   readonly sessions: { readonly playing: number; checkSoon(): void }
   readonly timer: TickTimer
   readonly limit: number
@@ -105,6 +105,7 @@ export class JoinQueue {
     const { playing } = sessions
     const isDegraded = this.#checkRooms()
     headroom.look({ nowMs: timer.nowMs(), idleMs: timer.idleMs(), limit, isDegraded, isCrowded: playing >= FEW })
+    loop.extras.look(timer.nowMs(), headroom.busyShare, limit, isDegraded)
     if (headroom.isFull !== wasFull) this.#report(playing, isDegraded)
     this.#turns = Math.max(FEW - playing, Math.ceil(Math.max(FEW, playing) * headroom.growth))
     if (this.waiting > 0) this.#line = this.#line.filter((waiter) => this.#staysInLine(waiter))

@@ -5,6 +5,7 @@
  * slices, and a least share if none is left. Idle rooms only wait in a queue. No step looks at all rooms, except for
  * `pause` and `release`.
  */
+
 import { NetError } from '@tickmesh/shared'
 import { CpuHeadroom } from './cpu-headroom.ts'
 import { DroppedTickMonitor } from './dropped-tick-monitor.ts'
@@ -12,6 +13,7 @@ import { LogHistogram } from './log-histogram.ts'
 import { priorityRoom } from './overload-priority-room.ts'
 import { RoomDeadlineHeap } from './room-deadline-heap.ts'
 import { type RoomScheduler, ScheduledRoom, type TickedRoom, type TickHandle } from './scheduled-room.ts'
+import { SnapshotExtras } from './snapshot-extras.ts'
 import { firstTickInMs, TickPhasePicker } from './tick-phase-picker.ts'
 import { EMPTY_PATIENCE_MS, TickSchedule, type Timeline } from './tick-schedule.ts'
 import type { TickTimer } from './tick-timer.ts'
@@ -70,6 +72,7 @@ export class TickLoop {
   readonly durations = new LogHistogram()
   readonly headroom = new CpuHeadroom()
   readonly lostPlayed = new DroppedTickMonitor()
+  readonly extras = new SnapshotExtras()
   readonly lostEmpty = new DroppedTickMonitor((share) => this.#options.onEmptyLosing?.(share))
   readonly #timer: TickTimer
   readonly #options: TickLoopOptions
@@ -92,6 +95,7 @@ export class TickLoop {
   #pausedMs: number | undefined
   readonly #onWake = (): void => this.#run()
   readonly #keeper: RoomScheduler = {
+    extras: this.extras,
     nowMs: () => this.#timer.nowMs(),
     place: (entry) => this.#place(entry),
     skippedWhileEmpty: (ticks) => this.lostEmpty.lose(ticks),

@@ -19,6 +19,8 @@ export interface ServerDefaults {
   readonly replicatesPhysicsState: boolean
   /** A room batches its ticks with datagram players, even if that delays the game's messages. */
   readonly batchesDatagrams: boolean
+  /** A busy process stops the extra snapshots of players who lose datagrams, so that their rooms batch again. */
+  readonly shedsExtras: boolean
   /** A `change` of one character keeps what a copy in a field has lost, except for a clamped number. */
   readonly restoresCutValues: boolean
   /** What a `player.watch` does when its match resumes from a copy, which lacks the callbacks of `room.after`. */
@@ -44,6 +46,7 @@ const FIRST: ServerDefaults = {
   failsOverByDisk: false,
   replicatesPhysicsState: false,
   batchesDatagrams: false,
+  shedsExtras: false,
   restoresCutValues: true,
   watchAfterMove: 'ends',
   afterThrow: 'close',
@@ -73,6 +76,7 @@ const THIRD: ServerDefaults = {
 
 const FOURTH: ServerDefaults = {
   ...THIRD,
+  shedsExtras: true,
   restoresCutValues: false,
   watchAfterMove: 'continues',
   afterThrow: 'resume',

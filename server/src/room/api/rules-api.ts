@@ -657,7 +657,7 @@ export type Rules<S extends Shape = Shape> = {
    *
    * Heavy message traffic stops batching only in a game without hidden fields, private inputs or `interest`. Clients
    * can detect batching, so they learn that the room is busy. A player whom `interest` hides can cause that with inputs
-   * that are not private. Set false to hide it. A room does not batch while a WebRTC player keeps losing packets, or
+   * that are not private. Set false to hide it. A room does not batch while a lossy player gets extra snapshots, or
    * if its ticks take more than about 4 ms. Before edition 3, any WebRTC player stops it in a game with messages.
    */
   readonly groupsTicks?: boolean

@@ -135,7 +135,7 @@ export class StandbyRecorder implements Stepper {
     for (let i = 0; i < this.notes.length; i++) if (!STATE_OF_KIND.get(this.notes[i]?.[0] ?? '')?.mayWait) return false
     // With lossy datagrams or interest management, any single tick may have snapshots.
     if (tick % time.batchTicks !== 0) return true
-    for (let i = 0; i < seats.players.length; i++) {
+    for (let i = 0; time.allowsExtras && i < seats.players.length; i++) {
       const player = seats.players[i]
       if (player?.connection.link.ordered === false && player.snapshots.quality.lossy) return false
     }

@@ -57,6 +57,9 @@ const REPEATING_MS = 250
 /** After so long a stall, many input messages arrive at once, in any order. Their gaps do not count for `REORDER_MS`. */
 const STALL_MS = 300
 const REORDER_MS = 50
+/** Batched inputs get a reserve above this share of lost messages, which takes two losses, and keep it for `RESERVE_MS`. */
+const RESERVE_LOSS = 0.005
+const RESERVE_MS = 60_000
 const ALL_ARRIVED = -1
 
 /** The arguments of `onRoundTrip`. All players share the object, so that it stays in the processor's cache. */
@@ -69,6 +72,8 @@ export class NetworkQuality {
   lossy = true
   /** Like `lossy`, but false while the losses of a new connection are unknown. */
   hasMeasuredLoss = false
+  /** Like `hasMeasuredLoss`, but it begins sooner and lasts longer, because batched inputs give few samples. */
+  wantsReserve = false
   /** The share of the client's input messages that are lost, from 0 to 1. */
   uplinkLoss = 0
   /** The share of the snapshots to the client that are lost, from 0 to 1. */
@@ -88,6 +93,7 @@ export class NetworkQuality {
   private settledMs = Number.POSITIVE_INFINITY
   /** The share of the snapshots that were lost since then. */
   private overflow = 0
+  private reserveUntilMs = Number.NEGATIVE_INFINITY
   private lossyUntilMs = Number.NaN
   /** Lost snapshots are not counted before this time, because acknowledgements of extra snapshots may still arrive. */
   private usualAgainMs = Number.NEGATIVE_INFINITY
@@ -231,6 +237,11 @@ export class NetworkQuality {
       this.lossy = true
       this.hasMeasuredLoss = true
     }
+    // A client with a reserve always repeats its messages, which also hides most losses.
+    const hasReserve = nowMs < this.reserveUntilMs + IN_FLIGHT_MS
+    const loses = hasReserve ? this.uplinkLoss > CLEAN : this.uplinkLoss > RESERVE_LOSS || nowMs < this.repeatsUntilMs
+    if (loses || this.hasMeasuredLoss) this.reserveUntilMs = nowMs + RESERVE_MS
+    this.wantsReserve = nowMs < this.reserveUntilMs
     if (!this.lossy) return
     if (Number.isNaN(this.lossyUntilMs)) this.lossyUntilMs = nowMs + UNKNOWN_MS
     if (this.uplinkLoss > CLEAN) this.lossyUntilMs = nowMs + CLEAN_AFTER_MS

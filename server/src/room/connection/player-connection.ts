@@ -37,6 +37,8 @@ interface ClientCapabilities {
   takesGroups?: boolean
   /** The server has told the client to send the inputs of this many ticks at once. */
   batchTicks?: number
+  /** Whether the client was last told to keep a reserve against lost batches. */
+  hasReserve?: boolean
   /** The client can show the screen of another player. */
   takesWatch?: boolean
   /** The client draws riders of mesh platforms and joined bodies with what carries them. Direct bots do not. */

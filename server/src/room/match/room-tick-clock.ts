@@ -20,8 +20,10 @@ export class RoomTickClock {
   /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickBatching`. */
   batchTicks = 1
   private readonly options: RoomOptions
+  private readonly shedsExtras: boolean
 
-  constructor(handle: TickHandle, options: RoomOptions) {
+  constructor(handle: TickHandle, options: RoomOptions, shedsExtras: boolean) {
+    this.shedsExtras = shedsExtras
     this.handle = handle
     this.options = options
     this.pace = new TickLoadMonitor(options.id, 1000 / handle.rate, options.log)
@@ -50,6 +52,11 @@ export class RoomTickClock {
 
   dueMs(tick: number): number {
     return this.handle.dueMs(tick)
+  }
+
+  /** Whether players who lose datagrams may get snapshots between the usual ones. */
+  get allowsExtras(): boolean {
+    return !this.shedsExtras || this.handle.extras.areAllowed
   }
 
   batch(ticks: number): void {

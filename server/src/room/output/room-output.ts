@@ -220,6 +220,7 @@ export class RoomOutput {
     const everyTicks = ticksPerSnapshot * divisor
     const { level } = governor
     replication.batchTicks = time.batchTicks
+    replication.allowsExtras = time.allowsExtras
     if (replication.isDue(tick, everyTicks, level)) {
       replication.uncommittedTicks = behind
       replication.send(players, tick, time.nowMs(), time.dueMs(tick), level, everyTicks)

@@ -84,8 +84,11 @@ export class TickBatching {
     if (wasSlow) this.slowTicks++
     this.count()
     if (tick % size !== 0) return
-    if (this.isBusy && !this.isMoving && !this.needsSingleTicks()) this.group()
-    else if (this.state === 'grouped') this.end(tick)
+    const wantsSingleTicks = this.isBusy && this.wantsSingleTicks()
+    if (this.isBusy && !this.isMoving && !(wantsSingleTicks && this.time.allowsExtras)) {
+      this.time.handle.extras.countBatch(wantsSingleTicks)
+      this.group()
+    } else if (this.state === 'grouped') this.end(tick)
     else if (this.state === 'ending' && tick >= this.lastTick) {
       this.state = 'single'
       this.time.batch(1)
@@ -121,8 +124,8 @@ export class TickBatching {
     this.ticks = 0
   }
 
-  /** A client that loses datagrams needs snapshots between the usual ones, and so single ticks. */
-  private needsSingleTicks(): boolean {
+  /** A client that loses datagrams wants snapshots between the usual ones, and so single ticks. */
+  private wantsSingleTicks(): boolean {
     const { players } = this
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
@@ -155,14 +158,20 @@ export class TickBatching {
   }
 
   private tell(ticks: number): void {
+    const givesReserves = ticks > 1 && !this.time.allowsExtras
     const { players } = this
     for (let i = 0; i < players.length; i++) {
-      const connection = players[i]?.connection
-      if (connection === undefined || !connection.isWelcomed) continue
+      const player = players[i]
+      if (player === undefined || !player.connection.isWelcomed) continue
+      const { connection } = player
       const { client } = connection
-      if (client.takesGroups !== true || client.batchTicks === ticks) continue
+      const hasReserve = givesReserves && !connection.link.ordered && player.snapshots.quality.wantsReserve
+      if (client.takesGroups !== true || (client.batchTicks === ticks && client.hasReserve === hasReserve)) continue
       client.batchTicks = ticks
-      connection.sendNow(packToClient({ t: 'group', ticks }))
+      client.hasReserve = hasReserve
+      // The next batch repeats a lost one, and is sent again half a tick later. The reserve lets both arrive in time.
+      const reserveMs = Math.ceil(((ticks + 0.5) * 1000) / this.tickRate)
+      connection.sendNow(packToClient({ t: 'group', ticks, ...(hasReserve && { reserveMs }) }))
     }
   }
 }

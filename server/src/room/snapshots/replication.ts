@@ -93,6 +93,7 @@ export class Replication {
   uncommittedTicks = 0
   /** How many ticks the room runs at once. Only the last of them has packets for players. */
   batchTicks = 1
+  allowsExtras = true
   /** How far the clients of the next `send` are behind the match. Only spectators are. */
   delayMs = 0
   /** Gets each packet after it was sent, while a console waits for a packet. `body` is valid only during the call. */
@@ -144,7 +145,7 @@ export class Replication {
     // With interest management, each client needs its own encoding. So they are spread over all ticks, or batches.
     if (this.interest !== undefined || tick % everyTicks === 0) return true
     // Clients whose connection loses packets get extra snapshots between the usual ones, if the server has time.
-    return overload === 0 && this.hasLossyClients && tick % this.extraTicks === 0
+    return overload === 0 && this.allowsExtras && this.hasLossyClients && tick % this.extraTicks === 0
   }
 
   /**
@@ -199,7 +200,7 @@ export class Replication {
   ): void {
     const current = this.history.find(tick)
     if (current === undefined) return
-    const extra = overload === 0 && tick % this.extraTicks === 0
+    const extra = overload === 0 && this.allowsExtras && tick % this.extraTicks === 0
     const spread = this.interest === undefined ? 0 : this.batchTicks
     const prior = this.learner?.priorAt(dueMs, this.delayMs)
     if (this.changingSnapshots !== undefined && tick % everyTicks === 0) {

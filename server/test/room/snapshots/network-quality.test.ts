@@ -163,3 +163,16 @@ describe('packet loss on a path', () => {
     expect(path.lossy).toBe(true)
   })
 })
+
+it('a reserve begins at the second lost input message, and ends after a clean minute although the client repeats', () => {
+  const quality = new NetworkQuality()
+  const seconds = new Set<number>()
+  let toldMs = Number.NEGATIVE_INFINITY
+  for (let nowMs = 0; nowMs < 120_000; nowMs += 50) {
+    quality.onInputMessage(nowMs, nowMs === 10_000 || nowMs === 15_000 ? 2 : 1)
+    if (quality.wantsReserve) toldMs = nowMs
+    if (quality.wantsReserve) seconds.add(Math.round(nowMs / 1000))
+    if (nowMs < toldMs + 200) quality.onRepeat(nowMs + 8)
+  }
+  expect([Math.min(...seconds), Math.max(...seconds)]).toEqual([16, expect.closeTo(85, -1)])
+})

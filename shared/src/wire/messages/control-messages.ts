@@ -289,6 +289,8 @@ export interface PriorMessage {
  */
 export interface TickBatchMessage {
   readonly t: 'group'
+  /** The client loses datagrams. It should send each batch twice, and this many ms earlier. */
+  readonly reserveMs?: number
   readonly ticks: number
 }
 

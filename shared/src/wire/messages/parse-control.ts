@@ -297,7 +297,7 @@ const FROM_SERVER: { readonly [Message in Checked as Message['t']]: Checks<Messa
     entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
   },
   rest: { tick: whole(0, MAX_TICK) },
-  group: { ticks: whole(1, MAX_BATCH_TICKS) },
+  group: { reserveMs: optional(isDuration), ticks: whole(1, MAX_BATCH_TICKS) },
   guest: { secret: isResume },
   ready: {},
 }

@@ -207,6 +207,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     before: 'A room with a WebRTC player never batches its ticks, which takes more CPU.',
     after: 'A busy room with WebRTC players delays messages by up to 35 ms, unless you set `groupsTicks: false`.',
   },
+  shedsExtras: {
+    matters: () => true,
+    before:
+      'A WebRTC player who loses packets gets extra snapshots until the room is overloaded, which can double its CPU time.',
+    after: 'A WebRTC player who loses packets gets extra snapshots only while the server is less than half busy.',
+  },
   replicatesPhysicsState: {
     matters: ({ game }) => game.physics !== undefined && game.opaque === undefined,
     before: 'Standbys resimulate the physics, unless you start with `--standby-mode states`.',
