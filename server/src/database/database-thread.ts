@@ -9,7 +9,7 @@ const warn = (message: string) => parentPort?.postMessage(message)
 
 async function open(opening: Opening): Promise<Backend> {
   if (isUrl(opening.where)) return (await import('./postgres-store.ts')).openPostgresStore(opening, warn)
-  return (await import('./sqlite-file.ts')).openSqliteFile(opening)
+  return (await import('./sqlite-file.ts')).openSqliteFile(opening, warn)
 }
 
 function answerWith(backend: Backend): void {

@@ -85,7 +85,7 @@ export function existingLocation(given: string): string {
 /** For a command, which must work whether a server runs or not. Creates no file. Throws BAD_STATE. */
 export async function visitStore(given: string): Promise<StoreRpcClient> {
   const where = existingLocation(given)
-  const open = () => openStore(where, { endsRuns: false })
+  const open = () => openStore(where, { endsRuns: false, finishesWipe: true })
   return isUrl(where) ? open() : dialStore(where).catch(open)
 }
 

@@ -44,7 +44,7 @@ export async function openDatabase(
 ): Promise<ServerDatabase> {
   const { where, doubt } = serverDatabaseLocation(options)
   const store = await storeOf(where, options, (message) =>
-    parts.log({ level: 'warn', event: 'database-not-migrated', message }),
+    parts.log({ level: 'warn', event: isUrl(where) ? 'database-not-migrated' : 'database-not-wiped', message }),
   )
   const name = databaseName(where, options.supervisorFolder)
   parts.log({ level: 'info', event: 'database', message: `the game saves in ${name}.` })
@@ -105,7 +105,7 @@ async function storeOf(
   if (cluster !== undefined) throw clusterNeedsPostgres(where)
   if (where === 'memory') return options.devMatches?.memory ?? new MemoryStore(Date.now, operatorsInMemory)
   // Matches that resume from journals continue their runs.
-  return openStore(where, { endsRuns: options.keepMatches !== true && options.devMatches?.hasMatches !== true })
+  return openStore(where, { endsRuns: options.keepMatches !== true && options.devMatches?.hasMatches !== true }, warn)
 }
 
 export function clusterNeedsPostgres(where: string): NetError {

@@ -4,10 +4,12 @@ import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node
 import { type FileHandle, open, rename, rm, writeFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { dirname } from 'node:path'
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises'
 import { TRANSACTIONS } from './sql-statements.ts'
 import { loadSqlite } from './sqlite-driver.ts'
 import { jsonChannel, ownFile } from './sqlite-lock-socket.ts'
 import { type SqliteRequest, SqliteStore } from './sqlite-store.ts'
+import { wipeSteps } from './sqlite-wipe.ts'
 import {
   type Backend,
   failure,
@@ -15,14 +17,18 @@ import {
   type Outcome,
   type Request,
   UNKNOWN_OPERATION,
+  type Warn,
 } from './thread-messages.ts'
 
 /** No request of a batch is answered before its commit, so batches stay short. */
 const MAX_BATCH = 32
-/** A wipe stops all answers, and copies the file into memory. So a larger file is wiped only when it is closed. */
+/** An erasure's answer and a server's stop wait for the wipe of at most this much. */
 const WIPED_AT_ONCE_BYTES = 64 << 20
+/** A longer wipe leaves this time between its steps to the rooms, which may have the same core. */
+const WIPE_PAUSE_MS = 10
+const READ_BYTES = 'SELECT page_count * page_size AS bytes FROM pragma_page_count, pragma_page_size'
 
-export async function openSqliteFile({ where, endsRuns }: Opening): Promise<Backend> {
+export async function openSqliteFile({ where, endsRuns, finishesWipe }: Opening, warn?: Warn): Promise<Backend> {
   const openSqlite = await loadSqlite()
   mkdirSync(dirname(where), { recursive: true, mode: 0o700 })
   if (!existsSync(where)) writeFileSync(where, '', { flag: 'a', mode: 0o600 })
@@ -34,7 +40,7 @@ export async function openSqliteFile({ where, endsRuns }: Opening): Promise<Back
     rmSync(`${path}.lock`, { recursive: true, force: true })
     const store = new SqliteStore(openSqlite(path), { nowMs: Date.now, drawId: randomUUID })
     if (endsRuns) store.query('DELETE FROM tickmesh_runs')
-    file = new SqliteFile(path, store, release)
+    file = new SqliteFile(path, store, { release, warn, finishesWipe })
     return file
   } catch (error) {
     release()
@@ -42,20 +48,32 @@ export async function openSqliteFile({ where, endsRuns }: Opening): Promise<Back
   }
 }
 
+interface Owner {
+  release(): void
+  readonly warn: Warn | undefined
+  readonly finishesWipe: boolean | undefined
+}
+
 class SqliteFile implements Backend {
   readonly #path: string
   readonly #store: SqliteStore
-  readonly #release: () => void
+  readonly #owner: Owner
   readonly #sockets = new Set<Socket>()
   readonly #batch: SqliteRequest[] = []
-  /** For backups. It stays open, because closing any handle of a file ends all locks that the process has on it. */
-  #reader: FileHandle | undefined
-  #backups: Promise<void> = Promise.resolve()
+  /** It stays open, because closing any handle of a file ends all locks that the process has on it. */
+  #handle: FileHandle | undefined
+  /** Backups and wipes take turns, because a wipe changes the file. */
+  #jobs: Promise<unknown> = Promise.resolve()
+  /** A wipe that has not begun. All erasures until then share it. */
+  #nextWipe: Promise<Outcome | undefined> | undefined
+  /** How many more bytes may be wiped. Undefined until `close` is called. */
+  #bytesUntilClose: number | undefined
 
-  constructor(path: string, store: SqliteStore, release: () => void) {
+  constructor(path: string, store: SqliteStore, owner: Owner) {
     this.#path = path
     this.#store = store
-    this.#release = release
+    this.#owner = owner
+    void this.#queueWipe()
   }
 
   accept(socket: Socket): void {
@@ -67,7 +85,7 @@ class SqliteFile implements Backend {
 
   handle({ name, given }: Request, done: (outcome: Outcome) => void): void {
     if (name === 'backUp') {
-      this.#backups = this.#backups.then(() => this.#backUp(String(given)).catch(failure).then(done))
+      this.#jobs = this.#jobs.then(() => this.#backUp(String(given)).catch(failure).then(done))
       return
     }
     if (!Object.hasOwn(TRANSACTIONS, name)) return done(failure(UNKNOWN_OPERATION))
@@ -78,28 +96,65 @@ class SqliteFile implements Backend {
   }
 
   async sweep(): Promise<void> {
+    // This repeats a wipe that has failed.
+    this.#jobs = this.#jobs.then(() => this.#wipe())
     this.#store.sweep()
   }
 
   async close(): Promise<void> {
+    this.#bytesUntilClose = this.#owner.finishesWipe ? Number.POSITIVE_INFINITY : WIPED_AT_ONCE_BYTES
     this.#commit()
-    await this.#backups
-    this.#commit()
-    for (const socket of this.#sockets) socket.destroy()
-    try {
-      this.#store.wipe()
-    } finally {
-      this.#store.close()
-      this.#release()
-      await this.#reader?.close()
+    for (let awaited: unknown; awaited !== this.#jobs; this.#commit()) {
+      awaited = this.#jobs
+      await awaited
     }
+    for (const socket of this.#sockets) socket.destroy()
+    this.#store.close()
+    this.#owner.release()
+    await this.#handle?.close()
   }
 
-  /** A wipe changes the file, so it takes turns with the backups. */
   #wipeFirst(outcome: Outcome, done: (outcome: Outcome) => void): void {
     if (!outcome.ok || outcome.result !== 'deleted') return done(outcome)
-    const wiped = this.#backups.then(() => this.#store.wipe(WIPED_AT_ONCE_BYTES))
-    this.#backups = wiped.then(() => outcome, failure).then(done)
+    const wiped = this.#queueWipe()
+    if (this.#isLarge()) done(outcome)
+    else void wiped.then((failed) => done(failed ?? outcome))
+  }
+
+  #isLarge(): boolean {
+    return Number(this.#store.query(READ_BYTES)[0]?.bytes) > WIPED_AT_ONCE_BYTES
+  }
+
+  #queueWipe(): Promise<Outcome | undefined> {
+    if (this.#nextWipe !== undefined) return this.#nextWipe
+    this.#nextWipe = this.#jobs.then(() => {
+      this.#nextWipe = undefined
+      return this.#wipe()
+    })
+    this.#jobs = this.#nextWipe
+    return this.#nextWipe
+  }
+
+  /** Returns the failure, if any. Until a wipe has ended, the file's `user_version` makes each new owner begin one. */
+  async #wipe(): Promise<Outcome | undefined> {
+    try {
+      if (this.#store.query('PRAGMA user_version')[0]?.user_version !== 1) return undefined
+      this.#handle ??= await open(this.#path, 'r+')
+      const isLarge = this.#isLarge()
+      for (const bytes of wipeSteps(this.#store, this.#path, this.#handle.fd)) {
+        if (this.#bytesUntilClose !== undefined) this.#bytesUntilClose -= bytes
+        if (isLarge && (this.#bytesUntilClose ?? 0) < 0) throw new Error('the server stops')
+        await (isLarge && this.#bytesUntilClose === undefined ? pause(WIPE_PAUSE_MS) : nextTurn())
+      }
+      if (this.#nextWipe === undefined) this.#store.query('PRAGMA user_version = 0')
+      return undefined
+    } catch (error) {
+      const failed = failure(error)
+      this.#owner.warn?.(
+        `${this.#path} may still have bytes of a deleted account, because its wipe has not finished: ${failed.problem}. The next server or "tickmesh account" command that opens the file wipes it again.`,
+      )
+      return failed
+    }
   }
 
   #commit(): void {
@@ -110,11 +165,11 @@ class SqliteFile implements Backend {
   async #backUp(copy: string): Promise<Outcome> {
     if (existsSync(copy)) throw new Error(`${copy} exists already. Choose another name.`)
     const unfinished = `${copy}.unfinished`
-    this.#reader ??= await open(this.#path)
+    this.#handle ??= await open(this.#path, 'r+')
     this.#store.query('PRAGMA wal_checkpoint(TRUNCATE)')
     this.#store.query('PRAGMA wal_autocheckpoint = 0')
     try {
-      await writeFile(unfinished, partsOf(this.#reader), { mode: 0o600, flush: true })
+      await writeFile(unfinished, partsOf(this.#handle), { mode: 0o600, flush: true })
       await rename(unfinished, copy)
       return { ok: true, result: null }
     } finally {

@@ -68,6 +68,7 @@ export class SqliteStore implements Store {
         requests.map(({ name, given, done }) => {
           const transaction = TRANSACTIONS[name]
           const result = transaction.result(this.#run(transaction, valuesOf(transaction, given)), given)
+          // In all releases, this says that the file awaits a wipe.
           if (name === 'deleteAccount' && result === 'deleted') this.#sqlite.exec('PRAGMA user_version = 1')
           return () => done({ ok: true, result })
         }),
@@ -80,19 +81,6 @@ export class SqliteStore implements Store {
 
   sweep(): void {
     this.#transact(SWEEP.isDurable, () => this.#run(SWEEP, {}))
-  }
-
-  /**
-   * Removes all bytes of erased accounts from the file and its log. `secure_delete` is not enough: it misses copies of rows
-   * that have moved to another page, and what earlier releases have deleted. So this rewrites a file of up to `maxBytes`.
-   * Until then, the file's `user_version` is 1.
-   */
-  wipe(maxBytes = Number.POSITIVE_INFINITY): void {
-    const [due] =
-      this.query(`SELECT page_count * page_size AS bytes FROM pragma_page_count, pragma_page_size, pragma_user_version
-                              WHERE user_version = 1`)
-    if (due !== undefined && Number(due.bytes) <= maxBytes) this.#sqlite.exec('VACUUM; PRAGMA user_version = 0')
-    this.query('PRAGMA wal_checkpoint(TRUNCATE)')
   }
 
   /** Runs one statement, with `?` for each value. */

@@ -31,6 +31,8 @@ export interface Opening {
   readonly where: string
   /** For a file: no room of an earlier server can come back, so players need not wait for its runs to fall silent. */
   readonly endsRuns: boolean
+  /** For a file: closing waits until erased accounts are wiped from it, however large it is. */
+  readonly finishesWipe?: boolean
   /** For PostgreSQL: opening fails if it refuses writes. A command may want only to read. */
   readonly mustWrite?: boolean
   /** For PostgreSQL: the most connections. */
