@@ -193,3 +193,12 @@ groups:
         annotations:
           summary: "The database of {{ $labels.instance }} is away. Matches continue, but nothing is saved, and players cannot join."
           action: Ask for /readyz on the server's own machine. It says why. Do not restart the server, or it loses what is not saved.
+
+      - alert: TickmeshCertificate
+        # Lower this for certificates that last only days.
+        expr: tickmesh_certificate_left_seconds < 7 * 86400
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} has less than a week left."
+          action: Renew its files, which needs no restart. If they are new already, look for the event certificate-unusable in the log.

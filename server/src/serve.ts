@@ -52,7 +52,9 @@ import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions } from './shard/options.ts'
 import { listenAsShard, type ShardListenerOptions } from './shard/shard-listener.ts'
 import { AuditLog } from './store/audit-log.ts'
+import { checkRetention } from './store/retention-options.ts'
 import { guardedHandler } from './transport/catch-http-errors.ts'
+import { CertificateRenewal } from './transport/certificate-renewal.ts'
 import { listenOn } from './transport/choose-listener.ts'
 import { attachListener, checkAttachTo } from './transport/embedded-listener.ts'
 import { attachedPageRoute } from './transport/embedded-page-route.ts'
@@ -71,6 +73,7 @@ export async function serve<S extends Shape>(
   checkRuntime(options)
   checkRegion(options.region)
   checkHangMs(options.ops?.hangMs)
+  checkRetention(options.retention)
   const opened: Opened = []
   return assemble(game, rules, options, opened).catch(async (error: unknown) => {
     for (const part of opened.reverse()) await part?.close()
@@ -87,7 +90,7 @@ async function assemble<S extends Shape>(
   options: ServeOptions,
   opened: Opened,
 ): Promise<Server<S>> {
-  const { attachTo, sharedPort, onClosed }: InnerOptions = options
+  const { attachTo, onClosed }: InnerOptions = options
   const { path = '/tickmesh', tls, handleRequest = notFound } = options
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = monitoredLog(options)
@@ -97,6 +100,7 @@ async function assemble<S extends Shape>(
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const { keepPast } = dashboard
+  const certificate = tls && app === undefined ? await CertificateRenewal.open(tls, log) : undefined
   const rooms = await openRooms(game, rules, options, { log, limits, development, opened, keepPast })
   const { host, cluster, kept, ownLobby, database, bans, accounts, record, accept } = rooms
   const expectsReturns = (): boolean => host.expectsReturns
@@ -105,21 +109,17 @@ async function assemble<S extends Shape>(
   let isStored = true
   const end = async (effectsMs = 0, storeMs = 0): Promise<void> => {
     isClosed = true
+    certificate?.stop()
     isStored = await closeRooms(rooms, effectsMs, storeMs)
     await Promise.all([front.close(), rtc.close()])
   }
   const watched = {
-    host,
+    ...watchedOf(rooms, options, log),
     guard,
     maxConnections: limits.maxConnections,
     lines,
-    cluster,
-    keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
-    unsavedRooms: kept?.unsavedRooms,
     agones,
-    saves: database?.saves,
-    sharedPort,
-    watch: () => monitorStalls(host.runner, log, cluster !== undefined),
+    files: { database, recordings: rooms.files, certificate },
     close: (effectsMs?: number, storeMs?: number) =>
       end(effectsMs, storeMs)
         .finally(onClosed)
@@ -167,6 +167,8 @@ async function assemble<S extends Shape>(
     throw error
   })
   carrier = front.name
+  certificate?.start(front)
+  rooms.files?.startSweeping()
   const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
   const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations, hasUnstoredMatches: () => !isStored }
@@ -204,7 +206,7 @@ async function openRooms<S extends Shape>(
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database, game.id))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
-  const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log)
+  const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log, options.retention)
   const kept = await keptOf(options, game, { database, log, host: () => host as unknown as RoomHost })
   opened.push(kept)
   const crashDir = crashDirOf(options)
@@ -238,6 +240,23 @@ async function openRooms<S extends Shape>(
     announceHangLimit()
   }
   return { host, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
+}
+
+/** What health checks and metrics read of the rooms. */
+function watchedOf<S extends Shape>(
+  { host, cluster, kept, database }: Awaited<ReturnType<typeof openRooms<S>>>,
+  options: InnerOptions,
+  log: Log,
+) {
+  return {
+    host,
+    cluster,
+    keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
+    unsavedRooms: kept?.unsavedRooms,
+    saves: database?.saves,
+    sharedPort: options.sharedPort,
+    watch: () => monitorStalls(host.runner, log, cluster !== undefined),
+  }
 }
 
 /** Both times count from now. Returns whether all kept matches are stored. */

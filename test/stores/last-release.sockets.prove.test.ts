@@ -8,10 +8,12 @@ import { serve } from 'tickmesh/server'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { openPostgresStore } from '../../server/src/database/postgres-store.ts'
+import { runAlone } from '../../server/src/database/sqlite-backup-file.ts'
 import { openSqliteFile } from '../../server/src/database/sqlite-file.ts'
 import type { Backend, Opening, Outcome } from '../../server/src/database/thread-messages.ts'
 import { patient } from '../../server/test/cluster/tie-breaker/conformance.ts'
 import { folderOfRelease, hasLastRelease, RELEASES } from '../cluster/last-release/peers.ts'
+import { AGE_GUESTS, MONTH_MS } from './guest-suite.ts'
 import { open as openAuthority } from './open-for-test.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { askerOf, written } from './store-suite.ts'
@@ -84,6 +86,38 @@ async function updateAndRollBack(release: string, old: Open, today: Open, where:
   await store.close()
 }
 
+/** Returns the guests who count as absent after all but "away" have come back under an earlier release. */
+async function absentAfterRollback(old: Open, today: Open, where: string, sql: (text: string) => Promise<unknown>) {
+  const guests = ['away', 'erased', 'in lobby', 'playing']
+  let store = await connect(old, where)
+  for (const account of [...guests, 'unrecorded']) await store.play(account, 0, {})
+  await store.close()
+  store = await connect(today, where)
+  await store.ask('seeGuests', { guests, others: [] })
+  await store.close()
+  await sql(AGE_GUESTS.join(';'))
+  store = await connect(old, where)
+  await store.play('playing', 0, {})
+  await store.ask('isAdopted', { account: 'in lobby' })
+  await store.ask('deleteAccount', { account: 'erased' })
+  await store.close()
+  store = await connect(today, where)
+  const absentFor = async (absentMs: number) =>
+    (await store.ask('absentGuests', { after: '', limit: 9, absentMs })).absent.map(({ account }) => account)
+  expect(await absentFor(-MONTH_MS)).toEqual(['away', 'in lobby', 'playing'])
+  return absentFor(MONTH_MS).finally(store.close)
+}
+
+it.skipIf(!hasLastRelease).each(RELEASES)(
+  'after a rollback of an SQLite file to %s, all guests count as seen',
+  async (release) => {
+    const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+    const [old, file] = [await openerOf(release, 'sqlite-file.ts', 'openSqliteFile'), join(folder, 'game.db')]
+    expect(await absentAfterRollback(old, openSqliteFile, file, (text) => runAlone(file, text))).toEqual([])
+  },
+)
+
 it.skipIf(!hasLastRelease).each(WITH_DATABASE)(
   'an SQLite file goes through an update from %s and a rollback',
   async (release) => {
@@ -140,6 +174,27 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
         await newDatabase(`update_${release}`),
       )
     })
+
+    it.each(RELEASES)(
+      'records the visits of guests under %s, and the last release can still back it up',
+      async (release) => {
+        const name = `guests_${release}`
+        const url = await newDatabase(name)
+        expect(
+          await absentAfterRollback(await openOld(release), openPostgresStore, url, (text) => postgres.sql(text, name)),
+        ).toEqual(['away'])
+        if (release !== RELEASES.at(-1)) return
+        const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
+        onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+        const { backUp } = await import(join(folderOfRelease(release), 'server/src/database/back-up.ts'))
+        await backUp(url, join(folder, 'backup.db'))
+        const copy = await kept(openSqliteFile, join(folder, 'backup.db'))
+        expect(await copy.ask('absentGuests', { after: '', limit: 9, absentMs: MONTH_MS })).toMatchObject({
+          examined: 3,
+          absent: [],
+        })
+      },
+    )
 
     it('servers that start at once close all to the public roles, while an earlier release goes on saving', async () => {
       const url = await newDatabase('grants')

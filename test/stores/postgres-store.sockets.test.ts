@@ -7,6 +7,7 @@ import { openStore } from '../../server/src/database/open-store.ts'
 import type { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { examineServer } from '../../server/src/doctor/doctor.ts'
+import { guestSuite } from './guest-suite.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
@@ -49,6 +50,11 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
   undoSuite(anyStore)
   operatorSuite(anyStore)
   historySuite(anyStore)
+  guestSuite(async () => {
+    const sql = (text: string) => postgres.sql(text, 'suite')
+    await sql('TRUNCATE tickmesh_decisions, tickmesh_scores, tickmesh_record, tickmesh_logins, tickmesh_saved CASCADE')
+    return { store: { ask: (name, given, done) => anyStore().ask(name, given, done) }, sql }
+  })
 
   it('many races split no save, and each server keeps to four connections', async () => {
     for (let round = 100; round < 400; round += 3) await Promise.all([0, 1, 2].map((at) => race(anyStore, round + at)))

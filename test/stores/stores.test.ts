@@ -7,6 +7,7 @@ import { READ_ADDITIONS } from '../../server/src/database/table-schema.ts'
 import { RECORD_ENTRIES } from '../../server/src/store/admin-api.ts'
 import { operatorsInMemory } from '../../server/src/store/memory-admin-operations.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
+import { guestSuite } from './guest-suite.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
 import { askerOf, storeSuite, written } from './store-suite.ts'
@@ -35,6 +36,15 @@ describe('SQLite', () => {
   undoSuite(() => store)
   operatorSuite(() => store)
   historySuite(() => store, pass)
+  guestSuite(async () => {
+    const own = open(':memory:')
+    const empty = new SqliteStore(
+      { ...own, prepare: (sql) => statements.add(sql) && own.prepare(sql) },
+      { ...host, nowMs: Date.now },
+    )
+    onTestFinished(() => empty.close())
+    return { store: empty, sql: (text) => own.exec(text) }
+  })
   afterAll(() => {
     // No operation of the suite has read a whole table that grows with the players.
     for (const sql of [...statements])
@@ -78,6 +88,17 @@ it('a sweep deletes the earlier states of more than 90 days', async () => {
   }
   store.sweep()
   expect(await ask('earlierStates', { from: '', limit: 1 })).toMatchObject([{ cause: 'main@2' }])
+})
+
+it('a sweep forgets the old visit of a guest only if the guest has saved nothing', async () => {
+  const { store, ask, room } = emptySqlite()
+  await (await room()).hold('saver')
+  store.query(`INSERT INTO tickmesh_scores (board, account, name, score) VALUES ('duel', 'rated', '', 1)`)
+  await ask('seeGuests', { guests: ['passer-by', 'rated', 'saver'], others: [] })
+  nowMs += 400 * 86_400_000
+  await ask('seeGuests', { guests: ['new'], others: [] })
+  store.sweep()
+  expect(store.query('SELECT hash FROM tickmesh_decisions').map(({ hash }) => hash)).toEqual(['new', 'rated', 'saver'])
 })
 
 it('a score without a source goes only if its account has no other character', async () => {

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { SILENT_MS } from '../features/saves/save-lock-timeout.ts'
 import { type AccountData, type AccountOperations, type Ban, type EarlierData, NOTED } from '../store/store-api.ts'
+import { GUESTS, keepHoldsOf } from './guest-sql.ts'
 import { evictSilent, SILENCE } from './save-session-sql.ts'
 import { type Transactions, typed } from './transaction.ts'
 
@@ -91,6 +92,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
               AND EXISTS (SELECT 1 FROM tickmesh_runs WHERE id = run AND seen_ms > :now - ${SILENT_MS})`,
       },
       { as: 'logins', sql: `SELECT issuer, subject ${OWN_LOGINS}` },
+      { as: 'visits', sql: `SELECT at_ms FROM ${GUESTS} AND hash = :account` },
       { as: 'bans', sql: `${ACTIVE_BANS} AND subject = :account` },
       {
         as: 'earlier',
@@ -98,7 +100,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
               WHERE :brief = 0 AND key IN (SELECT key ${OWN_ROWS}) ORDER BY key, serial`,
       },
     ],
-    result: ({ characters, scores, logins, bans, earlier = [], names = [], rooms = [] }) => ({
+    result: ({ characters, scores, logins, bans, visits, earlier = [], names = [], rooms = [] }) => ({
       characters: typed(characters),
       scores: typed<AccountData['scores'][number]>(
         scores?.map(({ mu, sigma, is_removed, ...entry }) => ({
@@ -109,6 +111,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       ),
       logins: typed(logins),
       ban: typed<Ban>(bans)[0] ?? null,
+      ...(visits?.[0] && { lastSeenMs: Number(visits[0].at_ms) }),
       ...(names.length > 0 && { names: names.map(({ name }) => String(name)) }),
       ...(rooms.length > 0 && { rooms: rooms.map(({ room }) => String(room)) }),
       ...(earlier.length > 0 && { earlier: typed<EarlierData>(earlier) }),
@@ -127,12 +130,12 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
               WHERE account = :account AND COALESCE(run, '') <> '' RETURNING key`,
         endsIf: 'some',
       },
-      `UPDATE tickmesh_meta SET value = CAST((SELECT MAX(hold) ${OWN_ROWS}) AS text)
-       WHERE name = 'deleted_hold' AND CASE WHEN name = 'deleted_hold' THEN CAST(value AS bigint) END < (SELECT MAX(hold) ${OWN_ROWS})`,
+      keepHoldsOf(OWN_ROWS),
       // A join may have created another row since the check. Earlier states go with their rows.
       `DELETE ${OWN_ROWS} AND run IS NULL`,
       'DELETE FROM tickmesh_scores WHERE account = :account',
       `DELETE ${OWN_LOGINS}`,
+      `DELETE FROM ${GUESTS} AND hash = :account`,
       `UPDATE tickmesh_record SET account = NULL, detail = '' WHERE account = :account`,
       decided('erased'),
     ],

@@ -48,6 +48,7 @@ export const BATCHED: readonly Queued['name'][] = [
   'renew',
   'isAdopted',
   'logIn',
+  'seeGuests',
   'hasWorld',
   'openRun',
   'take',
@@ -95,6 +96,7 @@ export class ConnectionPoolQueue {
   #laneOf(name: Queued['name']): Lane {
     // If a renewal is late, other servers delete this server's runs. A late handover has the same effect.
     if (name === 'renew' || name.endsWith('Handover')) return this.#lanes.locks
+    if (name === 'absentGuests' || name === 'deleteGuests') return this.#lanes.saves
     return name === 'save' || name === 'endRun' || name === 'sweep' ? this.#lanes.saves : this.#lanes.joins
   }
 

@@ -1,6 +1,7 @@
 /** The statements with which each server brings PostgreSQL's tables and procedures up to date, in one transaction. */
 import { closeToPublic } from '../cluster/net/tie-breakers/postgres-revoke-public.ts'
 import { BATCHED } from './connection-pool-queue.ts'
+import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import { batchOf, procedureOf, type StoredProcedure } from './stored-procedures.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
@@ -30,6 +31,7 @@ export const SET_UP = [
     IF (${READ_FORMAT}) > ${MIGRATIONS.length} THEN RETURN; END IF;
     ${MIGRATIONS.map((sql, at) => `IF (${READ_FORMAT}) = ${at} THEN ${sql}; END IF;`).join('\n')}
     ${ADDITIONS.map((sql, at) => `IF (${READ_ADDITIONS}) = ${at} THEN ${STOP_SAVES}; ${sql}; END IF;`).join('\n')}
+    IF NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
     ${[...PROCEDURES.values()].map(({ name, create }) => `IF to_regproc('${name}') IS NULL THEN ${create}; END IF;`).join('\n')}
   END $all$`,
   closeToPublic('tickmesh_'),

@@ -37,7 +37,7 @@ const DEADLOCK = '40P01'
 const UNDEFINED_TABLE = '42P01'
 const NO_PRIVILEGE = '42501'
 const GRANT = 'Connect as the user that owns the tables tickmesh_*, or as a member of it, with CREATE on its schema.'
-const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include save history, undo, seasons, score deletion and the audit log. Start once as the owner of the tables tickmesh_*, grant this user all rights on them, and restart.`
+const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include save history, undo, seasons, score deletion, guests' retention and the audit log. Start once as the owner of the tables tickmesh_*, grant this user all rights on them, and restart.`
 
 /** A migration builds indexes, so it gets another second for each megabyte of its tables. */
 const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))) / 1000 AS ms`

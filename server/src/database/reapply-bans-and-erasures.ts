@@ -31,7 +31,7 @@ export function reapplyBansAndErasures(backup: SqliteBackupFile, present: string
       carried.isForeign = 2 * shared < Math.min(own, theirs)
     },
     () => {
-      // Only an erasure removes a row. So a database that lacks none has grown from the backup's state.
+      // Only erasing and pruning remove rows. So a database that lacks none has grown from the backup's state.
       const hasGrown = carried.problem === undefined && carried.missing === 0
       const hasBanned = count(`present.tickmesh_meta WHERE name = 'ban_revision' AND value <> '0'`) > 0
       carried.bans = ban(backup, hasGrown && hasBanned)
@@ -62,9 +62,11 @@ function erase(backup: SqliteBackupFile): number {
   const { store, tables } = backup
   const hashes = newer(backup, 'erased', 'present', 'main')
   const before = hashes.size
-  for (const { name } of tables.filter(({ columns }) => before > 0 && columns.includes('account')))
-    for (const rows of backup.batches({ name, columns: ['account'] }))
-      for (const { account } of rows) {
+  const places = tables.flatMap(({ name, columns }) => (columns.includes('account') ? { name, column: 'account' } : []))
+  // A guest may have nothing but a last visit.
+  for (const { name, column } of before > 0 ? [...places, { name: 'tickmesh_decisions', column: 'hash' }] : [])
+    for (const rows of backup.batches({ name, columns: [column] }))
+      for (const { [column]: account } of rows) {
         if (typeof account !== 'string' || !hashes.delete(hashOf(account))) continue
         store.ask('deleteAccount', { account }, (answer) => {
           if (!answer.ok) throw new Error(answer.problem)

@@ -8,6 +8,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isOwned } from './back-up.ts'
 import { FORGET_HANDOVERS } from './deploy-handover-sql.ts'
+import { seeAllGuests } from './guest-sql.ts'
 import { type Reapplied, reapplyBansAndErasures } from './reapply-bans-and-erasures.ts'
 import { type Target, whileOwned, withTarget } from './restore-target.ts'
 import { copyFile, inFolder, putInPlace, SqliteBackupFile } from './sqlite-backup-file.ts'
@@ -78,6 +79,8 @@ async function replace(target: Target, copy: SqliteBackupFile, present: string, 
       `The database has other players than the backup. Check that both are of the same game. ${TO_REPLACE}`,
     )
   copy.store.query(FORGET_HANDOVERS)
+  // The visits since the backup may be lost.
+  if (replaces !== 'nothing') copy.store.query(seeAllGuests(String(Date.now())))
   // An idle server may outlast the restore. A new revision makes it read the bans again.
   copy.store.query(`UPDATE tickmesh_meta SET value = ? WHERE name = 'ban_revision'`, [randomUUID()])
   const [{ characters, worlds } = {}] = copy.store.query(COUNT)

@@ -1,19 +1,24 @@
 /** All that a server has only with a database. `serve` loads this file when it needs a database. */
+import { statSync } from 'node:fs'
 import { NetError } from '@tickmesh/shared'
 import type { ReadIssuers } from '../connections/login-issuer-change-check.ts'
 import { Saves, type SavesOptions } from '../features/saves/saves.ts'
 import { roomsOfAccount } from '../host/list-rooms.ts'
 import type { RoomKeeper } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
+import { accountOf } from '../store/account.ts'
 import { type AuditLog, SERVER_CODE } from '../store/audit-log.ts'
 import { Database } from '../store/database.ts'
 import { operatorsInMemory } from '../store/memory-admin-operations.ts'
 import { MemoryStore } from '../store/memory-store.ts'
+import type { RetentionOptions } from '../store/retention-options.ts'
 import type { Store } from '../store/store-api.ts'
 import { type Accounts, accountsFor } from './accounts.ts'
 import { operatorRequests } from './admin-requests.ts'
 import { databaseName, type PlaceOptions, serverDatabaseLocation } from './database-location.ts'
+import { GuestVisits } from './guest-visits.ts'
 import { dialStore, openStore } from './open-store.ts'
+import { dailyPruning } from './prune-guests.ts'
 import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
 
 export interface DatabaseOptions extends PlaceOptions {
@@ -23,6 +28,7 @@ export interface DatabaseOptions extends PlaceOptions {
   readonly devMatches?: { readonly memory: Store; readonly hasMatches: boolean } | undefined
   readonly region?: string
   readonly databaseConnections?: number
+  readonly retention?: RetentionOptions
   /** On a shard with a supervisor: has the supervisor open the file for all its shards. Returns the file's path. */
   readonly shareDatabase?: (where: string) => Promise<string>
 }
@@ -34,6 +40,8 @@ export interface ServerDatabase {
   /** Call this once. From then on, the record is kept in this database. */
   openAccounts(host: Pick<RoomHost, 'bans' | 'runner'>, record: AuditLog, keeper?: RoomKeeper): Accounts
   readonly issuers: ReadIssuers
+  /** The size of an SQLite file with its log. Undefined for other databases. */
+  fileBytes(): number | undefined
   /** Call this after the last saves. */
   close(): Promise<void>
 }
@@ -51,7 +59,9 @@ export async function openDatabase(
   if (doubt !== undefined)
     parts.log({ level: 'warn', event: 'database-url-unused', message: `${doubt.problem} ${doubt.remedy}` })
   const passesWorlds = options.cluster === undefined && !options.keepMatches
-  const saves = new Saves({ ...parts, store, passesWorlds, region: options.region })
+  let visits: GuestVisits | undefined
+  const onVisit = (account: string, isGuest: boolean) => visits?.see(account, isGuest)
+  const saves = new Saves({ ...parts, store, passesWorlds, onVisit, region: options.region })
   return {
     saves,
     shared: isUrl(where) ? store : undefined,
@@ -62,6 +72,10 @@ export async function openDatabase(
       record.region = options.region
       const roomsOf = (account: string) => roomsOfAccount(runner, account)
       const onScores = () => saves.boards.forget()
+      const online = () => [...bans.identities()].flatMap((identity) => accountOf(identity) ?? [])
+      const log: typeof parts.log = (line) => void (saves.database.isClosed || parts.log(line))
+      const onRecorded = dailyPruning({ database, timer, record }, options.retention ?? {}, log)
+      if (where !== 'memory') visits = new GuestVisits({ database, timer, online, onRecorded })
       return accountsFor(
         {
           database,
@@ -84,12 +98,18 @@ export async function openDatabase(
         apart.problem === UNKNOWN_OPERATION || apart.problem === NOT_MIGRATED ? undefined : Promise.reject(error)
       return apart.request('issuers', null).catch(unlessUnknown)
     },
+    fileBytes: () => (isUrl(where) || where === 'memory' ? undefined : bytesOf(name) + bytesOf(`${name}-wal`)),
     async close() {
+      visits?.close()
       await saves.close(0)
       saves.database.isClosed = true
       await store.close?.()
     },
   }
+}
+
+function bytesOf(file: string): number {
+  return statSync(file, { throwIfNoEntry: false })?.size ?? 0
 }
 
 async function storeOf(

@@ -2,6 +2,7 @@ import { EARLIER_DAYS, type Operation } from '../store/store-api.ts'
 import { ACCOUNT_SQL } from './account-sql.ts'
 import { OPERATOR_SQL } from './admin-sql.ts'
 import { HANDOVER_SQL } from './deploy-handover-sql.ts'
+import { FORGET_PASSERS_BY, GUEST_SQL } from './guest-sql.ts'
 import { BOARD_SQL } from './leaderboard-sql.ts'
 import { EARLIER_SQL } from './save-history-sql.ts'
 import { RUN_SQL } from './save-session-sql.ts'
@@ -13,6 +14,7 @@ export const TRANSACTIONS: Transactions<Operation> = {
   ...WORLD_SQL,
   ...HANDOVER_SQL,
   ...ACCOUNT_SQL,
+  ...GUEST_SQL,
   ...BOARD_SQL,
   ...EARLIER_SQL,
   ...OPERATOR_SQL,
@@ -34,5 +36,6 @@ export const SWEEP: Statements = {
      WHERE id IN (SELECT id FROM tickmesh_results WHERE at_ms < :now - ${30 * DAY_MS} LIMIT 5000)`,
     `DELETE FROM tickmesh_earlier
      WHERE (key, serial) IN (SELECT key, serial FROM tickmesh_earlier WHERE at_ms < :now - ${EARLIER_DAYS * DAY_MS} LIMIT 1000)`,
+    FORGET_PASSERS_BY,
   ],
 }

@@ -1,5 +1,6 @@
 /** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
+import { SQLITE_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import type { Sqlite, SqliteStatement } from './sqlite-driver.ts'
 import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
@@ -42,12 +43,16 @@ export class SqliteStore implements Store {
       sqlite.exec('PRAGMA foreign_keys = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384')
       sqlite.exec('PRAGMA secure_delete = ON')
       this.#transact(true, () => {
-        sqlite.exec(CREATE_META)
+        // A trigger takes a repeated `CREATE_META` for an earlier release.
+        if (this.query(`SELECT 1 FROM sqlite_master WHERE name = 'tickmesh_meta'`).length === 0)
+          sqlite.exec(CREATE_META)
         const format = Number(this.query(READ_FORMAT)[0]?.format)
         checkFormat(format)
         for (const migration of MIGRATIONS.slice(format)) sqlite.exec(translated(migration))
         const additions = Number(this.query(READ_ADDITIONS)[0]?.additions)
         for (const addition of ADDITIONS.slice(additions)) sqlite.exec(translated(addition))
+        if (this.query(SQLITE_GUEST_TRIGGERS.find).length === 0) sqlite.exec(SQLITE_GUEST_TRIGGERS.create)
+        sqlite.exec(SQLITE_GUEST_TRIGGERS.reopen)
       })
     } catch (error) {
       this.close()

@@ -63,6 +63,12 @@ export class Bans {
     if (this.#areAny() && this.#mustSweep) this.#sweep()
   }
 
+  /** @internal The identities of all clients, and of the players whose seats are kept. */
+  *identities(): Generator<unknown> {
+    for (const { identity } of this.#clients) yield identity
+    for (const { seats } of this.#rooms.values()) for (const { who } of seats.players) yield who.identity
+  }
+
   /** Whether a ban could remove a client, or a player whose seat is kept. */
   #hasPeople(): boolean {
     for (const { info } of this.#clients) if (info.isBot !== true) return true

@@ -57,6 +57,7 @@ export interface OperatedServer extends IdleServer {
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: OperatedShard | undefined
   readonly saves?: MetricsSource['saves']
+  readonly files?: MetricsSource['files']
   /** Only on a single server that keeps its matches. */
   readonly unsavedRooms?: (() => number) | undefined
   /** Undefined unless Agones runs this server. */
@@ -254,12 +255,22 @@ export class HealthAndMetrics {
   }
 
   private get measured(): MetricsSource {
-    const { host, guard, lines, cluster, saves } = this.server
+    const { host, guard, lines, files, cluster, saves } = this.server
     const figures = cluster?.figures
     const isReady = notReady(this.readiness(figures)) === undefined
     const { refused } = guard.counts
     const unsavedRooms = figures?.unsavedRooms ?? this.server.unsavedRooms?.()
-    return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, saves, unsavedRooms, isReady }
+    return {
+      stats: host.stats,
+      counts: host.counts,
+      refused,
+      lines,
+      files,
+      cluster: figures,
+      saves,
+      unsavedRooms,
+      isReady,
+    }
   }
 }
 

@@ -30,6 +30,14 @@ export interface MetricsSource {
   readonly cluster?: ClusterFigures | undefined
   /** Undefined on a server without a database. */
   readonly saves?: Saves | undefined
+  readonly files?: WatchedFiles | undefined
+}
+
+/** What grows or expires on the disk. */
+interface WatchedFiles {
+  readonly database?: { fileBytes(): number | undefined } | undefined
+  readonly recordings?: { readonly bytes: number } | undefined
+  readonly certificate?: { readonly expiresMs: number } | undefined
 }
 
 /** The codes with which a client can be refused or dropped. */
@@ -136,6 +144,7 @@ export class ServerMetrics {
       ...(cluster === undefined ? [] : [...clusterMetrics(cluster), ...versionMetrics(cluster)]),
       ...(this.hasAuthority ? authorityMetrics(cluster?.authority) : []),
       ...(saves === undefined ? [] : databaseMetrics(saves)),
+      ...fileMetrics(source.files ?? {}),
       ...this.process.read(),
     ]
     return metrics.map(metricText).join('\n')
@@ -274,6 +283,16 @@ function databaseMetrics({ database: { awayMs, counts }, unsavedRooms }: Saves):
     ['tickmesh_database_failures_total', 'Requests that failed, or got no answer in time.', counts.failures],
     ['tickmesh_database_rooms_unsaved', 'Rooms with changes that the database lacks.', unsavedRooms],
   ]
+}
+
+function fileMetrics({ database, recordings, certificate }: WatchedFiles): Metric[] {
+  const leftS = certificate && Math.round((certificate.expiresMs - Date.now()) / 1000)
+  const metrics = [
+    ['tickmesh_database_file_bytes', 'Size of the SQLite file and its log.', database?.fileBytes()],
+    ['tickmesh_recordings_bytes', 'Size of the recordings in the folder of --record.', recordings?.bytes],
+    ['tickmesh_certificate_left_seconds', 'Time until the served TLS certificate expires.', leftS],
+  ] as const
+  return metrics.flatMap(([name, help, figure]): Metric[] => (figure === undefined ? [] : [[name, help, figure]]))
 }
 
 function keysOf<Key extends string>(table: Readonly<Record<Key, unknown>>): readonly Key[] {

@@ -16,6 +16,7 @@ import type { ConsoleOptions } from '../operations/dashboard/console-tokens.ts'
 import type { OpsOptions } from '../operations/health-and-metrics.ts'
 import type { LogLevel } from '../operations/pino-log.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
+import type { RetentionOptions } from '../store/retention-options.ts'
 import type { FrontName, PageHandler, TlsFiles } from '../transport/listener.ts'
 import type { WebRtcOptions } from '../transport/rtc-options.ts'
 import type { SharedPort } from '../transport/shared-port.ts'
@@ -219,6 +220,8 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    * secrets, such as hidden fields and random seeds, so only the owner may read the files. Off by default.
    */
   readonly record?: { readonly dir: string }
+  /** Deletes absent guests and old recordings. Off by default. */
+  readonly retention?: RetentionOptions
   /**
    * Opens the lobby: a list of all rooms, quick match, parties and chat, for `lobby(game, url)`. Everyone who may connect
    * may use it, and gets tickets for rooms from it. Off by default. A cluster always has a lobby.

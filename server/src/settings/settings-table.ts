@@ -80,6 +80,7 @@ function setting(flag: string, kind: ValueParser, about: string, more: More = {}
 
 const port = wholeNumber(0, 65_535, 'PORT')
 const ms = (max: number, min = 0): ValueParser => wholeNumber(min, max, 'MS')
+const days = wholeNumber(1, 36_500, 'DAYS')
 const file = path('FILE')
 const folder = path('DIR')
 const token = textLike('TOKEN', /^[^\0\r\n]+$/, 'one line of text')
@@ -164,6 +165,18 @@ const rooms = {
     },
   ),
   'record.dir': setting('record', folder, 'records each match to a file in this directory, for replays'),
+  'retention.guestDays': setting(
+    'retention-guest-days',
+    days,
+    'deletes guests who stay away this long; by default never',
+  ),
+  'retention.recordingDays': setting('retention-recording-days', days, 'deletes older recordings; by default never'),
+  'retention.recordingMegabytes': setting(
+    'retention-recording-megabytes',
+    wholeNumber(1, 1_000_000_000),
+    'deletes the oldest recordings above this total; by default never',
+  ),
+  'retention.dryRun': setting('retention-dry-run', onOrOff, 'only logs what the retention would delete'),
   development: setting(
     'development',
     onOrOff,

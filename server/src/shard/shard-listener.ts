@@ -33,5 +33,13 @@ export async function listenAsShard(
   const info = { transport: 'ws', playsAt: publicUrl(shared.own.url, options.path) }
   const door = await listenWs({ ...options, accept: (link, entry) => options.accept(link, entry, info) }, shared)
   const own = await listenOn(transport, log, { ...options, port: shared.own.port })
-  return { name: own.name, port: door.port, close: () => Promise.all([door.close(), own.close()]).then(() => {}) }
+  return {
+    name: own.name,
+    port: door.port,
+    useCertificate(pair) {
+      own.useCertificate?.(pair)
+      door.useCertificate?.(pair)
+    },
+    close: () => Promise.all([door.close(), own.close()]).then(() => {}),
+  }
 }

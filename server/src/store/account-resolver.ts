@@ -36,6 +36,8 @@ export interface IdentityParts {
   readonly entropy: () => number
   readonly loginCheck?: LoginCheck | undefined
   readonly development?: boolean
+  /** @internal `isGuest` is false for a ticket, whose identity any backend may have written. */
+  readonly onVisit?: ((account: string, isGuest: boolean) => void) | undefined
 }
 
 export interface Credentials {
@@ -71,7 +73,9 @@ export class AccountResolver {
     if (loginCheck?.allowsGuests === false) throw noGuests()
     if (guest === undefined) throw refusal('this client is too old to have an account.', 'Reload the page.')
     const secret = await this.#validSecret(guest, patience)
-    return { identity: { id: this.#accountOf('guest', secret), isGuest: true }, guest: secret }
+    const id = this.#accountOf('guest', secret)
+    this.#parts.onVisit?.(id, true)
+    return { identity: { id, isGuest: true }, guest: secret }
   }
 
   /**
@@ -86,6 +90,7 @@ export class AccountResolver {
         'this ticket is for a guest who has logged in since.',
         'Open the lobby again.',
       )
+    if (isGuest === true) this.#parts.onVisit?.(accountOf(identity) ?? '', false)
   }
 
   async #logIn(login: Login, secret: string | undefined, patience: RetryOptions): Promise<Identified> {

@@ -6,6 +6,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { OperatorOperations } from './admin-api.ts'
+import type { GuestOperations } from './guest-api.ts'
 
 /** One time that a save session has held a row. `hold` grows whenever a free row is taken, so it never repeats for a key. */
 export interface Hold {
@@ -221,6 +222,8 @@ export interface AccountData {
   readonly scores: readonly (Partial<Rating> & Score & { readonly isRemoved?: true })[]
   readonly logins: readonly { readonly issuer: string; readonly subject: string }[]
   readonly ban: Ban | null
+  /** When a guest was last seen, in ms since 1970, if that is recorded. */
+  readonly lastSeenMs?: number
   /** The names of its characters, and the rooms that have them now, if there are any. */
   readonly names?: readonly string[]
   readonly rooms?: readonly string[]
@@ -301,6 +304,7 @@ export type Operations = SaveSessionOperations &
   AccountOperations &
   BoardOperations &
   HistoryOperations &
+  GuestOperations &
   OperatorOperations
 export type Operation = keyof Operations
 export type Given<Name extends Operation> = Parameters<Operations[Name]>[0]

@@ -14,6 +14,12 @@ export interface TlsFiles {
   readonly keyFile: string
 }
 
+/** The contents of `TlsFiles`. */
+export interface TlsPair {
+  readonly cert: string
+  readonly key: string
+}
+
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => unknown
 
 /**
@@ -63,6 +69,8 @@ export type FrontName = 'ws' | 'uWebSockets.js'
 export interface Listener {
   readonly name: FrontName
   readonly port: number
+  /** With `tls`: new connections get this pair, which the files have now. If this throws, the previous pair stays. */
+  useCertificate?(pair: TlsPair): void
   /** Stops listening, and lets running HTTP requests finish for up to 2 s. Close all WebSocket connections before. */
   close(): Promise<void>
 }

@@ -23,21 +23,37 @@ export async function listenUws(uws: UwsModule, options: ListenerOptions): Promi
   const { tls, path } = options
   if (tls !== undefined) await readTlsFiles(tls)
   if (await isPortTaken(options)) throw portInUse(options.port, 'is used by another program')
-  const app: UwsApp =
-    tls === undefined ? uws.App() : uws.SSLApp({ cert_file_name: tls.certFile, key_file_name: tls.keyFile })
   const http = new UwsHttpAdapter(options)
-  app.ws('/*', behaviour(uws, options))
-  app.any('/*', (response, request) => {
-    if (request.getHeader('upgrade').toLowerCase() !== 'websocket') return http.take(response, request)
-    if (!acceptsWebSockets(path, request.getUrl())) return refuse(response, wrongPath(path))
-    refuse(response, { status: 400, text: 'This is not a valid WebSocket handshake. Use a WebSocket client.' })
-  })
-  const token = listen(app, options)
+  const sockets = behaviour(uws, options)
+  const listenAt = (port: number): unknown => {
+    const app: UwsApp =
+      tls === undefined ? uws.App() : uws.SSLApp({ cert_file_name: tls.certFile, key_file_name: tls.keyFile })
+    app.ws('/*', sockets)
+    app.any('/*', (response, request) => {
+      if (request.getHeader('upgrade').toLowerCase() !== 'websocket') return http.take(response, request)
+      if (!acceptsWebSockets(path, request.getUrl())) return refuse(response, wrongPath(path))
+      refuse(response, { status: 400, text: 'This is not a valid WebSocket handshake. Use a WebSocket client.' })
+    })
+    return listen(app, { ...options, port })
+  }
+  let token = listenAt(options.port)
   http.port = uws.us_socket_local_port(token)
+  if (tls !== undefined && options.port === 0) {
+    // A renewal needs a shared port, and uWebSockets.js shares only one that it was given by number.
+    uws.us_listen_socket_close(token)
+    token = listenAt(http.port)
+  }
   let isListening = true
   return {
     name: 'uWebSockets.js',
     port: http.port,
+    // An app cannot change its certificate. So a new app takes over the port, and the old one keeps its connections.
+    useCertificate() {
+      if (!isListening) return
+      const previous = token
+      token = listenAt(http.port)
+      uws.us_listen_socket_close(previous)
+    },
     close: () => {
       // Closing the listening socket twice would end the process.
       if (isListening) uws.us_listen_socket_close(token)

@@ -43,10 +43,9 @@ export async function listenWs(options: ListenerOptions, shared?: SharedPort): P
     keepAliveTimeout: KEEP_ALIVE_MS,
     maxHeaderSize: MAX_HEADER_BYTES,
   }
-  const http =
-    tls === undefined
-      ? createServer(settings)
-      : createTlsServer({ ...settings, handshakeTimeout: HEADERS_TIMEOUT_MS, ...(await readTlsFiles(tls)) })
+  const https =
+    tls && createTlsServer({ ...settings, handshakeTimeout: HEADERS_TIMEOUT_MS, ...(await readTlsFiles(tls)) })
+  const http = https ?? createServer(settings)
   const connections = new KeepAliveConnections(http)
   const onRequest = requestListener(options)
   http.on('request', (request, response) => {
@@ -65,6 +64,7 @@ export async function listenWs(options: ListenerOptions, shared?: SharedPort): P
   return {
     name: 'ws',
     port: (shared ?? (http.address() as AddressInfo)).port,
+    useCertificate: (pair) => https?.setSecureContext(pair),
     close() {
       shared?.onConnection((socket) => socket.destroy())
       http.close()

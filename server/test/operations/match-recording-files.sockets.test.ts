@@ -1,5 +1,5 @@
 /** Tests the journal files that a server writes, on a real disk. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openJournal, Replay } from '@tickmesh/shared'
@@ -42,6 +42,65 @@ describe('a server that records', () => {
     expect(replay.tick).toBeGreaterThan(20)
     expect(replay.journal.head.room).toBe('den')
   })
+
+  const DAY_MS = 86_400_000
+
+  it.each([
+    [{}, '1 5 9 best', []],
+    [{ recordingDays: 3, dryRun: true }, '1 5 9 best', ['Would delete 2 of 3']],
+    [{ recordingDays: 3 }, '1 best', ['Deleted 2 of 3']],
+    [{ recordingMegabytes: 1 }, '1 5 best', ['Deleted 1 of 3']],
+  ])('with the retention %o keeps the recordings %s', async (retention, kept, said) => {
+    for (const days of [1, 5, 9, 99]) {
+      const path = join(dir, days === 99 ? 'best.tickmesh' : `${days}-1970-01-01T00-00-00-000Z.tickmesh`)
+      const ended = new Date(Date.now() - days * DAY_MS)
+      writeFileSync(path, new Uint8Array(400_000))
+      utimesSync(path, ended, ended)
+    }
+    const lines: LogLine[] = []
+    const server = await serve(walkers, walkerRules, {
+      host: '127.0.0.1',
+      record: { dir },
+      retention,
+      log: (line) => lines.push(line),
+    })
+    const metrics = async () => (await fetch(`http://127.0.0.1:${server.port}/metrics`)).text()
+    await expect.poll(metrics).toContain(`tickmesh_recordings_bytes ${400_000 * (kept.split(' ').length - 1)}`)
+    await server.close()
+    expect(
+      readdirSync(dir)
+        .map((name) => name.split(/[-.]/)[0])
+        .sort()
+        .join(' '),
+    ).toBe(kept)
+    expect(
+      lines.flatMap(({ event, message }) => (event === 'retention' ? message.split(' recordings')[0] : [])),
+    ).toEqual(said)
+  })
+
+  it.each([
+    [{}, 9, false],
+    [{ recordingDays: 1 }, 0.5, false],
+    [{ recordingDays: 1 }, 9, true],
+    [{ recordingMegabytes: 1 }, 0.5, true],
+  ])(
+    'with the retention %o never deletes an open file, and after %d days splits it: %s',
+    async (retention, days, splits) => {
+      const shard = () => new MatchRecordingFiles(dir, () => {}, retention)
+      const [own, other] = [shard(), shard()]
+      const { sink, next } = own.record('town', new Date(Date.now() - 1_000))
+      // The second write begins only when the stream has counted the first.
+      for (const total of [600_000, 1_200_000]) {
+        sink.write(new Uint8Array(600_000))
+        await expect.poll(() => readdirSync(dir).map((name) => statSync(join(dir, name)).size)).toEqual([total])
+      }
+      for (const files of [own, other]) await files.sweep(Date.now() + days * DAY_MS)
+      next?.()?.sink.end()
+      sink.end()
+      await own.close()
+      expect(readdirSync(dir)).toHaveLength(splits ? 2 : 1)
+    },
+  )
 
   it('writes two files for two rooms whose names and start times give the same file name', async () => {
     const files = new MatchRecordingFiles(dir, () => {})

@@ -31,6 +31,7 @@ const HEALTHY = {
   tickmesh_rooms_held: '0x10 2x2 0x16',
   tickmesh_room_failures_total: '0x10 6x19',
   tickmesh_database_away_seconds: '0x30',
+  tickmesh_certificate_left_seconds: '2600000-60x30',
   'tickmesh_log_lines_total{level="error"}': '0x30',
   'tickmesh_log_lines_total{level="info"}': '0+5x30',
   'tickmesh_rooms_overload{level="0"}': '9x30',
@@ -93,6 +94,7 @@ const CAUSES: Readonly<Record<string, Partial<Record<keyof typeof HEALTHY, strin
   TickmeshAuthority: { tickmesh_cluster_authority_can_vote: '1x10 0x19' },
   TickmeshRoomsUnsafe: { tickmesh_cluster_rooms_unsafe: '0x10 4x19' },
   TickmeshStandbyBehind: { tickmesh_cluster_standby_lag_seconds: '0.1x10 3x19' },
+  TickmeshCertificate: { tickmesh_certificate_left_seconds: '605000-60x30' },
   TickmeshDatabase: { tickmesh_database_away_seconds: '0x10 5+60x19' },
   TickmeshDisk: { tickmesh_cluster_unsaved_seconds: '0x10 5+60x19' },
 }

@@ -1,6 +1,6 @@
 /** `tickmesh account`: looks after the players in the game's database, also while the server runs. */
 import { isIP } from 'node:net'
-import { type Accounts, accountsFor } from '@tickmesh/server/database'
+import { type Accounts, accountsFor, pruneGuests } from '@tickmesh/server/database'
 import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.ts'
 import { DATABASE_FLAGS } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
@@ -13,6 +13,7 @@ const HOUR_MS = 3_600_000
 
 interface Task {
   readonly accounts: Accounts
+  readonly parts: Parameters<typeof pruneGuests>[0]
   /** The words after the verb. Empty if they are left out. */
   readonly id: string
   readonly second: string
@@ -38,6 +39,14 @@ const VERBS: Readonly<Record<string, Verb>> = {
       const before = known(await accounts.get(id))
       await accounts.delete(id)
       return isEmpty(before) ? 'Nothing was deleted.' : `Deleted the characters, scores and logins of "${id}".`
+    },
+  },
+  'prune-guests': {
+    takes: 'DAYS',
+    flags: ['yes'],
+    async run({ parts, id, flags: { yes } }) {
+      const result = await pruneGuests(parts, { days: readCount(id, 'DAYS', 0, 36_500), isDryRun: !yes, by: OPERATOR })
+      return yes ? result : `${result} To delete them, add --yes.`
     },
   },
   ban: {
@@ -122,7 +131,7 @@ export async function run(args: readonly string[]): Promise<number> {
   await withDatabase(flags, async (database) => {
     const parts = { database, timer, record: recordIn(database), games: gamesInFolder }
     const accounts = accountsFor({ ...parts, writeBan: (ban) => database.request('ban', ban) }, OPERATOR)
-    const text = await verb.run({ accounts, id: words[0] ?? '', second: words[1] ?? '', flags })
+    const text = await verb.run({ accounts, parts, id: words[0] ?? '', second: words[1] ?? '', flags })
     console.log(text.split('\n').map(printable).join('\n'))
   })
   return 0

@@ -33,6 +33,7 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
   tickmesh doctor [--json] [flags]          diagnoses deployment problems; takes the same flags as start
   tickmesh account find TEXT                finds players by id, login, or name prefix
   tickmesh account show|export|delete ID    prints or deletes all of a player's saved data
+  tickmesh account prune-guests DAYS        counts the guests who were not seen for DAYS; [--yes] deletes them
   tickmesh account history ID               shows a character and its save history
   tickmesh account change ID PROPERTY       edits a character: --add VALUE, --remove ITEM, or --from OLD --to NEW [--force] [--strict]
   tickmesh account go-back ID SAVE [--yes]  previews restoring an earlier save; --yes restores it

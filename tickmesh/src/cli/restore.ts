@@ -34,7 +34,7 @@ export async function run(args: readonly string[]): Promise<number> {
     console.warn(`That file cannot be read (${problem}), so later erasures, bans and unbans may be undone. ${AGAIN}`)
   else if (missing > 0)
     console.warn(
-      `${missing} of the backup's characters and worlds were not in the database, and are back now. Perhaps the database was new, or an earlier Tickmesh erased them. So the restore may have undone some erasures and unbans. ${AGAIN}`,
+      `${missing} of the backup's characters and worlds were not in the database, and are back now. Perhaps the database was new, they were pruned as guests, or an earlier Tickmesh erased them. So the restore may have undone some erasures and unbans. ${AGAIN}`,
     )
   return 0
 }

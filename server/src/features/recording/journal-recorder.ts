@@ -13,11 +13,13 @@ export interface Recording {
   readonly sink: JournalSink
   /** When the recording began, as a human-readable string, such as an ISO date. */
   readonly startedAt: string
+  /** Called after each tick. If this returns a recording, the match continues in that one. */
+  next?(): Recording | undefined
 }
 
 export class JournalRecorder implements RoomFeature, Stepper {
   private readonly parts: CopiedParts
-  private readonly recording: Recording
+  private recording: Recording
   /** Runs the steps that this records. Undefined while a persistent room waits for its world. */
   private inner: Stepper | undefined
   /** Undefined before the recording begins, and after its end. */
@@ -35,6 +37,14 @@ export class JournalRecorder implements RoomFeature, Stepper {
 
   private begin(): void {
     if (this.inner !== undefined) return
+    const { match } = this.parts
+    this.openWriter()
+    // Other features change the world in `beforeSteps` and `afterSteps`, and that must not count as the steps' work.
+    this.inner = match.stepper
+    match.stepper = this
+  }
+
+  private openWriter(): void {
     const { match, options } = this.parts
     const { sink, startedAt } = this.recording
     const { secretSeed, id: room } = options
@@ -42,9 +52,6 @@ export class JournalRecorder implements RoomFeature, Stepper {
     const taker = new MetadataChangeTracker(this.parts)
     const state = () => taker.state()
     this.open = { taker, writer: new JournalWriter({ sink, sim, history, secretSeed, room, startedAt, state }) }
-    // Other features change the world in `beforeSteps` and `afterSteps`, and that must not count as the steps' work.
-    this.inner = match.stepper
-    match.stepper = this
   }
 
   step(tick: number): void {
@@ -61,6 +68,11 @@ export class JournalRecorder implements RoomFeature, Stepper {
       taker.look()
       // With interest management, shots are judged by what each client was sent. Replays do not know that.
       writer.endTick(taker.notes, hooks.rules.interest === undefined ? 'inputs' : 'states')
+      const next = this.recording.next?.()
+      if (next === undefined) return
+      this.recording = next
+      writer.end('The match continues in the next recording.')
+      this.openWriter()
     } catch (error) {
       this.fail(error)
     }

@@ -40,6 +40,8 @@ export interface SavesOptions {
   readonly passesWorlds?: boolean
   /** @internal */
   readonly region?: string | undefined
+  /** @internal */
+  readonly onVisit?: IdentityParts['onVisit']
 }
 
 /** The fractions of its multiples are spread evenly, however many there are. */
@@ -118,7 +120,7 @@ export class Saves {
 
   /** The host gets this and the bans from here, so that servers without a database do not load their code. */
   identities(parts: IdentityParts): AccountResolver {
-    return new AccountResolver(this.database, parts)
+    return new AccountResolver(this.database, { ...parts, onVisit: this.#options.onVisit })
   }
 
   readBans(): StoredBans {

@@ -2,6 +2,7 @@
 import { defineGame, int, type Journal, openJournal, press, Replay } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../../src/advanced.ts'
+import type { Recording } from '../../../src/features/recording/journal-recorder.ts'
 import type { Rules } from '../../../src/index.ts'
 import { TestServer } from '../../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules, walkers } from '../../test-game.ts'
@@ -41,6 +42,25 @@ describe('a recorded room', () => {
     expect(ended()).toBe(2)
     expect(journal('den').head).toMatchObject({ game: 'walkers', room: 'den', startedAt: 'now', tickRate: 60 })
     expect(journal('attic').endReason).toMatch(/^SERVER_STOPPING: /)
+  })
+
+  it('can continue in further files, each of which replays by itself', () => {
+    const files: Uint8Array[][] = []
+    const record = (): Recording => {
+      const chunks: Uint8Array[] = []
+      files.push(chunks)
+      const next = () => (chunks.length > 1 ? record() : undefined)
+      return { sink: { write: (bytes) => void chunks.push(bytes), end() {} }, startedAt: 'now', next }
+    }
+    const { server } = recorded({}, { record })
+    server.play([server.join()], 100, [60])
+    const x = [...(server.host.rooms.get('main')?.world.walker ?? [])][0]?.x
+    server.host.close()
+    const parts = files.map((chunks) => replayed(openJournal(new Uint8Array(Buffer.concat(chunks)), walkers)))
+    expect(parts.length).toBeGreaterThan(2)
+    expect(parts.slice(1).map(({ journal }) => journal.firstTick)).toEqual(parts.slice(0, -1).map(({ tick }) => tick))
+    expect(parts[1]?.players.size).toBe(1)
+    expect([...(parts.at(-1)?.world.byName.walker ?? [])][0]).toMatchObject({ x })
   })
 
   it('records who sits in a seat at each tick, even if the seat changes hands within one tick', () => {

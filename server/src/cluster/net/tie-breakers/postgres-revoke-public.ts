@@ -9,7 +9,7 @@ const OWN_TABLES = `SELECT oid::regclass AS name, relowner AS owner, relrowsecur
   WHERE starts_with(relname, prefix) AND relkind = 'r' AND pg_table_is_visible(oid) AND pg_has_role(relowner, 'USAGE')`
 /** Without a list of rights, everybody may call a procedure. */
 const OWN_PROCEDURES = `SELECT oid::regprocedure AS name, COALESCE(proacl, acldefault('f', proowner)) AS rights FROM pg_proc
-  WHERE starts_with(proname, prefix) AND prokind = 'p' AND pg_function_is_visible(oid) AND pg_has_role(proowner, 'USAGE')`
+  WHERE starts_with(proname, prefix) AND (prokind = 'p' OR prorettype = 'trigger'::regtype) AND pg_function_is_visible(oid) AND pg_has_role(proowner, 'USAGE')`
 /** The role 0 is PUBLIC. */
 const IS_OPEN = `EXISTS (SELECT FROM aclexplode(rights) WHERE grantee = 0 OR grantee IN (${API_ROLES}))`
 const WRITERS = `SELECT string_agg(grantee::regrole::text, ', ') FROM pg_class, aclexplode(relacl)
@@ -33,8 +33,8 @@ export const closeToPublic = (prefix: string) => `DO $close$ DECLARE
       EXECUTE format('REVOKE ALL ON %s FROM PUBLIC, %s CASCADE', one.name, api);
     END LOOP;
     FOR one IN SELECT name FROM (${OWN_PROCEDURES}) AS own WHERE ${IS_OPEN} LOOP
-      EXECUTE format('REVOKE ALL ON PROCEDURE %s FROM PUBLIC, %s CASCADE', one.name, api);
-      EXECUTE format('GRANT EXECUTE ON PROCEDURE %s TO %s', one.name, COALESCE((${WRITERS}), 'CURRENT_USER'));
+      EXECUTE format('REVOKE ALL ON ROUTINE %s FROM PUBLIC, %s CASCADE', one.name, api);
+      EXECUTE format('GRANT EXECUTE ON ROUTINE %s TO %s', one.name, COALESCE((${WRITERS}), 'CURRENT_USER'));
     END LOOP;
     FOR one IN SELECT name FROM (${OWN_TABLES}) AS own WHERE NOT is_secured AND NOT ${HAS_OTHER_USER} LOOP
       EXECUTE format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', one.name);

@@ -1,7 +1,9 @@
 /** The TLS parameters that the URLs of all stores share: `tls`, `ca=FILE`, `cert=FILE` and `key=FILE`. */
+import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { NetError } from '@tickmesh/shared'
 import { withHome } from '../../../env/normalize-setting.ts'
+import { checkTlsPair } from '../../../transport/tls-files.ts'
 
 export const TLS_PARAMETERS = ['tls', 'ca', 'cert', 'key'] as const
 
@@ -25,9 +27,35 @@ export async function storeTlsOf(parameters: URLSearchParams): Promise<StoreTls 
   return tls
 }
 
-/** Returns options for `tls.connect`. Callers read the files again and again, so that renewed ones need no restart. */
-export async function readStoreTls(tls: StoreTls): Promise<{ ca?: string; cert?: string; key?: string }> {
-  const texts: { ca?: string; cert?: string; key?: string } = {}
+type Texts = { ca?: string; cert?: string; key?: string }
+
+/** Files that stay unusable for longer are no renewal in progress, so their error must reach the operator. */
+const RENEWAL_MS = 60_000
+const lastUsable = new WeakMap<StoreTls, { readonly texts: Texts; unusableSinceMs?: number }>()
+
+/**
+ * Returns options for `tls.connect`. Callers read the files again and again, so that renewed ones need no restart. While
+ * the files are half-written, this returns their previous contents.
+ */
+export async function readStoreTls(tls: StoreTls, nowMs = performance.now()): Promise<Texts> {
+  const last = lastUsable.get(tls)
+  const reading = readTexts(tls)
+  try {
+    const texts = await reading
+    const { ca, cert, key = '' } = texts
+    if (ca !== undefined && ca !== last?.texts.ca) new X509Certificate(ca)
+    if (cert !== undefined && (cert !== last?.texts.cert || key !== last.texts.key)) checkTlsPair({ cert, key })
+    lastUsable.set(tls, { texts })
+    return texts
+  } catch {
+    if (last === undefined) return reading
+    last.unusableSinceMs ??= nowMs
+    return nowMs - last.unusableSinceMs < RENEWAL_MS ? last.texts : reading
+  }
+}
+
+async function readTexts(tls: StoreTls): Promise<Texts> {
+  const texts: Texts = {}
   for (const name of ['ca', 'cert', 'key'] as const) {
     const path = tls[name]
     if (path === undefined) continue
