@@ -18,6 +18,7 @@ import type { ServerDatabase } from './database/server-database.ts'
 import { RequestEchoRoute } from './doctor/request-echo-route.ts'
 import { processVariable } from './env/normalize-setting.ts'
 import { betweenTickWorkOf } from './host/between-tick-work.ts'
+import { ClientParking } from './host/client-parking.ts'
 import { RoomHost } from './host/room-host.ts'
 import { CrashFolder } from './journal/crash-folder.ts'
 import type { KeptMatches } from './keep-matches-across-restarts.ts'
@@ -102,7 +103,7 @@ async function assemble<S extends Shape>(
   const { keepPast } = dashboard
   const certificate = tls && app === undefined ? await CertificateRenewal.open(tls, log) : undefined
   const rooms = await openRooms(game, rules, options, { log, limits, development, opened, keepPast })
-  const { host, cluster, kept, ownLobby, database, bans, accounts, record, accept } = rooms
+  const { host, cluster, kept, ownLobby, database, bans, accounts, record, accept, parking } = rooms
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   let isClosed = false
@@ -173,7 +174,7 @@ async function assemble<S extends Shape>(
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
   const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations, hasUnstoredMatches: () => !isStored }
   await startWith(app, { ...parts, players, cluster, log, isClosed: () => isClosed })
-  return serverOf({ ...parts, answerPage: attachedPageRoute(page, log, findFile), cluster: cluster?.operator })
+  return serverOf({ ...parts, parking, answerPage: attachedPageRoute(page, log, findFile), cluster: cluster?.operator })
 }
 
 interface RoomsSetting extends Pick<Dashboard, 'keepPast'> {
@@ -210,6 +211,7 @@ async function openRooms<S extends Shape>(
   const kept = await keptOf(options, game, { database, log, host: () => host as unknown as RoomHost })
   opened.push(kept)
   const crashDir = crashDirOf(options)
+  const parking = new ClientParking(options.parkAfterMs, log)
   const host: RoomHost<S> = new RoomHost<S>(game, rules, {
     ...kept?.hostOptions,
     ...cluster?.hostOptions,
@@ -223,6 +225,7 @@ async function openRooms<S extends Shape>(
     crashFolder: crashDir === undefined ? undefined : new CrashFolder(crashDir, log),
     lacksWebRtc: options.webrtc === undefined,
     loginCheck,
+    parking,
     keepPast,
     caller: asyncCallContext,
     development,
@@ -239,17 +242,18 @@ async function openRooms<S extends Shape>(
     // The first client's join may already hang.
     announceHangLimit()
   }
-  return { host, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
+  return { host, parking, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
 }
 
 /** What health checks and metrics read of the rooms. */
 function watchedOf<S extends Shape>(
-  { host, cluster, kept, database }: Awaited<ReturnType<typeof openRooms<S>>>,
+  { host, parking, cluster, kept, database }: Awaited<ReturnType<typeof openRooms<S>>>,
   options: InnerOptions,
   log: Log,
 ) {
   return {
     host,
+    parking,
     cluster,
     keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
     unsavedRooms: kept?.unsavedRooms,

@@ -6,6 +6,7 @@ import { checkOptions } from '@tickmesh/shared/internal'
 import type { LobbyApi } from './cluster/lobby/lobby-api.ts'
 import type { Accounts } from './database/accounts.ts'
 import type { BotGateway } from './host/bot-seats.ts'
+import type { ClientParking } from './host/client-parking.ts'
 import { roomsOf } from './host/list-rooms.ts'
 import type { RoomHost } from './host/room-host.ts'
 import type { Reserve } from './host/seat-reservations.ts'
@@ -81,6 +82,8 @@ export interface Server<S extends Shape = Shape> {
   readonly drainMs: number
   /** @internal With `ops.sleepAfterMs`: whether the server has been unused for that long. Call it regularly. */
   readonly maySleep?: (() => boolean) | undefined
+  /** @internal Lets the shards of one machine park their clients together. */
+  readonly parking?: { readonly activeChecks: number; postpone(): void }
   /** @internal After the stop: whether it could not store a match that should resume. */
   readonly hasUnstoredMatches?: (() => boolean) | undefined
   /**
@@ -98,6 +101,7 @@ export interface ServerParts<S extends Shape>
   readonly host: RoomHost<S>
   readonly bans: ServerBans
   readonly ownLobby: StandaloneLobby | undefined
+  readonly parking: ClientParking
   readonly operations: HealthAndMetrics
 }
 
@@ -135,6 +139,7 @@ export function serverOf<S extends Shape>(made: ServerParts<S>): Server<S> {
     unban: (subject) => made.bans.unban(subject),
     deleteWorld: (room, game) => host.sleeping.delete(room, game),
     drainMs: operations.drainMs,
+    parking: made.parking,
     maySleep: operations.idle && (() => operations.maySleep()),
     hasUnstoredMatches: made.hasUnstoredMatches,
     drain(options) {

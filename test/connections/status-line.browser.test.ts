@@ -19,7 +19,12 @@ let server: Pick<Server, 'port' | 'drain' | 'close' | 'cluster'>
 let pages: Page[] = []
 let logged: string[] = []
 
-async function start(version: string, port = 0, cluster?: Exclude<ServeOptions['cluster'], boolean>): Promise<void> {
+async function start(
+  version: string,
+  port = 0,
+  cluster?: Exclude<ServeOptions['cluster'], boolean>,
+  parkAfterMs = 0,
+): Promise<void> {
   const script = `page-${version}.js`
   const html = `<!doctype html><html data-version="${version}"><script type="module" src="./${script}"></script>`
   const handleRequest: RequestListener = (request, response) => {
@@ -34,6 +39,7 @@ async function start(version: string, port = 0, cluster?: Exclude<ServeOptions['
     { onJoin: (room, { seat }) => void room.spawn('dot', { owner: seat }) },
     {
       port,
+      parkAfterMs,
       // The page may connect only to its own server.
       ...(cluster && { cluster: { ...cluster, ingress: 'proxy' } }),
       host: 'localhost',
@@ -181,4 +187,22 @@ it('the log says that a page is of an older version if its dots move in another 
   await start('2', port)
   await plays(page, 'main 1')
   await expect.poll(() => logged.join('\n'), PATIENCE).toContain('This page is of another version of the game')
+})
+
+it('a parked player reads how to return, and a key joins the server that has started since', async () => {
+  await server.close()
+  await start('1', 0, undefined, 1_000)
+  const page = await open()
+  await reads(page, 'You are away.')
+  await keepScreenshot(page, 'status-parked')
+  let dials = 0
+  page.on('websocket', () => dials++)
+  await server.close()
+  await start('1', server.port)
+  await page.evaluate("document.title = ''; dispatchEvent(new Event('online'))")
+  await reads(page, 'You are away.')
+  expect(dials).toBe(0)
+  await page.keyboard.press('x')
+  await expect.poll(() => page.title(), PATIENCE).toMatch(/1/)
+  await readsNothing(page)
 })

@@ -320,4 +320,6 @@ export interface ConnectionState {
   readonly attempt: number
   /** The attempt starts in this many ms. */
   readonly waitMs: number
+  /** True while no attempt starts until the player's next input, so that an unused server can sleep. */
+  readonly parked?: boolean
 }

@@ -47,6 +47,14 @@ function realPage(): ClientPage {
     onHide: (run) => on('pagehide', (event) => run(event?.persisted === true)),
     onReturn: (run) => on('pageshow', (event) => event?.persisted === true && run()),
     onOnline: (run) => on('online', () => run()),
+    onInput(run) {
+      const types = ['keydown', 'pointerdown', 'focus']
+      // The game may stop these events from bubbling.
+      for (const type of types) addEventListener(type, run, true)
+      return () => {
+        for (const type of types) removeEventListener(type, run, true)
+      }
+    },
     read: (key) => allowed(() => sessionStorage.getItem(key)) ?? undefined,
     write: (key, value) =>
       void allowed(() => (value === undefined ? sessionStorage.removeItem(key) : sessionStorage.setItem(key, value))),

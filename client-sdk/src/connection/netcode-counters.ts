@@ -23,6 +23,8 @@ export function createCounters() {
     framesLost: 0,
     /** Share of the snapshots that were lost recently, 0 to 1, as a decaying mean. */
     lostShare: 0,
+    /** Above 0 if the server batches although this client loses datagrams. Inputs then leave this much earlier. */
+    reserveMs: 0,
     lateInputs: 0,
     refusedPresses: 0,
     checkFailures: 0,

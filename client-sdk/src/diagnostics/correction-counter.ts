@@ -4,6 +4,7 @@ import {
   type CompiledField,
   type CompiledGame,
   SEAT_PRESENT,
+  serverDefaults,
   teleportsOf,
 } from '@tickmesh/shared/internal'
 import type { Report } from './dev-warning.ts'
@@ -50,7 +51,7 @@ export class CorrectionCounter {
     this.#game = game
     this.#seat = seat
     this.#report = report
-    this.#mayReport = game.defaults.strictCheck
+    this.#mayReport = serverDefaults(game).strictCheck
   }
 
   /** The most frequent come first. */

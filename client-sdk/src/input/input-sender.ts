@@ -48,8 +48,6 @@ export class InputSender {
   needsFull = false
   /** The server runs this many ticks at once. So their inputs wait for the last one, and travel in one message. */
   batchTicks = 1
-  /** Above 0 if the server batches although this client loses datagrams. Inputs then leave this much earlier, in ms. */
-  reserveMs = 0
   readonly sent = new SentInputHistory()
   readonly changes: InputDeduplicator
   readonly origins: ShotOriginFilter
@@ -155,7 +153,7 @@ export class InputSender {
     this.sent.forget()
     this.repeatMs = Number.POSITIVE_INFINITY
     this.batchTicks = 1
-    this.reserveMs = 0
+    this.#counts.reserveMs = 0
     this.#batchStartTick = -1
     this.#replacedTick = newestTick
     this.changes.restart(newestTick)
@@ -202,7 +200,7 @@ export class InputSender {
     // Repeats could flood a narrow uplink before the first report of its queue arrives.
     if (this.#replacedTick >= 0 && tick < this.#replacedTick + this.#tickRate) return
     const tickMs = 1000 / this.#tickRate
-    if (tickMs >= MIN_REPEATED_TICK_MS && (this.reserveMs > 0 || this.#counts.lostShare > LOSSY_SHARE))
+    if (tickMs >= MIN_REPEATED_TICK_MS && (this.#counts.reserveMs > 0 || this.#counts.lostShare > LOSSY_SHARE))
       this.repeatMs = nowMs + tickMs / 2
   }
 

@@ -106,8 +106,9 @@ export class JoinedLobby implements Lobby {
   #lastQuestion = 0
   #attempt = 0
   #hasAccount = false
-  /** True while the client looks for another shard because its own has stopped. The other one then gets the open questions. */
+  /** True if questions wait for the next connection, because the client's shard has stopped or has parked it. */
   #movesOn = false
+  #isParked = false
   #ended = false
   #cancelWait: () => void = () => {}
   #cancelPing: () => void = () => {}
@@ -144,6 +145,7 @@ export class JoinedLobby implements Lobby {
   setFilter(filter: LobbyFilter): void {
     checkOptions('lobby.setFilter', filter)
     this.#filter = filter
+    this.#unpark()
     this.#connection?.send({ t: 'filter', filter })
   }
 
@@ -193,6 +195,7 @@ export class JoinedLobby implements Lobby {
   }
 
   say(channel: string, text: string): void {
+    this.#unpark()
     if (!this.#ended) this.#chat.say(channel, text)
   }
 
@@ -304,9 +307,25 @@ export class JoinedLobby implements Lobby {
     if (this.#ended || connection !== this.#connection) return
     this.#connection = undefined
     this.#cancelPing()
+    if (connection.isParked) return this.#park()
     if (this.connected) this.#movesOn = reason.code === 'SERVER_STOPPING'
     if (!this.#movesOn) this.#failAll(reason)
     this.#lost(reason)
+  }
+
+  #park(): void {
+    this.connected = false
+    this.#movesOn = true
+    this.#isParked = true
+    this.#cancelWait = this.#options.host.page?.onInput?.(() => this.#unpark()) ?? (() => {})
+    this.#onConnection.call(false)
+  }
+
+  #unpark(): void {
+    if (!this.#isParked || this.#ended) return
+    this.#isParked = false
+    this.#cancelWait()
+    void this.#connect()
   }
 
   #takeRooms({ rooms, players, ...change }: Extract<LobbyServerMessage, { t: 'rooms' }>): void {
@@ -430,6 +449,7 @@ export class JoinedLobby implements Lobby {
 
   #ask(message: object, queued?: QueueOptions): Promise<Extract<LobbyServerMessage, { t: 'answer' }>> {
     const { host } = this.#options
+    this.#unpark()
     if (!this.connected && !this.#movesOn && (queued === undefined || this.#ended))
       return Promise.reject(new NetError('CONNECTION_LOST', 'the lobby is not connected.', 'Try again in a moment.'))
     const q = ++this.#lastQuestion

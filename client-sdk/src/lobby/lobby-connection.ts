@@ -24,6 +24,8 @@ export class LobbyConnection implements LinkReceiver {
   readonly #owner: LobbyConnectionOwner
   /** Set to true by every message. */
   heard = false
+  /** True if the server has asked the client to stay away until the player's next input. */
+  isParked = false
   #ended = false
   /** The reason that the server gave before it closed the link. */
   #reason: CloseReason | undefined
@@ -58,7 +60,8 @@ export class LobbyConnection implements LinkReceiver {
     const other = parseServerMessage(decoded.value)
     if (other.ok && (other.message.t === 'refused' || other.message.t === 'bye')) {
       const { code, message } = other.message
-      this.#reason = { code, message }
+      this.isParked = other.message.t === 'bye' && other.message.parked === true
+      this.#reason = { code: this.isParked ? 'CONNECTION_LOST' : code, message }
     }
   }
 

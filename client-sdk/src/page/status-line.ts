@@ -118,9 +118,12 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     void this.reloads.room(room)
     const listeners = [
       room.onNotice((notice) => this.#tell(notice)),
-      room.onConnection(({ state, reason }) => {
-        if (reason?.message === SERVER_UPDATING) return this.#updating()
-        if (this.#text.textContent === this.#texts.updating) this.#isAnnounced = false
+      room.onConnection(({ state, reason, parked }) => {
+        const texts = this.#texts
+        if (parked) return this.#announce(texts.parked)
+        if (reason?.message === SERVER_UPDATING) return this.#announce(texts.updating)
+        const shown = this.#text.textContent
+        if (shown === texts.updating || shown === texts.parked) this.#isAnnounced = false
         this.#connected(state === 'connected')
       }),
       room.onStall(({ kind }) => this.#connected(kind === 'resynced', this.#isAnnounced)),
@@ -193,8 +196,8 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     this.#isAnnounced = isPaused
   }
 
-  #updating(): void {
-    this.#begin(this.#texts.updating ?? this.#texts.reconnecting)
+  #announce(text = this.#texts.reconnecting): void {
+    this.#begin(text)
     this.#isAnnounced = true
   }
 

@@ -13,6 +13,8 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
   readonly reconnecting: string
   /** Replaces `reconnecting` while a deploy moves the match to the next server. */
   readonly updating?: string
+  /** The client is disconnected until the player's next input, so that an unused server can sleep. */
+  readonly parked?: string
   /** Appended to an error message while the client keeps retrying. */
   readonly waiting: string
   /** Called each second before the server stops. */
@@ -32,6 +34,7 @@ export const ENGLISH: StatusTexts = {
   joining: 'Joining …',
   reconnecting: 'Reconnecting …',
   updating: 'Updating …',
+  parked: 'You are away. Click, tap or press a key to play on.',
   waiting: 'Please wait …',
   stopping: (seconds) => `The server restarts in ${seconds} s.`,
   paused: 'The match is paused for a moment.',

@@ -17,6 +17,8 @@ export interface ClientPage {
   onReturn(run: () => void): Cancel
   /** Calls `run` when the machine has a network again, perhaps another one. */
   onOnline?(run: () => void): Cancel
+  /** Calls `run` at each key, click or touch, and when the page gets the focus. */
+  onInput?(run: () => void): Cancel
   /** Reads from the tab's storage, which survives a reload. Undefined if the key is missing or storage is forbidden. */
   read(key: string): string | undefined
   /** Writes to the tab's storage; undefined removes the key. Never throws. */

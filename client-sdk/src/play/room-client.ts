@@ -100,10 +100,7 @@ export class RoomClient {
   }
 
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
-  get sender(): Pick<
-    InputSender,
-    'changes' | 'takesOrigins' | 'batchTicks' | 'reserveMs' | 'flush' | 'repeat' | 'needsFull'
-  > {
+  get sender(): Pick<InputSender, 'changes' | 'takesOrigins' | 'batchTicks' | 'flush' | 'repeat' | 'needsFull'> {
     return this.#sender
   }
 
@@ -288,7 +285,7 @@ export class RoomClient {
     this.#detectClientStall(nowMs)
     if (this.idle.tick >= 0) this.#advanceIdle(nowMs)
     const reserveMs = this.idle.isOn ? Math.min(MAX_IDLE_RESERVE_MS, this.#clock.jitterMs / 2) : 0
-    this.lead.advance(nowMs, this.#link.movingMs, reserveMs, this.#sender.reserveMs)
+    this.lead.advance(nowMs, this.#link.movingMs, reserveMs, this.counts.reserveMs)
     if (!this.snapshots.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
     const sender = this.#sender

@@ -64,6 +64,8 @@ export class RoomProtocol implements SessionRoom {
   readonly #seed: number
   #hasLevel = false
   #resolveReady: (() => void) | undefined
+  /** The held inputs at the last change of `connection`. */
+  #lastHeld = ''
 
   constructor(
     game: CompiledGame,
@@ -120,6 +122,12 @@ export class RoomProtocol implements SessionRoom {
     if (client.timeline.clock.driftDetector?.takeChange()) this.#exchange.ping()
     const request = client.snapshots.remoteInputs?.request()
     if (request) this.#sendControl(request)
+    if (this.connection.parked) {
+      // Gamepads and clients in Node cause no events of a page.
+      const hasMoved = !this.#host.isAway() && this.#lastHeld !== `${client.latch.held}`
+      if (hasMoved || client.latch.pressStamp() || this.outbox.kept.isOwing(false))
+        this.session.wake(this.connection.reason)
+    }
     const nextMs = this.session.watch(nowMs, client.idle.isOn, client.timeline.isSilent)
     this.outbox.flush()
     return nextMs
@@ -212,7 +220,7 @@ export class RoomProtocol implements SessionRoom {
         return this.#onIdle(message.tick)
       case 'group':
         this.client.sender.batchTicks = message.ticks
-        this.client.sender.reserveMs = message.reserveMs ?? 0
+        this.client.counts.reserveMs = message.reserveMs ?? 0
         return
       case 'prior':
         return this.client.snapshots.addPrior(message.entries)
@@ -294,6 +302,7 @@ export class RoomProtocol implements SessionRoom {
     if (!this.loop.open) return
     this.loop.wake()
     this.connection = state
+    this.#lastHeld = `${this.client.latch.held}`
     this.connectionListeners.call(state)
   }
 }

@@ -133,7 +133,8 @@ export class Session {
   #isTrying = false
   /** True if the page knows that the link is lost. It must learn when the link is back, even after a planned move. */
   #pageWaits = false
-  #cancelSwitch = () => {}
+  /** Ends the wait for a new link, or for a parked player's input. */
+  #cancelWait = () => {}
   readonly #linkOwner: HandshakeOwner = {
     onBytes: (bytes) => {
       this.#silence.receivedMs = this.#host.now()
@@ -279,10 +280,18 @@ export class Session {
     else if (message.t === 'moving') this.#moving(this.where.whole(message.url))
     else if (message.t === 'moved') this.#moved(message)
     else if (message.t === 'bye') {
+      if (message.parked) return this.#park({ code: 'CONNECTION_LOST', message: message.message })
       this.where.travel = message.to
       if (message.url) this.where.seek([message.url])
       this.#lose({ code: message.code, message: message.message })
     }
+  }
+
+  #park(reason: CloseReason): void {
+    this.close(reason)
+    this.#pageWaits = true
+    this.#cancelWait = this.#host.page?.onInput?.(() => this.wake(reason)) ?? (() => {})
+    this.#report({ state: 'reconnecting', reason, attempt: 0, waitMs: 0, parked: true })
   }
 
   /** The link has ended, or the server has announced that it will close it. */
@@ -311,9 +320,9 @@ export class Session {
 
   /** The old link has ended or is silent during a switch. If no welcome follows, the new link is dead, too. */
   #awaitSwitch(): void {
-    this.#cancelSwitch()
+    this.#cancelWait()
     const dueMs = this.#host.now() + SUSPECT_MS
-    this.#cancelSwitch = this.#host.at(dueMs, () => {
+    this.#cancelWait = this.#host.at(dueMs, () => {
       // A busy client may not have read the welcome yet.
       if (this.#host.now() > dueMs + LATE_TIMER_MS) this.#awaitSwitch()
       else this.#aside?.onEnd(NO_WELCOME)
@@ -322,7 +331,7 @@ export class Session {
 
   #awaitNewLink(cause: CloseReason): void {
     const waitMs = cause.code === 'MOVED' ? MOVED_MS : SWITCH_MS
-    this.#cancelSwitch = this.#host.at(this.#host.now() + waitMs, () => this.#begin(cause))
+    this.#cancelWait = this.#host.at(this.#host.now() + waitMs, () => this.#begin(cause))
   }
 
   /** The room will move to `url`. An empty `url` means that the move was cancelled. */
@@ -353,7 +362,7 @@ export class Session {
   #begin(reason: CloseReason, isTrying = false): void {
     if (!this.#canRetry) return this.#room.end(reason)
     this.#isTrying = isTrying
-    this.#cancelSwitch()
+    this.#cancelWait()
     const nowMs = this.#host.now()
     if (nowMs - this.#connectedMs > STABLE_MS) this.#attempts = 0
     this.#webRtc?.stop()
@@ -500,10 +509,10 @@ export class Session {
     this.close(PAGE_LEFT)
   }
 
-  /** The browser shows the page again. */
-  wake(): void {
+  /** The browser shows the page again, or a parked player is back. */
+  wake(reason = PAGE_LEFT): void {
     this.#attempts = 0
-    this.#begin(PAGE_LEFT)
+    this.#begin(reason)
   }
 
   #report(state: ConnectionState): void {
@@ -516,7 +525,7 @@ export class Session {
   }
 
   #stopAside(reason: CloseReason): void {
-    this.#cancelSwitch()
+    this.#cancelWait()
     this.link.dropSecond()
     this.#aside?.cancel(reason)
     this.#aside = undefined

@@ -25,6 +25,8 @@ export interface ProxyConnection {
   readonly outlivesUs?: boolean
   /** True until the other shard has answered a new player, who then has no seat yet. */
   readonly isEntering?: boolean
+  /** Only in the lobby: whether the client has entered or asked for something since `ClientParking` last looked. */
+  readonly activity?: { hasActed: boolean }
   /** Receives a message of the client. The bytes are only valid during the call. */
   send(bytes: Uint8Array): void
   /** Call this when the client's connection has ended. `isByUs` is true if it ends because this shard stops. */

@@ -17,6 +17,7 @@ import type { StandbyStream } from '../room/match/standby-stream.ts'
 import type { LoginCheck } from '../store/account-resolver.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import type { ClientParking } from './client-parking.ts'
 import type { GameWithRules } from './hosted-games.ts'
 import type { LobbyGateway } from './lobby-gateway.ts'
 import type { CrashKeeper } from './recovery/crash-report.ts'
@@ -84,6 +85,8 @@ export interface HostOptions {
    * players who have lost the connection.
    */
   readonly roomIdleMs?: number
+  /** @internal */
+  readonly parking?: ClientParking
   /**
    * How long a player who lost the connection keeps its seat and may come back, in ms; 15,000 by default, 600,000 at
    * most. 0: the player leaves at once. A player without a ticket who never sent an input keeps its seat for 1 s at
@@ -217,6 +220,8 @@ export interface HostCounts {
   readonly durations: LogHistogram
   /** How often the process stood still since the start. */
   readonly stalls: number
+  /** @internal False while rooms of edition 4 send lossy players no extra snapshots. */
+  readonly allowsExtras?: boolean
   /** The share of the time in which the process was busy lately, as `limits.maxBusyShare` counts it. */
   readonly busyShare?: number
   /** How often a new player was refused because the process was too busy. */

@@ -75,6 +75,7 @@ export function countsOfHost(
     lateness,
     durations,
     stalls: stalls.count,
+    allowsExtras: loop.extras.areAllowed,
     busyShare: loop.headroom.busyShare,
     turnedAway: joinQueue.refused,
     roomFailures: recovery?.failures ?? 0,

@@ -71,20 +71,12 @@ export class RoomHost<S extends Shape = Shape> {
     this.game = game
     this.options = options
     this.limits = { ...DEFAULT_LIMITS, ...options.limits }
-    for (const one of games.all) {
-      if (needsDatabase(one.rules) && options.saves === undefined)
-        throw new NetError(
-          'BAD_ARGUMENT',
-          'the rules save, but this server has no database.',
-          'Start it by serve, testMatch or playLocally.',
-        )
-      options.saves?.check(one)
-      checkMessageSizes(one.game, this.limits)
-    }
+    checkGames(games, options, this.limits)
     // A shard also works without clients, as a standby, and both placement and autoscalers read its busy time.
     const measuresAlways = directory !== undefined && timer.idleMs !== undefined
     this.sessions = new Sessions(timer, () => {
       this.bans.check()
+      options.parking?.check(this.sessions, timer.nowMs())
       this.door.clockDrift?.check()
       // The lobby's bans also free seats that are kept without a session.
       return (
@@ -260,5 +252,18 @@ export class RoomHost<S extends Shape = Shape> {
   async finished(effectsMs = 0): Promise<void> {
     const saved = this.options.saves?.close(Math.max(MIN_WAIT_MS, effectsMs))
     await Promise.all([this.runner.unfinished.finished(effectsMs), saved])
+  }
+}
+
+function checkGames(games: HostedGames, { saves }: HostOptions, limits: Limits): void {
+  for (const one of games.all) {
+    if (needsDatabase(one.rules) && saves === undefined)
+      throw new NetError(
+        'BAD_ARGUMENT',
+        'the rules save, but this server has no database.',
+        'Start it by serve, testMatch or playLocally.',
+      )
+    saves?.check(one)
+    checkMessageSizes(one.game, limits)
   }
 }

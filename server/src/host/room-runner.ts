@@ -268,6 +268,7 @@ export class RoomRunner {
       longWork: this.parts.longWork,
       effectKeys: this.keyedSideEffectQueues,
       adoptedTimers: cluster?.adoptedTimers ?? this.adoptedTimers,
+      extras: serverDefaults(game).shedsExtras ? this.loop.extras : undefined,
       makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }

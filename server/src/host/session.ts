@@ -167,6 +167,13 @@ export class Session implements LinkReceiver, InputReader {
     this.link.close(reason)
   }
 
+  /** Ends the connection until the client's next input. Older clients read only `KICKED`, and so do not reconnect. */
+  park(reason: CloseReason): void {
+    this.closing = true
+    this.send({ t: 'bye', code: 'KICKED', message: reason.message, parked: true })
+    this.link.close(reason)
+  }
+
   send(message: object): void {
     this.link.send('reliable', packToClient(message))
   }
@@ -286,6 +293,7 @@ export class Session implements LinkReceiver, InputReader {
         'MALFORMED',
         `game message ${i} does not fit the game's definition. Build client and server from the same game.`,
       )
+    participant.player.input.idle.hasActed = true
     if (participant.receiveMessage(i, values, bytes.length, this.quota)) return
     const { maxWaitingMessages, maxWaitingBytes } = this.host.limits
     this.refuse(

@@ -72,6 +72,7 @@ const SEAT_MS = 30_000
 export class LobbyClient implements ProxyConnection {
   readonly about: LobbyClientInfo
   readonly channels = new Set<string>()
+  readonly activity = { hasActed: true }
   isBanned = false
   private readonly server: LobbyClientHost
   private readonly link: Link
@@ -174,6 +175,7 @@ export class LobbyClient implements ProxyConnection {
     const { message } = parsed
     const nowMs = this.server.nowMs()
     if (this.called !== undefined && nowMs >= this.called.atMs + HEARS_WITHIN_MS) this.called = undefined
+    if (message.t !== 'ping') this.activity.hasActed = true
     if (message.t === 'leave') {
       this.leaves = true
       this.about.left()

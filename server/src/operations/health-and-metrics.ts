@@ -48,7 +48,7 @@ type OperatedShard = Pick<
 >
 
 export interface OperatedServer extends IdleServer {
-  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'runner' | 'bots' | 'drain'>
+  readonly host: IdleServer['host'] & Pick<RoomHost, 'counts' | 'drain'>
   /** Counts refused connections and requests since the start, by reason. */
   readonly guard: { readonly counts: { readonly refused: Readonly<Record<string, number>> } }
   readonly maxConnections: number

@@ -2,11 +2,18 @@
  * Decides when an unused server may exit, on a host that starts it again for the next request. The host's proxy cannot
  * decide that, because it sees neither WebRTC nor unfinished work.
  */
+
+import { serverDefaults } from '@tickmesh/shared/internal'
 import type { Saves } from '../features/saves/saves.ts'
+import type { ClientParking } from '../host/client-parking.ts'
 import type { RoomHost } from '../host/room-host.ts'
 
+/** By default, clients are parked after this many times the server's own delay. */
+const PARK_AFTER_DELAYS = 3
+
 export interface IdleServer {
-  readonly host: Pick<RoomHost, 'stats' | 'runner' | 'bots'>
+  readonly host: Pick<RoomHost, 'stats' | 'runner' | 'bots' | 'games'>
+  readonly parking?: ClientParking
   /** Whether the next server resumes the matches, so that a drain need not wait for them. */
   readonly keepsMatches?: boolean
   readonly saves?: Pick<Saves, 'unsavedRooms' | 'database'> | undefined
@@ -20,6 +27,9 @@ export class IdleShutdownMonitor {
   constructor(server: IdleServer, afterMs: number) {
     this.#server = server
     this.#afterMs = afterMs
+    const { host, parking } = server
+    if (parking && host.games.all.every(({ game }) => serverDefaults(game).parksClients))
+      parking.afterMs ??= PARK_AFTER_DELAYS * afterMs
   }
 
   /** Call this for each request and connection, except health checks and metrics. */
@@ -29,8 +39,8 @@ export class IdleShutdownMonitor {
 
   /** Call this regularly. */
   maySleep(nowMs: number): boolean {
-    const { host, keepsMatches } = this.#server
-    const wouldLoseSeats = keepsMatches !== true && host.bots.seatsOfPeople > 0
+    const { host, keepsMatches, parking } = this.#server
+    const wouldLoseSeats = keepsMatches !== true && host.bots.seatsOfPeople > (parking?.seats ?? 0)
     if (this.#usedMs === undefined || host.stats.connections > 0 || wouldLoseSeats) this.#usedMs = nowMs
     // Work does not restart the wait. Otherwise a room in which only bots play could keep the server up for ever.
     return nowMs - this.#usedMs >= this.#afterMs && !this.#hasWork()

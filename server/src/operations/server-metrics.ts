@@ -193,6 +193,11 @@ function hostMetrics({
       'Ticks by which empty rooms were delayed because too little time was left for them.',
       counts.emptyTicksSkipped,
     ],
+    [
+      'tickmesh_extras_allowed',
+      '0 while the process is too busy for the extra snapshots of lossy players.',
+      Number(counts.allowsExtras ?? true),
+    ],
     ['tickmesh_stalls_total', 'How often the process stood still for half a second or longer.', counts.stalls],
     ['tickmesh_busy_ratio', 'Share of the time in which the process was busy lately.', counts.busyShare ?? 0],
     [

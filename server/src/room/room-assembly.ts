@@ -68,7 +68,7 @@ export function assembleCore(
   const players: ServerPlayer[] = []
   const match = new Match(game, options, rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest))
   const batchTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? batchTicksOf(game) : 1
-  const time = new RoomTickClock(schedule(batchTicks), options, serverDefaults(game).shedsExtras)
+  const time = new RoomTickClock(schedule(batchTicks), options)
   const end = new RoomClosePolicy(options)
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options)
   const events = new CommandDispatcher(match, hooks)

@@ -66,6 +66,11 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
 type RoomSetting = 'maxRooms' | 'maxRewindMs' | 'roomIdleMs' | 'graceMs' | 'spectators' | 'limits'
 
 export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
+  /**
+   * When no client has done anything for this long, in ms, all are disconnected until their next input. 0 means never.
+   * From edition 4 on, the default is three times `ops.sleepAfterMs`.
+   */
+  readonly parkAfterMs?: number
   /** The TCP port to listen on. 0, the default, takes any free port. */
   readonly port?: number
   /** The address to listen on. By default the server listens on all addresses of the machine. */

@@ -127,6 +127,11 @@ const listening = {
 const rooms = {
   maxRooms: setting('max-rooms', wholeNumber(1, 1_000_000), 'maximum concurrent rooms', { usual: 1_000 }),
   roomIdleMs: setting('room-idle-ms', ms(86_400_000), 'how long a room without players is kept', { usual: 5_000 }),
+  parkAfterMs: setting(
+    'park-after-ms',
+    ms(86_400_000),
+    'disconnects all clients until their next input, if none is active for this long; 0 is never',
+  ),
   graceMs: setting('grace-ms', ms(600_000), 'grace period in which a disconnected player can reconnect', {
     usual: 15_000,
   }),

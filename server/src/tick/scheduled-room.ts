@@ -1,5 +1,4 @@
 /** A room's place in the tick loop. The room uses it to mark itself empty, go idle, pause and leave. */
-import type { SnapshotExtras } from './snapshot-extras.ts'
 import type { TickSchedule } from './tick-schedule.ts'
 
 export interface TickedRoom {
@@ -21,7 +20,6 @@ export interface TickedRoom {
 
 /** What an entry needs of the tick loop. */
 export interface RoomScheduler {
-  readonly extras: SnapshotExtras
   nowMs(): number
   /** Call this when the wake-up or the state has changed. Returns false if the ticks of all rooms are stopped. */
   place(entry: ScheduledRoom): boolean
@@ -42,10 +40,6 @@ export class ScheduledRoom {
     this.room = room
     this.schedule = schedule
     this.#loop = loop
-  }
-
-  get extras(): SnapshotExtras {
-    return this.#loop.extras
   }
 
   get rate(): number {

@@ -95,7 +95,6 @@ export class TickLoop {
   #pausedMs: number | undefined
   readonly #onWake = (): void => this.#run()
   readonly #keeper: RoomScheduler = {
-    extras: this.extras,
     nowMs: () => this.#timer.nowMs(),
     place: (entry) => this.#place(entry),
     skippedWhileEmpty: (ticks) => this.lostEmpty.lose(ticks),

@@ -4,11 +4,17 @@ import { type IdleServer, IdleShutdownMonitor } from '../../src/operations/idle-
 const UNUSED = { connections: 0, seatsOfPeople: 0, size: 0, running: 0, isEmpty: true, problem: undefined }
 
 function watching(use: object, keepsMatches = false) {
-  const state = { ...UNUSED, ...use }
+  const state = { ...UNUSED, edition: 4, seats: 0, afterMs: undefined, ...use }
   const rooms = new Map([['main', { parts: { effects: state }, lifecycle: { calls: state } }]])
-  const host = { stats: state, bots: state, runner: { rooms, unfinished: state } }
+  const host = {
+    stats: state,
+    bots: state,
+
+    games: { all: [{ game: state }] },
+    runner: { rooms, unfinished: state },
+  }
   const watch = new IdleShutdownMonitor(
-    { host, keepsMatches, saves: { database: state, unsavedRooms: 0 } } as unknown as IdleServer,
+    { host, keepsMatches, parking: state, saves: { database: state, unsavedRooms: 0 } } as unknown as IdleServer,
     100,
   )
   watch.maySleep(0)
@@ -34,4 +40,16 @@ it('a seat in a kept match lets the server sleep, and a request restarts the wai
   expect(watch.maySleep(100)).toBe(true)
   watch.visited()
   expect([200, 299, 300].map((ms) => watch.maySleep(ms))).toEqual([false, false, true])
+})
+
+it("a parked player's seat lets the server sleep, but another player's does not", () => {
+  expect([1, 2].map((seatsOfPeople) => watching({ seatsOfPeople, seats: 1 }).watch.maySleep(100))).toEqual([
+    true,
+    false,
+  ])
+})
+
+it('parks clients by default only from edition 4 on, and an option wins', () => {
+  const uses = [{}, { edition: 3 }, { afterMs: 0 }, { edition: 3, afterMs: 7 }]
+  expect(uses.map((use) => watching(use).state.afterMs)).toEqual([300, undefined, 0, 7])
 })

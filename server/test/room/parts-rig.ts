@@ -23,7 +23,6 @@ import { TickTimers } from '../../src/room/rules/tick-timers.ts'
 import { Seats } from '../../src/room/seats/seats.ts'
 import type { StateNote, StateOwner } from '../../src/room/state/replicated-state-api.ts'
 import { ReplicatedStateRegistry } from '../../src/room/state/replicated-state-registry.ts'
-import { SnapshotExtras } from '../../src/tick/snapshot-extras.ts'
 import type { TickHandle } from '../../src/tick/tick-loop.ts'
 import { TimeSlicedJobs } from '../../src/tick/time-sliced-jobs.ts'
 import { type Walkers, walkers } from '../test-game.ts'
@@ -64,7 +63,6 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const calls: string[] = []
   const handle: TickHandle = {
     rate: 60,
-    extras: new SnapshotExtras(),
     tickZeroMs: 0,
     skippedTicks: 0,
     dueMs: (tick) => tick * TICK_MS,
@@ -92,7 +90,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   }
   const untyped = rules as unknown as UntypedRules
   const match = new Match(walkers, options, 0)
-  const time = new RoomTickClock(handle, options, false)
+  const time = new RoomTickClock(handle, options)
   const hooks = new HookRunner(untyped, new RulesDiagnostics(walkers, options), options)
   const features = new FeatureRegistry()
   const players: ServerPlayer[] = []

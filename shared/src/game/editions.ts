@@ -4,7 +4,7 @@
  *
  * A released row never changes. To change a default, add a column in which the released rows keep today's behaviour,
  * and describe it in tickmesh/src/commands/check/edition-changes.ts. Every client downloads this table, so a column that
- * only servers read belongs in server-editions.ts.
+ * only servers and tools read belongs in server-editions.ts.
  */
 
 export interface EditionDefaults {
@@ -24,11 +24,6 @@ export interface EditionDefaults {
   readonly guessesLandings: boolean
   /** Only a `groundedFlag` makes a type a character. The field name `grounded` decides neither that nor the revision of `walk`. */
   readonly declaresGrounded: boolean
-  /**
-   * A match that cannot resume, or a captured `Math.sin`, is an error of `tickmesh check`. `checkGame` resumes a match, too,
-   * and a client in development warns of frequent corrections. Tests of older games may expect no such findings.
-   */
-  readonly strictCheck: boolean
   /** The option of `join`. */
   readonly link: 'websocket' | 'auto'
   /** The option of `join`. */
@@ -48,7 +43,6 @@ const FIRST: EditionDefaults = {
   steadyRiders: false,
   guessesLandings: false,
   declaresGrounded: false,
-  strictCheck: false,
   link: 'websocket',
   resumeAfterReload: false,
   pressRolls: 'currentTick',
@@ -80,7 +74,6 @@ const FOURTH: EditionDefaults = {
   interpolatesHiddenMoves: false,
   guessesLandings: false,
   declaresGrounded: true,
-  strictCheck: true,
   rewindsPredicted: true,
 }
 

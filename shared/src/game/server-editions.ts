@@ -1,10 +1,15 @@
-/** The columns of the table in editions.ts that only servers read. The same rules apply to them. */
+/** The columns of the table in editions.ts that only servers and development tools read. The same rules apply to them. */
 
 export interface ServerDefaults {
   /** A leaderboard entry stays if `boards` no longer returns its score. */
   readonly keepsOmittedScores: boolean
   /** The default budget of `interest` does not delay movement that clients cannot extrapolate. */
   readonly budgetSparesMovement: boolean
+  /**
+   * A match that cannot resume, or a captured `Math.sin`, is an error of `tickmesh check`. `checkGame` resumes a match, too,
+   * and a client in development warns of frequent corrections. Tests of older games may expect no such findings.
+   */
+  readonly strictCheck: boolean
   /** The option `direct` of `defineBots`. */
   readonly directBots: boolean
   /** The option `strict` of `accounts.change`. */
@@ -21,6 +26,8 @@ export interface ServerDefaults {
   readonly batchesDatagrams: boolean
   /** A busy process stops the extra snapshots of players who lose datagrams, so that their rooms batch again. */
   readonly shedsExtras: boolean
+  /** A server that may sleep has a default for `parkAfterMs`. */
+  readonly parksClients: boolean
   /** A `change` of one character keeps what a copy in a field has lost, except for a clamped number. */
   readonly restoresCutValues: boolean
   /** What a `player.watch` does when its match resumes from a copy, which lacks the callbacks of `room.after`. */
@@ -39,6 +46,7 @@ export interface ServerDefaults {
 const FIRST: ServerDefaults = {
   keepsOmittedScores: false,
   budgetSparesMovement: false,
+  strictCheck: false,
   directBots: false,
   strictEdits: false,
   upgrade: false,
@@ -47,6 +55,7 @@ const FIRST: ServerDefaults = {
   replicatesPhysicsState: false,
   batchesDatagrams: false,
   shedsExtras: false,
+  parksClients: false,
   restoresCutValues: true,
   watchAfterMove: 'ends',
   afterThrow: 'close',
@@ -77,8 +86,10 @@ const THIRD: ServerDefaults = {
 const FOURTH: ServerDefaults = {
   ...THIRD,
   shedsExtras: true,
+  parksClients: true,
   restoresCutValues: false,
   watchAfterMove: 'continues',
+  strictCheck: true,
   afterThrow: 'resume',
   waitsForDisk: true,
   editsKeepMatches: true,

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { styleText } from 'node:util'
-import { checkOptions } from '@tickmesh/shared/internal'
+import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
 import { CapturedFunctionDetector } from '../commands/check/captured-function-detector.ts'
 import { type EditionChange, effectLines, offeredEditions } from '../commands/check/edition-changes.ts'
 import { adviseOnMath } from '../commands/check/lint-deterministic-math.ts'
@@ -91,7 +91,7 @@ async function check(
       const copies = at === 0 ? game : { forServer, forPage: async () => (await forServer()).game }
       const checked = { ...one, games: all.filter((_, other) => other !== at) }
       const found = await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions })
-      for (const problem of [...captured.take(one.game.defaults.strictCheck ? 'error' : 'warning'), ...found])
+      for (const problem of [...captured.take(serverDefaults(one.game).strictCheck ? 'error' : 'warning'), ...found])
         problems.push(all.length === 1 ? problem : { ...problem, where: `${one.game.id}: ${problem.where}` })
     }
     return problems

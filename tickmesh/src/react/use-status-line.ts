@@ -34,6 +34,8 @@ export function useStatusLine<S extends Shape>(joined: JoinedRoom<S>, options: S
   useEffect(() => {
     if (line === undefined) return
     if (state === 'open') return line.follow(room)
+    // The line still follows the room, and says that it is parked.
+    if (room?.connection.parked) return
     line.hide()
     if (state === 'joining') line.joining()
     else if (state === 'reconnecting') line.reconnecting()

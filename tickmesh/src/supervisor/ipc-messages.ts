@@ -42,6 +42,8 @@ export interface ShardHeartbeat {
   readonly drainMs: number
   readonly keepsMatches?: boolean
   readonly maySleep?: boolean
+  /** Grows while clients are active, if the shard parks inactive ones. */
+  readonly activeChecks?: number
   /** Rooms that wait for a rollback. */
   readonly held?: number
   /** How long the shard may be blocked from now on, or 0 for ever. Shards up to 0.6.0 omit it. */
@@ -66,6 +68,8 @@ export type SupervisorMessage =
   | { readonly t: 'drain'; readonly timeoutMs: number | undefined; readonly allStop?: boolean }
   /** The process of the shard with this id has ended, so the others can take over its matches at once. */
   | { readonly t: 'ended'; readonly life: string }
+  /** A client of some shard is active, so no shard parks its clients. */
+  | { readonly t: 'active' }
   /** Comes with a socket. `head` is what the supervisor has read from it, in Latin-1. */
   | { readonly t: 'connection'; readonly head: string }
   /** Which shards are not ready, in words. */

@@ -158,7 +158,7 @@ export class ShardProcess {
   tell(message: SupervisorMessage, socket?: Socket): void {
     if (this.#isGone || !this.#child.connected) return void socket?.destroy()
     // The shard reads connections and `trouble` from Node's channel.
-    if (message.t === 'ended' || message.t === 'drain') return this.#control.send(message)
+    if (message.t === 'ended' || message.t === 'drain' || message.t === 'active') return this.#control.send(message)
     if (socket !== undefined) this.#unsent.add(socket)
     const handle = handleOf(socket)
     this.#child.send(message, socket, () => {

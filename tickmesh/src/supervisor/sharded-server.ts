@@ -59,6 +59,7 @@ export class ShardedServer {
   #crashes = 0
   /** When the last connection arrived, other than for a health check or metrics. */
   #visitedMs = 0
+  #activeChecks = 0
 
   constructor(options: ShardedServerOptions) {
     const { shards, build, args, failed } = options
@@ -162,7 +163,15 @@ export class ShardedServer {
       this.#options.ready(shards[0]?.pulse?.page ?? '', this.#open?.settings.host)
     }
     this.#gateway.retry()
+    this.#shareActivity(alive)
     if (trouble === '' && this.#maySleep()) this.#options.sleep()
+  }
+
+  #shareActivity(shards: readonly ShardProcess[]): void {
+    const checks = shards.reduce((sum, { pulse }) => sum + (pulse?.activeChecks ?? 0), 0)
+    if (checks === this.#activeChecks) return
+    this.#activeChecks = checks
+    for (const shard of shards) if (shard.state === 'running') shard.tell({ t: 'active' })
   }
 
   #maySleep(): boolean {

@@ -119,6 +119,7 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
       drainMs,
       keepsMatches,
       maySleep,
+      activeChecks: server.parking?.activeChecks ?? 0,
       held,
       hangMs,
     })
@@ -134,6 +135,7 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
   const exit = () => process.exit(server.hasUnstoredMatches?.() === true ? 1 : 0)
   control.on('message', (message: SupervisorMessage) => {
     if (message.t === 'ended') shard.endProven(message.life)
+    else if (message.t === 'active') server.parking?.postpone()
     else if (message.t === 'drain' && message.allStop === true && keepsMatches) void server.close().then(exit)
     else if (message.t === 'drain') void server.drain({ timeoutMs: message.timeoutMs ?? drainMs }).then(exit)
   })

@@ -102,6 +102,17 @@ describe('--sleep', () => {
       expect(textOf(host(plan(SITE, own)))).toMatch(/SLEEP_AFTER_MS[^"]*"0"/)
   })
 
+  it.each([railway, render])('parks clients on %o, unless the edition or the author says otherwise', (host) => {
+    const delay = (sleep: boolean, own: object) =>
+      /PARK_AFTER_MS[^"]*"(\d+)"/.exec(textOf(host(plan({ sleep, postgres: true }, own))) ?? '')?.[1]
+    const parks = { parksByDefault: true }
+    const never = { ...parks, ...having({}, '--park-after-ms 0') }
+    // The author's own value is in the image.
+    expect(never.settings.carried).toEqual({ TICKMESH_PARK_AFTER_MS: '0' })
+    expect([delay(true, parks), delay(true, never)]).toEqual(['900000', undefined])
+    expect([delay(false, parks), delay(true, {})]).toEqual([undefined, undefined])
+  })
+
   it('is refused where it would lose saves, or save nothing', () => {
     expect(() => compose(plan({ ...SITE, sleep: true }))).toThrow('costs the same')
     expect(() => render(plan({ sleep: true }))).toThrow('Add --postgres')

@@ -1,7 +1,7 @@
 /** Runs a server with the variables of `tickmesh deploy fly --sleep`, behind a proxy that wakes it. */
 import { readFileSync } from 'node:fs'
 import { parse } from 'smol-toml'
-import { join } from 'tickmesh/client'
+import { join, lobby } from 'tickmesh/client'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePort, freePortsInARow } from '../../../scripts/rigs/free-ports.ts'
 import { startPostgres } from '../../../test/stores/postgres-process.ts'
@@ -58,6 +58,7 @@ it.each([
   ['PostgreSQL', '--shards=2'],
 ])('on %s with %s, a server sleeps only when unused, and wakes whole', { timeout: 180_000 }, async (database, flag) => {
   const { project, read, proxy } = await deployed(database, flag)
+  project.variables.TICKMESH_PARK_AFTER_MS = '0'
   async function visit(link: 'webrtc' | 'websocket', count: number) {
     const player = await join(game, proxy.url, { auth: 'ann', link, retryMs: 60_000 })
     onTestFinished(() => void player.leave())
@@ -97,3 +98,32 @@ it.each([
   // A world that was saved with a pending effect may repeat it, with the same id.
   expect(read('shop').replaceAll(order, '')).toBe('')
 })
+
+it.each(['--no-keep-matches', '--shards=2'])(
+  'with %s, forgotten clients let the server sleep, and wake it with their saves',
+  { timeout: 180_000 },
+  async (flag) => {
+    const { project, proxy } = await deployed('SQLite', flag)
+    project.variables.TICKMESH_LOBBY = 'true'
+    let player = await join(game, proxy.url, { auth: 'ann', link: 'webrtc', retryMs: 60_000 })
+    const halls = await Promise.all([1, 2].map((shard) => lobby(game, `${proxy.url}?shard=${shard}`, { auth: 'bob' })))
+    onTestFinished(() => {
+      void player.leave()
+      for (const hall of halls) hall.close()
+    })
+    const connected = () => [!player.connection.parked, ...halls.map((hall) => hall.connected)]
+    // One player keeps the clients of all shards connected, for longer than the 4.5 s after which they are parked.
+    for (let n = 0; n < 8; n++) {
+      await player.request('harvest', {})
+      const { checks } = proxy
+      await soon(() => proxy.checks).toBeGreaterThan(checks + 3)
+      expect(connected()).toEqual([true, true, true])
+    }
+    await soon(() => proxy.isRunning).toBe(false)
+    expect([proxy.runs.length, ...connected()]).toEqual([1, false, false, false])
+
+    await halls[0]?.createParty()
+    player = await player.joinAgain()
+    expect(await player.request('harvest', {})).toEqual({ harvests: 9, crops: 9 })
+  },
+)

@@ -169,8 +169,11 @@ function showMoments(room: Room, hud: Hud): void {
     if (victim === room.seat) sounds.death()
     else if (by === room.seat) sounds.kill()
   })
+  let spawnYaw: number | undefined
   room.onMessage('spawned', ({ yaw }) => {
-    look.yaw = yaw
+    // If the player has not looked around since the last spawn, do not turn: the server would take that for activity.
+    if (look.yaw !== spawnYaw) look.yaw = yaw
+    spawnYaw = look.yaw
     look.pitch = 0
     sounds.spawn()
   })

@@ -5,6 +5,8 @@ import { seatInput } from '../match/seat-presence.ts'
 export class AfkTimer {
   /** True if the player has changed or pressed something in the newest tick. Private inputs do not count. */
   hasChanged = false
+  /** True if the player has joined, changed any input or sent a message since `ClientParking` last looked. */
+  hasActed = true
   /** Counts ticks, not clock time, so it does not grow while the room is paused. */
   ticks = 0
   private readonly tickRate: number
@@ -37,6 +39,7 @@ export class AfkTimer {
       if (value === known[column]) continue
       known[column] = value
       this.ticks = 0
+      this.hasActed = true
       if (column >= game.levels.length || game.levels[column]?.private === false) this.hasChanged = true
     }
   }

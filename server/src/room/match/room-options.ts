@@ -1,6 +1,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
+import type { SnapshotExtras } from '../../tick/snapshot-extras.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
 import type { Caller } from '../api/departed-player-guard.ts'
@@ -25,6 +26,8 @@ export interface RoomOptions {
   readonly maxSilenceMs?: number
   /** How many game messages a client may send before the server confirms them. */
   readonly messagesAhead: number
+  /** @internal Undefined if the room keeps its extra snapshots on a busy server. */
+  readonly extras?: SnapshotExtras | undefined
   /** Whether a busy room may run its ticks in batches, unless its rules say otherwise. */
   readonly groupsTicks?: boolean
   readonly log: Log

@@ -6,6 +6,7 @@ import { TickLoadMonitor } from './tick-load-monitor.ts'
 
 export class RoomTickClock {
   readonly handle: TickHandle
+  readonly extras: RoomOptions['extras']
   /** How long ticks take, and how late they start. */
   readonly pace: TickLoadMonitor
   /**
@@ -20,10 +21,9 @@ export class RoomTickClock {
   /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickBatching`. */
   batchTicks = 1
   private readonly options: RoomOptions
-  private readonly shedsExtras: boolean
 
-  constructor(handle: TickHandle, options: RoomOptions, shedsExtras: boolean) {
-    this.shedsExtras = shedsExtras
+  constructor(handle: TickHandle, options: RoomOptions) {
+    this.extras = options.extras
     this.handle = handle
     this.options = options
     this.pace = new TickLoadMonitor(options.id, 1000 / handle.rate, options.log)
@@ -56,7 +56,7 @@ export class RoomTickClock {
 
   /** Whether players who lose datagrams may get snapshots between the usual ones. */
   get allowsExtras(): boolean {
-    return !this.shedsExtras || this.handle.extras.areAllowed
+    return this.extras?.areAllowed !== false
   }
 
   batch(ticks: number): void {

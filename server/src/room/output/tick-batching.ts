@@ -86,7 +86,7 @@ export class TickBatching {
     if (tick % size !== 0) return
     const wantsSingleTicks = this.isBusy && this.wantsSingleTicks()
     if (this.isBusy && !this.isMoving && !(wantsSingleTicks && this.time.allowsExtras)) {
-      this.time.handle.extras.countBatch(wantsSingleTicks)
+      this.time.extras?.countBatch(wantsSingleTicks)
       this.group()
     } else if (this.state === 'grouped') this.end(tick)
     else if (this.state === 'ending' && tick >= this.lastTick) {

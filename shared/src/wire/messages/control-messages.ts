@@ -335,6 +335,8 @@ export interface AttributesMessage {
 /** The reason why the server closes the connection after this message. */
 export interface ByeMessage {
   readonly t: 'bye'
+  /** The client should reconnect at the player's next input, whatever `code` says. */
+  readonly parked?: boolean
   readonly to?: Travel
   /** Where the match goes on in another version of the game. */
   readonly url?: string

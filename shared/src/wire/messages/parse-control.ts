@@ -261,6 +261,7 @@ export const isTravel = (value: unknown): value is Travel =>
 const END: Checks<Omit<RefusedMessage, 't'> & ByeMessage> = {
   url: optional(text(MAX_URL_LENGTH)),
   to: optional(isTravel),
+  parked: optional(isBoolean),
   retryAfterMs: optional(isDuration),
   region: optional(text(16)),
   // `parseServerMessage` replaces any other text.

@@ -213,6 +213,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
       'A WebRTC player who loses packets gets extra snapshots until the room is overloaded, which can double its CPU time.',
     after: 'A WebRTC player who loses packets gets extra snapshots only while the server is less than half busy.',
   },
+  parksClients: {
+    matters: () => true,
+    before: 'A forgotten tab keeps a `--sleep` server awake, unless you start with `--park-after-ms`.',
+    after:
+      'A `--sleep` server disconnects long-inactive clients until their next input, unless you start with `--park-after-ms 0`.',
+  },
   replicatesPhysicsState: {
     matters: ({ game }) => game.physics !== undefined && game.opaque === undefined,
     before: 'Standbys resimulate the physics, unless you start with `--standby-mode states`.',

@@ -32,6 +32,7 @@ const UDP_PORT = 40_000
 const FLY_MAX_CORES = 16
 /** Longer than stored matches wait for their players, so that they end before the server sleeps. */
 const SLEEP_AFTER_MS = 300_000
+const PARK_AFTER_MS = 900_000
 /** The version with which the tests check the file for Railway. */
 const RAILWAY_SDK = 'railway@3.16.0'
 
@@ -53,6 +54,12 @@ function settings(plan: Plan, own: Readonly<Record<string, string>>, maxSeconds 
     seconds: drain + SECONDS_TO_END,
     release: `Running matches end within ${drain} s${only(drainMs < plan.drainMs, ', because this host waits no longer')}.`,
   }
+}
+
+/** If the host puts the server to sleep, the server has no delay of its own from which to derive this one. */
+function parking({ sleeps, project }: Plan): Record<string, string> {
+  const isDefault = sleeps && project.parksByDefault === true && project.options.parkAfterMs === undefined
+  return isDefault ? { TICKMESH_PARK_AFTER_MS: `${PARK_AFTER_MS}` } : {}
 }
 
 /** The host's proxies, and those that the author has put in front of them. */
@@ -267,6 +274,7 @@ export function railway(given: Plan): HostFiles {
     TICKMESH_TRUSTED_PROXIES: '0.0.0.0/0,::/0',
     TICKMESH_TRUST_REAL_IP: 'true',
     ...withoutUdp(plan),
+    ...parking(plan),
   })
   const secrets = asked.filter((key) => !postgres || key !== 'DATABASE_URL')
   const { carried, leftOut } = plan.project.settings
@@ -335,6 +343,7 @@ export function render(given: Plan): HostFiles {
     TICKMESH_TRUSTED_PROXIES: proxies(plan, RENDER_PROXIES),
     ...(!handsOver && allCores(plan)),
     ...(sleeps ? { TICKMESH_WEBRTC: 'false' } : withoutUdp(plan)),
+    ...parking(plan),
   }
   const { variables, secrets: asked, seconds, release } = settings(plan, own, mayDelay ? 300 : 30)
   const secrets = asked.filter((key) => !postgres || key !== 'DATABASE_URL')

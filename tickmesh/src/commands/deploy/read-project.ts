@@ -39,6 +39,8 @@ export interface Project {
   readonly ownDatabase?: string | undefined
   /** The game's edition turns `keepMatches` on. */
   readonly keepsByDefault?: boolean
+  /** The game's edition parks inactive clients on a server that may sleep. */
+  readonly parksByDefault?: boolean
   readonly whyOneProcess?: string | undefined
 }
 
@@ -79,6 +81,7 @@ export async function readProject(image?: Image): Promise<Project> {
     settings,
     ownDatabase: game.options.database,
     keepsByDefault: isServerDefault(game, 'keepMatches'),
+    parksByDefault: isServerDefault(game, 'parksClients'),
     whyOneProcess: whyOneProcess(game, options),
   }
 }

@@ -2,6 +2,7 @@
  * Rehearses a restart. It copies a running match, and resumes the copy in freshly loaded modules. The original plays on,
  * and shows what should have happened. While the two are compared, their players and bots make no inputs.
  */
+import { serverDefaults } from '@tickmesh/shared/internal'
 import { ActivityLog } from './activity-log.ts'
 import { findLostCallbacks, TimerLog } from './lost-callbacks.ts'
 import type { Problem } from './problem.ts'
@@ -67,7 +68,7 @@ export async function findResumeProblems(options: ResumeCheckOptions): Promise<P
   const unrelated = resumed.errors.length > 0 ? await errorsWithoutRestart(options) : []
   const thrown = resumed.errors.filter(({ where }) => !unrelated.some((error) => error.where === where))
   const problems = thrown.length > 0 ? thrown.map(throwProblem) : stopped
-  if (code.game.defaults.strictCheck) return problems
+  if (serverDefaults(code.game).strictCheck) return problems
   return problems.map((problem) => (problem.level === 'error' ? { ...problem, level: 'warning' } : problem))
 }
 
