@@ -36,7 +36,7 @@ it('a server that is overloaded before its core is full gets an invalid row', as
   expect(problem).toMatch(/not full.*50 % of snapshots/)
 })
 
-it.each([0.001, 0.003, 0.006])('the search continues until extra snapshots stop, at %d a player', async (cost) => {
+it.each([0.001, 0.003, 0.0166])('the search continues until extra snapshots stop, at %d a player', async (cost) => {
   const loadOf = (players: number): Load => {
     const hasExtras = 1.9 * cost * players < 0.8
     const cpuShare = (hasExtras ? 1.9 : 1) * cost * players
