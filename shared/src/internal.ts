@@ -112,6 +112,12 @@ export {
   versionsCompatible,
   versionText,
 } from './game/version.ts'
+export { HistoryWindow } from './history/history-window.ts'
+export { PackedEventLog } from './history/packed-event-log.ts'
+export type { KeptTicks } from './history/packed-worlds.ts'
+export { RecordRing } from './history/record-ring.ts'
+export { TickCache } from './history/tick-cache.ts'
+export { WorldHistory } from './history/world-history.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,
@@ -420,7 +426,7 @@ export {
   MAX_SNAPSHOT_BYTES,
   SnapshotReassembler,
 } from './wire/snapshots/snapshot-reassembler.ts'
-export { copyWorld, firstDifference, isSameWorld, saveWorld, tablesBase } from './world/copy-and-compare.ts'
+export { copyWorld, firstDifference, isSameWorld, liveInts, saveWorld, tablesBase } from './world/copy-and-compare.ts'
 export { DespawnLog } from './world/despawn-log.ts'
 export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/entity-rows.ts'
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'

@@ -8,7 +8,9 @@ import {
   copyWorld,
   type Extrapolator,
   HEADER_COUNTS,
+  liveInts,
   type SnapshotSource,
+  TickCache,
 } from '@tickmesh/shared/internal'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 
@@ -26,9 +28,8 @@ const FIELD_EIGHTHS = 18
 /** Estimated size of an updated entity, in eighths of a bit, without its fields. */
 const ROW_EIGHTHS = 16
 
-/** What clients show now of the snapshot of tick `asOf`. Entities have the same indices as in that snapshot. */
+/** What clients show now of an older snapshot. Entities have the same indices as in that snapshot. */
 class DeadReckonedSnapshot {
-  asOf = -1
   /** The current index of each entity, as of tick `mappedAt`. -1: it no longer exists. */
   readonly map: Int32Array
   mappedAt = -1
@@ -51,7 +52,7 @@ export class DeadReckoningCache {
   private readonly setup: CompiledInterest
   private readonly history: SnapshotSource
   private readonly extrapolator: Extrapolator
-  private readonly slots: (DeadReckonedSnapshot | undefined)[]
+  private readonly snapshots: TickCache<DeadReckonedSnapshot>
   private readonly moves: Uint8Array
   /** For each entity type: the tick since which `goPlain` applies to it; else infinity. */
   private readonly plainSince: Float64Array
@@ -62,12 +63,13 @@ export class DeadReckoningCache {
     this.setup = setup
     this.history = history
     this.extrapolator = extrapolator
-    this.slots = Array.from({ length: capacity }, () => undefined)
+    this.snapshots = new TickCache(capacity, 2 * setup.game.ticksPerSnapshot, () => new DeadReckonedSnapshot(setup))
     this.moves = new Uint8Array(setup.tables.length)
     this.plainSince = new Float64Array(setup.tables.length).fill(Number.POSITIVE_INFINITY)
   }
 
   begin(now: number, current: Int32Array): void {
+    if (now > this.now) this.snapshots.age()
     this.now = now
     this.current = current
   }
@@ -131,15 +133,12 @@ export class DeadReckoningCache {
   }
 
   private mapped(tick: number): DeadReckonedSnapshot | undefined {
-    const slot = tick % this.slots.length
-    const known = this.slots[slot]
-    if (known?.asOf === tick && known.mappedAt === this.now) return known
+    const known = this.snapshots.find(tick)
+    if (known?.mappedAt === this.now) return known
     const memory = this.history.find(tick)
     if (memory === undefined) return undefined
-    const expected = known ?? new DeadReckonedSnapshot(this.setup)
-    this.slots[slot] = expected
-    if (expected.asOf !== tick) expected.movedTo = -1
-    expected.asOf = tick
+    const expected = known ?? this.snapshots.add(tick, liveInts(this.setup.game, memory))
+    if (known === undefined) expected.movedTo = -1
     expected.mappedAt = this.now
     for (const table of this.setup.tables) this.fillMap(table, memory, expected.map)
     return expected

@@ -64,11 +64,12 @@ function placesOf(game: CompiledGame, setup: CompiledInterest): EventPlace[] {
 }
 
 export class EventFilter implements EventSource {
-  readonly ints: Int32Array
+  /** The log's memory, as of the last `show`. */
+  ints: Int32Array
   /** The length of the array `ClientInterest.events`. */
   readonly viewerInts: number
   /** The same memory as `ints`, to read `float32` fields. */
-  private readonly floats: Float32Array
+  private floats: Float32Array
   private readonly setup: CompiledInterest
   private readonly log: EventLog
   private readonly history: SnapshotSource
@@ -136,6 +137,10 @@ export class EventFilter implements EventSource {
    */
   show(viewer: ClientInterest, from: number, to: number, current: Int32Array, told: Int32Array): void {
     const { log, words, before } = this
+    if (this.ints !== log.ints) {
+      this.ints = log.ints
+      this.floats = new Float32Array(log.ints.buffer)
+    }
     if (viewer.heardTo < to - MAX_WINDOW_TICKS) this.skipTo(viewer, to - MAX_WINDOW_TICKS)
     for (let tick = viewer.heardTo + 1; tick <= to; tick++) this.decide(viewer, tick, to, current, told)
     viewer.heardTo = to

@@ -23,8 +23,9 @@ export class SnapshotBodyCache {
   private readonly hashes = new Int32Array(MAX_BODIES)
   private readonly intStarts = new Int32Array(MAX_BODIES + 1)
   private readonly byteStarts = new Int32Array(MAX_BODIES + 1)
-  private readonly ints = new Int32Array(MAX_INTS)
-  private readonly bytes = new Uint8Array(MAX_BYTES)
+  /** These two grow as needed, up to `MAX_INTS` and `MAX_BYTES`. */
+  private ints = new Int32Array(0)
+  private bytes = new Uint8Array(0)
   private readonly seatWords: Int32Array
   private readonly finder: VisibleSetFinder
   private readonly filter: EventFilter
@@ -61,7 +62,7 @@ export class SnapshotBodyCache {
   describe(viewer: ClientInterest, told: Uint8Array, players: VisiblePlayers, baselineTick: number, now: number): void {
     this.length = 0
     if (!this.looks) return
-    const { ints, filter } = this
+    const { filter } = this
     const { place, count } = this.finder
     const { sent } = viewer
     const start = this.intStarts[this.count] ?? 0
@@ -71,6 +72,12 @@ export class SnapshotBodyCache {
     const max = 3 + this.seatWords.length + 2 * (end - sent.start(record)) + count + events
     if (this.count === MAX_BODIES || start + max > MAX_INTS) return
     if (!this.describeSeats(viewer, players, baselineTick, now)) return
+    if (start + max > this.ints.length) {
+      const larger = new Int32Array(Math.min(MAX_INTS, 2 * (start + max)))
+      larger.set(this.ints)
+      this.ints = larger
+    }
+    const { ints } = this
     let at = start
     ints[at++] = baselineTick
     ints[at++] = count
@@ -151,6 +158,11 @@ export class SnapshotBodyCache {
   keep(bytes: Uint8Array, start: number, end: number): void {
     const to = this.byteStarts[this.count] ?? 0
     if (this.length === 0 || to + end - start > MAX_BYTES) return
+    if (to + end - start > this.bytes.length) {
+      const larger = new Uint8Array(Math.min(MAX_BYTES, 2 * (to + end - start)))
+      larger.set(this.bytes)
+      this.bytes = larger
+    }
     for (let at = start; at < end; at++) this.bytes[to + at - start] = bytes[at] ?? 0
     this.hashes[this.count] = this.hash
     this.intStarts[this.count + 1] = (this.intStarts[this.count] ?? 0) + this.length

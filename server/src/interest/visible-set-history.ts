@@ -5,7 +5,7 @@
 
 /** At least this many snapshots are remembered per client. Must equal `CAPACITY` in `sent-snapshots.ts`. */
 const MIN_CAPACITY = 128
-const FIRST_STRIDE = 96
+const FIRST_STRIDE = 32
 const ROWS_PER_CACHE_LINE = 32
 /**
  * What is noted of a snapshot: its tick, how many entities it has, and 1 if it left an entity out. If not, its `lags`
@@ -107,7 +107,7 @@ export class VisibleSetHistory {
 
   /** Adds a snapshot that updates `max` entities. Returns the index in `rows` for the first one. */
   push(tick: number, max: number): number {
-    if (max > this.stride) this.widen(1 << Math.ceil(Math.log2(max)))
+    if (max > this.stride) this.widen(Math.ceil(Math.max(max, 1.5 * this.stride) / FIRST_STRIDE) * FIRST_STRIDE)
     const slot = this.pushed & this.mask
     this.pushed++
     this.newest = tick

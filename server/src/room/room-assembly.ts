@@ -100,7 +100,7 @@ export function assembleTraffic(core: CoreParts, tools: GameCodecs, options: Roo
   if (interest?.setup.rule.visible !== undefined)
     match.lifetimes?.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
   const lifetimes = match.lifetimes && new PlayerLifetimes(match.lifetimes, history, interest)
-  const sources = { history, held: history, events: sim.events, world: sim.world, interest, lifetimes }
+  const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes }
   const replication = new Replication(game, tools, sources, options, onPlainType)
   const changes = new AttributeBroadcast(match, players, (bytes, change) => {
     hooks.checks.attributesSent(change)

@@ -164,7 +164,7 @@ export class JournalStream {
       this.writeWorld(writer, this.nothing, ended)
       let newer = ended
       for (let at = endedTick; at > endedTick - historyTicks && at >= 0 && writer.ok; at--) {
-        const snapshot = history.find(at)
+        const snapshot = history.peek?.(at) ?? history.find(at)
         if (snapshot === undefined) continue
         const start = writer.position
         writer.varint(endedTick - at + 1)

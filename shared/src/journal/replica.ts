@@ -11,7 +11,7 @@ import type { CompiledGame, CompiledPress } from '../game/compiled-game.ts'
 import { Simulation } from '../sim/simulation.ts'
 import { type IncrementalWork, runToCompletion } from '../time/incremental-work.ts'
 import { liveInts } from '../world/copy-and-compare.ts'
-import { EVENT_FIELDS } from '../world/event-log.ts'
+import { EVENT_FIELDS, type EventLog } from '../world/event-log.ts'
 import { pressOffset } from '../world/input-view.ts'
 import { rememberWorld } from '../world/scratch-world-copy.ts'
 import { SnapshotRing } from '../world/snapshot-ring.ts'
@@ -66,17 +66,23 @@ export class Replica {
   private readTick = 0
   private offset = 0
 
-  /** `source` says in error messages what is damaged. */
-  constructor(game: CompiledGame, head: ReplicaHead, source = 'a record of the standby stream') {
+  /** `source` says in error messages what is damaged. A server passes packed `storage`, whose code clients do not load. */
+  constructor(
+    game: CompiledGame,
+    head: ReplicaHead,
+    source = 'a record of the standby stream',
+    storage?: { readonly history: SnapshotRing; readonly events: EventLog },
+  ) {
     this.game = game
     this.source = source
-    this.history = new SnapshotRing(head.historyTicks, game)
+    this.history = storage?.history ?? new SnapshotRing(head.historyTicks, game)
     this.sim = new Simulation(game, {
       side: 'server',
       development: false,
       snapshots: this.history,
       secretSeed: head.secretSeed,
       eventTicks: EVENT_TICKS,
+      events: storage?.events,
     })
     if (head.physicsRevision !== undefined) this.sim.world.physicsRevision = head.physicsRevision
     this.sim.world.mixesKeys = head.mixesKeys === true
@@ -227,10 +233,10 @@ export class Replica {
     const count = events.count(tick)
     events.begin(tick)
     this.readEvents(tick)
-    const isSame = events.count(tick) === count && mine.every((int, at) => int === events.ints[from + at])
+    const isSame = events.count(tick) === count && mine.every((int, at) => int === events.ints[events.at(tick, 0) + at])
     events.begin(tick)
     for (let n = 0; n < count; n++) events.add(tick, 0, 0)
-    events.ints.set(mine, from)
+    if (count > 0) events.ints.set(mine, events.at(tick, 0))
     return isSame ? undefined : 'its events'
   }
 

@@ -85,7 +85,7 @@ export function copySnapshots(to: SnapshotRing, from: SnapshotRing): void {
   to.clear()
   const first = Math.max(0, from.newestTick - Math.min(to.capacity, from.capacity) + 1)
   for (let tick = first; tick <= from.newestTick; tick++) {
-    const snapshot = from.find(tick)
+    const snapshot = from.peek?.(tick) ?? from.find(tick)
     if (snapshot !== undefined) to.put(tick, snapshot)
   }
 }

@@ -1,5 +1,5 @@
 /** Adds what only a room needs to a `SeenFrame`: interest, and one search for owned entities that all seats share. */
-import { COLUMN_ID, COLUMN_OWNER, type CompiledEntity } from '../game/compiled-game.ts'
+import { COLUMN_ID, COLUMN_OWNER, type CompiledEntity, HEADER_TICK } from '../game/compiled-game.ts'
 import type { DrawnPresent } from '../sim/lag-compensation/drawn-present.ts'
 import type { SnapshotSource } from '../sim/lag-compensation/rewound-world.ts'
 import { hasOwner, SeenFrame } from '../sim/lag-compensation/seen-frame.ts'
@@ -21,6 +21,11 @@ export class ServerSeenFrame extends SeenFrame {
 
   override forget(): void {
     super.forget()
+    // Game code may still read a `seen.world` that it has kept. Asking for its ticks keeps their memory from being reused.
+    if (this.present !== undefined) {
+      this.ticks.find(this.present.after[HEADER_TICK] as number)
+      this.ticks.find(this.present.before[HEADER_TICK] as number)
+    }
     for (let index = 0; index < this.#isOwned.length; index++) this.#isOwned[index] = UNKNOWN
   }
 

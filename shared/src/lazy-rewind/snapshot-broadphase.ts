@@ -7,6 +7,7 @@ import { coordinate, type QueryVolume, type TargetType } from './query-volume.ts
 /** Higher than any entity's id. */
 export const NO_MORE = 0x7fffffff
 const STRIPS = 64
+const SPARE_ROWS = 32
 const NONE = -1
 
 export class SnapshotBroadphase {
@@ -16,12 +17,12 @@ export class SnapshotBroadphase {
   isUsable = false
   count = 0
   /** For each entity, in the order of ids: its row in either snapshot, or -1 if that one lacks it. */
-  readonly rowsA: Int32Array
-  readonly rowsB: Int32Array
+  rowsA = new Int32Array(0)
+  rowsB = new Int32Array(0)
   readonly #target: TargetType
-  readonly #xs: Float64Array
+  #xs = new Float64Array(0)
   readonly #first = new Int32Array(STRIPS)
-  readonly #next: Int32Array
+  #next = new Int32Array(0)
   /** The first of the entities that are in only one snapshot. Their paths are unknown here, so they are in no strip. */
   #firstPartial = NONE
   #minX = 0.5
@@ -29,18 +30,23 @@ export class SnapshotBroadphase {
   #maxMove = 0.5
 
   constructor(target: TargetType) {
-    const { max } = target.type
     this.#target = target
-    this.rowsA = new Int32Array(max)
-    this.rowsB = new Int32Array(max)
-    this.#next = new Int32Array(max)
-    this.#xs = new Float64Array(max)
+  }
+
+  #resize(length: number): void {
+    this.rowsA = new Int32Array(length)
+    this.rowsB = new Int32Array(length)
+    this.#next = new Int32Array(length)
+    this.#xs = new Float64Array(length)
   }
 
   read(a: Int32Array, b: Int32Array): void {
     const { type, ids, x: column } = this.#target
     const countA = a[HEADER_COUNTS + type.index] as number
     const countB = b[HEADER_COUNTS + type.index] as number
+    const needed = Math.min(type.max, countA + countB)
+    const length = Math.min(type.max, 2 * needed + SPARE_ROWS)
+    if (this.#xs.length < needed || this.#xs.length > 8 * length) this.#resize(length)
     let minX = Infinity
     let maxX = -Infinity
     let maxMove = 0

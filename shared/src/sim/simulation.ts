@@ -55,6 +55,8 @@ export interface SimulationOptions {
   readonly secretSeed?: number
   /** For how many ticks events are kept; 128 by default. */
   readonly eventTicks?: number
+  /** @internal The log to use, in place of a new one for `eventTicks`. */
+  readonly events?: EventLog | undefined
   /** Holds the lists, texts and grids of `snapshots`. By default the simulation makes its own store. */
   readonly blocks?: CollectionBlockStore | undefined
 }
@@ -85,7 +87,7 @@ export class Simulation {
     }
     this.inputs = new TickInputs(game)
     this.world.usePressed(this.inputs.pressed)
-    this.events = new EventLog(game, options.eventTicks ?? 128)
+    this.events = options.events ?? new EventLog(game, options.eventTicks ?? 128)
     this.context = new SimulationContext(this.world, this.inputs, this.events, {
       predicting: this.#predicting,
       strict: options.development,

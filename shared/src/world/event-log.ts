@@ -24,13 +24,14 @@ export class EventLog {
   readonly #ticks: Int32Array
   readonly #counts: Int32Array
 
-  constructor(game: CompiledGame, historyTicks: number, maxPerTick = 128) {
+  /** Only a subclass that allocates its own memory passes `allocatedTicks`. */
+  constructor(game: CompiledGame, historyTicks: number, maxPerTick = 128, allocatedTicks = historyTicks) {
     let fields = 0
     for (const event of game.events) fields = Math.max(fields, event.fields.length)
     this.stride = EVENT_FIELDS + fields
     this.historyTicks = historyTicks
     this.maxPerTick = game.events.length === 0 ? 0 : maxPerTick
-    this.ints = new Int32Array(historyTicks * this.maxPerTick * this.stride)
+    this.ints = new Int32Array(allocatedTicks * this.maxPerTick * this.stride)
     this.#ticks = new Int32Array(historyTicks).fill(-1)
     this.#counts = new Int32Array(historyTicks)
   }
@@ -50,7 +51,7 @@ export class EventLog {
   add(tick: number, eventIndex: number, key: number): number {
     const slot = tick % this.historyTicks
     const count = this.#counts[slot] ?? 0
-    if (this.#ticks[slot] !== tick || count >= this.maxPerTick) {
+    if (!this.has(tick) || count >= this.maxPerTick) {
       this.dropped++
       this.droppedIndex = eventIndex
       return -1
@@ -69,8 +70,11 @@ export class EventLog {
 
   /** Number of events in a tick, or 0 if the tick is not kept any more. */
   count(tick: number): number {
-    const slot = tick % this.historyTicks
-    return this.#ticks[slot] === tick ? (this.#counts[slot] ?? 0) : 0
+    return this.has(tick) ? (this.#counts[tick % this.historyTicks] ?? 0) : 0
+  }
+
+  protected has(tick: number): boolean {
+    return this.#ticks[tick % this.historyTicks] === tick
   }
 
   /** Returns the index in `ints` at which event `n` of a tick starts. */

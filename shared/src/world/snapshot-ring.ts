@@ -1,6 +1,6 @@
 /**
- * Keeps the snapshots of the newest ticks in a ring. Memory is allocated only when it is needed, for a few snapshots
- * at a time, so opening many rooms that are soon closed again cannot exhaust a server's memory.
+ * Keeps the snapshots of the newest ticks in a ring, as whole worlds. Memory is allocated only when it is needed, for a
+ * few snapshots at a time. Rooms use a `WorldHistory`, which packs them.
  */
 import { HEADER_TICK } from '../game/compiled-game.ts'
 import { copyWorld, liveInts, SMALL_INTS, type WorldLayout } from './copy-and-compare.ts'
@@ -131,6 +131,9 @@ export class SnapshotRing {
     const index = tick % this.capacity
     return this.#ticks[index] === tick ? this.#slots[index] : undefined
   }
+
+  /** @internal Like `find`, for a pass over all ticks. The next call does not overwrite the result, but later calls may. */
+  peek?(tick: number): Int32Array | undefined
 
   /** Removes the snapshots after the tick `afterTick`. Without it, removes all. */
   clear(afterTick = -1): void {

@@ -1,6 +1,6 @@
 /**
  * The past of a room, for spectators and kill cams: its snapshots, and the events and held buttons of each
- * tick. It goes back a little further than the longest delay.
+ * tick. It goes back a little further than the longest delay. The worlds are those of the room's history.
  *
  * It has its own copies of the lists, texts and grids, so it takes nothing from the limit of the match. If these
  * copies take too much memory, the past gets shorter.
@@ -10,12 +10,13 @@ import {
   type CompiledGame,
   EVENT_INDEX,
   EVENT_KEY,
-  EventLog,
-  HEADER_TICK,
+  HistoryWindow,
+  type KeptTicks,
+  PackedEventLog,
+  RecordRing,
   type Simulation,
-  SnapshotRing,
-  saveWorld,
-  tablesBase,
+  type SnapshotSource,
+  type WorldHistory,
 } from '@tickmesh/shared/internal'
 
 const MAX_BLOCK_BYTES = 256 * 1024 * 1024
@@ -24,25 +25,29 @@ const CUT_SHARE = 1 / 32
 
 export class DelayBuffer {
   /** The held buttons and directions of all players in each tick. */
-  readonly held: SnapshotRing
-  readonly events: EventLog
+  readonly held: SnapshotSource
+  readonly events: PackedEventLog
+  /** How many ticks it keeps. */
+  readonly ticks: number
   readonly blocks: CollectionBlockStore | undefined
   /** The snapshots before this tick were dropped early, because their blocks took too much memory. */
   cutTick = 0
   private readonly game: CompiledGame
   private readonly sim: Simulation
-  private readonly seats: Int32Array
+  private readonly history: WorldHistory
+  private readonly window: HistoryWindow
   private readonly everyTicks: number
   private readonly keepsSecrets: boolean
-  private readonly worlds: (Int32Array | undefined)[]
-  private readonly ticks: Int32Array
+  /** For each snapshot: the handles of the copies, column by column. */
+  private readonly handles: RecordRing
   private last: { readonly tick: number; readonly world: Int32Array } | undefined
   /** For each place of a handle in the newest snapshot: the handle in the match, and that of the copy. */
   private readonly originals: Int32Array
   private readonly copies: Int32Array
 
   /** With `everything`, it has a snapshot of each tick, and private lists and texts, too. */
-  constructor(game: CompiledGame, sim: Simulation, ticks: number, keeps: 'snapshots' | 'everything' = 'snapshots') {
+  constructor(sim: Simulation, history: WorldHistory, ticks: number, keeps: KeptTicks = 'snapshots') {
+    const { game } = sim
     this.everyTicks = keeps === 'everything' ? 1 : game.ticksPerSnapshot
     this.keepsSecrets = keeps === 'everything'
     this.game = game
@@ -50,69 +55,96 @@ export class DelayBuffer {
     this.blocks = game.blocks?.createStore()
     this.originals = new Int32Array(game.blocks === undefined ? 0 : game.worldInts)
     this.copies = new Int32Array(this.originals.length)
-    const seatInts = tablesBase(game)
-    this.seats = sim.world.ints.subarray(0, seatInts)
-    this.held = new SnapshotRing(ticks, seatInts)
-    this.events = new EventLog(game, ticks, sim.events.maxPerTick)
-    const capacity = Math.ceil(ticks / this.everyTicks)
-    this.worlds = Array.from({ length: capacity }, () => undefined)
-    this.ticks = new Int32Array(capacity).fill(-1)
+    this.ticks = ticks
+    this.history = history
+    this.window = new HistoryWindow(history.packed, ticks, keeps, (tick, world) => this.readHandles(tick, world))
+    this.held = this.window.held
+    this.events = new PackedEventLog(game, ticks, sim.events.maxPerTick)
+    this.handles = new RecordRing(game.blocks === undefined ? 1 : Math.ceil(ticks / this.everyTicks))
   }
 
-  /** Adds the state after `tick`, which has just run. */
+  /** Adds the state after `tick`, which has just run, or which an idle period has left out. */
   keep(tick: number): void {
-    const { game, sim } = this
-    this.held.put(tick, this.seats)
+    const { history, blocks } = this
+    const stored = history.find(tick)
+    const world = stored ?? this.sim.world.ints
+    if (stored === undefined || !history.packed.has(tick)) history.packed.put(tick, world)
+    this.window.add(tick)
     this.keepEvents(tick)
-    if (tick % this.everyTicks !== 0) return
-    const slot = this.slotOf(tick)
-    let world = this.worlds[slot]
-    if (world === undefined) {
-      world = new Int32Array(game.worldInts)
-      this.worlds[slot] = world
-    }
-    saveWorld(sim.world, world)
-    world[HEADER_TICK] = tick
-    this.ticks[slot] = tick
-    this.copyBlocks(world)
-    if (this.blocks !== undefined) this.ageBlocks(this.blocks, world, tick)
+    if (blocks === undefined || tick % this.everyTicks !== 0) return
+    this.keepHandles(tick, this.copyBlocks(world))
+    this.ageBlocks(blocks, tick)
+  }
+
+  /** Call this in each tick in which spectators watch on, although the room has stopped. */
+  age(): void {
+    this.window.age()
   }
 
   /** Adds the world at the end of the match. Its tick may lie between two snapshots. */
   keepLast(tick: number, world: Int32Array): void {
     this.last = { tick, world: world.slice() }
-    this.copyBlocks(this.last.world)
+    this.copyBlocks(world)
+    for (const { countAt, offset } of this.game.blocks?.columns ?? [])
+      this.last.world.set(this.copies.subarray(offset, offset + (world[countAt] ?? 0)), offset)
   }
 
-  /** Replaces the handles of the match by those of copies. Spectators get no private fields. */
-  private copyBlocks(world: Int32Array): void {
+  /** Fills `copies` with a world's counts and its copies' handles, and returns how many. Spectators get no private fields. */
+  private copyBlocks(world: Int32Array): number {
     const { blocks, originals, copies } = this
     const from = this.sim.world.blocks
     const columns = this.game.blocks?.columns
-    if (blocks === undefined || from === undefined || columns === undefined) return
+    if (blocks === undefined || from === undefined || columns === undefined) return 0
+    let total = 0
     for (let c = 0; c < columns.length; c++) {
       const { countAt, offset, type, isPublic } = columns[c] as (typeof columns)[number]
-      for (let at = offset, end = offset + (world[countAt] ?? 0); at < end; at++) {
+      const count = world[countAt] ?? 0
+      copies[countAt] = count
+      total += count
+      for (let at = offset; at < offset + count; at++) {
         const handle = isPublic || this.keepsSecrets ? (world[at] ?? 0) : 0
         const copy = copies[at] ?? 0
         // If the row was empty for a while, its last copy may be gone.
         if (handle !== originals[at] || blocks.read(copy, type).handle !== copy)
           copies[at] = blocks.finish(blocks.copy(from.read(handle, type)))
         originals[at] = handle
-        world[at] = copies[at] ?? 0
       }
+    }
+    return total
+  }
+
+  private keepHandles(tick: number, total: number): void {
+    const { handles, copies } = this
+    const columns = this.game.blocks?.columns ?? []
+    let to = handles.add(tick / this.everyTicks, total)
+    const record = handles.intsOf(tick / this.everyTicks)
+    for (let c = 0; c < columns.length; c++) {
+      const { countAt, offset } = columns[c] as (typeof columns)[number]
+      for (let at = offset, end = offset + (copies[countAt] ?? 0); at < end; at++) record[to++] = copies[at] ?? 0
     }
   }
 
-  private ageBlocks(blocks: CollectionBlockStore, world: Int32Array, tick: number): void {
+  /** Replaces the handles of the match by those of the copies. */
+  private readHandles(tick: number, world: Int32Array): void {
+    const columns = this.game.blocks?.columns
+    if (columns === undefined) return
+    let from = this.handles.find(tick / this.everyTicks)
+    const record = this.handles.intsOf(tick / this.everyTicks)
+    for (let c = 0; c < columns.length; c++) {
+      const { countAt, offset } = columns[c] as (typeof columns)[number]
+      for (let at = offset, end = offset + (world[countAt] ?? 0); at < end; at++) world[at] = record[from++] ?? 0
+    }
+  }
+
+  private ageBlocks(blocks: CollectionBlockStore, tick: number): void {
     const { everyTicks } = this
-    let keptTicks = Math.min(this.held.capacity, tick - this.cutTick)
+    let keptTicks = Math.min(this.ticks, tick - this.cutTick)
     if (blocks.bytes > MAX_BLOCK_BYTES) {
       keptTicks = Math.floor(keptTicks * (1 - CUT_SHARE))
       this.cutTick = tick - keptTicks
     }
     blocks.keepFor(keptTicks + everyTicks)
-    blocks.age(world, everyTicks)
+    blocks.age(this.copies, everyTicks)
   }
 
   private keepEvents(tick: number): void {
@@ -132,11 +164,7 @@ export class DelayBuffer {
   find(tick: number): Int32Array | undefined {
     if (tick === this.last?.tick) return this.last.world
     if (tick < this.cutTick || tick % this.everyTicks !== 0) return undefined
-    const slot = this.slotOf(tick)
-    return this.ticks[slot] === tick ? this.worlds[slot] : undefined
-  }
-
-  private slotOf(tick: number): number {
-    return (tick / this.everyTicks) % this.worlds.length
+    if (this.blocks !== undefined && this.handles.find(tick / this.everyTicks) < 0) return undefined
+    return this.window.find(tick)
   }
 }

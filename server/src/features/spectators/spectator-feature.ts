@@ -52,7 +52,7 @@ export class SpectatorFeature implements RoomFeature {
   }
 
   skipped(from: number, to: number): void {
-    for (let tick = from + 1; tick <= to; tick++) this.#feed.keep(tick)
+    this.#feed.keep(to, from + 1)
     this.#shownTick = to
   }
 

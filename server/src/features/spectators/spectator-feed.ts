@@ -107,7 +107,7 @@ export class SpectatorFeed {
     this.limits = limits
     this.maxDelayTicks = this.ticksOf(limits.maxDelayMs)
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
-    this.past = new DelayBuffer(game, sim, ticks)
+    this.past = new DelayBuffer(sim, history, ticks)
     this.lifetimes = lifetimes && new DelayedLifetimes(lifetimes, history, ticks)
     this.log = new DelayedBroadcastLog(game.roomAttributes)
     const { held, events, blocks } = this.past
@@ -275,10 +275,10 @@ export class SpectatorFeed {
     if (reason !== undefined) connection.end(reason)
   }
 
-  /** Adds the tick that has just run to the past that spectators will see. */
-  keep(tick: number): void {
+  /** Adds the tick that has just run to the past that spectators will see. After an idle period, `from` is its first tick. */
+  keep(tick: number, from = tick): void {
     this.newestTick = tick
-    this.past.keep(tick)
+    for (let at = Math.max(from, tick - this.past.ticks + 1); at <= tick; at++) this.past.keep(at)
     this.lifetimes?.keep(tick)
   }
 
@@ -306,6 +306,7 @@ export class SpectatorFeed {
     finale.cancel = timer.wakeAt(dueMs, () => {
       finale.cancel = undefined
       this.shownTick = tick
+      this.past.age()
       callGuarded(
         () => this.show(tick, dueMs, 0),
         (error) => this.fail(error),

@@ -43,7 +43,7 @@ export class KillCams implements RoomFeature, StateOwner {
     this.#players = players
     this.#tools = tools
     this.#interest = interest
-    this.#screens = new PlayerViewHistory(match.game, match.sim, watchedTicksOf(match), interest, match.lifetimes)
+    this.#screens = new PlayerViewHistory(match, watchedTicksOf(match), interest)
     if (serverDefaults(match.game).watchAfterMove === 'endsWithCallback') this.#deadlines = new KillCamDeadlines(hooks)
     timers.observer = this.#deadlines
   }

@@ -27,6 +27,7 @@ import {
   originKey,
   PREDICTED,
   RELEASED,
+  RecordRing,
   releasedTick,
   rowById,
   SEAT_PRESENT,
@@ -49,6 +50,7 @@ import {
 import type { ClientInterest } from '../../interest/client-interest.ts'
 import type { ClientSnapshotRewind } from '../../interest/client-snapshot-rewind.ts'
 import type { Interest } from '../../interest/interest.ts'
+import type { Match } from '../../room/match/match.ts'
 import { DelayBuffer } from '../spectators/delay-buffer.ts'
 
 /** A player whose screen is shown, and how far its events have been shown. */
@@ -88,8 +90,6 @@ export class PlayerViewHistory implements EventSource {
   viewLag = 0
   /** True if the player has pressed something in that tick, or if the screen has an event that it has caused. */
   acts = false
-  /** The memory of the events. */
-  readonly ints: Int32Array
   readonly blocks: CollectionBlockStore | undefined
   readonly #game: CompiledGame
   readonly #layout: SnapshotLayout
@@ -98,7 +98,7 @@ export class PlayerViewHistory implements EventSource {
   readonly #lifetimes: HistoryLifetimes | undefined
   readonly #stamps: SnapshotRing
   /** For each tick: the length of the origins of its shots, and the origins. */
-  readonly #origins: SnapshotRing
+  readonly #origins: RecordRing
   readonly #interest: Interest | undefined
   readonly #views: ClientSnapshotRewind | undefined
   readonly #seen: World
@@ -125,24 +125,17 @@ export class PlayerViewHistory implements EventSource {
   #turn = 0
   #screen: Screen | undefined
 
-  constructor(
-    game: CompiledGame,
-    sim: Simulation,
-    ticks: number,
-    interest: Interest | undefined,
-    lifetimes: HistoryLifetimes | undefined,
-  ) {
+  constructor({ game, sim, history, lifetimes }: Match, ticks: number, interest: Interest | undefined) {
     this.#game = game
     this.#layout = layoutOf(game)
     this.#sim = sim
-    this.#past = new DelayBuffer(game, sim, ticks, 'everything')
+    this.#past = new DelayBuffer(sim, history, ticks, 'everything')
     this.#lifetimes = lifetimes?.over(this.#past)
     this.#stamps = new SnapshotRing(ticks, game.seatRows * WIDTH)
-    this.#origins = new SnapshotRing(ticks, 1 + game.maxPlayers * MAX_ORIGIN_INTS)
+    this.#origins = new RecordRing(ticks)
     this.#interest = interest
     this.#views = interest?.viewsIn(this.#past)
     this.blocks = this.#past.blocks
-    this.ints = this.#past.events.ints
     this.world = new World(game)
     this.#seen = makePastWorld(game, false, true, this.blocks)
     this.#present = makePastWorld(game, false, true, this.blocks)
@@ -153,14 +146,21 @@ export class PlayerViewHistory implements EventSource {
     this.#eventStarts = new Int32Array(this.#past.events.maxPerTick)
   }
 
+  /** The memory of the events. */
+  get ints(): Int32Array {
+    return this.#past.events.ints
+  }
+
   /** Adds the tick that has just run. `hasInputs` is false for a tick that an idle period has left out. */
   keep(tick: number, hasInputs: boolean): void {
     const { inputs } = this.#sim
     const row = this.#stamps.slotFor(tick)
     this.#past.keep(tick)
-    const origins = this.#origins.slotFor(tick)
-    origins[0] = hasInputs ? Math.min(origins.length - 1, inputs.origins?.length ?? 0) : 0
-    for (let n = 0; n < origins[0]; n++) origins[1 + n] = inputs.origins?.[n] ?? 0
+    const length = hasInputs ? Math.min(this.#game.maxPlayers * MAX_ORIGIN_INTS, inputs.origins?.length ?? 0) : 0
+    const start = this.#origins.add(tick, 1 + length)
+    const origins = this.#origins.intsOf(tick)
+    origins[start] = length
+    for (let n = 0; n < length; n++) origins[start + 1 + n] = inputs.origins?.[n] ?? 0
     row.fill(-1)
     for (let seat = 1; hasInputs && seat < this.#game.seatRows; seat++) {
       for (let n = 0; n < STAMP_WIDTH; n++) row[seat * WIDTH + n] = inputs.stamps[seat * STAMP_WIDTH + n] ?? -1
@@ -389,17 +389,18 @@ export class PlayerViewHistory implements EventSource {
    * for the ticks that follow, so that the camera does not jerk with each shot.
    */
   #placeAsShot(type: CompiledEntity, id: number, tick: number, to: number, screen: Screen): void {
-    const origins = this.#origins.find(tick)
+    const start = this.#origins.find(tick)
+    const origins = start < 0 ? undefined : this.#origins.intsOf(tick)
     const before = this.#past.find(tick - 1)
     const after = this.#past.find(tick)
-    if (origins === undefined || origins[0] === 0 || before === undefined || after === undefined) return
+    if (origins === undefined || origins[start] === 0 || before === undefined || after === undefined) return
     const { ints } = this.world
     const key = originKey(type, ints, to)
     const rowBefore = findRow(type, before, before[HEADER_COUNTS + type.index] ?? 0, id)
     const rowAfter = findRow(type, after, after[HEADER_COUNTS + type.index] ?? 0, id)
     const maxLag = (this.#game.inputDelayTicks + 2) * FRACTION_ONE
     let longest = MIN_WAY
-    for (let at = 1; at < (origins[0] ?? 0); at += 2) {
+    for (let at = start + 1; at < start + (origins[start] ?? 0); at += 2) {
       const drawn = type.fields[(origins[at] ?? 0) - key]
       if (drawn === undefined || !this.#drawnFields[type.index]?.includes(drawn.offset)) continue
       const raw = origins[at + 1] ?? 0

@@ -83,7 +83,7 @@ export function checkedRules(
   return rules
 }
 
-/** Throws if `maxMsAgo` needs too much memory: a room keeps a whole world for each tick that `player.watch` can show. */
+/** Throws if `maxMsAgo` may need too much memory: a full room keeps a whole world for each tick that `player.watch` can show. */
 function checkWatchedPast(
   { id, watch, worldInts, tickRate }: CompiledGame,
   refuse: (problem: string, remedy: string) => Error,

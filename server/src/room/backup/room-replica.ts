@@ -11,10 +11,12 @@ import {
   type CompiledGame,
   type IncrementalWork,
   maxSnapshots,
+  PackedEventLog,
   PHYSICS_REVISION,
   Replica,
   runToCompletion,
   useLevel,
+  WorldHistory,
 } from '@tickmesh/shared/internal'
 import { markEndOfTick } from '../lifecycle/closing-state.ts'
 import { readLevel } from '../match/level-packing.ts'
@@ -81,7 +83,12 @@ export class RoomReplica implements StandbyReplica {
     // A shard with a later revision sends results instead of inputs, and the room continues here with the revision of
     // this shard.
     const physicsRevision = Math.min(head.physicsRevision ?? 1, PHYSICS_REVISION)
-    this.match = parts.match ?? new Replica(game, { ...head, physicsRevision })
+    this.match =
+      parts.match ??
+      new Replica(game, { ...head, physicsRevision }, undefined, {
+        history: new WorldHistory(head.historyTicks, game),
+        events: new PackedEventLog(game),
+      })
     this.hasLevel = keyframe.level !== undefined
     this.reading = this.read(keyframe)
     this.isRead = parts.match !== undefined

@@ -7,9 +7,10 @@ import {
   DeterminismGuard,
   HistoryLifetimes,
   LazyLagCompensation,
+  PackedEventLog,
   Simulation,
-  SnapshotRing,
   SyncTest,
+  WorldHistory,
 } from '@tickmesh/shared/internal'
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
@@ -48,7 +49,7 @@ export function watchedTicksOf({ game: { watch, tickRate }, history }: Match): n
 export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
-  readonly history: SnapshotRing
+  readonly history: WorldHistory
   /** Undefined unless the edition draws entities from their spawn to their despawn. */
   readonly lifetimes: HistoryLifetimes | undefined
   readonly origins: ShotOriginValidator
@@ -81,9 +82,10 @@ export class Match {
     this.seeds = { secretSeed, publicSeed }
     this.maxRewindTicks = Math.floor((maxRewindMs * game.tickRate) / 1000)
     this.keptTicks = Math.max(this.maxRewindTicks, 64) + 2 * game.ticksPerSnapshot + 2
-    this.history = new SnapshotRing(this.keptTicks + staleTicks, game)
+    this.history = new WorldHistory(this.keptTicks + staleTicks, game)
     const guard = development ? new DeterminismGuard() : undefined
-    this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, secretSeed })
+    const events = new PackedEventLog(game)
+    this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, events, secretSeed })
     this.sim.context.past = {
       forget: () => this.past?.forget(),
       seenBy: (owner, views) => {

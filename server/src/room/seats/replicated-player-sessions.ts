@@ -272,7 +272,7 @@ function restoreViewStamps(match: Match, { seat, input, snapshots }: ServerPlaye
   const { world, inputs } = sim
   const everyTicks = hasInterest ? 1 : Math.ceil(game.ticksPerSnapshot / 3)
   for (let tick = Math.max(0, world.tick - history.capacity + 1); tick <= world.tick; tick++)
-    if (tick % everyTicks === 0 && history.find(tick) !== undefined) sent.push(tick, Number.NaN, -1)
+    if (tick % everyTicks === 0 && history.held.find(tick) !== undefined) sent.push(tick, Number.NaN, -1)
   sent.newLink()
   const at = seat * STAMP_INTS
   const [older = -1, newer = -1, fraction = 0] = inputs.stamps.subarray(at, at + STAMP_INTS)

@@ -10,7 +10,8 @@ import type { ServerPlayer } from '../players/player.ts'
 const BATCH_BYTES = 131_072
 
 export class PacketBatch {
-  private readonly bytes = new Uint8Array(BATCH_BYTES)
+  /** It grows as needed, up to `BATCH_BYTES`. */
+  private bytes = new Uint8Array(0)
   private readonly memory: PacketBuffer
   private readonly players: (ServerPlayer | undefined)[]
   private readonly lanes: Lane[]
@@ -35,6 +36,11 @@ export class PacketBatch {
     const { count, used, memory } = this
     const length = to - from
     if (count === this.players.length || used + length > BATCH_BYTES) return false
+    if (used + length > this.bytes.length) {
+      const larger = new Uint8Array(Math.min(BATCH_BYTES, 2 * (used + length)))
+      larger.set(this.bytes)
+      this.bytes = larger
+    }
     for (let i = 0; i < length; i++) this.bytes[used + i] = memory.bytes[from + i] ?? 0
     this.players[count] = player
     this.lanes[count] = lane
