@@ -57,6 +57,15 @@ onNode20('interest allocates next to nothing for armies and hordes', () => {
   expect(bytesPerTick).toBeLessThanOrEqual(2 * BYTES_GOAL)
 })
 
+onNode20('the packed history of a room with kill cams and spectators allocates next to nothing', () => {
+  const script = new URL('../src/memory/history-garbage-process.ts', import.meta.url)
+  const { bytesPerTick, arrayBytes, frames } = measureScript<Record<string, number>>(script)
+  expect(frames).toBeGreaterThan(2_000)
+  expect(arrayBytes).toBeLessThanOrEqual(0)
+  // The tick's due time for spectators and the snapshots' checksums are boxed.
+  expect(bytesPerTick).toBeLessThanOrEqual(1.5 * BYTES_GOAL)
+})
+
 test('characters and a lasting world allocate nothing in the ticks between their saves', () => {
   const script = new URL('../src/world/saves-garbage-process.ts', import.meta.url)
   const measure = (mode: string) => measureScript<{ bytesPerTick: number; players: number }>(script, [mode])

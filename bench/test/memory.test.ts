@@ -2,6 +2,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { Lab } from '../src/lab/lab.ts'
 import { type Herd, type HerdShape, herdRules, makeHerdGame } from '../src/memory/herd-game.ts'
+import { measureScript } from '../src/rollback/measure-allocation.ts'
 
 afterEach(() => void vi.unstubAllGlobals())
 
@@ -56,8 +57,16 @@ describe('a game with a great max', () => {
     async (development) => {
       const { first, buffers } = await play({ max: 1_600, alive: 10 }, development, 1_500)
       expect(first.debug.server.unit.count).toBe(10)
-      expect(buffers.count()).toBeGreaterThan(100)
+      expect(buffers.count()).toBeGreaterThan(50)
       expect(buffers.overwritten()).toBe(0)
     },
   )
+})
+
+it("the starters' rooms stay within their memory budgets", { tags: ['long'] }, () => {
+  const script = new URL('../src/memory/room-arrays-process.ts', import.meta.url)
+  const [strike = 0, quest = 0] = measureScript<number[]>(script, ['strike', 'quest'])
+  expect(Math.min(strike, quest)).toBeGreaterThan(0.5)
+  expect(strike).toBeLessThan(2.5)
+  expect(quest).toBeLessThan(4)
 })

@@ -4,7 +4,7 @@
  */
 
 const MIN_SEGMENT_INTS = 1_024
-const RECORDS_PER_SEGMENT = 8
+const RECORDS_PER_SEGMENT = 4
 /** After this many records, the ring frees the memory that it has not needed for them. */
 const TRIM_RECORDS = 128
 
@@ -49,7 +49,9 @@ export class RecordRing {
    */
   add(key: number, length: number): number {
     this.evictFor(key)
-    this.#neededSegmentInts = Math.max(this.#neededSegmentInts, length * Math.min(RECORDS_PER_SEGMENT, this.capacity))
+    // With a little more room, a segment takes as many records after they have grown slightly.
+    const wanted = length * Math.min(RECORDS_PER_SEGMENT, this.capacity) + (length >> 2)
+    this.#neededSegmentInts = Math.max(this.#neededSegmentInts, wanted)
     this.#segmentInts = Math.max(this.#segmentInts, this.#neededSegmentInts)
     const open = this.#open
     const segment = open !== undefined && open.end + length <= open.ints.length ? open : this.#openNext(length)
