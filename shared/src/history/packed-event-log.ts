@@ -11,6 +11,8 @@ export class PackedEventLog extends EventLog {
   declare ints: Int32Array
   /** For each tick's slot: the position of its first event. The others follow without gaps. Positions count events. */
   readonly #starts: Int32Array
+  /** For each slot: the tick that has begun in it last. Only that tick may move the slot's start. */
+  readonly #ticks: Int32Array
   /** For each position: the tick that has written it. */
   #writers = new Int32Array(0)
   #end = 0
@@ -19,10 +21,12 @@ export class PackedEventLog extends EventLog {
   constructor(game: CompiledGame, historyTicks = 128, maxPerTick?: number) {
     super(game, historyTicks, maxPerTick, 0)
     this.#starts = new Int32Array(historyTicks)
+    this.#ticks = new Int32Array(historyTicks).fill(-1)
   }
 
   override begin(tick: number): void {
     super.begin(tick)
+    this.#ticks[tick % this.historyTicks] = tick
     this.#begunTicks = (this.#begunTicks + 1) % this.historyTicks
     // After a burst, it could take very long until the log is full again.
     if (this.#begunTicks === 0 && this.#writers.length > MIN_EVENTS) this.#makeRoom(0)
@@ -30,7 +34,7 @@ export class PackedEventLog extends EventLog {
 
   override add(tick: number, eventIndex: number, key: number): number {
     const count = this.count(tick)
-    if (this.has(tick) && count < this.maxPerTick) {
+    if (this.#ticks[tick % this.historyTicks] === tick && count < this.maxPerTick) {
       if (this.#end + count >= this.#writers.length) this.#makeRoom(count + 1)
       if (this.#startOf(tick) + count !== this.#end) this.#moveToEnd(tick)
       this.#writers[this.#end++] = tick

@@ -51,7 +51,7 @@ export class EventLog {
   add(tick: number, eventIndex: number, key: number): number {
     const slot = tick % this.historyTicks
     const count = this.#counts[slot] ?? 0
-    if (!this.has(tick) || count >= this.maxPerTick) {
+    if (this.#ticks[slot] !== tick || count >= this.maxPerTick) {
       this.dropped++
       this.droppedIndex = eventIndex
       return -1
@@ -70,11 +70,8 @@ export class EventLog {
 
   /** Number of events in a tick, or 0 if the tick is not kept any more. */
   count(tick: number): number {
-    return this.has(tick) ? (this.#counts[tick % this.historyTicks] ?? 0) : 0
-  }
-
-  protected has(tick: number): boolean {
-    return this.#ticks[tick % this.historyTicks] === tick
+    const slot = tick % this.historyTicks
+    return this.#ticks[slot] === tick ? (this.#counts[slot] ?? 0) : 0
   }
 
   /** Returns the index in `ints` at which event `n` of a tick starts. */
