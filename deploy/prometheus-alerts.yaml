@@ -48,6 +48,38 @@ groups:
           summary: "The game's code failed {{ $value | humanize }} times on {{ $labels.instance }} in 5 minutes."
           action: The lines "room-failed" of its log have the stack, and say whether each match resumed or ended.
 
+      - alert: TickmeshMemoryFull
+        # A full server opens a room whenever one has ended, so the gauge flaps.
+        expr: avg_over_time(tickmesh_memory_full[5m]) > 0.5
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} refuses new rooms, because its memory is full."
+          action: Add memory or servers. If it has few rooms, look for a leak, and for other programs.
+
+      - alert: TickmeshMemoryLow
+        expr: tickmesh_memory_used_bytes / tickmesh_memory_limit_bytes > 0.92
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory, and may be killed."
+          action: Add memory, or lower maxMemoryShare. Look for rooms that keep growing, and for other programs.
+
+      - alert: TickmeshMatchesWaiting
+        expr: tickmesh_rooms_waiting > 0
+        for: 30s
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} matches wait for memory on {{ $labels.instance }}."
+          action: They resume as other matches end. To resume them sooner, give the server more memory.
+
+      - alert: TickmeshDiskLow
+        expr: min without (use) (tickmesh_disk_free_bytes / tickmesh_disk_size_bytes) < 0.15
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Only {{ $value | humanizePercentage }} of a disk of {{ $labels.instance }} is free."
+          action: Enlarge the disk, or delete old recordings. On a full disk, saves and journals fail.
+
       - alert: TickmeshOverloaded
         expr: sum without (level) (tickmesh_rooms_overload{level="3"}) > 0
         for: 1m

@@ -30,6 +30,7 @@ import { failureLine } from './log/game-error-log-line.ts'
 import { countedLog } from './log/log-level-counters.ts'
 import type { Log } from './log/log-line.ts'
 import { logAdvice } from './log/log-usage-warning.ts'
+import { measureHeadroom } from './measure-headroom.ts'
 import { monitorStalls } from './monitor-process-stalls.ts'
 import { Agones } from './operations/agones/agones.ts'
 import { Dashboard } from './operations/dashboard/dashboard.ts'
@@ -192,6 +193,7 @@ async function openRooms<S extends Shape>(
   { log, limits, development, opened, keepPast }: RoomsSetting,
 ) {
   const { record: recording, cluster: clusterOptions, lobby, ...rest } = options
+  const headroom = measureHeadroom(game, options, log)
   const record = new AuditLog(log, outsideWorld().entropy)
   const games = [game, ...(rest.games ?? []).map(({ game }) => game)]
   const mayAct = (): boolean => shardMayAct?.() ?? true
@@ -219,6 +221,7 @@ async function openRooms<S extends Shape>(
     ...rest,
     ...(files === undefined ? {} : { record: (room: string) => files.record(room, new Date()) }),
     ...outsideWorld(),
+    ...headroom,
     timer: new RealTickTimer(),
     saves: database?.saves,
     rewindsRooms: true,
@@ -258,6 +261,7 @@ function watchedOf<S extends Shape>(
     keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
     unsavedRooms: kept?.unsavedRooms,
     saves: database?.saves,
+    paths: { journals: journalDirOf(options), database: database?.file, recordings: options.record?.dir },
     sharedPort: options.sharedPort,
     watch: () => monitorStalls(host.runner, log, cluster !== undefined),
   }

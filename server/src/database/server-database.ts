@@ -1,5 +1,6 @@
 /** All that a server has only with a database. `serve` loads this file when it needs a database. */
 import { statSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
 import type { ReadIssuers } from '../connections/login-issuer-change-check.ts'
 import { Saves, type SavesOptions } from '../features/saves/saves.ts'
@@ -37,6 +38,8 @@ export interface ServerDatabase {
   readonly saves: Saves
   /** Only with PostgreSQL, which other servers can reach, too. */
   readonly shared: Store | undefined
+  /** The path, if the database is a file. */
+  readonly file: string | undefined
   /** Call this once. From then on, the record is kept in this database. */
   openAccounts(host: Pick<RoomHost, 'bans' | 'runner'>, record: AuditLog, keeper?: RoomKeeper): Accounts
   readonly issuers: ReadIssuers
@@ -64,6 +67,7 @@ export async function openDatabase(
   const saves = new Saves({ ...parts, store, passesWorlds, onVisit, region: options.region })
   return {
     saves,
+    file: isUrl(where) || where === 'memory' ? undefined : resolve(options.supervisorFolder ?? '', where),
     shared: isUrl(where) ? store : undefined,
     openAccounts({ bans, runner }, record, keeper) {
       const { timer } = parts

@@ -1,14 +1,11 @@
 /** Checks the machine or container on which the server runs, and its Node. */
-import { readFile } from 'node:fs/promises'
-import { freemem, totalmem } from 'node:os'
+
 import { DEFAULT_LIMITS } from '../connections/limits.ts'
 import { processVariable } from '../env/normalize-setting.ts'
+import { cpuLimit, memoryReader, type ReadText, readText } from '../platform/container-limits.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { findUws } from '../transport/uws-module.ts'
 import { type Finding, type Findings, ok, problem, warning } from './finding.ts'
-
-/** Returns the text of a file, or undefined if it cannot be read. */
-type ReadText = (path: string) => Promise<string | undefined>
 
 const MB = 1024 ** 2
 const DAY_MS = 86_400_000
@@ -29,13 +26,12 @@ const NODE_REMEDY = 'Install a Node with long-term support, from https://nodejs.
 export async function* checkMachine(options: ServeOptions, isRunning: boolean): Findings {
   const { transport, limits, development } = options
   const NODE_ENV = processVariable('NODE_ENV') || undefined
-  const readText: ReadText = (path) => readFile(path, 'utf8').catch(() => undefined)
   yield checkNode(process.version, Date.now())
   yield checkDevelopment(development ?? NODE_ENV !== 'production', NODE_ENV)
   const { maxConnections = DEFAULT_LIMITS.maxConnections } = limits ?? {}
-  const openFiles = checkOpenFiles(await readText('/proc/self/limits'), maxConnections)
+  const openFiles = checkOpenFiles(readText('/proc/self/limits'), maxConnections)
   if (openFiles !== undefined) yield openFiles
-  const cpu = await checkCpu(readText)
+  const cpu = checkCpu(readText)
   if (cpu !== undefined) yield cpu
   yield checkMemory(seeMemory(), isRunning)
   if (transport !== 'uWebSockets.js') return
@@ -95,12 +91,8 @@ const LITTLE_MEMORY = 512 * MB
 const NEEDED_MEMORY = 192 * MB
 
 function seeMemory(): MemoryInfo {
-  const limit = process.constrainedMemory?.() ?? 0
-  const total = totalmem()
-  // Without a limit, Node reports 0 or a number that is larger than any memory.
-  const totalBytes = limit > 0 && limit < total ? limit : total
-  const available = (process as { availableMemory?: () => number }).availableMemory?.() ?? freemem()
-  return { totalBytes, freeBytes: Math.min(totalBytes, available) }
+  const { limitBytes, usedBytes } = memoryReader()()
+  return { totalBytes: limitBytes, freeBytes: limitBytes - usedBytes }
 }
 
 export function checkMemory({ totalBytes, freeBytes }: MemoryInfo, isRunning: boolean): Finding {
@@ -116,8 +108,8 @@ export function checkMemory({ totalBytes, freeBytes }: MemoryInfo, isRunning: bo
 }
 
 /** Looks for a CPU limit of this process's control group, or of one around it. */
-export async function checkCpu(read: ReadText): Promise<Finding | undefined> {
-  const cores = await cpuLimit(read)
+export function checkCpu(read: ReadText): Finding | undefined {
+  const cores = cpuLimit(read)
   if (cores === undefined) return undefined
   if (cores === Number.POSITIVE_INFINITY) return ok('CPU', 'No limit throttles the CPU.')
   return warning(
@@ -126,26 +118,6 @@ export async function checkCpu(read: ReadText): Promise<Finding | undefined> {
     'When a busy moment uses that up, the system stops the server for up to a tenth of a second, and all players see a hitch.',
     'Remove the limit (Kubernetes: resources.limits.cpu; Docker: --cpus; systemd: CPUQuota), and reserve CPU instead.',
   )
-}
-
-/** The number of cores that may be used; undefined if there are no control groups. */
-async function cpuLimit(read: ReadText): Promise<number | undefined> {
-  const [, own = '/'] = /^0::(\/.*)$/m.exec((await read('/proc/self/cgroup')) ?? '') ?? []
-  let min: number | undefined
-  for (let group = own.replace(/\/+$/, ''); ; group = group.slice(0, group.lastIndexOf('/'))) {
-    const [quota = '', period = ''] = ((await read(`/sys/fs/cgroup${group}/cpu.max`)) ?? '').trim().split(' ')
-    if (period !== '') min = Math.min(min ?? Number.POSITIVE_INFINITY, coresOf(quota, period))
-    if (group === '') break
-  }
-  if (min !== undefined) return min
-  const quota = await read('/sys/fs/cgroup/cpu/cpu.cfs_quota_us')
-  const period = await read('/sys/fs/cgroup/cpu/cpu.cfs_period_us')
-  return quota === undefined || period === undefined ? undefined : coresOf(quota, period)
-}
-
-function coresOf(quota: string, period: string): number {
-  const cores = Number(quota) / Number(period)
-  return cores > 0 ? cores : Number.POSITIVE_INFINITY
 }
 
 /** For servers that ask for uWebSockets.js. `fault` says why it cannot be used. */

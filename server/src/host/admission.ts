@@ -94,7 +94,7 @@ export class Admission {
     if (directory !== undefined)
       this.routing = new RoomRouting(directory, (...asked) => this.identify(...asked), lobby !== undefined)
     if (tickets !== undefined) this.tickets = makeTickets(ticketsOf(tickets, wallMs))
-    const open = (id: string, version?: string) => this.roomToReserveIn(id, version)
+    const open = (id: string, version?: string, isForTravel = false) => this.roomToReserveIn(id, version, isForTravel)
     this.reservations = new SeatReservations({ open, rooms: runner, tickets: this.tickets }, options)
   }
 
@@ -406,10 +406,11 @@ export class Admission {
   }
 
   /** Creates the room if needed, but not on a shard of a cluster. */
-  private roomToReserveIn(id: string, version: string | undefined): ServerRoom {
+  private roomToReserveIn(id: string, version: string | undefined, isForTravel: boolean): ServerRoom {
     const known = this.runner.roomNamed(id)
     if (known === undefined && this.routing !== undefined) throw this.roomGone(id)
-    return known ?? this.runner.openRoom(id, { version })
+    // Travellers have left their match already, so their room may use the memory that is kept for matches.
+    return known ?? this.runner.openRoom(id, { version }, isForTravel ? 'match' : 'room')
   }
 
   private roomGone(id: string): NetError {
@@ -433,6 +434,7 @@ export class Admission {
   /** Counts a new room of an address, or throws if it has too many. Returns a function that takes this back. */
   private countRoom(budget: PerIpLimits | undefined): () => void {
     refuseIfTooMany(budget)
+    this.joinQueue.refuseIfNoRoomFits()
     budget?.takeRoom(this.options.timer.nowMs())
     return () => budget?.returnRoom()
   }

@@ -13,11 +13,11 @@ import { sendEnd, travelReason } from '../room/connection/player-connection.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
 import type { HostedGame } from './hosted-games.ts'
-import { ServerBusyError } from './join-queue.ts'
 import { noLobby } from './lobby-gateway.ts'
 import type { PeerInfo } from './peer-info.ts'
 import { PreMigrationInputs } from './pre-migration-inputs.ts'
 import { roomOf } from './room-routing.ts'
+import { ServerBusyError } from './server-busy-error.ts'
 import type { Phase, SessionHost } from './session-state.ts'
 import { TransportSwitchDelay } from './transport-switch-delay.ts'
 import { versionMismatch } from './version-check.ts'
@@ -169,7 +169,10 @@ export class Handshake {
         refuse: (code, message) => this.session.refuse(code, message),
         left: () => this.session.drop('LEFT', 'The client left the lobby.'),
         refuseIfFull: () => admission.joinQueue.refuseIfAllFull(),
-        opens: () => budget?.takeRoom(clock.nowMs()),
+        opens: () => {
+          admission.joinQueue.refuseIfNoRoomFits()
+          budget?.takeRoom(clock.nowMs())
+        },
         opensNone: () => budget?.returnRoom(),
         replaced: () => this.session.drop('REPLACED', 'This client uses the lobby over a newer connection.'),
       })

@@ -16,6 +16,7 @@ import type { StandbyBackup } from '../room/backup/standby-backup.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
 import type { LoginCheck } from '../store/account-resolver.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
+import type { MemoryHeadroom } from '../tick/memory-headroom.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { ClientParking } from './client-parking.ts'
 import type { GameWithRules } from './hosted-games.ts'
@@ -163,6 +164,10 @@ export interface HostOptions {
    */
   readonly onEffectsDone?: (room: string) => void
   readonly onRoomEnded?: (room: string) => void
+  /** @internal Without it, rooms never lack memory. */
+  readonly memory?: MemoryHeadroom | undefined
+  /** @internal The CPU time of all threads since the start, divided by the cores that the process may use. */
+  readonly cpuMsPerCore?: (() => number) | undefined
   /** @internal The server has WebRTC turned off, so clients need not try it. */
   readonly lacksWebRtc?: boolean
   /** @internal Only in a built game: identifies all of the server's code, so that a restart is not taken for a deploy. */
@@ -224,7 +229,7 @@ export interface HostCounts {
   readonly allowsExtras?: boolean
   /** The share of the time in which the process was busy lately, as `limits.maxBusyShare` counts it. */
   readonly busyShare?: number
-  /** How often a new player was refused because the process was too busy. */
+  /** How often a new player was refused because the process had too little time or memory. */
   readonly turnedAway?: number
   /** How often a room's code has thrown, or was blamed for a crash. */
   readonly roomFailures?: number

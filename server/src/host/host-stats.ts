@@ -76,7 +76,7 @@ export function countsOfHost(
     durations,
     stalls: stalls.count,
     allowsExtras: loop.extras.areAllowed,
-    busyShare: loop.headroom.busyShare,
+    busyShare: loop.headroom.cpu.busyShare,
     turnedAway: joinQueue.refused,
     roomFailures: recovery?.failures ?? 0,
   }

@@ -2,12 +2,14 @@
  * Lets new players in only as fast as the process shows that it has time for them, so that those inside play on. In a
  * rush, newcomers wait in line for a moment. A full server turns them away, and says when to come back.
  */
-import { NetError } from '@tickmesh/shared'
+
 import type { Cancellation } from '../connections/room-directory.ts'
 import { ServerRoom } from '../features/server-room.ts'
 import type { Log } from '../log/log-line.ts'
+import type { Headroom } from '../tick/headroom.ts'
 import type { TickLoop } from '../tick/tick-loop.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { type BusyCause, ServerBusyError } from './server-busy-error.ts'
 
 /** This many players always get in, however busy the machine is. */
 const FEW = 16
@@ -20,17 +22,6 @@ const RETRY_MS = { min: 2_000, max: 30_000 }
 const RETRY_GAP_MS = 20
 /** A process that is less busy than this has time for all snapshots. */
 const SPARE_SHARE = 0.6
-
-/** A refusal with a time. It is no fault of the client, so the log does not list each such refusal. */
-export class ServerBusyError extends NetError {
-  override readonly retryAfterMs: number
-
-  constructor(retryAfterMs: number) {
-    const remedy = `Try again in ${Math.ceil(retryAfterMs / 1000)} s.`
-    super('TOO_MANY_CONNECTIONS', 'the server is too busy for more players.', remedy)
-    this.retryAfterMs = retryAfterMs
-  }
-}
 
 export interface JoinQueueRequest {
   /** How many players stay together; 1 by default. */
@@ -49,7 +40,9 @@ interface Waiter extends JoinQueueRequest {
 }
 
 interface JoinQueueParts {
-  readonly loop: Pick<TickLoop, 'headroom' | 'played' | 'extras'>
+  readonly loop: Pick<TickLoop, 'played' | 'extras'>
+  readonly headroom: Headroom
+  readonly cpuMsPerCore?: (() => number) | undefined
   readonly sessions: { readonly playing: number; checkSoon(): void }
   readonly timer: TickTimer
   readonly limit: number
@@ -77,45 +70,59 @@ export class JoinQueue {
 
   /** True if this shard is full, but another shard would run a new room. */
   get opensElsewhere(): boolean {
-    return this.#parts.loop.headroom.isFull && this.#parts.hasCalmOthers()
+    return this.#parts.headroom.isFull && this.#parts.hasCalmOthers()
   }
 
   /** Throws ServerBusyError if this process is full, and so are all other shards. */
   refuseIfAllFull(): void {
-    if (this.#parts.loop.headroom.isFull && !this.#parts.hasCalmOthers()) throw this.#refusal()
+    if (this.#parts.headroom.isFull && !this.#parts.hasCalmOthers()) throw this.refusal()
+  }
+
+  /** Throws ServerBusyError if this process has no memory for a new room, and no other shard would run it. */
+  refuseIfNoRoomFits(): void {
+    if (this.#parts.headroom.shortage('room') !== undefined && !this.#parts.hasCalmOthers()) throw this.refusal('room')
   }
 
   /** Returns undefined if newcomers may enter at once, or else a promise of their turn. Throws or rejects with ServerBusyError. */
   turn(asking: JoinQueueRequest): Promise<void> | undefined {
-    const { timer, limit, loop, sessions } = this.#parts
+    const { timer, limit, headroom, sessions } = this.#parts
+    if (asking.isExpected === undefined && headroom.shortage('player') === 'memory') throw this.refusal()
     if (timer.idleMs === undefined || limit >= 1 || asking.isExpected?.() === true) return undefined
     sessions.checkSoon()
-    if (asking.skipsLine === true ? !loop.headroom.isFull : this.#takes(asking)) return undefined
+    if (asking.skipsLine === true ? !headroom.isFull : this.#takes(asking)) return undefined
     // The seat of a traveller may be reserved a moment after its hello, so a traveller always waits.
-    if ((loop.headroom.isFull && asking.isExpected === undefined) || this.waiting >= MAX_WAITING) throw this.#refusal()
+    if ((headroom.isFull && asking.isExpected === undefined) || this.waiting >= MAX_WAITING) throw this.refusal()
     return new Promise((resolve, reject) => this.#line.push({ ...asking, looks: 0, resolve, reject }))
   }
 
   /** Measures, and gives out new turns. Call this every 250 ms. Returns true if it must be called again without clients. */
   look(): boolean {
-    const { timer, limit, loop, sessions } = this.#parts
+    const { headroom, sessions } = this.#parts
+    const watchesMemory = headroom.memory?.look(sessions.playing) === true
+    return this.#giveTurns() || watchesMemory
+  }
+
+  /** Returns whether players still wait. */
+  #giveTurns(): boolean {
+    const { timer, limit, loop, sessions, cpuMsPerCore } = this.#parts
     if (timer.idleMs === undefined) return false
-    const { headroom } = loop
-    const wasFull = headroom.isFull
+    const { cpu } = this.#parts.headroom
+    const wasFull = cpu.isFull
     const { playing } = sessions
     const isDegraded = this.#checkRooms()
-    headroom.look({ nowMs: timer.nowMs(), idleMs: timer.idleMs(), limit, isDegraded, isCrowded: playing >= FEW })
-    loop.extras.look(timer.nowMs(), headroom.busyShare, limit, isDegraded)
-    if (headroom.isFull !== wasFull) this.#report(playing, isDegraded)
-    this.#turns = Math.max(FEW - playing, Math.ceil(Math.max(FEW, playing) * headroom.growth))
+    const times = { nowMs: timer.nowMs(), idleMs: timer.idleMs(), cpuMsPerCore: cpuMsPerCore?.() }
+    cpu.look({ ...times, limit, isDegraded, isCrowded: playing >= FEW })
+    loop.extras.look(times.nowMs, cpu.busyShare, limit, isDegraded)
+    if (cpu.isFull !== wasFull) this.#report(playing, isDegraded)
+    this.#turns = Math.max(FEW - playing, Math.ceil(Math.max(FEW, playing) * cpu.growth))
     if (this.waiting > 0) this.#line = this.#line.filter((waiter) => this.#staysInLine(waiter))
     return this.waiting > 0
   }
 
   /** A single server without clients runs no timer, so that it stays idle. It measures when its figures are read. */
   lookIfStale(): void {
-    const { timer, loop, sessions } = this.#parts
-    if (sessions.playing === 0 && loop.headroom.isStale(timer.nowMs())) this.look()
+    const { timer, headroom, sessions } = this.#parts
+    if (sessions.playing === 0 && headroom.cpu.isStale(timer.nowMs())) this.look()
   }
 
   /** Lets all go on, so that they hear that the server has stopped. */
@@ -131,38 +138,39 @@ export class JoinQueue {
 
   #staysInLine(waiter: Waiter): boolean {
     const { signal, isExpected } = waiter
-    const isHopeless = this.#parts.loop.headroom.isFull && isExpected === undefined
+    const isHopeless = this.#parts.headroom.isFull && isExpected === undefined
     if (signal?.aborted === true) waiter.reject(new ServerBusyError(RETRY_MS.min))
     else if (isExpected?.() === true || this.#takes(waiter)) waiter.resolve()
-    else if (isHopeless || ++waiter.looks >= TIMEOUT_CHECKS) waiter.reject(this.#refusal())
+    else if (isHopeless || ++waiter.looks >= TIMEOUT_CHECKS) waiter.reject(this.refusal())
     else return true
     return false
   }
 
-  #refusal(): ServerBusyError {
+  /** Each refusal names a later time to come back. */
+  refusal(cause: BusyCause = this.#parts.headroom.shortage('player') ?? 'cpu'): ServerBusyError {
     const nowMs = this.#parts.timer.nowMs()
     const waitMs = Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, this.#retryAtMs + RETRY_GAP_MS - nowMs))
     this.#retryAtMs = nowMs + waitMs
     this.refused++
-    return new ServerBusyError(Math.round(waitMs))
+    return new ServerBusyError(Math.round(waitMs), cause)
   }
 
   /** Returns whether most played rooms leave out snapshots. Tells them if the process has time again. */
   #checkRooms(): boolean {
-    const { played, headroom } = this.#parts.loop
+    const { played } = this.#parts.loop
     let degraded = 0
     for (let at = 0; at < played.length; at++) {
       const room = played[at]?.room
       if (!(room instanceof ServerRoom) || room.time.pace.governor.level === 0) continue
       degraded++
-      if (headroom.busyShare < SPARE_SHARE) room.time.pace.governor.processHasTime()
+      if (this.#parts.headroom.cpu.busyShare < SPARE_SHARE) room.time.pace.governor.processHasTime()
     }
     return degraded > played.length / 2
   }
 
   #report(playing: number, isDegraded: boolean): void {
-    const { loop, log, limit } = this.#parts
-    const { isFull, busyShare } = loop.headroom
+    const { headroom, log, limit } = this.#parts
+    const { isFull, busyShare } = headroom.cpu
     const state = `With ${playing} players, the process is busy ${Math.round(100 * busyShare)} % of the time`
     if (!isFull) return log({ level: 'info', event: 'door-open', message: `new players get in again. ${state}.` })
     const why = isDegraded ? 'its rooms leave out snapshots' : `limits.maxBusyShare is ${limit}`

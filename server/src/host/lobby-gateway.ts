@@ -13,7 +13,7 @@ export interface LobbyConnection {
   left(): void
   /** Throws TOO_MANY_CONNECTIONS if no shard has time for another player. */
   refuseIfFull?(): void
-  /** Counts a room that the client creates against the limit of its address. Throws TOO_FAST above the limit. */
+  /** Counts a room that the client creates against the limit of its address. Throws if it may create none. */
   opens(): void
   /** Call this after `opens` if the client has created no room after all. */
   opensNone(): void

@@ -31,9 +31,10 @@ export interface RoomKeeper {
   ready(room?: string): Promise<void> | undefined
   /**
    * Call this before an operator changes a room or its saved rows. Resumes the rooms that no server runs, but takes none
-   * from another server, because the host may not route players here. Rejects with NOT_READY if that takes too long.
+   * from another server, because the host may not route players here. Rejects with NOT_READY if that takes too long,
+   * or if `room` waits for memory; without it, if any room does.
    */
-  resumeStored(): Promise<void>
+  resumeStored(room?: string): Promise<void>
   /** Throws RESUME_REFUSED with the reason if the client returns to a match that could not resume. */
   refuseIfEnded(hello: HelloMessage): void
   /** Gives a new room its journal. Throws NOT_READY while another server may run a room with this id. */

@@ -73,7 +73,7 @@ export class RoomHost<S extends Shape = Shape> {
     this.limits = { ...DEFAULT_LIMITS, ...options.limits }
     checkGames(games, options, this.limits)
     // A shard also works without clients, as a standby, and both placement and autoscalers read its busy time.
-    const measuresAlways = directory !== undefined && timer.idleMs !== undefined
+    const measuresAlways = directory !== undefined && (timer.idleMs ?? options.memory) !== undefined
     this.sessions = new Sessions(timer, () => {
       this.bans.check()
       options.parking?.check(this.sessions, timer.nowMs())
@@ -88,13 +88,14 @@ export class RoomHost<S extends Shape = Shape> {
       return this.admission.tokensOf(room)
     }
     const connectionLoad = () => this.sessions.clients / this.limits.maxConnections
+    const noMemory = () => joinQueue.refusal('room')
     const { forRules, totals } = this
     this.games = games
     const seats = new TravelSeatReservations(games, options, () => this.admission.reservations)
     const travels = new CrossRoomTravel(games, seats, options, entropy)
     const early = new PreMigrationConnections()
     this.timeSlicedJobs = new TimeSlicedJobs(timer)
-    const parts = { games, early, travels, forRules, totals, log, entropy, tokensOf, connectionLoad }
+    const parts = { games, early, travels, forRules, totals, log, entropy, tokensOf, connectionLoad, noMemory }
     this.runner = new RoomRunner({ ...parts, longWork: this.timeSlicedJobs, announcement: this.announcement }, options)
     this.bots = new Bots(this.runner, (link, botIndex) =>
       this.accept(link, { isBot: true, botIndex, transport: 'memory' }),
@@ -105,6 +106,8 @@ export class RoomHost<S extends Shape = Shape> {
     this.bans = new Bans(options, this.sessions, this.runner.rooms)
     const joinQueue: JoinQueue = new JoinQueue({
       loop: this.runner.loop,
+      headroom: this.runner.loop.headroom,
+      cpuMsPerCore: options.cpuMsPerCore,
       sessions: this.sessions,
       timer,
       limit: this.limits.maxBusyShare,

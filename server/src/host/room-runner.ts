@@ -84,6 +84,8 @@ export interface RunnerParts {
   readonly tokensOf: (room: ServerRoom) => TokenMaker
   /** Returns how full the server is with connections, 0 to 1. */
   readonly connectionLoad: () => number
+  /** Returns the refusal of a room that does not fit. */
+  readonly noMemory: () => NetError
 }
 
 export class RoomRunner {
@@ -121,6 +123,7 @@ export class RoomRunner {
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
     if (HAS_SHARDS) this.recovery = new RoomRecovery(this.recoveryHost(), options, parts.log)
     this.loop = new TickLoop(timer, {
+      memory: options.memory,
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
       },
@@ -157,12 +160,16 @@ export class RoomRunner {
 
   /** How full and how busy the server is, 0 to 1. At least `STRAINED_LOAD` if it is overloaded. */
   get load(): number {
+    if (this.loop.headroom.shortage('match') !== undefined) return 1
     let used = 0
     for (const { end, seats } of this.rooms.values()) if (!end.isOnlyAwaited(seats)) used++
     const health = tickHealthOf(this)
     const isStrained = isOverloaded(health) || health.stalls > 0
     const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
-    return Math.min(1, Math.max(full, isStrained ? STRAINED_LOAD : withBusyTime(full, this.loop.headroom.busyShare)))
+    return Math.min(
+      1,
+      Math.max(full, isStrained ? STRAINED_LOAD : withBusyTime(full, this.loop.headroom.cpu.busyShare)),
+    )
   }
 
   /** Throws NOT_READY if another shard takes the client, or else SERVER_STOPPING. `isNew` is false for returning players. */
@@ -187,7 +194,7 @@ export class RoomRunner {
     throw new NetError('SERVER_STOPPING', 'the server is stopping.', 'Join another server, or try again in a minute.')
   }
 
-  openRoom(id: string, cluster?: Partial<ClusterRoom>): ServerRoom {
+  openRoom(id: string, cluster?: Partial<ClusterRoom>, need: 'room' | 'match' = 'room'): ServerRoom {
     if (this.state !== 'open') this.refuseAsStopping()
     const { loop, maxRooms, parts } = this
     const { games, entropy } = parts
@@ -199,6 +206,8 @@ export class RoomRunner {
       const problem = `the server already runs ${maxRooms} rooms, its maximum.`
       throw new NetError('ROOM_FULL', problem, 'Join an existing room, or raise maxRooms of the server.')
     }
+    if (this.loop.headroom.shortage(need) !== undefined) throw parts.noMemory()
+    this.loop.headroom.memory?.opening()
     const secretSeed = entropy()
     const begins = { secretSeed, publicSeed: hash32(secretSeed, entropy(), 0, 0) | 0 }
     // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
@@ -222,6 +231,7 @@ export class RoomRunner {
       const problem = `the game has an error, so it could not create the room "${id}".`
       throw new NetError('INTERNAL', problem, 'Try again in a minute.')
     }
+    this.loop.headroom.memory?.built()
     return room
   }
 
@@ -281,6 +291,7 @@ export class RoomRunner {
     room.start(this.options.record?.(room.id))
     this.options.keepPast?.(room.backup)
     this.rooms.set(room.id, room)
+    this.loop.headroom.memory?.opened(room.id)
     if (room.match.game === this.parts.games.first.game) this.parts.forRules.set(room.id, room.forRules)
     if (this.places.get(room)?.isRewound !== true) this.parts.totals.rooms++
     if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
@@ -317,10 +328,12 @@ export class RoomRunner {
    * Otherwise the room waits up to 300 ms for its players to reconnect, and longer after an upgrade. Players
    * whose messages another shard passes on never connect in advance.
    *
-   * The room may exceed `maxRooms`, so that no match is lost. Throws a NetError if the room cannot be restored.
+   * The room may exceed `maxRooms`, so that no match is lost. Ask the headroom first. Throws a NetError if the room cannot be restored.
    */
   restoreRoom(id: string, cluster: ClusterRoom, replica: RoomReplica, pendingInputs?: Uint8Array): ServerRoom {
+    this.loop.headroom.memory?.opening()
     const room = this.restore(id, cluster, replica, pendingInputs)
+    this.loop.headroom.memory?.built()
     const { saves, end, lifecycle } = room
     // The answer usually comes before the players do. An ended match may have closed its save session itself.
     if (cluster.isStored === true && saves !== undefined && end.stage === 'due') {
@@ -411,6 +424,7 @@ export class RoomRunner {
     addRoom(this.parts.totals.play, room.seats, room.stats)
     this.recovery?.forget(room)
     this.rooms.delete(room.id)
+    this.loop.headroom.memory?.closed(room.id)
     this.parts.forRules.delete(room.id)
   }
 

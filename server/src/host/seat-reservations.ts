@@ -35,7 +35,7 @@ interface Terms {
 
 interface ReservationParts {
   /** Finds or creates the room, or throws a NetError. */
-  open(id: string, version?: string): ServerRoom
+  open(id: string, version?: string, isForTravel?: boolean): ServerRoom
   readonly rooms: Pick<RoomRunner, 'roomNamed' | 'refuseIfStopping' | 'lease'>
   readonly tickets: Tickets | undefined
 }
@@ -132,7 +132,7 @@ export class SeatReservations {
   /** Like `hold`, but creates the room if needed. Throws a NetError. */
   openAndHold(id: string, version: string, travelIds: readonly string[]): void {
     this.refuseIfClosed()
-    this.parts.open(id, version)
+    this.parts.open(id, version, true)
     if (!this.hold(id, version, travelIds))
       throw new NetError('NOT_READY', `the room "${id}" moves.`, 'Try again in a second.')
   }

@@ -17,6 +17,8 @@ export interface TickHealth {
   readonly stalls: number
   /** True while the process turns new players away. */
   readonly isFull?: boolean
+  /** True while it has no memory for another room. */
+  readonly lacksMemory?: boolean
 }
 
 export function tickHealthOf({
@@ -36,11 +38,12 @@ export function tickHealthOf({
     lostShare: loop.lostPlayed.share(nowMs),
     emptyLostShare: loop.lostEmpty.share(nowMs),
     stalls: stalls.repeated(nowMs),
-    isFull: loop.headroom.isFull,
+    isFull: loop.headroom.cpu.isFull,
+    lacksMemory: loop.headroom.shortage('room') === 'memory',
   }
 }
 
-/** True if the process is too busy, or has no time for more. New players should then go elsewhere. */
-export function isOverloaded({ isFull, lostShare, overloadedRooms, playedRooms }: TickHealth): boolean {
-  return isFull === true || lostShare > 0 || overloadedRooms > playedRooms / 2
+/** True if the process is too busy, or has no time or memory for more. New players should then go elsewhere. */
+export function isOverloaded({ isFull, lacksMemory, lostShare, overloadedRooms, playedRooms }: TickHealth): boolean {
+  return isFull === true || lacksMemory === true || lostShare > 0 || overloadedRooms > playedRooms / 2
 }

@@ -166,10 +166,17 @@ export class JournaledRooms {
     return new ResumeQueue({ timer, database, runsOf, resume, finishEnded, done: report }, [...rooms.keys()])
   }
 
-  *#resume(id: string, epoch: RoomEpoch | undefined): IncrementalWork<Resumed | undefined> {
+  *#resume(id: string, epoch: RoomEpoch | undefined): IncrementalWork<Resumed | 'waits' | undefined> {
     const { host, crashes } = this.#parts
+    const { memory } = host().runner.loop.headroom
+    if (memory?.mayResume(id) === false) return 'waits'
     const replica = yield* this.stored.replay(id)
     if (replica === undefined) return undefined
+    // Other rooms may have resumed during the replay.
+    if (memory?.mayResume(id) === false) {
+      replica.close()
+      return 'waits'
+    }
     // A room that has not ticked since the last stop still has that stop's journal.
     const hasCrashed = replica.head.isStopped !== true || crashes?.followsCrash === true
     const about = { created: replica.head.created, isRestarted: true, isStored: true, crash: crashes?.crashOf(id) }

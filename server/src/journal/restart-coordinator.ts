@@ -9,6 +9,7 @@ import { type HelloMessage, messageOf } from '@tickmesh/shared/internal'
 import { DEFAULT_ROOM } from '../host/default-room.ts'
 import { quiesceRooms } from '../host/quiesce-rooms.ts'
 import { RESTART_MS, type RoomKeeper, type Vacate } from '../host/restart-persistence-api.ts'
+import { ServerBusyError } from '../host/server-busy-error.ts'
 import type { DeployHandover } from './deploy-handover.ts'
 import type { Persists } from './handover-rows.ts'
 import type { StoppedRoom } from './journal-store.ts'
@@ -32,6 +33,7 @@ const POLL_AGAIN_MS = 750
 const UNUSED_MS = 5_000
 /** A client that has waited this long gets NOT_READY, and tries again. Otherwise its handshake would time out. */
 const WAIT_MS = 3_000
+const DEFERRED_RETRY_MS = 1_000
 /** Changes that a slow database has not saved by then travel with their room, and the next server saves them. */
 const SETTLE_MS = 1_100
 /** How long failed requests for the rooms are repeated. A stopping server may have no more time than this. */
@@ -74,15 +76,16 @@ export class RestartCoordinator implements RoomKeeper {
     const want = () => (room === undefined ? this.#queue?.wantAll() : this.#whenFree(room))
     if (this.#state !== 'running' && this.#isStopped) return Promise.reject(notRunning())
     const work = this.#state === 'running' ? want() : this.#arriveWhenIdle(true).then(want)
-    if (work === undefined) return void this.#refuseUnlessRunning()
-    return this.#wait(work).then(() => this.#refuseUnlessRunning())
+    if (work === undefined) return void this.#refuseUnlessRunning(room)
+    return this.#wait(work).then(() => this.#refuseUnlessRunning(room))
   }
 
-  async resumeStored(): Promise<void> {
+  async resumeStored(room?: string): Promise<void> {
     if (this.#isStopped) return
     if (this.#state !== 'running') await this.#wait(this.#arriveWhenIdle(false))
     const work = this.#queue?.wantAll()
     if (work !== undefined) await this.#wait(work)
+    if (this.#queue?.isDeferred(room) === true) throw waitsForMemory()
   }
 
   async #wait(work: Promise<void>): Promise<void> {
@@ -97,6 +100,7 @@ export class RestartCoordinator implements RoomKeeper {
   open: RoomKeeper['open'] = (id, make) => {
     this.#refuseUnlessRunning()
     if (this.#whenFree(id) !== undefined) throw notRunning()
+    this.#refuseUnlessRunning(id)
     return this.#rooms.open(id, make)
   }
 
@@ -123,8 +127,9 @@ export class RestartCoordinator implements RoomKeeper {
     return this.#stopByMs !== undefined
   }
 
-  #refuseUnlessRunning(): void {
+  #refuseUnlessRunning(room?: string): void {
     if (this.#state !== 'running') throw notRunning()
+    if (room !== undefined && this.#queue?.isDeferred(room) === true) throw waitsForMemory()
   }
 
   /** Set while an earlier match with this id resumes, or commits its end. */
@@ -315,6 +320,10 @@ export class RestartCoordinator implements RoomKeeper {
   #failed(message: string): void {
     this.#parts.log({ level: 'error', event: 'handover-failed', message })
   }
+}
+
+function waitsForMemory(): NetError {
+  return new ServerBusyError(DEFERRED_RETRY_MS, 'match')
 }
 
 function notRunning(): NetError {

@@ -129,6 +129,11 @@ export class StoredRoomRecovery {
       if (sinceMs < beforeMs) this.withdraw(id, 'no shard has asked for it within a minute')
   }
 
+  /** Call this while a room waits for memory. */
+  keepOffers(): void {
+    this.#busyMs = this.#options.nowMs()
+  }
+
   /** Another shard resumes this room. A journal of this shard stays for now, in case that one dies at once. */
   continued(id: string): void {
     const offer = this.#offers.get(id)

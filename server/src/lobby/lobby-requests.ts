@@ -60,7 +60,7 @@ export class LobbyRequests {
     )
   }
 
-  /** If the client's address has created too many rooms, the search leads only to rooms that exist. */
+  /** If the client's address has created too many rooms, or no room fits, the search leads only to rooms that exist. */
   private async match(client: LobbyClient, request: Asked<'match'>): Promise<LobbyPlace> {
     try {
       client.about.opens()

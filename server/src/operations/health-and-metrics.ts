@@ -58,6 +58,7 @@ export interface OperatedServer extends IdleServer {
   readonly cluster?: OperatedShard | undefined
   readonly saves?: MetricsSource['saves']
   readonly files?: MetricsSource['files']
+  readonly paths?: MetricsSource['paths']
   /** Only on a single server that keeps its matches. */
   readonly unsavedRooms?: (() => number) | undefined
   /** Undefined unless Agones runs this server. */
@@ -266,6 +267,8 @@ export class HealthAndMetrics {
       refused,
       lines,
       files,
+      paths: this.server.paths,
+      memory: host.runner.loop.headroom.memory,
       cluster: figures,
       saves,
       unsavedRooms,

@@ -41,8 +41,9 @@ export function notReady(source: ReadinessSource): string | undefined {
   return undefined
 }
 
-function overloadText({ isFull, lostShare, overloadedRooms, playedRooms }: TickHealth): string {
+function overloadText({ isFull, lacksMemory, lostShare, overloadedRooms, playedRooms }: TickHealth): string {
   if (lostShare > 0) return `overloaded: played rooms lost ${lossText(lostShare)}`
+  if (lacksMemory === true) return 'overloaded: no memory for more rooms'
   return isFull === true
     ? 'overloaded: no time for more players'
     : `overloaded: ${overloadedRooms} of ${playedRooms} rooms`
@@ -66,7 +67,8 @@ export function heldText(rooms: number): string {
 }
 
 function tickTrouble(health: TickHealth): string {
-  if (isOverloaded(health)) return `${overloadText(health)}, and no other shard has time`
+  if (isOverloaded(health))
+    return `${overloadText(health)}, and no other shard has ${health.lacksMemory ? 'capacity' : 'time'}`
   // Players run first, so new ones are still served well.
   return health.emptyLostShare > 0 ? `empty rooms lost ${lossText(health.emptyLostShare)}` : ''
 }

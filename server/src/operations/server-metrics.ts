@@ -2,6 +2,7 @@
  * The Prometheus metrics of one server. Their help texts are their reference. All values are read only when the metrics
  * are requested. No label has a value that clients choose, so the number of time series is bounded.
  */
+
 import type { NetErrorCode } from '@tickmesh/shared'
 import type { AuthorityStatus } from '../cluster/membership/tie-breaker-api.ts'
 import type { VersionStatus } from '../cluster/node/cluster-node-api.ts'
@@ -12,12 +13,16 @@ import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { LineCounts } from '../log/log-level-counters.ts'
 import { VERSION } from '../platform/version.ts'
 import type { ClusterFigures } from '../shard/options.ts'
+import type { MemoryHeadroom } from '../tick/memory-headroom.ts'
+import { MachineMetrics, type StoragePaths } from './machine-metrics.ts'
 import { ProcessMetrics } from './process-metrics.ts'
 import { type Metric, metricText } from './prometheus-format.ts'
 
 export interface MetricsSource {
   /** Rooms whose journals are behind. */
   readonly unsavedRooms?: number | undefined
+  readonly paths?: StoragePaths | undefined
+  readonly memory?: MemoryHeadroom | undefined
   readonly stats: ServerStats
   readonly counts: HostCounts
   /** Refused connections and requests since the start, by reason. */
@@ -126,6 +131,7 @@ const CLUSTER_METRICS: Readonly<Record<ClusterNumber, Described>> = {
 
 export class ServerMetrics {
   private readonly process = new ProcessMetrics()
+  private readonly machine = new MachineMetrics()
   private readonly source: () => MetricsSource
   /** A shard's authority has no status before it is opened, and between two runs in the cluster. */
   private hasAuthority = false
@@ -147,7 +153,9 @@ export class ServerMetrics {
       ...fileMetrics(source.files ?? {}),
       ...this.process.read(),
     ]
-    return metrics.map(metricText).join('\n')
+    // The histograms are live, so they are written before the wait.
+    const texts = metrics.map(metricText)
+    return [...texts, ...(await this.machine.read(source.paths)).map(metricText)].join('\n')
   }
 
   stop(): void {
@@ -159,6 +167,7 @@ function hostMetrics({
   stats,
   counts,
   refused,
+  memory,
   isReady,
   unsavedRooms = 0,
   lines = { error: 0, warn: 0, info: 0 },
@@ -171,6 +180,9 @@ function hostMetrics({
     ['tickmesh_rooms', 'Rooms.', stats.rooms],
     ['tickmesh_rooms_resting', 'Rooms that run no ticks, because nothing changes.', stats.resting ?? 0],
     ['tickmesh_rooms_unsaved', 'Rooms whose journals are behind, because the disk is slow or fails.', unsavedRooms],
+    ['tickmesh_rooms_waiting', 'Matches that wait for memory to resume.', memory?.waitingMatches ?? 0],
+    ['tickmesh_memory_full', '1 if the server has no memory for another room.', memory?.fits('room') === false ? 1 : 0],
+    ['tickmesh_room_memory_bytes', 'What admission control expects another room to take.', memory?.roomBytes ?? 0],
     ['tickmesh_rooms_held', 'Rooms that keep failing after a deploy, and wait for its rollback.', stats.held ?? 0],
     [
       'tickmesh_rooms_failing',
@@ -202,7 +214,7 @@ function hostMetrics({
     ['tickmesh_busy_ratio', 'Share of the time in which the process was busy lately.', counts.busyShare ?? 0],
     [
       'tickmesh_turned_away_total',
-      'Attempts of new players that the process was too busy for. Other counters of refusals leave them out.',
+      'Attempts of new players that the process had no time or memory for. Other counters of refusals leave them out.',
       counts.turnedAway ?? 0,
     ],
     ['tickmesh_resumes_total', 'Players who came back to their seat.', stats.resumes],

@@ -71,6 +71,11 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    * From edition 4 on, the default is three times `ops.sleepAfterMs`.
    */
   readonly parkAfterMs?: number
+  /**
+   * The share of the container's or machine's memory above which new rooms are refused; 0.85 by default from edition 4.
+   * At most 512 MB are kept free. 1 disables this. Error: TOO_MANY_CONNECTIONS.
+   */
+  readonly maxMemoryShare?: number
   /** The TCP port to listen on. 0, the default, takes any free port. */
   readonly port?: number
   /** The address to listen on. By default the server listens on all addresses of the machine. */

@@ -336,6 +336,7 @@ export class ClusterServer {
         const versions = this.#runtime?.node?.versions
         return versions?.moveTargets(true).some((to) => versions.kindOfMove(to, version)) === true
       },
+      headroom: host.runner.loop.headroom,
       host: host.runner,
       upgrader: host.games.upgrader,
       life: () => this.#runtime?.node,

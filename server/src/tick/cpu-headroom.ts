@@ -1,6 +1,7 @@
 /**
  * Says how many more players a process has time for. It measures the share of the time in which the event loop did not
  * wait for work. That share also rises when another program takes the core, because the same work then takes longer.
+ * If all threads, such as WebRTC's, use a larger share of the process's cores, that counts instead.
  */
 
 /** The process is full after it was too busy at this many looks in a row. A stall of any length is only one look. */
@@ -17,6 +18,8 @@ export interface Look {
   readonly nowMs: number
   /** For how long the process has waited for work since its start. */
   readonly idleMs: number
+  /** The CPU time of all threads since the start, divided by the cores that the process may use. */
+  readonly cpuMsPerCore?: number | undefined
   /** `limits.maxBusyShare` */
   readonly limit: number
   /** True if most played rooms leave out snapshots. */
@@ -44,8 +47,10 @@ export class CpuHeadroom {
     const before = this.#before
     this.#before = look
     if (before === undefined || nowMs <= before.nowMs) return
-    const share = Math.min(1, Math.max(0, 1 - (idleMs - before.idleMs) / (nowMs - before.nowMs)))
-    this.busyShare = nowMs - before.nowMs >= LONG_GAP_MS ? share : Math.max(share, (this.busyShare + share) / 2)
+    const spanMs = nowMs - before.nowMs
+    const threadsMs = (look.cpuMsPerCore ?? 0) - (before.cpuMsPerCore ?? 0)
+    const share = Math.min(1, Math.max(0, 1 - (idleMs - before.idleMs) / spanMs, threadsMs / spanMs))
+    this.busyShare = spanMs >= LONG_GAP_MS ? share : Math.max(share, (this.busyShare + share) / 2)
     const used = (this.busyShare * (isDegraded ? SAVED_BY_FEWER_SNAPSHOTS : 1)) / limit
     this.#busyChecks = used >= 1 ? this.#busyChecks + 1 : 0
     this.isFull = limit < 1 && isCrowded && (this.isFull ? used >= OPEN_BELOW : this.#busyChecks >= FULL_AFTER_CHECKS)

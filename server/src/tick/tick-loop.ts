@@ -7,9 +7,10 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import { CpuHeadroom } from './cpu-headroom.ts'
 import { DroppedTickMonitor } from './dropped-tick-monitor.ts'
+import { Headroom } from './headroom.ts'
 import { LogHistogram } from './log-histogram.ts'
+import type { MemoryHeadroom } from './memory-headroom.ts'
 import { priorityRoom } from './overload-priority-room.ts'
 import { RoomDeadlineHeap } from './room-deadline-heap.ts'
 import { type RoomScheduler, ScheduledRoom, type TickedRoom, type TickHandle } from './scheduled-room.ts'
@@ -44,6 +45,7 @@ const CHOOSE_MAIN_MS = 500
 const isJustWoken = ({ schedule }: ScheduledRoom): boolean => schedule.isJustWoken
 
 export interface TickLoopOptions {
+  readonly memory?: MemoryHeadroom | undefined
   /** How many players are connected to a room. Without this function, the loop has no main room. */
   readonly playersOf?: ((room: TickedRoom) => number) | undefined
   /** Called when a room's `tick` has thrown an error. The loop has already removed the room. */
@@ -70,7 +72,7 @@ export class TickLoop {
   readonly lateness = new LogHistogram()
   /** How long ticks took, in all rooms. */
   readonly durations = new LogHistogram()
-  readonly headroom = new CpuHeadroom()
+  readonly headroom: Headroom
   readonly lostPlayed = new DroppedTickMonitor()
   readonly extras = new SnapshotExtras()
   readonly lostEmpty = new DroppedTickMonitor((share) => this.#options.onEmptyLosing?.(share))
@@ -103,6 +105,7 @@ export class TickLoop {
   constructor(timer: TickTimer, options: TickLoopOptions) {
     this.#timer = timer
     this.#options = options
+    this.headroom = new Headroom(options.memory)
   }
 
   /**

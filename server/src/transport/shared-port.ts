@@ -3,6 +3,8 @@ import type { Socket } from 'node:net'
 
 export interface SharedPort {
   readonly port: number
+  /** How many shards the supervisor runs. */
+  readonly shards?: number | undefined
   /** The query by which clients ask for this shard, such as `?shard=2`. */
   readonly query: string
   /** Whether the cluster has shards on other machines, whose clients need this shard's whole URL. */

@@ -12,7 +12,7 @@ const NOW_MS = Date.UTC(2026, 11, 1)
 const MB = 1024 ** 2
 
 function filesOf(texts: Readonly<Record<string, string>>) {
-  return async (path: string) => texts[path]
+  return (path: string) => texts[path]
 }
 
 test.each([
@@ -32,29 +32,27 @@ test('a version of Node is good until the end of its last day', () => {
   expect(checkNode('v22.0.0', Date.UTC(2027, 4, 1, 1)).level).toBe('warning')
 })
 
-test('finds the CPU limit of a container, which sees only its own group', async () => {
-  const finding = await checkCpu(
-    filesOf({ '/proc/self/cgroup': '0::/\n', '/sys/fs/cgroup/cpu.max': '150000 100000\n' }),
-  )
+test('finds the CPU limit of a container, which sees only its own group', () => {
+  const finding = checkCpu(filesOf({ '/proc/self/cgroup': '0::/\n', '/sys/fs/cgroup/cpu.max': '150000 100000\n' }))
   expect(finding).toMatchObject({ level: 'warning', code: 'CPU_LIMIT' })
   expect(finding?.message).toContain('1.5 CPU cores')
 })
 
-test('finds the CPU limit of a group around that of the service', async () => {
+test('finds the CPU limit of a group around that of the service', () => {
   const read = filesOf({
     '/proc/self/cgroup': '0::/system.slice/game.service\n',
     '/sys/fs/cgroup/system.slice/game.service/cpu.max': 'max 100000\n',
     '/sys/fs/cgroup/system.slice/cpu.max': '50000 100000\n',
   })
-  expect((await checkCpu(read))?.message).toContain('0.5 CPU cores')
+  expect(checkCpu(read)?.message).toContain('0.5 CPU cores')
 })
 
-test('reads the older kind of control groups, and says nothing where there are none', async () => {
+test('reads the older kind of control groups, and says nothing where there are none', () => {
   const folder = '/sys/fs/cgroup/cpu'
   const limited = { [`${folder}/cpu.cfs_quota_us`]: '200000', [`${folder}/cpu.cfs_period_us`]: '100000' }
-  expect((await checkCpu(filesOf(limited)))?.message).toContain('2 CPU cores')
-  expect((await checkCpu(filesOf({ ...limited, [`${folder}/cpu.cfs_quota_us`]: '-1' })))?.level).toBe('ok')
-  expect(await checkCpu(filesOf({}))).toBeUndefined()
+  expect(checkCpu(filesOf(limited))?.message).toContain('2 CPU cores')
+  expect(checkCpu(filesOf({ ...limited, [`${folder}/cpu.cfs_quota_us`]: '-1' }))?.level).toBe('ok')
+  expect(checkCpu(filesOf({}))).toBeUndefined()
 })
 
 test('compares the open files that a process may have with the players that are allowed', () => {

@@ -41,6 +41,8 @@ export interface ServerDefaults {
   readonly waitsForDisk: boolean
   /** Under `tickmesh dev`, matches continue through edits. */
   readonly editsKeepMatches: boolean
+  /** Admission control counts the container's memory, and the CPU time of all threads. */
+  readonly measuresContainer: boolean
 }
 
 const FIRST: ServerDefaults = {
@@ -61,6 +63,7 @@ const FIRST: ServerDefaults = {
   afterThrow: 'close',
   waitsForDisk: false,
   editsKeepMatches: false,
+  measuresContainer: false,
 }
 
 const SECOND: ServerDefaults = {
@@ -93,6 +96,7 @@ const FOURTH: ServerDefaults = {
   afterThrow: 'resume',
   waitsForDisk: true,
   editsKeepMatches: true,
+  measuresContainer: true,
 }
 
 export const SERVER_EDITIONS: Readonly<Record<number, ServerDefaults>> = { 1: FIRST, 2: SECOND, 3: THIRD, 4: FOURTH }

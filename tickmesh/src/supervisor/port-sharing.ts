@@ -104,6 +104,7 @@ export async function sharePort(
   const ownPort = shardUrl && portOfShard(shardUrl, number)
   const sharedPort: SharedPort = {
     own: ownPort,
+    shards: sharing?.shards,
     port: await supervisor.ask(
       'setUp',
       { port, host, hasTls, logLevel, journalDir, page, hasOtherMachines },

@@ -1,5 +1,8 @@
 /** The ways in which a supervisor replaces its shards by those of another build, while people play. */
+
 import type { LogLine } from '@tickmesh/server/authors'
+import type { ContainerMemory } from '@tickmesh/server/internal'
+import { ProjectError } from '../project/project-error.ts'
 import type { Build } from './build-copies.ts'
 import type { ShardProcess } from './shard-process.ts'
 
@@ -26,6 +29,8 @@ export type RollingUpdate = (fleet: Fleet, build: Build) => Promise<boolean>
 
 const START_MS = 60_000
 const GOSSIP_MS = 5_000
+/** No shard takes less than this, even without rooms. */
+const EMPTY_SHARD_MB = 60
 const DONE = { level: 'info', event: 'roll-done' } as const
 const FAILED = { level: 'error', event: 'roll-failed' } as const
 
@@ -85,6 +90,15 @@ export const rollSideBySide: RollingUpdate = async (fleet, build) => {
   await Promise.all(old.map((shard) => fleet.drain(shard).then(() => fleet.forget(shard))))
   if (!fleet.isStopping()) fleet.say('All shards now run the new build.', DONE)
   return true
+}
+
+/** Throws if the new shards of `rollSideBySide` would get the container killed. */
+export function checkMemoryForRoll(shards: number, { limitBytes, usedBytes }: ContainerMemory): void {
+  const freeMb = Math.floor((limitBytes - usedBytes) / 2 ** 20)
+  if (freeMb >= shards * EMPTY_SHARD_MB) return
+  throw new ProjectError(
+    `The new shards need at least ${shards * EMPTY_SHARD_MB} MB beside the old ones, but only ${freeMb} MB are free. Restart the server instead, or add memory.`,
+  )
 }
 
 /** Resolves with whether all these shards got a lease. If not, their processes have ended. */

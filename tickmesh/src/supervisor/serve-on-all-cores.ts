@@ -1,12 +1,14 @@
 /** `tickmesh start --shards`: starts the machine's shards, releases a new build on SIGHUP, and stops on other signals. */
+
 import { existsSync, realpathSync } from 'node:fs'
 import { isatty } from 'node:tty'
+import { memoryReader } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
 import { ProjectError } from '../project/project-error.ts'
 import { stoppingText } from '../project/start-built-game.ts'
 import type { SharedGame } from '../share/share-by-tunnel.ts'
 import { takeBuild } from './build-copies.ts'
-import { rollInCluster, rollSideBySide } from './rolling-updates.ts'
+import { checkMemoryForRoll, rollInCluster, rollSideBySide } from './rolling-updates.ts'
 import { ShardedServer, type ShardedServerOptions } from './sharded-server.ts'
 import { onShutdownSignal } from './shutdown-signal.ts'
 
@@ -77,6 +79,7 @@ function releaser(machine: ShardedServer, folder: string): () => void {
   const release = async (): Promise<void> => {
     isWaiting = false
     try {
+      if (!machine.hasOtherMachines) checkMemoryForRoll(machine.supervisor.shards.length, memoryReader()())
       const build = await takeBuild(folder)
       if (!machine.supervisor.roll(build, machine.hasOtherMachines ? rollInCluster : rollSideBySide)) return
       machine.log({ level: 'info', event: 'roll-started', message: `Shards with the build in ${build.folder} start.` })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Build } from '../../src/supervisor/build-copies.ts'
-import { type Fleet, rollInCluster, rollInTurn } from '../../src/supervisor/rolling-updates.ts'
+import { checkMemoryForRoll, type Fleet, rollInCluster, rollInTurn } from '../../src/supervisor/rolling-updates.ts'
 import type { ShardProcess, ShardState } from '../../src/supervisor/shard-process.ts'
 
 const [OLD, NEW] = ['old', 'new'].map((folder) => ({ folder })) as [Build, Build]
@@ -8,6 +8,12 @@ const [OLD, NEW] = ['old', 'new'].map((folder) => ({ folder })) as [Build, Build
 function shardOf(number: number, state: ShardState, build: Build): ShardProcess {
   return { number, name: `shard-${number}`, state, build, isReady: state === 'running' } as ShardProcess
 }
+
+it('a roll whose new shards do not fit beside the old ones is refused', () => {
+  const memory = { limitBytes: 512 * 2 ** 20, usedBytes: 362 * 2 ** 20 }
+  expect(() => checkMemoryForRoll(2, memory)).not.toThrow()
+  expect(() => checkMemoryForRoll(3, memory)).toThrow('only 150 MB are free')
+})
 
 it.each([
   ['runs', 'running', true, 'new'],

@@ -9,6 +9,7 @@ import type { JournalStore } from '../../journal/journal-store.ts'
 import type { ResumeOptions } from '../../journal/resume-journal.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { Keyframe, StandbyMode, StandbyStream } from '../../room/match/standby-stream.ts'
+import type { Headroom } from '../../tick/headroom.ts'
 import type { NoteEvent } from '../core/cluster-events.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { Membership } from '../membership/membership.ts'
@@ -71,6 +72,8 @@ export interface HostingNode {
 
 export interface HostingOptions extends ResumeOptions {
   readonly host: KeptHost
+  /** @internal */
+  readonly headroom?: Headroom
   /** Returns this shard's node in the cluster, or undefined while the shard is not in the cluster. */
   readonly life: () => HostingNode | undefined
   /** Must be the clock that the cluster node uses. */

@@ -2,6 +2,7 @@
  * The rooms of one shard. Starts, restores, moves and closes them as the cluster decides, connects each room with its
  * standbys, and lists them in the lobby.
  */
+
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
 import { chooseCopy, type RecordedCopy } from '../../journal/choose-copy.ts'
@@ -9,6 +10,7 @@ import { abandonMatch, blaming, crashRefusal, replayRefusal } from '../../journa
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
 import { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
+import type { Need } from '../../tick/memory-headroom.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { type Member, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { StoppedAt } from '../migration/migration-api.ts'
@@ -90,6 +92,14 @@ export class HostedRooms {
     return this.#options.life()
   }
 
+  get #memory() {
+    return this.#options.headroom?.memory
+  }
+
+  #fits(need: Need): boolean {
+    return this.#options.headroom?.shortage(need) === undefined
+  }
+
   /** Undefined if the room does not run here. */
   epochOf(id: string): RoomEpoch | undefined {
     const hosted = this.#rooms.get(id)
@@ -158,6 +168,7 @@ export class HostedRooms {
   /** Updates the entries of this shard's rooms in the lobby. Call this a few times a second. */
   list(): void {
     if (this.#isClosing) return
+    this.#memory?.countCopies(this.#node?.standby.held.size ?? 0)
     this.#recovery.expire()
     this.#recovery.finishEnded()
     for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#publishListing(id, hosted)
@@ -171,12 +182,18 @@ export class HostedRooms {
       return game && versionText(game.schemaHash, game.build)
     },
     open: (id, epoch, created, version?: string) => {
-      if (this.#isDraining || this.#isClosing) return false
+      if (this.#isDraining || this.#isClosing || !this.#fits('room')) return false
       // If an older room with this id still runs here, it is closed first.
       this.#close(id, 'lost-ownership')
       this.#recovery.withdraw(id, 'a new room has taken its name')
       return this.#startRoom(id, epoch, (about) => this.#host.openRoom(id, { ...about, created, version }))
     },
+    mayResume: (id) => {
+      if (this.#bestCopy(id) === 'stopped' || this.#memory?.mayResume(id) !== false) return true
+      this.#recovery.keepOffers()
+      return false
+    },
+    isFull: (shardId) => this.#memory !== undefined && this.#node?.lobby.loadOf(shardId) === 1,
     prepare: (id, maxMs) => {
       // A refusal could end the match. Its coordinator waits instead, until this shard has left.
       if (this.#isClosing) return false
@@ -233,6 +250,8 @@ export class HostedRooms {
       this.#rooms.get(id)?.stream.standbysChanged(standbys, urls, mode)
     },
     mayRestChanged: (id, mayRest) => this.#rooms.get(id)?.stream.mayRestChanged(mayRest),
+    mayCopy: () => this.#fits('copy'),
+    awaitsMemory: (id) => this.#memory?.isWaiting(id) === true,
     openReplica: (id, _epoch, keyframe) => {
       try {
         return this.#host.openReplica(keyframe)
@@ -292,7 +311,7 @@ export class HostedRooms {
     arrived: (id) => this.#host.arrived(id),
     openAt: (id, epoch, stopped) => {
       // The stop has chosen the rooms that it stores, and would end this one.
-      if (this.#isClosing) return false
+      if (this.#isClosing || !this.#fits('match')) return false
       return stopped.isUpgrade === true
         ? this.#resumeUpgraded(id, epoch, stopped)
         : this.#resumeMigrated(id, epoch, stopped)
@@ -384,7 +403,7 @@ export class HostedRooms {
     const standby = this.#node?.standby
     if (this.#rejectsReplica(id, replica, from !== 'own')) return false
     if (from === 'own' ? standby?.held.has(id) === true : from !== 'standby') standby?.succeed(id, epoch, nowMs())
-    const isStored = from === 'own' || from === 'sibling'
+    const isStored = from === 'own' || from === 'sibling' || this.#memory?.isWaiting(id) === true
     const how = {
       isStored,
       isRestarted: isStored && store?.sync !== undefined,

@@ -79,6 +79,8 @@ export function listingCallbacks(
       recoveringRoomListings.takenOver(id, epoch)
       return true
     },
+    mayResume: (id) => host.mayResume?.(id) !== false,
+    isFull: (of) => host.isFull?.(of) === true,
     prepare: (id, maxMs) => host.prepare?.(id, maxMs) !== false,
     continued: (id) => host.continued?.(id),
     outdated: (id, epoch) => host.outdated?.(id, epoch),

@@ -55,6 +55,10 @@ export interface OwnershipCallbacks {
    * `maxMs`, so that the shard can do other work in between. By default, `takeOver` is called at once.
    */
   prepare?(id: string, maxMs: number): boolean
+  /** @internal While this returns false, a takeover waits, and its coordinator asks again. */
+  mayResume?(id: string): boolean
+  /** @internal Whether a takeover might have to wait on that shard. */
+  isFull?(shardId: ShardId): boolean
   /** Another shard resumes a room of which this shard has a copy. */
   continued?(id: string): void
   /** @internal This shard's copies of a room up to this epoch are out of date. */

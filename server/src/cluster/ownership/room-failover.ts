@@ -3,6 +3,7 @@
  * members have reported their rooms and copies, and until the leases of removed shards have ended. Then the shard with
  * the best copy resumes each room that no shard runs. A room without a copy is lost.
  */
+
 import type { ShardId } from '../core/shard-id.ts'
 import type { CopyClaim } from './api.ts'
 import { LEASE_CHECK_MS, type OwnershipContext } from './context.ts'
@@ -130,13 +131,14 @@ export class RoomFailover {
 
   /**
    * Sorts the shards that have a copy of a room: this coordinator first, then the others in the order of the hash ring.
-   * If two copies are equally good, the first one is used.
+   * Full shards come last. If two copies are equally good, the first one is used.
    */
   #inRingOrder(id: string, standbys: readonly StandbyCandidate[]): StandbyCandidate[] {
     if (standbys.length < 2) return [...standbys]
     const order = [this.#context.shardId, ...this.#rooms.installed.ring.successorsOf(id, Number.POSITIVE_INFINITY)]
     const rank = (copy: StandbyCandidate) => (order.includes(copy.life) ? order.indexOf(copy.life) : order.length)
-    return [...standbys].sort((a, b) => rank(a) - rank(b))
+    const isFull = ({ life }: StandbyCandidate) => this.#context.callbacks.isFull?.(life) === true
+    return [...standbys].sort((a, b) => Number(isFull(a)) - Number(isFull(b)) || rank(a) - rank(b))
   }
 }
 

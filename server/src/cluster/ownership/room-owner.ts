@@ -109,7 +109,8 @@ export class RoomOwner {
     })
     // This is an old message that arrives late. The coordinator no longer waits for an answer.
     if (!mayOpen && before === undefined && epoch.k < settled) return
-    // Until the copy is ready, the coordinator gets no answer, and lets no other shard run the room.
+    // Until the room fits and its copy is ready, the coordinator gets no answer, and lets no other shard run the room.
+    if (takeOver && mayOpen && this.#context.callbacks.mayResume?.(id) === false) return
     if (takeOver && mayOpen && !this.#takeoverQueue.tryCatchUp({ coordinator, assignment }, nowMs)) return
     const fits = runsVersion(this.#context.shardId, assignment.version, this.#context.versionOf)
     const open = () =>

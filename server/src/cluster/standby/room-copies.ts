@@ -134,7 +134,8 @@ export class RoomCopies {
     let arriving = this.#incoming.get(room)
     if (arriving === undefined || arriving.owner !== from || arriving.line < line) {
       if (offset > 0) return this.#context.send(from, { t: 'need', room, epoch, line: 0, tick: 0 })
-      const hasPlace = this.#copies.size < MAX_COPIES || copy !== undefined
+      const hasPlace =
+        copy !== undefined || (this.#copies.size < MAX_COPIES && this.#context.callbacks.mayCopy?.() !== false)
       arriving = hasPlace
         ? this.#incoming.begin(room, { owner: from, epoch, line, tick, sizes }, totalOf(sizes))
         : undefined
@@ -218,6 +219,7 @@ export class RoomCopies {
     this.#incoming.deleteSilent(nowMs)
     for (const copy of this.#copies.values()) {
       this.#planReplay(copy)
+      if (this.#context.callbacks.awaitsMemory?.(copy.id) === true) copy.heardMs = nowMs
       const silentMs = copy.isIdle ? IDLE_SILENT_MS : SILENT_MS
       const isAbandoned = !this.#context.members.has(copy.owner) && nowMs - copy.heardMs > ABANDONED_MS
       if (isAbandoned || (nowMs - copy.fencedMs > FENCED_MS && this.#incoming.get(copy.id) === undefined)) {

@@ -40,6 +40,10 @@ export interface StandbyCallbacks {
    * for example because it runs another game or schema.
    */
   openReplica(room: string, epoch: RoomEpoch, keyframe: Keyframe): StandbyReplica | undefined
+  /** @internal Whether this shard has memory for one more copy. */
+  mayCopy?(): boolean
+  /** @internal Whether the room waits for memory to resume here, so that its copy must stay. */
+  awaitsMemory?(room: string): boolean
   /**
    * Called on the owner and on the standby if the two computed the same tick with different results. The game is then
    * not deterministic. `what` describes the difference.

@@ -111,7 +111,7 @@ export class AdminActionRunner {
     const call = (name: string, more: Args) => this.run({ name, args: more, operator })
     const context = { ...this.#parts, who: operator.name, call }
     if (action.at !== 'room') return (await action.run(args, context)) ?? null
-    await this.#parts.keeper?.resumeStored()
+    await this.#parts.keeper?.resumeStored(roomOf(args))
     const room = this.#parts.host.runner.roomNamed(roomOf(args))
     if (room !== undefined) return (await action.run(args, { ...context, room })) ?? null
     const remedy = 'It has ended, or it is moving to another shard.'

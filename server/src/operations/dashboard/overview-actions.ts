@@ -37,7 +37,9 @@ function figuresHere({ host, database, health }: ActionContext) {
     held > 0 && `${heldText(held)}. Roll back or fix the release: a hold ends its match after three minutes.`,
     problem !== undefined && `The database is away: ${problem}.`,
     outsideCluster && 'It has no lease of the cluster, so its rooms stand still.',
-    isOverloaded(tickHealthOf(host.runner)) && 'The server has too little time for its players.',
+    isOverloaded({ ...tickHealthOf(host.runner), lacksMemory: false }) &&
+      'The server has too little time for its players.',
+    host.runner.loop.headroom.shortage('room') === 'memory' && 'The server has no memory for more rooms.',
   ].filter((fault) => fault !== false)
   const counts = { players, bots: seated - players, away, spectators, rooms, held, failing, inputs, ...troubles }
   return { counts, faults, events, hasDatabase: database !== undefined, isDatabaseAway: problem !== undefined }

@@ -123,6 +123,11 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     before: 'Under `tickmesh dev`, each edit starts a new match.',
     after: 'Under `tickmesh dev`, matches continue through edits, unless you start with `--no-keep-matches`.',
   },
+  measuresContainer: {
+    matters: () => true,
+    before: 'Admission control counts only the main thread, and ignores memory unless you set `maxMemoryShare`.',
+    after: 'Admission control counts all threads, and refuses new rooms above 85 % of the memory (`maxMemoryShare`).',
+  },
   waitsForDisk: {
     matters: () => true,
     before: 'On a full or failing disk, a kept match continues without its journal, and a restart ends it.',

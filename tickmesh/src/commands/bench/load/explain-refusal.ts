@@ -24,6 +24,7 @@ export function explainRefusal({ code, message }: CloseReason, inside: number, w
   const said = `${which}. ${code}: ${message}`
   if (MISMATCHES.has(code)) return `${said} Build the same version of the game as the server runs.`
   if (message.includes('too busy')) return `${said} To load the server beyond that, start it with --max-busy-share 1.`
+  if (message.includes('no memory')) return `${said} On this server, memory runs out before CPU time.`
   if (code === 'ROOM_FULL') return `${said} Pass a smaller --room-size.`
   if (code === 'UNAUTHENTICATED') return `${said} Pass what your \`authenticate\` expects, with --auth.`
   return said

@@ -1,8 +1,10 @@
 /** The result of `tickmesh bench --players` as JSON, and how its figures are named. */
+
 import type { GameFacts } from '../bench-player.ts'
 import type { RampStep } from '../load-ramp.ts'
 import { formatValue } from '../report-page/format.ts'
 import type { Figure } from '../report-page/metric.ts'
+import { firstLimitText } from './first-limit.ts'
 
 /** One measurement. Figures of the server are null if its `/metrics` cannot be read. */
 export interface LoadStep extends Pick<RampStep, 'rooms' | 'players' | 'tickLatenessP99Ms'> {
@@ -85,7 +87,7 @@ export function verdictOf(result: LoadResult): string {
         ? "That counts only people, and includes the cost of the server's bots."
         : "Emptier rooms cost more per player, because the server's bots fill them: measure that with --room-size 1.",
     )
-  return sentences.join(' ')
+  return [...sentences, ...firstLimitText(result)].join(' ')
 }
 
 function capacityOf({ playersHeld, playersPerCore, isEstimate }: LoadResult): string {

@@ -70,6 +70,7 @@ answerTasks<ServerTasks>({
       host: '127.0.0.1',
       development: false,
       maxRooms: NO_LIMIT,
+      maxMemoryShare: 1,
       // Players who have left must not count in the next step.
       graceMs: 0,
       roomIdleMs: 500,
