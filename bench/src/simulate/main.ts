@@ -5,7 +5,7 @@
  * With `--authority`, the cluster has a simulated store as one more vote. The seed chooses the features of the game,
  * unless `--features` names them. `--versions` and `--saves` each add one. `--single` runs a single server with
  * `keepMatches`, which its host deploys and kills. `--machines 3` puts several shards on each machine, and lets whole
- * machines die.
+ * machines die. With `--memory`, shards run out of memory now and then.
  */
 import { parseArgs, styleText } from 'node:util'
 import { round, sum, sumEach } from '../figures.ts'
@@ -72,6 +72,7 @@ async function playOne(settings: RunSettings, json: boolean): Promise<void> {
   console.log(`  features: ${counts.met.features.join(', ') || 'none'}`)
   showMatches(counts)
   if (counts.saves !== undefined) figuresTable({ count: counts.saves })
+  if (counts.memory !== undefined) figuresTable({ count: counts.memory })
   if (counts.single !== undefined) figuresTable({ count: counts.single })
   showVersions(counts.versions)
   console.log(
@@ -168,7 +169,7 @@ function finishMany(played: readonly Played[], seconds: number, json: boolean): 
 
 function featureCounts(played: readonly Played[]): Record<string, Record<string, number>> {
   return Object.fromEntries(
-    ([...COUNTED, 'single'] as const).flatMap((name) => {
+    ([...COUNTED, 'single', 'memory'] as const).flatMap((name) => {
       const all = played.map(({ result }) => result[name]).filter((counts) => counts !== undefined)
       return all.length === 0 ? [] : [[name, sumEach(all)]]
     }),
@@ -238,14 +239,15 @@ async function main(): Promise<void> {
       features: { type: 'string' },
       runs: { type: 'string' },
       authority: { type: 'boolean', default: false },
+      memory: { type: 'boolean', default: false },
       single: { type: 'boolean', default: false },
       versions: { type: 'boolean', default: false },
       saves: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
     },
   })
-  if (values.single && (values.authority || values.shards !== undefined))
-    throw new Error('--single runs no cluster, so leave out --shards and --authority.')
+  if (values.single && (values.authority || values.memory || values.shards !== undefined))
+    throw new Error('--single runs no cluster, so leave out --shards, --memory and --authority.')
   if (values.machines !== undefined && (values.single || values.authority))
     throw new Error('--machines runs a cluster without a tie-breaker, so leave out --single and --authority.')
   const machines = numberOf('machines', values.machines, 3, MAX_MACHINES)
@@ -257,6 +259,7 @@ async function main(): Promise<void> {
     features: values.features === undefined ? undefined : parseNames('features', ALL_FEATURES, values.features),
     hasAuthority: values.authority,
     isSingle: values.single,
+    hasMemoryLimit: values.memory,
     hasVersions: values.versions,
     hasSaves: values.saves,
   }

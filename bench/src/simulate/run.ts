@@ -21,6 +21,7 @@ import { type FeatureName, featuresOf } from './game/feature-names.ts'
 import { Invariants, type Violation } from './invariants.ts'
 import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
+import { MemoryPressure } from './memory-pressure.ts'
 import type { Met } from './pairwise-coverage.ts'
 import { comesTrue, passUntil } from './pass-time.ts'
 import { GameplayDriver } from './play/gameplay-driver.ts'
@@ -42,6 +43,8 @@ export interface RunSettings extends SingleSettings {
   readonly shards: number
   /** Whether the cluster has an authority. Unless `faults` is empty, that has faults of its own. */
   readonly hasAuthority?: boolean
+  /** Whether the shards' memory is limited. Unless `faults` is empty, it runs out now and then. */
+  readonly hasMemoryLimit?: boolean
   /**
    * On how many other shards each room with a real match has a live copy. If left out, the number depends on the seed.
    */
@@ -51,7 +54,7 @@ export interface RunSettings extends SingleSettings {
   /** If true, the network has no jitter, players send only messages, and the run ends without its last checks. */
   readonly isQuiet?: boolean
   /** Causes faults by hand, for a case that few seeds reach. It is called when the random faults begin. */
-  readonly script?: (run: Pick<Run, 'time' | 'network' | 'machines' | 'play'>) => void
+  readonly script?: (run: Pick<Run, 'time' | 'network' | 'machines' | 'play' | 'memory'>) => void
 }
 
 export interface RunResult extends PlayCounts {
@@ -84,6 +87,7 @@ export interface RunResult extends PlayCounts {
   readonly throws?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
   readonly single?: Readonly<Record<string, number>>
+  readonly memory?: Readonly<Record<string, number>>
   readonly met: Met
   /** How many pairs of twins were compared. */
   readonly twins: number
@@ -163,6 +167,7 @@ class Run {
   readonly databaseFaults: StoreFaults | undefined
   readonly features: readonly FeatureName[]
   readonly releases: Releases | undefined
+  memory: MemoryPressure | undefined
   healedMs: number | undefined
   trial: Trial | undefined
   readonly #random: SeededRandom
@@ -267,6 +272,8 @@ class Run {
       faults.start(STORE_FAULT_GAPS_MS[this.#random.int(0, 2)] ?? 0, faultsEndMs)
     await passUntil(this.time, CALM_MS)
     this.faults.start()
+    if (this.settings.faults.length > 0 && !this.faults.isGentle)
+      this.memory?.start(new SeededRandom(this.settings.seed), this.machines.length, faultsEndMs)
     this.play.stage.failures.onPayout = (machine) => this.faults.mayCrashSoon(machine)
     this.settings.script?.(this)
     if (this.play.has('versions')) this.releases?.start(faultsEndMs)
@@ -346,7 +353,9 @@ class Run {
         ? SPARE_MACHINES
         : Number(this.#random.next() < ONE_SPARE_SHARE)
     const sharedDisk = this.features.includes('shared-disk') ? new Map() : undefined
+    if (this.settings.hasMemoryLimit === true) this.memory = new MemoryPressure(this)
     const around: SimEnvironment = {
+      memory: this.memory,
       time: this.time,
       network: this.network,
       invariants: this.invariants,
@@ -450,6 +459,7 @@ export async function runSimulation(settings: RunSettings): Promise<RunResult> {
     stepsHit: faults.steps.hit,
     ...(authority && { authority: { requests: authority.store.requests, faults: authority.faults.count, trial } }),
     met: { features, faults: [...faults.struck], ...waysOf(run.play) },
+    ...(run.memory && { memory: run.memory.counts }),
     twins,
     ...(releases &&
       features.includes('versions') && {

@@ -12,6 +12,7 @@ export interface Choice extends FeatureChoice {
   readonly minutes: number | undefined
   readonly faults: readonly FaultName[]
   readonly hasAuthority?: boolean
+  readonly hasMemoryLimit?: boolean
 }
 
 const SHARDS = [3, 4, 5, 6, 7]
@@ -45,7 +46,10 @@ export function settingsOf(seed: number, { shards, minutes, ...choice }: Choice)
 /** Unless the choice describes a cluster, every fourth seed is also played on a single server, and some on machines. */
 export function settingsOfMany(firstSeed: number, runs: number, choice: Choice): RunSettings[] {
   const isMixed =
-    (choice.shards ?? choice.machines) === undefined && choice.hasAuthority !== true && choice.isSingle !== true
+    choice.hasMemoryLimit !== true &&
+    (choice.shards ?? choice.machines) === undefined &&
+    choice.hasAuthority !== true &&
+    choice.isSingle !== true
   return Array.from({ length: runs }, (_, index) => firstSeed + index).flatMap((seed) => [
     settingsOf(seed, choice),
     ...(isMixed && seed % SINGLE_EVERY === 0 ? [settingsOf(seed, { ...choice, isSingle: true })] : []),
@@ -65,6 +69,7 @@ export function replayCommand(settings: RunSettings): string {
     hasAuthority && '--authority',
     hasVersions && '--versions',
     hasSaves && '--saves',
+    settings.hasMemoryLimit && '--memory',
   ]
   const servers = settings.isSingle === true ? '--single' : `--shards ${shards}`
   const command = `npm run simulate -- --seed ${seed} ${servers} --minutes ${minutes} --faults ${names}`

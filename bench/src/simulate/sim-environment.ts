@@ -2,6 +2,7 @@ import type { AuthorityLink, Membership } from '@tickmesh/server/cluster'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import type { Invariants } from './invariants.ts'
+import type { MemoryPressure } from './memory-pressure.ts'
 import type { GameplayApi } from './play/gameplay-api.ts'
 import type { ProcessHost } from './process-host.ts'
 import type { DiskFiles } from './sim-disk.ts'
@@ -27,6 +28,8 @@ export interface SimEnvironment {
   readonly standbys: number
   /** Set if all shards have their journals on one disk. */
   readonly sharedDisk: DiskFiles | undefined
+  /** Set if the shards' memory is limited. */
+  readonly memory?: MemoryPressure | undefined
   /** True if shards are slow, but have no other fault. */
   readonly isOnlySlow: boolean
   /** Returns the matches that real clients play. Call it only when all machines exist. */

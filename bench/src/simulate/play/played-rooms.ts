@@ -96,6 +96,11 @@ export class PlayedRooms {
       roomIdleMs: ROOM_IDLE_MS,
       restartMs: this.#sharesDisk ? RESTART_MS : undefined,
       maxRooms: MAX_ROOMS,
+      memory: around.memory?.headroomOf(
+        machine.index,
+        () => this.#timer.nowMs(),
+        () => this.host.runner.rooms.size,
+      ),
       directory: this.#gate,
       holdSeats: (...asked) => this.#holdSeats(...asked),
       wallMs: () => machine.clock.wallMs,
@@ -120,6 +125,7 @@ export class PlayedRooms {
     const store = this.#journals?.store
     this.#hosted = new HostedRooms({
       host: this.#kept(),
+      headroom: this.host.runner.loop.headroom,
       upgrader: this.#upgrader(),
       life: () => shard.node,
       nowMs: () => this.#timer.nowMs(),
@@ -404,6 +410,7 @@ export class PlayedRooms {
     return {
       openRoom: (id, room) => {
         const core = runs(room, host.runner.openRoom(id, tapped(id, room)))
+        this.#around.memory?.roomStarted(this.#machine.index, id)
         witness.opened(core, epochOf(room.epoch))
         return core
       },
@@ -414,6 +421,7 @@ export class PlayedRooms {
       },
       restoreRoom: (id, room, replica, late) => {
         if (this.#isGone) return host.runner.restoreRoom(id, room, replica, late)
+        this.#around.memory?.roomStarted(this.#machine.index, id)
         const how = this.#fromDisk.has(replica) ? 'restart' : late === undefined ? 'failover' : 'move'
         return witness.restore({ epoch: epochOf(room.epoch), replica, how }, () =>
           runs(room, host.runner.restoreRoom(id, tapped(id, room), replica, late)),

@@ -1,0 +1,49 @@
+/** Shards whose memory is full. */
+// @module-tag long
+import { expect, it } from 'vitest'
+import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
+import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
+import { settingsOf } from '../../bench/src/simulate/seeds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
+
+const ROOM = 'match-1'
+
+it.each([
+  ['its standby', []],
+  ['a shared disk', ['shared-disk']],
+] as const)('a failover from %s waits for memory, and loses nothing', async (_from, features) => {
+  // The longer wait outlasts the minute for which a shard offers its journals.
+  const fullMs = rounds(6_000, 70_000)
+  const seen: boolean[] = []
+  const script: RunSettings['script'] = ({ network, machines, memory, play: { stage } }) => {
+    const owner = () => machines.find(({ process }) => process?.played.running.has(ROOM))
+    network.after(2_000, () => {
+      const [first, match] = [owner(), stage.matches.of(ROOM)]
+      const look = () => seen.push(owner() !== undefined && stage.matches.of(ROOM) === match)
+      look()
+      for (const { index } of machines) memory?.press(index, 'full', fullMs)
+      network.after(600, () => first?.crash('crashes'))
+      network.after(fullMs - 100, look)
+      network.after(fullMs + 2_500, look)
+    })
+  }
+  const minutes = (fullMs + 18_000) / 60_000
+  const result = await runSimulation({
+    seed: 1,
+    shards: 3,
+    minutes,
+    faults: [],
+    features,
+    hasMemoryLimit: true,
+    script,
+  })
+  expect(result.violations).toEqual([])
+  expect(seen).toEqual([true, false, true])
+  expect(result.memory?.matchesWaited).toBeGreaterThan(0)
+  expect(result.matchesLost).toBe(0)
+})
+
+it.each(Array.from({ length: rounds(1, 8) }, (_, at) => at + 1))('all promises hold with seed %i', async (seed) => {
+  const choice = { shards: 3, minutes: 0.5, faults: FAULTS, hasMemoryLimit: true }
+  expect((await runSimulation(settingsOf(seed, choice))).violations).toEqual([])
+})
