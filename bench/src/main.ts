@@ -38,6 +38,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   scale: () => import('./scale/scale.ts'),
   size: () => import('./size/size.ts'),
   soak: () => import('./soak/soak.ts'),
+  'deployed-soak': () => import('./soak/deployed/main.ts'),
   train: () => import('./codec/train.ts'),
   upload: () => import('./upload/upload.ts'),
   webrtc: () => import('./soak/webrtc.ts'),
