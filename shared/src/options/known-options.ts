@@ -104,7 +104,7 @@ export const KNOWN_OPTIONS = {
   'roomAddress': 'parameter url',
   'sceneryOf': 'bounce friction group ignores name objects property scale sensor shapes tiles wholeTiles',
   'scrubber': 'marks seats',
-  'serve': 'agones args attachTo authenticate bots cluster console database databaseConnections deployment development frameAncestors graceMs handleRequest host keepMatches limits lobby log logLevel logins matchesDir maxRewindMs maxRooms ops origins parkAfterMs path port record region retention roomIdleMs spectators syncTest tickets tls transport trustRealIp trustedProxies webrtc wrapLink',
+  'serve': 'agones args attachTo authenticate bots cluster console database databaseConnections deployment development frameAncestors graceMs handleRequest host keepMatches limits lobby log logLevel logins matchesDir maxMemoryShare maxRewindMs maxRooms ops origins parkAfterMs path port record region retention roomIdleMs spectators syncTest tickets tls transport trustRealIp trustedProxies webrtc wrapLink',
   'serve.games': 'bots game rules',
   'serve>agones': 'idleMs port',
   'serve>cluster': 'advertise authority capacity cluster dashboard dataDir found host ingress join keys name onRoomLost port rebalance samplePresence standby url weight zone',
