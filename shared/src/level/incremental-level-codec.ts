@@ -4,7 +4,16 @@ import { hashFinish, hashStep } from '../bytes/hash.ts'
 import { type IncrementalWork, runToCompletion } from '../time/incremental-work.ts'
 import { checkLevel, freezeLevel } from './check-level.ts'
 import { parsePieces, piecesOf } from './incremental-json.ts'
-import { byData, COMPRESSION, inUse, LENGTH_BYTES, type PackedLevel, packLevel, unpackLevel } from './level-codec.ts'
+import {
+  byData,
+  COMPRESSION,
+  inUse,
+  LENGTH_BYTES,
+  type PackedLevel,
+  packLevel,
+  share,
+  unpackLevel,
+} from './level-codec.ts'
 import { MAX_LEVEL_BYTES, MAX_LEVEL_JSON_BYTES } from './level-limits.ts'
 
 /** So much JSON takes about a millisecond. */
@@ -14,6 +23,7 @@ const SAFE_BYTES = MAX_LEVEL_BYTES * 0.99
 
 /** The work that is left for a level, by its data. */
 const unpacked = /* @__PURE__ */ new WeakMap<object, IncrementalWork>()
+const samples = /* @__PURE__ */ new WeakMap<WeakRef<PackedLevel>, number>()
 
 /**
  * Like `packLevel`, with the same errors. But a large level is only checked and copied now, and `finishLevel` packs it.
@@ -25,7 +35,10 @@ export function beginLevel(given: unknown): PackedLevel {
   const size = { bytes: 0, large: new Set<unknown>() }
   const data = frozenCopy(given, size) as object
   if (size.bytes < STEP_BYTES || size.bytes > SAFE_BYTES) return packLevel(given)
-  const level = levelsInUse().find((other) => isSame(other.data, data)) ?? packedLater(data, size.large)
+  const sample = sampleHash(data)
+  const level =
+    levelsInUse((kept) => sampleOf(kept) === sample).find((other) => isSame(other.data, data)) ??
+    packedLater(data, size.large)
   freezeLevel(given)
   byData.set(given, level)
   return level
@@ -43,7 +56,7 @@ export function* unpackLevelIncrementally(bytes: Uint8Array): IncrementalWork<Pa
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true)
   if (length < STEP_BYTES || length > MAX_LEVEL_JSON_BYTES) return unpackLevel(bytes)
   const hash = yield* hashOf(bytes)
-  const known = () => levelsInUse().find((level) => level.hash === hash && areEqual(level.bytes, bytes))
+  const known = () => levelsInUse((kept) => inUse.get(kept) === hash).find((level) => areEqual(level.bytes, bytes))
   try {
     const data = known()?.data ?? (yield* dataOf(bytes, length))
     // Another room may have unpacked the same level meanwhile.
@@ -171,13 +184,26 @@ function areEqual(a: ArrayLike<unknown>, b: ArrayLike<unknown>): boolean {
   return at === a.length && at === b.length
 }
 
-function levelsInUse(): PackedLevel[] {
-  return [...inUse].flatMap((kept) => kept.deref() ?? [])
+function levelsInUse(mayMatch: (kept: WeakRef<PackedLevel>) => boolean): PackedLevel[] {
+  return [...inUse.keys()].filter(mayMatch).flatMap((kept) => kept.deref() ?? [])
 }
 
-function share(level: PackedLevel): PackedLevel {
-  for (const kept of inUse) if (kept.deref() === undefined) inUse.delete(kept)
-  byData.set(level.data, level)
-  inUse.add(new WeakRef(level))
-  return level
+function sampleOf(kept: WeakRef<PackedLevel>): number {
+  const sample = samples.get(kept) ?? sampleHash(kept.deref()?.data)
+  samples.set(kept, sample)
+  return sample
+}
+
+/** Hashes about `count` evenly spread values, because a level that is not packed yet has no hash of its own. */
+function sampleHash(value: unknown, count = 4_096, before = 0): number {
+  if (typeof value === 'number' || typeof value === 'boolean') return hashStep(before, Number(value) * 1_024)
+  const items: ArrayLike<unknown> =
+    typeof value === 'string' || Array.isArray(value) ? value : Object.values(value ?? {})
+  const taken = Math.min(items.length, Math.ceil(count))
+  let hash = hashStep(before, items.length)
+  for (let n = 0; n < taken; n++) {
+    const at = Math.floor((n * items.length) / taken)
+    hash = sampleHash(typeof value === 'string' ? value.charCodeAt(at) : items[at], count / taken, hash)
+  }
+  return hash
 }

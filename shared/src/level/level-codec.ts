@@ -23,7 +23,13 @@ export const COMPRESSION = 2
 
 /** Finds a packed level by its `data`, or by the object from which it was packed. */
 export const byData = /* @__PURE__ */ new WeakMap<object, PackedLevel>()
-export const inUse = /* @__PURE__ */ new Set<WeakRef<PackedLevel>>()
+/** Has each level's hash. `deref` saves a level from the running garbage collection, so a search calls it only for a match. */
+export const inUse = /* @__PURE__ */ new Map<WeakRef<PackedLevel>, number>()
+/** Chrome has weak references from version 84 on. Without them, equal levels are not shared. */
+const freed =
+  typeof FinalizationRegistry === 'function'
+    ? /* @__PURE__ */ new FinalizationRegistry<WeakRef<PackedLevel>>((kept) => inUse.delete(kept))
+    : undefined
 
 export function packLevel(given: unknown): PackedLevel {
   const known = byData.get(given as object)
@@ -69,18 +75,23 @@ export function hashLevel(bytes: Uint8Array): number {
 
 function keep(bytes: Uint8Array, data: object): PackedLevel {
   freezeLevel(data)
-  const level = { data, bytes, hash: hashLevel(bytes) }
-  byData.set(data, level)
-  // Chrome has WeakRef from version 84 on. Without it, equal levels are not shared.
-  if (typeof WeakRef === 'function') inUse.add(new WeakRef(level))
+  return share({ data, bytes, hash: hashLevel(bytes) })
+}
+
+export function share(level: PackedLevel): PackedLevel {
+  byData.set(level.data, level)
+  if (freed === undefined) return level
+  const kept = new WeakRef(level)
+  inUse.set(kept, level.hash)
+  freed.register(level, kept)
   return level
 }
 
 function findEqual(bytes: Uint8Array): PackedLevel | undefined {
-  for (const kept of inUse) {
-    const level = kept.deref()
-    if (level === undefined) inUse.delete(kept)
-    else if (level.bytes.length === bytes.length && level.bytes.every((byte, at) => byte === bytes[at])) return level
+  const hash = hashLevel(bytes)
+  for (const [kept, keptHash] of inUse) {
+    const level = keptHash === hash ? kept.deref() : undefined
+    if (level?.bytes.length === bytes.length && level.bytes.every((byte, at) => byte === bytes[at])) return level
   }
   return undefined
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { deflateSync, inflateSync, strFromU8, strToU8 } from 'fflate'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { beginLevel, finishLevel, unpackLevelIncrementally } from '../../src/level/incremental-level-codec.ts'
 import { hashLevel, packLevel } from '../../src/level/level-codec.ts'
 import { runToCompletion } from '../../src/time/incremental-work.ts'
@@ -15,6 +15,22 @@ function isFrozen(value: unknown): boolean {
 }
 
 const tilesOf = (length: number, kinds: number) => Array.from({ length }, (_, at) => (at * at) % kinds)
+
+it.each([50, 20_000])('a new level of %d tiles does not keep the earlier ones from being freed', (length) => {
+  const open = (kinds: number) => {
+    const level = beginLevel({ generated: tilesOf(length, kinds) })
+    runToCompletion(finishLevel(level.data))
+    return level
+  }
+  const earlier = [11, 13, 17].map(open)
+  open(19)
+  const deref = vi.spyOn(WeakRef.prototype, 'deref')
+  onTestFinished(() => deref.mockRestore())
+  open(23)
+  runToCompletion(unpackLevelIncrementally(bytesOf(JSON.stringify({ generated: tilesOf(length, 29) }))))
+  expect(deref.mock.results.filter(({ value }) => earlier.includes(value))).toHaveLength(0)
+  expect(open(13)).toBe(earlier[1])
+})
 
 it('a large level is the same JSON in steps as at once, in both directions', { tags: ['long'] }, () => {
   const property = fc.property(fc.jsonValue({ maxDepth: 2 }), fc.nat(), (value, salt) => {
