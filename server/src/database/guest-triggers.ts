@@ -6,7 +6,7 @@ import { ACCOUNT_SQL } from './account-sql.ts'
 import { ALL_SEEN, GUESTS, seeAllGuests, seeGuest } from './guest-sql.ts'
 import { procedureOf } from './stored-procedures.ts'
 
-const SQLITE_NOW = `(unixepoch('subsec') * 1000)`
+const SQLITE_NOW = `round((julianday('now') - julianday('1970-01-01')) * 86400000)`
 const POSTGRES_NOW = '(extract(epoch FROM clock_timestamp()) * 1000)'
 const UNTIL_REOPENED = `'1e18'`
 
