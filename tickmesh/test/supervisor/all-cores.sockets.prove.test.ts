@@ -1,7 +1,9 @@
 /** `tickmesh start --shards` with wrong options, broken builds, rubbish, and several faults at once. */
+
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { connect } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import { join, lobby } from 'tickmesh/client'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { game } from '../cli/sample-game/src/game.ts'
@@ -104,19 +106,30 @@ it('three shards serve again after two are killed at once', async () => {
   await goOn()
 })
 
-it('with a certificate, shards share the port and fail over', async () => {
+it('with a certificate, shards share the port, load its renewal, and fail over', async () => {
   const project = await builtProject()
   const made = 'openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=localhost'
   expect(await project.runScript(made).exited).toBe(0)
   vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
   onTestFinished(() => void vi.unstubAllEnvs())
-  const { command, whole, pids, fill } = await startMachine(
+  const { command, page, whole, pids, fill } = await startMachine(
     project,
     '--tls-cert-file=cert.pem',
     '--tls-key-file=key.pem',
   )
   const { goOn } = await fill()
   await whole()
+  expect(await project.runScript(`${made}/O=renewed`).exited).toBe(0)
+  const servedOwner = () =>
+    new Promise((resolve, reject) => {
+      const socket = connectTls({ host: '127.0.0.1', port: Number(new URL(page).port) }, () => {
+        resolve(socket.getPeerCertificate().subject.O)
+        socket.destroy()
+      }).on('error', reject)
+    })
+  // The shards take new connections in turn.
+  const owners = () => Promise.all(Array.from({ length: 6 }, servedOwner))
+  await expect.poll(owners, { timeout: 30_000, interval: 1_000 }).toEqual(Array(6).fill('renewed'))
   process.kill(pids()[0] ?? Number.NaN, 'SIGKILL')
   await command.prints(/shard-started/)
   await goOn()
