@@ -7,13 +7,13 @@ import { settingsOf } from '../../bench/src/simulate/seeds.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 
 const ROOM = 'match-1'
+/** This outlasts the minute for which a shard offers its journals. */
+const LONG_MS = 70_000
 
 it.each([
-  ['its standby', []],
-  ['a shared disk', ['shared-disk']],
-] as const)('a failover from %s waits for memory, and loses nothing', async (_from, features) => {
-  // The longer wait outlasts the minute for which a shard offers its journals.
-  const fullMs = rounds(6_000, 70_000)
+  ['its standby', [], rounds(6_000, LONG_MS)],
+  ['a shared disk', ['shared-disk'], LONG_MS],
+] as const)('a failover from %s waits for memory, and loses nothing', async (_from, features, fullMs) => {
   const seen: boolean[] = []
   const script: RunSettings['script'] = ({ network, machines, memory, play: { stage } }) => {
     const owner = () => machines.find(({ process }) => process?.played.running.has(ROOM))

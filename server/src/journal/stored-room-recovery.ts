@@ -129,7 +129,7 @@ export class StoredRoomRecovery {
       if (sinceMs < beforeMs) this.withdraw(id, 'no shard has asked for it within a minute')
   }
 
-  /** Call this while a room waits for memory. */
+  /** Call this while a room may be waiting for memory, on any shard. */
   keepOffers(): void {
     this.#busyMs = this.#options.nowMs()
   }

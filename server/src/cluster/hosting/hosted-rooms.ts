@@ -96,6 +96,10 @@ export class HostedRooms {
     return this.#options.headroom?.memory
   }
 
+  #isFull(shardId: ShardId): boolean {
+    return this.#memory !== undefined && this.#node?.lobby.loadOf(shardId) === 1
+  }
+
   #fits(need: Need): boolean {
     return this.#options.headroom?.shortage(need) === undefined
   }
@@ -169,6 +173,8 @@ export class HostedRooms {
   list(): void {
     if (this.#isClosing) return
     this.#memory?.countCopies(this.#node?.standby.held.size ?? 0)
+    // Giving up an older copy would end the save session of a match that waits on another shard.
+    if (this.#node?.view?.members.some(({ life }) => this.#isFull(life)) === true) this.#recovery.keepOffers()
     this.#recovery.expire()
     this.#recovery.finishEnded()
     for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#publishListing(id, hosted)
@@ -189,11 +195,14 @@ export class HostedRooms {
       return this.#startRoom(id, epoch, (about) => this.#host.openRoom(id, { ...about, created, version }))
     },
     mayResume: (id) => {
-      if (this.#bestCopy(id) === 'stopped' || this.#memory?.mayResume(id) !== false) return true
+      const hasWaited = this.#memory?.isWaiting(id)
+      if (this.#isClosing || this.#bestCopy(id) === 'stopped' || this.#memory?.mayResume(id) !== false) return true
+      // A sibling of an earlier release would set a dead shard's journal aside after a minute.
+      if (!hasWaited && this.#bestCopy(id) === 'stored') this.#options.store?.adopt?.(id)
       this.#recovery.keepOffers()
       return false
     },
-    isFull: (shardId) => this.#memory !== undefined && this.#node?.lobby.loadOf(shardId) === 1,
+    isFull: (shardId) => this.#isFull(shardId),
     prepare: (id, maxMs) => {
       // A refusal could end the match. Its coordinator waits instead, until this shard has left.
       if (this.#isClosing) return false

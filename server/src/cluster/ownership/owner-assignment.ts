@@ -89,6 +89,8 @@ export class OwnerAssignment {
   /** Why the owner of a room is not known yet. Undefined if no owner is being assigned. */
   whyPending(id: string): string | undefined {
     const pending = this.#pending.get(id)
+    if (pending?.standbys !== undefined && this.#context.callbacks.isFull?.(pending.owner) === true)
+      return 'its match waits until a full shard has memory for it'
     return pending && (pending.standbys === undefined ? 'the room is being created' : BEING_TAKEN_OVER)
   }
 
