@@ -18,6 +18,7 @@ import type { ServerDatabase } from './database/server-database.ts'
 import { RequestEchoRoute } from './doctor/request-echo-route.ts'
 import { processVariable } from './env/normalize-setting.ts'
 import { betweenTickWorkOf } from './host/between-tick-work.ts'
+import { ClientParking } from './host/client-parking.ts'
 import { RoomHost } from './host/room-host.ts'
 import { CrashFolder } from './journal/crash-folder.ts'
 import type { KeptMatches } from './keep-matches-across-restarts.ts'
@@ -29,6 +30,7 @@ import { failureLine } from './log/game-error-log-line.ts'
 import { countedLog } from './log/log-level-counters.ts'
 import type { Log } from './log/log-line.ts'
 import { logAdvice } from './log/log-usage-warning.ts'
+import { measureHeadroom } from './measure-headroom.ts'
 import { monitorStalls } from './monitor-process-stalls.ts'
 import { Agones } from './operations/agones/agones.ts'
 import { Dashboard } from './operations/dashboard/dashboard.ts'
@@ -52,7 +54,9 @@ import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions } from './shard/options.ts'
 import { listenAsShard, type ShardListenerOptions } from './shard/shard-listener.ts'
 import { AuditLog } from './store/audit-log.ts'
+import { checkRetention } from './store/retention-options.ts'
 import { guardedHandler } from './transport/catch-http-errors.ts'
+import { CertificateRenewal } from './transport/certificate-renewal.ts'
 import { listenOn } from './transport/choose-listener.ts'
 import { attachListener, checkAttachTo } from './transport/embedded-listener.ts'
 import { attachedPageRoute } from './transport/embedded-page-route.ts'
@@ -71,6 +75,7 @@ export async function serve<S extends Shape>(
   checkRuntime(options)
   checkRegion(options.region)
   checkHangMs(options.ops?.hangMs)
+  checkRetention(options.retention)
   const opened: Opened = []
   return assemble(game, rules, options, opened).catch(async (error: unknown) => {
     for (const part of opened.reverse()) await part?.close()
@@ -87,7 +92,7 @@ async function assemble<S extends Shape>(
   options: ServeOptions,
   opened: Opened,
 ): Promise<Server<S>> {
-  const { attachTo, sharedPort, onClosed }: InnerOptions = options
+  const { attachTo, onClosed }: InnerOptions = options
   const { path = '/tickmesh', tls, handleRequest = notFound } = options
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = monitoredLog(options)
@@ -97,29 +102,26 @@ async function assemble<S extends Shape>(
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const { keepPast } = dashboard
+  const certificate = tls && app === undefined ? await CertificateRenewal.open(tls, log) : undefined
   const rooms = await openRooms(game, rules, options, { log, limits, development, opened, keepPast })
-  const { host, cluster, kept, ownLobby, database, bans, accounts, record, accept } = rooms
+  const { host, cluster, kept, ownLobby, database, bans, accounts, record, accept, parking } = rooms
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   let isClosed = false
   let isStored = true
   const end = async (effectsMs = 0, storeMs = 0): Promise<void> => {
     isClosed = true
+    certificate?.stop()
     isStored = await closeRooms(rooms, effectsMs, storeMs)
     await Promise.all([front.close(), rtc.close()])
   }
   const watched = {
-    host,
+    ...watchedOf(rooms, options, log),
     guard,
     maxConnections: limits.maxConnections,
     lines,
-    cluster,
-    keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
-    unsavedRooms: kept?.unsavedRooms,
     agones,
-    saves: database?.saves,
-    sharedPort,
-    watch: () => monitorStalls(host.runner, log, cluster !== undefined),
+    files: { database, recordings: rooms.files, certificate },
     close: (effectsMs?: number, storeMs?: number) =>
       end(effectsMs, storeMs)
         .finally(onClosed)
@@ -167,11 +169,13 @@ async function assemble<S extends Shape>(
     throw error
   })
   carrier = front.name
+  certificate?.start(front)
+  rooms.files?.startSweeping()
   const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
   const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations, hasUnstoredMatches: () => !isStored }
   await startWith(app, { ...parts, players, cluster, log, isClosed: () => isClosed })
-  return serverOf({ ...parts, answerPage: attachedPageRoute(page, log, findFile), cluster: cluster?.operator })
+  return serverOf({ ...parts, parking, answerPage: attachedPageRoute(page, log, findFile), cluster: cluster?.operator })
 }
 
 interface RoomsSetting extends Pick<Dashboard, 'keepPast'> {
@@ -189,6 +193,7 @@ async function openRooms<S extends Shape>(
   { log, limits, development, opened, keepPast }: RoomsSetting,
 ) {
   const { record: recording, cluster: clusterOptions, lobby, ...rest } = options
+  const headroom = measureHeadroom(game, options, log)
   const record = new AuditLog(log, outsideWorld().entropy)
   const games = [game, ...(rest.games ?? []).map(({ game }) => game)]
   const mayAct = (): boolean => shardMayAct?.() ?? true
@@ -204,10 +209,11 @@ async function openRooms<S extends Shape>(
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database, game.id))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
-  const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log)
+  const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log, options.retention)
   const kept = await keptOf(options, game, { database, log, host: () => host as unknown as RoomHost })
   opened.push(kept)
   const crashDir = crashDirOf(options)
+  const parking = new ClientParking(options.parkAfterMs, log)
   const host: RoomHost<S> = new RoomHost<S>(game, rules, {
     ...kept?.hostOptions,
     ...cluster?.hostOptions,
@@ -215,12 +221,14 @@ async function openRooms<S extends Shape>(
     ...rest,
     ...(files === undefined ? {} : { record: (room: string) => files.record(room, new Date()) }),
     ...outsideWorld(),
+    ...headroom,
     timer: new RealTickTimer(),
     saves: database?.saves,
     rewindsRooms: true,
     crashFolder: crashDir === undefined ? undefined : new CrashFolder(crashDir, log),
     lacksWebRtc: options.webrtc === undefined,
     loginCheck,
+    parking,
     keepPast,
     caller: asyncCallContext,
     development,
@@ -237,7 +245,26 @@ async function openRooms<S extends Shape>(
     // The first client's join may already hang.
     announceHangLimit()
   }
-  return { host, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
+  return { host, parking, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
+}
+
+/** What health checks and metrics read of the rooms. */
+function watchedOf<S extends Shape>(
+  { host, parking, cluster, kept, database }: Awaited<ReturnType<typeof openRooms<S>>>,
+  options: InnerOptions,
+  log: Log,
+) {
+  return {
+    host,
+    parking,
+    cluster,
+    keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
+    unsavedRooms: kept?.unsavedRooms,
+    saves: database?.saves,
+    paths: { journals: journalDirOf(options), database: database?.file, recordings: options.record?.dir },
+    sharedPort: options.sharedPort,
+    watch: () => monitorStalls(host.runner, log, cluster !== undefined),
+  }
 }
 
 /** Both times count from now. Returns whether all kept matches are stored. */

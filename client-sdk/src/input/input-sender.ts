@@ -153,6 +153,7 @@ export class InputSender {
     this.sent.forget()
     this.repeatMs = Number.POSITIVE_INFINITY
     this.batchTicks = 1
+    this.#counts.reserveMs = 0
     this.#batchStartTick = -1
     this.#replacedTick = newestTick
     this.changes.restart(newestTick)
@@ -199,7 +200,8 @@ export class InputSender {
     // Repeats could flood a narrow uplink before the first report of its queue arrives.
     if (this.#replacedTick >= 0 && tick < this.#replacedTick + this.#tickRate) return
     const tickMs = 1000 / this.#tickRate
-    if (tickMs >= MIN_REPEATED_TICK_MS && this.#counts.lostShare > LOSSY_SHARE) this.repeatMs = nowMs + tickMs / 2
+    if (tickMs >= MIN_REPEATED_TICK_MS && (this.#counts.reserveMs > 0 || this.#counts.lostShare > LOSSY_SHARE))
+      this.repeatMs = nowMs + tickMs / 2
   }
 
   /** Sends the inputs that wait for the end of their batch. Call this if the next tick may not come in time. */

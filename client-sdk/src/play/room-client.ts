@@ -285,7 +285,7 @@ export class RoomClient {
     this.#detectClientStall(nowMs)
     if (this.idle.tick >= 0) this.#advanceIdle(nowMs)
     const reserveMs = this.idle.isOn ? Math.min(MAX_IDLE_RESERVE_MS, this.#clock.jitterMs / 2) : 0
-    this.lead.advance(nowMs, this.#link.movingMs, reserveMs)
+    this.lead.advance(nowMs, this.#link.movingMs, reserveMs, this.counts.reserveMs)
     if (!this.snapshots.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
     const { prediction } = this
     const sender = this.#sender

@@ -1,5 +1,6 @@
 /** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
+import { SQLITE_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import type { Sqlite, SqliteStatement } from './sqlite-driver.ts'
 import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
@@ -42,12 +43,16 @@ export class SqliteStore implements Store {
       sqlite.exec('PRAGMA foreign_keys = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384')
       sqlite.exec('PRAGMA secure_delete = ON')
       this.#transact(true, () => {
-        sqlite.exec(CREATE_META)
+        // A trigger takes a repeated `CREATE_META` for an earlier release.
+        if (this.query(`SELECT 1 FROM sqlite_master WHERE name = 'tickmesh_meta'`).length === 0)
+          sqlite.exec(CREATE_META)
         const format = Number(this.query(READ_FORMAT)[0]?.format)
         checkFormat(format)
         for (const migration of MIGRATIONS.slice(format)) sqlite.exec(translated(migration))
         const additions = Number(this.query(READ_ADDITIONS)[0]?.additions)
         for (const addition of ADDITIONS.slice(additions)) sqlite.exec(translated(addition))
+        if (this.query(SQLITE_GUEST_TRIGGERS.find).length === 0) sqlite.exec(SQLITE_GUEST_TRIGGERS.create)
+        sqlite.exec(SQLITE_GUEST_TRIGGERS.reopen)
       })
     } catch (error) {
       this.close()
@@ -68,6 +73,7 @@ export class SqliteStore implements Store {
         requests.map(({ name, given, done }) => {
           const transaction = TRANSACTIONS[name]
           const result = transaction.result(this.#run(transaction, valuesOf(transaction, given)), given)
+          // In all releases, this says that the file awaits a wipe.
           if (name === 'deleteAccount' && result === 'deleted') this.#sqlite.exec('PRAGMA user_version = 1')
           return () => done({ ok: true, result })
         }),
@@ -80,19 +86,6 @@ export class SqliteStore implements Store {
 
   sweep(): void {
     this.#transact(SWEEP.isDurable, () => this.#run(SWEEP, {}))
-  }
-
-  /**
-   * Removes all bytes of erased accounts from the file and its log. `secure_delete` is not enough: it misses copies of rows
-   * that have moved to another page, and what earlier releases have deleted. So this rewrites a file of up to `maxBytes`.
-   * Until then, the file's `user_version` is 1.
-   */
-  wipe(maxBytes = Number.POSITIVE_INFINITY): void {
-    const [due] =
-      this.query(`SELECT page_count * page_size AS bytes FROM pragma_page_count, pragma_page_size, pragma_user_version
-                              WHERE user_version = 1`)
-    if (due !== undefined && Number(due.bytes) <= maxBytes) this.#sqlite.exec('VACUUM; PRAGMA user_version = 0')
-    this.query('PRAGMA wal_checkpoint(TRUNCATE)')
   }
 
   /** Runs one statement, with `?` for each value. */

@@ -75,7 +75,8 @@ export function countsOfHost(
     lateness,
     durations,
     stalls: stalls.count,
-    busyShare: loop.headroom.busyShare,
+    allowsExtras: loop.extras.areAllowed,
+    busyShare: loop.headroom.cpu.busyShare,
     turnedAway: joinQueue.refused,
     roomFailures: recovery?.failures ?? 0,
   }

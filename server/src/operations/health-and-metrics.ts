@@ -48,7 +48,7 @@ type OperatedShard = Pick<
 >
 
 export interface OperatedServer extends IdleServer {
-  readonly host: Pick<RoomHost, 'stats' | 'counts' | 'runner' | 'bots' | 'drain'>
+  readonly host: IdleServer['host'] & Pick<RoomHost, 'counts' | 'drain'>
   /** Counts refused connections and requests since the start, by reason. */
   readonly guard: { readonly counts: { readonly refused: Readonly<Record<string, number>> } }
   readonly maxConnections: number
@@ -57,6 +57,8 @@ export interface OperatedServer extends IdleServer {
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: OperatedShard | undefined
   readonly saves?: MetricsSource['saves']
+  readonly files?: MetricsSource['files']
+  readonly paths?: MetricsSource['paths']
   /** Only on a single server that keeps its matches. */
   readonly unsavedRooms?: (() => number) | undefined
   /** Undefined unless Agones runs this server. */
@@ -254,12 +256,24 @@ export class HealthAndMetrics {
   }
 
   private get measured(): MetricsSource {
-    const { host, guard, lines, cluster, saves } = this.server
+    const { host, guard, lines, files, cluster, saves } = this.server
     const figures = cluster?.figures
     const isReady = notReady(this.readiness(figures)) === undefined
     const { refused } = guard.counts
     const unsavedRooms = figures?.unsavedRooms ?? this.server.unsavedRooms?.()
-    return { stats: host.stats, counts: host.counts, refused, lines, cluster: figures, saves, unsavedRooms, isReady }
+    return {
+      stats: host.stats,
+      counts: host.counts,
+      refused,
+      lines,
+      files,
+      paths: this.server.paths,
+      memory: host.runner.loop.headroom.memory,
+      cluster: figures,
+      saves,
+      unsavedRooms,
+      isReady,
+    }
   }
 }
 

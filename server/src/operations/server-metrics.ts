@@ -2,6 +2,7 @@
  * The Prometheus metrics of one server. Their help texts are their reference. All values are read only when the metrics
  * are requested. No label has a value that clients choose, so the number of time series is bounded.
  */
+
 import type { NetErrorCode } from '@tickmesh/shared'
 import type { AuthorityStatus } from '../cluster/membership/tie-breaker-api.ts'
 import type { VersionStatus } from '../cluster/node/cluster-node-api.ts'
@@ -12,12 +13,16 @@ import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { LineCounts } from '../log/log-level-counters.ts'
 import { VERSION } from '../platform/version.ts'
 import type { ClusterFigures } from '../shard/options.ts'
+import type { MemoryHeadroom } from '../tick/memory-headroom.ts'
+import { MachineMetrics, type StoragePaths } from './machine-metrics.ts'
 import { ProcessMetrics } from './process-metrics.ts'
 import { type Metric, metricText } from './prometheus-format.ts'
 
 export interface MetricsSource {
   /** Rooms whose journals are behind. */
   readonly unsavedRooms?: number | undefined
+  readonly paths?: StoragePaths | undefined
+  readonly memory?: MemoryHeadroom | undefined
   readonly stats: ServerStats
   readonly counts: HostCounts
   /** Refused connections and requests since the start, by reason. */
@@ -30,6 +35,14 @@ export interface MetricsSource {
   readonly cluster?: ClusterFigures | undefined
   /** Undefined on a server without a database. */
   readonly saves?: Saves | undefined
+  readonly files?: WatchedFiles | undefined
+}
+
+/** What grows or expires on the disk. */
+interface WatchedFiles {
+  readonly database?: { fileBytes(): number | undefined } | undefined
+  readonly recordings?: { readonly bytes: number } | undefined
+  readonly certificate?: { readonly expiresMs: number } | undefined
 }
 
 /** The codes with which a client can be refused or dropped. */
@@ -118,6 +131,7 @@ const CLUSTER_METRICS: Readonly<Record<ClusterNumber, Described>> = {
 
 export class ServerMetrics {
   private readonly process = new ProcessMetrics()
+  private readonly machine = new MachineMetrics()
   private readonly source: () => MetricsSource
   /** A shard's authority has no status before it is opened, and between two runs in the cluster. */
   private hasAuthority = false
@@ -136,9 +150,12 @@ export class ServerMetrics {
       ...(cluster === undefined ? [] : [...clusterMetrics(cluster), ...versionMetrics(cluster)]),
       ...(this.hasAuthority ? authorityMetrics(cluster?.authority) : []),
       ...(saves === undefined ? [] : databaseMetrics(saves)),
+      ...fileMetrics(source.files ?? {}),
       ...this.process.read(),
     ]
-    return metrics.map(metricText).join('\n')
+    // The histograms are live, so they are written before the wait.
+    const texts = metrics.map(metricText)
+    return [...texts, ...(await this.machine.read(source.paths)).map(metricText)].join('\n')
   }
 
   stop(): void {
@@ -150,6 +167,7 @@ function hostMetrics({
   stats,
   counts,
   refused,
+  memory,
   isReady,
   unsavedRooms = 0,
   lines = { error: 0, warn: 0, info: 0 },
@@ -162,6 +180,9 @@ function hostMetrics({
     ['tickmesh_rooms', 'Rooms.', stats.rooms],
     ['tickmesh_rooms_resting', 'Rooms that run no ticks, because nothing changes.', stats.resting ?? 0],
     ['tickmesh_rooms_unsaved', 'Rooms whose journals are behind, because the disk is slow or fails.', unsavedRooms],
+    ['tickmesh_rooms_waiting', 'Matches that wait for memory to resume.', memory?.waitingMatches ?? 0],
+    ['tickmesh_memory_full', '1 if the server has no memory for another room.', memory?.fits('room') === false ? 1 : 0],
+    ['tickmesh_room_memory_bytes', 'What admission control expects another room to take.', memory?.roomBytes ?? 0],
     ['tickmesh_rooms_held', 'Rooms that keep failing after a deploy, and wait for its rollback.', stats.held ?? 0],
     [
       'tickmesh_rooms_failing',
@@ -184,11 +205,16 @@ function hostMetrics({
       'Ticks by which empty rooms were delayed because too little time was left for them.',
       counts.emptyTicksSkipped,
     ],
+    [
+      'tickmesh_extras_allowed',
+      '0 while the process is too busy for the extra snapshots of lossy players.',
+      Number(counts.allowsExtras ?? true),
+    ],
     ['tickmesh_stalls_total', 'How often the process stood still for half a second or longer.', counts.stalls],
     ['tickmesh_busy_ratio', 'Share of the time in which the process was busy lately.', counts.busyShare ?? 0],
     [
       'tickmesh_turned_away_total',
-      'Attempts of new players that the process was too busy for. Other counters of refusals leave them out.',
+      'Attempts of new players that the process had no time or memory for. Other counters of refusals leave them out.',
       counts.turnedAway ?? 0,
     ],
     ['tickmesh_resumes_total', 'Players who came back to their seat.', stats.resumes],
@@ -274,6 +300,16 @@ function databaseMetrics({ database: { awayMs, counts }, unsavedRooms }: Saves):
     ['tickmesh_database_failures_total', 'Requests that failed, or got no answer in time.', counts.failures],
     ['tickmesh_database_rooms_unsaved', 'Rooms with changes that the database lacks.', unsavedRooms],
   ]
+}
+
+function fileMetrics({ database, recordings, certificate }: WatchedFiles): Metric[] {
+  const leftS = certificate && Math.round((certificate.expiresMs - Date.now()) / 1000)
+  const metrics = [
+    ['tickmesh_database_file_bytes', 'Size of the SQLite file and its log.', database?.fileBytes()],
+    ['tickmesh_recordings_bytes', 'Size of the recordings in the folder of --record.', recordings?.bytes],
+    ['tickmesh_certificate_left_seconds', 'Time until the served TLS certificate expires.', leftS],
+  ] as const
+  return metrics.flatMap(([name, help, figure]): Metric[] => (figure === undefined ? [] : [[name, help, figure]]))
 }
 
 function keysOf<Key extends string>(table: Readonly<Record<Key, unknown>>): readonly Key[] {

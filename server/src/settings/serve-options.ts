@@ -16,6 +16,7 @@ import type { ConsoleOptions } from '../operations/dashboard/console-tokens.ts'
 import type { OpsOptions } from '../operations/health-and-metrics.ts'
 import type { LogLevel } from '../operations/pino-log.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
+import type { RetentionOptions } from '../store/retention-options.ts'
 import type { FrontName, PageHandler, TlsFiles } from '../transport/listener.ts'
 import type { WebRtcOptions } from '../transport/rtc-options.ts'
 import type { SharedPort } from '../transport/shared-port.ts'
@@ -65,6 +66,16 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
 type RoomSetting = 'maxRooms' | 'maxRewindMs' | 'roomIdleMs' | 'graceMs' | 'spectators' | 'limits'
 
 export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
+  /**
+   * When no client has done anything for this long, in ms, all are disconnected until their next input. 0 means never.
+   * From edition 4 on, the default is three times `ops.sleepAfterMs`.
+   */
+  readonly parkAfterMs?: number
+  /**
+   * The share of the container's or machine's memory above which new rooms are refused; 0.85 by default from edition 4.
+   * At most 512 MB are kept free. 1 disables this. Error: TOO_MANY_CONNECTIONS.
+   */
+  readonly maxMemoryShare?: number
   /** The TCP port to listen on. 0, the default, takes any free port. */
   readonly port?: number
   /** The address to listen on. By default the server listens on all addresses of the machine. */
@@ -219,6 +230,8 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    * secrets, such as hidden fields and random seeds, so only the owner may read the files. Off by default.
    */
   readonly record?: { readonly dir: string }
+  /** Deletes absent guests and old recordings. Off by default. */
+  readonly retention?: RetentionOptions
   /**
    * Opens the lobby: a list of all rooms, quick match, parties and chat, for `lobby(game, url)`. Everyone who may connect
    * may use it, and gets tickets for rooms from it. Off by default. A cluster always has a lobby.

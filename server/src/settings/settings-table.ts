@@ -80,6 +80,7 @@ function setting(flag: string, kind: ValueParser, about: string, more: More = {}
 
 const port = wholeNumber(0, 65_535, 'PORT')
 const ms = (max: number, min = 0): ValueParser => wholeNumber(min, max, 'MS')
+const days = wholeNumber(1, 36_500, 'DAYS')
 const file = path('FILE')
 const folder = path('DIR')
 const token = textLike('TOKEN', /^[^\0\r\n]+$/, 'one line of text')
@@ -124,8 +125,18 @@ const listening = {
 } satisfies Settings
 
 const rooms = {
+  maxMemoryShare: setting(
+    'max-memory-share',
+    decimal(0.1, 1),
+    'memory threshold for new rooms, 0.85 from edition 4; 1 disables it',
+  ),
   maxRooms: setting('max-rooms', wholeNumber(1, 1_000_000), 'maximum concurrent rooms', { usual: 1_000 }),
   roomIdleMs: setting('room-idle-ms', ms(86_400_000), 'how long a room without players is kept', { usual: 5_000 }),
+  parkAfterMs: setting(
+    'park-after-ms',
+    ms(86_400_000),
+    'disconnects all clients until their next input, if none is active for this long; 0 is never',
+  ),
   graceMs: setting('grace-ms', ms(600_000), 'grace period in which a disconnected player can reconnect', {
     usual: 15_000,
   }),
@@ -164,6 +175,18 @@ const rooms = {
     },
   ),
   'record.dir': setting('record', folder, 'records each match to a file in this directory, for replays'),
+  'retention.guestDays': setting(
+    'retention-guest-days',
+    days,
+    'deletes guests who stay away this long; by default never',
+  ),
+  'retention.recordingDays': setting('retention-recording-days', days, 'deletes older recordings; by default never'),
+  'retention.recordingMegabytes': setting(
+    'retention-recording-megabytes',
+    wholeNumber(1, 1_000_000_000),
+    'deletes the oldest recordings above this total; by default never',
+  ),
+  'retention.dryRun': setting('retention-dry-run', onOrOff, 'only logs what the retention would delete'),
   development: setting(
     'development',
     onOrOff,

@@ -24,13 +24,14 @@ export class EventLog {
   readonly #ticks: Int32Array
   readonly #counts: Int32Array
 
-  constructor(game: CompiledGame, historyTicks: number, maxPerTick = 128) {
+  /** Only a subclass that allocates its own memory passes `allocatedTicks`. */
+  constructor(game: CompiledGame, historyTicks: number, maxPerTick = 128, allocatedTicks = historyTicks) {
     let fields = 0
     for (const event of game.events) fields = Math.max(fields, event.fields.length)
     this.stride = EVENT_FIELDS + fields
     this.historyTicks = historyTicks
     this.maxPerTick = game.events.length === 0 ? 0 : maxPerTick
-    this.ints = new Int32Array(historyTicks * this.maxPerTick * this.stride)
+    this.ints = new Int32Array(allocatedTicks * this.maxPerTick * this.stride)
     this.#ticks = new Int32Array(historyTicks).fill(-1)
     this.#counts = new Int32Array(historyTicks)
   }

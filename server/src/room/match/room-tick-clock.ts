@@ -6,6 +6,7 @@ import { TickLoadMonitor } from './tick-load-monitor.ts'
 
 export class RoomTickClock {
   readonly handle: TickHandle
+  readonly extras: RoomOptions['extras']
   /** How long ticks take, and how late they start. */
   readonly pace: TickLoadMonitor
   /**
@@ -22,6 +23,7 @@ export class RoomTickClock {
   private readonly options: RoomOptions
 
   constructor(handle: TickHandle, options: RoomOptions) {
+    this.extras = options.extras
     this.handle = handle
     this.options = options
     this.pace = new TickLoadMonitor(options.id, 1000 / handle.rate, options.log)
@@ -50,6 +52,11 @@ export class RoomTickClock {
 
   dueMs(tick: number): number {
     return this.handle.dueMs(tick)
+  }
+
+  /** Whether players who lose datagrams may get snapshots between the usual ones. */
+  get allowsExtras(): boolean {
+    return this.extras?.areAllowed !== false
   }
 
   batch(ticks: number): void {

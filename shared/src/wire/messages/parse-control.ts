@@ -261,6 +261,7 @@ export const isTravel = (value: unknown): value is Travel =>
 const END: Checks<Omit<RefusedMessage, 't'> & ByeMessage> = {
   url: optional(text(MAX_URL_LENGTH)),
   to: optional(isTravel),
+  parked: optional(isBoolean),
   retryAfterMs: optional(isDuration),
   region: optional(text(16)),
   // `parseServerMessage` replaces any other text.
@@ -297,7 +298,7 @@ const FROM_SERVER: { readonly [Message in Checked as Message['t']]: Checks<Messa
     entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
   },
   rest: { tick: whole(0, MAX_TICK) },
-  group: { ticks: whole(1, MAX_BATCH_TICKS) },
+  group: { reserveMs: optional(isDuration), ticks: whole(1, MAX_BATCH_TICKS) },
   guest: { secret: isResume },
   ready: {},
 }

@@ -5,6 +5,8 @@ import {
   type EditionDefaults,
   IMPLIED_EDITION,
   predictsAll,
+  SERVER_EDITIONS,
+  type ServerDefaults,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
 import { isUndeclaredRider } from '../../testing/check/lint-definition.ts'
@@ -16,6 +18,10 @@ export interface EditionChange {
   /** Sentences about how the game behaves in the edition `to`. */
   readonly effects: readonly string[]
 }
+
+type Defaults = EditionDefaults & ServerDefaults
+
+const defaultsOf = (edition: number): Partial<Defaults> => ({ ...EDITIONS[edition], ...SERVER_EDITIONS[edition] })
 
 interface Column {
   matters(game: ProjectGame): boolean
@@ -44,7 +50,7 @@ function hasHitboxElsewhere(type: CompiledEntity): boolean {
   return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
 }
 
-const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValue<EditionDefaults[Name]> } = {
+const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defaults[Name]> } = {
   jumpsUphill: {
     matters: ({ game }) => game.entities.some(canWalk),
     before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
@@ -116,6 +122,11 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     matters: () => true,
     before: 'Under `tickmesh dev`, each edit starts a new match.',
     after: 'Under `tickmesh dev`, matches continue through edits, unless you start with `--no-keep-matches`.',
+  },
+  measuresContainer: {
+    matters: () => true,
+    before: 'Admission control counts only the main thread, and ignores memory unless you set `maxMemoryShare`.',
+    after: 'Admission control counts all threads, and refuses new rooms above 85 % of the memory (`maxMemoryShare`).',
   },
   waitsForDisk: {
     matters: () => true,
@@ -201,6 +212,18 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     before: 'A room with a WebRTC player never batches its ticks, which takes more CPU.',
     after: 'A busy room with WebRTC players delays messages by up to 35 ms, unless you set `groupsTicks: false`.',
   },
+  shedsExtras: {
+    matters: () => true,
+    before:
+      'A WebRTC player who loses packets gets extra snapshots until the room is overloaded, which can double its CPU time.',
+    after: 'A WebRTC player who loses packets gets extra snapshots only while the server is less than half busy.',
+  },
+  parksClients: {
+    matters: () => true,
+    before: 'A forgotten tab keeps a `--sleep` server awake, unless you start with `--park-after-ms`.',
+    after:
+      'A `--sleep` server disconnects long-inactive clients until their next input, unless you start with `--park-after-ms 0`.',
+  },
   replicatesPhysicsState: {
     matters: ({ game }) => game.physics !== undefined && game.opaque === undefined,
     before: 'Standbys resimulate the physics, unless you start with `--standby-mode states`.',
@@ -210,13 +233,13 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
 }
 
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
-  const effects = (Object.keys(COLUMNS) as (keyof EditionDefaults)[])
-    .filter((name) => EDITIONS[from]?.[name] !== EDITIONS[to]?.[name] && COLUMNS[name].matters(game))
+  const effects = (Object.keys(COLUMNS) as (keyof Defaults)[])
+    .filter((name) => defaultsOf(from)[name] !== defaultsOf(to)[name] && COLUMNS[name].matters(game))
     .flatMap((name) => {
       const column: Column | ColumnByValue<string> = COLUMNS[name]
       return 'byValue' in column
-        ? (column.byValue[String(EDITIONS[to]?.[name])] ?? [])
-        : column[EDITIONS[to]?.[name] === EDITIONS[1]?.[name] ? 'before' : 'after']
+        ? (column.byValue[String(defaultsOf(to)[name])] ?? [])
+        : column[defaultsOf(to)[name] === defaultsOf(1)[name] ? 'before' : 'after']
     })
   return { from, to, effects }
 }
