@@ -85,6 +85,8 @@ export const ranked: MakeFeature = (stage) => {
         const isOnly = stage.matches.all.filter((other) => other.room === room && other.committedTick > 100).length < 2
         if (ending === 'by itself' || over !== 'ended' || setBacks > 0 || !isOnly) continue
         const gain = results[0]?.changes.find(({ account }) => account === players[0]?.account)?.mu
+        if (results.length === 0 && stage.matches.excuses.for(match.key, 'payouts') === 'refused by the database')
+          continue
         // Faults can hold a kick back until the room closes, or cut the last team off.
         if (ending === 'kick one team' && !forfeited.has(room) && !stage.isGentle) continue
         if (ending === 'kick all' ? gain !== undefined : gain === undefined || gain <= 0)
