@@ -1,6 +1,8 @@
 /** Rooms resume in any order, and yet an older write never follows a newer one with its key. In virtual time. */
+
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { RoomsAwaitingResume } from '../../server/src/journal/rooms-awaiting-resume.ts'
+import { MemoryHeadroom } from '../../server/src/tick/memory-headroom.ts'
 import { HOSTS, marketRig } from './market-rig.ts'
 
 /** Each request writes the next version. The backend ignores ids, as the manual allows for effects with a key. */
@@ -72,4 +74,27 @@ it('while stored matches resume, a new room neither loads nor overwrites a value
   isSlow = false
   await rig.run(5_000)
   expect([await loaded, store.written.at(-1)]).toEqual([2, 2])
+})
+
+it('a match that waits for memory holds back only the writes with its own keys', async () => {
+  const { rig, first, start, enter, ann, store } = await writing()
+  await enter('bob', 'bank')
+  await ann.ask('look')
+  await first.stop()
+  store.isDown = false
+  const fits = vi.spyOn(MemoryHeadroom.prototype, 'mayResume').mockImplementation((id) => id !== 'den')
+  onTestFinished(() => fits.mockRestore())
+  const read = () => ({ limitBytes: 2 ** 30, usedBytes: 0, residentBytes: 0 })
+  const { host } = start({
+    memory: new MemoryHeadroom({ share: 0.85, processes: 1, log() {}, nowMs: () => rig.time.now(), read }),
+  })
+  await rig.run(4_000)
+  const bank = host.runner.roomNamed('bank').forRules
+  bank.effect('write', 2, { key: 'ann' })
+  bank.effect('write', 'other', { key: 'bob' })
+  await rig.run(1_000)
+  expect(store.written).toEqual(['other'])
+  fits.mockRestore()
+  await rig.run(6_000)
+  expect(store.written.at(-1)).toBe(2)
 })

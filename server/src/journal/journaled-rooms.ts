@@ -6,7 +6,9 @@ import { letSave, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomKeeper, Vacate } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import type { Log } from '../log/log-line.ts'
+import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
 import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/reconnecting-players.ts'
+import type { RoomState } from '../room/state/replicated-state-api.ts'
 import { RUN } from '../room/state/save-session-state.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
@@ -153,21 +155,24 @@ export class JournaledRooms {
     this.ended.clear()
     crashes?.start()
     this.stored.followEffects()
-    if (keys !== undefined) keys.isResuming = true
+    keys?.setStored('any')
     const report = (count: number): void => {
       const message = `${count} of ${rooms.size} matches of the previous server resume.`
       if (rooms.size > 0) log({ level: 'info', event: 'matches-resumed', message })
       rooms.clear()
-      keys?.resumed()
       done()
     }
-    const runsOf = (id: string): string[] => {
-      const journal = this.stored.load(id)
-      return journal === undefined ? [] : [...replicaStatesOf(journal).rowsOf(RUN)].map((run) => run.id)
-    }
+    const runsOf = (id: string) => this.#storedRows(id, RUN).map((run) => run.id)
+    const keysOf = (id: string) => this.#storedRows(id, EFFECTS).flatMap(({ key }) => key ?? [])
+    const deferred = (ids: readonly string[]) => keys?.setStored(new Set(ids.flatMap(keysOf)))
     const resume = (id: string) => this.#resume(id, rooms.get(id))
     const finishEnded = this.stored.finishEnded()
-    return new ResumeQueue({ timer, database, runsOf, resume, finishEnded, done: report }, [...rooms.keys()])
+    return new ResumeQueue({ timer, database, runsOf, resume, finishEnded, deferred, done: report }, [...rooms.keys()])
+  }
+
+  #storedRows<Row>(id: string, state: RoomState<Row>): Row[] {
+    const journal = this.stored.load(id)
+    return journal === undefined ? [] : replicaStatesOf(journal).rowsOf(state)
   }
 
   *#resume(id: string, epoch: RoomEpoch | undefined): IncrementalWork<Resumed | 'waits' | undefined> {

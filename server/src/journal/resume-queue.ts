@@ -24,6 +24,8 @@ interface QueueParts {
   resume(id: string): IncrementalWork<Resumed | 'waits' | undefined>
   /** Comes first, because an ended match may hold rows that new rooms need. */
   readonly finishEnded: IncrementalWork
+  /** Called when all other rooms have resumed, and again whenever fewer wait. */
+  deferred?(ids: readonly string[]): void
   done(resumed: number): void
 }
 
@@ -44,6 +46,7 @@ export class ResumeQueue {
   readonly #all = this.#resumeAll()
   #retry: IncrementalWork | undefined
   #count = 0
+  #reportedDeferred = -1
   #cancelRenewal = () => {}
 
   constructor(parts: QueueParts, ids: readonly string[]) {
@@ -115,6 +118,8 @@ export class ResumeQueue {
     for (const id of this.#paused.keys()) this.#unpause(id)
     this.#resumed.length = 0
     this.#jobs.clear()
+    if (this.#deferred.size !== this.#reportedDeferred) this.#parts.deferred?.([...this.#deferred.keys()])
+    this.#reportedDeferred = this.#deferred.size
     this.#retry = this.#deferred.size > 0 ? this.#retryDeferred() : undefined
     if (this.#retry !== undefined) return
     this.#parts.done(this.#count)

@@ -30,8 +30,8 @@ export interface UnfinishedEffect extends PendingEffect {
 const MAX_WAIT_MS = 8_000
 
 export class KeyedSideEffectQueues {
-  /** True while stored matches wait to resume. Their effects are older than any new one, so none runs yet. */
-  isResuming = false
+  /** The keys that matches may have which wait to resume. Their effects are older than any new one, so none runs yet. */
+  private stored: ReadonlySet<string> | 'any' = new Set()
   /** Called when an effect of an ended room must never run again, so that its stored journal can drop it. */
   onObsolete: ((room: string, id: string) => void) | undefined
   /** By key, oldest first. */
@@ -43,14 +43,17 @@ export class KeyedSideEffectQueues {
     const { key } = effect
     if (key === undefined) return
     const all = this.effects.get(key) ?? []
-    const firstNew = this.isResuming && effect.isInherited ? all.findIndex(({ isInherited }) => !isInherited) : -1
+    const firstNew = this.isStored(key) && effect.isInherited ? all.findIndex(({ isInherited }) => !isInherited) : -1
     all.splice(firstNew < 0 ? all.length : firstNew, 0, effect)
     this.effects.set(key, all)
   }
 
-  /** Call this when all stored matches have resumed. */
-  resumed(): void {
-    this.isResuming = false
+  isStored(key: string | undefined): boolean {
+    return key !== undefined && (this.stored === 'any' || this.stored.has(key))
+  }
+
+  setStored(keys: ReadonlySet<string> | 'any'): void {
+    this.stored = keys
     for (const key of this.waiting.keys()) this.tellIfDone(key)
   }
 
@@ -65,7 +68,7 @@ export class KeyedSideEffectQueues {
   }
 
   private isDone(key: string): boolean {
-    return !this.isResuming && !this.effects.has(key)
+    return !this.isStored(key) && !this.effects.has(key)
   }
 
   private tellIfDone(key: string): void {

@@ -211,7 +211,7 @@ export class SideEffectQueue implements StateOwner {
   }
 
   private runIfDue(effect: UnfinishedEffect, nowMs: number): void {
-    if (effect.dueMs > nowMs || (effect.key !== undefined && this.keys.isResuming)) return
+    if (effect.dueMs > nowMs || this.keys.isStored(effect.key)) return
     if (effect.key === undefined || !this.keys.like(effect).some(({ running }) => running)) this.perform(effect, nowMs)
   }
 
@@ -346,8 +346,9 @@ export class SideEffectQueue implements StateOwner {
     if (afterlife === undefined || this.size === 0) return
     const { timer } = this.options
     const { nowMs } = this
-    // The time for attempts does not pass while the end waits for a disk.
-    if (afterlife.committedTick() < 0) this.untilMs = nowMs + AFTERLIFE_MS
+    // The time for attempts does not pass while the end waits for a disk, or an effect for a stored match.
+    if (afterlife.committedTick() < 0 || this.pending.some(({ key }) => this.keys.isStored(key)))
+      this.untilMs = nowMs + AFTERLIFE_MS
     if (nowMs < this.untilMs) this.run(afterlife.committedTick(), nowMs)
     if (this.size === 0) return
     if (timer !== undefined && nowMs < this.untilMs) {
