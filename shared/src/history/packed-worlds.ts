@@ -15,7 +15,6 @@ export class PackedWorlds {
   /** Spectators need the tables of snapshot ticks for much longer than anything needs the others. */
   #snapshotTables = new RecordRing(1)
   #otherTables = new RecordRing(1)
-  #newestTableInts = 0
 
   constructor(game: CompiledGame) {
     this.game = game
@@ -32,14 +31,6 @@ export class PackedWorlds {
     if (keeps === 'everything') this.#otherTables = atLeast(this.#otherTables, ticks - Math.floor(snapshots))
   }
 
-  /** What the ticks that are still missing will take, if they are like the newest. */
-  get pendingBytes(): number {
-    if (this.#headers.count === 0) return 0
-    const missing = ({ capacity, count }: RecordRing) => capacity - count
-    const tables = missing(this.#snapshotTables) + (this.game.ticksPerSnapshot > 1 ? missing(this.#otherTables) : 0)
-    return 4 * (missing(this.#headers) * this.headerInts + tables * this.#newestTableInts)
-  }
-
   /** The world must be settled. */
   put(tick: number, world: Int32Array): void {
     const { game, headerInts } = this
@@ -49,8 +40,7 @@ export class PackedWorlds {
     header[headerAt + HEADER_TICK] = tick
     const ring = this.#tablesOf(tick)
     const key = this.#keyOf(tick)
-    this.#newestTableInts = liveInts(game, world) - headerInts
-    let at = ring.add(key, this.#newestTableInts)
+    let at = ring.add(key, liveInts(game, world) - headerInts)
     const tables = ring.intsOf(key)
     for (let index = 0; index < game.entities.length; index++) {
       const { base, columns, rows } = game.entities[index] as CompiledEntity

@@ -19,7 +19,7 @@ export class WorldHistory extends SnapshotRing {
   readonly held: SnapshotSource
   readonly #window: HistoryWindow
   #newest = -1
-  #isDense = false
+  #keepsFound = false
 
   constructor(capacity: number, game: CompiledGame) {
     super(capacity, game)
@@ -32,18 +32,17 @@ export class WorldHistory extends SnapshotRing {
     return this.#newest
   }
 
-  /** About how much more memory the history takes until it is full, if the number of entities stays as it is. */
-  get pendingBytes(): number {
-    const wholeWorlds = this.#isDense ? this.capacity - this.#window.worlds.size : 0
-    return this.packed.pendingBytes + 4 * wholeWorlds * this.packed.game.worldInts
+  /** From now on, a world from `find` stays valid for as long as the history has its tick, as in a `SnapshotRing`. */
+  keepingFoundWorlds(): this {
+    this.#keepsFound = true
+    return this
   }
 
   override put(tick: number, ints: Int32Array): void {
     const { packed } = this
     const { game } = packed
     // Packing a world that is half full would cost time, and save little.
-    this.#isDense = 2 * liveInts(game, ints) >= game.worldInts
-    if (!this.#isDense) {
+    if (2 * liveInts(game, ints) < game.worldInts) {
       packed.put(tick, ints)
       this.#add(tick)
       return
@@ -68,7 +67,8 @@ export class WorldHistory extends SnapshotRing {
   }
 
   override find(tick: number): Int32Array | undefined {
-    return this.#window.find(tick)
+    const world = this.#window.find(tick)
+    return world && this.#keepsFound ? this.#window.worlds.add(tick, world.length, true) : world
   }
 
   override peek(tick: number): Int32Array | undefined {

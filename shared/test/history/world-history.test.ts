@@ -89,14 +89,13 @@ it('keeps a found world for a snapshot interval, however many others are read', 
   expect(held).toEqual(worldOf(0, [2, 3]))
 })
 
-it('says how much memory it will still take', () => {
-  const history = new WorldHistory(9, game)
-  new HistoryWindow(history.packed, 90, 'snapshots')
-  const tableInts = 4 * (game.entities[0]?.columns ?? 0)
-  for (let tick = 0; tick < 30; tick++) history.put(tick, worldOf(tick, [2, 2]))
-  expect(history.pendingBytes).toBe(4 * (60 * tablesBase(game) + 20 * tableInts))
-  for (let tick = 30; tick < 90; tick++) history.put(tick, worldOf(tick, [2, 2]))
-  expect(history.pendingBytes).toBe(0)
+it('for programs of earlier releases, a found world lasts as long as its tick', () => {
+  const history = new WorldHistory(30, game).keepingFoundWorlds()
+  const found = Array.from({ length: 70 }, (_, tick) => {
+    history.put(tick, worldOf(tick, [2, 3]))
+    return history.find(tick)
+  })
+  for (let tick = 40; tick < 70; tick++) expect(found[tick]).toEqual(worldOf(tick, [2, 3]))
 })
 
 it('a record ring reuses its memory while lengths vary, and leaves that of a burst behind', () => {
