@@ -23,7 +23,7 @@ export class ChildLagCompensation implements StepObserver {
   /** How long before the tick of an input its screen was drawn. */
   protected readonly frameTicks: number = FRAME_TICKS
   protected readonly slides: MovingPlatformOffsets
-  /** By an entity's index: 1 once this view has come to it. */
+  /** For each entity's index: 1 once this view has placed it. */
   readonly #isPlaced: Uint8Array
   readonly #poseDelta = new PoseDelta()
   /** Has the entity that `seen.self` returns. Made for the first rewind. */

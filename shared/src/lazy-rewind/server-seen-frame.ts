@@ -10,7 +10,7 @@ const UNKNOWN = -1
 
 export class ServerSeenFrame extends SeenFrame {
   readonly #sim: Simulation
-  /** By type: 1 if a player owns an entity in the tick that a replay takes for every frame's present. */
+  /** For each type: 1 if a player owns an entity in the tick that a replay takes for every frame's present. */
   readonly #isOwned: Int8Array
 
   constructor(sim: Simulation, history: SnapshotSource) {

@@ -9,7 +9,7 @@ import type { Releases, Simulation } from '@tickmesh/shared/internal'
 const KEPT_HISTORIES = 5
 
 export class ReleaseLog implements Releases {
-  /** By seat: 1 for a direct bot, which sees a released entity in playback at once. */
+  /** For each seat: 1 if it has a direct bot, which sees a released entity in playback at once. */
   readonly isDirect: Uint8Array
   readonly #sim: Simulation
   readonly #keptTicks: number
