@@ -15,20 +15,20 @@ export function headlinesTable(sources: Sources): string {
   }
   const held = (starter: Starter) => {
     const row = highestLoad(sources, starter)
-    return `\`${starter}\`: ${row ? `${numberText(row.players)} at ${spreadText(corePercent(row))} % of a core` : NO_FIGURE}`
+    return `\`${starter}\`: ${row ? `${numberText(row.players)} at ${spreadText(corePercent(row))} % of a core, in ${numberText(row.memoryMb)} MB` : NO_FIGURE}`
   }
   const pause = (of: Pause | undefined) => (of ? `${numberText(of.medianMs)} / ${numberText(of.longestMs)}` : NO_FIGURE)
   const kills = clusterPauses(sources, 'failover')
   const vanishes = clusterPauses(sources, 'vanish')
   return tableText(
-    ['what', 'on loopback, without loss or a TLS proxy; ranges in brackets'],
+    ['what', 'on loopback, without a TLS proxy; ranges in brackets'],
     [
       [
-        '[Players on one core](docs/benchmarks/starters.md), as deployed',
+        '[Players on one core](docs/benchmarks/starters.md), as deployed, with a lossy player in each WebRTC room',
         `${held('strike')}; ${held('football')}; ${held('quest')}. Games with many rigid bodies hold fewer`,
       ],
       [
-        '[Latency from an input to other clients](docs/benchmarks/servers.md#other-frameworks), before interpolation: median, ms',
+        '[Latency from an input to other clients](docs/benchmarks/servers.md#other-frameworks), without loss, before interpolation: median, ms',
         compared('ageP50Ms'),
       ],
       [
