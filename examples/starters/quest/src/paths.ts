@@ -17,35 +17,37 @@ const STEPS = [
   { x: -1, y: -1 },
 ]
 
-interface Visit extends Point {
-  readonly steps: number
-  readonly before?: Visit
-}
-
 /** A diagonal step must not cut the corner of a wall. */
 export const canStep = ({ isFree }: Terrain, { x, y }: Point, step: Point) =>
   isFree(x + step.x, y + step.y) && isFree(x + step.x, y) && isFree(x, y + step.y)
 
 /** Searches breadth first. If the goal is solid or too far, the path ends as near to it as possible. */
 export function findPath(terrain: Terrain, from: Point, goal: Point): Point[] {
+  const { width, height } = terrain
+  // A search visits thousands of tiles. It keeps their numbers, because so many objects would bloat the server's heap.
+  const pointOf = (tile: number) => ({ x: tile % width, y: Math.floor(tile / width) })
   const gap = ({ x, y }: Point) => (x - goal.x) * (x - goal.x) + (y - goal.y) * (y - goal.y)
   const nearEnough = terrain.isFree(goal.x, goal.y) ? 0 : 1
-  const seen = new Uint8Array(terrain.width * terrain.height)
-  let best: Visit = { x: from.x, y: from.y, steps: 0 }
-  const queue = [best]
-  for (const visit of queue) {
-    if (gap(visit) < gap(best)) best = visit
-    if (gap(best) <= nearEnough) break
+  const stepsTo = new Uint8Array(width * height)
+  const lastStepTo = new Int16Array(width * height)
+  const start = from.y * width + from.x
+  const queue = [start]
+  let best = start
+  for (const tile of queue) {
+    const here = pointOf(tile)
+    const steps = stepsTo[tile] ?? 0
+    if (gap(here) < gap(pointOf(best))) best = tile
+    if (gap(here) <= nearEnough) break
     for (const step of STEPS) {
-      const x = visit.x + step.x
-      const y = visit.y + step.y
-      if (seen[y * terrain.width + x] || visit.steps === LONGEST_PATH || !canStep(terrain, visit, step)) continue
-      seen[y * terrain.width + x] = 1
-      queue.push({ x, y, steps: visit.steps + 1, before: visit })
+      const next = tile + step.y * width + step.x
+      if (next === start || stepsTo[next] || steps === LONGEST_PATH || !canStep(terrain, here, step)) continue
+      stepsTo[next] = steps + 1
+      lastStepTo[next] = next - tile
+      queue.push(next)
     }
   }
   const path: Point[] = []
-  for (let visit = best; visit.before; visit = visit.before) path.unshift({ x: visit.x, y: visit.y })
+  for (let tile = best; tile !== start; tile -= lastStepTo[tile] ?? 0) path.unshift(pointOf(tile))
   return path
 }
 
