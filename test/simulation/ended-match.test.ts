@@ -1,6 +1,6 @@
 /** An ended match loses its owner and its standby, with its payouts unfinished. Only the owner's journal has them. */
 // @module-tag long
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, assert, expect, it, vi } from 'vitest'
 import { ExternalService } from '../../bench/src/simulate/play/external-service.ts'
 import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
 
@@ -12,6 +12,7 @@ it.each(['before', 'after'])('a returning shard pays for a match whose standby h
   const script: RunSettings['script'] = ({ network, machines, play: { stage } }) => {
     const owner = machines.find(({ process }) => process?.played.running.has(ROOM))
     const standby = machines.find(({ process }) => process?.node.standby.held.has(ROOM))
+    assert(owner?.process && standby)
     const backend = vi
       .spyOn(ExternalService.prototype, 'carryOut')
       .mockRejectedValue(new Error('simulated service is down'))
@@ -26,5 +27,5 @@ it.each(['before', 'after'])('a returning shard pays for a match whose standby h
   }
   const features = ['journals', 'kept-journals', 'payouts'] as const
   const result = await runSimulation({ seed: 1, shards: 5, holders: 1, minutes: 0.3, faults: [], features, script })
-  expect([result.violations, result.payouts.excused], result.lastEvents.join('\n')).toEqual([[], 0])
+  expect([result.violations, result.payouts?.excused], result.lastEvents.join('\n')).toEqual([[], 0])
 })

@@ -22,6 +22,8 @@ type SetAside = (id: string, path: string, levelPath: string) => unknown
 export class EndedJournalFiles {
   /** The room id of each file in this folder, by its path. */
   readonly unfinished = new Map<string, string>()
+  /** Returns a promise while the room's journal may be about to become such a file. */
+  whenRetired: ((id: string) => Promise<void> | undefined) | undefined
   readonly #dir: string
   readonly #note: NoteJournal
   readonly #disk: Disk
@@ -74,7 +76,8 @@ export class EndedJournalFiles {
   }
 
   /** Keeps the next process from running this effect of the room. */
-  dropEffect(id: string, effectId: string): void {
+  async dropEffect(id: string, effectId: string): Promise<void> {
+    await this.whenRetired?.(id)
     for (const [path, room] of this.unfinished) {
       const ended = room === id ? this.#read(id, path) : undefined
       const journal = ended && withoutEffect(ended.journal, effectId)

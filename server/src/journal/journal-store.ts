@@ -81,7 +81,11 @@ type Begin<Result> = (
 export interface JournalStore {
   readonly files?: {
     /** Each journal that another process has left is taken once. */
-    readonly ended: { take(): Iterable<EndedJournal>; put(room: StoppedRoom): boolean }
+    readonly ended: {
+      take(): Iterable<EndedJournal>
+      put(room: StoppedRoom): boolean
+      dropEffect(room: string, effectId: string): unknown
+    }
     /** Like `receive`, for a shard that has yet to join its cluster, and so has no lease. */
     put(room: StoppedRoom): boolean
     /** Frees the room id of a stored match that has ended. Undefined if it has no file, or if that fails. */
@@ -116,8 +120,6 @@ export interface JournalStore {
    * that the next process can finish the room's effects and its last save.
    */
   ended(room: string, finished?: Promise<void>): void
-  /** @internal Marks an effect as done in a journal that has stayed after `ended`. */
-  dropEffect?(room: string, effectId: string): unknown
   /**
    * Call this when the room is closed because this shard has left the cluster. Its journal is kept: if all shards were
    * restarted, the room continues from it. `last` is its final state, which replaces the journal's ticks. Resolves

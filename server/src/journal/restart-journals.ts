@@ -49,6 +49,7 @@ export class RestartJournals implements JournalStore {
     this.sync = isSynced ? (room) => this.#rooms.get(room)?.sync() : undefined
     this.syncsAll = syncsAll
     this.files = new StoredJournalFiles(dir, note, disk, isSynced, shard && { syncsAll, hasLease: shard.hasLease })
+    this.files.ended.whenRetired = (room) => this.#closing.get(room)
     this.#shard = shard
 
     this.#dir = dir
@@ -149,11 +150,6 @@ export class RestartJournals implements JournalStore {
       }
       if (level !== undefined) await this.#delete(room + LEVEL)
     })
-  }
-
-  async dropEffect(room: string, effectId: string): Promise<void> {
-    await this.#closing.get(room)
-    this.files.ended.dropEffect(room, effectId)
   }
 
   #delete(name: string): Promise<void> {

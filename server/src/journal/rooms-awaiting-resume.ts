@@ -96,7 +96,7 @@ export class RoomsAwaitingResume {
     const keys = host.recovery?.effectKeys
     if (keys === undefined) return
     keys.onObsolete = (room, effectId) => {
-      store?.dropEffect?.(room, effectId)
+      store?.files?.ended.dropEffect(room, effectId)
       for (const [name, { id, epoch, journal: before }] of this.unfinished) {
         const journal = id === room ? withoutEffect(before, effectId) : undefined
         if (journal !== undefined) this.unfinished.set(name, { id, epoch, journal })

@@ -27,8 +27,6 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
   mayRest = false
   urls: readonly string[] = []
   standbys: readonly string[] = []
-  /** Whether a standby runs a release up to 0.6.0. */
-  hasOlderStandby = false
   room: StreamedRoom | undefined
   /** True on a single server, where only the journal gets the ticks. */
   isJournalOnly = false
@@ -141,9 +139,8 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.room?.backup.mayRestChanged()
   }
 
-  standbysChanged(standbys: readonly string[], urls: readonly string[], mode: StandbyMode, hasOlder = false): void {
+  standbysChanged(standbys: readonly string[], urls: readonly string[], mode: StandbyMode): void {
     this.mode = mode
-    this.hasOlderStandby = hasOlder
     this.standbys = standbys
     if (urls.length === this.urls.length && urls.every((url, at) => url === this.urls[at])) return
     this.urls = urls

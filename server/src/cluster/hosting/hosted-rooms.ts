@@ -41,6 +41,8 @@ interface HostedEntry {
   readonly stream: RoomStandbyStream
   /** The room's last tick, if it was stopped here because it moves to another shard. */
   stoppedAfter: number | undefined
+  /** Whether a standby runs a release up to 0.6.0. */
+  hasOlderStandby?: boolean
 }
 
 interface RestoreOptions extends Pick<HostedRoom, 'isRestarted' | 'isStored' | 'crash'> {
@@ -261,15 +263,18 @@ export class HostedRooms {
 
     // Standbys
     heldTo: (id, tick) => {
-      const stream = this.#rooms.get(id)?.stream
-      stream?.heldTo(tick)
-      if (stream?.hasOlderStandby === true && stream.room?.ending !== undefined)
-        void keepEndFromOlderStandbys(this.#options.store, id, stream.room)
+      const hosted = this.#rooms.get(id)
+      hosted?.stream.heldTo(tick)
+      if (hosted?.hasOlderStandby === true && hosted.stream.room?.ending !== undefined)
+        void keepEndFromOlderStandbys(this.#options.store, id, hosted.stream.room)
     },
-    holdersChanged: (id, standbys, mode, hasOlder) => {
+    holdersChanged: (id, standbys, mode, hasOlder = false) => {
       const isTold = this.#options.carries !== true
       const urls = isTold ? standbys.flatMap((shardId) => this.#memberOf(shardId)?.url ?? []) : []
-      this.#rooms.get(id)?.stream.standbysChanged(standbys, urls, mode, hasOlder)
+      const hosted = this.#rooms.get(id)
+      if (hosted === undefined) return
+      hosted.hasOlderStandby = hasOlder
+      hosted.stream.standbysChanged(standbys, urls, mode)
     },
     mayRestChanged: (id, mayRest) => this.#rooms.get(id)?.stream.mayRestChanged(mayRest),
     mayCopy: () => this.#fits('copy'),

@@ -38,7 +38,7 @@ export interface Afterlife {
   /** An `async` function of the rules has gone on after the end, and has started an effect. */
   added(): void
   /** The copies must drop an effect. */
-  dropped(): void
+  dropped?(): void
   /** No effect is left. */
   done(): void
 }
@@ -57,6 +57,12 @@ export class SideEffectQueue implements StateOwner {
   private readonly keys: KeyedSideEffectQueues
   private readonly effects = new ReplicatedTable<PendingEffect, UnfinishedEffect>(EFFECTS)
   private readonly ids: EffectIds
+  /** What the queues of other rooms may do to an effect with their key. */
+  private readonly forOthers: UnfinishedEffect['room'] = {
+    hurry: (key) => this.hurry(key),
+    finish: (effect) => this.finish(effect),
+    dropFromCopies: (effect) => this.dropFromCopies(effect),
+  }
   /** `repeated`: a release up to 0.6.0 may have run the last hooks already, so their effects get that release's ids. */
   private end: 'none' | 'new' | 'repeated' = 'none'
   private repeatedEnd: RepeatedEnd | undefined
@@ -157,7 +163,7 @@ export class SideEffectQueue implements StateOwner {
    * standbys may already have it. Otherwise a game that saves in each tick would never get anything saved.
    */
   private replacedBy(name: string, key: string | undefined): UnfinishedEffect | undefined {
-    const waiting = this.keys.like({ name, key }).filter(({ room, running }) => room === this && !running)
+    const waiting = this.keys.like({ name, key }).filter(({ room, running }) => room === this.forOthers && !running)
     return waiting.length > 1 ? waiting.at(-1) : undefined
   }
 
@@ -177,7 +183,7 @@ export class SideEffectQueue implements StateOwner {
     const effect = {
       ...pending,
       key: pending.key,
-      room: this,
+      room: this.forOthers,
       isInherited,
       bytes,
       dueMs: Number.NEGATIVE_INFINITY,
@@ -201,8 +207,11 @@ export class SideEffectQueue implements StateOwner {
   private isReplaced(effect: UnfinishedEffect, committedTick: number): boolean {
     if (effect.key === undefined) return false
     const alike = this.keys.like(effect)
-    for (const older of alike.slice(0, alike.indexOf(effect))) if (older.room !== this) older.room.dropFromCopies(older)
-    const newer = alike.findLast(({ room, tick, running }) => room === this && !running && tick <= committedTick)
+    for (const older of alike.slice(0, alike.indexOf(effect)))
+      if (older.room !== this.forOthers) older.room.dropFromCopies(older)
+    const newer = alike.findLast(
+      ({ room, tick, running }) => room === this.forOthers && !running && tick <= committedTick,
+    )
     if (newer === undefined || newer === effect) return false
     newer.failures = Math.max(newer.failures, effect.failures)
     newer.dueMs = Math.max(newer.dueMs, effect.dueMs)
@@ -276,16 +285,16 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /** Forgets an effect that is done, or that a newer one has replaced. */
-  finish(effect: UnfinishedEffect): void {
+  private finish(effect: UnfinishedEffect): void {
     if (effect.key !== undefined) this.dropFromCopies(effect)
     this.forget(effect)
     this.endIfDone()
   }
 
   /** Rooms resume in any order, so an outdated write in one room's copy could overwrite a newer one of another room. */
-  dropFromCopies(effect: UnfinishedEffect): void {
+  private dropFromCopies(effect: UnfinishedEffect): void {
     if (!this.effects.keepLocal(effect) || this.afterlife === undefined) return
-    this.afterlife.dropped()
+    this.afterlife.dropped?.()
     this.keys.onObsolete?.(this.options.id, effect.id)
   }
 
