@@ -82,6 +82,8 @@ export interface Server<S extends Shape = Shape> {
   readonly drainMs: number
   /** @internal With `ops.sleepAfterMs`: whether the server has been unused for that long. Call it regularly. */
   readonly maySleep?: (() => boolean) | undefined
+  /** @internal Whether admission control counts memory. */
+  readonly limitsMemory?: boolean
   /** @internal Lets the shards of one machine park their clients together. */
   readonly parking?: { readonly activeChecks: number; postpone(): void }
   /** @internal After the stop: whether it could not store a match that should resume. */
@@ -139,6 +141,7 @@ export function serverOf<S extends Shape>(made: ServerParts<S>): Server<S> {
     unban: (subject) => made.bans.unban(subject),
     deleteWorld: (room, game) => host.sleeping.delete(room, game),
     drainMs: operations.drainMs,
+    limitsMemory: host.runner.loop.headroom.memory !== undefined,
     parking: made.parking,
     maySleep: operations.idle && (() => operations.maySleep()),
     hasUnstoredMatches: made.hasUnstoredMatches,

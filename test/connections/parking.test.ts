@@ -1,4 +1,4 @@
-/** When nobody does anything, the server disconnects its clients, and each one returns at its next input. */
+/** When all clients are inactive, the server disconnects them. A client reconnects at its next input. */
 
 import { button, defineCharacter, defineGame, defineRules, press } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'

@@ -1,7 +1,7 @@
 /**
  * Parks all clients when none has done anything for a long time, so that forgotten tabs let the server sleep. A parked
- * client is disconnected, and reconnects at its next input. One active client keeps the server awake anyway, so nobody is
- * parked while they watch another player, or wait for their turn.
+ * client is disconnected, and reconnects at its next input. While any client is active, the server stays awake anyway.
+ * So spectators and players who wait for their turn stay connected.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { ProxyConnection } from '../connections/room-directory.ts'

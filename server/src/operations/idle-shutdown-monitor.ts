@@ -8,7 +8,7 @@ import type { Saves } from '../features/saves/saves.ts'
 import type { ClientParking } from '../host/client-parking.ts'
 import type { RoomHost } from '../host/room-host.ts'
 
-/** By default, clients are parked after this many times the server's own delay. */
+/** The default of `parkAfterMs` is this multiple of `ops.sleepAfterMs`. */
 const PARK_AFTER_DELAYS = 3
 
 export interface IdleServer {

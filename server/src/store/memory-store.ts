@@ -99,191 +99,189 @@ export class MemoryStore implements Store {
     done(run ? { ok: true, result: run(given as never) as Result<Name> } : { ok: false, problem: `it has no ${name}` })
   }
 
-  readonly #operations: Omit<Operations, keyof OperatorOperations | keyof HandoverOperations | keyof GuestOperations> =
-    {
-      openRun: () => {
-        const run = `run-${++this.#serial}`
-        this.#runs.set(run, { save: '', seenMs: this.#nowMs() })
-        return run
-      },
-      take: ({ run, key, account, name, room, isEdit, region, movesHome, ...silence }) => {
-        const own = this.#runs.get(run)
-        if (own === undefined) return { kind: 'lost' }
-        own.seenMs = this.#nowMs()
-        const row: Row = this.#rows.get(key) ?? {
-          account,
-          run: undefined,
-          isWanted: false,
-          hold: 0,
-          version: 0,
-          data: null,
-        }
-        this.#rows.set(key, row)
-        if (region !== undefined && row.home !== undefined && row.home !== region && !movesHome)
-          return { kind: 'elsewhere', region: row.home }
-        const isBusy = row.run !== run && !this.#claim(row, silence)
-        if (isEdit) row.editMs = isBusy ? this.#nowMs() : undefined
-        if (row.editMs !== undefined && Math.abs(this.#nowMs() - row.editMs) >= EDIT_WAIT_MS) row.editMs = undefined
-        if (isBusy || (row.run !== run && row.editMs !== undefined)) return { kind: 'busy' }
-        row.editMs = undefined
-        if (row.run !== run) row.hold = ++this.#serial
-        row.run = run
-        row.isWanted = false
-        row.name = name ?? row.name
-        row.room = room
-        row.home = region ?? row.home
-        const scores = this.#scoresOf(row)
-        return {
-          kind: 'taken',
-          hold: row.hold,
-          version: row.version,
-          data: row.data,
-          ...(scores.length > 0 && { scores }),
-        }
-      },
-      save: (save) => {
-        const { run, id, known, rows } = save
-        const answer = this.#reclaim(save)
-        if (answer !== undefined) return answer
-        const state = this.#runs.get(run)
-        if (state?.save === id) return 'saved'
-        const changes = rows.map((change) => {
-          const row = this.#rows.get(change.key)
-          return { ...change, row: row?.run === run && row.hold === change.hold ? row : undefined }
-        })
-        if (state === undefined || !known.includes(state.save)) return 'lost'
-        if (changes.some(({ row, mayBeFree, heldAfter }) => !row && (!mayBeFree || heldAfter === state.save)))
-          return 'lost'
-        state.save = id
-        for (const { key, row, content, frees } of changes) {
-          if (row === undefined) continue
-          if (frees) row.run = undefined
-          if (content !== undefined) this.#write(key, row, content)
-        }
-        return 'saved'
-      },
-      endRun: ({ run, save }) => {
-        if (this.#runs.get(run)?.save === save) this.#deleteRun(run)
-        if (this.#evicted.get(run) === save) this.#evicted.delete(run)
-        return null
-      },
-      renew: ({ runs, listsRows }) => {
-        for (const [run, state] of this.#runs) if (runs.includes(run)) state.seenMs = this.#nowMs()
-        const wanted = [...this.#rows].flatMap(([key, { run, hold, isWanted, editMs }]) =>
-          isWanted && run !== undefined && runs.includes(run)
-            ? [{ run, key, hold, ...(editMs !== undefined && { isEdit: true }) }]
-            : [],
-        )
-        const rows = [...(listsRows ? this.#rows : [])].flatMap(([key, { run = '', hold }]) =>
-          runs.includes(run) ? { run, key, hold } : [],
-        )
-        const missing = runs.filter((run) => !this.#runs.has(run))
-        return { missing, wanted, clockMs: this.#nowMs(), ...(rows.length > 0 && { rows }) }
-      },
-      hasWorld: ({ key }) => typeof this.#rows.get(key)?.data === 'string',
-      deleteWorld: ({ key, ...silence }) => {
-        const row = this.#rows.get(key)
-        if (row !== undefined && !this.#claim(row, silence)) return 'busy'
-        if (row !== undefined) Object.assign(row, { version: 0, data: null, earlier: [], home: undefined })
-        return 'deleted'
-      },
-      history: ({ key }) => {
-        const { version = 0, data = null, earlier = [] } = this.#rows.get(key) ?? {}
-        const states = earlier.map(({ key: _key, hold, scores, ...state }) => state)
-        return data === null ? null : { now: { version, data }, states }
-      },
-      earlierStates: ({ from, limit }) =>
-        [...this.#rows]
-          .filter(([key, { earlier = [] }]) => key >= from && earlier.some(isConversion))
-          .sort(([a], [b]) => (a < b ? -1 : 1))
-          .slice(0, limit)
-          .flatMap(([, { earlier = [] }]) =>
-            earlier.filter(isConversion).map(({ hold, data, scores, edit, ...state }) => state),
-          ),
-      earlierContent: ({ key, serial }) => {
-        const state = this.#rows.get(key)?.earlier?.find((one) => one.serial === serial)
-        return state === undefined ? null : { version: state.version, data: state.data, scores: state.scores }
-      },
-      logIn: ({ issuer, subject, guest, fresh, isAnonymous }) => {
-        const known = this.#logins.find((login) => login.issuer === issuer && login.subject === subject)
-        if (known !== undefined) return known.account
-        const isFree = (account?: string | null): account is string =>
-          typeof account === 'string' && !this.#operations.isAdopted({ account })
-        const note = this.#logins.find((login) => login.issuer === NOTED + issuer && login.subject === subject)
-        const account = [note?.account.slice(NOTED.length), guest].find(isFree) ?? fresh
-        this.#logins = this.#logins.filter((login) => login !== note && login.account !== NOTED + account)
-        if (!isAnonymous) this.#logins.push({ issuer, subject, account })
-        else if (account !== fresh) this.#logins.push({ issuer: NOTED + issuer, subject, account: NOTED + account })
-        return account
-      },
-      issuers: () =>
-        [...new Set(this.#logins.map(({ issuer }) => issuer))].filter((issuer) => !issuer.startsWith(NOTED)),
-      isAdopted: ({ account }) => this.#logins.some((login) => login.account === account),
-      exportAccount: ({ account }) => ({
-        characters: this.#rowsOf(account).flatMap(([key, { version, data }]) =>
-          data === null ? [] : [{ key, version, data }],
+  readonly #operations: OwnOperations = {
+    openRun: () => {
+      const run = `run-${++this.#serial}`
+      this.#runs.set(run, { save: '', seenMs: this.#nowMs() })
+      return run
+    },
+    take: ({ run, key, account, name, room, isEdit, region, movesHome, ...silence }) => {
+      const own = this.#runs.get(run)
+      if (own === undefined) return { kind: 'lost' }
+      own.seenMs = this.#nowMs()
+      const row: Row = this.#rows.get(key) ?? {
+        account,
+        run: undefined,
+        isWanted: false,
+        hold: 0,
+        version: 0,
+        data: null,
+      }
+      this.#rows.set(key, row)
+      if (region !== undefined && row.home !== undefined && row.home !== region && !movesHome)
+        return { kind: 'elsewhere', region: row.home }
+      const isBusy = row.run !== run && !this.#claim(row, silence)
+      if (isEdit) row.editMs = isBusy ? this.#nowMs() : undefined
+      if (row.editMs !== undefined && Math.abs(this.#nowMs() - row.editMs) >= EDIT_WAIT_MS) row.editMs = undefined
+      if (isBusy || (row.run !== run && row.editMs !== undefined)) return { kind: 'busy' }
+      row.editMs = undefined
+      if (row.run !== run) row.hold = ++this.#serial
+      row.run = run
+      row.isWanted = false
+      row.name = name ?? row.name
+      row.room = room
+      row.home = region ?? row.home
+      const scores = this.#scoresOf(row)
+      return {
+        kind: 'taken',
+        hold: row.hold,
+        version: row.version,
+        data: row.data,
+        ...(scores.length > 0 && { scores }),
+      }
+    },
+    save: (save) => {
+      const { run, id, known, rows } = save
+      const answer = this.#reclaim(save)
+      if (answer !== undefined) return answer
+      const state = this.#runs.get(run)
+      if (state?.save === id) return 'saved'
+      const changes = rows.map((change) => {
+        const row = this.#rows.get(change.key)
+        return { ...change, row: row?.run === run && row.hold === change.hold ? row : undefined }
+      })
+      if (state === undefined || !known.includes(state.save)) return 'lost'
+      if (changes.some(({ row, mayBeFree, heldAfter }) => !row && (!mayBeFree || heldAfter === state.save)))
+        return 'lost'
+      state.save = id
+      for (const { key, row, content, frees } of changes) {
+        if (row === undefined) continue
+        if (frees) row.run = undefined
+        if (content !== undefined) this.#write(key, row, content)
+      }
+      return 'saved'
+    },
+    endRun: ({ run, save }) => {
+      if (this.#runs.get(run)?.save === save) this.#deleteRun(run)
+      if (this.#evicted.get(run) === save) this.#evicted.delete(run)
+      return null
+    },
+    renew: ({ runs, listsRows }) => {
+      for (const [run, state] of this.#runs) if (runs.includes(run)) state.seenMs = this.#nowMs()
+      const wanted = [...this.#rows].flatMap(([key, { run, hold, isWanted, editMs }]) =>
+        isWanted && run !== undefined && runs.includes(run)
+          ? [{ run, key, hold, ...(editMs !== undefined && { isEdit: true }) }]
+          : [],
+      )
+      const rows = [...(listsRows ? this.#rows : [])].flatMap(([key, { run = '', hold }]) =>
+        runs.includes(run) ? { run, key, hold } : [],
+      )
+      const missing = runs.filter((run) => !this.#runs.has(run))
+      return { missing, wanted, clockMs: this.#nowMs(), ...(rows.length > 0 && { rows }) }
+    },
+    hasWorld: ({ key }) => typeof this.#rows.get(key)?.data === 'string',
+    deleteWorld: ({ key, ...silence }) => {
+      const row = this.#rows.get(key)
+      if (row !== undefined && !this.#claim(row, silence)) return 'busy'
+      if (row !== undefined) Object.assign(row, { version: 0, data: null, earlier: [], home: undefined })
+      return 'deleted'
+    },
+    history: ({ key }) => {
+      const { version = 0, data = null, earlier = [] } = this.#rows.get(key) ?? {}
+      const states = earlier.map(({ key: _key, hold, scores, ...state }) => state)
+      return data === null ? null : { now: { version, data }, states }
+    },
+    earlierStates: ({ from, limit }) =>
+      [...this.#rows]
+        .filter(([key, { earlier = [] }]) => key >= from && earlier.some(isConversion))
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .slice(0, limit)
+        .flatMap(([, { earlier = [] }]) =>
+          earlier.filter(isConversion).map(({ hold, data, scores, edit, ...state }) => state),
         ),
-        scores: [...this.#boards].flatMap(([board, entries]) => {
-          const entry = entries.get(account)
-          return entry === undefined
-            ? []
-            : [
-                {
-                  board,
-                  name: entry.name,
-                  score: entry.score,
-                  ...ratingOf(entry),
-                  ...(entry.isRemoved && { isRemoved: true as const }),
-                },
-              ]
-        }),
-        logins: this.#logins
-          .filter((login) => [account, NOTED + account].includes(login.account))
-          .map(({ issuer, subject }) => ({ issuer, subject })),
-        ban: this.#activeBans().find(({ subject }) => subject === account) ?? null,
-        ...this.#earlierOf(account),
-        ...this.#placesOf(account),
+    earlierContent: ({ key, serial }) => {
+      const state = this.#rows.get(key)?.earlier?.find((one) => one.serial === serial)
+      return state === undefined ? null : { version: state.version, data: state.data, scores: state.scores }
+    },
+    logIn: ({ issuer, subject, guest, fresh, isAnonymous }) => {
+      const known = this.#logins.find((login) => login.issuer === issuer && login.subject === subject)
+      if (known !== undefined) return known.account
+      const isFree = (account?: string | null): account is string =>
+        typeof account === 'string' && !this.#operations.isAdopted({ account })
+      const note = this.#logins.find((login) => login.issuer === NOTED + issuer && login.subject === subject)
+      const account = [note?.account.slice(NOTED.length), guest].find(isFree) ?? fresh
+      this.#logins = this.#logins.filter((login) => login !== note && login.account !== NOTED + account)
+      if (!isAnonymous) this.#logins.push({ issuer, subject, account })
+      else if (account !== fresh) this.#logins.push({ issuer: NOTED + issuer, subject, account: NOTED + account })
+      return account
+    },
+    issuers: () => [...new Set(this.#logins.map(({ issuer }) => issuer))].filter((issuer) => !issuer.startsWith(NOTED)),
+    isAdopted: ({ account }) => this.#logins.some((login) => login.account === account),
+    exportAccount: ({ account }) => ({
+      characters: this.#rowsOf(account).flatMap(([key, { version, data }]) =>
+        data === null ? [] : [{ key, version, data }],
+      ),
+      scores: [...this.#boards].flatMap(([board, entries]) => {
+        const entry = entries.get(account)
+        return entry === undefined
+          ? []
+          : [
+              {
+                board,
+                name: entry.name,
+                score: entry.score,
+                ...ratingOf(entry),
+                ...(entry.isRemoved && { isRemoved: true as const }),
+              },
+            ]
       }),
-      deleteAccount: ({ account, ...silence }) => {
-        const rows = this.#rowsOf(account)
-        for (const [, row] of rows) row.editMs = undefined
-        if (rows.map(([, row]) => this.#claim(row, silence)).includes(false)) return 'busy'
-        for (const [key] of rows) this.#rows.delete(key)
-        for (const entries of this.#boards.values()) entries.delete(account)
-        this.#logins = this.#logins.filter((login) => ![account, NOTED + account].includes(login.account))
-        this.#operators?.erased(account)
-        return 'deleted'
-      },
-      ban: ({ subject, ms, reason }) => {
-        this.#bans.set(subject, { untilMs: this.#nowMs() + (ms ?? Number.POSITIVE_INFINITY), reason })
-        this.#banRevision++
-        return null
-      },
-      bans: (given) => {
-        const revision = String(this.#banRevision)
-        return given.revision === revision ? null : { revision, bans: this.#activeBans() }
-      },
-      board: ({ board, limit, account }) => {
-        const banned = new Set(this.#activeBans().map(({ subject }) => subject))
-        const all = [...(this.#boards.get(board)?.values() ?? [])]
-          .filter((entry) => !banned.has(entry.account) && !entry.isRemoved)
-          .sort((a, b) => b.score - a.score || a.reached - b.reached || (a.account < b.account ? -1 : 1))
-          .map((entry) => ({ account: entry.account, name: entry.name, score: entry.score }))
-        return { top: all.slice(0, limit), own: all.find((entry) => entry.account === account) ?? null }
-      },
-      ratings: ({ board, accounts }) => accounts.map((account) => ratingOf(this.#boards.get(board)?.get(account))),
-      rate: ({ match, board, initial, changes }) => {
-        if (this.#results.has(match)) return false
-        this.#results.add(match)
-        const reached = ++this.#scoreSerial
-        for (const { account, name, ...change } of changes) {
-          const before = ratingOf(this.#boards.get(board)?.get(account)) ?? initial
-          const [mu, sigma] = [before.mu + change.mu, Math.max(0.1, before.sigma + change.sigma)]
-          this.#enter(board, { account, name, mu, sigma, score: mu - 3 * sigma, reached })
-        }
-        return true
-      },
-    }
+      logins: this.#logins
+        .filter((login) => [account, NOTED + account].includes(login.account))
+        .map(({ issuer, subject }) => ({ issuer, subject })),
+      ban: this.#activeBans().find(({ subject }) => subject === account) ?? null,
+      ...this.#earlierOf(account),
+      ...this.#placesOf(account),
+    }),
+    deleteAccount: ({ account, ...silence }) => {
+      const rows = this.#rowsOf(account)
+      for (const [, row] of rows) row.editMs = undefined
+      if (rows.map(([, row]) => this.#claim(row, silence)).includes(false)) return 'busy'
+      for (const [key] of rows) this.#rows.delete(key)
+      for (const entries of this.#boards.values()) entries.delete(account)
+      this.#logins = this.#logins.filter((login) => ![account, NOTED + account].includes(login.account))
+      this.#operators?.erased(account)
+      return 'deleted'
+    },
+    ban: ({ subject, ms, reason }) => {
+      this.#bans.set(subject, { untilMs: this.#nowMs() + (ms ?? Number.POSITIVE_INFINITY), reason })
+      this.#banRevision++
+      return null
+    },
+    bans: (given) => {
+      const revision = String(this.#banRevision)
+      return given.revision === revision ? null : { revision, bans: this.#activeBans() }
+    },
+    board: ({ board, limit, account }) => {
+      const banned = new Set(this.#activeBans().map(({ subject }) => subject))
+      const all = [...(this.#boards.get(board)?.values() ?? [])]
+        .filter((entry) => !banned.has(entry.account) && !entry.isRemoved)
+        .sort((a, b) => b.score - a.score || a.reached - b.reached || (a.account < b.account ? -1 : 1))
+        .map((entry) => ({ account: entry.account, name: entry.name, score: entry.score }))
+      return { top: all.slice(0, limit), own: all.find((entry) => entry.account === account) ?? null }
+    },
+    ratings: ({ board, accounts }) => accounts.map((account) => ratingOf(this.#boards.get(board)?.get(account))),
+    rate: ({ match, board, initial, changes }) => {
+      if (this.#results.has(match)) return false
+      this.#results.add(match)
+      const reached = ++this.#scoreSerial
+      for (const { account, name, ...change } of changes) {
+        const before = ratingOf(this.#boards.get(board)?.get(account)) ?? initial
+        const [mu, sigma] = [before.mu + change.mu, Math.max(0.1, before.sigma + change.sigma)]
+        this.#enter(board, { account, name, mu, sigma, score: mu - 3 * sigma, reached })
+      }
+      return true
+    },
+  }
 
   /** Gives an evicted run its rows back. Returns the save's answer, if that is settled already. */
   #reclaim({ run, id, known, reclaims }: Save): Result<'save'> | undefined {
@@ -394,3 +392,5 @@ export class MemoryStore implements Store {
 function ratingOf({ mu, sigma }: Partial<Rating> = {}): Rating | null {
   return mu === undefined || sigma === undefined ? null : { mu, sigma }
 }
+
+type OwnOperations = Omit<Operations, keyof OperatorOperations | keyof HandoverOperations | keyof GuestOperations>

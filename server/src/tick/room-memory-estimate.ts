@@ -91,7 +91,7 @@ export class RoomMemoryEstimate {
     return this.#now.rooms - this.#now.grown
   }
 
-  /** By how much a room grows after it has opened. `assumedBytes` counts until the rooms have shown otherwise. */
+  /** Estimates a room's growth after it opens. The estimate starts at `assumedBytes`, and then follows the measurements. */
   growthBytes(assumedBytes: number): number {
     const [grownBytes, seen] = [this.#grownBytes, Math.max(1, this.#peak.grown)]
     return Math.max((grownBytes - WARM_UP_BYTES) / seen, Math.min(assumedBytes, (grownBytes + assumedBytes) / seen))

@@ -42,6 +42,7 @@ export interface ShardHeartbeat {
   readonly drainMs: number
   readonly keepsMatches?: boolean
   readonly maySleep?: boolean
+  readonly limitsMemory?: boolean
   /** Grows while clients are active, if the shard parks inactive ones. */
   readonly activeChecks?: number
   /** Rooms that wait for a rollback. */

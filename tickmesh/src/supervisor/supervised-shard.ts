@@ -119,6 +119,7 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
       drainMs,
       keepsMatches,
       maySleep,
+      limitsMemory: server.limitsMemory === true,
       activeChecks: server.parking?.activeChecks ?? 0,
       held,
       hangMs,

@@ -30,7 +30,7 @@ export interface UnfinishedEffect extends PendingEffect {
 const MAX_WAIT_MS = 8_000
 
 export class KeyedSideEffectQueues {
-  /** The keys that matches may have which wait to resume. Their effects are older than any new one, so none runs yet. */
+  /** Stored matches may have older effects with these keys, so new effects wait until those matches have resumed. */
   private stored: ReadonlySet<string> | 'any' = new Set()
   /** Called when an effect of an ended room must never run again, so that its stored journal can drop it. */
   onObsolete: ((room: string, id: string) => void) | undefined
