@@ -77,3 +77,24 @@ it.each([
   expect(rig.lines.findLast(({ event }) => event === 'matches-resumed').message).toContain('2 of 2')
   expect(rig.violations).toEqual([])
 })
+
+it('a match that waits keeps no handover in the database from which an ended one could return', async () => {
+  const rig = hostsRig({ sharesDatabase: true, hasVolume: false })
+  const large = startFor(rig, 5)
+  const clients = []
+  for (const at of [0, 1, 2]) clients.push(await rig.join(`trader-${at}`, `cave-${at}`))
+  await large.stop()
+  const small = startFor(rig, 1)
+  await rig.run(3_000)
+  const first = clients.find(({ id }) => small.host.rooms.has(id))
+  first.leave()
+  await rig.run(10_000)
+  expect(small.host.rooms.has(first.id)).toBe(false)
+  await expect(small.keeper.resumeStored()).rejects.toThrow('a stored match waits')
+  small.kill()
+  rig.lines.length = 0
+  startFor(rig, 5)
+  await rig.run(12_000)
+  expect(rig.events()).toContain('handover-unanswered')
+  expect(rig.events()).not.toContain('matches-resumed')
+})

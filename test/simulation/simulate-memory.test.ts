@@ -1,10 +1,13 @@
 /** Shards whose memory is full. */
 // @module-tag long
+
 import { expect, it } from 'vitest'
+import { TOWN } from '../../bench/src/saves/coins/coin-game.ts'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
 import { settingsOf } from '../../bench/src/simulate/seeds.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
+import { SILENT_MS } from '../../server/src/features/saves/save-lock-timeout.ts'
 
 const ROOM = 'match-1'
 /** This outlasts the minute for which a shard offers its journals. */
@@ -41,6 +44,29 @@ it.each([
   expect(seen).toEqual([true, false, true])
   expect(result.memory?.matchesWaited).toBeGreaterThan(0)
   expect(result.matchesLost).toBe(0)
+})
+
+it.each([
+  ['a standby', ['saves']],
+  ['a shared disk', ['saves', 'shared-disk']],
+] as const)('a match that waits on %s keeps its rows in the database', async (_on, features) => {
+  const answers = new Set<string>()
+  const script: RunSettings['script'] = ({ network, machines, memory, play: { stage } }) => {
+    network.after(3_000, () => {
+      const owner = machines.find(({ process }) => process?.played.running.has(TOWN))
+      const { key } = stage.database.rows.find((row) => row.key.includes(TOWN))
+      const rival = stage.database.link(machines.find((machine) => machine !== owner))
+      const take = ({ result: run }) => {
+        rival.ask('take', { run, key, silentMs: SILENT_MS }, (answer) => answer.ok && answers.add(answer.result.kind))
+      }
+      for (const { index } of machines) memory?.press(index, 'full', SILENT_MS + 5_000)
+      network.after(600, () => owner?.crash('crashes'))
+      network.after(SILENT_MS + 3_000, () => rival.ask('openRun', null, (answer) => answer.ok && take(answer)))
+    })
+  }
+  const settings = { seed: 1, shards: 3, minutes: 0.5, faults: [], features, hasMemoryLimit: true, script }
+  const { violations } = await runSimulation(settings)
+  expect([[...answers], violations]).toEqual([['busy'], []])
 })
 
 it.each(Array.from({ length: rounds(1, 8) }, (_, at) => at + 1))('all promises hold with seed %i', async (seed) => {

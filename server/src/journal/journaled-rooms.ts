@@ -147,7 +147,7 @@ export class JournaledRooms {
     return { stopped: [...stopped, ...waiting], writes, lost: running.size }
   }
 
-  /** Begins to resume the stored rooms. Calls `done` when each has resumed or is given up. */
+  /** Begins to resume the stored rooms. Calls `done` whenever each has resumed, is given up, or waits for memory. */
   resumeAll(done: () => void): ResumeQueue {
     const { host, crashes, database, timer, log } = this.#parts
     const keys = host().runner.recovery?.effectKeys
@@ -160,11 +160,13 @@ export class JournaledRooms {
       const message = `${count} of ${rooms.size} matches of the previous server resume.`
       if (rooms.size > 0) log({ level: 'info', event: 'matches-resumed', message })
       rooms.clear()
-      done()
     }
     const runsOf = (id: string) => this.#storedRows(id, RUN).map((run) => run.id)
     const keysOf = (id: string) => this.#storedRows(id, EFFECTS).flatMap(({ key }) => key ?? [])
-    const deferred = (ids: readonly string[]) => keys?.setStored(new Set(ids.flatMap(keysOf)))
+    const deferred = (ids: readonly string[]) => {
+      keys?.setStored(new Set(ids.flatMap(keysOf)))
+      done()
+    }
     const resume = (id: string) => this.#resume(id, rooms.get(id))
     const finishEnded = this.stored.finishEnded()
     return new ResumeQueue({ timer, database, runsOf, resume, finishEnded, deferred, done: report }, [...rooms.keys()])

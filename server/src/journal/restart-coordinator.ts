@@ -154,7 +154,7 @@ export class RestartCoordinator implements RoomKeeper {
       const lost = unreadable.filter(({ id }) => this.#rooms.stored.load(id) === undefined)
       this.#provedMs = Number.POSITIVE_INFINITY
       this.#queue = this.#rooms.resumeAll(() => {
-        this.#provedMs = timer.nowMs() + PROOF_MS
+        this.#provedMs = Math.min(this.#provedMs, timer.nowMs() + PROOF_MS)
       })
       this.#reportUnreadable(lost)
       this.#state = 'running'

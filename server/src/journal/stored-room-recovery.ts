@@ -4,6 +4,7 @@
  */
 
 import { type IncrementalWork, messageOf, UpgradeRefusal } from '@tickmesh/shared/internal'
+import type { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
 import { staleLine } from '../room/effects/side-effect-errors.ts'
@@ -135,6 +136,14 @@ export class StoredRoomRecovery {
   /** Call this while a room may be waiting for memory, on any shard. */
   keepOffers(): void {
     this.#busyMs = this.#options.nowMs()
+  }
+
+  /** Keeps the copy of a room that has to wait on this shard, and returns its players, save session and so on. */
+  reserve(id: string): ReplicaStateTables | undefined {
+    // A sibling of an earlier release would set a dead shard's journal aside after a minute.
+    this.#options.store?.adopt?.(id)
+    const [kept, journal] = [this.#replicas.get(id)?.replica, this.stored.load(id)]
+    return kept?.ledger ?? (journal && replicaStatesOf(journal))
   }
 
   /** Another shard resumes this room. A journal of this shard stays for now, in case that one dies at once. */

@@ -29,6 +29,7 @@ import {
 import { ListingPublisher } from './listing-publisher.ts'
 import { recordEpoch } from './record-epoch.ts'
 import { RoomUpgrades, unpackUpgradeState } from './room-upgrades.ts'
+import { WaitingMatches } from './waiting-matches.ts'
 
 /** Tells clients why they are disconnected. They connect again, and are sent to the shard that runs the room. */
 const NOT_OWNER: CloseReason = {
@@ -74,6 +75,7 @@ export class HostedRooms {
   readonly #recovery: StoredRoomRecovery
   readonly #listingPublisher: ListingPublisher
   readonly #upgrades: RoomUpgrades
+  readonly #waiting: WaitingMatches
   /** The room that is being taken over, with the time and the tick at which that began. */
   #currentTakeover: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
   /** The journals are for another process now, so this one neither offers nor drops any. */
@@ -89,6 +91,7 @@ export class HostedRooms {
     this.#recovery = new StoredRoomRecovery(options)
     this.#listingPublisher = new ListingPublisher(() => this.#node?.lobby, options.note)
     this.#upgrades = new RoomUpgrades(options)
+    this.#waiting = new WaitingMatches(options)
   }
 
   get #node(): HostingNode | undefined {
@@ -185,6 +188,7 @@ export class HostedRooms {
     this.#memory?.countCopies(this.#node?.standby.held.size ?? 0)
     // Giving up an older copy would end the save session of a match that waits on another shard.
     if (this.#node?.view?.members.some(({ life }) => this.#isFull(life)) === true) this.#recovery.keepOffers()
+    this.#waiting.renew()
     this.#recovery.expire()
     this.#recovery.finishEnded()
     for (const [id, hosted] of this.#rooms) if (hosted.stoppedAfter === undefined) this.#publishListing(id, hosted)
@@ -207,8 +211,7 @@ export class HostedRooms {
     mayResume: (id) => {
       const hasWaited = this.#memory?.isWaiting(id)
       if (this.#isClosing || this.#bestCopy(id) === 'stopped' || this.#memory?.mayResume(id) !== false) return true
-      // A sibling of an earlier release would set a dead shard's journal aside after a minute.
-      if (!hasWaited && this.#bestCopy(id) === 'stored') this.#options.store?.adopt?.(id)
+      if (!hasWaited) this.#beginWait(id)
       this.#recovery.keepOffers()
       return false
     },
@@ -373,6 +376,11 @@ export class HostedRooms {
       },
       stored && { name: 'stored', ...stored, source },
     ])?.name
+  }
+
+  #beginWait(id: string): void {
+    const copy = this.#bestCopy(id) === 'stored' ? undefined : this.#node?.standby.replicaOf(id)
+    this.#waiting.add(id, copy instanceof RoomReplica ? copy.ledger : this.#recovery.reserve(id))
   }
 
   /** Remembers when the takeover of a room began, and after which tick. */
