@@ -10,6 +10,7 @@ import { lockViolations } from '../package/lock-file.ts'
 import { packageFieldProblems } from '../package/package-fields.ts'
 import { outdatedWalks, unknownTypes } from './architecture-walks.ts'
 import { switchedBehaviour } from './build-switches.ts'
+import { overBudget } from './doc-budgets.ts'
 import { brokenLinks } from './doc-links.ts'
 import { optionProblems, TABLE } from './known-options.ts'
 import { largeFiles, largeTypes } from './large-parts.ts'
@@ -152,6 +153,7 @@ const rules: readonly Rule[] = [
   { name: 'the ways through the code in ARCHITECTURE.md name functions that exist', check: outdatedWalks },
   { name: 'ARCHITECTURE.md names types that exist', check: unknownTypes },
   { name: 'links in the docs lead somewhere', check: (files) => brokenLinks(root, files) },
+  { name: 'the README and the docs keep their budgets', check: overBudget },
   {
     name: 'the root package has the entries and dependencies of the packages in it',
     check: () => packageFieldProblems(root),
