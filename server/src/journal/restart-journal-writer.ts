@@ -38,6 +38,9 @@ interface Replacement {
   done(): void
 }
 
+/** `mayWrite` has stopped a write. The lease may be back by the time that this is reported. */
+export class NoLeaseError extends Error {}
+
 export class RestartJournalWriter {
   /** Resolves when all work so far is done. Never rejects. */
   last = Promise.resolve()
@@ -140,7 +143,7 @@ export class RestartJournalWriter {
       if (ticks.length > 0) await file.writeFile(ticks)
       // Some file systems report a full disk only when the file is closed.
       if (!this.#pace.isSynced) await file.close()
-      if (!this.#mayWrite()) throw new Error('this shard has no lease')
+      if (!this.#mayWrite()) throw new NoLeaseError('this shard has no lease')
       await this.#disk.rename(beside, this.#base + ENDING)
       if (replacesLevel) await this.#disk.rename(this.#base + NEXT_LEVEL, this.#base + LEVEL)
     } catch (error) {

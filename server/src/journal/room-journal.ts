@@ -13,7 +13,7 @@ import type { JournalProgress } from './journal-store.ts'
 import { emptyJournal } from './older-editions/empty-journal.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { packRestartFile } from './restart-file.ts'
-import { ENDING, type Pace, RestartJournalWriter } from './restart-journal-writer.ts'
+import { ENDING, NoLeaseError, type Pace, RestartJournalWriter } from './restart-journal-writer.ts'
 
 export const FLUSH_MS = 250
 /** After this much, a file starts anew. That bounds the replay after a restart, and the ticks in memory on a hung disk. */
@@ -220,7 +220,7 @@ export class RoomJournal implements JournalProgress {
 
   #failed(error: unknown): void {
     const { pace, disk, failed } = this.#folder
-    if (!this.#mayWrite) {
+    if (error instanceof NoLeaseError || !this.#mayWrite) {
       // The disk is not at fault. The retry succeeds if the lease returns.
       this.health = 'failed'
       return
