@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { readText } from '../../../../server/src/platform/container-limits.ts'
 import { sum } from '../../figures.ts'
+import { CollectedHeaps, HEAP_PROBE } from './heap-probe.ts'
 
 const WATCH_MS = 50
 /** Linux counts CPU time in hundredths of a second. */
@@ -41,6 +42,7 @@ export class ImitatedContainer {
   readonly #watch = setInterval(() => this.#measure(), WATCH_MS)
   readonly #onExit = () => this.#kill()
   readonly #cpuMs = new Map<number, number>()
+  readonly #heaps = new CollectedHeaps()
   #toldBytes = Number.NEGATIVE_INFINITY
   #child: ChildProcess | undefined
   #state: 'running' | 'killed' | 'stopped' = 'running'
@@ -48,7 +50,7 @@ export class ImitatedContainer {
   constructor(plan: ContainerPlan) {
     this.#plan = plan
     this.#file = join(plan.folder, 'container.json')
-    writeFileSync(`${this.#file}.cjs`, preload(plan.limitBytes, this.#file))
+    writeFileSync(`${this.#file}.cjs`, preload(plan.limitBytes, this.#file) + HEAP_PROBE)
     process.once('exit', this.#onExit)
     this.#measure()
     this.#start()
@@ -61,6 +63,13 @@ export class ImitatedContainer {
       if (times !== undefined) this.#cpuMs.set(pid, JIFFY_MS * sum(times.map(Number)))
     }
     return sum([...this.#cpuMs.values()])
+  }
+
+  /** Like the server's metrics, this leaves out a supervisor. */
+  get collectedHeap() {
+    const pids = this.#pids()
+    const shards = this.#heaps.of(pids.slice(1))
+    return Number.isNaN(shards.objectBytes) ? this.#heaps.of(pids) : shards
   }
 
   async stop(): Promise<void> {
@@ -78,7 +87,8 @@ export class ImitatedContainer {
     const child = spawn(program, args, { cwd: folder, env: { PATH: process.env.PATH, ...variables, NODE_OPTIONS } })
     this.#child = child
     this.#state = 'running'
-    for (const input of [child.stdout, child.stderr]) createInterface({ input }).on('line', onLine)
+    for (const input of [child.stdout, child.stderr])
+      createInterface({ input }).on('line', (line) => this.#heaps.read(line) || onLine(line))
     child.once('close', () => {
       if (this.#state === 'running') this.exits++
       if (this.#state !== 'stopped') this.#start()

@@ -12,7 +12,7 @@ const WARM_UP_SHARE = 1 / 3
 /** The slope compares all pairs of samples, so a long run uses only this many. */
 const MAX_POINTS = 500
 const FAILURES = ['cluster-room-lost', 'match-not-resumed', 'cluster-room-not-restored', 'shard-ended']
-const TRENDS = ['memoryMb', 'heapMb', 'buffersMb', 'rooms'] as const
+const TRENDS = ['memoryMb', 'heapMb', 'objectsMb', 'codeMb', 'buffersMb', 'rooms'] as const
 
 export type Sample = Awaited<ReturnType<SoakMeter['sample']>>
 
@@ -42,10 +42,13 @@ export class SoakMeter {
     const [before, now] = [this.#before, this.#times()]
     this.#before = now
     const { counts, inside, refusals, lost } = this.#visitors
+    const { objectBytes, codeBytes } = this.#container.collectedHeap
     return {
       seconds: round((now.ms - this.#startMs) / 1_000),
       memoryMb: round(this.#container.usedBytes / MB),
       heapMb: round(metric('nodejs_heap_size_used_bytes') / MB),
+      objectsMb: round(objectBytes / MB, 2),
+      codeMb: round(codeBytes / MB, 2),
       buffersMb: round(metric('nodejs_external_memory_bytes') / MB),
       rooms: metric('tickmesh_rooms'),
       roomMb: round(metric('tickmesh_room_memory_bytes', median) / MB, 1),
@@ -72,8 +75,10 @@ export function summaryOf(samples: readonly Sample[], container: ImitatedContain
   const points = steady.filter((_, at) => at % Math.ceil(steady.length / MAX_POINTS) === 0)
   const trends = TRENDS.map((name) => ({
     name,
-    median: median(steady.map((sample) => sample[name])),
-    perHour: robustSlope(points.map((sample) => [sample.seconds / 3_600, sample[name]])),
+    median: median(steady.map((sample) => sample[name]).filter(Number.isFinite)),
+    perHour: robustSlope(
+      points.filter((sample) => sample[name] >= 0).map((sample) => [sample.seconds / 3_600, sample[name]]),
+    ),
   }))
   const { kills, exits, peakBytes } = container
   const { counts, refusals, lost } = visitors
@@ -106,11 +111,12 @@ export function show(outcome: Outcome): void {
     ['after the warm-up', 'median', 'slope per hour', '95 % interval'],
     ...trends.map(({ name, median, perHour: { slope, low, high } }) => [
       name,
-      String(median),
+      String(round(median, 1)),
       String(round(slope, 1)),
       `${round(low, 1)} to ${round(high, 1)}`,
     ]),
   ])
+  progress('heapMb includes garbage. objectsMb and codeMb are its parts that survived the last full collection.')
   for (const [title, counts] of Object.entries({ refused: refusals, lost, logged: events }))
     for (const [reason, count] of Object.entries(counts)) progress(`${title} ${count} times: ${reason}`)
   if (!Object.keys(refusals).some((reason) => reason.includes('memory')))
