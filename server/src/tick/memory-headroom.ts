@@ -22,6 +22,8 @@ const READING_MS = 200
 /** A match that waits asks again within this time, unless it has resumed elsewhere. */
 const WAITING_MS = 5_000
 const COLLECT_MS = { muchGarbage: 2_000, otherwise: 30_000 }
+/** V8 leaks 56 bytes for each requested collection. Each lengthens the gap by this much, which allows 14 MB in a year. */
+const COLLECT_BACKOFF_MS = 1
 /** A full server opens a room whenever one has ended. The log reports it as free only after this long. */
 const CALM_MS = 30_000
 
@@ -66,6 +68,7 @@ export class MemoryHeadroom {
   #reading: MemoryReading = { limitBytes: 0, usedBytes: 0, residentBytes: 0 }
   #readMs = Number.NEGATIVE_INFINITY
   #collectedMs = Number.NEGATIVE_INFINITY
+  #minCollectMs = 0
   #uncollectedRooms = 0
   /** When a new room last did not fit. Undefined once the log has said that they fit again. */
   #fullMs: number | undefined
@@ -173,7 +176,9 @@ export class MemoryHeadroom {
 
   #collect(nowMs: number): void {
     const isMuch = this.#uncollectedRooms * this.roomBytes * this.#options.processes >= this.#reserveBytes / 6
-    if (nowMs - this.#collectedMs < COLLECT_MS[isMuch ? 'muchGarbage' : 'otherwise']) return
+    if (nowMs - this.#collectedMs < Math.max(this.#minCollectMs, COLLECT_MS[isMuch ? 'muchGarbage' : 'otherwise']))
+      return
+    this.#minCollectMs += COLLECT_BACKOFF_MS
     this.#collectedMs = nowMs
     this.#uncollectedRooms = 0
     this.#options.collect?.()

@@ -144,6 +144,23 @@ it('a full server logs that once, and collects its ended rooms', () => {
   expect(box.events).toEqual(['memory-full', 'memory-free'])
 })
 
+it('a server that is full for a year asks for few collections, because each leaks', { tags: ['long'] }, () => {
+  const year = { nowMs: 0, collections: 0 }
+  const reading = { limitBytes: 512 * MB, usedBytes: 510 * MB, residentBytes: 510 * MB }
+  const collect = () => void year.collections++
+  const memory = new MemoryHeadroom({
+    share: 0.85,
+    processes: 1,
+    log() {},
+    nowMs: () => year.nowMs,
+    read: () => reading,
+    collect,
+  })
+  for (; year.nowMs < 365 * 86_400_000; year.nowMs += 60_000) memory.look(0)
+  expect(year.collections).toBeGreaterThan(100_000)
+  expect(year.collections).toBeLessThan(252_000)
+})
+
 it('other threads make a process full, although its event loop has time', () => {
   const fullAt = (share: number): boolean => {
     const cpu = new CpuHeadroom()
