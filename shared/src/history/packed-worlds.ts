@@ -1,7 +1,8 @@
 /** Stores each past tick of a room once, by the rows that hold entities. A `HistoryWindow` reads them. */
 import { assert } from '../errors/error.ts'
 import { type CompiledEntity, type CompiledGame, HEADER_COUNTS, HEADER_TICK } from '../game/compiled-game.ts'
-import { liveInts, tablesBase } from '../world/copy-and-compare.ts'
+import { tablesBase } from '../world/copy-and-compare.ts'
+import { copyInts, maxPackedInts, packColumn, unpackColumn } from './packed-column.ts'
 import { RecordRing } from './record-ring.ts'
 
 /** With `snapshots`, the ticks between two snapshots have only their headers, with the players' held inputs. */
@@ -40,14 +41,19 @@ export class PackedWorlds {
     header[headerAt + HEADER_TICK] = tick
     const ring = this.#tablesOf(tick)
     const key = this.#keyOf(tick)
-    let at = ring.add(key, liveInts(game, world) - headerInts)
+    let maxInts = 0
+    for (let index = 0; index < game.entities.length; index++)
+      maxInts +=
+        maxPackedInts(world[HEADER_COUNTS + index] as number) * (game.entities[index] as CompiledEntity).columns
+    let at = ring.add(key, maxInts)
     const tables = ring.intsOf(key)
     for (let index = 0; index < game.entities.length; index++) {
       const { base, columns, rows } = game.entities[index] as CompiledEntity
       const count = world[HEADER_COUNTS + index] as number
-      for (let column = 0; count > 0 && column < columns; column++, at += count)
-        copyInts(world, base + column * rows, tables, at, count)
+      for (let column = 0; count > 0 && column < columns; column++)
+        at = packColumn(world, base + column * rows, count, tables, at)
     }
+    ring.endNewestAt(at)
   }
 
   /** Removes the old tick that `put` would replace. */
@@ -87,9 +93,9 @@ export class PackedWorlds {
       const { base, columns, rows } = entities[index] as CompiledEntity
       const count = header[countsAt + index] as number
       const before = world[HEADER_COUNTS + index] as number
-      for (let column = 0; count + before > 0 && column < columns; column++, at += count) {
+      for (let column = 0; count + before > 0 && column < columns; column++) {
         const first = base + column * rows
-        copyInts(tables, at, world, first, count)
+        at = unpackColumn(tables, at, world, first, count)
         for (let row = count; row < before; row++) world[first + row] = 0
       }
     }
@@ -110,18 +116,4 @@ export class PackedWorlds {
     const snapshots = (tick - (tick % every)) / every
     return tick % every === 0 ? snapshots : tick - snapshots
   }
-}
-
-/** `set` would need a `subarray`, which allocates. V8 checks both arrays once per iteration, so each copies four. */
-function copyInts(from: Int32Array, fromAt: number, to: Int32Array, toAt: number, length: number): void {
-  let source = fromAt
-  let target = toAt
-  const end = fromAt + length
-  for (; source + 3 < end; source += 4, target += 4) {
-    to[target] = from[source] as number
-    to[target + 1] = from[source + 1] as number
-    to[target + 2] = from[source + 2] as number
-    to[target + 3] = from[source + 3] as number
-  }
-  while (source < end) to[target++] = from[source++] as number
 }

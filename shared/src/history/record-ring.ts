@@ -65,6 +65,11 @@ export class RecordRing {
     return segment.end - length
   }
 
+  /** Call this right after `add`, if the record is shorter than expected. `end` is an index into its `intsOf`. */
+  endNewestAt(end: number): void {
+    if (this.#open !== undefined) this.#open.end = end
+  }
+
   /** Returns where the record starts in `intsOf(key)`, or -1 if the ring lacks it. */
   find(key: number): number {
     if (key < 0) return -1

@@ -38,7 +38,8 @@ function worldOf(tick: number, counts: readonly number[], seed = tick): Int32Arr
   for (const { index, base, columns, rows } of game.entities) {
     world[HEADER_COUNTS + index] = counts[index] ?? 0
     for (let column = 0; column < columns; column++)
-      for (let row = 0; row < (counts[index] ?? 0); row++) world[base + column * rows + row] = random.uint32()
+      for (let row = 0; row < (counts[index] ?? 0); row++)
+        world[base + column * rows + row] = random.uint32() >> (8 * ((seed + column) % 4))
   }
   return world
 }
@@ -112,6 +113,12 @@ it('a record ring reuses its memory while lengths vary, and leaves that of a bur
   intsUsedFor(100, 20_000)
   intsUsedFor(300, 400)
   expect(intsUsedFor(5_000, 400)).toBeLessThan(2 * 50 * 400)
+})
+
+it('a record ring puts the next record right after a shortened one', () => {
+  const ring = new RecordRing(4)
+  ring.endNewestAt(ring.add(0, 100) + 30)
+  expect(ring.add(1, 100)).toBe(30)
 })
 
 it('a tick cache frees what a burst of reads has made, and replaces what a burst of entities has filled', () => {
