@@ -7,12 +7,20 @@ import type { ListColumn } from '../wire/blocks/list-block-type.ts'
 import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
 import { blockOf, draftOf } from './field-block-lookup.ts'
 
+const GET_VIEW = /* @__PURE__ */ Symbol('getView')
+
+interface RecordView {
+  /** This is a function, because a reactive proxy around the record would also wrap an object. */
+  [GET_VIEW](): FieldSource['view']
+}
+
 /** Assigning an object to the field changes only the parts that the object names, as with flags. */
 export function defineRecord(proto: object, name: string, column: ListColumn, makers: PartMaker[]): void {
+  const accessors = accessorsOf(column)
   defineObjectField(proto, name, makers, {
     ...column,
     block: column.type,
-    make: (source) => recordOf(source, column),
+    make: (source) => recordOf(source, accessors),
     assign(_, value, view) {
       view.world.watchWrite?.(view, column.place, value)
       const words = column.type.items.convert(value, view.world.strict, column.place, blockOf(view, column).words)
@@ -22,22 +30,30 @@ export function defineRecord(proto: object, name: string, column: ListColumn, ma
 }
 
 /** The properties are the object's own, so that `{ ...hero.home }` and `JSON.stringify` see them. */
-function recordOf(source: FieldSource, column: ListColumn): object {
-  const record = {}
+function recordOf(source: FieldSource, accessors: PropertyDescriptorMap): object {
+  const record = Object.defineProperty({}, GET_VIEW, { value: () => source.view })
   if (FULL_TEXTS) printAsPlain(record)
+  return Object.defineProperties(record, accessors)
+}
+
+/** All records of a field share these functions. Otherwise, V8 would store each record as a dictionary. */
+function accessorsOf(column: ListColumn): PropertyDescriptorMap {
+  const accessors: PropertyDescriptorMap = {}
   for (const [at, { name, field }] of column.type.items.parts.entries()) {
     const place = `${column.place}.${name}`
-    Object.defineProperty(record, name, {
+    accessors[name] = {
       enumerable: true,
-      get: () => Object.freeze(fromRaw(field, blockOf(source.view, column).words[at] ?? 0)),
-      set(value: unknown) {
-        const { view } = source
+      get(this: RecordView) {
+        return Object.freeze(fromRaw(field, blockOf(this[GET_VIEW](), column).words[at] ?? 0))
+      },
+      set(this: RecordView, value: unknown) {
+        const view = this[GET_VIEW]()
         view.world.watchWrite?.(view, place, value)
         const raw = toRaw(field, value, view.world.strict, place)
         const draft = draftOf(view, column, 1)
         if (draft !== undefined) draft.words[at] = raw
       },
-    })
+    }
   }
-  return record
+  return accessors
 }

@@ -217,3 +217,11 @@ it('a grid refuses indexes, and names its methods', () => {
   expect(() => board[1][2]).toThrow('Call get(x, y)')
   expect(() => Object.assign(board, { 5: 1 })).toThrow('Call get(x, y)')
 })
+
+it('the records of a field share their accessors, which also work through a proxy', () => {
+  const { a, b } = setUp()
+  const getterOf = (seat) => Object.getOwnPropertyDescriptor(seat.left, 'value')?.get
+  expect(getterOf(a)).toBe(getterOf(b))
+  new Proxy(Reflect.get(a, 'left'), {}).value++
+  expect([a, b]).toMatchObject([{ left: { value: 16 } }, { left: { value: 25 } }])
+})
