@@ -61,7 +61,7 @@ export class Interest implements SeatViews {
   /** Undefined if no entity type of the game can hold the state of the room. */
   readonly roomState: GlobalEntityRelevancy | undefined
   private readonly filteredWorld: FilteredWorld
-  private readonly history: SnapshotSource
+  private readonly history: InterestSources['history']
   private readonly deadReckoning: DeadReckoningCache
   private readonly finder: VisibleSetFinder
   private readonly prioritizer: UpdatePrioritizer
@@ -154,6 +154,7 @@ export class Interest implements SeatViews {
     this.deadReckoning.begin(tick, current)
     this.filteredWorld.begin(tick, current)
     this.bodies.begin()
+    this.rewindCache.trim(tick - this.history.capacity)
     this.eyes?.look(current)
   }
 

@@ -9,6 +9,8 @@ import type { VisibleSetHistory } from './visible-set-history.ts'
 /** Each seat has two slots. If those would take more than this, seats share them, but at least `MIN_PAIRS` pairs stay. */
 const MAX_BYTES = 8 * 2 ** 20
 const MIN_PAIRS = 8
+/** A slot keeps its memory for at least this many ticks after its snapshot has left the room's history. */
+const SPARE_TICKS = 256
 
 export class RewindCache implements SnapshotSource {
   private readonly past: ClientSnapshotRewind
@@ -22,6 +24,7 @@ export class RewindCache implements SnapshotSource {
    * screen is drawn from two snapshots, and the caller needs both at once.
    */
   private last = -1
+  private trimmedAt = 0
   private seat = 0
   private sent: VisibleSetHistory | undefined
 
@@ -49,6 +52,18 @@ export class RewindCache implements SnapshotSource {
   /** Drops a seat's snapshots. Call this when the seat gets another player. */
   forget(seat: number): void {
     for (let slot = 0; slot < this.seats.length; slot++) if (this.seats[slot] === seat) this.ticks[slot] = -1
+  }
+
+  /** Frees the slots that have long been unused, such as those of bots that gave their seats to players. */
+  trim(oldestKeptTick: number): void {
+    if (oldestKeptTick < this.trimmedAt + SPARE_TICKS) return
+    const { ticks } = this
+    for (let slot = 0; slot < ticks.length; slot++) {
+      if ((ticks[slot] ?? -1) >= this.trimmedAt) continue
+      ticks[slot] = -1
+      this.memories[slot] = undefined
+    }
+    this.trimmedAt = oldestKeptTick
   }
 
   /**

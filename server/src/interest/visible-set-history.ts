@@ -18,6 +18,14 @@ const WIDTH = 3
 /** Stored in `lags` for an entity that the client may see but was not sent yet. */
 export const WAITING = 0xffff
 
+/** Most clients get every entity in every snapshot. They all read their `lags` and `origins` from this array. */
+let zeros = new Uint16Array(0)
+
+function sharedZeros(length: number): Uint16Array {
+  if (zeros.length < length) zeros = new Uint16Array(length)
+  return zeros
+}
+
 export class VisibleSetHistory {
   /** For each entity that the client may see: its index in the server's snapshot. */
   rows: Uint16Array
@@ -38,14 +46,15 @@ export class VisibleSetHistory {
   /** The capacity is a power of two. This is one less. */
   private readonly mask: number
   private pushed = 0
+  private sharesZeros = true
 
   /** Remembers at least this many snapshots. */
   constructor(snapshots: number) {
     const capacity = Math.max(MIN_CAPACITY, 2 ** Math.ceil(Math.log2(snapshots)))
     this.mask = capacity - 1
     this.rows = new Uint16Array(capacity * FIRST_STRIDE)
-    this.lags = new Uint16Array(capacity * FIRST_STRIDE)
-    this.origins = new Uint16Array(capacity * FIRST_STRIDE)
+    this.lags = sharedZeros(this.rows.length)
+    this.origins = this.lags
     this.records = new Int32Array(capacity * WIDTH)
   }
 
@@ -100,6 +109,11 @@ export class VisibleSetHistory {
 
   /** Notes that the newest snapshot did not update an entity. `at` is an index into `rows`. */
   leaveOut(at: number, lag: number, origin: number): void {
+    if (this.sharesZeros) {
+      this.sharesZeros = false
+      this.lags = new Uint16Array(this.rows.length)
+      this.origins = new Uint16Array(this.rows.length)
+    }
     this.records[((this.pushed - 1) & this.mask) * WIDTH + PARTIAL] = 1
     this.lags[at] = lag
     this.origins[at] = origin
@@ -137,8 +151,8 @@ export class VisibleSetHistory {
       return wide
     }
     this.rows = widened(this.rows)
-    this.lags = widened(this.lags)
-    this.origins = widened(this.origins)
+    this.lags = this.sharesZeros ? sharedZeros(this.rows.length) : widened(this.lags)
+    this.origins = this.sharesZeros ? this.lags : widened(this.origins)
     this.stride = stride
   }
 }
