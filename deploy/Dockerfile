@@ -26,7 +26,7 @@ ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=4
 # Otherwise the C library keeps free memory for each thread.
 ENV MALLOC_ARENA_MAX=2
 # Otherwise new rooms get the memory of closed ones, and their unused rows become resident (docs/operations/sizing.md).
-ENV MALLOC_MMAP_THRESHOLD_=131072
+ENV MALLOC_MMAP_THRESHOLD_=32768
 # All flags of `npm run shard` also work as variables.
 ENV TICKMESH_PORT=8081 TICKMESH_HOST=0.0.0.0 TICKMESH_CLUSTER_PORT=7946 TICKMESH_DATA_DIR=/var/lib/tickmesh
 # 8081: players. 7946: other shards.

@@ -21,7 +21,8 @@ export const IMAGE_VARIABLES = {
   NODE_ENV: 'production',
   NODE_OPTIONS: '--max-semi-space-size=4',
   MALLOC_ARENA_MAX: '2',
-  MALLOC_MMAP_THRESHOLD_: '131072',
+  // V8's compilers allocate blocks of 32 kB. With a higher threshold, `malloc` keeps them after Rapier is compiled.
+  MALLOC_MMAP_THRESHOLD_: '32768',
 }
 const ASSIGNMENTS = Object.entries(IMAGE_VARIABLES).map((pair) => pair.join('='))
 
