@@ -1,7 +1,6 @@
-import { createRequire } from 'node:module'
 import { setFlagsFromString } from 'node:v8'
 import { otherRuntime } from '@tickmesh/server/internal'
-import { RAPIER_PACKAGES } from '../physics/rapier-package.ts'
+import { hasRapier } from './installed-rapier.ts'
 
 /** The Node of the deployed image. Other versions name these flags differently, and print an error for an unknown one. */
 const NODE = '24.'
@@ -13,15 +12,7 @@ const FLAGS = ['--wasm-num-compilation-tasks=1', '--no-wasm-loop-unrolling', '--
  */
 export function limitWasmCompiler(): void {
   if (otherRuntime() !== undefined || !process.versions.node.startsWith(NODE)) return
-  if (!Object.values(RAPIER_PACKAGES).some(({ name }) => isInstalled(name))) return
+  if (!hasRapier(import.meta.url)) return
   // The operator's own flags win.
   if (!process.execArgv.some((flag) => flag.includes('wasm'))) for (const flag of FLAGS) setFlagsFromString(flag)
-}
-
-function isInstalled(name: string): boolean {
-  try {
-    return createRequire(import.meta.url).resolve(name) !== ''
-  } catch {
-    return false
-  }
 }

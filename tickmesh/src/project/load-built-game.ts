@@ -7,6 +7,7 @@ import { VERSION } from '@tickmesh/server/internal'
 import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, CODE_HASH, COPY_OF } from './build-output-paths.ts'
 import { loadBuiltEnv } from './env-files.ts'
 import { type GameModule, gameModule } from './game-module.ts'
+import { limitWasmCompiler } from './limit-wasm-compiler.ts'
 import { nodeModule } from './node-module-compat.ts'
 import { ProjectError } from './project-error.ts'
 
@@ -48,6 +49,7 @@ export function loadToServe(build?: BuiltFolders): Promise<GameModule> {
   // Node would read the source map of each package at once, and Rapier's has megabytes.
   const nodeFlags = `${process.execArgv} ${process.env.NODE_OPTIONS}`
   nodeModule.setSourceMapsSupport?.(true, { nodeModules: nodeFlags.includes('--enable-source-maps') })
+  limitWasmCompiler()
   return loadBuiltGame(build)
 }
 

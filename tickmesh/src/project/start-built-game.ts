@@ -4,7 +4,6 @@ import { type Server, stopOnSignals } from '@tickmesh/server/authors'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import type { GameModule } from './game-module.ts'
-import { limitWasmCompiler } from './limit-wasm-compiler.ts'
 import { type BuiltFolders, loadToServe } from './load-built-game.ts'
 import { serveWithPage } from './serve-build.ts'
 
@@ -14,7 +13,6 @@ export async function startBuilt(
   settings: (module: GameModule) => InnerOptions | Promise<InnerOptions>,
   regionPorts?: PageOptions['regionPorts'],
 ): Promise<Server> {
-  limitWasmCompiler()
   const module = await loadToServe(build)
   const options = await settings(module)
   const server = await serveWithPage(

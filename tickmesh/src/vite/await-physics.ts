@@ -1,8 +1,7 @@
 /** Importing Tickmesh does not wait for Rapier. This plugin puts the line that waits before code that needs Rapier at once. */
 import { resolve } from 'node:path'
 import type { Plugin, Rollup } from 'vite'
-import { RAPIER_PACKAGES } from '../physics/rapier-package.ts'
-import { installedVersion } from './require-rapier.ts'
+import { hasRapier } from '../project/installed-rapier.ts'
 
 const SCRIPT = /\.(?:[cm]?[jt]sx?|vue|svelte)(?:\?|$)/
 /** These compute a match synchronously. */
@@ -11,15 +10,13 @@ const COMPUTES = /import\s*\{[^}]*\bReplay\b[^}]*\}\s*from\s*['"]tickmesh['"]|fr
 const WAIT_FOR_RAPIER = "import { physicsReady as __physicsReady } from 'tickmesh'; await __physicsReady();"
 
 /** Returns what must run before the code, or ''. */
-export function firstLineOf(code: string, hasRapier: () => boolean): string {
-  return COMPUTES.test(code) && !code.includes('physicsReady') && hasRapier() ? WAIT_FOR_RAPIER : ''
+export function firstLineOf(code: string, isInstalled: () => boolean): string {
+  return COMPUTES.test(code) && !code.includes('physicsReady') && isInstalled() ? WAIT_FOR_RAPIER : ''
 }
 
 export function prepareFirstUse({ environment }: Pick<Rollup.PluginContext, 'environment'>, code: string, id: string) {
   if (environment.config.consumer !== 'client' || !SCRIPT.test(id) || id.includes('/node_modules/')) return undefined
-  const hasRapier = () =>
-    Object.values(RAPIER_PACKAGES).some(({ name }) => installedVersion(name, resolve(id)) !== undefined)
-  const first = firstLineOf(code, hasRapier)
+  const first = firstLineOf(code, () => hasRapier(resolve(id)))
   // No line moves, so the source map stays as it is.
   return first === '' ? undefined : { code: first + code, map: null }
 }
