@@ -53,6 +53,7 @@ it.runIf(isLinux).each([
   [3, { maxMemoryShare: 0.85 }, 'TOO_MANY_CONNECTIONS'],
   [4, { maxMemoryShare: 1 }, 'second'],
 ] as const)('edition %i with %j answers a new room with %s', { tags: ['long'] }, async (edition, options, answer) => {
-  const { enter } = await fullServer(edition, options)
+  const { server, enter } = await fullServer(edition, options)
+  expect(server.limitsMemory).toBe(answer !== 'second')
   expect(await enter('second').catch(({ code }) => code)).toBe(answer)
 })

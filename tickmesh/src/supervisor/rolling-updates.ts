@@ -92,12 +92,17 @@ export const rollSideBySide: RollingUpdate = async (fleet, build) => {
   return true
 }
 
-/** Throws if the new shards of `rollSideBySide` would get the container killed. */
-export function checkMemoryForRoll(shards: number, { limitBytes, usedBytes }: ContainerMemory): void {
+/**
+ * Throws if the new shards of `rollSideBySide` would get the container killed. A server that does not limit its memory
+ * may rely on swap, so it always rolls.
+ */
+export function checkMemoryForRoll(shards: readonly ShardProcess[], { limitBytes, usedBytes }: ContainerMemory): void {
+  if (!shards.some(({ pulse }) => pulse?.limitsMemory)) return
+  const neededMb = shards.length * EMPTY_SHARD_MB
   const freeMb = Math.floor((limitBytes - usedBytes) / 2 ** 20)
-  if (freeMb >= shards * EMPTY_SHARD_MB) return
+  if (freeMb >= neededMb) return
   throw new ProjectError(
-    `The new shards need at least ${shards * EMPTY_SHARD_MB} MB beside the old ones, but only ${freeMb} MB are free. Restart the server instead, or add memory.`,
+    `The new shards need at least ${neededMb} MB beside the old ones, but only ${freeMb} MB are free. Restart the server instead, or add memory.`,
   )
 }
 

@@ -79,9 +79,7 @@ function releaser(machine: ShardedServer, folder: string): () => void {
   const release = async (): Promise<void> => {
     isWaiting = false
     try {
-      const { shards } = machine.supervisor
-      if (!machine.hasOtherMachines && shards.some(({ pulse }) => pulse?.limitsMemory))
-        checkMemoryForRoll(shards.length, memoryReader()())
+      if (!machine.hasOtherMachines) checkMemoryForRoll(machine.supervisor.shards, memoryReader()())
       const build = await takeBuild(folder)
       if (!machine.supervisor.roll(build, machine.hasOtherMachines ? rollInCluster : rollSideBySide)) return
       machine.log({ level: 'info', event: 'roll-started', message: `Shards with the build in ${build.folder} start.` })

@@ -9,10 +9,18 @@ function shardOf(number: number, state: ShardState, build: Build): ShardProcess 
   return { number, name: `shard-${number}`, state, build, isReady: state === 'running' } as ShardProcess
 }
 
+const MEMORY = { limitBytes: 512 * 2 ** 20, usedBytes: 362 * 2 ** 20 }
+const LIMITED = { pulse: { limitsMemory: true } } as ShardProcess
+const STARTING = shardOf(1, 'starting', OLD)
+
 it('a roll whose new shards do not fit beside the old ones is refused', () => {
-  const memory = { limitBytes: 512 * 2 ** 20, usedBytes: 362 * 2 ** 20 }
-  expect(() => checkMemoryForRoll(2, memory)).not.toThrow()
-  expect(() => checkMemoryForRoll(3, memory)).toThrow('only 150 MB are free')
+  expect(() => checkMemoryForRoll([LIMITED, LIMITED], MEMORY)).not.toThrow()
+  expect(() => checkMemoryForRoll([STARTING, LIMITED, LIMITED], MEMORY)).toThrow('only 150 MB are free')
+})
+
+it.each([{ limitsMemory: false }, {}])('shards whose heartbeats say %o roll whatever memory is free', (pulse) => {
+  const shard = { pulse } as ShardProcess
+  expect(() => checkMemoryForRoll([STARTING, shard, shard], MEMORY)).not.toThrow()
 })
 
 it.each([
