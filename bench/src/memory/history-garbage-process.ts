@@ -1,7 +1,7 @@
 /** Prints how many bytes a tick allocates in a mostly empty room with events, which keeps its past for kill cams and spectators. */
 import { angle, axis2, button, defineGame, int, press, textField, watchable } from '@tickmesh/shared'
-import { bytesOfStretch } from '../new-object-bytes.ts'
-import { ServerRoom, STRETCH_TICKS } from '../rollback/server-room.ts'
+import { ServerRoom } from '../rollback/server-room.ts'
+import { tickGarbage, warmUp } from '../rollback/tick-garbage.ts'
 
 const PLAYERS = 4
 const SIDE = 2_000
@@ -26,21 +26,10 @@ const game = defineGame({
   },
 })
 
-const room = new ServerRoom(game, PLAYERS, 3, 1, {}, { spectators: {} }, { roundTripMs: (player) => 60 * player })
-room.run(600)
-// The first full collection makes V8 drop optimized code, so it comes before the warm-up.
-globalThis.gc?.()
-room.run(15_000)
+const room = new ServerRoom(game, PLAYERS, 5, 1, {}, { spectators: {} }, { roundTripMs: (player) => 60 * player })
+warmUp(room, 15_000)
 
-const framesBefore = room.framesSent
 const arraysBefore = process.memoryUsage().arrayBuffers
-let [bytes, ticks] = [0, 0]
-for (let round = 0; round < ROUNDS; round++) {
-  const stretch = bytesOfStretch(room)
-  if (stretch === undefined) continue
-  bytes += stretch.ticks
-  ticks += STRETCH_TICKS
-}
+const figures = tickGarbage(room, ROUNDS)
 const arrayBytes = process.memoryUsage().arrayBuffers - arraysBefore
-const figures = { bytesPerTick: bytes / ticks, arrayBytes, frames: room.framesSent - framesBefore }
-process.stdout.write(`${JSON.stringify(figures)}\n`)
+process.stdout.write(`${JSON.stringify({ ...figures, arrayBytes })}\n`)

@@ -3,8 +3,8 @@
  * argument `interest`, the room has interest management.
  */
 import { angle, axis2, button, defineGame, grid, int, list, ownerOnly, press, record } from '@tickmesh/shared'
-import { bytesOfStretch } from '../new-object-bytes.ts'
-import { ServerRoom, STRETCH_TICKS } from '../rollback/server-room.ts'
+import { ServerRoom } from '../rollback/server-room.ts'
+import { tickGarbage, warmUp } from '../rollback/tick-garbage.ts'
 
 const SIDE = 256
 const PLAYERS = 8
@@ -48,17 +48,5 @@ const game = defineGame({
 
 const rules = process.argv[2] === 'interest' ? { interest: { grid: { x: 'x', y: 'y', radius: 48 } } } : {}
 const room = new ServerRoom(game, PLAYERS, 2, 1, rules)
-room.run(600)
-// The first full collection makes V8 drop optimized code, so it comes before the warm-up.
-globalThis.gc?.()
-room.run(WARM_TICKS)
-
-const framesBefore = room.framesSent
-let [bytes, ticks] = [0, 0]
-for (let round = 0; round < ROUNDS; round++) {
-  const stretch = bytesOfStretch(room)
-  if (stretch === undefined) continue
-  bytes += stretch.ticks
-  ticks += STRETCH_TICKS
-}
-process.stdout.write(`${JSON.stringify({ bytesPerTick: bytes / ticks, frames: room.framesSent - framesBefore })}\n`)
+warmUp(room, WARM_TICKS)
+process.stdout.write(`${JSON.stringify(tickGarbage(room, ROUNDS))}\n`)

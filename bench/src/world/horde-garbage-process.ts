@@ -1,7 +1,7 @@
 /** Prints how many bytes a tick allocates in a room with interest, whose players have 100 units each and see a horde. */
 import { angle, axis2, button, defineGame, int, press } from '@tickmesh/shared'
-import { bytesOfStretch } from '../new-object-bytes.ts'
-import { ServerRoom, STRETCH_TICKS } from '../rollback/server-room.ts'
+import { ServerRoom } from '../rollback/server-room.ts'
+import { tickGarbage, warmUp } from '../rollback/tick-garbage.ts'
 
 const PLAYERS = 2
 const UNITS = 100
@@ -26,17 +26,5 @@ const game = defineGame({
 })
 
 const room = new ServerRoom(game, PLAYERS, UNITS, 1, { interest: { grid: { radius: 90 } } })
-room.run(600)
-// The first full collection makes V8 drop optimized code, so it comes before the warm-up.
-globalThis.gc?.()
-room.run(9_000)
-
-const framesBefore = room.framesSent
-let [bytes, ticks] = [0, 0]
-for (let round = 0; round < ROUNDS; round++) {
-  const stretch = bytesOfStretch(room)
-  if (stretch === undefined) continue
-  bytes += stretch.ticks
-  ticks += STRETCH_TICKS
-}
-process.stdout.write(`${JSON.stringify({ bytesPerTick: bytes / ticks, frames: room.framesSent - framesBefore })}\n`)
+warmUp(room, 9_000)
+process.stdout.write(`${JSON.stringify(tickGarbage(room, ROUNDS))}\n`)
