@@ -19,11 +19,10 @@ const WIDTH = 3
 export const WAITING = 0xffff
 
 /** Most clients get every entity in every snapshot. They all read their `lags` and `origins` from this array. */
-let zeros = new Uint16Array(0)
+const ZEROS = /* @__PURE__ */ new Uint16Array(2 ** 16)
 
 function sharedZeros(length: number): Uint16Array {
-  if (zeros.length < length) zeros = new Uint16Array(length)
-  return zeros
+  return length <= ZEROS.length ? ZEROS : new Uint16Array(length)
 }
 
 export class VisibleSetHistory {

@@ -10,7 +10,8 @@ it('a client gets its own lags only once a snapshot leaves an entity out', () =>
   expect(partial.lags).toBe(complete.lags)
   partial.leaveOut(99, 3, 7)
   expect([complete.lags[99], complete.origins[99]]).toEqual([0, 0])
-  partial.push(2, 500)
+  for (const sent of [complete, partial]) sent.push(2, 5_000)
+  expect(complete.lags[complete.rows.length - 1]).toBe(0)
   expect([partial.lags[99], partial.origins[99]]).toEqual([3, 7])
 })
 
