@@ -1,7 +1,7 @@
 /** Shards whose memory is full. */
 // @module-tag long
 
-import { expect, it } from 'vitest'
+import { assert, expect, it } from 'vitest'
 import { TOWN } from '../../bench/src/saves/coins/coin-game.ts'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
@@ -54,14 +54,15 @@ it.each([
   const script: RunSettings['script'] = ({ network, machines, memory, play: { stage } }) => {
     network.after(3_000, () => {
       const owner = machines.find(({ process }) => process?.played.running.has(TOWN))
-      const { key } = stage.database.rows.find((row) => row.key.includes(TOWN))
-      const rival = stage.database.link(machines.find((machine) => machine !== owner))
-      const take = ({ result: run }) => {
+      const other = machines.find((machine) => machine !== owner)
+      const key = stage.database?.rows.find((row) => row.key.includes(TOWN))?.key
+      const rival = other && stage.database?.link(other)
+      assert(key !== undefined && rival !== undefined)
+      const take = (run: string) =>
         rival.ask('take', { run, key, silentMs: SILENT_MS }, (answer) => answer.ok && answers.add(answer.result.kind))
-      }
       for (const { index } of machines) memory?.press(index, 'full', SILENT_MS + 5_000)
       network.after(600, () => owner?.crash('crashes'))
-      network.after(SILENT_MS + 3_000, () => rival.ask('openRun', null, (answer) => answer.ok && take(answer)))
+      network.after(SILENT_MS + 3_000, () => rival.ask('openRun', null, (answer) => answer.ok && take(answer.result)))
     })
   }
   const settings = { seed: 1, shards: 3, minutes: 0.5, faults: [], features, hasMemoryLimit: true, script }

@@ -1,10 +1,12 @@
 /** What simulated shards and faults need of the game that players play with the real client SDK. */
+
 import type { LogLine } from '@tickmesh/server'
 import type { RoomHost } from '@tickmesh/server/advanced'
 import type { HostedRoom, KeptHost, MoveOutcome, RoomEpoch } from '@tickmesh/server/cluster'
 import type { Saves } from '../../../../server/src/features/saves/saves.ts'
 import type { HostOptions } from '../../../../server/src/host/host-options.ts'
 import type { RoomKeeper } from '../../../../server/src/host/restart-persistence-api.ts'
+import type { Store } from '../../../../server/src/store/store-api.ts'
 import type { DiskTrouble } from '../disk-trouble.ts'
 import type { BuildName } from '../game/builds.ts'
 import type { FeatureName } from '../game/feature-names.ts'
@@ -72,7 +74,11 @@ export interface GameplayApi {
   readonly places: readonly number[]
   /** Counts what became of the moves that an operator asked for. */
   readonly moves: Record<MoveOutcome, number>
-  readonly stage: { readonly matches: Matches; readonly failures: RoomFailures }
+  readonly stage: {
+    readonly matches: Matches
+    readonly failures: RoomFailures
+    readonly database: { link(machine: ServerHome): Store } | undefined
+  }
   readonly diskTrouble: DiskTrouble
   /** Whether a server may log this error. */
   expects(line: LogLine): boolean
