@@ -14,6 +14,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   failover: () => import('./failover/failover.ts'),
   fights: () => import('./fights/fights.ts'),
   figures: () => import('./published/main.ts'),
+  film: () => import('./film/film.ts'),
   interest: () => import('./interest/interest.ts'),
   handover: () => import('./restart/handover.ts'),
   hostile: () => import('./hostile/hostile.ts'),

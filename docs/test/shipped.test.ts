@@ -16,6 +16,8 @@ function withContent(path: string): string[] {
 }
 
 const { files } = JSON.parse(read('package.json')) as { files: string[] }
+const FILM = 'docs/pictures/killed-server.webp'
+
 /** npm always adds the README and the licence. `lib` exists only after a build. */
 const shipped = ['README.md', 'LICENSE', ...files.filter((path) => path !== 'lib')].flatMap(withContent)
 
@@ -42,7 +44,10 @@ test("the pages that a new game's AGENTS.md names are in the package", () => {
   expect(named.filter((page) => !shipped.includes(`docs/${page}`))).toEqual([])
 })
 
-test('the pictures of the package take less than 500 kB', () => {
-  const sizes = shipped.filter((path) => PICTURE.test(path)).map((path) => statSync(join(root, path)).size)
+test('the pictures of the package take less than 500 kB, and the moving one less than 1.5 MB', () => {
+  const sizes = shipped
+    .filter((path) => PICTURE.test(path) && path !== FILM)
+    .map((path) => statSync(join(root, path)).size)
   expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(500_000)
+  expect(statSync(join(root, FILM)).size).toBeLessThan(1_500_000)
 })
