@@ -32,15 +32,17 @@ jobs:
           package-manager-cache: false
       - name: Install the npm that package.json names
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
+      - uses: actions/configure-pages@v6
+        id: pages
       - run: npm pack
       - run: node --import tsx scripts/release/pack.ts tickmesh-*.tgz "$RUNNER_TEMP/packages"
+        env:
+          DOCS_URL: ${{ steps.pages.outputs.base_url }}/
       - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: ${{ runner.temp }}/packages
           if-no-files-found: error
-      - uses: actions/configure-pages@v6
-        id: pages
       - run: npm run docs
         env:
           DOCS_BASE: ${{ steps.pages.outputs.base_path }}/

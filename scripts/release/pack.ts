@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { asPublished, packageReadme, readRelease } from './release.ts'
+import { asPublished, packageReadme, readRelease, withoutClone } from './release.ts'
 
 function pack(folder: string, manifest: object, readme: string, destination: string): void {
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
@@ -18,21 +18,27 @@ function pack(folder: string, manifest: object, readme: string, destination: str
 function packBoth(main: string, creator: string, destination: string): void {
   const read = (name: string) => readFileSync(join(main, name), 'utf8')
   const manifest = JSON.parse(read('package.json'))
-  const { version, license, type, engines } = manifest
+  const { version, license, type, engines, keywords } = manifest
   const release = readRelease(process.env, version, read('CHANGELOG.md'))
   // npm accepts provenance only if this names the repository in which the workflow runs.
   const repository = { type: 'git', url: `git+${release.repository}.git` }
+  const homepage = release.site
   for (const field of ['scripts', 'workspaces', 'devDependencies', 'packageManager', 'allowScripts'])
     delete manifest[field]
   for (const page of readdirSync(join(main, 'docs'), { recursive: true, encoding: 'utf8' }))
     if (page.endsWith('.md')) writeFileSync(join(main, 'docs', page), asPublished(read(`docs/${page}`)))
-  pack(main, { ...manifest, repository }, packageReadme(read('README.md'), release), destination)
+  pack(
+    main,
+    { ...manifest, repository, homepage },
+    packageReadme(withoutClone(read('README.md'), release), release),
+    destination,
+  )
 
   const name = 'create-tickmesh'
   cpSync(new URL(`../../bin/${name}.js`, import.meta.url), join(creator, 'index.js'))
   cpSync(join(main, 'LICENSE'), join(creator, 'LICENSE'))
   const description = 'Creates a multiplayer browser game with Tickmesh.'
-  const about = { name, version, description, license, type, engines, repository }
+  const about = { name, version, description, license, type, engines, keywords, repository, homepage }
   const readme = `# ${name}\n\n${description} See [the guide](docs/guide/index.md).\n\n    npm create tickmesh@latest\n`
   const program = { bin: { [name]: 'index.js' }, dependencies: { tickmesh: version } }
   pack(creator, { ...about, ...program }, packageReadme(readme, release), destination)

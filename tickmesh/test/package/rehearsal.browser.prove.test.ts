@@ -20,7 +20,12 @@ vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 })
 
 const read = (...path: string[]) => readFile(join(...path), 'utf8')
 const { version } = JSON.parse(await read(repository, 'package.json'))
-const GITHUB = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'a/b', GITHUB_REF_NAME: `v${version}` }
+const GITHUB = {
+  GITHUB_SERVER_URL: 'https://git.example',
+  GITHUB_REPOSITORY: 'a/b',
+  GITHUB_REF_NAME: `v${version}`,
+  DOCS_URL: 'https://site.example',
+}
 const TICKMESH = ['node', 'node_modules/tickmesh/bin/tickmesh.js']
 const TOKEN = '0123456789abcdef'
 const PATIENT = { timeout: 90_000 }
