@@ -15,7 +15,7 @@ const CHART = 'docs/pictures/peers.svg'
 
 /** Parts without an output have crashed. */
 function resultsOf(outputs: Outputs, parts = PART_NAMES): Results {
-  const about = { command: '', machine: 'an abacus', date: '2000-01-01', seconds: 1 }
+  const about = { command: '', machine: '2 cores of an abacus, Node 1', date: '2000-01-01', seconds: 1 }
   return Object.fromEntries(parts.map((part) => [part, { ...about, outputs: outputs[part] ?? ['crashed'] }]))
 }
 
@@ -33,13 +33,13 @@ function copyOfDocs() {
 function server(id: string, ...rounds: (readonly [value: number, problem?: string])[]) {
   const measurements = rounds.map(([value, problem]) => ({
     serverMicros: value,
-    ageP50Ms: value,
+    bytesDown: value,
     rssMb: null,
     problem,
   }))
   return {
     id,
-    title: id,
+    title: { 'tickmesh-ws': 'Tickmesh on ws', colyseus: 'Colyseus' }[id] ?? id,
     measurements,
     rounds: rounds.length,
     problems: rounds.flatMap(([, problem]) => problem ?? []),
@@ -56,12 +56,11 @@ const peers = [{ players: 128, measureMs: 5000, warmUpMs: 10_000, servers }]
 it('the page, the README and the chart show the same valid rounds, their machine, and what is left out', () => {
   const { root, read } = copyOfDocs()
   writeDocs(root, resultsOf({ peers }))
-  expect(read(SERVERS)).toContain('| tickmesh-ws | 1,000 (900–1,100) | 0.50 | no figure |')
+  expect(read(SERVERS)).toContain('| Tickmesh on ws | 1,000 (900–1,100) | 0.50 | no figure |')
   expect(read(SERVERS)).toContain('| nengi | no figure | no figure |')
-  expect(read('README.md')).toMatch(/1,000 \(900–1,100\) on WebSocket.*Colyseus 2,000 \(1,900–3,000\)/)
-  expect(read(CHART)).toMatch(/tickmesh-ws\*<.*width="45".*>1,000<.*width="90".*>2,000</s)
-  for (const page of [SERVERS, 'README.md'])
-    expect(read(page)).toContain('1 of 3 rounds of tickmesh-ws (ticks missing).')
+  expect(read('README.md')).toMatch(/1,000 B\/s†.*Colyseus: 2,000 B\/s†.*† Some runs were invalid/s)
+  expect(read(CHART)).toMatch(/Tickmesh on ws\*<.*width="45".*>1,000<.*width="90".*>2,000</s)
+  expect(read(SERVERS)).toContain('1 of 3 rounds of Tickmesh on ws (ticks missing).')
   for (const file of [SERVERS, 'README.md', CHART]) expect(read(file)).toContain('an abacus')
 })
 
@@ -74,16 +73,48 @@ it('a crashed part is named in each of its tables, and listed for repeating', ()
   }
 })
 
-it('the saved result of one part rewrites only its own block, however often', () => {
+it('the saved result of one part rewrites only its own block and headline, however often', () => {
   const { root, read } = copyOfDocs()
-  const rest = () => read('README.md') + read(SERVERS).replace(/<!-- figures peers -->.*?<!--/s, '')
+  const rest = () =>
+    read('README.md').replace(/^(\| \[Download|The networks).*/gm, '') +
+    read(SERVERS).replace(/<!-- figures peers -->.*?<!--/s, '')
   const before = rest()
   const file = new URL('new/figures.json', root)
   saveResults(file, resultsOf({ peers }, ['peers']))
   writeDocs(root, readResults(file))
   writeDocs(root, readResults(file))
   expect(read(SERVERS).match(/abacus/g)).toHaveLength(1)
+  expect(read('README.md')).toContain('**1,000 B/s')
   expect(rest()).toBe(before)
+})
+
+it('the README quotes the pages, as `npm run bench -- figures --write-only` writes it', () => {
+  const { root, read } = copyOfDocs()
+  const before = read('README.md')
+  writeDocs(root, {})
+  expect(before).toBe(read('README.md'))
+  writeFileSync(new URL(SERVERS, root), read(SERVERS).replace('| minimal |', '| tiny |'))
+  expect(() => writeDocs(root, {})).toThrow('"minimal", which servers.md lacks')
+})
+
+it('a server that the bench could not fill has a lower bound, and an overloaded comparison has no figure', () => {
+  const run = {
+    ...{ players: 800, rampEnd: 'ticks late', memory: { loadedMb: 130 } },
+    ...{ handWrittenPlayers: 1600, handWrittenRampEnd: 'load process full', handWrittenMemory: { loadedMb: 70 } },
+  }
+  const { root, read } = copyOfDocs()
+  writeDocs(root, resultsOf({ 'load-ws': [run], 'load-uws': [{ ...run, problem: 'busy' }] }, ['load-ws', 'load-uws']))
+  expect(read(SERVERS)).toMatch(/Tickmesh on uWebSockets.js \| no figure.*uWebSockets.js \(busy\)/s)
+  expect(read('README.md')).toContain('**800†** | hand-written: at least 1,600† | 130 MB† against 70†')
+})
+
+it('a full restart counts only if all rooms came back', () => {
+  const deploy = { rooms: 9, ownRoomMs: 10, resumeMs: 20 }
+  const resume = [{ rooms: 9, deploy, crash: { ...deploy, rooms: 8 } }]
+  const handover = [{ rooms: 5, roomsMoved: 5, newcomerMs: 30, allRoomsMs: 40 }]
+  expect(block('full-restart', { resume, handover })).toMatch(
+    /deploy \| 9 \| 10 \| 20 .*crash \| no figure.*PostgreSQL \| 5 \| 30 \| 40 .*only 8 of 9/s,
+  )
 })
 
 it.each([
@@ -105,7 +136,7 @@ it('an overloaded starter has no figure, and one that did not fill a core shows 
   }
   expect(block('starters', outputs)).toContain('| 24 | 20 (10–40) | no figure | 120 |')
   expect(block('starters', outputs)).toContain('| `quest` | no figure | no figure | no figure |')
-  expect(block('headlines', outputs)).toMatch(/`strike`: 80 at 20 .*not full.*`quest`, deployed \(overload\)/s)
+  expect(block('starters', outputs)).toMatch(/`strike` \| 80 \| 20 .*`quest`, deployed \(overload\).*not full/s)
 })
 
 it('pauses count only if all players came back, and lost inputs are published', () => {

@@ -193,6 +193,8 @@ interface Both<Value> {
   readonly theirs: Value
 }
 
+export type LoadResult = ReturnType<typeof report>
+
 function report(plan: Plan, compared: Compared, ramps: Both<readonly Step[]>, memory: Both<Memory>) {
   const maxOurs = maxHeld(ramps.ours, plan.hz)
   const maxTheirs = maxHeld(ramps.theirs, plan.hz)
@@ -200,7 +202,12 @@ function report(plan: Plan, compared: Compared, ramps: Both<readonly Step[]>, me
   const of = (steps: readonly Step[], what: keyof Step) => round(median(steps.map((step) => step[what])), 3)
   const { ours, theirs } = compared
   const micros = (steps: readonly Step[]) => steps.map((step) => step.microsPerClientTick)
+  const heldNothing = plan.rooms === undefined && !(maxOurs && maxTheirs)
+  // The figures are medians, so they bear a few overloaded measurements.
+  const isOverloaded = (steps: readonly Step[]) =>
+    2 * steps.filter((step) => refusal(step, plan.hz)).length >= steps.length
   const result = {
+    problem: heldNothing || [ours, theirs].some(isOverloaded) ? 'a server did not hold the compared load' : null,
     hz: plan.hz,
     transport: plan.transport,
     players: maxOurs?.players ?? of(ours, 'players'),

@@ -1,4 +1,4 @@
-/** What the starters, shards, standbys and a large room cost. */
+/** What the starters, shards, standbys and a large room cost, and what a core holds beside a hand-written server. */
 import type { CpuRow, Setup } from '../cores/cpu.ts'
 import type { RoomCost } from '../interest/interest.ts'
 import { NO_FIGURE, numberText, ratioText, type Spread, spreadOf, spreadText, tableText } from './cells.ts'
@@ -21,7 +21,7 @@ function usualLoad(sources: Sources, starter: Starter, setup: Setup = 'deployed'
 }
 
 /** The search returns a load that the server held. Its problem only says why it found no higher one. */
-export function highestLoad(sources: Sources, starter: Starter): CpuRow | undefined {
+function highestLoad(sources: Sources, starter: Starter): CpuRow | undefined {
   if (usualLoad(sources, starter) === undefined) return undefined
   const row = sources.outputs(starter)[0]?.[starter]?.cpu.find(({ load }) => load !== 'usual')
   if (row?.problem !== undefined) sources.note(`\`${starter}\` shows its highest valid load`, [row.problem])
@@ -29,7 +29,7 @@ export function highestLoad(sources: Sources, starter: Starter): CpuRow | undefi
 }
 
 /** The value is that of the whole measurement, because a median of its thirds would hide periodic work. */
-export function corePercent(row: CpuRow | undefined): Spread | undefined {
+function corePercent(row: CpuRow | undefined): Spread | undefined {
   const thirds = spreadOf(row?.cpuShares.map((share) => 100 * share) ?? [])
   return row && thirds && { ...thirds, value: 100 * row.cpuShare }
 }
@@ -81,4 +81,37 @@ export function largeRoomTable(sources: Sources): string {
   const plainRuns = runs.map(({ withoutInterest }) => withoutInterest)
   const rows = [row('with `interest`', runs), row('without `interest`', plainRuns)]
   return tableText([`median and range of ${runs.length} rounds`, '% of a core', 'kB/s per client'], rows)
+}
+
+export function loadTable(sources: Sources): string {
+  const loads: string[] = []
+  const rows = (['load-ws', 'load-uws'] as const).flatMap((part) => {
+    const library = part === 'load-ws' ? 'ws' : 'uWebSockets.js'
+    const [output] = sources.outputs(part)
+    if (output?.problem) sources.leaveOut(part, `the run on ${library}`, [output.problem])
+    const run = output?.problem ? undefined : output
+    if (run)
+      loads.push(
+        `On ${library}, CPU time is for ${numberText(run.comparedPlayers)} players, and memory for ${numberText(run.memory.players)}.`,
+      )
+    const row = (server: string, players?: number, micros?: number, memoryMb?: number, end?: string | null) => [
+      `${server} on ${library}`,
+      // The server may hold more if the simulated players gave out first, or the search ran out of steps.
+      `${/^(load process|no step)/.test(end ?? '') ? 'at least ' : ''}${numberText(players)}`,
+      numberText(micros, 1),
+      numberText(memoryMb),
+    ]
+    return [
+      row('Tickmesh', run?.players, run?.microsPerClientTick, run?.memory.loadedMb, run?.rampEnd),
+      row(
+        'hand-written',
+        run?.handWrittenPlayers,
+        run?.handWrittenMicrosPerClientTick,
+        run?.handWrittenMemory.loadedMb,
+        run?.handWrittenRampEnd,
+      ),
+    ]
+  })
+  const headings = ['server', 'players on one core', 'CPU per player and tick, µs', 'memory, MB']
+  return `${tableText(headings, rows)}\n\n${loads.join(' ')}`
 }

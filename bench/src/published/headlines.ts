@@ -1,40 +1,86 @@
-/** The README's timed rows. They use the same functions as their pages, and name the costly cases, too. */
-import type { CostFigure } from '../peers/workloads/cost-table.ts'
-import { corePercent, highestLoad } from './capacity-tables.ts'
-import { NO_FIGURE, numberText, spreadText, tableText } from './cells.ts'
-import type { Starter } from './parts.ts'
-import { clusterPauses, machinePauses, type Pause } from './pause-tables.ts'
-import { costSpread, serversOf } from './peer-tables.ts'
-import type { Sources } from './sources.ts'
+/**
+ * The README's headlines: one figure each, with its baseline and its price. They are read from the pages, so they need
+ * no raw results, and follow whichever part was measured last.
+ */
+import { NO_FIGURE, tableText } from './cells.ts'
+import { findCell } from './page-table.ts'
+import { LEFT_OUT } from './sources.ts'
 
-export function headlinesTable(sources: Sources): string {
-  const servers = new Map(serversOf(sources, 'peers').map((server) => [server.id, server]))
-  const compared = (name: CostFigure) => {
-    const of = (id: string) => spreadText(costSpread(servers.get(id), name))
-    return `${of('tickmesh-ws')} on WebSocket, ${of('tickmesh-deployed')} with WebRTC and kept matches; hand-written ${of('hand-written-ws')}, Colyseus ${of('colyseus')}`
+/** Returns a page of docs/benchmarks, or only one of its blocks. */
+type ReadPage = (page: string, block?: string) => string
+
+export function headlinesTable(read: ReadPage): string {
+  const machines = new Set<string>()
+  const figuresOf = (page: string, block?: string, table?: string) => {
+    const text = read(page, block)
+    if (block) for (const [machine] of text.matchAll(/\d+ cores of .*?(?=, Node)/g)) machines.add(machine)
+    const isIncomplete = block !== undefined && text.includes(LEFT_OUT)
+    return (row: string, column: string, unit: string, part: 'first' | 'in brackets' = 'first') => {
+      const cell = findCell(text, row, column, table) ?? (isIncomplete ? NO_FIGURE : undefined)
+      const value = cell?.split(/ \(|\)/)[part === 'first' ? 0 : 1]
+      if (value === undefined) throw new Error(`The README quotes "${column}" of "${row}", which ${page}.md lacks.`)
+      return `${value === NO_FIGURE ? value : `${value} ${unit}`.trim()}${isIncomplete ? '†' : ''}`
+    }
   }
-  const held = (starter: Starter) => {
-    const row = highestLoad(sources, starter)
-    return `\`${starter}\`: ${row ? `${numberText(row.players)} at ${spreadText(corePercent(row))} % of a core, in ${numberText(row.memoryMb)} MB` : NO_FIGURE}`
-  }
-  const pause = (of: Pause | undefined) => (of ? `${numberText(of.medianMs)} / ${numberText(of.longestMs)}` : NO_FIGURE)
-  const kills = clusterPauses(sources, 'failover')
-  const vanishes = clusterPauses(sources, 'vanish')
-  return tableText(
-    ['what', 'on loopback, without a TLS proxy; ranges in brackets'],
+  const held = figuresOf('starters', 'starters', 'high load')
+  const peers = figuresOf('servers', 'peers')
+  const load = figuresOf('servers', 'load')
+  const kills = figuresOf('cluster', 'shard-kills')
+  const failover = figuresOf('cluster', 'failover')
+  const setups = figuresOf('cluster', 'setups')
+  const networks = figuresOf('networks')
+  const size = (client: string) => figuresOf('servers')(client, 'kB, gzipped', 'kB')
+  const latency = (row: string) => networks(row, 'key to other screen, mean, ms', 'ms')
+  const worst = '`lte-driving` | WebSocket'
+  const loadRow = () => [
+    '[Players on one core](docs/benchmarks/servers.md#against-a-server-written-by-hand): a bare game, a snapshot every tick',
+    load('Tickmesh on ws', 'players on one core', ''),
+    `hand-written: ${load('hand-written on ws', 'players on one core', '')}`,
+    `${load('Tickmesh on ws', 'memory, MB', 'MB')} against ${load('hand-written on ws', 'memory, MB', '')}`,
+  ]
+  const rows = [
     [
-      [
-        '[Players on one core](docs/benchmarks/starters.md), as deployed, with a lossy player in each WebRTC room',
-        `${held('strike')}; ${held('football')}; ${held('quest')}. Games with many rigid bodies hold fewer`,
-      ],
-      [
-        '[Latency from an input to other clients](docs/benchmarks/servers.md#other-frameworks), without loss, before interpolation: median, ms',
-        compared('ageP50Ms'),
-      ],
-      [
-        '[Pause when a shard dies](docs/benchmarks/cluster.md): median / longest, ms',
-        `${pause(machinePauses(sources)?.kill)} on one machine, from disk. With standbys: ${pause(kills?.supervised)} under a supervisor, ${pause(kills?.unsupervised)} without, ${pause(vanishes?.unsupervised)} if its machine vanishes`,
-      ],
+      '[Players on one core](docs/benchmarks/starters.md): the shooter `strike`, as deployed',
+      held('`strike`', 'players', ''),
+      `\`crates\`, with 3D physics: ${held('`crates`', 'players', '')}`,
+      `${held('`strike`', 'memory, MB', 'MB')}, at ${held('`strike`', '% of a core', '%')} of the core`,
     ],
+    ...(read('servers', 'load').trim() === '' ? [] : [loadRow()]),
+    [
+      '[Download per player](docs/benchmarks/servers.md#other-frameworks) in an action game, on a WebSocket',
+      peers('Tickmesh on ws', 'bytes down', 'B/s'),
+      `Colyseus: ${peers('Colyseus', 'bytes down', 'B/s')}`,
+      'you declare ranges and a `motion`',
+    ],
+    [
+      '[Median pause when a shard is killed](docs/benchmarks/cluster.md)',
+      kills('a shard is killed', 'pause, median, ms', 'ms'),
+      `if its machine vanishes: ${failover('a shard stops responding', 'pause, median, ms', 'ms')}`,
+      `${setups('as deployed, with `--shards 2`', 'memory, MB', 'MB')} for two shards, ${setups('as deployed |', 'memory, MB', '')} for one process`,
+    ],
+    [
+      "[From a key to a rival's screen](docs/benchmarks/networks.md#against-colyseus) on a clean network",
+      latency('`clean` | Tickmesh'),
+      `Colyseus: ${latency('`clean` | Colyseus, 100')}, tuned ${latency('`clean` | Colyseus, 50')}`,
+      `slower on LTE: ${latency('`lte` | Tickmesh')} against ${latency('`lte` | Colyseus, 100')}, tuned ${latency('`lte` | Colyseus, 50')}`,
+    ],
+    [
+      '[Hits on the worst mobile network](docs/benchmarks/networks.md); the others are about even',
+      networks(worst, 'hits, %', '%'),
+      `fixed buffers: ${networks(worst, 'hits, %', '%', 'in brackets')}`,
+      `${networks(worst, 'latency, ms', 'ms')} of latency against ${networks(worst, 'latency, ms', '', 'in brackets')}`,
+    ],
+    [
+      '[A minimal client](docs/benchmarks/servers.md#the-size-of-the-client), gzipped',
+      size('minimal'),
+      `Colyseus with prediction: ${size("Colyseus' SDK with ")}`,
+      `prediction is always in; Colyseus without it: ${size("Colyseus' SDK without")}`,
+    ],
+  ]
+  const table = tableText(
+    ['what', 'Tickmesh', 'compared with', 'the price'],
+    rows.map(([what = '', figure, ...rest]) => [what, `**${figure}**`, ...rest]),
   )
+  const incomplete = table.includes('†') ? ' † Some runs were invalid: see the page.' : ''
+  return `${table}\n\nThe networks are simulated, and Tickmesh's buffers were tuned on them. Servers ran on loopback without a TLS proxy, on ${[...machines].join(' or ')}.${incomplete}`
 }

@@ -3,17 +3,20 @@
  * Run it on an idle Linux machine, with the Node of the deployed image. `parts.ts` lists what it runs.
  *
  *   --only a,b     measures only these parts, and keeps the saved results of the others
- *   --write-only   measures nothing, and rewrites the docs from the saved results
+ *   --write-only   measures nothing, and rewrites the docs from the saved results, if there are any, and the README's
+ *                  headlines from the docs
  *   --quick        tries the parts with tiny settings. It has a results file of its own, and only prints the tables
  *
  * The exit code is 1 if a part has failed, or has an invalid measurement. The tables then say so, too.
  */
+import { execFileSync } from 'node:child_process'
 import { ensureServers } from '../../../scripts/install/servers.mjs'
+import { nodeOf } from '../../../tickmesh/test/package/other-node.ts'
 import { option, readOptions } from '../options.ts'
 import { machineText } from '../peers/markdown-table.ts'
 import { problemText } from '../problem-text.ts'
 import { finish, heading, progress } from '../report.ts'
-import { commandOf, PART_NAMES, type PartName, roundsOf } from './parts.ts'
+import { commandOf, nodeMajorOf, PART_NAMES, type PartName, roundsOf } from './parts.ts'
 import { type PartResult, readResults, saveResults } from './results.ts'
 import { runBench } from './run-bench.ts'
 import { checkMarkers, renderBlocks, writeDocs } from './write-docs.ts'
@@ -29,10 +32,9 @@ export async function run(args: readonly string[]): Promise<void> {
   if (writeOnly && only.length < PART_NAMES.length) throw new Error('--write-only measures nothing. Leave out --only.')
   const path = `test-output/figures${quick ? '-quick' : ''}.json`
   const results = readResults(new URL(path, ROOT))
-  if (writeOnly && Object.keys(results).length === 0) throw new Error(`${path} has no results. Leave out --write-only.`)
   checkMarkers(ROOT)
-  if (!writeOnly && only.includes('restart') && ensureServers(['postgres']).length === 0)
-    throw new Error('The part "restart" needs PostgreSQL. Install it, or leave that part out with --only.')
+  if (!writeOnly && (only.includes('restart') || only.includes('handover')) && ensureServers(['postgres']).length === 0)
+    throw new Error('The parts "restart" and "handover" need PostgreSQL. Install it, or leave them out with --only.')
   for (const name of writeOnly ? [] : only) {
     const result = await measure(name, quick)
     results[name] = result
@@ -53,14 +55,17 @@ export async function run(args: readonly string[]): Promise<void> {
 
 async function measure(name: PartName, isQuick: boolean): Promise<PartResult> {
   const command = commandOf(name, isQuick)
+  const major = nodeMajorOf(name)
+  const node = major === undefined ? process.execPath : await nodeOf(major)
+  const machine = machineText(execFileSync(node, ['--print', 'process.versions.node'], { encoding: 'utf8' }).trim())
   const fromMs = performance.now()
   const outputs: PartResult['outputs'] = []
   while (outputs.length < (isQuick ? 1 : roundsOf(name))) {
     heading(`${name}: npm run bench -- ${command}`)
-    const output = await runBench(command).catch(problemText)
+    const output = await runBench(command, node).catch(problemText)
     if (typeof output === 'string') console.error(output)
     outputs.push(output)
   }
   const seconds = Math.round((performance.now() - fromMs) / 1000)
-  return { command, machine: machineText(), date: new Date().toISOString().slice(0, 10), seconds, outputs }
+  return { command, machine, date: new Date().toISOString().slice(0, 10), seconds, outputs }
 }

@@ -7,6 +7,8 @@ interface Part {
   readonly quick: string
   /** How often the command runs, if the bench has no rounds of its own. */
   readonly rounds?: number
+  /** The major version of Node that the part needs. By default, it runs on this process's. */
+  readonly node?: string
 }
 
 export const STARTERS = ['dots', 'crates', 'land', 'party', 'racers', 'quest', 'strike', 'football'] as const
@@ -14,6 +16,10 @@ export type Starter = (typeof STARTERS)[number]
 
 function cores(options: string): Part {
   return { command: `cores --starters ${options}`, full: '--seconds 6', quick: '--usual-only --warm-up 2 --seconds 1' }
+}
+
+function load(transport: string): Part {
+  return { command: `load --hz 20 --transport ${transport}`, full: '--pairs 4', quick: '--quick --rooms 1 --pairs 1' }
 }
 
 const PARTS = {
@@ -42,6 +48,11 @@ const PARTS = {
   failover: { command: 'failover', full: '--kills 6', quick: '--kills 2 --matches 3' },
   vanish: { command: 'failover --fault vanish', full: '--kills 3', quick: '--kills 1 --matches 3' },
   restart: { command: 'restart --seconds 0', full: '--restarts 3', quick: '--restarts 1' },
+  resume: { command: 'resume', full: '--rooms 500', quick: '--rooms 3' },
+  handover: { command: 'handover --game idle --played 2', full: '--rooms 2000', quick: '--rooms 5' },
+  'load-ws': load('ws'),
+  // The repository's copy of uWebSockets.js has no native code for later versions.
+  'load-uws': { ...load('uWebSockets.js'), node: '20' },
   'large-room': { command: 'interest', full: '--seconds 5', quick: '--seconds 2', rounds: 3 },
 } satisfies Record<string, Part>
 
@@ -56,4 +67,9 @@ export function commandOf(name: PartName, isQuick: boolean): string {
 export function roundsOf(name: PartName): number {
   const { rounds = 1 }: Part = PARTS[name]
   return rounds
+}
+
+export function nodeMajorOf(name: PartName): string | undefined {
+  const { node }: Part = PARTS[name]
+  return node
 }

@@ -2,7 +2,7 @@
 import { numberText, tableText } from './cells.ts'
 import type { Sources } from './sources.ts'
 
-export interface Pause {
+interface Pause {
   readonly medianMs: number | undefined
   readonly longestMs: number | undefined
 }
@@ -22,7 +22,7 @@ function counted(counts: Readonly<Record<string, number>>): string[] {
   return Object.entries(counts).flatMap(([name, count]) => (count > 0 ? `${name}: ${count}` : []))
 }
 
-export function clusterPauses(sources: Sources, part: 'failover' | 'vanish') {
+function clusterPauses(sources: Sources, part: 'failover' | 'vanish') {
   const [run] = sources.outputs(part)
   if (run === undefined) return undefined
   const lost = counted({ 'matches lost': run.matchesLost, 'players who did not resume': run.clientsWithoutFrames })
@@ -50,7 +50,7 @@ export function failoverTable(sources: Sources): string {
   return `${table}\n\n${[kills, vanishes].flatMap((run) => run?.summary ?? []).join('\n')}`
 }
 
-export function machinePauses(sources: Sources) {
+function machinePauses(sources: Sources) {
   const faults = sources.outputs('shard-kills')[0]?.football?.faults
   if (faults === undefined) return undefined
   const problems = counted({
@@ -87,6 +87,28 @@ export function restartTable(sources: Sources): string {
       row('the host stops the server, and starts another on the same volume', deploy),
       row('the host kills the server, and starts another on the same volume', kill),
       row('the old and the new server run side by side, with one PostgreSQL', overlap),
+    ],
+  )
+}
+
+export function fullRestartTable(sources: Sources): string {
+  const [disk] = sources.outputs('resume')
+  const [database] = sources.outputs('handover')
+  const row = (part: 'resume' | 'handover', event: string, rooms = 0, back = 0, ...times: (number | undefined)[]) => {
+    if (back < rooms) sources.leaveOut(part, event, [`only ${back} of ${rooms} rooms resumed`])
+    return [event, ...[rooms || undefined, ...times].map((value) => numberText(back < rooms ? undefined : value))]
+  }
+  const fromDisk = (event: 'deploy' | 'crash') => {
+    const { rooms, ownRoomMs, resumeMs } = disk?.[event] ?? {}
+    return row('resume', `\`strike\` from disk, after a ${event}`, disk?.rooms, rooms, ownRoomMs, resumeMs)
+  }
+  const { rooms, roomsMoved, newcomerMs, allRoomsMs } = database ?? {}
+  return tableText(
+    ['what resumes', 'rooms', 'first player seated, ms', 'all rooms back, ms'],
+    [
+      fromDisk('deploy'),
+      fromDisk('crash'),
+      row('handover', 'idle rooms through PostgreSQL', rooms, roomsMoved, newcomerMs, allRoomsMs),
     ],
   )
 }

@@ -2,8 +2,11 @@ import type { StarterResult } from '../cores/cores.ts'
 import type { FailoverResult } from '../failover/failover.ts'
 import type { RoomCost } from '../interest/interest.ts'
 import type { DuelResult } from '../latency/duel/duel-table.ts'
+import type { LoadResult } from '../load/load.ts'
 import type { WorkloadResult } from '../peers/workloads/run-workload.ts'
+import type { HandoverResult } from '../restart/handover.ts'
 import type { RestartPauses } from '../restart/restart.ts'
+import type { ResumeResult } from '../restart/resume.ts'
 import { PART_NAMES, type PartName, type Starter } from './parts.ts'
 import type { Results } from './results.ts'
 
@@ -14,8 +17,14 @@ interface Outputs extends Record<Starter | 'setups' | 'shard-kills', Partial<Rec
   failover: FailoverResult
   vanish: FailoverResult
   restart: { pauses: RestartPauses }
+  resume: ResumeResult
+  handover: HandoverResult
+  'load-ws': LoadResult
+  'load-uws': LoadResult
   'large-room': RoomCost & { withoutInterest: RoomCost | { failed: string } }
 }
+
+export const LEFT_OUT = 'Left out as invalid'
 
 /** Gives one table its results, and records for the table's footer which parts it read and what it left out. */
 export class Sources {
@@ -40,7 +49,7 @@ export class Sources {
 
   leaveOut(part: PartName, what: string, reasons: readonly string[]): void {
     this.invalid.add(part)
-    this.note(`Left out as invalid: ${what}`, reasons)
+    this.note(`${LEFT_OUT}: ${what}`, reasons)
   }
 
   note(text: string, reasons: readonly string[]): void {

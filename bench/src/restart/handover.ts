@@ -25,6 +25,8 @@ const SCRIPT = new URL('./handover-process.ts', import.meta.url)
 const PLAY_MS = 3_000
 const RESUME_MS = 120_000
 
+export type HandoverResult = Record<'rooms' | 'roomsMoved' | 'newcomerMs' | 'allRoomsMs', number>
+
 export async function run(args: readonly string[]): Promise<void> {
   const {
     game: name,
@@ -81,7 +83,14 @@ export async function run(args: readonly string[]): Promise<void> {
     const cpu = { oldCpuMs: round(oldLaterMs - oldMs, 0), newCpuMs: round(nextLaterMs - nextMs, 0) }
     const figures = { roomsMoved, roomsLeft, sentKb, newcomerMs, allRoomsMs, ...cpu, exitMs }
     figuresTable({ [name]: figures })
-    finish(args, { kind: 'handover', game: name, rooms, played, delayMs, kbps, ...figures })
+    finish(args, {
+      kind: 'handover',
+      game: name,
+      played,
+      delayMs,
+      kbps,
+      ...({ rooms, ...figures } satisfies HandoverResult),
+    })
   } finally {
     for (const player of players) void player.leave()
     await Promise.all(servers.map((server) => server.stop()))

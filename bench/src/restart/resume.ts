@@ -25,6 +25,10 @@ import { loadStarter } from './starter.ts'
 /** A journal begins anew after about 5 s. */
 const PLAY_MS = 6_000
 
+export interface ResumeResult extends Record<'deploy' | 'crash', Record<'rooms' | 'ownRoomMs' | 'resumeMs', number>> {
+  readonly rooms: number
+}
+
 export async function run(args: readonly string[]): Promise<void> {
   const { starter, rooms } = readOptions(args, {
     starter: option.choice(['strike', 'crates'] as const),
@@ -93,7 +97,7 @@ export async function run(args: readonly string[]): Promise<void> {
     heading(`${rooms} rooms of ${starter}`)
     const figures = { deploy: await measure('deploy'), crash: await measure('crash') }
     figuresTable(figures)
-    finish(args, { kind: 'resume', starter, ...figures })
+    finish(args, { kind: 'resume', starter, ...({ rooms, ...figures } satisfies ResumeResult) })
   } finally {
     rmSync(folder, { recursive: true })
   }
