@@ -31,7 +31,7 @@ const DEAD_MS = 1_200
 
 /** Each player has an origin of its own, so that the two share no storage. Their keys lead them in circles. */
 const PLAYERS = [
-  { name: 'first', host: '127.0.0.1', keys: 'WDSA', turnMs: 700 },
+  { name: 'first', host: '127.0.0.1', keys: 'WDSA', turnMs: 750 },
   { name: 'second', host: 'localhost', keys: 'SDWA', turnMs: 550 },
 ]
 
@@ -83,6 +83,7 @@ async function record(folder: string): Promise<Frame[]> {
     await show('starting', 'tickmesh start: a new process')
     return await StartedGame.during(folder, [...flags, '--port', port], async (server) => {
       await server.until('the players to get their seats back', async () => (await resumes(port)) >= PLAYERS.length)
+      for (const frame of page.frames()) await frame.getByText('Reconnecting').waitFor({ state: 'hidden' })
       await show('up', 'The same match goes on')
       await wait(PLAY_MS)
       return [...frames]
@@ -93,11 +94,13 @@ async function record(folder: string): Promise<Frame[]> {
 }
 
 async function startPlayers(page: Page, port: string): Promise<void> {
+  // A client without the focus releases its keys, and only one frame can have it.
+  await page.addInitScript('document.hasFocus = () => true')
   for (const { name, host, keys, turnMs } of PLAYERS) {
     const frame = page.frame(name)
     if (frame === null) throw new Error(`stage.html has no iframe "${name}".`)
     await frame.goto(`http://${host}:${port}/`)
-    // Only one frame can have the real keyboard. In turns, this presses the next key and releases the one before it.
+    // In turns, this presses the next key and releases the one before it.
     await frame.evaluate(`{
       let turn = 0
       const key = (type, at) => document.body.dispatchEvent(new KeyboardEvent(type, { code: 'Key' + '${keys}'[at % 4], bubbles: true }))
