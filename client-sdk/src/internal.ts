@@ -4,7 +4,9 @@ export {
   OneShotListeners,
   /** @deprecated Use `OneShotListeners`. */
   OneShotListeners as EndListeners,
+  report,
 } from './api/listeners.ts'
+export type { RoomFrame } from './api/room.ts'
 export { addStyle } from './browser/add-style.ts'
 export { realHost, takeFocus } from './browser/system-host.ts'
 export { readServerMessage } from './connection/read-server-message.ts'
@@ -13,6 +15,7 @@ export { InputLatch } from './input/deprecated.ts'
 export { InputAccumulator } from './input/input-accumulator.ts'
 export { drawnOrigin } from './input/shot-origin.ts'
 export { regionForLink } from './join/join.ts'
+export { startPlaying } from './keep-playing.ts'
 export type { WrapJoins } from './room/join-handshake.ts'
 export {
   GameMessageEncoder,
@@ -26,3 +29,4 @@ export {
   ReliableSendQueue as MessagesToServer,
 } from './session/reliable-send-queue.ts'
 export { RoomAttributes } from './session/room-attributes.ts'
+export type { PlayTarget } from './travel-follower.ts'

@@ -2,11 +2,11 @@
 
 import { type Game, NetError, retryOf, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
-import type { JoinOptions } from './api/join-options.ts'
+import type { JoinAgainOptions, JoinOptions } from './api/join-options.ts'
 import { isPlace } from './api/regions-api.ts'
 import type { Room } from './api/room.ts'
 import type { ReloadWhen } from './page/auto-reload.ts'
-import { statusLine } from './page/status-line.ts'
+import { type StatusLine, statusLine } from './page/status-line.ts'
 import type { StatusTexts } from './page/status-texts.ts'
 import { type OtherGame, otherGame, type PlayTarget, TravelFollower } from './travel-follower.ts'
 
@@ -47,6 +47,17 @@ export function keepPlaying<S extends Shape>(
   play: (room: Room<S>) => void,
 ): void {
   checkOptions('keepPlaying', options)
+  startPlaying(game, where, options, play)
+}
+
+/** A caller that wants to stop aborts the signals of `options` and `laterJoins`, leaves the room, and removes the line. */
+export function startPlaying<S extends Shape>(
+  game: Game<S>,
+  where: PlayTarget<S>,
+  options: KeepPlayingOptions<S>,
+  play: (room: Room<S>) => void,
+  laterJoins?: JoinAgainOptions,
+): StatusLine<Room<Shape>> {
   const { texts, reloadWhen: when, games, ...rest } = options
   const first = otherGame(game, options, play)
   const travelFollower = new TravelFollower(first, games)
@@ -82,7 +93,7 @@ export function keepPlaying<S extends Shape>(
     room.onClose((reason) => {
       const { code } = reason
       const isFinal = code !== 'TRAVEL' && retryOf(code) === 'never'
-      const next = isFinal && travelFollower.isOver(code) ? start : () => travelFollower.next(room)
+      const next = isFinal && travelFollower.isOver(code) ? start : () => travelFollower.next(room, laterJoins)
       const again = () => {
         if (code === 'TRAVEL') line.joining()
         else line.reconnecting()
@@ -95,4 +106,5 @@ export function keepPlaying<S extends Shape>(
   }
   line.joining()
   enter(start)
+  return line
 }

@@ -157,7 +157,7 @@ export const parts: readonly Part[] = [
         'listeners, actions and state; rendering frames and playing events',
       ),
       page('manual/controls.md', 'Controls', 'keyboard, mouse, touch screen and gamepad'),
-      page('manual/sprites.md', 'Sprites and Phaser', 'one sprite or mesh per entity; stepping Phaser'),
+      page('manual/sprites.md', 'Sprites and Phaser', 'one sprite or mesh per entity; a room in a Phaser scene'),
       page('manual/react.md', 'React', 'hooks for rooms, players and the lobby'),
       page('manual/messages.md', 'Messages and requests', 'reliable messages, and RPCs to the server'),
       page('manual/effects.md', 'Effects', 'reliable, retried calls to your own backend'),

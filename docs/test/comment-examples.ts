@@ -23,6 +23,7 @@ const MAX_USED = [
   ['tickmesh/client', 'client-sdk/src/browser/safe-storage.ts', 'safeStorage'],
   ['tickmesh/canvas', 'tickmesh/src/canvas/world-canvas.ts', 'worldCanvas'],
   ['tickmesh/controls', 'tickmesh/src/controls/controls.ts', 'controls'],
+  ['tickmesh/phaser', 'tickmesh/src/phaser/play-in-scene.ts', 'playInScene'],
   ['tickmesh/sound', 'tickmesh/src/sound/index.ts', 'playSound'],
   ['tickmesh/testing', 'tickmesh/src/testing/test-match.ts', 'testMatch'],
 ] as const

@@ -47,16 +47,7 @@ export interface EntityObjects<Entity, Drawn> {
  *       update: (image, ball) => image.setPosition(ball.x, ball.y),
  *       remove: (image) => image.destroy(),
  *     })
- *     const { loop } = scene.game
- *     room.onFrame((view, frame) => {
- *       if (!loop.started) return // The Phaser game was destroyed.
- *       balls.show(view.ball, frame)
- *       // In its own loop, Phaser would draw these positions one frame late.
- *       loop.sleep()
- *       if (loop.hasFpsLimit) loop.stepLimitFPS(frame.nowMs)
- *       else loop.step(frame.nowMs)
- *     })
- *     room.onClose(() => loop.started && loop.wake())
+ *     playInScene(scene, room, (room) => room.onFrame((view, frame) => balls.show(view.ball, frame)))
  *
  *     // three.js
  *     const balls = entityObjects({

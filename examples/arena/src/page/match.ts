@@ -5,6 +5,7 @@
 
 import { type EventInfo, type FrameInfo, join, type Room } from '@tickmesh/client'
 import type { CloseReason, LobbyPlace, NetError, Seat } from '@tickmesh/shared'
+import { playInScene } from 'tickmesh/phaser'
 import type { ArenaEvents, ArenaView, FighterView } from '../arena-room.ts'
 import { type ArenaShape, arena } from '../game.ts'
 import { MUZZLE, player } from '../tuning.ts'
@@ -108,7 +109,7 @@ export class Match {
     this.parts = parts
     this.controls = arenaControls(parts.surface)
     this.ended = new Promise((resolve) => room.onClose(resolve))
-    room.onFrame((view, frame) => this.frame(view, frame))
+    playInScene(parts.stage.scene, room, ({ onFrame }) => onFrame((view, frame) => this.frame(view, frame)))
     room.onAttributes(() => this.showScores())
     room.onStall((stall) => parts.notice.stall(stall, arena.tickRate))
     room.onConnection((state) => parts.notice.connection(state))

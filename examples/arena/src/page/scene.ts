@@ -1,7 +1,4 @@
-/**
- * The Phaser scene, which draws the frames of a match. During a match, `render` runs inside the room's frame callback,
- * so that the screen shows each frame at once. Phaser's own loop runs only between matches.
- */
+/** The Phaser scene, which draws the frames of a match. */
 
 import type { EntityObjects, FrameInfo } from '@tickmesh/client'
 import Phaser from 'phaser'
@@ -33,13 +30,13 @@ export interface Frame extends FrameInfo {
 }
 
 export class Stage {
+  readonly scene: Phaser.Scene
   readonly effects: Effects
   readonly fighters: Fighters
   readonly debug: DebugLayer
   readonly view: ViewCamera
   private readonly rockets: EntityObjects<RocketView, unknown>
   private readonly pickups: EntityObjects<PickupView, unknown>
-  private readonly loop: Phaser.Core.TimeStep
   private matchRuns = false
 
   constructor(scene: Phaser.Scene) {
@@ -51,7 +48,7 @@ export class Stage {
     this.pickups = pickupSprites(scene)
     this.debug = new DebugLayer(scene)
     this.view = new ViewCamera(scene.cameras.main)
-    this.loop = scene.game.loop
+    this.scene = scene
   }
 
   /** Called by Phaser in each step of its loop. */
@@ -61,7 +58,6 @@ export class Stage {
   }
 
   render(frame: Frame): void {
-    if (!this.loop.started) return // The Phaser game was destroyed.
     this.matchRuns = true
     const { view, nowMs } = frame
     const own = [...view.player].find(({ owner }) => owner === frame.own)
@@ -76,19 +72,14 @@ export class Stage {
     this.rockets.show(view.rocket, frame)
     this.pickups.show(view.pickup, frame)
     this.debug.draw(frame.server?.player ?? [], frame.server?.rocket ?? [], nowMs)
-    this.loop.sleep()
-    if (this.loop.hasFpsLimit) this.loop.stepLimitFPS(nowMs)
-    else this.loop.step(nowMs)
   }
 
-  /** Removes the match from the scene except the pickups, and lets Phaser's own loop run again. */
+  /** Removes the match from the scene except the pickups. */
   endMatch(): void {
-    if (!this.loop.started) return
     this.matchRuns = false
     this.fighters.clear()
     this.rockets.clear()
     this.debug.clear()
-    this.loop.wake()
   }
 }
 

@@ -1,6 +1,7 @@
 /** Draws a match for a viewer who does not play in it: a spectator, or the viewer of a recording. */
 import type { FrameInfo, Room } from '@tickmesh/client'
 import type { Seat } from '@tickmesh/shared'
+import { playInScene } from 'tickmesh/phaser'
 import type { ArenaView } from '../arena-room.ts'
 import type { ArenaShape } from '../game.ts'
 import type { Boards, Score } from '../page/boards.ts'
@@ -31,7 +32,7 @@ export class Onlooker {
   constructor(room: Room<ArenaShape>, parts: OnlookerParts) {
     this.room = room
     this.parts = parts
-    room.onFrame((view, frame) => this.frame(view, frame))
+    playInScene(parts.stage.scene, room, ({ onFrame }) => onFrame((view, frame) => this.frame(view, frame)))
     room.onAttributes(() => this.showScores())
     for (const name of EVENTS) room.onEvent(name, (values) => this.show({ name, values } as ArenaEvent))
   }

@@ -2,6 +2,7 @@
 import Phaser from 'phaser'
 import { hasFastWebGl } from 'tickmesh/canvas'
 import { type EntityOf, entityObjects, type FrameInfo, type RoomOf } from 'tickmesh/client'
+import { playInScene } from 'tickmesh/phaser'
 import type { game } from './game.ts'
 import { CONFETTI, drawPitch, paintTextures } from './pictures.ts'
 import { pitch, radius } from './pitch.ts'
@@ -64,18 +65,12 @@ export class Stage {
 
   play(room: RoomOf<typeof game>): void {
     this.#room = room
-    this.#players.clear()
-    const { loop } = this.#scene.game
-    room.onFrame((view, frame) => {
-      if (!loop.started) return // The Phaser game was destroyed.
-      this.#players.show(view.player, frame)
-      this.#balls.show(view.ball, frame)
-      // In its own loop, Phaser would draw these positions one frame late.
-      loop.sleep()
-      if (loop.hasFpsLimit) loop.stepLimitFPS(frame.nowMs)
-      else loop.step(frame.nowMs)
+    playInScene(this.#scene, room, (room) => {
+      room.onFrame((view, frame) => {
+        this.#players.show(view.player, frame)
+        this.#balls.show(view.ball, frame)
+      })
     })
-    room.onClose(() => loop.started && loop.wake())
   }
 
   celebrate(x: number, y: number): void {
