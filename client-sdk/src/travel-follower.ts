@@ -10,6 +10,7 @@ import { join } from './join/join.ts'
 import { waitUntil } from './platform/abortable-timer.ts'
 import type { ClientHost } from './platform/client-host.ts'
 import { joinOverride } from './room/join-dev-override.ts'
+import { playerSuffix } from './session/local-player.ts'
 import { retryJoin } from './session/rejoin.ts'
 import { isVersionMismatch } from './session/version-mismatch.ts'
 
@@ -82,7 +83,7 @@ export class TravelFollower {
       this.now = (await joinOverride.choose(this.#games)) ?? first
       return join(this.now.game, url, asked)
     }
-    this.#key = `tickmesh travel ${first.game.id} ${room}`
+    this.#key = `tickmesh travel ${first.game.id} ${room}${playerSuffix(asked)}`
     // A ticket is for this very room.
     if (ticket !== undefined) this.#store(undefined)
     const stored = this.#host.page?.read(this.#key)

@@ -96,6 +96,12 @@ export interface JoinOptions<S extends Shape> {
    * share a secret.
    */
   readonly guest?: string
+  /**
+   * Which player of this tab joins, for local multiplayer; 1 by default. Each number is a separate guest, and returns to
+   * its own seat and travel destination after a reload. A lobby reservation is for one player, so let the others join
+   * by `room`.
+   */
+  readonly localPlayer?: number
   /** A signed ticket for a reserved seat; valid for one join. It names the room, so `room` may be left out. */
   readonly ticket?: string
   /**

@@ -6,9 +6,9 @@ import type { GuestSecretStore } from '../platform/client-host.ts'
 /** With these secrets, connections that open at the same time are one guest, and so are those of a page without storage. */
 const inMemory: Record<string, string> = {}
 
-export function guestSecretStorage(urls: readonly string[]): GuestSecretStore {
+export function guestSecretStorage(urls: readonly string[], suffix = ''): GuestSecretStore {
   const tab = IN_DEVELOPMENT ? (new URLSearchParams(globalThis.location?.search).get('guest') ?? '') : ''
-  const keys = urls.map((url) => `tickmesh guest${tab} ${withDefaultPath(url).split('?')[0]}`)
+  const keys = urls.map((url) => `tickmesh guest${tab} ${withDefaultPath(url).split('?')[0]}${suffix}`)
   return {
     get secret() {
       let secret: string | null | undefined

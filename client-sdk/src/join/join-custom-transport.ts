@@ -12,7 +12,7 @@ import type { ClientHost } from '../platform/client-host.ts'
 import { ClientSyncTest } from '../prediction/client-sync-test.ts'
 import type { Redial } from '../session/reconnect-attempt.ts'
 import { joinWithRetry } from '../session/rejoin.ts'
-import { connectAndJoin, type Dial } from './join.ts'
+import { connectAndJoin, type Dial, withJoinOrder } from './join.ts'
 import { joinOpenLink } from './join-open-link.ts'
 
 /** @internal `redial` opens another link when the first one is lost. Without it, a lost link ends the room. */
@@ -56,6 +56,7 @@ export function joinThrough<S extends Shape>(
 ): Promise<Room<S>> {
   checkOptions('joinThrough', options)
   const { development = false, syncTestTicks = development ? 1 : 0 } = options
-  const full = development || syncTestTicks > 0 ? { ...options, SyncTest: ClientSyncTest } : options
+  const ordered = withJoinOrder(options)
+  const full = development || syncTestTicks > 0 ? { ...ordered, SyncTest: ClientSyncTest } : ordered
   return joinWithRetry(host, options, () => connectAndJoin(game, url, full, host, open))
 }

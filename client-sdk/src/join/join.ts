@@ -29,6 +29,7 @@ import { joinOverride } from '../room/join-dev-override.ts'
 import type { JoinedRoom } from '../room/joined-room.ts'
 import { guestSecretStoreOf } from '../session/guest-identity.ts'
 import { joinReservation, VISITORS } from '../session/join-reservation.ts'
+import { playerSuffix } from '../session/local-player.ts'
 import { MAX_FULL_ROOMS, nextOverflowRoom } from '../session/overflow-room.ts'
 import type { Redial } from '../session/reconnect-attempt.ts'
 import { joinWithRetry } from '../session/rejoin.ts'
@@ -42,6 +43,7 @@ const AGAIN_MS = 500
 /** Time limit of one dial while there are other addresses to try. A dead machine does not answer at all. */
 const ONE_OF_SOME_MS = 3_000
 const MOMENT_MS = 1_000
+let joinCalls = 0
 
 /**
  * Joins a room at a server's URL, or takes a seat that the lobby reserved. A URL without a host, such as `/tickmesh`,
@@ -61,8 +63,12 @@ export async function join<S extends Shape>(
   options: JoinOptions<S> = {},
 ): Promise<Room<S>> {
   checkOptions('join', options)
-  const full = await withSyncTest(options)
+  const full = await withSyncTest(withJoinOrder(options))
   return joinWithRetry(realHost(), options, () => joinAnywhere(game, where, full))
+}
+
+export function withJoinOrder<S extends Shape>(options: JoinOptions<S>): HandshakeOptions<S> {
+  return { ...options, joinOrder: ++joinCalls }
 }
 
 /** The code for regions is loaded only by pages that have them. */
@@ -94,7 +100,7 @@ function joinAt<S extends Shape>(
   const { url, lobby } = place
   const urls = lobby === undefined ? [] : [serverUrl(url), lobby]
   const who = VISITORS.get(place) ?? {
-    keeper: guestSecretStoreOf(realHost(), [lobby ?? serverUrl(url)], options.guest),
+    keeper: guestSecretStoreOf(realHost(), [lobby ?? serverUrl(url)], options),
   }
   // Players of a lobby want this very room, also when its ticket is used up.
   return joinReservation(place, (seat) =>
@@ -126,7 +132,9 @@ async function joinFromPage<S extends Shape>(
   // Not awaited, so that the page has the room at once and misses no event.
   if (options.development === true) {
     const warn = (problem: string) => realHost().warn?.(problem)
-    void import('../room/devtools-rooms.ts').then(({ exposeToDevtools }) => exposeToDevtools(room, warn))
+    void import('../room/devtools-rooms.ts').then(({ exposeToDevtools }) =>
+      exposeToDevtools(room, warn, options.localPlayer),
+    )
   }
   return room
 }
@@ -168,7 +176,7 @@ export async function connectAndJoin<S extends Shape>(
   host: ClientHost,
   open: Dial,
 ): Promise<Room<S>> {
-  const { link, iceServers, signal, keeper = guestSecretStoreOf(host, [url], options.guest) } = options
+  const { link, iceServers, signal, keeper = guestSecretStoreOf(host, [url], options) } = options
   // The download of Rapier does not count against the time limit, and the server does not wait for it.
   const loading = game.physics?.loading()
   if (loading) await loading
@@ -184,8 +192,9 @@ export async function connectAndJoin<S extends Shape>(
     open(url, { ...dialling, ...((better || where.lacksWebRtc) && { link: better ? 'webrtc' : 'websocket' }), signal })
   // A spectator must not take the seat of a player whose page was left in the same tab.
   const role = options.spectate ? 'spectator ' : ''
-  const key = `${game.id} ${options.room ?? 'main'}`
-  const saved = options.saved ?? (host.page && new SavedSession(host.page, `${role}${url} ${key}`, role + key))
+  const key = `${game.id} ${options.room ?? 'main'}${playerSuffix(options)}`
+  const saved =
+    options.saved ?? (host.page && new SavedSession(host.page, `${role}${url} ${key}`, role + key, options.joinOrder))
   const again: ConnectionRoute<S>['again'] =
     options.again ?? ((next, changes) => connectAndJoin(next, url, rejoinOptions(options, changes), host, open))
   let { room } = options
@@ -224,7 +233,7 @@ export async function connectAndJoin<S extends Shape>(
   let keepsSeat = false
   const connectAnew = (): Promise<Room<S>> =>
     connect().catch((error: unknown) => {
-      if (keepsSeat || saved?.created !== undefined) saved?.giveBack()
+      if (keepsSeat || saved?.created !== undefined) saved?.giveBack(signal?.aborted)
       throw error
     })
   if (saved === undefined || before === undefined) return connectAnew()
@@ -243,7 +252,7 @@ export async function connectAndJoin<S extends Shape>(
     keepsSeat = isVersionMismatch(code)
     // A match that moves on may fit this page a moment later. A new join would then get a second seat.
     if (keepsSeat ? saved.wasRefused : code === 'LEFT' || retryResumeOf(code) !== 'never') {
-      saved.giveBack()
+      saved.giveBack(signal?.aborted)
       throw error
     }
   } finally {

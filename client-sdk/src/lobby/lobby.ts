@@ -71,7 +71,7 @@ export async function lobbyOver<S extends Shape>(
     )
   if (signal?.aborted === true) throw new NetError(CANCELLED.code, CANCELLED.message, '')
   const about = { t: 'lobby', protocol: PROTOCOL_VERSION, game: game.id, schema: game.schemaHash >>> 0 }
-  const keeper = host.keeper ?? guestSecretStoreOf(host, urls, options.guest)
+  const keeper = host.keeper ?? guestSecretStoreOf(host, urls, options)
   const hello = async (shown: LobbyFilter, resume: string): Promise<object> => {
     const credential = typeof auth === 'function' ? await auth() : auth
     return {

@@ -43,7 +43,7 @@ export async function lobbyInRegions(
 ): Promise<Lobby> {
   const world = realEnvironment(client)
   const picker = new RegionPicker(regions, world)
-  const keeper = client.keeperOf(world.host, picker.list.urls, options.guest)
+  const keeper = client.keeperOf(world.host, picker.list.urls, options)
   const visit = async ({ region, url }: Target, asked: LobbyOptions): Promise<Visit> => ({
     region,
     hall: await openLobby(

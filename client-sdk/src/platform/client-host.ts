@@ -23,8 +23,8 @@ export interface ClientPage {
   read(key: string): string | undefined
   /** Writes to the tab's storage; undefined removes the key. Never throws. */
   write(key: string, value: string | undefined): void
-  /** The browser's guest for the server that has these URLs. */
-  guest?(urls: readonly string[]): GuestSecretStore
+  /** The browser's guest for the server that has these URLs. `suffix` tells the players of one tab apart. */
+  guest?(urls: readonly string[], suffix?: string): GuestSecretStore
   /** Wall-clock time in ms. Unlike `now`, it continues after a reload. */
   wallMs(): number
 }

@@ -31,7 +31,7 @@ export async function joinInRegions<S extends Shape>(
   const { host } = world
   const visitor = place && VISITORS.get(place)
   const options: HandshakeOptions<S> = {
-    keeper: keeperOf(host, list.urls, given.guest),
+    keeper: keeperOf(host, list.urls, given),
     ...visitor,
     ...given,
     ...(place && { room: place.room, overflow: false }),
@@ -71,7 +71,7 @@ export async function joinInRegions<S extends Shape>(
   // All who open a link must meet, also if the link is older than the regions.
   const ofLink = place && (list.find(place.region) ?? list.all[0])
   const last = picker.beforeReload('room', asked)
-  const hasSeat = (url: string) => host.page !== undefined && isSeatKept(host.page, url, game.id, room ?? 'main')
+  const hasSeat = (url: string) => host.page !== undefined && isSeatKept(host.page, url, game.id, room ?? 'main', given)
   // A travel may have led the player out of the region that the page names.
   const ofSeat = last && hasSeat(last.urls[0]) ? last : undefined
   const fixed = ofCode ?? ofLink ?? ofSeat ?? list.chosen(asked)

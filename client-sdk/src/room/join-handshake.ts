@@ -50,6 +50,8 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   /** What the client has of the room's level, from an earlier connection. */
   readonly heldLevel?: object | undefined
   readonly saved?: SavedSession | undefined
+  /** Counts the page's calls of `join`. It stays the same in retries, `joinAgain` and travel. */
+  readonly joinOrder?: number
   /** Addresses at which to look for the room, besides the URL. */
   readonly urls?: readonly string[]
   /** How many rooms in a row have ended soon after they were joined. The more, the longer `joinAgain` waits. */

@@ -1,5 +1,6 @@
 /** Decides which guest a client is. */
 import type { ClientHost, GuestSecretStore } from '../platform/client-host.ts'
+import { type LocalPlayer, playerSuffix } from './local-player.ts'
 
 /**
  * `urls` are those that the author named, never those of a redirect: a server must not choose whose secret it gets or
@@ -8,7 +9,8 @@ import type { ClientHost, GuestSecretStore } from '../platform/client-host.ts'
 export function guestSecretStoreOf(
   { page }: ClientHost,
   urls: readonly string[],
-  given: string | undefined,
+  options: LocalPlayer & { readonly guest?: string | undefined },
 ): GuestSecretStore {
-  return (given ? undefined : page?.guest?.(urls)) ?? { secret: given ?? '' }
+  const { guest } = options
+  return (guest ? undefined : page?.guest?.(urls, playerSuffix(options))) ?? { secret: guest ?? '' }
 }

@@ -6,8 +6,15 @@ type Given = Readonly<Record<string, unknown>>
 /** The buttons of the standard mapping, in its order, as an Xbox pad names them. */
 const PAD = 'A B X Y LB RB LT RT Back Start LS RS Up Down Left Right'
 
-export function checkBindings(options: { buttons?: object; keys?: object; stick?: unknown }): void {
-  const { buttons, keys, stick } = options
+export function checkBindings(options: {
+  buttons?: object
+  keys?: object
+  stick?: unknown
+  gamepadIndex?: unknown
+}): void {
+  const { buttons, keys, stick, gamepadIndex } = options
+  if (!isOff(gamepadIndex) && !(Number.isInteger(gamepadIndex) && Number(gamepadIndex) >= 0))
+    warn('gamepadIndex', gamepadIndex, 'Write 0 for the first gamepad, 1 for the second, or false for none.')
   checkChoice('stick', stick, [true, false, 'left', 'both'])
   if (keys && !isRecord(keys)) warn('keys', keys, 'Write { up: ["KeyI"], down: ["KeyK"] }.')
   else for (const [way, codes] of Object.entries(keys ?? {})) checkKeys(`keys.${way}`, codes)

@@ -41,6 +41,11 @@ export interface ControlsOptions<Name extends string> {
   /** The keys to move with; WASD and the arrows by default. */
   readonly keys?: MoveKeys
   /**
+   * Reads only the gamepad with this `Gamepad.index`, from 0, or none with `false`. By default, all gamepads count. A
+   * gamepad keeps its index when another one is unplugged.
+   */
+  readonly gamepadIndex?: number | false
+  /**
    * The element that contains the game, such as its canvas; the whole page by default.
    *
    * If your game shows one element in full screen, pass that element as `element`: a browser hides everything else.
@@ -131,7 +136,7 @@ class CombinedControls<Name extends string> implements Controls<Name> {
   readonly #gamepads: Gamepads
   readonly #touch: TouchControls
 
-  constructor({ stick = true, buttons, keys = {}, element, look: given }: ControlsOptions<Name>) {
+  constructor({ stick = true, buttons, keys = {}, gamepadIndex, element, look: given }: ControlsOptions<Name>) {
     const look = given as MouseLook | undefined
     const { signal } = this.#ending
     const area = areaOf(element)
@@ -165,7 +170,7 @@ class CombinedControls<Name extends string> implements Controls<Name> {
       signal,
     )
     if (stick === 'both' && this.#touch.isShown) this.aimsWith = 'stick'
-    this.#gamepads = new Gamepads(byPad, changed, signal)
+    this.#gamepads = new Gamepads(byPad, gamepadIndex, changed, signal)
     if (look) look.attach({ area, aim: this.aim, gamepads: this.#gamepads, signal })
     else this.#gamepads.watch()
     window.addEventListener('pointerdown', () => takeFocus(), { signal, capture: true })

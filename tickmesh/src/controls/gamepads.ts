@@ -16,14 +16,21 @@ export class Gamepads {
   readonly move: Direction = { x: 0, y: 0 }
   readonly aim: Direction = { x: 0, y: 0 }
   readonly #buttons: ReadonlyMap<number, readonly GameButton[]>
+  readonly #index: number | false | undefined
   readonly #changed: () => void
   readonly #signal: AbortSignal
   /** The gamepads whose first stick was in the middle once. An axis of another device, such as a pedal, rests at its end. */
   readonly #centred = new Set<string>()
   #frame = 0
 
-  constructor(buttons: ReadonlyMap<number, readonly GameButton[]>, changed: () => void, signal: AbortSignal) {
+  constructor(
+    buttons: ReadonlyMap<number, readonly GameButton[]>,
+    index: number | false | undefined,
+    changed: () => void,
+    signal: AbortSignal,
+  ) {
     this.#buttons = buttons
+    this.#index = index
     this.#changed = changed
     this.#signal = signal
   }
@@ -43,7 +50,7 @@ export class Gamepads {
 
   /** Browsers report no events for a gamepad's buttons. Returns whether a gamepad is connected. */
   poll(): boolean {
-    const pads = connected()
+    const pads = connected().filter(({ index }) => index === (this.#index ?? index))
     this.#read(document.hasFocus() ? pads : [])
     return pads.length > 0
   }

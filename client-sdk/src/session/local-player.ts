@@ -1,0 +1,10 @@
+/** Separates what the browser stores for the players of one tab. */
+
+export interface LocalPlayer {
+  readonly localPlayer?: number | undefined
+}
+
+/** The end of a player's storage keys. It is empty for the first player, whose keys earlier releases also use. */
+export function playerSuffix({ localPlayer = 1 }: LocalPlayer): string {
+  return localPlayer === 1 ? '' : ` ${localPlayer}`
+}
