@@ -29,7 +29,8 @@ export { type CellWatch, watchCells } from './collections/cell-change-tracker.ts
 export type { Measure, Part } from './collision/hitbox.ts'
 export { isRequestable } from './definition/compile-input.ts'
 export type { OpaqueState, ShapeOf } from './definition/define-game.ts'
-export { describeDifference, describeEffects, notDeterministic, SyncTest } from './diagnostics/sync-test.ts'
+export { describeDifferenceAt, describeEffects, notDeterministic } from './diagnostics/describe-difference.ts'
+export { describeDifference, SyncTest } from './diagnostics/sync-test.ts'
 export { whyNotIdle } from './diagnostics/why-not-idle.ts'
 export { nameWithSameWords, nearestName } from './errors/did-you-mean.ts'
 export { assert, messageOf } from './errors/error.ts'
@@ -75,7 +76,6 @@ export {
   HEADER_COUNTS,
   HEADER_SEED,
   HEADER_TICK,
-  predictsAll,
   SEAT_LEVELS,
   SEAT_PRESENT,
   TELEPORT_MASK,
@@ -101,6 +101,7 @@ export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
 export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
 export { hasRevision, PHYSICS_REVISION, revisionNote } from './game/physics.ts'
+export { predictsAll } from './game/predicts-all.ts'
 export type { Requests } from './game/rpc-types.ts'
 export { SERVER_EDITIONS, type ServerDefaults, serverDefaults } from './game/server-editions.ts'
 export { MAX_TEAM, type Teams } from './game/teams.ts'

@@ -131,9 +131,8 @@ async function joinFromPage<S extends Shape>(
     diagnoseInput(game, room as unknown as JoinedRoom, options.sample !== undefined, realHost(), globalThis.document)
   // Not awaited, so that the page has the room at once and misses no event.
   if (options.development === true) {
-    const warn = (problem: string) => realHost().warn?.(problem)
-    void import('../room/devtools-rooms.ts').then(({ exposeToDevtools }) =>
-      exposeToDevtools(room, warn, options.localPlayer),
+    void import('../room/devtools-rooms.ts').then((devtools) =>
+      devtools.exposeToDevtools(room, realHost().warn, options.localPlayer),
     )
   }
   return room
@@ -155,10 +154,15 @@ function scriptOfPage(): string | undefined {
 export async function withSyncTest<S extends Shape>(options: JoinOptions<S>): Promise<HandshakeOptions<S>> {
   const { development = IN_DEVELOPMENT, syncTestTicks = development ? 1 : 0 } = options
   if (!development && syncTestTicks <= 0) return options
-  const { ClientSyncTest: SyncTest } = await import('../prediction/client-sync-test.ts')
+  const syncTest = await import('../prediction/client-sync-test.ts')
   // Pages often sample values slightly out of range, such as a mouse beside the window. By default they are clamped, as
   // in a build.
-  const checked = { ...options, development, strictInputs: options.development === true, SyncTest }
+  const checked = {
+    ...options,
+    development,
+    strictInputs: options.development === true,
+    SyncTest: syncTest.ClientSyncTest,
+  }
   // A build drops this code. If it were imported on demand, the build would still write its chunk.
   if (IN_DEVELOPMENT && development)
     return { ...checked, prediction: predictionWithDiagnostics(reportToConsole(realHost())) }

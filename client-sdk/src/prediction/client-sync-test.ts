@@ -5,24 +5,33 @@
  */
 import {
   DeterminismGuard,
-  describeDifference,
+  describeDifferenceAt,
   describeEffects,
+  type firstDifference,
   notDeterministic,
   type Simulation,
   type SnapshotRing,
-  saveWorld,
+  type saveWorld,
 } from '@tickmesh/shared/internal'
+
+/** This file is loaded on demand. If it imported these, every page would download them as a chunk of their own. */
+interface WorldFunctions {
+  readonly saveWorld: typeof saveWorld
+  readonly firstDifference: typeof firstDifference
+}
 
 export class ClientSyncTest {
   static readonly Guard = DeterminismGuard
   readonly #sim: Simulation
   readonly #history: SnapshotRing
   readonly #depth: number
+  readonly #worlds: WorldFunctions
   readonly #present: Int32Array
   readonly #effects: string[] = []
 
   /** `history` has the world after each tick. `depth` is how many of the newest ticks are simulated again. */
-  constructor(sim: Simulation, history: SnapshotRing, depth: number) {
+  constructor(sim: Simulation, history: SnapshotRing, depth: number, worlds: WorldFunctions) {
+    this.#worlds = worlds
     this.#sim = sim
     this.#history = history
     this.#depth = depth
@@ -36,6 +45,8 @@ export class ClientSyncTest {
    */
   run(tick: number, firstTick: number, simulate: (tick: number) => void): void {
     const sim = this.#sim
+    const { game, ints, blocks } = sim.world
+    const { saveWorld, firstDifference } = this.#worlds
     const history = this.#history
     const present = this.#present
     const effects = this.#effects
@@ -51,7 +62,7 @@ export class ClientSyncTest {
       next++
       simulate(next)
       const first = history.find(next)
-      difference = first && describeDifference(sim.game, first, sim.world.ints, sim.world.blocks)
+      difference = first && describeDifferenceAt(firstDifference(game, first, ints), game, first, ints, blocks)
       if (describeEffects(sim, next) !== effects[next - from]) difference ??= 'its events'
     }
     sim.world.load(present)

@@ -187,7 +187,8 @@ export class RollbackPrediction {
     this.#events = options.events
     this.#smoothing = options.smoothing
     const syncTestTicks = options.syncTestTicks ?? (development ? 1 : 0)
-    if (Test !== undefined && syncTestTicks > 0) this.#syncTest = new Test(this.#sim, this.history, syncTestTicks)
+    if (Test !== undefined && syncTestTicks > 0)
+      this.#syncTest = new Test(this.#sim, this.history, syncTestTicks, { saveWorld, firstDifference })
     if (game.defaults.rewindsPredicted) this.#shots = hitboxRewindOf(game)
     const readsAll = game.predict === 'near' || this.#shots || syncTestTicks > 0
     this.#historyInterval = readsAll ? 1 : game.ticksPerSnapshot

@@ -36,7 +36,7 @@ export function replayOnJoin(source: RecordingSource, options: PlayRecordingOpti
     note.remove()
     keepMoment(room, asked.spectate === undefined)
     scrubber(room)
-    exposeToDevtools(room, () => {})
+    exposeToDevtools(room)
     return room
   }
   joinOverride.join = join

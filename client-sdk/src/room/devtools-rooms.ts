@@ -12,7 +12,7 @@ interface Console {
 
 const localPlayers = new WeakMap<ShownRoom, number>()
 
-export function exposeToDevtools(room: ShownRoom, warn: (problem: string) => void, localPlayer = 1): void {
+export function exposeToDevtools(room: ShownRoom, warn?: (problem: string) => void, localPlayer = 1): void {
   const page = globalThis as Console
   page.tickmesh ??= { rooms: [] }
   const { rooms } = page.tickmesh
@@ -21,7 +21,7 @@ export function exposeToDevtools(room: ShownRoom, warn: (problem: string) => voi
     (other) => other.id === id && other.url === url && other.seat > 0 && localPlayers.get(other) === localPlayer,
   )
   if (twin !== undefined && seat > 0)
-    warn(
+    warn?.(
       `this client joined the room "${id}" twice, so it has two players there, in the seats ${twin.seat} and ${seat}. If that was a double click, disable the button while \`join\` runs, or cancel the first \`join\` by its \`signal\`. If the players share this device, give each its own \`localPlayer\`.`,
     )
   localPlayers.set(room, localPlayer)

@@ -1,7 +1,7 @@
 /** Joins a room over an open link: says hello, and waits for the welcome and the first snapshot. */
 
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
-import { checkOptions, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { checkOptions, FULL_TEXTS, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { JoinedRoom, type RoomJoins } from './joined-room.ts'
 
 // These come after the room, so that similar code stays together in a bundle, which then compresses better.
@@ -262,7 +262,7 @@ function roomOf(
     return joinByTicket(join, game, back, ticket ?? where.travel.back)
   }
   const reportNextRoom = (next: object): object => {
-    for (const observer of room.observers) observer.onNextRoom?.()
+    if (FULL_TEXTS) for (const observer of room.observers) observer.onNextRoom?.()
     return next
   }
   let rejoining: Promise<object> | undefined

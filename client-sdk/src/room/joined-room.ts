@@ -153,7 +153,7 @@ export class JoinedRoom {
   }
   get players(): ReadonlyMap<Seat, RoomPlayer> {
     const { players } = this.protocol.attributes
-    for (const observer of this.observers) observer.onPlayersRead?.(players)
+    if (FULL_TEXTS) for (const observer of this.observers) observer.onPlayersRead?.(players)
     return players
   }
   get tick(): number {
@@ -188,14 +188,14 @@ export class JoinedRoom {
   isTeammate = (seat: Seat): boolean => this.#game.teams?.showsMate(this.client, this.seat, seat) === true
 
   press = (name: string, given: unknown = 1): void => {
-    for (const observer of this.observers) observer.onCall?.('press', name)
+    if (FULL_TEXTS) for (const observer of this.observers) observer.onCall?.('press', name)
     this.#mustPlay()
     this.protocol.loop.wake()
     if (this.open) this.client.press(name, given, this.#host.now())
   }
 
   send = (name: string, values: Values = NOTHING): void => {
-    for (const observer of this.observers) observer.onCall?.('send', name)
+    if (FULL_TEXTS) for (const observer of this.observers) observer.onCall?.('send', name)
     this.#mustPlay()
     const bytes = this.protocol.messages.pack(name, values)
     if (!this.open) return

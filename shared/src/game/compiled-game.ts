@@ -239,8 +239,3 @@ export const SEAT_LEVELS = 1
 
 /** At most this many ticks lie between two snapshots. */
 export const MAX_TICKS_PER_SNAPSHOT = 32
-
-/** True if clients compute every entity, and the game's own `step`. */
-export function predictsAll({ predict }: CompiledGame): boolean {
-  return predict === 'all' || predict === 'near'
-}

@@ -4,7 +4,6 @@
  */
 
 import { NetError } from '../errors/error.ts'
-import { hasOwn } from '../platform/has-own.ts'
 
 const MATH =
   'sin cos tan asin acos atan atan2 sinh cosh tanh asinh acosh atanh exp expm1 log log2 log10 log1p pow hypot cbrt random'
@@ -60,7 +59,8 @@ export class DeterminismGuard {
         }
         // By this, `warnOnce` knows that a guarded step is running, even in another copy of Tickmesh.
         refuse.isGuard = true
-        this.guarded.push({ host, name, original, own: hasOwn(host, name), refusal: refuse })
+        const own = Object.getOwnPropertyDescriptor(host, name) !== undefined
+        this.guarded.push({ host, name, original, own, refusal: refuse })
       }
     }
   }

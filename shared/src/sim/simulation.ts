@@ -14,9 +14,9 @@ import {
   FLAG_ASLEEP,
   FLAG_DEAD,
   HEADER_SEED,
-  predictsAll,
 } from '../game/compiled-game.ts'
 import { type BodyStepper, running } from '../game/physics.ts'
+import { predictsAll } from '../game/predicts-all.ts'
 import type { PressLog } from '../presses/compiled-press.ts'
 import type { View } from '../world/entity-view.ts'
 import { EventLog } from '../world/event-log.ts'

@@ -40,12 +40,21 @@ export function levelProbability(level: number): number {
 }
 
 export function makePrior(codes: Uint16Array): Prior {
-  const models = new Uint32Array(codes.length)
   let body = ''
-  for (let i = 0; i < codes.length; i++) {
-    const code = codes[i] ?? 0
+  for (const code of codes) body += (DIGITS[code >>> 6] ?? '') + (DIGITS[code & 63] ?? '')
+  return priorOf(body)
+}
+
+/** `body` has two digits for each bit model. */
+function priorOf(body: string): Prior {
+  const models = new Uint32Array(body.length / 2)
+  for (let i = 0; i < models.length; i++) {
+    const high = DIGITS.indexOf(body.charAt(2 * i))
+    const low = DIGITS.indexOf(body.charAt(2 * i + 1))
+    if (high < 0 || low < 0)
+      throw definitionError(FULL_TEXTS && [`the prior has an invalid character in model ${i}.`, REMEDY])
+    const code = high * 64 + low
     models[i] = modelWord(levelProbability(code >>> 4), CONFIDENCES[code & 15] ?? 0)
-    body += (DIGITS[code >>> 6] ?? '') + (DIGITS[code & 63] ?? '')
   }
   const hash = hashText(`${PRIOR_VERSION}.${body}`)
   return { models, hash, text: `${PRIOR_VERSION}.${hash.toString(16).padStart(8, '0')}.${body}` }
@@ -61,7 +70,7 @@ export function blankPrior(modelCount: number): Prior {
  * `modelCount` bit models. Then it was usually trained for another game definition.
  */
 export function parsePrior(text: string, modelCount: number): Prior {
-  const [version, hash, body] = text.split('.')
+  const [version, hash, body = ''] = text.split('.')
   if (version !== String(PRIOR_VERSION)) {
     throw definitionError(
       FULL_TEXTS && [
@@ -70,21 +79,12 @@ export function parsePrior(text: string, modelCount: number): Prior {
       ],
     )
   }
-  const length = body === undefined ? 0 : body.length
-  if (body === undefined || length !== modelCount * 2) {
+  if (body.length !== modelCount * 2) {
     throw definitionError(
-      FULL_TEXTS && [`the prior has ${length / 2} models, but the game needs ${modelCount}.`, REMEDY],
+      FULL_TEXTS && [`the prior has ${body.length / 2} models, but the game needs ${modelCount}.`, REMEDY],
     )
   }
-  const codes = new Uint16Array(modelCount)
-  for (let i = 0; i < modelCount; i++) {
-    const high = DIGITS.indexOf(body.charAt(2 * i))
-    const low = DIGITS.indexOf(body.charAt(2 * i + 1))
-    if (high < 0 || low < 0)
-      throw definitionError(FULL_TEXTS && [`the prior has an invalid character in model ${i}.`, REMEDY])
-    codes[i] = high * 64 + low
-  }
-  const prior = makePrior(codes)
+  const prior = priorOf(body)
   if (prior.text !== text) {
     throw definitionError(
       FULL_TEXTS && [
