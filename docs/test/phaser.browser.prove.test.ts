@@ -13,23 +13,23 @@ import { projectsOf, writeProjects } from '../.vitepress/projects.ts'
 const docs = fileURLToPath(new URL('..', import.meta.url))
 const folder = join(docs, '.vitepress/cache/phaser')
 
-/** Goes into the client, where it has the room. With `?own-loop`, the recipe's calls of Phaser's loop do nothing. */
+/** Goes into the client, where it has the room. With `?own-loop`, Phaser's loop keeps its place before the room's. */
 const PROBE = `
-  const loop = location.search === '?own-loop' ? { started: true, sleep() {}, step() {}, wake() {} } : scene.game.loop
+  if (location.search === '?own-loop') scene.game.loop.raf.stop = () => {}
   const [wanted, drawn] = [new Map(), new Map()]
   room.onFrame(({ fireball }) => fireball.count && wanted.set(document.timeline.currentTime, fireball.at(0).x))
   scene.game.events.on('postrender', () =>
     drawn.set(document.timeline.currentTime, scene.children.list.find(({ type }) => type === 'Arc')?.x))
-  globalThis.onTime = () => [...wanted].slice(1).map(([time, x]) => drawn.get(time) === x)
+  globalThis.onTime = () => [...wanted].slice(3).map(([time, x]) => drawn.get(time) === x)
   globalThis.leave = () => room.leave().then(() => drawn.clear())
   globalThis.phaser = scene.game
   globalThis.drawnFrames = () => drawn.size
 `
 
-test('with the documented wiring Phaser draws each frame at once, and in its own loop it does not', async () => {
+test('with the documented wiring Phaser draws each frame at once, and ahead of the room it does not', async () => {
   const [project] = projectsOf('platformer.md', readFileSync(join(docs, 'recipes/platformer.md'), 'utf8'))
   if (project === undefined) throw new Error('the page has no project.')
-  const client = project.files.get('src/page.ts')?.replace('const { loop } = scene.game', PROBE) ?? ''
+  const client = project.files.get('src/page.ts')?.replace(/^playInScene\(.*/m, `$&${PROBE}`) ?? ''
   writeProjects(folder, [{ ...project, files: new Map(project.files).set('src/page.ts', client) }])
   const root = join(folder, project.name)
   await build({

@@ -29,13 +29,10 @@ test('all docs and games that start Phaser choose the canvas without a GPU, and 
   }
 })
 
-test('all docs and games that draw frames with Phaser stop its loop, step it, and wake it again', () => {
+test('all docs and games that draw frames with Phaser use playInScene, and leave its loop alone', () => {
   const texts = withPhaser.filter(({ text }) => text.includes('.onFrame('))
   expect(texts.length).toBeGreaterThanOrEqual(5)
-  const isWired = (text: string) =>
-    /loop\.started\) return.*loop\.sleep\(\).*loop\.stepLimitFPS\(.*loop\.step\(.*loop\.started.*loop\.wake\(\)/s.test(
-      text,
-    )
+  const isWired = (text: string) => text.includes('playInScene(') && !/loop\.(sleep|step|wake)/.test(text)
   // The guide to maps draws its frames on a canvas, and only its tiles with Phaser.
   expect(texts.filter(({ text }) => !isWired(text)).map(({ path }) => path)).toEqual(['docs/guide/maps.md'])
 })

@@ -49,6 +49,16 @@ it('a page has one secret for each server, also if its first connections open to
   expect(new Set(items.values()).size).toBe(2)
 })
 
+it('each local player is a guest of its own, and the first one is the usual guest of the page', async () => {
+  const items = stubStorage()
+  const { start, get } = accountLab()
+  const { join, identities } = start()
+  for (const options of [{}, { localPlayer: 2 }, { localPlayer: 1 }, { localPlayer: 2 }]) await get(join(options, page))
+  expect(identities).toEqual([GUEST, GUEST, identities[0], identities[1]])
+  expect(identities[1]).not.toEqual(identities[0])
+  expect(items.size).toBe(2)
+})
+
 it('a page finds its stored secret by any form of the URL, and by any list of shards that has it', () => {
   stubStorage().set('tickmesh guest ws://b/tickmesh', 'of yesterday')
   for (const urls of [['ws://b'], ['ws://b/tickmesh/?shard=2'], ['ws://a', 'ws://b']])

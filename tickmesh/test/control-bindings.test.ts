@@ -59,3 +59,8 @@ it('bindings that work get no warning, also rare keys', () => {
   const buttons = { jump: { keys, mouse: 'right', touch: 'none', gamepad: 0, label: 'Up' }, duck: {} }
   expect(warningsOf({ buttons, keys: { up: keys, down: [] }, stick: false })).toEqual([])
 })
+
+it('a gamepadIndex that no gamepad can have gets a warning', () => {
+  const warnings = [0, 3, false, -1, 0.5, '1', true].map((gamepadIndex) => warningsOf({ gamepadIndex }).length)
+  expect(warnings).toEqual([0, 0, 0, 1, 1, 1, 1])
+})

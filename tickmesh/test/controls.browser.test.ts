@@ -328,6 +328,33 @@ describe('nothing that is meant for the game is ignored', () => {
     expect(await read(page)).toMatchObject({ held: ['kick'], pressed: ['kick', 'kick'] })
   })
 
+  it('each player reads its own gamepad, also when the other one is unplugged or comes back', async () => {
+    const page = await open()
+    const seen = await page.evaluate(async () => {
+      const { open } = (window as unknown as { page: ControlsPage }).page
+      const inputs = ([0, 1, false] as const).map((gamepadIndex) => open({ gamepadIndex }))
+      const [left, right] = [-1, 1].map((x, index) => ({
+        index,
+        mapping: 'standard',
+        axes: [x, 0],
+        buttons: [{ pressed: x > 0 }],
+      }))
+      const seen: string[] = []
+      for (const pads of [
+        [left, right],
+        [null, right],
+        [left, null],
+      ]) {
+        navigator.getGamepads = () => pads as unknown as Gamepad[]
+        dispatchEvent(new Event('gamepadconnected'))
+        await new Promise(requestAnimationFrame)
+        seen.push(inputs.map((input) => `${input.move.x}${input.held('kick') ? ' kick' : ''}`).join())
+      }
+      return seen
+    })
+    expect(seen).toEqual(['-1,1 kick,0', '0,1 kick,0', '-1,0,0'])
+  })
+
   it.each(['standard', ''])(
     'a gamepad with the mapping "%s" plays, and lets go when it is unplugged',
     async (mapping) => {

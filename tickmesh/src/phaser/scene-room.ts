@@ -1,6 +1,6 @@
 /** A room as one run of a scene sees it: the listeners that are added through it end with that run. */
 import type { FrameView, Room, Unsubscribe } from '@tickmesh/client'
-import type { RoomFrame } from '@tickmesh/client/internal'
+import { type RoomFrame, realHost } from '@tickmesh/client/internal'
 import type { Shape } from '@tickmesh/shared'
 import type { PhaserScene } from './phaser-scene.ts'
 
@@ -33,7 +33,7 @@ export function sceneRoom(scene: PhaserScene, room: Room<Shape>, ended: AbortSig
   function subscribe(name: string, add: () => Unsubscribe): Unsubscribe {
     if (ended.aborted) {
       const remedy = 'In another scene, call playInScene(this, room, …) first.'
-      if (room.open) console.warn(`Tickmesh: room.${name} has no effect, because its scene has stopped. ${remedy}`)
+      if (room.open) realHost().warn?.(`room.${name} has no effect, because its scene has stopped. ${remedy}`)
       return () => {}
     }
     const unsubscribe = add()

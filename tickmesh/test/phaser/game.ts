@@ -1,0 +1,11 @@
+import { defineGame, int } from 'tickmesh'
+
+const shape = {
+  edition: 4,
+  input: {},
+  entities: { ball: { fields: { x: int(0, 9) } } },
+  messages: { toServer: { ping: {}, travel: {} }, toClient: { pong: {} } },
+} as const
+
+export const town = defineGame({ id: 'town', ...shape })
+export const cave = defineGame({ id: 'cave', ...shape })
