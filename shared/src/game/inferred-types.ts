@@ -180,9 +180,18 @@ export interface EntityTable<View> extends Iterable<View> {
 }
 
 export type EntityName<S extends Shape> = keyof S['entities'] & string
-export type ViewOf<S extends Shape, Name extends EntityName<S>> = EntityView<Name, S['entities'][Name]>
+// Both halves are the same union. While `Name` is a type parameter, TypeScript needs the first to infer it and to index
+// the fields, and the second to assign the entity to a view of more types.
+/** An entity that steps and rules may change. With several names, check its `type` to narrow it. */
+export type ViewOf<S extends Shape, Name extends EntityName<S>> = {
+  [Each in Name]: EntityView<Each, S['entities'][Each]>
+}[Name] &
+  (Name extends unknown ? EntityView<Name, S['entities'][Name]> : never)
 export type AnyView<S extends Shape> = { [Name in EntityName<S>]: ViewOf<S, Name> }[EntityName<S>]
-export type ReadonlyViewOf<S extends Shape, Name extends EntityName<S>> = ReadonlyEntityView<Name, S['entities'][Name]>
+export type ReadonlyViewOf<S extends Shape, Name extends EntityName<S>> = {
+  [Each in Name]: ReadonlyEntityView<Each, S['entities'][Each]>
+}[Name] &
+  (Name extends unknown ? ReadonlyEntityView<Name, S['entities'][Name]> : never)
 
 /** An entity of any type. Check its `type` to narrow it. */
 export type ReadonlyAnyView<S extends Shape> = { [Name in EntityName<S>]: ReadonlyViewOf<S, Name> }[EntityName<S>]

@@ -115,3 +115,40 @@ export const game = defineGame({ id: 'a', input: { run: axis() }, step: ${stepWo
   expect(problemsIn('none')).toMatchObject([{ message: expect.stringContaining("Property 'y'") }])
   expect(problemsIn('stepHero')[0]?.remedy).toContain('wrap it')
 })
+
+it('with one file for each entity type, the cycle and its cure come first, and the cure works', async () => {
+  const kinds = Array.from({ length: 25 }, (_, n) => `bat${n}`)
+  const filesOf = (folder: string, exports: (step: string) => string, entity: (kind: string) => string) => ({
+    ...Object.fromEntries(
+      kinds.map((kind) => [
+        `src/${folder}/${kind}.ts`,
+        `import { int } from 'tickmesh'\nimport type { Entity } from './types'\n${exports(`step(bat: Entity<'${kind}'>) { bat.x++ }`)}`,
+      ]),
+    ),
+    [`src/${folder}/types.ts`]: `import type { EntityName, ShapeOf, ViewOf } from 'tickmesh'
+import type { zoo } from './game'
+type S = ShapeOf<typeof zoo>
+export type Entity<Name extends EntityName<S>> = ViewOf<S, Name>`,
+    [`src/${folder}/game.ts`]: `export const zoo = defineGame({ id: 'a', input: {}, entities: { ${kinds.map((kind) => `${kind}: ${entity(kind)}`)} } })
+import { defineGame } from 'tickmesh'
+${kinds.map((kind) => `import * as ${kind} from './${kind}'`).join('\n')}`,
+  })
+  const { folder } = projectWith({
+    'tsconfig.json': configOf({}),
+    'src/a.ts': "import type { Entity } from './cured/types'\nexport type Y = Entity<'bat0'>['y']",
+    ...filesOf(
+      'cycle',
+      (step) => `export const type = { fields: { x: int(0, 9) }, ${step} }`,
+      (kind) => `${kind}.type`,
+    ),
+    ...filesOf(
+      'cured',
+      (step) => `export const fields = { x: int(0, 9) }\nexport function ${step}`,
+      (kind) => `{ fields: ${kind}.fields, step: (bat): void => ${kind}.step(bat) }`,
+    ),
+  })
+  expect(await findTypeErrors(folder)).toMatchObject([
+    { level: 'error', place: 'src/cycle/game.ts:1:14', remedy: expect.stringContaining('apart from the fields') },
+    { message: expect.stringContaining("Property 'y'") },
+  ])
+})

@@ -8,6 +8,7 @@ import { addCommand } from '@tickmesh/server/internal'
 import { RUNS_FROM_SOURCES } from '../../project/runs-from-sources.ts'
 import { sourceFiles } from '../../project/source-files.ts'
 import { errorsFirst, type PlacedProblem } from '../../testing/check/problem.ts'
+import { CYCLE, CYCLE_CURE, withCycleFirst } from './type-cycle.ts'
 
 const MAX = 20
 const LIMITS = { timeout: 120_000, maxBuffer: 2 ** 26 }
@@ -33,10 +34,7 @@ const OF_A_FRAMEWORK = /^Cannot find module '.*\.(vue|svelte|astro)'/
 const USUAL_REMEDY = 'Correct this line. If it is right, correct the type that it uses.'
 const FIX_FIRST = 'Fix this first: it can keep TypeScript from checking your code.'
 const REMEDIES = [
-  [
-    /in its own (initializer|type annotation)|circularly references itself/,
-    'If defineGame gets a function whose types use `typeof game`, wrap it: step: (hero, input, ctx): void => stepHero(hero, input, ctx). Otherwise, write out one type of the cycle.',
-  ],
+  [CYCLE, `If the cycle goes through \`typeof game\`: ${CYCLE_CURE} Otherwise, write out one type of the cycle.`],
   [
     /because it is a read-only property/,
     'Change an attribute with room.setAttributes or player.setAttributes, and a character with its `change`. Otherwise, change a copy.',
@@ -61,7 +59,7 @@ export async function findTypeErrors(root: string): Promise<PlacedProblem[]> {
     const config = join(folder, 'tsconfig.json')
     writeFileSync(config, JSON.stringify({ compilerOptions: LENIENT, files }))
     const lenient = files.length === 0 ? [] : problemsIn(await runTsc(tsc, root, config), root, false)
-    const found = [...problemsIn(output, root, true), ...lenient].sort(errorsFirst)
+    const found = [...withCycleFirst(problemsIn(output, root, true), root), ...lenient].sort(errorsFirst)
     return found.filter((one) => one === found.find(({ place }) => place === one.place)).slice(0, MAX)
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND'

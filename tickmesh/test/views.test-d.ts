@@ -1,0 +1,48 @@
+import {
+  defineGame,
+  type EntityName,
+  int,
+  type PlainOf,
+  type ReadonlyViewOf,
+  type RulesRoomOf,
+  type Shape,
+  type ShapeOf,
+  type StepContext,
+  type ViewOf,
+} from 'tickmesh'
+import type { EntityOf } from 'tickmesh/client'
+import { expectTypeOf, it } from 'vitest'
+
+const x = int(0, 9)
+const game = defineGame({
+  id: 'kinds',
+  input: {},
+  entities: { bat: { fields: { x, wings: x } }, rat: { fields: { x, tail: x } }, gem: { fields: { x } } },
+})
+type S = ShapeOf<typeof game>
+type Kind = EntityName<S>
+type Foe = 'bat' | 'rat'
+declare const ctx: StepContext<S>
+declare const room: RulesRoomOf<typeof game>
+declare const kind: Foe
+declare const foe: ViewOf<S, Foe> | ReadonlyViewOf<S, Foe> | EntityOf<typeof game, Foe> | PlainOf<ViewOf<S, Foe>>
+
+it('an entity of several types narrows by its type', () => {
+  expectTypeOf(foe.type === 'bat' ? foe.wings : foe.tail).toBeNumber()
+  for (const spawned of [ctx.spawn(kind), room.spawn(kind)]) {
+    if (spawned.type === 'bat') expectTypeOf(spawned).toExtend<ViewOf<S, 'bat'>>()
+    else expectTypeOf(spawned).not.toHaveProperty('wings')
+  }
+})
+
+it('functions that are generic in the name keep their types', () => {
+  const first = <Name extends Kind>(name: Name): ViewOf<S, Name> => ctx.spawn(name)
+  const typeOf = <Name extends Kind>(entity: ViewOf<S, Name>): Name => entity.type
+  const widen = <Name extends Kind>(entity: ViewOf<S, Name>): ViewOf<S, Kind> => entity
+  const read = <Name extends Kind>(entity: ViewOf<S, Name>, key: keyof S['entities'][Name]) => entity[key]
+  const drawnX = <Name extends Kind>(entity: EntityOf<typeof game, Name>): number => entity.x
+  const ownerOf = <Any extends Shape, Name extends EntityName<Any>>(entity: ViewOf<Any, Name>): number => entity.owner
+  const bat = first('bat')
+  expectTypeOf(typeOf(bat)).toEqualTypeOf<'bat'>()
+  expectTypeOf(read(bat, 'wings') + widen(bat).x + drawnX(bat) + ownerOf(bat)).toBeNumber()
+})
