@@ -29,9 +29,9 @@ test('circles and rays among thousands of walls allocate nothing, and neither do
     expect(queries[name].bytes, name).toBeLessThan(8)
 })
 
-onNode20('boxes that run, jump and bounce among walls allocate nothing', () => {
-  // One boxed number takes 16 bytes.
-  expect(measureScript<number>(new URL('../src/world/boxes-garbage-process.ts', import.meta.url))).toBeLessThan(8)
+onNode20('boxes that run, jump and bounce among walls, cells and each other allocate nothing', () => {
+  // One boxed number takes 16 bytes, and each type makes a third of the calls.
+  expect(measureScript<number>(new URL('../src/world/boxes-garbage-process.ts', import.meta.url))).toBeLessThan(5)
 })
 
 onNode20('walks and rays in a mesh allocate nothing', () => {

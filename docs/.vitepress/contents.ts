@@ -96,8 +96,8 @@ export const parts: readonly Part[] = [
       ),
       page(
         'recipes/platformer.md',
-        'A platformer with Phaser',
-        'porting a single-player Phaser game; what replaces Arcade physics; one-way platforms',
+        'From Phaser Arcade to multiplayer',
+        'porting a single-player Phaser platformer; what replaces Arcade physics; one-way platforms',
       ),
       page(
         'recipes/jumping.md',

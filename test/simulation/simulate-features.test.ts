@@ -49,6 +49,12 @@ describe('the features of the simulated game', () => {
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
   })
 
+  it('keep boxes out of a changing grid, through faults and upgrades', LONG, async () => {
+    const features = ['boxes', 'interest', 'spectators', 'versions', 'watch'] as const
+    const result = await runSimulation(settingsOf(4, { ...anything, features }))
+    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+  })
+
   for (const mistake of bugsToFind(FEATURE_MISTAKES))
     it(`reveal the seeded bug that ${mistake.name}`, LONG, () => expectFound(mistake))
 })

@@ -23,6 +23,8 @@ export class GridView implements Grid<unknown> {
   declare readonly definition: CompiledGrid
   /** How many chunks the whole grid has. */
   declare readonly chunks: number
+  /** A server rewinds its tables in any order. So motions in its rewound world get the cells from the client's snapshot. */
+  declare playback: { snapshot(which: 0): Int32Array } | undefined
   readonly #world: World
   readonly #table: Table
   readonly #firstId: number
@@ -35,7 +37,7 @@ export class GridView implements Grid<unknown> {
     this.width = definition.width
     this.height = definition.height
     this.cellSize = definition.cellSize
-    addHidden(this, { chunk, definition, chunks: table.type.max })
+    addHidden(this, { chunk, definition, chunks: table.type.max, playback: undefined })
     this.#world = world
     this.#table = table
     this.#firstId = firstId
@@ -75,6 +77,12 @@ export class GridView implements Grid<unknown> {
     return row < 0 ? undefined : this.#blockAt(row)
   }
 
+  /** A cell's raw value minus the lowest one, in this state of the world. Returns -1 if the state lacks the cell. */
+  storedIn(ints: Int32Array, x: number, y: number): number {
+    const row = this.#world.blocks === undefined ? -1 : this.#rowAt(x, y, ints)
+    return row < 0 ? -1 : this.chunk.read(this.#blockAt(row, ints).words, this.#indexOf(x, y))
+  }
+
   #stored(value: unknown): number {
     const { cell } = this.chunk
     return toRaw(cell, value, this.#world.strict, this.#table.type.name) - cell.rawMin
@@ -102,24 +110,23 @@ export class GridView implements Grid<unknown> {
   }
 
   /** The row of the chunk that has this cell, or -1. */
-  #rowAt(x: number, y: number): number {
+  #rowAt(x: number, y: number, ints = this.#world.ints): number {
     if (!(x >= 0 && x < this.width && y >= 0 && y < this.height)) {
       this.#check(x, y, 'get(x, y), has(x, y) or set(x, y, value)')
       return -1
     }
     const { shift } = this.chunk
-    return this.#rowOf((y >> shift) * this.definition.across + (x >> shift))
+    return this.#rowOf((y >> shift) * this.definition.across + (x >> shift), ints)
   }
 
-  #rowOf(index: number): number {
+  #rowOf(index: number, ints = this.#world.ints): number {
     const { type } = this.#table
-    const { ints } = this.#world
     const count = ints[HEADER_COUNTS + type.index] ?? 0
     return count === type.max ? index : findRow(type, ints, count, this.#firstId + index)
   }
 
-  #blockAt(row: number): CollectionBlock {
-    const { blocks, ints } = this.#world
+  #blockAt(row: number, ints = this.#world.ints): CollectionBlock {
+    const { blocks } = this.#world
     return row < 0 || blocks === undefined ? this.chunk.blank : blocks.read(ints[this.#handles + row] ?? 0, this.chunk)
   }
 

@@ -1,4 +1,5 @@
 /** A rewound world whose tables stay empty until something reads them. */
+import type { GridView } from '../collections/grid-view.ts'
 import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled-game.ts'
 import { MAX_EXTRAPOLATED_TICKS, type SeatViews, type SnapshotSource } from '../sim/lag-compensation/rewound-world.ts'
 import type { SeenFrame } from '../sim/lag-compensation/seen-frame.ts'
@@ -37,6 +38,7 @@ export class LazyRewoundTables {
     this.#states = new Uint8Array(entities.length)
     this.#keptRows = new Int32Array(entities.length)
     this.#before = new Int32Array(worldInts)
+    for (const { name, grid } of entities) if (grid) (world.byName[name] as unknown as GridView).playback = this
   }
 
   get views(): SeatViews | undefined {

@@ -1,5 +1,5 @@
 /**
- * Sweeps a box through a list of walls, along one axis at a time. An axis is 0 for x or 1 for y, and a sign is 1 or -1.
+ * Sweeps a box through walls and solid cells, one axis at a time. An axis is 0 for x or 1 for y, and a sign is 1 or -1.
  * Other numbers go in and out through `state` and `sweep`, because V8 would allocate them as arguments.
  *
  * Fields round the box's position, so it may start a little inside a wall, or a little short of it. Hence the box has
@@ -9,6 +9,7 @@
 
 import { BOX, LINE, type WallBvh } from '../collision/wall-bvh.ts'
 import type { Wall } from '../collision/wall-collision.ts'
+import { cells, solidityAt } from './solid-cells.ts'
 
 /** The tangent of 50°. A box walks up gentler slopes, and slides down steeper ones. */
 export const STEEPEST = 1.19175
@@ -26,7 +27,7 @@ class BoxSweep {
   skin = 0.5
   /** How far `slide` and `shift` move the box. Never negative. */
   distance = 0.5
-  /** How much further `slide` moves the box, if it then touches a wall. */
+  /** How much further `slide` moves the box, if it then touches a wall. If negative, how far it may enter one. */
   snap = 0.5
 }
 export const sweep = /* @__PURE__ */ new BoxSweep()
@@ -75,10 +76,17 @@ export function slide(tree: WallBvh, walls: readonly Wall[], axis: number, sign:
 }
 
 /** Moves the box by `sweep.distance`, or as far as there is room. */
-function shift(tree: WallBvh, walls: readonly Wall[], axis: number, sign: number): void {
+export function shift(tree: WallBvh, walls: readonly Wall[], axis: number, sign: number): void {
   nearestWall.reach = sweep.distance
   lookAhead(tree, walls, axis, sign)
   state[axis] = (state[axis] as number) + sign * Math.max(0, Math.min(nearestWall.gap, sweep.distance))
+}
+
+/** Returns whether a wall is at this side of the box. On a slope, rounding can leave a gap of over two skins. */
+export function touches(tree: WallBvh, walls: readonly Wall[], axis: number, sign: number): boolean {
+  nearestWall.reach = 2.5 * sweep.skin
+  lookAhead(tree, walls, axis, sign)
+  return nearestWall.gap !== Number.POSITIVE_INFINITY
 }
 
 /** If the box's core is in a wall, moves the box to the nearest free place above, beside or below it. */
@@ -115,6 +123,7 @@ function passOverlaps(tree: WallBvh, walls: readonly Wall[], axis: number, sign:
     const wall = tree.leaves[node] as number
     if (measure(tree, wall, axis, sign) && span.near < core && !walls[wall]?.oneWay) far = Math.max(far, span.far)
   }
+  if (cells.grid !== undefined && measureOverlappedCells(axis, sign)) far = Math.max(far, span.far)
   if (far === -core) return false
   const start = state[axis] as number
   state[axis] = start + sign * (far + core + 4 * NOISE * sweep.skin)
@@ -141,6 +150,58 @@ function lookAhead(tree: WallBvh, walls: readonly Wall[], axis: number, sign: nu
     nearestWall.gap = gap
     nearestWall.slant = slides ? span.slant : 0
   }
+  if (cells.grid === undefined || !measureCellsAhead(axis, sign)) return
+  const gap = span.near - (sweep.half[axis] as number)
+  if (gap >= nearest) return
+  nearestWall.gap = gap
+  nearestWall.slant = 0
+}
+
+/**
+ * Sets `span.near` to the nearest solid cell within reach, if there is one. Lines of cells are counted along the path:
+ * line n begins at n cells from the origin, so against an axis, the grid has the lines below 0.
+ */
+function measureCellsAhead(axis: number, sign: number): boolean {
+  const { size } = cells
+  const count = cells.counts[axis] as number
+  const centre = sign * (state[axis] as number)
+  const front = centre + (sweep.half[axis] as number)
+  const first = Math.max(sign < 0 ? -count : 0, Math.ceil((front - 1.01 * sweep.skin) / size))
+  const last = Math.min(sign < 0 ? -1 : count - 1, Math.floor((front + nearestWall.reach) / size))
+  for (let line = first; line <= last; line++) {
+    if (!isLineSolid(axis, sign < 0 ? ~line : line | 0, axis === 1 && sign > 0)) continue
+    span.near = line * size - centre
+    return true
+  }
+  return false
+}
+
+/** Sets `span.far` to the end of the furthest solid cell in the box's core, if there is one. Lines count as above. */
+function measureOverlappedCells(axis: number, sign: number): boolean {
+  const { size } = cells
+  const count = cells.counts[axis] as number
+  const centre = sign * (state[axis] as number)
+  const core = (sweep.half[axis] as number) - sweep.skin
+  const first = Math.max(sign < 0 ? -count : 0, Math.floor((centre - core) / size))
+  const last = Math.min(sign < 0 ? -1 : count - 1, Math.ceil((centre + core) / size) - 1)
+  for (let line = last; line >= first; line--) {
+    if (!isLineSolid(axis, sign < 0 ? ~line : line | 0, false)) continue
+    span.far = (line + 1) * size - centre
+    return true
+  }
+  return false
+}
+
+/** Returns whether this column (for axis 0) or row has a solid cell in the path of the box's core. */
+function isLineSolid(axis: number, index: number, countsOneWay: boolean): boolean {
+  const side = 1 - axis
+  const edge = (sweep.half[side] as number) - sweep.skin
+  const end = Math.min(cells.counts[side] as number, Math.ceil(((state[side] as number) + edge) / cells.size))
+  for (let at = Math.max(0, Math.floor(((state[side] as number) - edge) / cells.size)); at < end; at++) {
+    const solidity = axis === 0 ? solidityAt(index, at | 0) : solidityAt(at | 0, index)
+    if (solidity === 'oneWay' ? countsOneWay : solidity) return true
+  }
+  return false
 }
 
 /** The first node from `first` on whose wall may touch the box within `ahead.reach`, or -1. */

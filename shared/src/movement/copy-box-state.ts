@@ -5,7 +5,12 @@
 
 import { ROUNDING } from '../fields/quantize.ts'
 import { RowView } from '../fields/row-view.ts'
-import type { CompiledGame } from '../game/compiled-game.ts'
+import type { CompiledField, CompiledGame } from '../game/compiled-game.ts'
+
+export interface PlacedBox {
+  readonly x: number
+  readonly y: number
+}
 
 export interface MovingBox {
   x: number
@@ -18,6 +23,8 @@ const NAMES = ['x', 'y', 'vx', 'vy'] as const
 
 /** For each of `NAMES`: where its values start, and its step and raw range. */
 interface Columns {
+  /** How many of `NAMES`, from the first, can be copied directly. Only the accessors can handle the others. */
+  readonly count: number
   readonly offsets: Int32Array
   readonly steps: Float64Array
   readonly min: Int32Array
@@ -26,10 +33,10 @@ interface Columns {
   readonly onWrites: readonly (((view: RowView) => void) | undefined)[]
 }
 
-/** By the prototype of an entity type's objects. False if only the accessors can handle one of its fields. */
-const columnsByType = /* @__PURE__ */ new WeakMap<object, Columns | false>()
+/** The key is the prototype of an entity type's objects. */
+const columnsByType = /* @__PURE__ */ new WeakMap<object, Columns>()
 
-function columnsOf(view: RowView): Columns | false {
+function columnsOf(view: RowView): Columns {
   const prototype = Object.getPrototypeOf(view) as object
   let columns = columnsByType.get(prototype)
   if (columns === undefined) {
@@ -41,29 +48,58 @@ function columnsOf(view: RowView): Columns | false {
 
 function findColumns(view: RowView & { readonly type?: string; readonly world: { game?: CompiledGame } }) {
   const entity = view.world.game?.entities.find(({ name }) => name === view.type)
-  const found = NAMES.flatMap((wanted) => entity?.fields.find(({ name }) => name === wanted) ?? [])
-  const plain = found.filter(({ field }) => ['int', 'fixed'].includes(field.kind) && field.visibility !== 'server')
-  if (entity === undefined || plain.length < NAMES.length) return false
+  const plain: CompiledField[] = []
+  for (const wanted of NAMES) {
+    const found = entity?.fields.find(({ name }) => name === wanted)
+    if (!found || !['int', 'fixed'].includes(found.field.kind) || found.field.visibility === 'server') break
+    plain.push(found)
+  }
   return {
+    count: plain.length,
     offsets: Int32Array.from(plain, ({ offset }) => offset),
-    steps: Float64Array.from(plain, ({ field }) => field.step),
+    steps: Float64Array.from(NAMES, (wanted) => {
+      const field = entity?.fields.find(({ name }) => name === wanted)?.field
+      return field === undefined || field.kind === 'float32' ? 0 : field.step
+    }),
     min: Int32Array.from(plain, ({ field }) => field.rawMin),
     max: Int32Array.from(plain, ({ field }) => field.rawMax),
-    onWrites: NAMES.map((name) => entity.placeIndex?.watch(name, entity.index)),
+    onWrites: NAMES.map((name) => entity?.placeIndex?.watch(name, entity.index)),
   }
+}
+
+/** A game may have loaded its own copy of Tickmesh, so no result may depend on `instanceof`. */
+export function isEntity(box: object): box is RowView {
+  return '_parts' in box
+}
+
+const NO_STEPS = /* @__PURE__ */ new Float64Array(4)
+
+/** The steps to which the box's fields round, in the order of `NAMES`. They are 0 for floats and plain objects. */
+export function stepsOf(box: object): Float64Array {
+  return isEntity(box) ? columnsOf(box).steps : NO_STEPS
+}
+
+export function readPosition(box: PlacedBox, numbers: Float64Array): void {
+  const columns = box instanceof RowView && columnsOf(box)
+  if (columns && columns.count >= 2) return readColumns(box, columns, 2, numbers)
+  numbers[0] = box.x
+  numbers[1] = box.y
 }
 
 export function readBox(box: MovingBox, numbers: Float64Array): void {
   const columns = box instanceof RowView && columnsOf(box)
-  if (!columns) {
+  if (!columns || columns.count < NAMES.length) {
     numbers[0] = box.x
     numbers[1] = box.y
     numbers[2] = box.vx
     numbers[3] = box.vy
     return
   }
-  const { ints, row } = box
-  for (let index = 0; index < NAMES.length; index++)
+  readColumns(box, columns, NAMES.length, numbers)
+}
+
+function readColumns({ ints, row }: RowView, columns: Columns, count: number, numbers: Float64Array): void {
+  for (let index = 0; index < count; index++)
     numbers[index] = (ints[(columns.offsets[index] as number) + row] as number) * (columns.steps[index] as number)
 }
 
@@ -78,7 +114,7 @@ export function writeBox(box: MovingBox, numbers: Float64Array): void {
 /** Returns false if the accessors must write the numbers, because they report one that is out of range. */
 function writeInRange(view: RowView, numbers: Float64Array): boolean {
   const columns = columnsOf(view)
-  if (!columns) return false
+  if (columns.count < NAMES.length) return false
   for (let index = 0; index < NAMES.length; index++) {
     const raw = (numbers[index] as number) / (columns.steps[index] as number) + ROUNDING - ROUNDING
     const clamped = Math.min(Math.max(raw, columns.min[index] as number), columns.max[index] as number)

@@ -240,3 +240,9 @@ test('wrong options and missing fields are errors', () => {
   expect(() => moveBox(box, {} as never, [], HERO)).toThrow('the length of a tick')
   expect(() => moveBox(box, DT, FLOOR as never, HERO)).toThrow('not a list')
 })
+
+test.each([10, 60])('without `arcade`, an acceleration gives the exact path at %s ticks a second', (rate) => {
+  const box = { x: 0, y: 0, vx: 0, vy: 0 }
+  for (let tick = 0; tick < rate; tick++) moveBox(box, 1 / rate, [], HERO, 100, -1000)
+  expect(Object.values(box).map((value) => Number(value.toFixed(6)))).toEqual([50, -50, 100, -100])
+})

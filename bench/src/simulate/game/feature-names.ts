@@ -28,10 +28,10 @@ const SHARES = {
   retries: 0.75,
 } as const
 
-export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'kept-journals'
+export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'kept-journals'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
-/** The last three run only if `--features` names them. */
-export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots', 'kept-journals']
+/** The last four run only if `--features` names them. */
+export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots', 'boxes', 'kept-journals']
 
 export interface FeatureChoice {
   /** If left out, the seed chooses. */

@@ -7,6 +7,7 @@ import { type Feature, type MakeFeature, merge } from './feature.ts'
 import type { FeatureName } from './feature-names.ts'
 import { attachments } from './features/attachments.ts'
 import { bodies } from './features/bodies.ts'
+import { boxes } from './features/boxes.ts'
 import { core } from './features/core.ts'
 import { deaths } from './features/deaths.ts'
 import { effects } from './features/effects.ts'
@@ -60,6 +61,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   watch: [watch],
   attachments: [attachments],
   shots: [shots],
+  boxes: [boxes],
   // Shards then have `keepMatches` and no standbys, and resume each other's journals.
   'shared-disk': [],
   // With `journals`, shards then have both standbys and `keepMatches`.

@@ -2,6 +2,7 @@
 import {
   angle,
   axis2,
+  bool,
   circle,
   clamp,
   entityRef,
@@ -12,6 +13,7 @@ import {
   int,
   level,
   list,
+  moveBox,
   ownerOnly,
   parentRef,
   press,
@@ -43,6 +45,18 @@ export const KEPT = 5
 /** Steps count presses in line 0 of the grid, and the rules in line 1. The lines cross a border between chunks. */
 export const CELLS = 40
 
+/** Hoppers live in a grid of this many cells on each side, whose border is solid. */
+export const CAGE = 8
+export const BRICK = 16
+export const HOPPER = {
+  width: 12,
+  height: 12,
+  gravity: 600,
+  arcade: { dragX: 200, maxSpeed: 250 },
+  solidGrid: 'bricks',
+}
+export const NO_WALLS = [] as const
+
 /** The town gets this many things of each metal. */
 export const RELICS = 3
 export const namesIn = ({ hasGems }: Build) =>
@@ -53,6 +67,7 @@ export const teamOf = (index: number): number => 1 + (index % 2)
 
 const count = () => int(0, 1_000_000)
 const place = () => int(-SIZE, SIZE)
+const fine = () => fixed(-SIZE, SIZE, 1 / 256)
 const secret = () => int(0, 1_023)
 /** `joined` tells the events of a seat's players apart. */
 const EVENT = { seat: int(0, SEATS), joined: count(), number: count() }
@@ -172,6 +187,17 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
       entities: {
         hero: { fields: { sighted: count() } },
         dart: { max: 64, fields: { x: fixed(0, SIZE, 1), y: place() }, hitbox: circle(1) },
+      },
+    },
+    boxes: {
+      grids: { bricks: grid(CAGE, CAGE, bool(), { cellSize: BRICK }) },
+      entities: {
+        hopper: {
+          max: 2,
+          fields: { x: fine(), y: fine(), vx: fine(), vy: fine(), push: int(-1, 1) },
+          motion: (hopper: Record<'x' | 'y' | 'vx' | 'vy' | 'push', number>, _held: object, dt: number) =>
+            void moveBox(hopper, dt, NO_WALLS, HOPPER, 400 * hopper.push),
+        },
       },
     },
     attachments: {

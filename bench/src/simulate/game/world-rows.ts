@@ -29,8 +29,8 @@ export function cellsOf(marks: SimWorld['marks']): number[][] {
 }
 
 export function rowsOf(world: SimWorld): Row[] {
-  const { hero, table, spark, crate, coin, ghost, marks } = world
-  const entities = [hero, table, spark, crate, coin, ghost].flatMap((all) => [...(all ?? [])].map(toPlain))
+  const { hero, table, spark, crate, coin, ghost, hopper, marks } = world
+  const entities = [hero, table, spark, crate, coin, ghost, hopper].flatMap((all) => [...(all ?? [])].map(toPlain))
   const grid = marks === undefined ? [] : { type: 'marks', id: 0, owner: 0, cells: cellsOf(marks) }
   return (entities as unknown as Row[]).concat(grid).sort((a, b) => a.id - b.id)
 }
