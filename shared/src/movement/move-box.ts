@@ -52,6 +52,7 @@ export function moveBox(
   return move(box, walls, options)
 }
 
+/** Do not split this function. V8 would inline it into `moveBox`, which would then be too large to be inlined itself. */
 function move(box: MovingBox, walls: readonly Wall[], options: BoxOptions): Blocked {
   if (FULL_TEXTS && checkInDevelopment('moveBox', box)) checkStepOptions('moveBox', options)
   loadOptions(box, options)
@@ -61,7 +62,33 @@ function move(box: MovingBox, walls: readonly Wall[], options: BoxOptions): Bloc
   if (cells.grid !== undefined) assumeFloor()
   const tree = wallBvhOf(walls)
   depenetrate(tree, walls)
-  const sides = options.arcade ? flyAsArcade(tree, walls, options.arcade) : fly(tree, walls)
+  if (options.arcade) return finish(box, flyAsArcade(tree, walls, options.arcade))
+  const { skin } = sweep
+  const { dt, bounce } = boxMotion
+  let { gravity } = boxMotion
+  const startY = state[1] as number
+  const vy = state[3] as number
+  const stands = vy === 0 && Math.sign(gravity) * (gravity + (acceleration[1] as number)) > 0
+  // Adding 0 would turn -0 into 0.
+  if (acceleration[0] !== 0) state[2] = (state[2] as number) + (acceleration[0] as number) * dt
+  if (acceleration[1] !== 0) gravity += acceleration[1] as number
+  const vx = state[2] as number
+  // This is exact for constant acceleration, so a jump is equally high at every tick rate.
+  const dy = (vy + (gravity * dt) / 2) * dt
+  path[0] = (vx - ((acceleration[0] as number) * dt) / 2) * dt
+  path[1] = dy
+  const sides = followPath(tree, walls, stands, false, 0)
+  if (sides & (LEFT | RIGHT)) state[2] = 0 - vx * bounce
+  state[3] = vy + gravity * dt
+  if (!(sides & (UP | DOWN))) return finish(box, sides)
+  // The speed at the moment of impact follows from the energy, so a bounce of 1 neither gains nor loses height.
+  const rebound = bounce * Math.sqrt(Math.max(0, vy * vy + 2 * gravity * ((state[1] as number) - startY)))
+  const comesToRest = stands || (gravity * dy > 0 && rebound * rebound <= 2 * Math.abs(gravity) * skin)
+  state[3] = comesToRest ? 0 : 0 + (dy < 0 ? 1 : -1) * rebound
+  return finish(box, sides)
+}
+
+function finish(box: MovingBox, sides: number): Blocked {
   releaseGrid()
   writeBox(box, state)
   return BLOCKED[sides] as Blocked
@@ -90,34 +117,7 @@ function assumeFloor(): void {
     cells.assumedFloor = (border + Math.min(0, sign)) | 0
 }
 
-/** Returns the sides that ran into a wall. */
-function fly(tree: WallBvh, walls: readonly Wall[]): number {
-  const { skin } = sweep
-  const { dt, bounce } = boxMotion
-  let { gravity } = boxMotion
-  const startY = state[1] as number
-  const vy = state[3] as number
-  const stands = vy === 0 && Math.sign(gravity) * (gravity + (acceleration[1] as number)) > 0
-  // Adding 0 would turn -0 into 0.
-  if (acceleration[0] !== 0) state[2] = (state[2] as number) + (acceleration[0] as number) * dt
-  if (acceleration[1] !== 0) gravity += acceleration[1] as number
-  const vx = state[2] as number
-  // This is exact for constant acceleration, so a jump is equally high at every tick rate.
-  const dy = (vy + (gravity * dt) / 2) * dt
-  path[0] = (vx - ((acceleration[0] as number) * dt) / 2) * dt
-  path[1] = dy
-  const sides = followPath(tree, walls, stands, false, 0)
-  if (sides & (LEFT | RIGHT)) state[2] = 0 - vx * bounce
-  state[3] = vy + gravity * dt
-  if (!(sides & (UP | DOWN))) return sides
-  // The speed at the moment of impact follows from the energy, so a bounce of 1 neither gains nor loses height.
-  const rebound = bounce * Math.sqrt(Math.max(0, vy * vy + 2 * gravity * ((state[1] as number) - startY)))
-  const comesToRest = stands || (gravity * dy > 0 && rebound * rebound <= 2 * Math.abs(gravity) * skin)
-  state[3] = comesToRest ? 0 : 0 + (dy < 0 ? 1 : -1) * rebound
-  return sides
-}
-
-/** Like `fly`, but changes the velocity first, and then moves by the new one (semi-implicit Euler). */
+/** Changes the velocity first, and then moves by the new one (semi-implicit Euler). Returns the blocked sides. */
 function flyAsArcade(tree: WallBvh, walls: readonly Wall[], options: ArcadeOptions): number {
   const { dt, gravity, bounce } = boxMotion
   // At the top of a jump, the box is at rest too, but must not snap to a platform below it.

@@ -37,7 +37,7 @@ export function useGrid(box: object, name: string, options: BoxOptions): void {
     throw refusal(name, 'the box is a plain object', 'Pass the entity itself.')
   }
   const world = box.world as World
-  const grid = world.byName[name] as GridView | undefined
+  const grid = world.byName[name] as unknown as GridView | undefined
   if (grid?.definition === undefined || grid.definition.cell.visibility === 'server') refuseName(name, world)
   cells.grid = grid
   cells.options = options
