@@ -17,10 +17,12 @@ const folder = join(docs, '.vitepress/cache/phaser')
 const PROBE = `
   if (location.search === '?own-loop') scene.game.loop.raf.stop = () => {}
   const [wanted, drawn] = [new Map(), new Map()]
-  room.onFrame(({ fireball }) => fireball.count && wanted.set(document.timeline.currentTime, fireball.at(0).x))
+  setTimeout(() => room.onFrame(({ fireball }) => fireball.count && wanted.set(document.timeline.currentTime, fireball.at(0).x)))
   scene.game.events.on('postrender', () =>
     drawn.set(document.timeline.currentTime, scene.children.list.find(({ type }) => type === 'Arc')?.x))
-  globalThis.onTime = () => [...wanted].slice(3).map(([time, x]) => drawn.get(time) === x)
+  // On a busy machine, play stalls. A fireball that stands still says nothing about the order.
+  const moved = () => [...wanted].filter(([, x], n, all) => n > 0 && x !== all[n - 1][1])
+  globalThis.onTime = () => moved().map(([time, x]) => drawn.get(time) === x)
   globalThis.leave = () => room.leave().then(() => drawn.clear())
   globalThis.phaser = scene.game
   globalThis.drawnFrames = () => drawn.size

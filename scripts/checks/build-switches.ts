@@ -18,7 +18,9 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // Both watch the prediction, and report mistakes.
   'join-custom-transport.ts': ['const { report'],
   'press-payload-queues.ts': ['this.overflowed ='],
-  'joined-room.ts': ['checkedSample(', 'throw undeclared(', "'corrections'"],
+  // A room's observers only warn, and only a development client has any.
+  'join-handshake.ts': ['of room.observers'],
+  'joined-room.ts': ['checkedSample(', 'throw undeclared(', "'corrections'", 'of this.observers'],
   'net-graph.ts': ['showTopCorrections('],
   // Throws if a motion reads an unknown name.
   'detect-motion-inputs.ts': ['const known ='],
