@@ -40,6 +40,7 @@ export const parts: readonly Part[] = [
       page('guide/secrets-and-files.md', 'Secrets and files', '`.env`, and files that server code reads or writes'),
       page('guide/deploying.md', 'Deploying', 'Docker, Fly.io, Railway, Render, systemd; https'),
       page('guide/portals.md', 'Portals and Discord', 'itch.io, Poki, CrazyGames, activities; iframes, storage'),
+      page('guide/existing-project.md', 'An existing project', 'your own Vite config; npm and pnpm workspaces'),
       page('guide/own-server.md', 'Using your own server', 'an existing Express app; several games on one machine'),
       page('guide/questions.md', 'FAQ', 'what authors often ask, with a link to each answer'),
       page('guide/troubleshooting.md', 'Troubleshooting', 'symptoms, with their causes and remedies'),

@@ -3,6 +3,7 @@
  * result, all in folders and with the Node of this machine. Base images and users are ignored.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { cp, mkdir, readdir, readFile, stat } from 'node:fs/promises'
 import { join, posix } from 'node:path'
 import { promisify } from 'node:util'
@@ -11,6 +12,11 @@ import dockerignore from '@balena/dockerignore'
 interface Instruction {
   readonly name: string
   readonly text: string
+}
+
+interface Context {
+  readonly folder: string
+  readonly ignoreFile: string
 }
 
 interface Stage {
@@ -72,6 +78,9 @@ export async function carryOut(
   variables: Readonly<Record<string, string>> = {},
 ): Promise<CarriedOutImage> {
   const stages = new Map<string, Stage>()
+  // Docker prefers an ignore file that is named after the Dockerfile.
+  const own = `${dockerfile}.dockerignore`
+  const source = { folder: context, ignoreFile: existsSync(join(context, own)) ? own : '.dockerignore' }
   let stage: Stage | undefined
   for (const { name, text } of parseDockerfile(await readFile(join(context, dockerfile), 'utf8'))) {
     if (name === 'FROM') {
@@ -80,7 +89,7 @@ export async function carryOut(
       stages.set(title, stage)
       await mkdir(stage.root, { recursive: true })
     } else if (stage === undefined) throw new Error(`${dockerfile} begins with ${name}. It must begin with FROM.`)
-    else await follow(stage, { name, text }, context, stages)
+    else await follow(stage, { name, text }, source, stages)
   }
   if (stage === undefined) throw new Error(`${dockerfile} has no stage. Write a FROM line.`)
   return new CarriedOutImage(stage)
@@ -89,7 +98,7 @@ export async function carryOut(
 async function follow(
   stage: Stage,
   { name, text }: Instruction,
-  context: string,
+  context: Context,
   stages: ReadonlyMap<string, Stage>,
 ): Promise<void> {
   if (name === 'WORKDIR') {
@@ -105,7 +114,12 @@ async function follow(
   else if (!['EXPOSE', 'VOLUME', 'USER'].includes(name)) throw new Error(`${name} cannot be carried out here yet.`)
 }
 
-async function copy(stage: Stage, text: string, context: string, stages: ReadonlyMap<string, Stage>): Promise<void> {
+async function copy(
+  stage: Stage,
+  text: string,
+  { folder: context, ignoreFile }: Context,
+  stages: ReadonlyMap<string, Stage>,
+): Promise<void> {
   const words = text.split(/\s+/)
   const from = words.find((word) => word.startsWith('--from='))?.slice('--from='.length)
   const paths = words.filter((word) => !word.startsWith('--'))
@@ -117,8 +131,8 @@ async function copy(stage: Stage, text: string, context: string, stages: Readonl
     const isFolder = (await stat(join(source, path))).isDirectory()
     const into = isFolder || (paths.length === 1 && !/[./]$/.test(target)) ? folder : join(folder, posix.basename(path))
     if (from !== undefined) await cp(join(source, path), into, { recursive: true, verbatimSymlinks: true })
-    else if (isFolder) await copyAsDocker(context, path, into)
-    else if ((await readIgnored(context)).file(path))
+    else if (isFolder) await copyAsDocker(context, path, into, ignoreFile)
+    else if ((await readIgnored(context, ignoreFile)).file(path))
       throw new Error(`COPY names ${path}, which .dockerignore leaves out.`)
     else await cp(join(context, path), into)
   }
@@ -131,8 +145,8 @@ interface Ignored {
   readonly folder: (path: string) => boolean
 }
 
-async function readIgnored(context: string): Promise<Ignored> {
-  const text = await readFile(join(context, '.dockerignore'), 'utf8')
+async function readIgnored(context: string, ignoreFile: string): Promise<Ignored> {
+  const text = await readFile(join(context, ignoreFile), 'utf8')
   const rules = dockerignore.default({ ignorecase: false }).add(text)
   const exceptions = text.split('\n').filter((line) => line.startsWith('!'))
   return {
@@ -142,8 +156,13 @@ async function readIgnored(context: string): Promise<Ignored> {
 }
 
 /** Copies the files of a folder of the build context that `docker build` would get, by its `.dockerignore`. */
-export async function copyAsDocker(context: string, folder: string, into: string): Promise<void> {
-  await copyFolder(context, posix.normalize(folder), into, await readIgnored(context))
+export async function copyAsDocker(
+  context: string,
+  folder: string,
+  into: string,
+  ignoreFile = '.dockerignore',
+): Promise<void> {
+  await copyFolder(context, posix.normalize(folder), into, await readIgnored(context, ignoreFile))
 }
 
 async function copyFolder(context: string, folder: string, into: string, ignored: Ignored): Promise<void> {

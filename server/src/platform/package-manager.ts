@@ -1,6 +1,6 @@
 /** Finds out what installs a project's packages, so that advice names its commands. npm would spoil the work of the others. */
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
 
 export const LOCK_FILES = [
   ['npm', 'package-lock.json'],
@@ -12,10 +12,29 @@ export const LOCK_FILES = [
 
 type Installer = (typeof LOCK_FILES)[number][0]
 
-/** The installer whose lock file is in the folder. Without a lock file, the installer that has started this program. */
+export function isWorkspace(folder: string): boolean {
+  if (existsSync(join(folder, 'pnpm-workspace.yaml'))) return true
+  try {
+    return 'workspaces' in JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8').trimStart())
+  } catch {
+    // Most folders above a project have no package.json, and some may not be read.
+    return false
+  }
+}
+
+/** The root of the nearest workspace (monorepo) around a folder. */
+export function workspaceAbove(folder: string): string | undefined {
+  const parent = dirname(resolve(folder))
+  if (parent === resolve(folder)) return undefined
+  return isWorkspace(parent) ? parent : workspaceAbove(parent)
+}
+
+/** The installer whose lock file is in the folder or its workspace. Without a lock file, the installer that has started this program. */
 export function installerOf(folder = '.', agent = process.env.npm_config_user_agent): Installer {
+  const lockIn = (place: string) => LOCK_FILES.find(([, file]) => existsSync(join(place, file)))
   const found =
-    LOCK_FILES.find(([, file]) => existsSync(join(folder, file))) ??
+    lockIn(folder) ??
+    lockIn(workspaceAbove(folder) ?? folder) ??
     LOCK_FILES.find(([name]) => agent?.startsWith(`${name}/`))
   return found?.[0] ?? 'npm'
 }

@@ -36,6 +36,7 @@ export const BENCH_HELP = `  tickmesh bench [options]
     --no-messages                 players send no random messages
     --auth TEXT                   the credentials that players pass to \`authenticate\`
     --seed 1                      the same seed reproduces the same match in virtual time
+    --config FILE                 the Vite config; by default, that of the script "build"
     --html FILE                   writes a report with plots
     --json                        prints only the result, as JSON
     --out FILE                    writes that JSON into a file

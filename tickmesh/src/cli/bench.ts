@@ -68,6 +68,8 @@ async function gameFile({ load }: BenchOptions): Promise<string> {
     throw new ProjectError(`${built} is missing. Run "npx tickmesh build" first.`)
   const root = process.cwd()
   const source = findGameFile(root)
+  const { checkViteVersion } = await import('../vite/vite-version.ts')
+  checkViteVersion()
   const { buildServer } = await import('../vite/load-game-version.ts')
   // Inside the project, the build finds the project's packages.
   const scratch = mkdtempSync(join(root, '.tickmesh-bench-'))

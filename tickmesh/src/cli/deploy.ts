@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
-import { DOCKERIGNORE } from '../commands/deploy/dockerfile.ts'
+import { buildWarning, dockerignore } from '../commands/deploy/dockerfile.ts'
 import { compose, fly, railway, render } from '../commands/deploy/hosting-providers.ts'
 import { zipPage } from '../commands/deploy/page-zip.ts'
 import { startVariables } from '../commands/deploy/parse-start-script.ts'
@@ -46,8 +46,10 @@ export async function run(args: readonly string[]): Promise<number> {
     return 0
   }
   const { files, steps, table } = host.write(planOf(project, values, existing))
-  const all = { '.dockerignore': DOCKERIGNORE, ...files }
+  const all = { ...dockerignore(project), ...files }
   writeFiles(all, values.force === true)
+  const warning = buildWarning(project)
+  if (warning !== undefined) console.warn(warning)
   if (startVariables(project.packageFile.scripts?.start) === undefined)
     console.warn(
       'The Dockerfile runs "tickmesh start", not your script "start". For your own server, change its last line.',

@@ -12,6 +12,7 @@ import { SharedPageBuilder } from '../share/shared-page-builder.ts'
 import { DEV_COMMAND, type DevCommand } from '../vite/dev-game.ts'
 import { badNetworkPlugin, type DevNetwork } from '../vite/network-conditioner.ts'
 import { devGameOf, tickmesh } from '../vite/plugin.ts'
+import { inProject } from '../vite/project-folder.ts'
 import { slowDevicePlugin } from '../vite/slow-device.ts'
 import { readCrash } from './dev-crash.ts'
 import { listenForKeys } from './dev-keys.ts'
@@ -53,7 +54,13 @@ export async function run(args: readonly string[]): Promise<number> {
   const share = values.share ? await startSharing() : undefined
   const page = share && new SharedPageBuilder()
   const vite: ViteDevServer = await createServer({
-    plugins: [tickmesh(), listenOnAllAddresses, simulated, page?.plugin, commandPlugin(crash, () => vite)],
+    ...inProject('.', 'dev', [
+      tickmesh(),
+      listenOnAllAddresses,
+      simulated,
+      page?.plugin,
+      commandPlugin(crash, () => vite),
+    ]),
     clearScreen: false,
     server: {
       ...(host === undefined ? {} : { host }),

@@ -3,6 +3,9 @@
 const WITH_DATABASE = ['account', 'undo', 'backup', 'restore']
 const DATABASE_FLAG = `      [--database FILE|URL]                 selects the database for ${WITH_DATABASE.join(', ')} and move-database`
 
+const WITH_CONFIG = ['dev', 'check', 'synctest', 'diff', 'replay', 'deploy']
+const CONFIG_FLAG = `      [--config FILE]                       selects the Vite config, for any command that reads the game's sources`
+
 const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
 
   tickmesh new [name] [--starter name]      creates a playable game from a starter; asks for what you leave out
@@ -23,6 +26,7 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
   tickmesh replay FILE [--check] [--json]   verifies a recording, or a folder's newest, and plays it in the client
       [--allow-truncated] [--seat 1] [--game folder] [--rank kills,-deaths] [--port 5180] [--host ip] [--no-open]
   tickmesh build [--base ./]                builds the client and the server into dist
+${CONFIG_FLAG}
   tickmesh start [flags]                    runs the production build; "tickmesh start --help" lists all flags
       [--shards auto]                       runs one shard per CPU core, behind one port
   tickmesh deploy TARGET [--domain host]    writes config files for compose, fly, railway or render, or a zip for portals
@@ -57,5 +61,6 @@ ${DATABASE_FLAG}
 export function helpOf(name: string): string {
   const own = HELP.split(/\n(?= {2}tickmesh )/).filter((entry) => entry.startsWith(`  tickmesh ${name} `))
   if (own.length === 0) return HELP
+  if (WITH_CONFIG.includes(name)) own.push(CONFIG_FLAG)
   return [...own, ...(WITH_DATABASE.includes(name) ? [DATABASE_FLAG] : [])].join('\n')
 }

@@ -32,6 +32,10 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
 /** These commands answer `--help` themselves. */
 const HAS_OWN_HELP: ReadonlySet<string> = new Set(['bench', 'start', 'cluster', 'doctor'])
 
+const NEEDS_VITE = ['dev', 'build', 'check', 'synctest', 'diff', 'deploy']
+/** The further commands load Vite only to read the game's sources. */
+const TAKES_CONFIG = [...NEEDS_VITE, 'bench', 'replay', 'account', 'undo', 'backup', 'restore', 'move-database']
+
 async function main([name = 'help', ...args]: readonly string[]): Promise<number> {
   const load = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined
   if (['help', '--help', '-h'].includes(name) || (args.includes('--help') && !HAS_OWN_HELP.has(name))) {
@@ -43,7 +47,11 @@ async function main([name = 'help', ...args]: readonly string[]): Promise<number
     return 0
   }
   if (load === undefined) throw new ProjectError(`There is no command "${name}". Run "npx tickmesh help" to see all.`)
-  return await (await load()).run(args)
+  if (NEEDS_VITE.includes(name)) (await import('../vite/vite-version.ts')).checkViteVersion()
+  const rest = TAKES_CONFIG.includes(name)
+    ? (await import('../project/vite-config-file.ts')).takeConfigFlag(args)
+    : args
+  return await (await load()).run(rest)
 }
 
 /** A pipe takes a long text only in parts, and `process.exit` would drop the rest. A reader may have gone meanwhile. */

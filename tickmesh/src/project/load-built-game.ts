@@ -1,5 +1,5 @@
 /** Loads a game that `tickmesh build` has built, and the options with which `tickmesh start` serves it. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server/authors'
@@ -22,10 +22,16 @@ export interface BuiltFolders {
 /** Finds the build of the project in `root`. Throws if there is none. */
 export function builtFolders(root = ''): BuiltFolders {
   const folders = { server: join(root, BUILT_SERVER), page: builtPage(root) }
-  for (const needed of [join(folders.server, BUILT_GAME), join(folders.page, 'index.html')]) {
-    if (!existsSync(needed)) throw new ProjectError(`${needed} is missing. Run "npx tickmesh build" first.`)
-  }
-  return folders
+  const game = join(folders.server, BUILT_GAME)
+  if (existsSync(game) && hasHtml(folders.page)) return folders
+  const missing = existsSync(game) ? join(folders.page, 'index.html') : game
+  throw new ProjectError(`${missing} is missing. Run "npx tickmesh build" first.`)
+}
+
+/** A Vite config may name other entries than `index.html`. */
+function hasHtml(folder: string): boolean {
+  if (existsSync(join(folder, 'index.html'))) return true
+  return existsSync(folder) && readdirSync(folder, { recursive: true }).some((name) => `${name}`.endsWith('.html'))
 }
 
 /** Loads a built game, by default from the folder `dist` of the current project. */
@@ -69,7 +75,7 @@ export function builtPage(root = ''): string {
   if (!existsSync(note)) return copy
   const named = readFileSync(note, 'utf8')
   const original = isAbsolute(named) ? named : join(root, named)
-  return existsSync(join(original, 'index.html')) ? original : copy
+  return hasHtml(original) ? original : copy
 }
 
 /** The options that `src/server.ts` exports, with what the operator set by flags and variables on top. */

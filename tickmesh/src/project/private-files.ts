@@ -14,11 +14,13 @@ const PRIVATE_FILES = [
 
 export const PRIVATE_FOR_GIT = [...PRIVATE_FILES, '!.env.example']
 
-/** A recording in `public` is meant for the page. */
-export const PRIVATE_FOR_DOCKER = [
-  ...PRIVATE_FILES.map((pattern) => (pattern.includes('/') ? pattern : `**/${pattern}`)),
-  '!public/**/*.tickmesh',
-]
+/** `game` is '', or the game's path in a workspace, whose other games have saves too. A recording in `public` is meant for the page. */
+export function privateForDocker(game: string): string[] {
+  return [
+    ...PRIVATE_FILES.map((pattern) => (pattern.includes('/') && game === '' ? pattern : `**/${pattern}`)),
+    `!${game}public/**/*.tickmesh`,
+  ]
+}
 
 /** Vite matches absolute paths, and not their folders. `root` has forward slashes. */
 export function privateForVite(root: string): string[] {

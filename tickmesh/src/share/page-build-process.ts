@@ -1,13 +1,20 @@
-/** Builds the page for `tickmesh dev --share`, with the `.env` files of `dev`. Its arguments are a folder and the base. */
+/** Builds the page for `tickmesh dev --share`, with the `.env` files of `dev`. Its arguments are a folder, the base and `--config`. */
 import { createBuilder } from 'vite'
+import { takeConfigFlag } from '../project/vite-config-file.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { pageElsewhere } from '../vite/out-dir.ts'
 import { tickmesh } from '../vite/plugin.ts'
+import { inProject } from '../vite/project-folder.ts'
 
-const [folder = '', base = '/'] = process.argv.slice(2)
+const [folder = '', base = '/'] = takeConfigFlag(process.argv.slice(2))
 try {
   const plugins = [tickmesh(), pageElsewhere(folder)]
-  const builder = await createBuilder({ plugins, base, mode: 'development', logLevel: 'warn' })
+  const builder = await createBuilder({
+    ...inProject('.', 'dev', plugins),
+    base,
+    mode: 'development',
+    logLevel: 'warn',
+  })
   const { client } = builder.environments
   if (client !== undefined) await builder.build(client)
 } catch (error) {

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { extname, join } from 'node:path'
 import type { Plugin } from 'vite'
+import { findViteConfig } from '../project/vite-config-file.ts'
 
 const BUILDER = new URL(`./page-build-process${extname(import.meta.url)}`, import.meta.url)
 
@@ -43,7 +44,9 @@ export class SharedPageBuilder {
   async #build(base: string, before: string | undefined): Promise<string | undefined> {
     const folder = join(this.#folder, String(++this.#count))
     const execArgv = process.execArgv.filter((flag) => !flag.startsWith('--inspect'))
-    const [code] = await once(fork(BUILDER, [folder, base], { env: this.#variables, execArgv }), 'exit')
+    const config = findViteConfig('.', 'dev')
+    const args = [folder, base, ...(config === undefined ? [] : ['--config', config])]
+    const [code] = await once(fork(BUILDER, args, { env: this.#variables, execArgv }), 'exit')
     const unused = code === 0 ? before : folder
     if (unused !== undefined) rmSync(unused, { recursive: true, force: true, maxRetries: 3 })
     return code === 0 ? folder : before

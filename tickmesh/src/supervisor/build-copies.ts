@@ -6,6 +6,7 @@ import { constants, existsSync, readdirSync, realpathSync, rmSync } from 'node:f
 import { cp } from 'node:fs/promises'
 import { dirname, extname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { workspaceAbove } from '@tickmesh/server/internal'
 import { isRunning } from '../processes/is-process-running.ts'
 import { type BuiltFolders, builtFolders } from '../project/load-built-game.ts'
 import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
@@ -28,8 +29,10 @@ export async function takeBuild(given: string): Promise<Build> {
   builtFolders(resolve(given) === process.cwd() ? '' : given)
   const folder = realpathSync(given)
   const original = builtFolders(folder)
-  const installed = join(folder, 'node_modules/tickmesh/bin/tickmesh.js')
-  const program = !RUNS_FROM_SOURCES && existsSync(installed) ? installed : OWN_PROGRAM
+  const installed = [folder, workspaceAbove(folder) ?? folder]
+    .map((place) => join(place, 'node_modules/tickmesh/bin/tickmesh.js'))
+    .find(existsSync)
+  const program = RUNS_FROM_SOURCES ? OWN_PROGRAM : (installed ?? OWN_PROGRAM)
   // The copies stand beside the original, so that imports and source maps find the same files.
   const dist = dirname(original.server)
   const name = join(dist, `.running-${process.pid}-${++taken}`)

@@ -8,6 +8,7 @@ import type { LogLine } from '@tickmesh/server/authors'
 import type { ErrorPayload, HtmlTagDescriptor, ViteDevServer } from 'vite'
 import { NONCE } from './dev-headers.ts'
 import { type ExplainedError, ownPlaces } from './explain-error.ts'
+import { projectFolder } from './project-folder.ts'
 import { isProblem } from './server-log.ts'
 
 const LOG = 'tickmesh:log'
@@ -51,7 +52,7 @@ export class BrowserLogBridge {
     if (!isProblem(line)) return
     this.#vite.ws.send(LOG, { level, message })
     if (level !== 'error' || heldBack !== undefined) return
-    const places = ownPlaces(stack, this.#vite.config.root)
+    const places = ownPlaces(stack, projectFolder(this.#vite.config))
     const error = { message, stack: places.map((place) => `    at ${place}`).join('\n') }
     // Errors without a stack, such as that of a missing database, may pass without an edit.
     if (stack !== undefined) this.#thrown ??= error
@@ -82,7 +83,7 @@ export class BrowserLogBridge {
 
   /** Adds the code around the nearest place. The overlay links whole paths to the editor. */
   #overlayOf({ message, stack }: ExplainedError): ErrorPayload {
-    const { root } = this.#vite.config
+    const root = projectFolder(this.#vite.config)
     const whole = stack.replaceAll(/^ {4}at /gm, () => `    at ${root}/`)
     const err = { message, stack: whole, plugin: 'tickmesh server' }
     const [, name, line, column] = /^ {4}at (.+):(\d+):(\d+)/.exec(stack) ?? []

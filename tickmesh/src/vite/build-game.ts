@@ -5,6 +5,7 @@ import { ProjectError } from '../project/project-error.ts'
 import { chunksOf } from './built-chunks.ts'
 import { explainError } from './explain-error.ts'
 import { tickmesh } from './plugin.ts'
+import { inProject } from './project-folder.ts'
 import { GAME_ENVIRONMENT } from './server-environment.ts'
 import { smokeTestBuild } from './smoke-test-build.ts'
 
@@ -17,7 +18,7 @@ import { smokeTestBuild } from './smoke-test-build.ts'
 export async function buildGame(base?: string): Promise<void> {
   findGameFile(process.cwd())
   const builder = await createBuilder({
-    plugins: [tickmesh()],
+    ...inProject('.', 'build', [tickmesh()]),
     logLevel: 'warn',
     ...(base === undefined ? {} : { base }),
   })

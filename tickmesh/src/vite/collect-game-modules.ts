@@ -59,7 +59,7 @@ export function sharedCode(bundler: Bundler, resolve: Resolve, root: string): (i
       const uses = anchorsOf(tree, id).flatMap((anchor) => anchor.uses)
       return uses.flatMap((use) => referencedFiles(use, uses, id, root).paths).filter(isFile)
     } catch {
-      // Vite 7 parses no TypeScript.
+      // Before version 8, Vite parses no TypeScript.
       return []
     }
   }

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, posix, resolve } from 'node:path'
-import type { EnvironmentOptions, HotUpdateOptions, Plugin, Rollup } from 'vite'
+import { type EnvironmentOptions, type HotUpdateOptions, normalizePath, type Plugin, type Rollup } from 'vite'
 import { findPackage } from '../project/find-package.ts'
 import { sourceFiles } from '../project/source-files.ts'
 import { packagesOf } from './collect-game-modules.ts'
@@ -81,7 +81,7 @@ export class DeterministicMathHoister {
     const { root, consumer } = context.environment.config
     const isPackage = id.includes('/node_modules/')
     const rest = consumer === 'server' && !isPackage ? withPhaserMath(code, id) : code
-    const isOwn = id.startsWith(`${root}/`) && !isPackage
+    const isOwn = [root, normalizePath(this.#root)].some((folder) => id.startsWith(`${folder}/`)) && !isPackage
     const entry = isOwn ? MATH_ENTRY : await entryForLibrary(context, code, id)
     return { code: entry === undefined ? rest : `import ${JSON.stringify(entry)};${rest}`, map: null }
   }

@@ -11,6 +11,7 @@ import { FileReadTracker } from './file-read-tracker.ts'
 import { GameReloader } from './game-reloader.ts'
 import { networkOptions } from './network-conditioner.ts'
 import { type Edit, type EditPlan, keepsMatches, planEdit } from './plan-edit.ts'
+import { projectFolder } from './project-folder.ts'
 import { gameEnvironmentOf, importGame } from './server-environment.ts'
 import { serverLog } from './server-log.ts'
 import { isolated, type RunningGame, startBehindVite } from './start-behind-vite.ts'
@@ -59,7 +60,10 @@ export class DevGame {
     this.pages = new BrowserLogBridge(vite, () =>
       this.reloader.running().then(() => (this.reloader.hasFailed ? this.#failure : undefined)),
     )
-    this.#print = serverLog(logger, root)
+    const project = projectFolder(vite.config)
+    // Outside of its root, Vite watches only the files that it has loaded, and would miss a new one.
+    if (project !== root) vite.watcher.add(`${project}/src`)
+    this.#print = serverLog(logger, project)
     this.dataFiles = new FileReadTracker(root, (file) => vite.watcher.add(file))
     this.reloader = new GameReloader({
       load: () => this.#loadSaved(),
@@ -98,7 +102,7 @@ export class DevGame {
     const importAnew = async () => {
       environment.moduleGraph.invalidateAll()
       this.dataFiles.forgetVersions()
-      return await importGame(environment, this.dataFiles)
+      return await importGame(environment, await this.dataFiles.evaluator())
     }
     const loaded = await importAnew().catch(() => new Promise((end) => setTimeout(end, SAVING_MS)).then(importAnew))
     const module = { ...loaded, options: devOptions(loaded.options) }
@@ -180,8 +184,8 @@ export class DevGame {
   }
 
   #failed(error: unknown): void {
-    const { logger, root } = this.#vite.config
-    const { message, stack } = explainError(error, root)
+    const { logger } = this.#vite.config
+    const { message, stack } = explainError(error, projectFolder(this.#vite.config))
     this.#failure = { message: `The game's server does not start.\n${message}`, stack }
     logger.error(`${this.#failure.message}\n${stack}`, { timestamp: true })
     this.pages.show(this.#failure)

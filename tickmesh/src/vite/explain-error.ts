@@ -15,7 +15,9 @@ export interface ExplainedError {
 /** What Vite adds to errors. */
 interface ViteError extends Error {
   /** The places of mistakes in a file that cannot be compiled. */
-  readonly errors?: readonly ViteError[]
+  readonly errors?: readonly (ViteError | { readonly text: string })[]
+  /** The code around `loc`, before Vite 8. */
+  readonly frame?: string
   readonly loc?: { readonly file?: string; readonly line: number; readonly column: number }
   /** Its stack says which module imported the module that could not be loaded. */
   readonly runnerError?: Error
@@ -25,8 +27,14 @@ interface ViteError extends Error {
 export function explainError(error: unknown, root: string): ExplainedError {
   if (error instanceof ProjectError) return { message: error.message, stack: '' }
   if (!(error instanceof Error)) return { message: String(error), stack: '' }
-  const { errors: [compileError] = [], runnerError }: ViteError = error
-  if (compileError !== undefined) return explainCompileError(compileError, root)
+  const { errors: [compileError] = [], runnerError, loc, frame = '' }: ViteError = error
+  if (compileError !== undefined && 'message' in compileError) return explainCompileError(compileError, root)
+  // Before Vite 8, the error itself has the place, and esbuild repeats the problem in the frame.
+  if (loc?.file !== undefined) {
+    const problem = compileError?.text ?? error.message
+    const code = stripVTControlCharacters(frame).replace(problem, '').replace(/^\n+/, '')
+    return explainCompileError({ name: error.name, message: `${problem}\n${code}`, loc }, root)
+  }
   const own = ownPlaces(error.stack, root)
   const places = own.length > 0 ? own : ownPlaces(runnerError?.stack, root)
   const text = error instanceof NetError ? error.message : `${error.name}: ${error.message}`

@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs'
 import { posix, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { normalizePath, type Rollup } from 'vite'
-import { ESModulesEvaluator } from 'vite/module-runner'
+import type { ModuleEvaluator } from 'vite/module-runner'
 import { ANCHOR_WORDS, anchorsOf, UNKNOWN } from './asset-path-finder.ts'
 import { isWithin, SCRIPT } from './resolve-asset-paths.ts'
 
@@ -32,8 +32,7 @@ const GROWING = /\.(?:tickmesh|log)$/
 
 type Use = 'read' | 'listed' | 'written'
 
-/** As the evaluator of Vite's module runner, it gives the game's modules a `node:fs` that reports each path. */
-export class FileReadTracker extends ESModulesEvaluator {
+export class FileReadTracker {
   /** These outlive a reload, because the old code runs again if the new code fails. */
   readonly #paths = { read: new Set<string>(), listed: new Set<string>(), written: new Set<string>() }
   /** The version of each file just before the newest code first read it. */
@@ -43,7 +42,6 @@ export class FileReadTracker extends ESModulesEvaluator {
 
   /** Vite watches the folder `root` by itself. `watch` is called for files outside of it. */
   constructor(root: string, watch: (file: string) => void) {
-    super()
     this.#root = root
     this.#watch = watch
   }
@@ -85,9 +83,13 @@ export class FileReadTracker extends ESModulesEvaluator {
     }
   }
 
-  override async runExternalModule(id: string): Promise<unknown> {
-    const module: object = await super.runExternalModule(id)
-    return FS.test(id) ? this.#observed(module) : module
+  /** Returns an evaluator for Vite's module runner, which gives the game's modules a `node:fs` that reports each path. */
+  async evaluator(): Promise<ModuleEvaluator> {
+    // A static import would fail under Vite 5, before the check of its version.
+    const evaluator = new (await import('vite/module-runner')).ESModulesEvaluator()
+    const load = evaluator.runExternalModule.bind(evaluator)
+    evaluator.runExternalModule = async (id) => (FS.test(id) ? this.#observed(await load(id)) : load(id))
+    return evaluator
   }
 
   #observed(fs: object): object {

@@ -3,9 +3,9 @@
  * refuse them, as it refuses `.env`. A recording in `public` is still served.
  */
 
-import { resolve } from 'node:path'
-import { normalizePath, resolveConfig, type UserConfig } from 'vite'
+import { resolveConfig, type UserConfig } from 'vite'
 import { privateForVite } from '../project/private-files.ts'
+import { projectFolder } from './project-folder.ts'
 
 /** With their logs, locks and sockets. Other files in `data`, such as maps, may be meant for the page. */
 const DATABASES = ['**/*.{db,sqlite,sqlite3}{,-wal,-journal,.lock,.unfinished}', '**/.*.sock']
@@ -13,7 +13,7 @@ const DATABASES = ['**/*.{db,sqlite,sqlite3}{,-wal,-journal,.lock,.unfinished}',
 export async function hideSecrets(own: UserConfig): Promise<UserConfig> {
   // A list in the configuration replaces Vite's own, and is added to the project's.
   const usual = own.server?.fs?.deny === undefined ? await usualDenials() : []
-  const root = normalizePath(resolve(own.root ?? '.'))
+  const root = projectFolder(own)
   const watching = own.server?.watch === null ? {} : { watch: { ignored: DATABASES } }
   return { server: { fs: { deny: [...usual, ...privateForVite(root), ...DATABASES] }, ...watching } }
 }

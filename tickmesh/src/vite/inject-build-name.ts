@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import type { Plugin, ResolvedConfig } from 'vite'
 import { sharedCode } from './collect-game-modules.ts'
+import { projectFolder } from './project-folder.ts'
 import { GAME_ENVIRONMENT, IN_FRAMEWORK } from './server-environment.ts'
 import { sourceHash } from './source-hash.ts'
 import { type SyntaxNode, walk } from './syntax-tree.ts'
@@ -40,7 +41,11 @@ export function buildName(config: ResolvedConfig): Plugin {
       async handler(code, id) {
         const definitions = existsSync(id) ? unnamedDefinitions(this.parse(code)) : []
         if (definitions.length === 0) return undefined
-        const name = await sourceHash(id, sharedCode(this, resolve, config.root), this.environment.getTopLevelConfig())
+        const name = await sourceHash(
+          id,
+          sharedCode(this, resolve, projectFolder(config)),
+          this.environment.getTopLevelConfig(),
+        )
         names.set(name, id)
         let named = code
         for (const { start, end } of definitions.reverse())

@@ -16,6 +16,7 @@ import { ProjectError } from '../project/project-error.ts'
 import { type Chunk, chunksOf } from './built-chunks.ts'
 import { explainError } from './explain-error.ts'
 import { tickmesh } from './plugin.ts'
+import { inProject } from './project-folder.ts'
 import { GAME_ENVIRONMENT } from './server-environment.ts'
 
 /** `source` is the folder of a project, a `dist` folder, or a git revision. `scratch` is a folder that does not exist yet. */
@@ -47,7 +48,7 @@ export async function buildServer(root: string, outDir: string, source: string, 
     }),
   }
   try {
-    const builder = await createBuilder({ root, plugins: [tickmesh(), elsewhere], logLevel: 'silent' })
+    const builder = await createBuilder({ ...inProject(root, 'build', [tickmesh(), elsewhere]), logLevel: 'silent' })
     const environment = builder.environments[GAME_ENVIRONMENT]
     if (environment === undefined) throw new Error(`Vite has no environment "${GAME_ENVIRONMENT}".`)
     return chunksOf(await builder.build(environment))

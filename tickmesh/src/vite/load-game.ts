@@ -5,6 +5,7 @@ import { createServer, type DevEnvironment } from 'vite'
 import { type GameModule, isGame } from '../project/game-module.ts'
 import type { Resolve } from './collect-game-modules.ts'
 import { tickmesh } from './plugin.ts'
+import { inProject, projectFolder } from './project-folder.ts'
 import { SCRIPT } from './resolve-asset-paths.ts'
 import { gameEnvironmentOf, importAnew, importGame } from './server-environment.ts'
 
@@ -27,9 +28,8 @@ export interface LoadedGame extends GameModule {
  */
 export async function loadGame(root: string, mode?: 'production'): Promise<LoadedGame> {
   const vite = await createServer({
-    root,
+    ...inProject(root, mode === undefined ? 'dev' : 'build', [tickmesh()]),
     ...(mode && { mode }),
-    plugins: [tickmesh()],
     server: { middlewareMode: true, watch: null, ws: false },
     optimizeDeps: { noDiscovery: true },
     appType: 'custom',
@@ -53,7 +53,7 @@ export async function loadGame(root: string, mode?: 'production'): Promise<Loade
 
 /** Undefined unless `src/game.ts` exports the same game as the server has. */
 async function importSharedGame(environment: DevEnvironment, { id, schemaHash }: Game): Promise<Game | undefined> {
-  const file = ['src/game.ts', 'src/game.js'].find((name) => existsSync(join(environment.config.root, name)))
+  const file = ['src/game.ts', 'src/game.js'].find((name) => existsSync(join(projectFolder(environment.config), name)))
   if (file === undefined) return undefined
   const game = await importAnew(environment, file, (exported) => exported.game).catch(() => undefined)
   return isGame(game) && game.id === id && game.schemaHash === schemaHash ? game : undefined

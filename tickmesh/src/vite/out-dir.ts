@@ -1,18 +1,20 @@
 /** Follows Vite's `build.outDir`. It is the folder of the page alone, because authors publish all that is in it. */
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
-import { join, relative, resolve } from 'node:path'
+import { join, posix, relative, resolve } from 'node:path'
 import { type BuildEnvironmentOptions, normalizePath, type Plugin, type UserConfig } from 'vite'
 import { BUILT_PAGE, BUILT_SERVER, COPY_OF } from '../project/build-output-paths.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { fromRoot, projectFolder } from './project-folder.ts'
 import { isWithin } from './resolve-asset-paths.ts'
 
 /** The options for the build of the page. Throws if the author's folder would mix the page with other files. */
 export function pageOutput(config: UserConfig, command: 'build' | 'serve'): BuildEnvironmentOptions {
-  const outDir = config.environments?.client?.build?.outDir ?? config.build?.outDir ?? BUILT_PAGE
-  const [folder = '', dist, page = '', server = ''] = [outDir, 'dist', BUILT_PAGE, BUILT_SERVER].map((path) =>
-    normalizePath(resolve(config.root ?? '.', path)),
+  const [dist, page = '', server = ''] = ['dist', BUILT_PAGE, BUILT_SERVER].map((path) =>
+    posix.join(projectFolder(config), path),
   )
-  if (folder === page || folder === dist) return { outDir: BUILT_PAGE, emptyOutDir: true }
+  const outDir = config.environments?.client?.build?.outDir ?? config.build?.outDir ?? page
+  const folder = normalizePath(resolve(config.root ?? '.', outDir))
+  if (folder === page || folder === dist) return { outDir: fromRoot(config, BUILT_PAGE), emptyOutDir: true }
   const overlaps = isWithin(folder, server) || isWithin(server, folder) || isWithin(folder, page)
   if (overlaps && command === 'build')
     throw new ProjectError(
@@ -45,13 +47,14 @@ export function copyToDist(own: UserConfig): Plugin {
       handler() {
         if (!isWritten) return
         const { root, build, logger } = this.environment.config
-        const [folder, copy] = [resolve(root, build.outDir), resolve(root, BUILT_PAGE)]
-        if (resolve(root, own.build?.outDir ?? BUILT_PAGE) === resolve(root, 'dist'))
+        const project = projectFolder(this.environment.config)
+        const [folder, copy] = [resolve(root, build.outDir), resolve(project, BUILT_PAGE)]
+        if (resolve(root, own.build?.outDir ?? BUILT_PAGE) === resolve(project, 'dist'))
           logger.warn(`build.outDir is dist, but that has the server's code, too. So the client is in ${BUILT_PAGE}.`)
         if (folder === copy) return
         rmSync(copy, { recursive: true, force: true })
         cpSync(folder, copy, { recursive: true, dereference: true })
-        writeFileSync(join(copy, COPY_OF), normalizePath(relative(root, folder)))
+        writeFileSync(join(copy, COPY_OF), normalizePath(relative(project, folder)))
       },
     },
   }

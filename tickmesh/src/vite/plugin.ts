@@ -5,17 +5,11 @@
 
 import { relative } from 'node:path'
 import { checkOptions } from '@tickmesh/shared/internal'
-import {
-  type DevEnvironment,
-  type HotUpdateOptions,
-  normalizePath,
-  type Plugin,
-  type UserConfig,
-  type ViteDevServer,
-} from 'vite'
-import { findGameFile, GAME_FILES } from '../project/game-module.ts'
+import type { DevEnvironment, HotUpdateOptions, Plugin, UserConfig, ViteDevServer } from 'vite'
+import { GAME_FILES } from '../project/game-module.ts'
 import { firstUseInBuild, prepareFirstUse } from './await-physics.ts'
 import { consoleScript } from './browser-log-bridge.ts'
+import { bundleOtherVersions } from './bundle-other-versions.ts'
 import { proxyConnections } from './connection-proxy.ts'
 import { DeterministicMathHoister } from './deterministic-math-hoister.ts'
 import { DevGame, SAVING_MS } from './dev-game.ts'
@@ -23,13 +17,16 @@ import { sendPageHeaders, withNonces } from './dev-headers.ts'
 import { answerAsBuilt } from './dev-url-fallback.ts'
 import { keepEnvLoaded, loadEnvForBuild } from './env-and-settings.ts'
 import { hideSecrets } from './hide-secrets.ts'
+import { withHookFilters } from './hook-filters.ts'
 import { buildName } from './inject-build-name.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
 import { loadPhaserMath } from './phaser-server-shim.ts'
+import { projectFolder } from './project-folder.ts'
 import { requireRapier } from './require-rapier.ts'
 import { filesInBuild, filesInDev } from './server-assets.ts'
-import { environments, GAME_ENVIRONMENT, gameEnvironmentOf } from './server-environment.ts'
-import { importGuardInBuild, importGuardInDev, throwIfRefused } from './server-import-guard.ts'
+import { dropClientChunks, environments, GAME_ENVIRONMENT, gameEnvironmentOf } from './server-environment.ts'
+import { allowNodeImports, importGuardInBuild, importGuardInDev, throwIfRefused } from './server-import-guard.ts'
+import { checkViteVersion, VITE_MAJOR } from './vite-version.ts'
 import { writeCodeHash } from './write-code-hash.ts'
 import { writeManifest } from './write-manifest.ts'
 
@@ -42,6 +39,7 @@ const NAME = 'tickmesh'
 
 /** Runs your game server inside Vite's dev server. `tickmesh dev` adds this plugin automatically. */
 export function tickmesh(options: PluginOptions = {}): Plugin {
+  checkViteVersion()
   checkOptions('tickmesh', options)
   let game: DevGame | undefined
   let math: DeterministicMathHoister | undefined
@@ -63,16 +61,21 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       isFirst = plugins.flat(Number.POSITIVE_INFINITY).find(isTickmesh) === plugin
       if (!isFirst) return undefined
       own = config
-      math = new DeterministicMathHoister(config.root ?? process.cwd())
+      math = new DeterministicMathHoister(projectFolder(config))
       return addedConfig(config, command)
     },
-    configEnvironment: (name, _options, { command }) => (command === 'build' ? math?.buildOptions(name) : undefined),
+    configEnvironment(name, options, { command }) {
+      if (command !== 'build') return undefined
+      if (name === GAME_ENVIRONMENT) dropClientChunks(options)
+      return math?.buildOptions(name)
+    },
     configResolved(config) {
       if (isFirst && config.command === 'build') loadEnvForBuild(config)
     },
     applyToEnvironment: ({ name, config }) =>
       !isFirst ||
-      config.command !== 'build' || [
+      config.command !== 'build' ||
+      [
         building,
         buildName(config),
         firstUseInBuild,
@@ -82,7 +85,11 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         ...filesInBuild(name, config),
         writeCodeHash,
         name === 'client' && importGuardInBuild(),
-      ],
+        name === 'client' && VITE_MAJOR < 8 && allowNodeImports,
+        name === GAME_ENVIRONMENT && bundleOtherVersions(config),
+      ]
+        .flat()
+        .map((one) => one && withHookFilters(one)),
     load(id) {
       throwIfRefused(this.environment as DevEnvironment, id)
       if (this.environment.name === GAME_ENVIRONMENT) game?.dataFiles.noteVersion(id)
@@ -134,10 +141,7 @@ async function addedConfig(config: UserConfig, command: 'build' | 'serve'): Prom
     ...(server && { server: { ...forwarding, ...server } }),
     // The polyfill only lets Safari 16 fetch chunks a little earlier.
     ...(config.build?.modulePreload === undefined ? { build: { modulePreload: { polyfill: false } } } : {}),
-    environments: environments(
-      command === 'build' ? findGameFile(config.root ?? process.cwd()) : undefined,
-      pageOutput(config, command),
-    ),
+    environments: environments(config, command, pageOutput(config, command)),
   }
 }
 
@@ -148,13 +152,13 @@ function fileChanged(game: DevGame, { file, server, type, modules }: HotUpdateOp
   if (modules.length > 0) pages.forget()
   const isCode =
     gameEnvironmentOf(server).moduleGraph.getModulesByFile(file) !== undefined ||
-    (type !== 'update' && GAME_FILES.some((name) => normalizePath(`${server.config.root}/${name}`) === file))
+    (type !== 'update' && GAME_FILES.some((name) => `${projectFolder(server.config)}/${name}` === file))
   const isOurs = isCode || dataFiles.needsRestart(file, type)
   // Any new file may be the file that was missing.
   if (!isOurs && !reloader.hasFailed) return undefined
   if (environment === GAME_ENVIRONMENT) {
     const isData = isOurs && !/\.[cm]?[jt]sx?$/.test(file) && !dataFiles.isCurrent(file)
-    if (isData) game.edit.dataFile = relative(server.config.root, file)
+    if (isData) game.edit.dataFile = relative(projectFolder(server.config), file)
     // A page may fetch a file without importing it.
     const isImported = server.environments.client.moduleGraph.getModulesByFile(file) !== undefined
     if (isImported || (isData && !isCode) || file.endsWith('.html')) game.edit.reachesPages = true

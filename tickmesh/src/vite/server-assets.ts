@@ -9,6 +9,7 @@ import type { Plugin, ResolvedConfig, Rollup } from 'vite'
 import { ENV_FILE_LIST } from '../project/env-files.ts'
 import { ANCHOR_WORDS, type Anchor, anchorsOf, type PathUse, UNKNOWN } from './asset-path-finder.ts'
 import { envFilesOf } from './env-and-settings.ts'
+import { projectFolder } from './project-folder.ts'
 import { isWithin, referencedFiles, SCRIPT } from './resolve-asset-paths.ts'
 import { GAME_ENVIRONMENT } from './server-environment.ts'
 
@@ -29,7 +30,8 @@ export function filesInBuild(name: string, config: ResolvedConfig): Plugin[] {
 }
 
 function copyFiles(config: ResolvedConfig): Plugin {
-  const { root, logger } = config
+  const { logger } = config
+  const root = projectFolder(config)
   /** For each module, the paths of its copies within `dist/server`, with their originals. */
   const copies = new Map<string, Map<string, string>>()
   const workers = new Set<string>()
@@ -145,7 +147,9 @@ const keepOutOfPage: Plugin = {
 }
 
 /** Names three things that look as if they gave the server a value or a file, and do not. */
-function warnOfEmptyValues({ root, env, define = {}, logger }: ResolvedConfig): Plugin {
+function warnOfEmptyValues(config: ResolvedConfig): Plugin {
+  const { env, define = {}, logger } = config
+  const root = projectFolder(config)
   return {
     name: 'tickmesh:empty-values',
     transform: {

@@ -1,18 +1,12 @@
 /** How Vite loads the server side of a game: in an environment of its own, beside the one of the page. */
-import {
-  type BuildEnvironmentOptions,
-  createServerModuleRunner,
-  type DevEnvironment,
-  defaultClientConditions,
-  defaultExternalConditions,
-  defaultServerConditions,
-  type EnvironmentOptions,
-  type ViteDevServer,
-} from 'vite'
+import { posix } from 'node:path'
+import type { BuildEnvironmentOptions, DevEnvironment, EnvironmentOptions, ViteDevServer } from 'vite'
+import * as vite from 'vite'
 import type { ModuleEvaluator, ModuleRunner } from 'vite/module-runner'
 import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
 import { findGameFile, type GameModule, gameModule } from '../project/game-module.ts'
 import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
+import { fromRoot, projectFolder } from './project-folder.ts'
 
 /** The name of the environment among Vite's `environments`. */
 export const GAME_ENVIRONMENT = 'game'
@@ -21,42 +15,44 @@ export const GAME_ENVIRONMENT = 'game'
 const FRAMEWORK = ['tickmesh', '@tickmesh/client', '@tickmesh/server', '@tickmesh/shared']
 export const IN_FRAMEWORK = /^(tickmesh|@tickmesh\/\w+)(\/|$)/
 
-/** The options of both environments: the game's and the page's. `input` is the game's file, if it will be built. */
+/** The options of both environments: the game's and the page's. */
 export function environments(
-  input: string | undefined,
+  config: vite.UserConfig,
+  command: 'build' | 'serve',
   pageOutput: BuildEnvironmentOptions,
 ): Record<string, EnvironmentOptions> {
-  const game = { consumer: 'server', resolve: { external: FRAMEWORK }, build: serverBuild(input) } as const
+  const game = { consumer: 'server', resolve: { external: FRAMEWORK }, build: serverBuild(config, command) } as const
   const client = { build: { ...pageOutput, chunkSizeWarningLimit: 4000 } }
   if (!RUNS_FROM_SOURCES) return { client, [GAME_ENVIRONMENT]: game }
   return {
-    client: { ...client, resolve: { conditions: ['source', ...defaultClientConditions] } },
+    client: { ...client, resolve: { conditions: ['source', ...vite.defaultClientConditions] } },
     [GAME_ENVIRONMENT]: {
       ...game,
       resolve: {
         // Vite compiles an entry that is a TypeScript file itself, unless the list has its whole name.
         external: [...FRAMEWORK, 'tickmesh/physics2d', 'tickmesh/physics3d', 'tickmesh/deterministic-math'],
-        conditions: ['source', ...defaultServerConditions],
-        externalConditions: ['source', ...defaultExternalConditions],
+        conditions: ['source', ...vite.defaultServerConditions],
+        externalConditions: ['source', 'node', 'module-sync'],
       },
     },
   }
 }
 
 /** The server's code is not minified, so that its errors can be read. A project's target and format are for its page. */
-function serverBuild(input: string | undefined): BuildEnvironmentOptions {
+function serverBuild(config: vite.UserConfig, command: 'build' | 'serve'): BuildEnvironmentOptions {
+  const project = projectFolder(config)
   return {
-    outDir: BUILT_SERVER,
+    outDir: fromRoot(config, BUILT_SERVER),
     emptyOutDir: true,
     copyPublicDir: false,
     sourcemap: true,
     minify: false,
     target: 'node20.19',
-    ...(input === undefined
+    ...(command === 'serve'
       ? {}
       : {
           rollupOptions: {
-            input,
+            input: posix.join(project, findGameFile(project)),
             external: IN_FRAMEWORK,
             output: { entryFileNames: BUILT_GAME, chunkFileNames: '[name]-[hash].mjs', format: 'es' },
           },
@@ -64,8 +60,21 @@ function serverBuild(input: string | undefined): BuildEnvironmentOptions {
   }
 }
 
-export function gameEnvironmentOf(vite: ViteDevServer): DevEnvironment {
-  const environment = vite.environments[GAME_ENVIRONMENT]
+/** Vite merges the project's `build` into the server's, but its entries and chunks are meant for the client. */
+export function dropClientChunks({ build }: EnvironmentOptions): void {
+  if (build?.rollupOptions === undefined) return
+  // Vite concatenates lists, with the server's value last.
+  const { input = [], output } = build.rollupOptions
+  const { manualChunks: _manual, advancedChunks: _advanced, codeSplitting, ...kept } = [output].flat().at(-1) ?? {}
+  build.rollupOptions = {
+    ...build.rollupOptions,
+    input: Array.isArray(input) ? input.slice(-1) : input,
+    output: codeSplitting === false ? { ...kept, codeSplitting } : kept,
+  }
+}
+
+export function gameEnvironmentOf(server: ViteDevServer): DevEnvironment {
+  const environment = server.environments[GAME_ENVIRONMENT]
   if (environment === undefined)
     throw new Error(`Vite has no environment "${GAME_ENVIRONMENT}". Is tickmesh() missing?`)
   return environment
@@ -92,7 +101,7 @@ function keep(environment: DevEnvironment, runner: ModuleRunner): void {
  * change.
  */
 export function importGame(environment: DevEnvironment, evaluator?: ModuleEvaluator): Promise<GameModule> {
-  const file = findGameFile(environment.config.root)
+  const file = findGameFile(projectFolder(environment.config))
   return importAnew(environment, file, (exported) => gameModule(exported, file), evaluator)
 }
 
@@ -105,9 +114,11 @@ export async function importAnew<T>(
 ): Promise<T> {
   // Otherwise the first runner turns source maps on, and off for all others when it closes.
   process.setSourceMapsEnabled(true)
-  const runner = createServerModuleRunner(environment, { hmr: false, ...(evaluator && { evaluator }) })
+  const runner = vite.createServerModuleRunner(environment, { hmr: false, ...(evaluator && { evaluator }) })
+  const project = projectFolder(environment.config)
+  const url = project === environment.config.root ? `/${file}` : posix.join(project, file)
   try {
-    const module = read(await runner.import<Record<string, unknown>>(`/${file}`))
+    const module = read(await runner.import<Record<string, unknown>>(url))
     keep(environment, runner)
     return module
   } catch (error) {

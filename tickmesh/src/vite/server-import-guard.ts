@@ -2,6 +2,7 @@
 import { posix } from 'node:path'
 import type { DevEnvironment, Plugin, Rollup } from 'vite'
 import { GAME_FILES } from '../project/game-module.ts'
+import { projectFolder } from './project-folder.ts'
 import { SCRIPT } from './resolve-asset-paths.ts'
 import { type SyntaxNode, walk } from './syntax-tree.ts'
 
@@ -40,6 +41,8 @@ export function importGuardInDev(isOn: () => boolean): NonNullable<Plugin['resol
     order: 'pre',
     filter: { id: SERVER_ENTRY },
     handler(entry, importer) {
+      // Before 6.3, Vite ignores the filter.
+      if (!SERVER_ENTRY.test(entry)) return undefined
       return isOn() && this.environment.name === 'client' ? `${REFUSED}${entry}:${importer}` : undefined
     },
   }
@@ -52,7 +55,7 @@ export function throwIfRefused({ moduleGraph, config }: DevEnvironment, id: stri
   const importersOf = (of: string) =>
     [...(moduleGraph.getModuleById(of)?.importers ?? [])].flatMap((one) => one.id ?? [])
   const chain = chainTo(importer, importersOf, (one) => importersOf(one).length === 0) ?? [importer]
-  throw Object.assign(new Error(refusal(entry, chain, config.root)), { stack: '' })
+  throw Object.assign(new Error(refusal(entry, chain, projectFolder(config))), { stack: '' })
 }
 
 /** A build is judged by what is left in its bundle. So one file may have the game and code that only the server uses. */
@@ -77,7 +80,8 @@ export function importGuardInBuild(): Plugin {
       },
     },
     generateBundle(_options, bundle) {
-      const { root, build, logger } = this.environment.config
+      const { build, logger } = this.environment.config
+      const root = projectFolder(this.environment.config)
       const chunks = Object.values(bundle).filter((file) => file.type === 'chunk')
       const kept = new Map(chunks.flatMap(({ modules }) => Object.entries(modules)).filter(([, { code }]) => code))
       const info = (id: string) => this.getModuleInfo(id)
@@ -104,6 +108,15 @@ export function importGuardInBuild(): Plugin {
       }
     },
   }
+}
+
+/** Rollup refuses a named import from Node's modules, even in server code that it then drops. Vite 8 accepts it. */
+export const allowNodeImports: Plugin = {
+  name: 'tickmesh:node-imports',
+  transform: {
+    filter: { id: /^__vite-browser-external(?::[\w:/]+)?$/ },
+    handler: (code) => ({ code, map: null, syntheticNamedExports: true }),
+  },
 }
 
 /** Lets the bundler drop rules and bots that the page does not use, with all that they call and import. */

@@ -7,12 +7,12 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { normalizePath, type Plugin, type Rollup } from 'vite'
 import { CODE_HASH } from '../project/build-output-paths.ts'
-import { findPackage } from '../project/find-package.ts'
+import { findPackage, PACKAGE_NAME } from '../project/find-package.ts'
 import { isFile, versionsOf } from './collect-game-modules.ts'
+import { projectFolder } from './project-folder.ts'
 import { GAME_ENVIRONMENT, IN_FRAMEWORK } from './server-environment.ts'
 
 const HASH_DIGITS = 16
-const PACKAGE_NAME = /^(?:@[^/]+\/)?\w[^/:]*(?=\/|$)/
 const COMMENT_LINE = /^\s*\/\/.*$/gm
 
 /** Must follow the plugin that copies the server's files. */
@@ -24,7 +24,7 @@ export const writeCodeHash: Plugin = {
     const parts = [
       ...scriptsOf(bundle),
       ...filesIn(dir, bundle),
-      ...packagesAmong([...this.getModuleIds()], config.root),
+      ...packagesAmong([...this.getModuleIds()], projectFolder(config)),
     ]
     writeFileSync(join(dir, CODE_HASH), hashOf(parts.sort().join('\n')))
   },

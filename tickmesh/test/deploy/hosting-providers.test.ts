@@ -9,7 +9,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { parse as parseYaml } from 'yaml'
 import { parseDockerfile } from '../../../scripts/rigs/carried-out-dockerfile.ts'
 import { IpRangeSet, originalAddress, withTrustedHeader } from '../../../server/src/connections/ip-range-set.ts'
-import { dockerfile } from '../../src/commands/deploy/dockerfile.ts'
+import { buildWarning, dockerfile, dockerignore } from '../../src/commands/deploy/dockerfile.ts'
 import { sortSettings } from '../../src/commands/deploy/forwarded-settings.ts'
 import { compose, fly, railway, render } from '../../src/commands/deploy/hosting-providers.ts'
 import { beyondItchLimits } from '../../src/commands/deploy/page-zip.ts'
@@ -222,6 +222,42 @@ it('packages that the image would lack are named', () => {
       'only this folder',
     )
   expect(() => dockerfile(project({ packageFile: { devDependencies: dependencies } }), false)).toThrow('"dependencies"')
+})
+
+it("each host builds a game in a workspace from the workspace's root", () => {
+  const workspace = project({}, { 'pnpm-lock.yaml': '' }).folder
+  const needing = (own: string) => ({
+    workspace,
+    folder: join(workspace, 'apps/game'),
+    packageFile: { dependencies: { ...dependencies, own } },
+  })
+  const given = needing('workspace:*')
+  const { build } = parseYaml(compose(plan(SITE, given)).files['compose.yaml'] ?? '').services.game
+  expect(build).toEqual({ context: '../../', dockerfile: 'apps/game/Dockerfile' })
+  expect(fly(plan({}, given)).steps.join()).toContain(
+    'root: fly deploy . --config apps/game/fly.toml --dockerfile apps/',
+  )
+  expect(railway(plan({}, given)).files['.railway/railway.ts']).toContain('dockerfilePath: "apps/game/Dockerfile"')
+  expect(renderFile({}, given).services[0]).toMatchObject({
+    dockerContext: '.',
+    dockerfilePath: './apps/game/Dockerfile',
+  })
+  expect(dockerignore(project(given))).toEqual({
+    'Dockerfile.dockerignore': expect.stringContaining('\n**/data/*.db*\n'),
+  })
+  expect(dockerfile(project(needing('file:../../own.tgz')), false)).toContain('--frozen-lockfile')
+  expect(() => dockerfile(project(needing('file:../../../own')), false)).toThrow('only this workspace')
+  expect(() => dockerfile(project({ ...given, folder: join(workspace, 'a b') }), false)).toThrow('cannot name "a b"')
+})
+
+it('the image builds with --config, and a script that does not fit gets a warning', () => {
+  const building = (build: string, viteConfig?: string) =>
+    project({ viteConfig, packageFile: { dependencies, scripts: { build } } })
+  expect(dockerfile(building('vite build', 'vite/a.mjs'), false)).toContain('tickmesh.js build --config vite/a.mjs\n')
+  expect(() => dockerfile(building('vite build', '../a.mjs'), false)).toThrow('a host gets only')
+  expect(buildWarning(building('tickmesh build', 'a.mjs'))).toContain('not your script')
+  expect(buildWarning(building('tsc && vite build'))).toContain('Replace its "vite build"')
+  expect(buildWarning(building('tsc && tickmesh build'))).toBeUndefined()
 })
 
 it('the script "start" is read as a shell would read it', () => {

@@ -4,14 +4,17 @@ import {
   mkdtempSync,
   readdirSync,
   realpathSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { run } from '../../src/cli/prune.ts'
+import { findPackage } from '../../src/project/find-package.ts'
+import { readPackageFile } from '../../src/project/package-file.ts'
 
 let root: string
 const named = (...names: string[]) => Object.fromEntries(names.map((name) => [name, '*']))
@@ -122,3 +125,36 @@ it.each(['imports', 'declares', 'ignores'])(
     expect(existsSync(join(root, 'out/node_modules/prom-client'))).toBe(use !== 'ignores')
   },
 )
+
+function gameInWorkspace(): string {
+  write('package.json', '{ "workspaces": ["apps/*", "libs/*"] }')
+  write('apps/game/package.json', JSON.stringify({ dependencies: named('tickmesh', 'own', 'math') }))
+  write('apps/game/dist/server/game.mjs')
+  write('apps/game/node_modules/math/package.json', '{ "version": "2" }')
+  write('apps/shop/package.json', '{}')
+  write('libs/own/package.json', JSON.stringify({ dependencies: named('math') }))
+  write('libs/own/.env')
+  install('math', { version: '1' })
+  install('vite')
+  for (const path of ['libs/own', 'apps/shop', 'apps/game'])
+    symlinkSync(`../${path}`, join(root, 'node_modules', basename(path)), 'junction')
+  return join(root, 'apps/game')
+}
+
+it("a workspace's copy gives each package its own versions, and has no other project or secret", async ({ skip }) => {
+  skip(process.platform === 'win32', 'Windows lets only administrators make symbolic links.')
+  await run(['../pruned'], gameInWorkspace())
+  const moved = join(root, 'moved')
+  renameSync(join(root, 'apps/pruned'), moved)
+  for (const folder of ['apps', 'libs', 'node_modules']) rmSync(join(root, folder), { recursive: true })
+  const own = findPackage('own', moved) ?? ''
+  expect([moved, own].map((from) => readPackageFile(findPackage('math', from) ?? '').version)).toEqual(['2', '1'])
+  expect(readdirSync(own)).toEqual(['package.json'])
+  expect(readdirSync(join(moved, 'node_modules'))).toEqual(['.workspace', 'math', 'own', 'tickmesh'])
+})
+
+it("refuses to write into or above a workspace's other projects", async () => {
+  const game = gameInWorkspace()
+  for (const folder of ['..', '../..', '../shop', '../../libs/own/out', '../../node_modules/out'])
+    await expect(run([folder], game)).rejects.toThrow('a new folder')
+})

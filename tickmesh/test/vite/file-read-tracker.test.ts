@@ -17,8 +17,9 @@ afterAll(() => rmSync(folder, { recursive: true }))
 async function newGame() {
   const watched: string[] = []
   const files = new FileReadTracker(root, (file) => watched.push(file))
-  const fs = (await files.runExternalModule('node:fs')) as Fs & { default: Fs }
-  const promises = (await files.runExternalModule('fs/promises')) as Fs['promises']
+  const evaluator = await files.evaluator()
+  const fs = (await evaluator.runExternalModule('node:fs')) as Fs & { default: Fs }
+  const promises = (await evaluator.runExternalModule('fs/promises')) as Fs['promises']
   return { files, watched, fs, promises }
 }
 

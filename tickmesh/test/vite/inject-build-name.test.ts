@@ -62,8 +62,8 @@ async function namesOf(changes: Files = {}): Promise<string[]> {
     mkdirSync(dirname(join(root, file)), { recursive: true })
     writeFileSync(join(root, file), text)
   }
-  const rolldownOptions = { input: join(root, 'src/page.ts'), external: ['tickmesh'] }
-  const environments = { client: { build: { rolldownOptions } } }
+  const rollupOptions = { input: join(root, 'src/page.ts'), external: ['tickmesh'] }
+  const environments = { client: { build: { rollupOptions } } }
   const { wind, define } = JSON.parse(readFileSync(join(root, 'settings.json'), 'utf8'))
   const virtual: Plugin = {
     name: 'wind',

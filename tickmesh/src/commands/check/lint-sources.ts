@@ -6,6 +6,7 @@ import { adviceForKey, adviceForTimer } from '@tickmesh/shared/internal'
 import * as vite from 'vite'
 import type { PlacedProblem } from '../../testing/check/problem.ts'
 import { type SyntaxNode, walk } from '../../vite/syntax-tree.ts'
+import { VITE_MAJOR } from '../../vite/vite-version.ts'
 
 export interface SourceFile {
   /** The path within the project. */
@@ -34,10 +35,10 @@ const CHANGES_A_LIST = /^(push|pop|shift|unshift|splice)$/
 const PART_OF_VALUE = /^(Property|(Object|Array|TSAs|TSSatisfies)Expression)$/
 const KEY_OPTION = /^(buttons\.[^.]+\.keys|keys\.[^.]+) of controls$|^key of the net graph$/
 
-/** Vite 7 parses no TypeScript and no JSX, so its esbuild turns the file into JavaScript first. */
+/** Before version 8, Vite parses no TypeScript and no JSX, so its esbuild turns the file into JavaScript first. */
 export async function readSource(root: string, path: string): Promise<SourceFile> {
   const file = { name: vite.normalizePath(relative(root, path)), text: readFileSync(path, 'utf8') }
-  if (!vite.version.startsWith('7.')) return file
+  if (VITE_MAJOR >= 8) return file
   const plain = await vite.transformWithEsbuild(file.text, path, { target: 'esnext' }).catch(() => undefined)
   return plain ? { ...file, text: plain.code, map: new SourceMap({ ...plain.map, sourceRoot: '' }) } : file
 }

@@ -1,19 +1,33 @@
 /** Writes the Dockerfile of a game. All hosts build it. */
 
 import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { LOCK_FILES } from '@tickmesh/server/internal'
-import { PRIVATE_FOR_DOCKER } from '../../project/private-files.ts'
+import { findCommand, type PackageFile, readPackageFile } from '../../project/package-file.ts'
+import { privateForDocker } from '../../project/private-files.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { KEPT_NOTE } from './previous-deployment.ts'
-import type { PackageFile, Project } from './read-project.ts'
+import type { Project } from './read-project.ts'
+import { contains, neededMembers, pathFrom } from './workspace.ts'
 
-export const DOCKERIGNORE = `.git
-.yarn/cache
-**/node_modules
-dist
-${PRIVATE_FOR_DOCKER.join('\n')}
-`
+/** The game's path in the build context, with a final slash. It is '' unless the context is a workspace above the game. */
+export function pathInContext({ folder, workspace = folder }: Project): string {
+  return workspace === folder ? '' : `${plainPath(workspace, folder)}/`
+}
+
+/** Docker prefers an ignore file that is named after the Dockerfile, so a workspace keeps its own `.dockerignore`. */
+export function dockerignore(project: Project): Record<string, string> {
+  const game = pathInContext(project)
+  const patterns = ['.git', '.yarn/cache', '**/node_modules', `${game}dist`, ...privateForDocker(game)]
+  return { [game === '' ? '.dockerignore' : 'Dockerfile.dockerignore']: `${patterns.join('\n')}\n` }
+}
+
+/** Paths stand unquoted in shell lines, ignore patterns and the hosts' files. */
+function plainPath(from: string, to: string): string {
+  const path = pathFrom(from, to)
+  if (/^[\p{L}\p{M}\w@+./-]+$/u.test(path)) return path
+  throw new ProjectError(`The Dockerfile cannot name "${path}". Use only letters, digits and "@+._-" in that path.`)
+}
 
 /** How the image runs Node. The benches start their servers alike. */
 export const IMAGE_NODE_FLAGS = ['--min-semi-space-size=4']
@@ -31,9 +45,21 @@ const TICKMESH = 'node_modules/tickmesh/bin/tickmesh.js'
 const START = `node ${IMAGE_NODE_FLAGS.join(' ')} ${TICKMESH} start "$@"`
 const FROM_ROOT = 'chown -R 1000:1000 data && exec setpriv --reuid=1000 --regid=1000 --clear-groups'
 
-export function dockerfile({ folder, packageFile, publicValues, settings }: Project, hasVolumeOfRoot: boolean): string {
-  checkDependencies(packageFile)
-  const [program, install] = installer(folder, packageFile)
+export function dockerfile(project: Project, hasVolumeOfRoot: boolean): string {
+  const { folder, workspace, packageFile, publicValues, settings } = project
+  checkDependencies(project)
+  const game = pathInContext(project)
+  const ofRoot = workspace === undefined ? packageFile : readPackageFile(workspace)
+  const [usual, install] = installer(workspace ?? folder, ofRoot, game !== '')
+  if (game !== '' && usual.includes('pnpm') && existsSync(join(folder, 'pnpm-workspace.yaml')))
+    throw new ProjectError(
+      `pnpm takes the game for a workspace of its own. Move the settings of its pnpm-workspace.yaml into that of ${workspace}, and delete the game's file.`,
+    )
+  // npx refuses to run in a project whose `devEngines` name another package manager.
+  const npx = [ofRoot, packageFile].some(({ devEngines }) => devEngines?.packageManager) ? 'npx --force' : 'npx'
+  const program = usual.replace(/^npx/, npx)
+  // Any install may move Tickmesh between the game's `node_modules` and the workspace's.
+  const tickmesh = game === '' ? `node ${TICKMESH}` : `${npx} --no-install tickmesh`
   // The page that the server serves joins that server.
   const values = Object.entries(publicValues).filter(([name]) => name !== 'VITE_SERVER_URL')
   const carried = Object.entries(settings.carried).map(envLine).join('')
@@ -44,14 +70,14 @@ ENV CI=true${program.includes('yarn') ? ' YARN_NODE_LINKER=node-modules' : ''}
 COPY . .
 RUN ${program} ${install}
 # The build sees no .env file. Set the client's public variables here, as in: ENV VITE_TITLE="Boats"
-${values.map(envLine).join('')}RUN ${packageFile.scripts?.build === undefined ? `node ${TICKMESH}` : `${program} run`} build
-RUN node ${TICKMESH} prune /pruned
+${values.map(envLine).join('')}${memberBuilds(project, program)}${game && `WORKDIR /game/${game}\n`}RUN ${buildCommand(project, program, tickmesh)}
+RUN ${tickmesh} prune /pruned
 
 FROM node:24-trixie-slim
 WORKDIR /game
-COPY --from=build /game/package.json ./
+COPY --from=build /game/${game}package.json ./
 COPY --from=build /pruned/node_modules node_modules
-COPY --from=build /game/dist dist
+COPY --from=build /game/${game}dist dist
 RUN install -d -o node -g node /data data
 # Little memory for new objects. On a large machine with many players, set 16.
 ENV ${ASSIGNMENTS.join(' ')}
@@ -59,6 +85,36 @@ ENV ${ASSIGNMENTS.join(' ')}
 ENV NODE_COMPILE_CACHE=data/compile-cache
 ${kept}${carried && `# Your settings, from the .env files and the script "start". Variables on the host override them.\n${carried}`}${entrypoint(hasVolumeOfRoot, settings.carried.TICKMESH_DATABASE)}
 `
+}
+
+/** A host that builds from Git has no compiled files of the workspace's packages. */
+function memberBuilds({ folder, workspace }: Project, program: string): string {
+  if (workspace === undefined) return ''
+  return neededMembers(workspace, folder)
+    .filter((member) => readPackageFile(member).scripts?.build !== undefined)
+    .map((member) => `RUN cd ${plainPath(workspace, member)} && ${program} run build\n`)
+    .join('')
+}
+
+function buildCommand(
+  { folder, workspace = folder, packageFile, viteConfig }: Project,
+  program: string,
+  tickmesh: string,
+): string {
+  if (viteConfig === undefined) return `${packageFile.scripts?.build === undefined ? tickmesh : `${program} run`} build`
+  const file = resolve(folder, viteConfig)
+  if (contains(workspace, file)) return `${tickmesh} build --config ${plainPath(folder, file)}`
+  throw new ProjectError(`--config is "${viteConfig}", but a host gets only ${workspace}. Move the file there.`)
+}
+
+/** Says where the image's build may not be what the author expects. */
+export function buildWarning({ packageFile: { scripts = {} }, viteConfig }: Project): string | undefined {
+  if (scripts.build === undefined) return undefined
+  if (viteConfig !== undefined)
+    return `The Dockerfile runs "tickmesh build --config ${viteConfig}", not your script "build". To run the script, put that command into it, and deploy again.`
+  if (findCommand(scripts.build, 'vite', 'build') === undefined || findCommand(scripts.build, 'tickmesh', 'build'))
+    return undefined
+  return 'The Dockerfile runs your script "build", which must also build the server. Replace its "vite build" with "tickmesh build".'
 }
 
 /** Only the container can tell whether its `.env` is a copy from development, or names the real database. */
@@ -79,27 +135,35 @@ function envLine([name, value]: readonly [string, string]): string {
   )
 }
 
-function checkDependencies({ dependencies = {}, devDependencies }: PackageFile): void {
+function checkDependencies({ folder, workspace, packageFile }: Project): void {
+  const { dependencies = {}, devDependencies } = packageFile
   if (dependencies.tickmesh === undefined)
     throw new ProjectError('The server needs Tickmesh. In package.json, put "tickmesh" into "dependencies".')
   for (const [name, source] of Object.entries({ ...devDependencies, ...dependencies })) {
+    const path = resolve(folder, source.replace(/^(?:file|link|portal):/, ''))
+    if (workspace !== undefined && /^(?:workspace:|(?:\w+:)?\.\.)/.test(source) && contains(workspace, path)) continue
     if (/^(?:workspace:|(?:file:|link:|portal:)?(?:\.\.[/\\]|~?[/\\]|[a-z]:[/\\]))/i.test(source))
       throw new ProjectError(
-        `"${name}" comes from ${source}, but a host gets only this folder. Put the package here as a packed file (npm pack), and install that file.`,
+        `"${name}" comes from ${source}, but a host gets only this ${workspace === undefined ? 'folder' : 'workspace'}. Put the package here as a packed file (npm pack), and install that file.`,
       )
   }
 }
 
 /** Returns the package manager, and its arguments to install from the lock file. */
-function installer(folder: string, { packageManager = '' }: PackageFile): readonly [program: string, install: string] {
+function installer(
+  folder: string,
+  { packageManager = '' }: PackageFile,
+  isAbove: boolean,
+): readonly [program: string, install: string] {
   const found = LOCK_FILES.filter(([, file]) => existsSync(join(folder, file)))
   const managers = new Set(found.map(([name]) => name))
   const [manager] = [...managers].filter((name) => managers.size === 1 || packageManager.startsWith(`${name}@`))
+  const [owner, place] = isAbove ? [`The workspace ${folder}`, 'there'] : ['The game', 'here']
   if (manager === undefined)
     throw new ProjectError(
       found.length === 0
-        ? 'The game has no lock file in its folder, so a host would get other packages than you. Run "npm install" here.'
-        : `The game has ${found.map(([, file]) => file).join(' and ')}. Delete all but that of your package manager.`,
+        ? `${owner} has no lock file in its folder, so a host would get other packages than you. Run "${isAbove && existsSync(join(folder, 'pnpm-workspace.yaml')) ? 'pnpm' : 'npm'} install" ${place}.`
+        : `${owner} has ${found.map(([, file]) => file).join(' and ')}. Delete all but that of your package manager.`,
     )
   if (manager === 'npm') return ['npm', 'ci']
   const read = (file: string) => (existsSync(join(folder, file)) ? readFileSync(join(folder, file), 'utf8') : '')

@@ -6,7 +6,7 @@
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../../project/project-error.ts'
 import { MAX_SHARDS } from '../../supervisor/shard-count.ts'
-import { dockerfile } from './dockerfile.ts'
+import { dockerfile, pathInContext } from './dockerfile.ts'
 import { type Plan, withoutVolume } from './plan.ts'
 import { SLEEP_NOTE } from './previous-deployment.ts'
 import { CONSOLE_TOKENS, type Row, summary } from './summary.ts'
@@ -35,6 +35,7 @@ const SLEEP_AFTER_MS = 300_000
 const PARK_AFTER_MS = 900_000
 /** The version with which the tests check the file for Railway. */
 const RAILWAY_SDK = 'railway@3.16.0'
+const IN_ROOT = " in the workspace's root"
 
 /** A text in JSON is also a valid text in YAML, TOML and TypeScript. */
 const quoted = (text: string): string => JSON.stringify(text)
@@ -108,6 +109,7 @@ function composeDomain({ domain, sleeps }: Plan): string {
 export function compose(plan: Plan): HostFiles {
   const { name, secrets, project } = plan
   const domain = composeDomain(plan)
+  const game = pathInContext(plan.project)
   const { usual, ports } = composeUdp(plan)
   const literal = (text: string) => text.split('$').join('$$')
   const own = {
@@ -124,7 +126,7 @@ export function compose(plan: Plan): HostFiles {
   const envFiles = project.envFiles.map((path) => `{ path: ${quoted(literal(path))}, required: false }`)
   const yaml = `services:
   game:
-    build: .
+    build: ${game === '' ? '.' : `{ context: ${quoted(game.replaceAll(/[^/]+/g, '..'))}, dockerfile: ${quoted(`${game}Dockerfile`)} }`}
     image: ${name}:\${VERSION:-1}
     # The machine's own network, so the server sees the addresses of its players.
     network_mode: host${only(envFiles.length, `\n    env_file:${lines(envFiles, (file) => `      - ${file}`)}`)}
@@ -170,7 +172,7 @@ volumes:
     files: { Dockerfile: dockerfile(project, false), 'compose.yaml': yaml, Caddyfile: caddy },
     steps: [
       `Get a Linux machine with Docker and Compose 2.24 or newer. Open its ports 80 and 443, and point ${domain} at it.`,
-      'Copy this folder there, without node_modules and data.',
+      `Copy ${game === '' ? 'this folder' : 'the whole workspace'} there, without node_modules and data.${only(game, ` Do the next steps in its folder ${game}`)}`,
       only(
         plan.hasWebRtc,
         `For WebRTC, open the UDP ports ${ports}. If the machine has only a private address, as on AWS, write its public one into .env there: TICKMESH_WEBRTC_PUBLIC_ADDRESS=...`,
@@ -190,6 +192,8 @@ volumes:
 
 export function fly(plan: Plan): HostFiles {
   const { name, domain, postgres, hasWebRtc, hasDedicatedCpu } = plan
+  const game = pathInContext(plan.project)
+  const paths = ` . --config ${game}fly.toml --dockerfile ${game}Dockerfile --ignorefile ${game}Dockerfile.dockerignore`
   const trusted = proxies(plan, FLY_PROXIES)
   const udp = { TICKMESH_WEBRTC_PORT_RANGE: `${UDP_PORT}`, TICKMESH_WEBRTC_BIND_ADDRESS: 'fly-global-services' }
   const own = { ...REACHABLE, TICKMESH_TRUSTED_PROXIES: trusted, ...allCores(plan), ...(hasWebRtc && udp) }
@@ -240,7 +244,7 @@ ${hasDedicatedCpu ? 'size = "performance-1x"\nmemory = "2gb"' : 'size = "shared-
       `Run: fly apps create ${name}    (if that name is taken, choose another, and write it into fly.toml)`,
       only(postgres, 'Create a PostgreSQL in that region. Its URL is DATABASE_URL.'),
       only(secrets.length, `Run, with your values: fly secrets set ${secrets.map((key) => `${key}=...`).join(' ')}`),
-      'Run: fly deploy --ha=false    (without this flag, Fly may start two machines, and friends would not meet)',
+      `Run${only(game, IN_ROOT)}: fly deploy${only(game, paths)} --ha=false    (without this flag, Fly may start two machines, and friends would not meet)`,
       only(
         hasWebRtc,
         `For WebRTC, rent a dedicated IPv4 address, unless "fly ips list" shows one: fly ips allocate-v4\n     Then run, with that address for both IP: fly secrets set TICKMESH_WEBRTC_PUBLIC_ADDRESS=IP "TICKMESH_TRUSTED_PROXIES=${trusted},IP"`,
@@ -264,6 +268,7 @@ ${hasDedicatedCpu ? 'size = "performance-1x"\nmemory = "2gb"' : 'size = "shared-
 export function railway(given: Plan): HostFiles {
   const plan = withoutVolume(given)
   const { name, domain, postgres } = plan
+  const game = pathInContext(plan.project)
   const {
     variables,
     secrets: asked,
@@ -297,7 +302,7 @@ export function railway(given: Plan): HostFiles {
 export default railway.defineRailway(() => {
   const saves = railway.${postgres ? 'postgres("saves")' : 'volume("saves", { sizeMB: 500 })'}
   const game = railway.service("game", {
-    build: { builder: "DOCKERFILE" },
+    build: { builder: "DOCKERFILE"${only(game, `, dockerfilePath: ${quoted(`${game}Dockerfile`)}`)} },
     replicas: 1,
     healthcheck: "/healthz",
     deploy: { sleepApplication: ${plan.sleeps}, overlapSeconds: 0, drainingSeconds: ${seconds} },${only(plan.sleeps, ` // ${SLEEP_NOTE}`)}${only(!postgres, '\n    volumeMounts: { "/game/data": saves },')}
@@ -315,7 +320,8 @@ export default railway.defineRailway(() => {
       `Install Railway's CLI, and its SDK, which needs Node 22: ${addCommand(`-D -E ${RAILWAY_SDK}`)}`,
       `Run, one after the other: "railway login", "railway init --name ${name}", "railway config apply"`,
       only(secrets.length, `In Railway's dashboard, give the service "game" these variables: ${secrets.join(', ')}`),
-      'Run: railway up --service game',
+      only(game, `Run${IN_ROOT}, and choose ${name}: railway link`),
+      `Run${only(game, IN_ROOT)}: railway up --service game`,
       `Run: railway domain ${only(domain, `${domain} `)}--service game`,
       `Play at that address. To release a new version, run "railway up" again.`,
     ],
@@ -333,6 +339,7 @@ export default railway.defineRailway(() => {
 export function render(given: Plan): HostFiles {
   const plan = withoutVolume(given)
   const { name, domain, postgres, sleeps, region = 'oregon' } = plan
+  const game = pathInContext(plan.project)
   if (sleeps && !postgres)
     throw new ProjectError("Only Render's free plan sleeps, and it keeps no files. Add --postgres, or use --no-sleep.")
   const mayDelay = postgres && !sleeps
@@ -355,7 +362,7 @@ export function render(given: Plan): HostFiles {
   const yaml = `services:
   - type: web
     name: "${name}"
-    runtime: docker
+    runtime: docker${only(game, `\n    dockerContext: .\n    dockerfilePath: ./${game}Dockerfile`)}
     region: ${region}
     # The free plan sleeps, and keeps no files.${only(sleeps, ` ${SLEEP_NOTE}`)}
     plan: ${sleeps ? 'free' : '0.5c-512mb'}
@@ -367,8 +374,8 @@ ${only(postgres, `databases:\n  - { name: "${name}-saves", region: ${region}, pl
     files: { Dockerfile: dockerfile(plan.project, !postgres), 'render.yaml': yaml },
     steps: [
       'In render.yaml, set each region to one near your players, such as frankfurt. You cannot change it later.',
-      'Push this folder as a Git repository to GitHub or GitLab, with its lock file and any packed Tickmesh (.tgz).',
-      `In Render's dashboard, choose New, Blueprint, and that repository.${only(secrets.length, ` It asks for: ${secrets.join(', ')}`)}`,
+      `Push ${game === '' ? 'this folder' : 'the whole workspace'} as a Git repository to GitHub or GitLab, with its lock file and any packed Tickmesh (.tgz).`,
+      `In Render's dashboard, choose New, Blueprint, and that repository.${only(game, ` Set the Blueprint Path to ${game}render.yaml.`)}${only(secrets.length, ` It asks for: ${secrets.join(', ')}`)}`,
       `Play at the address that it shows. Each push releases a new version.`,
     ],
     table: summary(plan, {

@@ -1,31 +1,30 @@
 /** Reads what the files for a host must know about the game in this folder: its package, options and `.env` files. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server/authors'
 import { namesInEnvFiles } from '@tickmesh/server/internal'
 import { resolveConfig } from 'vite'
 import { findGameFile } from '../../project/game-module.ts'
+import { type PackageFile, readPackageFile } from '../../project/package-file.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { isServerDefault } from '../../project/restart-persistence-default.ts'
+import { configBesideScript } from '../../project/vite-config-file.ts'
 import { whyOneProcess } from '../../supervisor/shard-count.ts'
 import { envFilesOf } from '../../vite/env-and-settings.ts'
 import { loadGame } from '../../vite/load-game.ts'
+import { inProject } from '../../vite/project-folder.ts'
 import { type AuthorSettings, sortSettings } from './forwarded-settings.ts'
 import { startVariables } from './parse-start-script.ts'
 import type { Image } from './previous-deployment.ts'
+import { findWorkspace } from './workspace.ts'
 
 type Texts = Readonly<Record<string, string>>
 
-export interface PackageFile {
-  readonly name?: string
-  readonly packageManager?: string
-  readonly scripts?: Texts
-  readonly dependencies?: Texts
-  readonly optionalDependencies?: Texts
-  readonly devDependencies?: Texts
-}
-
 export interface Project {
   readonly folder: string
+  /** The root of the workspace, if the image needs more than the game's own package. */
+  readonly workspace?: string | undefined
+  /** The path of `--config`, if the script `build` would use another config. */
+  readonly viteConfig?: string | undefined
   readonly packageFile: PackageFile
   /** The options of the game's code, with the author's settings for production on top. */
   readonly options: ServeOptions
@@ -50,7 +49,12 @@ export async function readProject(image?: Image): Promise<Project> {
   findGameFile(folder)
   if (!existsSync('package.json')) throw new ProjectError('The game has no package.json. Create one: npm init')
   // This also makes NODE_ENV production, if it is not set. A dev server that came first would make it development.
-  const config = await resolveConfig({ logLevel: 'silent' }, 'build', 'production', 'production')
+  const config = await resolveConfig(
+    { ...inProject(folder, 'build', []), logLevel: 'silent' },
+    'build',
+    'production',
+    'production',
+  )
   const game = await loadGame(folder, 'production')
   await game.close()
   const envFiles = envFilesOf(config, '.')
@@ -58,8 +62,7 @@ export async function readProject(image?: Image): Promise<Project> {
   const names = namesInEnvFiles(envFiles)
   const isPublic = (name: string) => [config.envPrefix ?? 'VITE_'].flat().some((prefix) => name.startsWith(prefix))
   const valuesOf = (some: string[]) => Object.fromEntries(some.map((name) => [name, process.env[name] ?? '']))
-  // Some editors of Windows begin a file with a byte order mark.
-  const packageFile: PackageFile = JSON.parse(readFileSync('package.json', 'utf8').trimStart())
+  const packageFile = readPackageFile(folder)
   const settings = sortSettings(
     {
       ofFiles: valuesOf(names.filter((name) => !isPublic(name))),
@@ -74,6 +77,8 @@ export async function readProject(image?: Image): Promise<Project> {
   loadEnvFiles([])
   return {
     folder,
+    workspace: findWorkspace(folder),
+    viteConfig: configBesideScript(folder),
     packageFile,
     options,
     envFiles,

@@ -6,14 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { BUILT_SERVER } from '../../project/build-output-paths.ts'
 import { findPackage } from '../../project/find-package.ts'
-
-interface Manifest {
-  readonly name?: string
-  readonly dependencies?: object
-  readonly optionalDependencies?: object
-  readonly peerDependencies?: object
-  readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>
-}
+import { readPackageFile } from '../../project/package-file.ts'
 
 /** Tickmesh's server loads its other optional peers on demand. */
 const PEERS_OUTSIDE_SERVER = ['react', 'vite']
@@ -45,7 +38,7 @@ function importedPackages(root: string): string[] {
 /** Describes each installed package that is left out although a kept one might load it. */
 export function omittedPeers(packages: ReadonlySet<string>): string[] {
   return [...packages].flatMap((folder) => {
-    const { name, peerDependencies = {} } = manifestOf(folder)
+    const { name, peerDependencies = {} } = readPackageFile(folder)
     if (name === 'tickmesh') return []
     return Object.keys(peerDependencies)
       .filter((peer) => !peer.startsWith('@types/') && !packages.has(findPackage(peer, folder) ?? folder))
@@ -53,13 +46,8 @@ export function omittedPeers(packages: ReadonlySet<string>): string[] {
   })
 }
 
-function manifestOf(folder: string): Manifest {
-  // Some editors of Windows begin a file with a byte order mark.
-  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8').trimStart())
-}
-
 function neededBy(folder: string): string[] {
-  const manifest = manifestOf(folder)
+  const manifest = readPackageFile(folder)
   const peers = Object.keys(manifest.peerDependencies ?? {}).filter((peer) =>
     manifest.name === 'tickmesh'
       ? !PEERS_OUTSIDE_SERVER.includes(peer)

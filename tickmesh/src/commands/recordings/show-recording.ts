@@ -5,6 +5,7 @@ import { type Connect, createServer, type Plugin, type ViteDevServer } from 'vit
 import { ProjectError } from '../../project/project-error.ts'
 import { sendText } from '../../static-page/send-file.ts'
 import { tickmesh } from '../../vite/plugin.ts'
+import { inProject } from '../../vite/project-folder.ts'
 
 export interface ShowRecordingOptions {
   /** The folder of the game. */
@@ -27,10 +28,9 @@ export async function showRecording(showing: ShowRecordingOptions): Promise<Vite
   // Only the client for development lets a recording answer `join`.
   process.env.NODE_ENV = 'development'
   const vite = await createServer({
-    root,
-    plugins: [tickmesh(), recordingInPage(showing)],
+    ...inProject(root, 'dev', [tickmesh(), recordingInPage(showing)]),
     // `tickmesh dev` may run beside this, and bundles other entries.
-    cacheDir: 'node_modules/.vite/replay',
+    cacheDir: resolve(root, 'node_modules/.vite/replay'),
     clearScreen: false,
     server: { host, port: port ?? FIRST_PORT, strictPort: port !== undefined, cors: false, open: false },
   })

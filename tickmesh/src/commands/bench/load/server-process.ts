@@ -3,7 +3,6 @@
 import { randomUUID } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ServeOptions } from '@tickmesh/server/authors'
 import { examineSettings, serverNeedsDatabase } from '@tickmesh/server/internal'
@@ -11,11 +10,11 @@ import { gamesOf } from '../../../project/game-module.ts'
 import { serveGame } from '../../../project/serve-game.ts'
 import { startVariables } from '../../deploy/parse-start-script.ts'
 import { featuresOf } from '../../deploy/plan.ts'
-import type { PackageFile } from '../../deploy/read-project.ts'
 import { factsOf, type PlayChoices } from '../bench-player.ts'
 import { answerTasks, gameErrorCollector } from '../game-worker.ts'
 import { gameCopy } from '../load-game-in-worker.ts'
 import type { Features } from './load-result.ts'
+import { readPackageFile } from '../../../project/package-file.ts'
 
 interface Start {
   readonly choices: PlayChoices
@@ -38,8 +37,7 @@ const RAISED = ['maxConnections', 'connectionsPerAddress', 'handshakesPerSecond'
 
 /** Unlike `tickmesh deploy`, this needs neither the sources nor Vite. */
 function deployedProject(own: ServeOptions) {
-  const text = existsSync('package.json') ? readFileSync('package.json', 'utf8').trimStart() : '{}'
-  const packageFile: PackageFile = JSON.parse(text)
+  const packageFile = readPackageFile('.')
   const variables = Object.entries({ ...process.env, ...startVariables(packageFile.scripts?.start) })
   // Other settings may name secrets or files that only the host has.
   const ofCost = variables.filter(([name]) => /^TICKMESH_(?:WEBRTC|KEEP_MATCHES|TRANSPORT)$/.test(name))

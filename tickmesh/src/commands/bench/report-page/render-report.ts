@@ -74,7 +74,7 @@ async function pageScript(entry: URL): Promise<string> {
       target: 'es2022',
       modulePreload: false,
       reportCompressedSize: false,
-      rolldownOptions: {
+      rollupOptions: {
         input: fileURLToPath(entry),
         output: { format: 'iife' },
       },
