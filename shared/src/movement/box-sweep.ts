@@ -150,18 +150,14 @@ function lookAhead(tree: WallBvh, walls: readonly Wall[], axis: number, sign: nu
     nearestWall.gap = gap
     nearestWall.slant = slides ? span.slant : 0
   }
-  if (cells.grid === undefined || !measureCellsAhead(axis, sign)) return
-  const gap = span.near - (sweep.half[axis] as number)
-  if (gap >= nearest) return
-  nearestWall.gap = gap
-  nearestWall.slant = 0
+  if (cells.grid !== undefined) lookAheadInCells(axis, sign)
 }
 
 /**
- * Sets `span.near` to the nearest solid cell within reach, if there is one. Lines of cells are counted along the path:
+ * Replaces `nearestWall` if a solid cell within reach is nearer. Lines of cells are counted along the path:
  * line n begins at n cells from the origin, so against an axis, the grid has the lines below 0.
  */
-function measureCellsAhead(axis: number, sign: number): boolean {
+function lookAheadInCells(axis: number, sign: number): void {
   const { size } = cells
   const count = cells.counts[axis] as number
   const centre = sign * (state[axis] as number)
@@ -170,10 +166,13 @@ function measureCellsAhead(axis: number, sign: number): boolean {
   const last = Math.min(sign < 0 ? -1 : count - 1, Math.floor((front + nearestWall.reach) / size))
   for (let line = first; line <= last; line++) {
     if (!isLineSolid(axis, sign < 0 ? ~line : line | 0, axis === 1 && sign > 0)) continue
-    span.near = line * size - centre
-    return true
+    const gap = line * size - centre - (sweep.half[axis] as number)
+    // A slope that ends at the cell's corner counts instead.
+    if (gap >= nearestWall.gap - NOISE * sweep.skin) return
+    nearestWall.gap = gap
+    nearestWall.slant = 0
+    return
   }
-  return false
 }
 
 /** Sets `span.far` to the end of the furthest solid cell in the box's core, if there is one. Lines count as above. */

@@ -89,7 +89,7 @@ function move(box: MovingBox, walls: readonly Wall[], options: BoxOptions): Bloc
 }
 
 function finish(box: MovingBox, sides: number): Blocked {
-  releaseGrid()
+  if (cells.grid !== undefined) releaseGrid()
   writeBox(box, state)
   return BLOCKED[sides] as Blocked
 }

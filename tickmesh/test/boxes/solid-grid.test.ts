@@ -15,7 +15,7 @@ import {
   SeededRandom,
   serverOnly,
 } from 'tickmesh'
-import { testMatch } from 'tickmesh/testing'
+import { checkGame, testMatch } from 'tickmesh/testing'
 import { describe, expect, test } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { boxWorld, CELL, DT, NO_WALLS } from './box-world.ts'
@@ -168,6 +168,8 @@ test.each([{}, { interest: { grid: { radius: 400, around: ['hero' as const] } } 
       expect(player.room.stats.checkFailures).toBe(0)
     }
     await match.stop()
+    const problems = await checkGame({ game, rules }, { seconds: 2 })
+    expect(problems.filter(({ level }) => level !== 'note')).toEqual([])
   },
 )
 
