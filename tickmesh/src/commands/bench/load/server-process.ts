@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import type { ServeOptions } from '@tickmesh/server/authors'
 import { examineSettings, serverNeedsDatabase } from '@tickmesh/server/internal'
 import { gamesOf } from '../../../project/game-module.ts'
+import { readPackageFile } from '../../../project/package-file.ts'
 import { serveGame } from '../../../project/serve-game.ts'
 import { startVariables } from '../../deploy/parse-start-script.ts'
 import { featuresOf } from '../../deploy/plan.ts'
@@ -14,7 +15,6 @@ import { factsOf, type PlayChoices } from '../bench-player.ts'
 import { answerTasks, gameErrorCollector } from '../game-worker.ts'
 import { gameCopy } from '../load-game-in-worker.ts'
 import type { Features } from './load-result.ts'
-import { readPackageFile } from '../../../project/package-file.ts'
 
 interface Start {
   readonly choices: PlayChoices
