@@ -28,6 +28,9 @@ const SLOW = 'dev build-and-start rtc-link listeners http kubernetes agones migr
 // Tests compare paths. The temporary folder is behind a link on macOS, and may have a short name (RUNNER~1) on Windows.
 process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir())
 
+// Tests build many games, and the best quality takes seconds for each.
+process.env.BROTLI_QUALITY ??= '1'
+
 const cores = availableParallelism()
 const CORES_PER_CLUSTER = 2
 

@@ -177,8 +177,8 @@ async function copyFolder(context: string, folder: string, into: string, ignored
 }
 
 function environment({ variables }: Stage): Record<string, string | undefined> {
-  const { PATH, HOME, TMPDIR, NODE_EXTRA_CA_CERTS } = process.env
-  return { PATH, HOME, TMPDIR, NODE_EXTRA_CA_CERTS, ...variables }
+  const { PATH, HOME, TMPDIR, NODE_EXTRA_CA_CERTS, BROTLI_QUALITY } = process.env
+  return { PATH, HOME, TMPDIR, NODE_EXTRA_CA_CERTS, BROTLI_QUALITY, ...variables }
 }
 
 /** Puts the absolute paths in a text into the folder that stands for the root. */

@@ -34,3 +34,4 @@ export const loadDevMatches = async () => (await import('./dev/dev-matches.ts'))
 export const loadCrashReader = async () => (await import('./journal/crash-file.ts')).unpackCrash
 export { type ContainerMemory, memoryReader } from './platform/container-limits.ts'
 export { bytesForRooms } from './tick/memory-headroom.ts'
+export { acceptsEncoding } from './transport/accepts-encoding.ts'

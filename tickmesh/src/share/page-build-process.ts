@@ -7,6 +7,8 @@ import { tickmesh } from '../vite/plugin.ts'
 import { inProject } from '../vite/project-folder.ts'
 
 const [folder = '', base = '/'] = takeConfigFlag(process.argv.slice(2))
+// This runs after each edit, so it must be quick.
+process.env.BROTLI_QUALITY ||= '5'
 try {
   const plugins = [tickmesh(), pageElsewhere(folder)]
   const builder = await createBuilder({

@@ -1,10 +1,11 @@
 /** Lists the files of a built page. Only listed files are served, so no request can reach others. */
 import { createHash } from 'node:crypto'
-import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs'
 import { extname, join, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { contentType } from 'mime-types'
+import { BROTLI_FOLDER, RAPIER_FALLBACK } from './page-manifest.ts'
 import { isHidden } from './page-paths.ts'
 
 export interface PageFile {
@@ -20,6 +21,8 @@ export interface PageFile {
   readonly stamp: string | undefined
   /** Small files are kept, so that the page stays whole while a new build replaces its folder. */
   readonly kept: KeptFile | undefined
+  /** The copy that the build has compressed. It counts among the kept files. */
+  readonly brotli: Buffer | undefined
 }
 
 interface KeptFile {
@@ -42,6 +45,12 @@ export function listFiles(folder: string, hashed: readonly string[]): ReadonlyMa
   const codeFirst = names.sort((a, b) => Number(CODE.test(b)) - Number(CODE.test(a)))
   const files = new Map<string, PageFile>()
   let freeBytes = MAX_KEPT_BYTES
+  const readIfItFits = (path: string): Buffer | undefined => {
+    const { size } = statSync(path)
+    if (size > Math.min(MAX_KEPT_FILE_BYTES, freeBytes)) return undefined
+    freeBytes -= size
+    return readFileSync(path)
+  }
   for (const name of codeFirst) {
     const path = join(folder, name)
     const stats = isHidden(name) ? undefined : statSync(path)
@@ -49,12 +58,13 @@ export function listFiles(folder: string, hashed: readonly string[]): ReadonlyMa
     const stamp = stampOf(path)
     const type = typeOf(name)
     const compresses = COMPRESSES.test(type)
-    const plain = stats.size <= Math.min(MAX_KEPT_FILE_BYTES, freeBytes) ? readFileSync(path) : undefined
+    const plain = name.includes(RAPIER_FALLBACK) ? undefined : readIfItFits(path)
     const kept = plain && keep(plain)
-    freeBytes -= plain?.length ?? 0
     const digest = digestOf(plain === undefined ? chunksOf(path) : [plain])
+    const copy = join(folder, BROTLI_FOLDER, digest)
+    const brotli = compresses && existsSync(copy) ? readIfItFits(copy) : undefined
     const kind = { type, compresses, isHashed: hashedNames.has(name), isCode: CODE.test(name) }
-    files.set(name.normalize(), { ...kind, path, digest, stamp, kept })
+    files.set(name.normalize(), { ...kind, path, digest, stamp, kept, brotli })
   }
   return files
 }

@@ -5,6 +5,10 @@ import { NetError } from '@tickmesh/shared/authors'
 
 /** In the page's folder. Like all names that begin with a dot, it is never served. */
 export const MANIFEST_FILE = '.tickmesh.json'
+/** In the page's folder: copies of files in Brotli, each named by `digestOf` its original. */
+export const BROTLI_FOLDER = '.brotli'
+/** In the name of the chunk that clients load only if Rapier's `.wasm` file fails. It is large, and seldom needed. */
+export const RAPIER_FALLBACK = 'rapier-base64'
 
 export interface PageManifest {
   /** Vite's `base`: `./`, a path such as `/boats/`, or a URL. */

@@ -4,6 +4,7 @@ import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:ht
 import { basename, dirname } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createGzip } from 'node:zlib'
+import { acceptsEncoding } from '@tickmesh/server/internal'
 import { digestOf, type PageFile, stampOf } from './page-files.ts'
 
 /** Compressing takes CPU time from the matches. While this many files are compressed, others are sent as they are. */
@@ -23,9 +24,12 @@ export function sendFile(request: IncomingMessage, response: ServerResponse, fil
   const kept = isReplaced || wantsPart ? undefined : file.kept
   if (kept === undefined && !isOnDisk) return false
 
-  const isZipped = file.compresses && !wantsPart && takesGzip(request) && (kept !== undefined || zipping < MAX_ZIPPING)
+  const brotli = !isReplaced && !wantsPart && acceptsEncoding(request.headers, 'br') ? file.brotli : undefined
+  const canZip = file.compresses && !wantsPart && (kept !== undefined || zipping < MAX_ZIPPING)
+  const isZipped = canZip && acceptsEncoding(request.headers, 'gzip')
+  const encoding = brotli === undefined ? isZipped && 'gzip' : 'br'
   const version = digestOf([policy, isReplaced ? stamp : file.digest])
-  response.setHeader('ETag', `"${version}${isZipped ? '-gzip' : ''}"`)
+  response.setHeader('ETag', `"${version}${encoding ? `-${encoding}` : ''}"`)
   response.setHeader('Cache-Control', file.isHashed ? 'public, max-age=31536000, immutable' : 'no-cache')
   response.setHeader('Accept-Ranges', 'bytes')
   if (file.compresses) response.appendHeader('Vary', 'Accept-Encoding')
@@ -35,10 +39,11 @@ export function sendFile(request: IncomingMessage, response: ServerResponse, fil
     return true
   }
   response.setHeader('Content-Type', file.type)
-  if (isZipped) response.setHeader('Content-Encoding', 'gzip')
+  if (encoding) response.setHeader('Content-Encoding', encoding)
   const answer = (body: Buffer) =>
     response.writeHead(200, { 'Content-Length': body.length }).end(request.method === 'HEAD' ? undefined : body)
-  if (kept !== undefined && isZipped)
+  if (brotli !== undefined) answer(brotli)
+  else if (kept !== undefined && isZipped)
     kept
       .zipped()
       .then(answer)
@@ -47,10 +52,6 @@ export function sendFile(request: IncomingMessage, response: ServerResponse, fil
   else if (isZipped) streamZipped(request, response, file.path)
   else stream(request, response, file.path).catch(() => response.destroy())
   return true
-}
-
-function takesGzip({ headers }: IncomingMessage): boolean {
-  return /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i.test(String(headers['accept-encoding'] ?? ''))
 }
 
 async function stream(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {

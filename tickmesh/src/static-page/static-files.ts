@@ -29,7 +29,8 @@ const ALLOW_ORIGIN = 'Access-Control-Allow-Origin'
  * - Browsers keep a file for a year only if the bundler put a hash into its name. The build lists these in
  *   `.tickmesh.json`, in the client's folder. For all other files, such as those of `public/`, browsers ask each time,
  *   and get 304 if the content is the same.
- * - Text, WebAssembly and models are sent with gzip. Video and audio can be fetched in parts.
+ * - Text, WebAssembly and models are sent with gzip, or with Brotli if the build has compressed them.
+ * - Video and audio can be fetched in parts.
  * - Dot files are never served, except the folder `.well-known`.
  */
 export function servePage(folder: string, options: PageOptions = {}): PageServer {

@@ -16,11 +16,14 @@ import { DevGame, SAVING_MS } from './dev-game.ts'
 import { sendPageHeaders, withNonces } from './dev-headers.ts'
 import { answerAsBuilt } from './dev-url-fallback.ts'
 import { keepEnvLoaded, loadEnvForBuild } from './env-and-settings.ts'
+import { extractRapier } from './extract-rapier.ts'
 import { hideSecrets } from './hide-secrets.ts'
 import { withHookFilters } from './hook-filters.ts'
 import { buildName } from './inject-build-name.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
 import { loadPhaserMath } from './phaser-server-shim.ts'
+import { precompress } from './precompress.ts'
+import { preloadRapier } from './preload-rapier.ts'
 import { projectFolder } from './project-folder.ts'
 import { requireRapier } from './require-rapier.ts'
 import { filesInBuild, filesInDev } from './server-assets.ts'
@@ -80,6 +83,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         buildName(config),
         firstUseInBuild,
         math?.inBuild(),
+        name === 'client' && [extractRapier(), preloadRapier, precompress],
         writeManifest,
         copyToDist(own),
         ...filesInBuild(name, config),

@@ -2,18 +2,20 @@
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { brotliCompressSync } from 'node:zlib'
 import { join as joinRoom } from 'tickmesh/client'
 import { type PageOptions, serve, servePage } from 'tickmesh/server'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { digestOf } from '../../src/static-page/page-files.ts'
 import { game, rules } from '../cli/sample-game/src/game.ts'
 
 const LINK = { accept: 'text/html' }
 const LARGE = 9_000_000
 
 describe.each(['ws', 'uWebSockets.js'] as const)('over %s, the page server', (transport) => {
-  async function served(files: Record<string, string>, base?: string, page: PageOptions = { strict: false }) {
+  async function served(files: Record<string, string | Buffer>, base?: string, page: PageOptions = { strict: false }) {
     const folder = mkdtempSync(join(tmpdir(), '.page-'))
-    const write = (name: string, text: string) => {
+    const write = (name: string, text: string | Buffer) => {
       mkdirSync(dirname(join(folder, name)), { recursive: true })
       writeFileSync(join(folder, name), text)
       utimesSync(join(folder, name), 1, 1)
@@ -38,6 +40,27 @@ describe.each(['ws', 'uWebSockets.js'] as const)('over %s, the page server', (tr
     }
     return { get, write, origin }
   }
+
+  it("sends the build's Brotli copy to a browser that accepts it, unless the file was edited since", async () => {
+    const copy = { [`.brotli/${digestOf(['built'])}`]: brotliCompressSync('built') }
+    const { get, write } = await served({ 'a.wasm': 'built', 'a.txt': 'built', 'edited.js': 'edited', ...copy })
+    const sent = async (path: string, accepted: string, more = {}) => {
+      const answer = await get(path, { 'accept-encoding': accepted, ...more })
+      return [Reflect.get(answer, 'content-encoding'), answer.text]
+    }
+    for (const accepted of ['gzip, deflate, br', 'BR', 'br;q=0.5'])
+      expect(await sent('/a.wasm', accepted)).toEqual(['br', 'built'])
+    for (const accepted of ['gzip', 'br ; q=0.0, gzip'])
+      expect(await sent('/a.wasm', accepted)).toEqual(['gzip', 'built'])
+    expect(await sent('/a.wasm', 'br', { range: 'bytes=0-1' })).toEqual([undefined, 'bu'])
+    expect(await sent('/edited.js', 'br, gzip')).toEqual(['gzip', 'edited'])
+    write('a.txt', 'replaced')
+    expect(await sent('/a.txt', 'br')).toEqual([undefined, 'replaced'])
+    const { etag, ...headers } = await get('/a.wasm', { 'accept-encoding': 'br' }, 'HEAD')
+    expect(headers).toMatchObject({ 'content-type': 'application/wasm', vary: 'Accept-Encoding', text: '' })
+    expect((await get('/a.wasm', { 'accept-encoding': 'gzip' })).etag).not.toBe(etag)
+    expect((await get('/a.wasm', { 'accept-encoding': 'br', 'if-none-match': etag })).status).toBe(304)
+  })
 
   it('sends the part that Range asks for, unless If-Range names another version', async () => {
     const { get } = await served({ 'a.mp4': '0123456789', 'a.txt': '0123456789' })

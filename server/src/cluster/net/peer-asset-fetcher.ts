@@ -7,6 +7,7 @@
 import { once } from 'node:events'
 import { type IncomingMessage, request, type ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
+import { acceptsEncoding } from '../../transport/accepts-encoding.ts'
 import { answerPlainly } from '../../transport/listener.ts'
 import type { ClusterAddress } from '../core/shard-id.ts'
 import type { Member } from '../membership/membership.ts'
@@ -147,8 +148,9 @@ export class PeerAssetFetcher {
   }
 }
 
+/** The other shard chooses among these. It may have no copy in Brotli. */
 function encodingOf(headers: IncomingMessage['headers']): string {
-  return /\bgzip\b/.test(String(headers['accept-encoding'] ?? '')) ? 'gzip' : 'identity'
+  return (['br', 'gzip'] as const).filter((name) => acceptsEncoding(headers, name)).join(', ') || 'identity'
 }
 
 async function read(answer: IncomingMessage, passesOn: Wanted['passesOn']): Promise<PageFile> {
