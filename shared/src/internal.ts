@@ -245,6 +245,7 @@ export {
   type NearPrediction,
   type NearRewind,
   nearPredictionOf,
+  type PartialPrediction,
 } from './sim/near-prediction.ts'
 export { type UnpredictableEntities, unpredictableEntitiesOf } from './sim/older-editions/unpredictable-entities.ts'
 export { Simulation, type SimulationOptions } from './sim/simulation.ts'

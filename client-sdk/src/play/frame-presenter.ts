@@ -50,6 +50,7 @@ export class FramePresenter {
     )
     if (prediction.seat !== 0) {
       const near = nearPredictionOf(game)?.screenFor(game, prediction.seat)
+      prediction.partial = near?.partialFor?.(prediction.worlds, strict)
       const [live] = prediction.worlds
       this.near = game.attachments?.screenFor(this, near) ?? near
       this.screen.leaving = new PredictedToInterpolatedBlend(game, this)

@@ -19,6 +19,7 @@ import {
   type HitboxRewind,
   hitboxRewindOf,
   InputRing,
+  type PartialPrediction,
   PREDICTED,
   predictsAll,
   pressOffset,
@@ -108,6 +109,7 @@ export class RollbackPrediction {
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
   readonly backlog: PendingPressPreview | undefined
+  partial: PartialPrediction | undefined
   readonly #game: CompiledGame
   readonly #sim: Simulation
   readonly #tentativeSim: Simulation
@@ -387,6 +389,8 @@ export class RollbackPrediction {
    * tick.
    */
   tentative(accumulator: InputAccumulator, shown: ViewStamp): Int32Array {
+    const snapshot = this.partial?.runsOutAt(this.tick) && this.#snapshots.find(this.#reconciledTick)
+    if (snapshot) this.#reconcile(this.#reconciledTick, snapshot, true)
     const sim = this.#tentativeSim
     sim.world.load(this.#sim.world.ints)
     if (this.tick < this.inputTick) {
@@ -423,13 +427,13 @@ export class RollbackPrediction {
       inputs.baseCounters[press] = snapshot[pressOffset(this.#game, press) + seat] ?? 0
   }
 
-  #reconcile(tick: number, snapshot: Int32Array): void {
+  #reconcile(tick: number, snapshot: Int32Array, mustResimulate = this.partial?.isInexact(tick)): void {
     const confirmed = this.#snapshots.find(this.#reconciledTick)
     // Smooth the correction even if the history lacks this tick, as when a failover resumes from an earlier one.
     const wasSimulated = tick <= this.tick && tick > this.tick - HISTORY_TICKS
     this.#reconciledTick = tick
     this.history.neededFrom = tick - SPARE_TICKS - this.inputDelayTicks
-    const predicted = tick <= this.tick ? this.history.find(tick) : undefined
+    const predicted = tick <= this.tick && !mustResimulate ? this.history.find(tick) : undefined
     this.#unpredictable?.compare(confirmed, predicted, snapshot)
     if (predicted !== undefined && this.isAsPredicted(tick, predicted, snapshot)) {
       this.#events?.keepPass(tick)
@@ -441,6 +445,7 @@ export class RollbackPrediction {
     if (predicted !== undefined && this.#isMispredicted(predicted)) this.counts.rollbacks++
     this.history.put(tick, snapshot)
     this.#events?.beginPass()
+    this.partial?.beginRollback(tick, this.tick)
     if (tick >= this.tick) {
       this.tick = tick
     } else {

@@ -34,10 +34,11 @@ async function settled(): Promise<void> {
 
 /** A page with one script, which is named after the build. */
 function pageOf(build: string, asked: string[] = []): NonNullable<ServeOptions['handleRequest']> {
-  return ({ url = '' }, response, next) => {
+  return ({ url = '', headers }, response, next) => {
     asked.push(url)
     if (url === `/assets/${build}.js`) {
       response.setHeader('Cache-Control', 'public, immutable').setHeader('Content-Type', 'text/javascript')
+      response.setHeader('ETag', `"${headers['accept-encoding']}"`)
       response.end(`build ${build}`)
     } else if (next === undefined) response.writeHead(404).end()
     else next()
@@ -55,6 +56,11 @@ it('a shard sends a script that only another shard has, and keeps it', async () 
   expect(asked).toEqual(['/assets/old.js'])
   const script = await fetch(`${first}/assets/new.js`)
   expect([script.status, await script.text()]).toEqual([200, 'build new'])
+  // The other shard chooses the encoding, and each choice is kept apart.
+  for (const [accepted, offered] of Object.entries({ 'gzip, br, zstd': 'br, gzip', 'br;q=0, gzip': 'gzip', zstd: 'identity' })) {
+    const { headers } = await fetch(`${first}/assets/new.js`, { headers: { 'accept-encoding': accepted } })
+    expect(headers.get('etag')).toBe(`"${offered}"`)
+  }
 })
 
 it('a file that no shard has gets 404, and a failure of the page gets 500', async () => {

@@ -32,6 +32,8 @@ export interface EditionDefaults {
   readonly pressRolls: 'currentTick' | 'pressTick' | 'pressTickOnceRead' | 'own'
   /** `ctx.seenBy` has predicted and released entities where the player drew them, and not at the view stamp. */
   readonly rewindsPredicted: boolean
+  /** With `predict: 'near'`, a rollback of many bodies solves the distant ones only as far as they are drawn. */
+  readonly coastsFarBodies: boolean
 }
 
 const FIRST: EditionDefaults = {
@@ -47,6 +49,7 @@ const FIRST: EditionDefaults = {
   resumeAfterReload: false,
   pressRolls: 'currentTick',
   rewindsPredicted: false,
+  coastsFarBodies: false,
 }
 
 const SECOND: EditionDefaults = {
@@ -75,6 +78,7 @@ const FOURTH: EditionDefaults = {
   guessesLandings: false,
   declaresGrounded: true,
   rewindsPredicted: true,
+  coastsFarBodies: true,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */

@@ -35,6 +35,8 @@ export interface NearFrame {
 }
 
 export interface NearDrawing {
+  /** Lets the simulations of these worlds skip what this screen does not draw. */
+  partialFor?(worlds: readonly World[], development: boolean): PartialPrediction | undefined
   /** Replaces the bodies in `world`. `next` is the tick after the newest predicted one. */
   draw(world: World, frame: NearFrame, next: Int32Array): void
   /** The tick that the screen shows of an event with these values, which the player in `seat` caused, or none (0). */
@@ -54,4 +56,14 @@ export interface NearRewind {
   readonly presentTick: number
   /** Without it, the present is the tick before the running one. */
   readonly present: { readonly world: World } | undefined
+}
+
+/** A prediction in which distant bodies are exact only as far as the screen draws them. */
+export interface PartialPrediction {
+  /** Call this before the ticks after `from` are resimulated, up to `to`. */
+  beginRollback(from: number, to: number): void
+  /** True if the prediction of this tick cannot be compared with a snapshot. */
+  isInexact(tick: number): boolean
+  /** True if a frame after this tick would draw an inexact body, as when a snapshot is late. Then resimulate first. */
+  runsOutAt(tick: number): boolean
 }

@@ -7,6 +7,7 @@ import { ContactRecord } from './contact-record.ts'
 import { DitheredRounding } from './dithered-rounding.ts'
 import { TOUCH_LENGTH } from './engine-interface.ts'
 import { IntList } from './int-list.ts'
+import { IslandCoaster } from './island-coaster.ts'
 import { Islands } from './islands.ts'
 import type { JointTeleportDetector } from './joint-teleport-detector.ts'
 import { OverlapQueries } from './queries.ts'
@@ -28,6 +29,8 @@ export class PhysicsStepper {
   readonly #list: BodyList
   readonly #sleepThreshold: SleepThreshold
   readonly #islands: Islands
+  /** Undefined on a server. */
+  readonly #coaster: IslandCoaster | undefined
   readonly #jobs: IslandJobBuilder
   readonly #rounding: DitheredRounding
   readonly #result = new IntList()
@@ -58,6 +61,7 @@ export class PhysicsStepper {
     this.#list = new BodyList(model, world)
     this.#sleepThreshold = new SleepThreshold(model, this.#list, world)
     this.#islands = new Islands(model, this.#list, this.#sleepThreshold)
+    if (context.predicting) this.#coaster = new IslandCoaster(model, world, this.#list, this.#islands)
     this.#rounding = new DitheredRounding(model)
     this.#jobs = new IslandJobBuilder(model, this.#list, this.#islands)
     this.#overlapQueries = new OverlapQueries(model)
@@ -74,7 +78,8 @@ export class PhysicsStepper {
     this.#teleports?.look()
     this.#list.read(mended)
     this.#islands.find(this.#world)
-    jobs.assign()
+    const isInexact = this.#coaster?.coast(this.#moves) === true
+    jobs.assign(isInexact)
     for (let number = 0; number < jobs.count; number++) {
       if (!jobs.write(number, this.#world)) continue
       // Rounding and coming to rest depend on the tick's number.

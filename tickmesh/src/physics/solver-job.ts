@@ -25,6 +25,11 @@ export const CONTACT_LENGTH = CONTACT_HEAD + 7
 
 /** An island with this many bodies, or with substeps, is a job of its own. The others share, because each job has a fixed cost. */
 const LARGE = 12
+/**
+ * A client's inexact tick need not have the server's jobs. Small piles get their own, which corrections elsewhere leave
+ * unchanged. All the rest share one: they are mostly players and what they carry.
+ */
+const LARGE_IF_INEXACT = 3
 const NO_JOB = -1
 /** The small islands that players steer, and the other small ones. Clients can reuse the results of the second more often. */
 const STEERED = 0
@@ -56,7 +61,8 @@ export class IslandJobBuilder {
     this.#numbers = new Int32Array(model.max)
   }
 
-  assign(): void {
+  assign(isInexact: boolean): void {
+    const large = isInexact ? LARGE_IF_INEXACT : LARGE
     const { count, owned, hasFastBodies } = this.#list
     const { counts } = this.#list.slices
     const { roots, sizes } = this.#islands
@@ -72,8 +78,8 @@ export class IslandJobBuilder {
       const root = roots[body] ?? 0
       const size = sizes[root] ?? 0
       if (root === body)
-        jobOf[root] = size === 0 ? NO_JOB : size < LARGE && slices[root] === 1 ? UNSTEERED : this.count++
-      if (owned[body] === 1 && jobOf[root] === UNSTEERED) jobOf[root] = STEERED
+        jobOf[root] = size === 0 ? NO_JOB : size < large && slices[root] === 1 ? UNSTEERED : this.count++
+      if ((isInexact || owned[body] === 1) && jobOf[root] === UNSTEERED) jobOf[root] = STEERED
     }
     for (let body = 0; body < count; body++) jobOf[body] = jobOf[roots[body] ?? 0] ?? NO_JOB
   }

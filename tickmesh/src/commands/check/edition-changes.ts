@@ -212,6 +212,11 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     before: 'A room with a WebRTC player never batches its ticks, which takes more CPU.',
     after: 'A busy room with WebRTC players delays messages by up to 35 ms, unless you set `groupsTicks: false`.',
   },
+  coastsFarBodies: {
+    matters: ({ game }) => game.physics !== undefined && game.predict === 'near',
+    before: 'A client resimulates all moving bodies up to the present, which takes more CPU.',
+    after: 'While many bodies move, a client extrapolates the distant ones after the tick that it draws. Its steps see that.',
+  },
   shedsExtras: {
     matters: () => true,
     before:

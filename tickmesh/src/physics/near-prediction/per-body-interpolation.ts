@@ -12,6 +12,7 @@ import {
   type World,
 } from '@tickmesh/shared/internal'
 import { keepsJoinedTogether } from '../behaviour-revisions.ts'
+import { CoastingPlan, coastingPlans } from '../coasting-plan.ts'
 import { type BodyTable, BodyTrajectories, type NearType } from './body-trajectories.ts'
 import { DiscontinuityDetector } from './discontinuity-detector.ts'
 import { JointGapCorrection } from './joint-gap-correction.ts'
@@ -42,6 +43,7 @@ export class PerBodyInterpolation implements NearDrawing {
   readonly #visualDepenetration: VisualDepenetration
   /** Undefined in a game without joints. */
   readonly #joints: JointGapCorrection | undefined
+  readonly #coasting: CoastingPlan | undefined
   #drawnMs = Number.NEGATIVE_INFINITY
   #drawnTick = 0
   #pastTick = 0
@@ -57,6 +59,14 @@ export class PerBodyInterpolation implements NearDrawing {
     this.#timeline = new SnapshotToPredictionTimeline(game.worldInts, new DiscontinuityDetector(types))
     this.#visualDepenetration = new VisualDepenetration(this.#timeline, this.#times)
     if (types.some(({ body }) => body.joints.length > 0)) this.#joints = new JointGapCorrection(types, this.#timeline)
+    if (game.defaults.coastsFarBodies) this.#coasting = new CoastingPlan(game, this.#bodyTrajectories)
+  }
+
+  partialFor(worlds: readonly World[], development: boolean): CoastingPlan | undefined {
+    if (this.#coasting === undefined) return undefined
+    this.#coasting.isDiagnosed = development
+    for (const world of worlds) coastingPlans.set(world, this.#coasting)
+    return this.#coasting
   }
 
   draw(world: World, frame: NearFrame, next: Int32Array): void {
@@ -80,6 +90,7 @@ export class PerBodyInterpolation implements NearDrawing {
     this.#visualDepenetration.separate(bodies, this.#seat, world.ints)
     if (countsJoints) this.#joints?.close(bodies, this.#seat, world.ints)
     for (let n = 0; n < bodies.count; n++) (bodies.all[n] as RenderedBody).remember(times)
+    if (this.#coasting !== undefined) this.#coasting.drawnTick = frame.prediction.tick
     world.adopt()
   }
 

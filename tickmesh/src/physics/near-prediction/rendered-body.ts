@@ -26,6 +26,9 @@ export class RenderedBody extends BodyTrajectory {
   /** The moment at which the body is shown, and the same in ticks since the match began. */
   moment = 0
   tick = 0
+  /** How many whole ticks before the present it is shown, and should be shown. */
+  lagTicks = 0
+  wantedLagTicks = 0
   /** The tick at which it was last drawn. */
   drawnTick = 0
   /** The body's row in the drawn world, or -1 if it does not exist at its moment. */
@@ -111,6 +114,8 @@ export class RenderedBody extends BodyTrajectory {
     const min = Math.round((this.tick - timeline.zeroTick) * FRACTION_ONE)
     this.moment = Math.min(times.present, Math.max(min, Math.round(times.present - this.#share * span))) | 0
     this.tick = timeline.zeroTick + this.moment / FRACTION_ONE
+    this.lagTicks = ((times.present - this.moment) / FRACTION_ONE) | 0
+    this.wantedLagTicks = ((this.wanted * span) / FRACTION_ONE) | 0
   }
 
   /** Writes the body to row `row` of `ints`. Returns false if it does not exist at its moment. */
