@@ -80,7 +80,7 @@ async function play(edition: 3 | 4, { crates = 16, pileX = 40, loss = 0, develop
   x = 1
   await lab.run(2_500)
   const framesToReact = own.findIndex((drawn) => drawn > 0) - pressedFrame + 1
-  return { server, solved, own, others, framesToReact, corrections: room.stats().ownCorrections }
+  return { server, solved, own, others, framesToReact, corrections: room.stats.ownCorrections }
 }
 
 const furthest = (a: number[], b: number[]) => Math.max(...a.map((value, at) => Math.abs(value - (b[at] ?? 0))))

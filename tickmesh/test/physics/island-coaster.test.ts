@@ -7,7 +7,7 @@ import { benchTop } from './bench-top.ts'
 /** Resimulates ten ticks of falling balls. All are drawn 20 ticks in the past, except for `near`. */
 function rollBack(drawnTick: number) {
   const physics = physics2d({ gravity: { x: 0, y: -10 } })
-  const body = physics.body({ shape: { kind: 'circle', radius: 0.5 }, joints: { to: { kind: 'rope', length: 9 } } })
+  const body = physics.body({ shape: { kind: 'circle', radius: 0.5 }, joints: [{ kind: 'rope', to: 'to', length: 9 }] })
   const ball = { fields: { ...physics.fields, to: entityRef() }, body }
   const game = defineGame({ id: 'coaster', tickRate: 60, snapshotRate: 20, input: {}, entities: { ball } })
   const { world, add, run } = benchTop(game, 'client')
