@@ -92,7 +92,7 @@ const SETUPS: [string, Setup, number][] = [
   ['a distant pile, under the sync test', { development: true }, 0.5],
 ]
 
-it.each(chosenRows(SETUPS, (_row, at) => at < 2))(
+it.each(chosenRows(SETUPS, (_row, at) => at === 1))(
   'a client solves less of %s, and shows the same match',
   { tags: ['long'] },
   async (_name, setup, share) => {

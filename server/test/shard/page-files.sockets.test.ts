@@ -57,7 +57,11 @@ it('a shard sends a script that only another shard has, and keeps it', async () 
   const script = await fetch(`${first}/assets/new.js`)
   expect([script.status, await script.text()]).toEqual([200, 'build new'])
   // The other shard chooses the encoding, and each choice is kept apart.
-  for (const [accepted, offered] of Object.entries({ 'gzip, br, zstd': 'br, gzip', 'br;q=0, gzip': 'gzip', zstd: 'identity' })) {
+  for (const [accepted, offered] of Object.entries({
+    'gzip, br, zstd': 'br, gzip',
+    'br;q=0, gzip': 'gzip',
+    zstd: 'identity',
+  })) {
     const { headers } = await fetch(`${first}/assets/new.js`, { headers: { 'accept-encoding': accepted } })
     expect(headers.get('etag')).toBe(`"${offered}"`)
   }

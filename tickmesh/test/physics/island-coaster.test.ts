@@ -13,7 +13,14 @@ function rollBack(drawnTick: number) {
   const { world, add, run } = benchTop(game, 'client')
   const at = (x: number, more = {}) => add('ball', { x, ...more })
   const anchor = at(30)
-  const balls = { anchor, near: at(0), touching: at(1), far: at(10, { vx: 3 }), fast: at(20, { vx: 20 }), joined: at(35, { to: anchor().id }) }
+  const balls = {
+    anchor,
+    near: at(0),
+    touching: at(1),
+    far: at(10, { vx: 3 }),
+    fast: at(20, { vx: 20 }),
+    joined: at(35, { to: anchor().id }),
+  }
   for (let n = 1; n <= 6; n++) at(-5 * n)
   world.settle()
   world.tick = 100

@@ -215,7 +215,8 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
   coastsFarBodies: {
     matters: ({ game }) => game.physics !== undefined && game.predict === 'near',
     before: 'A client resimulates all moving bodies up to the present, which takes more CPU.',
-    after: 'While many bodies move, a client extrapolates the distant ones after the tick that it draws. Its steps see that.',
+    after:
+      'While many bodies move, a client extrapolates the distant ones after the tick that it draws. Its steps see that.',
   },
   shedsExtras: {
     matters: () => true,
