@@ -17,6 +17,8 @@ const MIN_BYTES = 16_384
 
 export const precompress: Plugin = {
   name: 'tickmesh:precompress',
+  // Rolldown warns of slow plugins. If this one leads its list, the author has nothing to fix.
+  onLog: (_level, { message }) => /^ +- plugin (\S+)/m.exec(message)?.[1] !== precompress.name,
   writeBundle: {
     order: 'post',
     sequential: true,

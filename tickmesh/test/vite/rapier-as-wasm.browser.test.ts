@@ -52,7 +52,8 @@ async function visit(files: string, host?: (route: Route) => Promise<void>) {
   if (host) await page.route('**/*.wasm', host)
   await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/boats/final`)
   await expect.poll(() => lines, { timeout: 60_000 }).toContain('loaded')
-  return { lines, wasm, hasFallback, preloads: await page.locator('link[href*=rapier]').count() }
+  const preloads = readFileSync(join(files, 'index.html'), 'utf8').match(/<link .*\/rapier/g)?.length ?? 0
+  return { lines, wasm, hasFallback, preloads }
 }
 
 beforeAll(async () => {
