@@ -5,6 +5,7 @@ import {
   FRACTION_ONE,
   type NearDrawing,
   nearPredictionOf,
+  type PartialPrediction,
   type SnapshotRing,
   type WatchedScreen,
 } from '@tickmesh/shared/internal'
@@ -29,6 +30,7 @@ export class FramePresenter {
   /** The screen of another player. Undefined unless the game is `watchable`. */
   watched: WatchedScreen | undefined
   advancedMs = Number.NaN
+  readonly #partial: PartialPrediction | undefined
 
   /** With `strict`, writing to a drawn entity throws an error. */
   constructor(
@@ -50,7 +52,7 @@ export class FramePresenter {
     )
     if (prediction.seat !== 0) {
       const near = nearPredictionOf(game)?.screenFor(game, prediction.seat)
-      prediction.partial = near?.partialFor?.(prediction.worlds, strict)
+      this.#partial = near?.partialFor?.(prediction.worlds, strict)
       const [live] = prediction.worlds
       this.near = game.attachments?.screenFor(this, near) ?? near
       this.screen.leaving = new PredictedToInterpolatedBlend(game, this)
@@ -82,7 +84,7 @@ export class FramePresenter {
     const { tick, present } = this.prediction
     // Never draw an earlier moment than in the last frame, even if the server's time stands still.
     const fraction = Math.min(1, Math.max(0, presentTick - tick, this.drawnTick - tick))
-    return this.#compose(fraction, present, this.prediction.tentative(accumulator, this.playback.stamp))
+    return this.#compose(fraction, present, this.prediction.tentative(accumulator, this.playback.stamp, this.#partial))
   }
 
   /**

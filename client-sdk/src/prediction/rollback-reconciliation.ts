@@ -109,7 +109,7 @@ export class RollbackPrediction {
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
   readonly backlog: PendingPressPreview | undefined
-  partial: PartialPrediction | undefined
+  #partial: PartialPrediction | undefined
   readonly #game: CompiledGame
   readonly #sim: Simulation
   readonly #tentativeSim: Simulation
@@ -386,10 +386,11 @@ export class RollbackPrediction {
 
   /**
    * Simulates one more tick without keeping it. Display frames show a moment between the newest tick and this tentative
-   * tick.
+   * tick. With `partial`, later rollbacks may skip what this display does not draw.
    */
-  tentative(accumulator: InputAccumulator, shown: ViewStamp): Int32Array {
-    const snapshot = this.partial?.runsOutAt(this.tick) && this.#snapshots.find(this.#reconciledTick)
+  tentative(accumulator: InputAccumulator, shown: ViewStamp, partial?: PartialPrediction): Int32Array {
+    this.#partial = partial
+    const snapshot = partial?.runsOutAt(this.tick) && this.#snapshots.find(this.#reconciledTick)
     if (snapshot) this.#reconcile(this.#reconciledTick, snapshot, true)
     const sim = this.#tentativeSim
     sim.world.load(this.#sim.world.ints)
@@ -408,7 +409,7 @@ export class RollbackPrediction {
       sim.settle()
       this.backlog?.add(this.#nextInput, 0)
     }
-    return this.#resimulateWithRemotes(sim, this.tick) ? this.tentative(accumulator, shown) : sim.world.ints
+    return this.#resimulateWithRemotes(sim, this.tick) ? this.tentative(accumulator, shown, partial) : sim.world.ints
   }
 
   /** Reconciles the prediction with a snapshot. Then the caller must confirm or withdraw events. */
@@ -427,7 +428,7 @@ export class RollbackPrediction {
       inputs.baseCounters[press] = snapshot[pressOffset(this.#game, press) + seat] ?? 0
   }
 
-  #reconcile(tick: number, snapshot: Int32Array, mustResimulate = this.partial?.isInexact(tick)): void {
+  #reconcile(tick: number, snapshot: Int32Array, mustResimulate = this.#partial?.isInexact(tick)): void {
     const confirmed = this.#snapshots.find(this.#reconciledTick)
     // Smooth the correction even if the history lacks this tick, as when a failover resumes from an earlier one.
     const wasSimulated = tick <= this.tick && tick > this.tick - HISTORY_TICKS
@@ -445,7 +446,7 @@ export class RollbackPrediction {
     if (predicted !== undefined && this.#isMispredicted(predicted)) this.counts.rollbacks++
     this.history.put(tick, snapshot)
     this.#events?.beginPass()
-    this.partial?.beginRollback(tick, this.tick)
+    this.#partial?.beginRollback(tick, this.tick)
     if (tick >= this.tick) {
       this.tick = tick
     } else {
