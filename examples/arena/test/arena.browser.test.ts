@@ -120,7 +120,7 @@ function drawnBody(page: Page, name: string): Promise<{ renderer: string; rgb: n
     const arena = window.__arena
     Object.assign(window, { skipsWebGl: false })
     // WebGL can only be read in the frame in which it was drawn.
-    await new Promise<void>((resolve) => arena.room.onFrame(() => resolve()))
+    await new Promise(requestAnimationFrame)
     Object.assign(window, { skipsWebGl: true })
     const fighter = arena.fighters().find((shown) => shown.name === wanted)
     const scene = document.querySelector<HTMLCanvasElement>('#scene canvas')
@@ -235,7 +235,7 @@ describe('the arena in Chromium', () => {
       const context = document.querySelector<HTMLCanvasElement>('#scene canvas')?.getContext('2d')
       context?.putImageData(new ImageData(Uint8ClampedArray.of(255, 0, 255, 255), 1), 0, 0)
       const read = () => [...(context?.getImageData(0, 0, 1, 1).data ?? [])]
-      return new Promise<void>((resolve) => window.__arena.room.onFrame(() => resolve())).then(read)
+      return new Promise(requestAnimationFrame).then(read)
     })
     expect(pixel).toEqual([255, 0, 255, 255])
   })
