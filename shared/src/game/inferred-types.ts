@@ -180,12 +180,13 @@ export interface EntityTable<View> extends Iterable<View> {
 }
 
 export type EntityName<S extends Shape> = keyof S['entities'] & string
-// Both halves are the same union. While `Name` is a type parameter, TypeScript needs the first to infer it and to index
-// the fields, and the second to assign the entity to a view of more types.
+// The mapped and the conditional type are the same union. In generic code, TypeScript needs the first to index the
+// fields, the second to assign the entity to a view of more types, and `EntityBase` to infer `S`.
 /** An entity that steps and rules may change. With several names, check its `type` to narrow it. */
-export type ViewOf<S extends Shape, Name extends EntityName<S>> = {
-  [Each in Name]: EntityView<Each, S['entities'][Each]>
-}[Name] &
+export type ViewOf<S extends Shape, Name extends EntityName<S>> = EntityBase<Name> &
+  {
+    [Each in Name]: EntityView<Each, S['entities'][Each]>
+  }[Name] &
   (Name extends unknown ? EntityView<Name, S['entities'][Name]> : never)
 export type AnyView<S extends Shape> = { [Name in EntityName<S>]: ViewOf<S, Name> }[EntityName<S>]
 export type ReadonlyViewOf<S extends Shape, Name extends EntityName<S>> = {
