@@ -4,10 +4,12 @@ import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { RAPIER_PACKAGES } from '../../src/physics/rapier-package.ts'
 import { PackedWorkspace } from './packed-workspace.ts'
 
 vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 })
 
+const RAPIER = RAPIER_PACKAGES[2]
 const BOATS = join(import.meta.dirname, 'boats/plain')
 const original = (name: string) => readFileSync(join(BOATS, name), 'utf8')
 const WORKSPACES = { private: true, workspaces: ['apps/*', 'packages/*'] }
@@ -33,7 +35,7 @@ const filesOf = (member: string, chunks: string, vitest: string) => ({
   'packages/tuning/source.mjs': TUNING,
   'packages/tuning/built.mjs': TUNING,
   'apps/game/package.json': {
-    dependencies: { '@studio/tuning': member, ms: '2.0.0' },
+    dependencies: { '@studio/tuning': member, ms: '2.0.0', [RAPIER.name]: RAPIER.version },
     devDependencies: { vitest },
   },
   'apps/game/vite/config.dev.mjs': config('dev', chunks),
@@ -113,18 +115,24 @@ describe.each([
 
   it('check and bench load the game', async () => {
     expect(JSON.parse(await tickmesh('check', '--seconds', '1', '--json')).ok).toBe(true)
-    await tickmesh('bench', '--only', 'websocket 50 0 0', '--seconds', '5', '--room-size', '2', '--html', 'report.html')
+    await tickmesh('bench', '--only', 'websocket 50 0 0', '--seconds', '2', '--room-size', '2', '--html', 'report.html')
     expect(read('report.html')).toContain('uplot')
   })
 
-  it("the client may import the game from a file whose rules use Node's modules", async () => {
+  it("a game with Rapier plays, from a file whose rules use Node's modules", async () => {
     const before = read('src/game.js')
     onTestFinished(() => workspace.write({ 'apps/game/src/game.js': before }))
     const rules = `import { hostname } from 'node:os'
       import { defineRules } from 'tickmesh'
       export const rules = defineRules(game, { onJoin: () => console.info(hostname()) })`
-    workspace.write({ 'apps/game/src/game.js': before + rules })
-    expect(await tickmesh('build', '--config', 'plugin.config.ts')).not.toContain('contains the rules')
+    workspace.write({ 'apps/game/src/game.js': original('../physics/src/game.js') + rules })
+    const printed = await workspace.exec('BROTLI_QUALITY=1', 'tickmesh', 'build', '--config', 'plugin.config.ts')
+    expect(printed).not.toContain('contains the rules')
+    const [, wasm] = /rel="preload".* href="([^"]+\.wasm)"/.exec(read('dist/page/index.html')) ?? []
+    const url = await workspace.listen('tickmesh', 'start')
+    const { headers } = await fetch(`${url}/${wasm}`, { headers: { 'accept-encoding': 'br' } })
+    expect([headers.get('content-type'), headers.get('content-encoding')]).toEqual(['application/wasm', 'br'])
+    await expectToPlay(url, 'plugin')
   })
 
   it('a syntax error is reported with its place', async () => {
