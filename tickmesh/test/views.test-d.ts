@@ -3,8 +3,8 @@ import {
   type EntityName,
   int,
   type PlainOf,
-  type ReadonlyViewOf,
-  type RulesRoomOf,
+  type AnyView,
+  type ReadonlyAnyView,
   type Shape,
   type ShapeOf,
   type StepContext,
@@ -23,16 +23,15 @@ type S = ShapeOf<typeof game>
 type Kind = EntityName<S>
 type Foe = 'bat' | 'rat'
 declare const ctx: StepContext<S>
-declare const room: RulesRoomOf<typeof game>
-declare const kind: Foe
-declare const foe: ViewOf<S, Foe> | ReadonlyViewOf<S, Foe> | EntityOf<typeof game, Foe> | PlainOf<ViewOf<S, Foe>>
+declare const foe: AnyView<S, Foe> | ReadonlyAnyView<S, Foe> | PlainOf<AnyView<S, Foe>>
+declare const view: ViewOf<S, Foe>
 
 it('an entity of several types narrows by its type', () => {
   expectTypeOf(foe.type === 'bat' ? foe.wings : foe.tail).toBeNumber()
-  for (const spawned of [ctx.spawn(kind), room.spawn(kind)]) {
-    if (spawned.type === 'bat') expectTypeOf(spawned).toExtend<ViewOf<S, 'bat'>>()
-    else expectTypeOf(spawned).not.toHaveProperty('wings')
-  }
+})
+
+it('a ViewOf stays usable after all its types are excluded, as in earlier releases', () => {
+  if (view.type !== 'bat' && view.type !== 'rat') expectTypeOf(view.x).toBeNumber()
 })
 
 it('functions that are generic in the name keep their types', () => {

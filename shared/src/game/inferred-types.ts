@@ -180,22 +180,18 @@ export interface EntityTable<View> extends Iterable<View> {
 }
 
 export type EntityName<S extends Shape> = keyof S['entities'] & string
-// The mapped and the conditional type are the same union. In generic code, TypeScript needs the first to index the
-// fields, the second to assign the entity to a view of more types, and `EntityBase` to infer `S`.
-/** An entity that steps and rules may change. With several names, check its `type` to narrow it. */
-export type ViewOf<S extends Shape, Name extends EntityName<S>> = EntityBase<Name> &
-  {
-    [Each in Name]: EntityView<Each, S['entities'][Each]>
-  }[Name] &
-  (Name extends unknown ? EntityView<Name, S['entities'][Name]> : never)
-export type AnyView<S extends Shape> = { [Name in EntityName<S>]: ViewOf<S, Name> }[EntityName<S>]
-export type ReadonlyViewOf<S extends Shape, Name extends EntityName<S>> = {
-  [Each in Name]: ReadonlyEntityView<Each, S['entities'][Each]>
-}[Name] &
-  (Name extends unknown ? ReadonlyEntityView<Name, S['entities'][Name]> : never)
+/** An entity that steps and rules may change. For several names that narrow by `type`, use `AnyView`. */
+export type ViewOf<S extends Shape, Name extends EntityName<S>> = EntityView<Name, S['entities'][Name]>
+/** An entity of any of these types, by default of all. Check its `type` to narrow it. */
+export type AnyView<S extends Shape, Names extends EntityName<S> = EntityName<S>> = {
+  [Name in Names]: ViewOf<S, Name>
+}[Names]
+export type ReadonlyViewOf<S extends Shape, Name extends EntityName<S>> = ReadonlyEntityView<Name, S['entities'][Name]>
 
-/** An entity of any type. Check its `type` to narrow it. */
-export type ReadonlyAnyView<S extends Shape> = { [Name in EntityName<S>]: ReadonlyViewOf<S, Name> }[EntityName<S>]
+/** Like `AnyView`, but read-only. */
+export type ReadonlyAnyView<S extends Shape, Names extends EntityName<S> = EntityName<S>> = {
+  [Name in Names]: ReadonlyViewOf<S, Name>
+}[Names]
 
 /** The grids of a game, by name: `{ ground: grid(600, 600, int(0, 100)) }`. */
 export type Grids = Record<string, { readonly kind: 'grid'; readonly cellType?: unknown }>
