@@ -2,7 +2,13 @@
 
 export type { Player, Rules } from '@tickmesh/server/authors'
 export * from '@tickmesh/shared/authors'
-export { type Character, defineCharacter, type ShapeOf } from '@tickmesh/shared/internal'
+export {
+  type AnyView,
+  type Character,
+  defineCharacter,
+  type ReadonlyAnyView,
+  type ShapeOf,
+} from '@tickmesh/shared/internal'
 export { type BotPlayer, type Bots, defineBots } from './bots/define-bots.ts'
 export type { RequestState } from './client-state/request-state.ts'
 export { defineRules, type RulesPlayerOf, type RulesRoomOf } from './define-rules.ts'

@@ -1,9 +1,9 @@
 import {
+  type AnyView,
   defineGame,
   type EntityName,
   int,
   type PlainOf,
-  type AnyView,
   type ReadonlyAnyView,
   type Shape,
   type ShapeOf,

@@ -3,7 +3,22 @@ import { expect, test } from 'vitest'
 
 const folder = new URL('../../src/', import.meta.url)
 /** Functions whose results ECMAScript defines to the bit, and constants. */
-const allowed = new Set(['abs', 'floor', 'imul', 'max', 'min', 'sign', 'sqrt', 'LOG10E', 'LN2', 'LOG2E', 'PI', 'SQRT2'])
+const allowed = new Set([
+  'abs',
+  'ceil',
+  'floor',
+  'imul',
+  'max',
+  'min',
+  'round',
+  'sign',
+  'sqrt',
+  'LOG10E',
+  'LN2',
+  'LOG2E',
+  'PI',
+  'SQRT2',
+])
 
 test('math, collision and movement use only operations that give the same result in every engine', () => {
   const offences: string[] = []
