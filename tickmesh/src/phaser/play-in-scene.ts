@@ -56,7 +56,6 @@ export function playInScene(scene: PhaserScene, ...args: WithRoom | WithGame): v
 }
 
 function joinForScene(scene: PhaserScene, ...[game, where, options, play]: WithGame): void {
-  checkOptions('playInScene', options)
   const lifetime = sceneLifetime(scene)
   const { signal } = lifetime
   if (signal.aborted || options.signal?.aborted) return
@@ -69,7 +68,10 @@ function joinForScene(scene: PhaserScene, ...[game, where, options, play]: WithG
     else attach(scene, room, play)
   }
   const games = (options.games ?? []).map((other) => ({ ...other, play: inScene(other.play) }))
-  const line = startPlaying(game, where, { ...options, games, signal }, inScene(play), { signal })
+  const sceneOptions = { ...options, games, signal }
+  // Check the object that is passed on, or `otherGame` checks it against its own few options.
+  checkOptions('playInScene', sceneOptions)
+  const line = startPlaying(game, where, sceneOptions, inScene(play), { signal })
   signal.addEventListener('abort', () => {
     line.remove()
     // This waits until the scene's `onClose` listeners are removed, and its clean-up has sent its last messages.
