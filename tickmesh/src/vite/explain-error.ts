@@ -37,10 +37,19 @@ export function explainError(error: unknown, root: string): ExplainedError {
   }
   const own = ownPlaces(error.stack, root)
   const places = own.length > 0 ? own : ownPlaces(runnerError?.stack, root)
-  const text = error instanceof NetError ? error.message : `${error.name}: ${error.message}`
+  const text = error instanceof NetError ? error.message : `${error.name}: ${error.message}${browserPackageHint(error)}`
   const [first] = places
   const message = first === undefined ? text : `${first}: ${text}`
   return { message, stack: places.map((place) => `    at ${place}`).join('\n') }
+}
+
+/** A package such as Phaser throws while it is imported, so the stack has no place in the author's code. */
+function browserPackageHint({ message, stack = '' }: Error): string {
+  if (!/^(?:window|document|navigator|self|HTML\w*Element) is not defined$/.test(message)) return ''
+  const [topFrame = ''] = /^\s+at .*/m.exec(stack) ?? []
+  const [, name] = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(topFrame.replaceAll('\\', '/')) ?? []
+  if (name === undefined || name === 'tickmesh') return ''
+  return `. The package "${name}" needs a browser. Import it only in files that the server does not load.`
 }
 
 /** The first line of the compiler's message is the problem. The others show the code, and sometimes only they say where. */

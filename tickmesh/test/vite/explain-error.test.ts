@@ -49,3 +49,13 @@ describe('the explanation of an error', () => {
     expect(explainError('boom', '/game')).toEqual({ message: 'boom', stack: '' })
   })
 })
+
+it.each([
+  ['/game/node_modules/phaser/src/device/OS.js', 'phaser'],
+  ['C:\\game\\node_modules\\.pnpm\\a@1\\node_modules\\@pixi\\core\\index.js', '@pixi/core'],
+  ['/game/src/game.ts', undefined],
+])('a missing browser global in %s names the package %s', (file, name) => {
+  const error = new ReferenceError('navigator is not defined')
+  error.stack = `${error}\n    at init (${file}:1:2)\n    at run (/game/node_modules/vite/index.js:3:4)`
+  expect(/"(.+)" needs a browser/.exec(explainError(error, '/game').message)?.[1]).toBe(name)
+})
