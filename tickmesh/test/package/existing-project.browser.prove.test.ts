@@ -104,7 +104,9 @@ describe.each([
   })
 
   it('the build keeps the entries, base and chunks, and plays', async () => {
-    expect(await tickmesh('build')).toMatch(/^Built dist\/page and dist\/server.*\n$/)
+    // On a slow machine, Rolldown reports the time that the project's Terser takes.
+    const printed = (await tickmesh('build')).replace(/\[PLUGIN_TIMINGS].*?Learn more at \S+\s*/s, '')
+    expect(printed).toMatch(/^Built dist\/page and dist\/server.*\n$/)
     expect(read('dist/page/index.html')).toContain('"./assets/vendor-')
     expect(read('dist/page/credits.html')).toContain('Credits')
     expect(readdirSync(join(workspace.game, 'dist/server')).filter((name) => name.endsWith('.mjs'))).toEqual([
