@@ -130,7 +130,7 @@ export class PlayedRooms {
       life: () => shard.node,
       nowMs: () => this.#timer.nowMs(),
       mode: this.mode,
-      keeping: { crashes, database: ground.stage.database?.link(machine) },
+      keeping: { crashes, database: around.memory && ground.stage.database?.link(machine) },
       log: ({ event, message }) => note(event, message),
       wake: () => {},
       note,
