@@ -30,7 +30,8 @@ export async function run(args: readonly string[], root = realpathSync('.')): Pr
   if (workspace === undefined) copyPackages(root, packages, target)
   else {
     checkTarget(workspace, root, target)
-    copyFromWorkspace(workspace, root, packages, target)
+    for (const path of copyFromWorkspace(workspace, root, packages, target))
+      console.log(`Left out ${path}, because files with such names may hold secrets or saves.`)
   }
   console.log(`Copied the server's packages to ${copy}.`)
   for (const peer of omittedPeers(packages))

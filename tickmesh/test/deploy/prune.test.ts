@@ -150,6 +150,7 @@ it("a workspace's copy gives each package its own versions, and has no other pro
   const own = findPackage('own', moved) ?? ''
   expect([moved, own].map((from) => readPackageFile(findPackage('math', from) ?? '').version)).toEqual(['2', '1'])
   expect(readdirSync(own)).toEqual(['package.json'])
+  expect(vi.spyOn(console, 'log')).toHaveBeenCalledWith(expect.stringContaining('Left out libs/own/.env,'))
   expect(readdirSync(join(moved, 'node_modules'))).toEqual(['.workspace', 'math', 'own', 'tickmesh'])
 })
 

@@ -33,9 +33,15 @@ export function copyPackages(root: string, packages: ReadonlySet<string>, target
 
 /**
  * A workspace has several `node_modules`, which may have different versions of a package. So the copy keeps their layout
- * in `target/node_modules/.workspace`, and links to the packages that the game can import.
+ * in `target/node_modules/.workspace`, and links to the packages that the game can import. Returns the paths of the
+ * private files that it has left out.
  */
-export function copyFromWorkspace(workspace: string, game: string, needed: ReadonlySet<string>, target: string): void {
+export function copyFromWorkspace(
+  workspace: string,
+  game: string,
+  needed: ReadonlySet<string>,
+  target: string,
+): string[] {
   const mirror = join(target, 'node_modules/.workspace')
   // A dependency on the workspace's root would bring all projects along. The build has what the game imports from it.
   const packages = new Set([...needed].filter((folder) => !contains(folder, game)))
@@ -47,7 +53,12 @@ export function copyFromWorkspace(workspace: string, game: string, needed: Reado
     ...(folder === '.' ? [] : searchedFrom(posix.dirname(folder))),
   ]
   const ofGame = searchedFrom(pathFrom(workspace, game) || '.')
-  copyFolders(workspace, [...members, ...members.flatMap(searchedFrom), ...ofGame], packages, mirror)
+  const privateFiles = copyFolders(
+    workspace,
+    [...members, ...members.flatMap(searchedFrom), ...ofGame],
+    packages,
+    mirror,
+  )
   for (const folder of ofGame)
     for (const name of packageNames(join(mirror, folder))) {
       const link = join(target, 'node_modules', name)
@@ -55,6 +66,7 @@ export function copyFromWorkspace(workspace: string, game: string, needed: Reado
       mkdirSync(dirname(link), { recursive: true })
       symlinkSync(relative(dirname(link), join(mirror, folder, name)), link, 'junction')
     }
+  return privateFiles
 }
 
 function packageNames(folder: string): string[] {
@@ -65,8 +77,14 @@ function packageNames(folder: string): string[] {
     )
 }
 
-/** `folders` are relative to `root`, and may be missing or overlap. */
-function copyFolders(root: string, folders: readonly string[], packages: ReadonlySet<string>, target: string): void {
+/** `folders` are relative to `root`, and may be missing or overlap. Returns the private files among them. */
+function copyFolders(
+  root: string,
+  folders: readonly string[],
+  packages: ReadonlySet<string>,
+  target: string,
+): string[] {
+  const privateFiles: string[] = []
   const visited = new Set<string>()
   const prefixes = [...packages].map((folder) => folder + sep)
   function isKept(path: string): boolean {
@@ -81,18 +99,16 @@ function copyFolders(root: string, folders: readonly string[], packages: Readonl
     for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
       const path = posix.join(folder, entry.name)
       const [from, to] = [join(root, path), join(target, path)]
-      if (isLeftOut(path)) continue
+      if (NEVER_LOADED.some((pattern) => pattern.test(path))) continue
       if ((entry.isSymbolicLink() || PACKAGE.test(path)) && !isKept(from)) continue
+      if (!path.includes('node_modules/') && PRIVATE.test(path)) privateFiles.push(path)
       // A link to a `file:` package would lead nowhere in the copy.
-      if (entry.isDirectory() || (PACKAGE.test(path) && isLocal(from))) copy(path)
+      else if (entry.isDirectory() || (PACKAGE.test(path) && isLocal(from))) copy(path)
       else copyEntry(entry, from, to)
     }
   }
   for (const folder of folders) if (existsSync(join(root, folder))) copy(folder)
-}
-
-function isLeftOut(path: string): boolean {
-  return NEVER_LOADED.some((pattern) => pattern.test(path)) || (!path.includes('node_modules/') && PRIVATE.test(path))
+  return privateFiles
 }
 
 function copyEntry(entry: Dirent, from: string, to: string): void {
