@@ -51,9 +51,11 @@ export async function run(args: readonly string[]): Promise<number> {
   if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, editions }))
   else {
     const texts = [...editions.map(offerText), ...findings.map(textOf)]
+    const isClean = findings.every(({ level }) => level === 'note')
+    const verdict = isClean ? ' The other checks found no problem.' : ''
     if (ofTypes.some(({ code }) => code === 'NO_TYPE_CHECK'))
-      texts.push(styleText('yellow', 'The check is incomplete: types were not checked.'))
-    else if (findings.every(({ level }) => level === 'note')) texts.push(styleText('green', 'No problem found.'))
+      texts.push(styleText('yellow', `The check is incomplete: types were not checked.${verdict}`))
+    else if (isClean) texts.push(styleText('green', 'No problem found.'))
     console.log(texts.join('\n\n'))
   }
   return ok ? 0 : 1

@@ -23,6 +23,13 @@ interface ViteError extends Error {
   readonly runnerError?: Error
 }
 
+const importers = new WeakMap<Error, string | undefined>()
+
+/** Records which file imported the package that threw `error` while it loaded. The stack does not show that file. */
+export function noteImporter(error: Error, file: string | undefined): void {
+  importers.set(error, file)
+}
+
 /** `root` is the folder of the author's project. */
 export function explainError(error: unknown, root: string): ExplainedError {
   if (error instanceof ProjectError) return { message: error.message, stack: '' }
@@ -38,12 +45,13 @@ export function explainError(error: unknown, root: string): ExplainedError {
   const own = ownPlaces(error.stack, root)
   const places = own.length > 0 ? own : ownPlaces(runnerError?.stack, root)
   const text = error instanceof NetError ? error.message : `${error.name}: ${error.message}${browserPackageHint(error)}`
-  const [first] = places
+  const importer = importers.get(error)
+  const [first = importer && nameIn(root, importer)] = places
   const message = first === undefined ? text : `${first}: ${text}`
   return { message, stack: places.map((place) => `    at ${place}`).join('\n') }
 }
 
-/** A package such as Phaser throws while it is imported, so the stack has no place in the author's code. */
+/** A package such as Phaser throws as soon as the server imports it. */
 function browserPackageHint({ message, stack = '' }: Error): string {
   if (!/^(?:window|document|navigator|self|HTML\w*Element) is not defined$/.test(message)) return ''
   const [topFrame = ''] = /^\s+at .*/m.exec(stack) ?? []

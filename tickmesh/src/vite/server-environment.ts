@@ -1,4 +1,5 @@
 /** How Vite loads the server side of a game: in an environment of its own, beside the one of the page. */
+
 import { posix } from 'node:path'
 import type { BuildEnvironmentOptions, DevEnvironment, EnvironmentOptions, ViteDevServer } from 'vite'
 import * as vite from 'vite'
@@ -6,6 +7,7 @@ import type { ModuleEvaluator, ModuleRunner } from 'vite/module-runner'
 import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
 import { findGameFile, type GameModule, gameModule } from '../project/game-module.ts'
 import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
+import { noteImporter } from './explain-error.ts'
 import { fromRoot, projectFolder } from './project-folder.ts'
 
 /** The name of the environment among Vite's `environments`. */
@@ -122,7 +124,16 @@ export async function importAnew<T>(
     keep(environment, runner)
     return module
   } catch (error) {
+    if (error instanceof Error) noteImporter(error, await importerOfFailedPackage(runner, error))
     await runner.close()
     throw error
   }
+}
+
+async function importerOfFailedPackage(runner: ModuleRunner, error: Error): Promise<string | undefined> {
+  for (const { meta, evaluated, promise, importers } of runner.evaluatedModules.idToModuleMap.values()) {
+    if (!evaluated || meta === undefined || !('externalize' in meta)) continue
+    if ((await promise?.catch((thrown: unknown) => thrown)) === error) return [...importers][0]
+  }
+  return undefined
 }

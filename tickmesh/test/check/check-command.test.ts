@@ -1,5 +1,7 @@
 // @module-tag long
 import { execFile } from 'node:child_process'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
@@ -69,8 +71,21 @@ it('tickmesh check does not give the all-clear without TypeScript', async () => 
   onTestFinished(() => project.remove())
   project.change('src/game.ts', 'speed = Number(room.options.speed ?? 1)', 'void room')
   const { code, output } = await tickmesh(project.folder, 'check', '--seconds', '1')
-  expect([code, output]).toEqual([0, expect.stringContaining('The check is incomplete')])
+  expect([code, output]).toEqual([0, expect.stringMatching(/The check is incomplete.* found no problem/)])
   expect(output).not.toMatch(/No problem found|warning/)
+})
+
+it('tickmesh check names the file that imports a package for browsers', async () => {
+  const project = new SampleProject(new URL('sharing-game', import.meta.url))
+  onTestFinished(() => project.remove())
+  const write = (path: string, text: string) => writeFileSync(join(project.folder, 'src', path), text)
+  mkdirSync(join(project.folder, 'src/node_modules/engine'), { recursive: true })
+  write('node_modules/engine/package.json', '{ "name": "engine" }')
+  write('node_modules/engine/index.js', 'window.engine = {}')
+  write('hero.ts', "import 'engine'")
+  project.change('src/game.ts', 'let speed = 1', "import './hero.ts'; let speed = 1")
+  const { code, output } = await tickmesh(project.folder, 'check')
+  expect([code, output]).toEqual([1, expect.stringMatching(/src\/hero\.ts: .*"engine" needs a browser/)])
 })
 
 it('before edition 4, tickmesh check only warns of a captured Math.cos, and of a map that a restart empties', async () => {
