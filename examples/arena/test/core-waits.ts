@@ -1,10 +1,33 @@
-/** Finds the moments at which a shard had work, but got no core. Only Linux measures that. */
-import { readFileSync } from 'node:fs'
+/** Makes it rare that a shard has work but gets no core, and finds the moments when it happens. Both need Linux. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { getPriority, setPriority } from 'node:os'
 
 const SAMPLE_MS = 20
 /** A room catches up with a delay of four ticks, 67 ms. A shard that waits for most of that time may miss the limit. */
 const MAX_WAIT_MS = 50
 const WINDOW_MS = 80
+
+/** Only root may raise a priority. So this lowers that of all other threads in the processes that the test started. */
+export function favourMainThreads(pids: readonly number[], parent = process.pid): void {
+  const niceness = Math.min(19, getPriority() + 14)
+  unlessEnded(() => {
+    for (const thread of readdirSync(`/proc/${parent}/task`).map(Number))
+      unlessEnded(() => {
+        if (parent !== process.pid && !pids.includes(thread))
+          setPriority(thread, Math.max(niceness, getPriority(thread)))
+        const children = readFileSync(`/proc/${parent}/task/${thread}/children`, 'utf8').match(/\d+/g) ?? []
+        for (const child of children) favourMainThreads(pids, Number(child))
+      })
+  })
+}
+
+function unlessEnded(inspect: () => void): void {
+  try {
+    inspect()
+  } catch (error) {
+    if (!/ENOENT|ESRCH/.test(String(error))) throw error
+  }
+}
 
 /** The total time that the main thread has spent in the run queue. NaN if the process has ended. */
 function waitedMs(pid: number): number {

@@ -1,5 +1,4 @@
 /** A player in Chromium plays on while the shard of the match is killed, and while another shard is drained. */
-import { constants, setPriority } from 'node:os'
 import type { Browser, Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
@@ -7,7 +6,7 @@ import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { ARENA, type ClusterCommand, startCluster } from '../../../tickmesh/test/supervisor/cluster-command.ts'
 import { keepScreenshot } from './browser.ts'
-import { watchCoreWaits } from './core-waits.ts'
+import { favourMainThreads, watchCoreWaits } from './core-waits.ts'
 import { type Moment, teleportsIn } from './teleports.ts'
 
 const PATIENCE = { timeout: 60_000 }
@@ -132,11 +131,7 @@ function allProtected(): Promise<unknown> {
 async function prioritizeShards(): Promise<number[]> {
   const rows = await cluster.table('three shards', ({ size }) => size === 3)
   const pids = [...rows.values()].map((row) => Number(row.split(/\s+/)[2]))
-  try {
-    for (const pid of pids) setPriority(pid, constants.priority.PRIORITY_HIGH)
-  } catch {
-    // Only a privileged user may raise a priority.
-  }
+  favourMainThreads(pids)
   return pids
 }
 

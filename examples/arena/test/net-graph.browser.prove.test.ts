@@ -122,8 +122,9 @@ describe('the net graph in the arena', () => {
     await notice.waitFor({ ...PATIENCE, state: 'hidden' })
     for (let n = 0; n < 3; n++) await page.getByRole('button', { name: 'freeze' }).click({ delay: 600 })
     await notice.filter({ hasText: 'Waiting for the server' }).waitFor(PATIENCE)
-    await keepScreenshot(page, 'net-graph-waiting')
-    await notice.filter({ hasText: /^Back after \d+\.\d s$/ }).waitFor(PATIENCE)
+    // The next notice can come and go during a slow screenshot.
+    const back = notice.filter({ hasText: /^Back after \d+\.\d s$/ }).waitFor(PATIENCE)
+    await Promise.all([back, keepScreenshot(page, 'net-graph-waiting')])
     await notice.waitFor({ ...PATIENCE, state: 'hidden' })
   })
 
