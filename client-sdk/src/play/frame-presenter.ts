@@ -94,7 +94,8 @@ export class FramePresenter {
   drawNewestTick(): boolean {
     const { prediction } = this
     let { present } = prediction
-    if (prediction.backlog && prediction.isLate) present = prediction.backlog.shown(present, prediction.tick)
+    if (prediction.pendingPresses && prediction.isLate)
+      present = prediction.pendingPresses.shown(present, prediction.tick)
     return this.#compose(0, present, present)
   }
 

@@ -37,13 +37,29 @@ const MAX_IDLE_RESERVE_MS = 5
 /** Long enough for one retransmission of a lost notice. */
 const NOTICE_MS = 300
 
+/** If several states apply, the first one counts. Only the last two run ticks. */
+type PlayState =
+  /** The match has ended, and the screen shows its last moments. */
+  | 'over'
+  /** No snapshot has arrived yet. */
+  | 'joining'
+  /** The server has paused the room. */
+  | 'paused'
+  /** The server has been silent for longer than the client can predict. */
+  | 'stalled'
+  /** Prediction has reached its limit, and waits for the next snapshot. */
+  | 'blocked'
+  /** The world and the input are still, so no inputs are sent. */
+  | 'idle'
+  | 'playing'
+
 export class RoomClient {
   readonly snapshots: SnapshotBuffer
   readonly prediction: RollbackPrediction
   readonly display: FramePresenter
   /** Undefined if the game has no events. */
   readonly events: EventTracker | undefined
-  readonly latch: InputAccumulator
+  readonly accumulator: InputAccumulator
   readonly pressClock: PressAgeClock
   readonly lead: InputLeadController
   readonly timeline: ServerTickEstimator
@@ -63,7 +79,7 @@ export class RoomClient {
   #noticeDueMs = Number.POSITIVE_INFINITY
   #isOver = false
   /** Without a display, frames go on from this time although no new tick has run. */
-  #stalledMs = 0
+  #nextFrameMs = 0
 
   constructor(game: CompiledGame, link: LinkSender, host: ClientHost, clock: ClockSync, options: RoomClientOptions) {
     this.#game = game
@@ -92,7 +108,7 @@ export class RoomClient {
     if (this.events !== undefined) this.events.near = this.display.near
     this.#stall = new ConnectionStallNotifier(options.onStall)
     this.pressClock = new PressAgeClock(this.prediction.inputs, host, this.#tickMs)
-    this.latch = new InputAccumulator(game, options.strictInputs ?? options.development)
+    this.accumulator = new InputAccumulator(game, options.strictInputs ?? options.development)
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
     this.lead = new InputLeadController(firstLeadMs)
     this.idle = new IdleMode(game, link, this.snapshots, this.display.playback, this.prediction.inputs)
@@ -102,6 +118,27 @@ export class RoomClient {
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
   get sender(): Pick<InputSender, 'changes' | 'takesOrigins' | 'batchTicks' | 'flush' | 'repeat' | 'needsFull'> {
     return this.#sender
+  }
+
+  /** The state is derived, not stored, because time alone turns play into a stall. */
+  #stateAt(nowMs: number): PlayState {
+    if (this.#isOver) return 'over'
+    if (!this.snapshots.ready) return 'joining'
+    if (this.timeline.paused) return 'paused'
+    if (this.timeline.tickAt(nowMs) - this.snapshots.newestTick >= this.prediction.maxAheadTicks) return 'stalled'
+    if (this.prediction.blocked) return 'blocked'
+    return this.idle.isOn ? 'idle' : 'playing'
+  }
+
+  #canTick(nowMs: number): boolean {
+    const state = this.#stateAt(nowMs)
+    return state === 'idle' || state === 'playing'
+  }
+
+  /** True while the match runs, and its snapshots are recent enough to predict from. */
+  inSync(nowMs: number): boolean {
+    const state = this.#stateAt(nowMs)
+    return state === 'blocked' || state === 'idle' || state === 'playing'
   }
 
   /**
@@ -209,7 +246,7 @@ export class RoomClient {
   /** Asks for a full snapshot: in the next input message or, if none is sent for now, in a message of its own. */
   #requestFullSnapshot(nowMs: number): void {
     this.#sender.needsFull = true
-    if (this.inSync(nowMs) && !this.prediction.blocked) return
+    if (this.#canTick(nowMs)) return
     if (nowMs - this.#fullRequestedMs < FULL_REQUEST_MS) return
     this.#fullRequestedMs = nowMs
     const request = packControl({ t: 'full' })
@@ -267,12 +304,29 @@ export class RoomClient {
   #acknowledge(nowMs: number): void {
     // True if the ticks that are due next already have inputs. Then no new one is sent for now.
     const isBehind = this.#inputTickAt(nowMs) < this.prediction.inputTick - 1 || this.timeline.isAhead(nowMs)
-    if (this.prediction.blocked || isBehind || !this.inSync(nowMs)) this.#sender.acknowledge(nowMs)
+    if (isBehind || !this.#canTick(nowMs)) this.#sender.acknowledge(nowMs)
   }
 
   /** Runs all ticks that are due, and returns the local time at which to call it again. */
   runTicks(nowMs: number): number {
     if (this.#isOver) return nowMs + this.#tickMs
+    this.#advanceClocks(nowMs)
+    const state = this.#stateAt(nowMs)
+    if (state === 'joining') return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
+    const isFirst = this.prediction.inputs.newestTick < 0
+    if (this.#awaitsStallNotice(nowMs) || state === 'paused' || state === 'stalled') {
+      this.#sender.flush(nowMs)
+      if (!isFirst) this.#markStalled(nowMs)
+      return nowMs + this.#tickMs
+    }
+    this.#runDueTicks(isFirst, nowMs)
+    const ahead = this.prediction.inputTick + 1 - this.#inputTickAt(nowMs)
+    this.#sender.repeatIfDue(nowMs)
+    const waitMs = Math.min(MAX_WAIT_MS, this.prediction.blocked ? this.#tickMs : ahead * this.#tickMs)
+    return Math.max(nowMs + 1, Math.min(nowMs + waitMs, this.#sender.repeatMs))
+  }
+
+  #advanceClocks(nowMs: number): void {
     this.#clock.observe(nowMs)
     // Lead and delay count from the estimated clock. A correction of that clock changes nothing about the path.
     const slewMs = this.#clock.takeSlewMs(nowMs)
@@ -286,31 +340,22 @@ export class RoomClient {
     if (this.idle.tick >= 0) this.#advanceIdle(nowMs)
     const reserveMs = this.idle.isOn ? Math.min(MAX_IDLE_RESERVE_MS, this.#clock.jitterMs / 2) : 0
     this.lead.advance(nowMs, this.#link.movingMs, reserveMs, this.counts.reserveMs)
-    if (!this.snapshots.ready) return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
+  }
+
+  #runDueTicks(isFirst: boolean, nowMs: number): void {
     const { prediction } = this
-    const sender = this.#sender
-    const first = prediction.inputs.newestTick < 0
-    if (this.#awaitsStallNotice(nowMs) || !this.inSync(nowMs)) {
-      sender.flush(nowMs)
-      if (!first) this.#markStalled(nowMs)
-      return nowMs + this.#tickMs
-    }
     const due = this.#dueTick(nowMs)
     // An idle client may leave out any number of ticks. That is no stall.
     if (this.idle.isOn && due - prediction.inputTick > CATCH_UP_MS / this.#tickMs) prediction.skipTo(due - 1)
     const behind = due - prediction.inputTick
-    const jumps = (first || behind > CATCH_UP_MS / this.#tickMs) && !prediction.blocked
-    if (jumps) this.#jumpTo(due, first, nowMs)
+    const jumps = (isFirst || behind > CATCH_UP_MS / this.#tickMs) && !prediction.blocked
+    if (jumps) this.#jumpTo(due, isFirst, nowMs)
     while (prediction.inputTick < due && !prediction.blocked) this.#runTick(nowMs)
-    if (this.timeline.isAhead(nowMs)) this.latch.stalled = true
-    if (prediction.blocked) sender.flush(nowMs)
+    if (this.timeline.isAhead(nowMs)) this.accumulator.stalled = true
+    if (prediction.blocked) this.#sender.flush(nowMs)
     if (prediction.blocked && prediction.inputTick < due) this.#markStalled(nowMs)
-    else if (!first && !this.timeline.isAhead(nowMs) && this.#stall.resume(nowMs, jumps ? behind - 1 : 0))
+    else if (!isFirst && !this.timeline.isAhead(nowMs) && this.#stall.resume(nowMs, jumps ? behind - 1 : 0))
       this.counts.resyncs++
-    const ahead = prediction.inputTick + 1 - this.#inputTickAt(nowMs)
-    sender.repeatIfDue(nowMs)
-    const waitMs = Math.min(MAX_WAIT_MS, prediction.blocked ? this.#tickMs : ahead * this.#tickMs)
-    return Math.max(nowMs + 1, Math.min(nowMs + waitMs, sender.repeatMs))
   }
 
   /**
@@ -318,7 +363,7 @@ export class RoomClient {
    * presses expire on a late snapshot, play waits a moment for that notice, or for a snapshot that is on time.
    */
   #awaitsStallNotice(nowMs: number): boolean {
-    const { latch: accumulator } = this
+    const { accumulator } = this
     if (
       this.#link.ordered ||
       !accumulator.stalled ||
@@ -334,13 +379,13 @@ export class RoomClient {
   }
 
   #markStalled(nowMs: number): void {
-    this.latch.stalled = true
+    this.accumulator.stalled = true
     this.#stall.waits(nowMs)
   }
 
   /** After a stall of the client, its key events come all at once, and its unsent inputs may be too late. */
   #detectClientStall(nowMs: number): void {
-    if (this.pressClock.observe(this.#clock.serverNow(nowMs))) this.latch.stalled = true
+    if (this.pressClock.observe(this.#clock.serverNow(nowMs))) this.accumulator.stalled = true
     const lateTick = Math.ceil(this.#inputTickAt(nowMs) - this.#options.maxRewindMs / 2 / this.#tickMs)
     this.#sender.sent.withheldTick = Math.min(this.pressClock.stallTick, lateTick)
   }
@@ -352,7 +397,7 @@ export class RoomClient {
 
   press(name: string, given: unknown, nowMs: number): void {
     this.#detectClientStall(nowMs)
-    this.latch.press(name, given, this.display.playback.stamp, this.#pressMs(nowMs))
+    this.accumulator.press(name, given, this.display.playback.stamp, this.#pressMs(nowMs))
   }
 
   /** Stops play. Presses that wait get their tick first, because the screen has shown them already. */
@@ -360,18 +405,10 @@ export class RoomClient {
     this.runTicks(nowMs)
     // Each press with values needs a tick of its own.
     for (let left = MAX_PRESSES_PER_TICK; left > 0; left--)
-      if (this.latch.pressStamp() && this.inSync(nowMs) && !this.prediction.blocked) this.#runTick(nowMs)
+      if (this.accumulator.pressStamp() && this.#canTick(nowMs)) this.#runTick(nowMs)
     this.#sender.flush(nowMs)
     this.idle.end(this.prediction.inputTick)
     this.timeline.pause(nowMs)
-  }
-
-  /** False while play stands still, because the server is paused or silent. No inputs are made then. */
-  inSync(nowMs: number): boolean {
-    if (this.timeline.paused) return false
-    return (
-      this.snapshots.ready && this.timeline.tickAt(nowMs) - this.snapshots.newestTick < this.prediction.maxAheadTicks
-    )
   }
 
   /** The tick whose input is due: ahead of the server's current tick, so that the input arrives in time. */
@@ -394,10 +431,10 @@ export class RoomClient {
   }
 
   /** Continues play at tick `due`. The ticks before it get no inputs, because these would arrive too late. */
-  #jumpTo(due: number, first: boolean, nowMs: number): void {
+  #jumpTo(due: number, isFirst: boolean, nowMs: number): void {
     const { prediction } = this
     this.#sender.flush(nowMs)
-    if (!first) {
+    if (!isFirst) {
       this.counts.stalls++
       this.lead.jump()
     }
@@ -408,13 +445,13 @@ export class RoomClient {
   #runTick(nowMs: number): void {
     const { prediction, idle } = this
     this.#sampleInput(nowMs)
-    if (idle.isOn && !idle.isEndedBy(this.latch)) return this.#runIdleTick()
+    if (idle.isOn && !idle.isEndedBy(this.accumulator)) return this.#runIdleTick()
     idle.end(prediction.inputTick)
     // A snapshot that has left late may come before the notice that the match has stood still for that long.
-    if (this.latch.stalled || this.latch.pressStamp())
-      this.latch.expire(this.#pressMs(nowMs, 0) - this.snapshots.head.sendOffsetMs)
+    if (this.accumulator.stalled || this.accumulator.pressStamp())
+      this.accumulator.expire(this.#pressMs(nowMs, 0) - this.snapshots.head.sendOffsetMs)
     this.#expireOldPresses(nowMs)
-    prediction.advance(this.latch, this.display.playback.stamp, this.#sender)
+    prediction.advance(this.accumulator, this.display.playback.stamp, this.#sender)
     this.pressClock.inputMade(prediction.inputTick)
     // An input that is made before it is due has a longer lead.
     const aheadMs = (prediction.inputTick - this.timeline.tickAt(nowMs)) * this.#tickMs
@@ -424,7 +461,7 @@ export class RoomClient {
   /** An idle player's input is never sent, so it counts as acknowledged. */
   #runIdleTick(): void {
     const { prediction, idle } = this
-    prediction.advance(this.latch, this.display.playback.stamp)
+    prediction.advance(this.accumulator, this.display.playback.stamp)
     idle.inputTick = prediction.inputTick
     this.#sender.changes.mustSend(idle.inputTick)
     this.#sender.onInputAck(idle.inputTick)
@@ -438,7 +475,7 @@ export class RoomClient {
     const tooLate = Math.min(this.#oldestUsefulTick(nowMs) - 1, prediction.inputTick)
     if (newestTick <= this.idle.inputTick || newestTick >= tooLate) return
     if (newestTick > this.pressClock.expiredTick(tooLate)) return
-    prediction.fillIn(tooLate, this.latch.held)
+    prediction.fillIn(tooLate, this.accumulator.held)
     this.#sender.sendOne(tooLate, nowMs)
     this.#lateTick = tooLate
   }
@@ -446,8 +483,8 @@ export class RoomClient {
   /** Reads the player's input. It is neutral while the page is hidden or not focused. */
   #sampleInput(nowMs: number): void {
     if (this.#isOver) return
-    if (this.#host.isAway()) this.latch.release()
-    else this.latch.take(this.#options.sample(), this.display.playback.stamp, this.#pressMs(nowMs))
+    if (this.#host.isAway()) this.accumulator.release()
+    else this.accumulator.take(this.#options.sample(), this.display.playback.stamp, this.#pressMs(nowMs))
   }
 
   /** Moves the display forward to local time `nowMs` without drawing. Returns false until there is something to draw. */
@@ -470,8 +507,8 @@ export class RoomClient {
     // Without a display, the tick timer draws. It also fires between ticks, as when the lead has shrunk.
     // A game with slow ticks needs those frames, or its snapshots and events would wait for the next tick.
     if (this.#host.requestFrame === undefined && !this.#isOver && this.#tickMs <= MAX_WAIT_MS) {
-      if (this.prediction.tick !== display.drawnTick) this.#stalledMs = nowMs + 2 * this.#tickMs
-      else if (nowMs < this.#stalledMs) {
+      if (this.prediction.tick !== display.drawnTick) this.#nextFrameMs = nowMs + 2 * this.#tickMs
+      else if (nowMs < this.#nextFrameMs) {
         this.#sampleInput(nowMs)
         return false
       }
@@ -480,7 +517,7 @@ export class RoomClient {
     const isDrawn =
       this.#host.requestFrame === undefined
         ? display.drawNewestTick()
-        : display.draw(this.#inputTickAt(nowMs) - this.prediction.inputDelayTicks, this.latch)
+        : display.draw(this.#inputTickAt(nowMs) - this.prediction.inputDelayTicks, this.accumulator)
     // Drawing has moved the moments of the bodies on, so more events may be due.
     if (display.near !== undefined) this.events?.playUntil(display.playback.viewTick)
     return isDrawn

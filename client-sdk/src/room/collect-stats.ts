@@ -25,7 +25,7 @@ export function statsOf(client: RoomClient, clock: ClockSync, session: Session):
     marginMs: counts.marginMs,
     lateInputs: counts.lateInputs,
     refusedPresses: counts.refusedPresses,
-    droppedPresses: client.latch.dropped,
+    droppedPresses: client.accumulator.dropped,
     rollbacks: prediction.counts.rollbacks,
     resimulatedTicks: prediction.counts.resimulatedTicks,
     corrections: prediction.counts.corrections,

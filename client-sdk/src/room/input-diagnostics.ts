@@ -29,7 +29,7 @@ export function diagnoseInput(
     said.add(problem)
   }
   const observePresses = pressObserver(game, warn)
-  const { latch: accumulator } = room.client
+  const { accumulator } = room.client
   let firstHeldInputs: string | undefined
   let hasInput = false
   accumulator.observer = {

@@ -92,7 +92,7 @@ export class RoomLoop {
       const { idle, display, prediction } = this.#client
       this.#clock.observe(nowMs)
       if (!session.isLinked) idle.end(prediction.inputTick)
-      const hasPress = this.#client.latch.pressStamp() !== undefined
+      const hasPress = this.#client.accumulator.pressStamp() !== undefined
       const isUsed = this.#hasSample || this.frameListeners.size > 0 || hasPress
       // Events wait until the screen has reached their tick.
       this.#sleeps = idle.isOn && !isUsed && display.playback.viewTick >= idle.tick && !display.watched?.isOn

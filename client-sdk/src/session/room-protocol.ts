@@ -124,8 +124,8 @@ export class RoomProtocol implements SessionRoom {
     if (request) this.#sendControl(request)
     if (this.connection.parked) {
       // Gamepads and clients in Node cause no events of a page.
-      const hasMoved = !this.#host.isAway() && this.#lastHeld !== `${client.latch.held}`
-      if (hasMoved || client.latch.pressStamp() || this.outbox.kept.isOwing(false))
+      const hasMoved = !this.#host.isAway() && this.#lastHeld !== `${client.accumulator.held}`
+      if (hasMoved || client.accumulator.pressStamp() || this.outbox.kept.isOwing(false))
         this.session.wake(this.connection.reason)
     }
     const nextMs = this.session.watch(nowMs, client.idle.isOn, client.timeline.isSilent)
@@ -302,7 +302,7 @@ export class RoomProtocol implements SessionRoom {
     if (!this.loop.open) return
     this.loop.wake()
     this.connection = state
-    this.#lastHeld = `${this.client.latch.held}`
+    this.#lastHeld = `${this.client.accumulator.held}`
     this.connectionListeners.call(state)
   }
 }

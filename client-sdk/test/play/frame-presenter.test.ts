@@ -32,9 +32,9 @@ function build() {
     ring.put(tick, worldWithBoatAt(tick))
     display.playback.onSnapshot(tick, 10, nowMs)
   }
-  const latch = new InputAccumulator(pond, false)
+  const accumulator = new InputAccumulator(pond, false)
   const shownX = () => (display.screen.world.find(1) as unknown as { x: number }).x
-  return { display, receive, latch, shownX }
+  return { display, receive, accumulator, shownX }
 }
 
 describe('the display', () => {
@@ -46,11 +46,11 @@ describe('the display', () => {
   })
 
   it('draws what is predicted between two ticks, and never goes back', () => {
-    const { display, receive, latch, shownX } = build()
+    const { display, receive, accumulator, shownX } = build()
     receive(30, 0)
     display.advance(31, 0)
     const drawn = [40.25, 40.75, 40.5, 43].map((tick) => {
-      display.draw(tick, latch)
+      display.draw(tick, accumulator)
       return [display.drawnTick, shownX()]
     })
     expect(drawn).toEqual([

@@ -3,7 +3,7 @@ import { InputAccumulator } from '@tickmesh/client/internal'
 import { type CompiledGame, InputRing, pressOffset, type Simulation } from '@tickmesh/shared/internal'
 
 const SMALLEST_RING = 16
-/** The latch's stamps and times matter only to presses that wait for a network. */
+/** The accumulator's stamps and times matter only to presses that wait for a network. */
 const NO_STAMP = { older: -1, newer: -1, fraction: 0 }
 
 export class BotInput {
