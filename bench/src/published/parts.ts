@@ -7,7 +7,7 @@ interface Part {
   readonly quick: string
   /** How often the command runs, if the bench has no rounds of its own. */
   readonly rounds?: number
-  /** The major version of Node that the part needs. By default, it runs on this process's. */
+  /** The major version of Node that the part needs. The default is the running version. */
   readonly node?: string
 }
 

@@ -29,7 +29,7 @@ export interface BoxOptions extends BoxSize {
   readonly arcade?: ArcadeOptions
   /** The name of a grid whose solid cells are walls. The grid begins at (0, 0), and has cells of its `cellSize`. */
   readonly solidGrid?: string
-  /** Which values of that grid are solid. By default, all but 0, false and the first name of an enumeration. */
+  /** Says whether a cell is solid. By default, a cell is empty only if it holds 0, false or an enumeration's first name. */
   solidCell?(value: unknown): boolean | 'oneWay'
   /** If true, `separateBoxes` never changes this box. */
   readonly immovable?: boolean

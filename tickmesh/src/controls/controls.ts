@@ -41,8 +41,8 @@ export interface ControlsOptions<Name extends string> {
   /** The keys to move with; WASD and the arrows by default. */
   readonly keys?: MoveKeys
   /**
-   * Reads only the gamepad with this `Gamepad.index`, from 0, or none with `false`. By default, all gamepads count. A
-   * gamepad keeps its index when another one is unplugged.
+   * The `Gamepad.index` of the gamepad to read: 0 is the first one. `false` turns gamepads off, and the default reads
+   * them all. A gamepad keeps its index when another one is unplugged.
    */
   readonly gamepadIndex?: number | false
   /**

@@ -1,7 +1,7 @@
 /**
- * With `predict: 'near'`, a distant body is drawn in the past, so nobody sees the last ticks of its prediction. This plan
- * says from which tick on each body may coast in place of being solved (docs/decisions/029). It is made anew for each
- * rollback, and stays until the next, so a tick that is simulated twice has the same result.
+ * With `predict: 'near'`, distant bodies are drawn in the past, so their newest predicted ticks are never shown. In those
+ * ticks, a body may coast: it skips the solver (docs/decisions/029). This plan holds each body's first coasting tick.
+ * The plan changes only at a rollback, so simulating a tick twice between rollbacks gives the same result.
  */
 import type { PartialPrediction, World } from '@tickmesh/shared/internal'
 import { IntList } from './int-list.ts'

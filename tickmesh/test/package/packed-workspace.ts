@@ -10,7 +10,7 @@ import { run, Servers } from './commands.ts'
 import { otherProgram } from './other-programs.ts'
 import { putTarball } from './packed-package.ts'
 
-/** By their paths from the workspace's root. An object is written as JSON. */
+/** Maps each path, relative to the workspace's root, to the file's content. An object is written as JSON. */
 type Files = Readonly<Record<string, string | object>>
 
 interface WorkspaceOptions {
