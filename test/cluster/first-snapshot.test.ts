@@ -98,7 +98,7 @@ describe('a player gets each event once', () => {
     const { cluster, expectAll } = await listening(2_000)
     const room = cluster.owner.server.host.runner.roomNamed('main')
     await cluster.run((room?.time.dueMs(240) ?? 0) - cluster.owner.nowMs - ms)
-    expect(room?.lifecycle.rest.isOn).toBe(true)
+    expect(room?.lifecycle.idle.isOn).toBe(true)
     cluster.kill(cluster.owner)
     await expectAll()
   })

@@ -36,7 +36,7 @@ async function resting(clockErrorMs = 0): Promise<MigratingMatch<Bells>> {
   const match = new MigratingMatch({ game, rules, hands: () => () => ({}) }, { seed: 1, rttMs: 40, clockErrorMs })
   await match.join()
   await match.run(5_000 - match.nowMs)
-  expect([match.first.lifecycle.rest.isOn, match.copy.restsUntil]).toEqual([true, BELL_TICK])
+  expect([match.first.lifecycle.idle.isOn, match.copy.restsUntil]).toEqual([true, BELL_TICK])
   return match
 }
 

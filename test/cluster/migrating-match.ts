@@ -94,7 +94,7 @@ export class MigratingMatch<S extends Shape> {
   async move(patienceMs = Number.POSITIVE_INFINITY): Promise<void> {
     const [from, to, room] = [this.#first.runner, this.#second.runner, this.#room]
     to.expectRoom(ROOM, this.#replica)
-    room.news.announceMove(SECOND_URL)
+    room.notifier.announceMove(SECOND_URL)
     const untilMs = this.nowMs + patienceMs
     await this.#runUntil(() => to.arrived(ROOM) === this.players.length || this.nowMs > untilMs)
     await this.#runUntil(() => room.lifecycle.bestStopMs(this.#time.now()) <= this.#time.now())
@@ -199,7 +199,7 @@ export class MigratingMatch<S extends Shape> {
     const tripMs = rttMs + (isSecond ? fartherMs : 0)
     await new Promise<void>((resolve) => this.#time.at(this.#time.now() + DIAL_TRIPS * tripMs, resolve))
     // Like a real standby, the second shard lets a client wait until it has the room.
-    while (processes && isSecond && !this.room && !this.#room.news.isMigrating)
+    while (processes && isSecond && !this.room && !this.#room.notifier.isMigrating)
       await new Promise<void>((resolve) => this.at(this.nowMs + 10, resolve))
     const server = isSecond ? processes?.second : processes?.first
     for (const process of [server, processes?.client])

@@ -109,7 +109,7 @@ it('it misses nothing if the room rests on its next shard', LONG, async () => {
   let hasRested = false
   for (let ms = 0; ms < DELAY_MS + 3_000; ms += 100) {
     await cluster.run(100)
-    hasRested ||= cluster.owner.server.host.runner.roomNamed('main')?.lifecycle.rest.isOn === true
+    hasRested ||= cluster.owner.server.host.runner.roomNamed('main')?.lifecycle.idle.isOn === true
   }
   expect(hasRested).toBe(true)
   expectAll()

@@ -278,7 +278,7 @@ describe('the time for which the server stands still', () => {
     const { lab, server, got, join } = lateLab({ rests: true })
     const room = await join()
     await lab.run(3_000)
-    expect(lab.host.runner.roomNamed('main')?.lifecycle.rest.isOn).toBe(true)
+    expect(lab.host.runner.roomNamed('main')?.lifecycle.idle.isOn).toBe(true)
     room.press('go', { n: 7 })
     await server.standsStill(() => lab.run(3_000))
     await lab.run(1_000)

@@ -68,7 +68,7 @@ export async function lostPresses(plan: StallPlan) {
   const endMs = Math.max(EVENT_MS, ...stalls.map(([, fromMs, forMs]) => fromMs + forMs)) + 1_000
   for (let ms = plan.mayIdle ? EVENT_MS : 0; ms < endMs; ms += pressEveryMs) match.at(ms, pressBoth)
   await match.join()
-  if (plan.batchTicks) match.first.news.notify({ t: 'group', ticks: plan.batchTicks })
+  if (plan.batchTicks) match.first.notifier.notify({ t: 'group', ticks: plan.batchTicks })
   await match.run(EVENT_MS - match.nowMs)
   // A server keeps no seat for a player who has never sent an input.
   while (match.first.seats.players[0]?.input.hasPlayed === false) await match.run(10)

@@ -86,7 +86,7 @@ const { saved: SAVED } = await day(FIRST)
 
 /** All that a version finds in a saved world. */
 function contents(next, saved) {
-  const { match, ledger } = readWorld(next, saved)
+  const { match, stateTables } = readWorld(next, saved)
   const { byName, level } = match.sim.world
   const found = { level, attributes: match.book.attributes }
   for (const { name, grid, fields } of next.game.entities) {
@@ -96,7 +96,7 @@ function contents(next, saved) {
       ? cells.flatMap((cell, n) => (cell === cells[0] ? [] : `${n} ${cell}`))
       : [...all].map((one) => Object.fromEntries(['id', ...fields.map((f) => f.name)].map((key) => [key, one[key]])))
   }
-  const notes = worldNotesOf(ledger)
+  const notes = worldNotesOf(stateTables)
   const calls = notes.flatMap(([kind, id, tick, ...rest]) =>
     kind === 'timer' ? [[id, tick - match.tick, ...rest]] : kind === 'effect' ? [[id, ...rest]] : [],
   )
@@ -409,8 +409,8 @@ it('only a real conversion makes the database keep the world as it was', async (
 })
 
 it('earlier releases of Tickmesh, which skip wrapped notes, cannot overlook what is aside', () => {
-  const { ledger } = readWorld(changed({ max: 1 }), SAVED)
-  expect(Buffer.from(packNotes(worldNotesOf(ledger).slice(-1))).toString()).not.toContain('effect-done')
+  const { stateTables } = readWorld(changed({ max: 1 }), SAVED)
+  expect(Buffer.from(packNotes(worldNotesOf(stateTables).slice(-1))).toString()).not.toContain('effect-done')
 })
 
 it.each([

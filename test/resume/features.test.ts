@@ -122,7 +122,7 @@ it('all features work after the room was idle, has migrated and has failed over,
   const match = await openMatch()
   const { cluster, core } = match
   await cluster.run(8_000)
-  expect(core().lifecycle.rest).toMatchObject({ isOn: true, awakeBecause: '' })
+  expect(core().lifecycle.idle).toMatchObject({ isOn: true, awakeBecause: '' })
   const cases = []
   for (const use of Object.values(FEATURES)) cases.push(await use(match))
   let gold = 0
@@ -131,7 +131,7 @@ it('all features work after the room was idle, has migrated and has failed over,
     earn()
     await cluster.run(2_000)
     for (const { works } of cases) await works(gold)
-    expect(core().lifecycle.rest.isOn).toBe(false)
+    expect(core().lifecycle.idle.isOn).toBe(false)
   }
   await allWork()
 

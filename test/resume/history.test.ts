@@ -104,7 +104,7 @@ describe('the past of a room', () => {
       for (await lab.run(100); slices.length > 0; count++) await lab.run(100).then(slices.shift())
       return count
     }
-    Reflect.get(lab.host.runner, 'parts').longWork = slowly
+    Reflect.get(lab.host.runner, 'parts').slicedJobs = slowly
     await join()
     await lab.run(100)
     await finish()

@@ -50,12 +50,12 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
     // A version with the timer `chime` has left this.
     const others = [{ list: 'timers', name: 'chime', value: { id: 1, dueTick: 9, everyTicks: 0, data: null } }]
     const bytes = packOrphanedData({ tables: [], columns: [], grids: [], others })
-    const ledger = new ReplicaStateTables()
-    ledger.apply([ROOM_STATES.ASIDE.noteOf({ at: 0, bytes, keys: [] })])
-    const { kept, match } = yard.core.core
-    kept.adopt({ ledger, match }, 'world')
+    const stateTables = new ReplicaStateTables()
+    stateTables.apply([ROOM_STATES.ASIDE.noteOf({ at: 0, bytes, keys: [] })])
+    const { states, match } = yard.core.core
+    states.adopt({ stateTables, match }, 'world')
     yard.core.time.handle.wake()
-    return () => expect(yard.core.core.kept.notes('world')).toContainEqual(['aside', 0, bytes, []])
+    return () => expect(yard.core.core.states.notes('world')).toContainEqual(['aside', 0, bytes, []])
   },
   async SESSIONS(yard) {
     const { client } = await yard.join('bob')
@@ -97,10 +97,10 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
   },
   async CLOSING(yard) {
     // The tick that the next room runs first is the match's last.
-    const { end } = yard.core
+    const { closePolicy } = yard.core
     const reason = { code: 'ROOM_CLOSED', message: 'Time is up.' } as const
-    end.endTick = () => {}
-    end.reason = reason
+    closePolicy.endTick = () => {}
+    closePolicy.reason = reason
     yard.core.time.handle.wake()
     return (isKept) => {
       yard.rig.run(SETTLED_MS)
@@ -126,9 +126,9 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
     }
   },
   async ANNOUNCEMENT(yard) {
-    yard.core.news.announcement.set('Maintenance at noon.', 600_000)
+    yard.core.notifier.announcement.set('Maintenance at noon.', 600_000)
     return (isKept) =>
-      expect(yard.core.news.announcement.now?.message).toBe(isKept ? 'Maintenance at noon.' : undefined)
+      expect(yard.core.notifier.announcement.now?.message).toBe(isKept ? 'Maintenance at noon.' : undefined)
   },
   async WATCHES(yard) {
     const { player } = await yard.join('bob')
@@ -225,7 +225,7 @@ it('a ranked match from a shard that notes no teams keeps those of its roster wi
   const { world } = lab.host.runner.openRoom('main').match.sim
   const player = { seat: 1, who: {}, stay: { state: 'here' } }
   const teams = new PlayerTeams(world, [player], () => ({ teamOf: () => 2 }), { id: 'main', log: () => {} })
-  teams.adopt({ ledger: new ReplicaStateTables() })
+  teams.adopt({ stateTables: new ReplicaStateTables() })
   expect([teams.of(player), world.game.teams?.of(world.ints, 1)]).toEqual([2, 2])
 })
 

@@ -31,6 +31,6 @@ it('a departure outlasts an outage if the copy still has the seat of its player'
   const players = [{ id: 'seated', connection: { end() {} } }]
   const rows = ['gone', 'seated'].map((player) => ({ departure: { player, to: { room: 'inn' }, untilMs: 45_000 } }))
   const match = { book: { epochMs: 0 }, tick: 1, sim: { game: { tickRate: 20 } } }
-  new OutgoingPlayerTransfers('town', players, {}, options).adopt({ ledger: { rowsOf: () => rows }, match })
+  new OutgoingPlayerTransfers('town', players, {}, options).adopt({ stateTables: { rowsOf: () => rows }, match })
   expect(remember.mock.calls.map(([, untilMs]) => untilMs)).toEqual([45_000, 145_000])
 })

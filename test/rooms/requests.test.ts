@@ -380,7 +380,7 @@ it('an upgrade keeps answers that may not have arrived only if the new pages can
     const messages = { toServer: { ring: toServer }, toClient: { news: { data: bytes(16_384) }, added: {} } }
     const game = defineGame({ id: 'shop', input: {}, entities: {}, messages })
     return runToCompletion(upgradeReplica({ game, rules: { upgrade: true } }, { from: describeGame(shop) }, replica))
-      .ledger.of(SESSIONS)
+      .stateTables.of(SESSIONS)
       .get(1)?.said
   }
   expect(keptFor(request({}))).toHaveLength(1)

@@ -69,8 +69,8 @@ const UPGRADE_MISTAKES: readonly SeededBug[] = [
     name: 'an upgrade forgets the resume tokens',
     what: 'reloaded pages do not get their seats back',
     rules: mistaken('play', {
-      converted: ({ ledger }) => {
-        for (const seat of ledger.of(SESSIONS).values()) seat.secrets = { known: null, newest: null }
+      converted: ({ stateTables }) => {
+        for (const seat of stateTables.of(SESSIONS).values()) seat.secrets = { known: null, newest: null }
       },
     }),
     ...DURING_RELEASES,
@@ -78,7 +78,7 @@ const UPGRADE_MISTAKES: readonly SeededBug[] = [
   {
     name: 'an upgrade forgets the timers',
     what: 'the match goes on, but what it has scheduled never happens',
-    rules: mistaken('play', { converted: ({ ledger }) => ledger.of(TIMERS).clear() }),
+    rules: mistaken('play', { converted: ({ stateTables }) => stateTables.of(TIMERS).clear() }),
     ...DURING_RELEASES,
   },
   {

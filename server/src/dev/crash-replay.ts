@@ -56,7 +56,7 @@ export class CrashReplay implements ReplayedMatch {
     const { runner, games } = host()
     const options = { host: runner, upgrader: games.upgrader }
     const replica = runToCompletion(replayJournal(options, id, { keyframe, records: [] }))
-    if (database !== undefined) await takeRows(database.saves.database, replica.ledger)
+    if (database !== undefined) await takeRows(database.saves.database, replica.stateTables)
     await this.#keeper.resumeStored()
     const about = { created: replica.head.created, isRestarted: true }
     const room = this.#keeper.open(id, (kept) => runner.restoreRoom(id, { ...kept, ...about }, replica))
@@ -109,15 +109,15 @@ export class CrashReplay implements ReplayedMatch {
 }
 
 /** Moves the copy's save session to an empty database. The room's first save then fills the rows. */
-async function takeRows(database: Requests, ledger: ReplicaStateTables): Promise<void> {
-  const [old] = ledger.rowsOf(RUN)
+async function takeRows(database: Requests, stateTables: ReplicaStateTables): Promise<void> {
+  const [old] = stateTables.rowsOf(RUN)
   if (old === undefined) return
   const run = await database.request('openRun', null)
-  ledger.of(RUN).clear()
-  ledger.apply([RUN.noteOf({ ...old, id: run, known: [''] })])
-  for (const row of ledger.rowsOf(SAVED_ROWS)) {
+  stateTables.of(RUN).clear()
+  stateTables.apply([RUN.noteOf({ ...old, id: run, known: [''] })])
+  for (const row of stateTables.rowsOf(SAVED_ROWS)) {
     const taken = await database.request('take', { run, key: row.key })
-    if (taken.kind === 'taken') ledger.apply([SAVED_ROWS.noteOf({ ...row, hold: taken.hold })])
+    if (taken.kind === 'taken') stateTables.apply([SAVED_ROWS.noteOf({ ...row, hold: taken.hold })])
   }
 }
 

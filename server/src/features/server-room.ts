@@ -33,13 +33,13 @@ export class ServerRoom extends CoreRoom {
   constructor(
     game: CompiledGame,
     rules: UntypedRules,
-    tools: GameCodecs,
+    codecs: GameCodecs,
     options: AssemblyOptions & FeatureOptions,
     schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ) {
-    super(game, rules, tools, options, schedule)
-    const { features, kept, match, time } = this.core
-    const { interest, news, output, onPlainType } = this.traffic
+    super(game, rules, codecs, options, schedule)
+    const { features, states, match, time } = this.core
+    const { interest, notifier, output, onPlainType } = this.traffic
     const { handle } = time
     /** Removes a player for good, even if its connection is lost. */
     const dismiss = (player: ServerPlayer, reason: CloseReason): void => {
@@ -48,13 +48,13 @@ export class ServerRoom extends CoreRoom {
     }
 
     const { spectators } = options
-    const feed = spectators && new SpectatorFeed(match, tools, news, options, spectators, onPlainType)
+    const feed = spectators && new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType)
     const parts = { ...this.core, rules, seats: this.seats, output, feed, handle, options, dismiss }
     features.add(feed && new SpectatorFeature(feed, this.core))
-    const watches = features.add(kept.add(game.watch && new KillCams(this.core, tools, interest)))
-    const saves = features.add(kept.add(options.saves?.forRoom(parts)))
+    const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
+    const saves = features.add(states.add(options.saves?.forRoom(parts)))
     features.add(saves?.characters)
-    kept.add(saves?.characters?.truncations)
+    states.add(saves?.characters?.truncations)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 
     features.services = { saves, ranked, watches, spectators: feed }
@@ -67,5 +67,15 @@ export class ServerRoom extends CoreRoom {
   start(recording: Recording | undefined): void {
     this.core.features.add(recording && new JournalRecorder(this.backup.parts, recording))
     this.backup.start()
+  }
+
+  /** @deprecated Use `notifier`. */
+  get news(): CoreRoom['notifier'] {
+    return this.notifier
+  }
+
+  /** @deprecated Use `closePolicy`. */
+  get end(): CoreRoom['closePolicy'] {
+    return this.closePolicy
   }
 }

@@ -52,7 +52,7 @@ type Rooms = Pick<
 export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
   readonly wallMs: () => number
   readonly sleeping: HibernatedRooms
-  readonly early: PreMigrationConnections
+  readonly preMigration: PreMigrationConnections
   readonly joinQueue: JoinQueue
   readonly bans: Bans
   readonly entropy: () => number
@@ -373,7 +373,7 @@ export class Admission {
     if (room === undefined) return
     room.lifecycle.pause?.refuseNewcomer()
     this.runner.recovery?.refuseIfHeld(room, hello, isBot)
-    if (room.end.endsAtOnce)
+    if (room.closePolicy.endsAtOnce)
       throw new NetError(
         'NOT_READY',
         `the last match in the room "${room.id}" is just ending.`,
@@ -482,7 +482,7 @@ export class Admission {
   prepare(hello: HelloMessage, address: string, arrival: PreMigrationConnection): () => void {
     this.runner.refuseIfStopping(false)
     this.bans.refuse(address)
-    return this.options.early.arrive(hello, arrival)
+    return this.options.preMigration.arrive(hello, arrival)
   }
 
   private playerId(): string {

@@ -80,7 +80,7 @@ export class ConnectionTimeouts {
     this.stalledMs = nowMs
     // An excuse ends with the ticks of a seat. For a spectator it would never end, nor would its round trip be measured.
     if (player === undefined || player.seat === 0) return
-    player.input.plausibility.excuse()
+    player.input.suspicion.excuse()
     // A stall does not postpone an idle room. Without this notice, the client would take it for a network outage.
     const { idle } = player.snapshots
     if (idle.tick >= 0 || idle.wokenTick > this.wokenTick)

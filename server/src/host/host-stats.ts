@@ -23,7 +23,7 @@ export function statsOf(
     const { match, seats, feed, lifecycle } = room
     const trouble = recovery?.troubleOf(room)
     if (trouble !== undefined) sums[trouble]++
-    if (lifecycle.rest.isOn) sums.resting++
+    if (lifecycle.idle.isOn) sums.resting++
     sums.players += seats.players.length
     sums.seats += match.seats
     sums.away += seats.disconnected.count

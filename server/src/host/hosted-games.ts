@@ -21,7 +21,7 @@ export interface GameWithRules {
 export interface HostedGame {
   readonly game: CompiledGame
   readonly rules: UntypedRules
-  readonly tools: GameCodecs
+  readonly codecs: GameCodecs
   readonly upgrader: Upgrader
   readonly version: string
 }
@@ -109,13 +109,13 @@ function hosted(
   ArrivingCharacters: NextVersion['ArrivingCharacters'],
 ): HostedGame {
   const rules = checkedRules(game, given as Rules, wrong)
-  const tools = makeGameCodecs(game)
+  const codecs = makeGameCodecs(game)
   // Throws BAD_ARGUMENT if the rule does not fit the game.
-  if (rules.interest !== undefined) compileInterest(tools.encoder.layout, rules.interest)
+  if (rules.interest !== undefined) compileInterest(codecs.encoder.layout, rules.interest)
   return {
     game,
     rules,
-    tools,
+    codecs,
     upgrader: upgraderOf({ game, rules, ArrivingCharacters }),
     version: versionText(game.schemaHash, game.build),
   }

@@ -93,7 +93,7 @@ export class PreMigrationConnections {
 
 function knows(replica: RoomReplica, id: string, resume: string): boolean {
   replica.replay(REPLAY_MS)
-  for (const { who, secrets } of replica.ledger.of(SESSIONS).values())
+  for (const { who, secrets } of replica.stateTables.of(SESSIONS).values())
     if (who.id === id) return ResumeTokens.fits(resume, id, secrets)
   return false
 }

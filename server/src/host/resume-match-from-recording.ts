@@ -37,12 +37,12 @@ export function resumeRecording(
   { room: id, from, match, secretSeed, fromRules = {}, database }: RecordedMatch,
 ): string[] {
   const { game, world } = match.sim
-  const ledger = new ReplicaStateTables()
+  const stateTables = new ReplicaStateTables()
   const { character }: { character?: { definition: Definition } } = rules
   const players = [...match.book.players.values()]
   for (const { seat, id } of players)
-    ledger.apply([['who', seat, { id, ...(character && { identity: { id, isGuest: true } }) }]])
-  if (character && database) giveCharacters(ledger, database, character.definition, players)
+    stateTables.apply([['who', seat, { id, ...(character && { identity: { id, isGuest: true } }) }]])
+  if (character && database) giveCharacters(stateTables, database, character.definition, players)
   const head = {
     ...{ game: game.id, schema: game.schemaHash, build: '', tickRate: game.tickRate, worldInts: game.worldInts },
     ...{ historyTicks: 1, secretSeed, publicSeed: world.seed, created: {} },
@@ -50,7 +50,7 @@ export function resumeRecording(
   const { back, renamedFrom } = functionsOf(fromRules)
   const origin = { from, renamedFrom, back: back && packDowngrade(match, back), level: packedLevelOf(world)?.bytes }
   const replica = runToCompletion(
-    upgradeReplica({ game: host.game, rules, ArrivingCharacters }, origin, { head, match, ledger }),
+    upgradeReplica({ game: host.game, rules, ArrivingCharacters }, origin, { head, match, stateTables }),
   )
   const room = host.runner.restoreRoom(id, { epoch: [1, 1, 1], created: {} }, replica)
   return room.seats.players.flatMap(({ who }) => who.pass?.nextSecret() ?? [])

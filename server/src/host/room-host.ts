@@ -93,10 +93,13 @@ export class RoomHost<S extends Shape = Shape> {
     this.games = games
     const seats = new TravelSeatReservations(games, options, () => this.admission.reservations)
     const travels = new CrossRoomTravel(games, seats, options, entropy)
-    const early = new PreMigrationConnections()
+    const preMigration = new PreMigrationConnections()
     this.timeSlicedJobs = new TimeSlicedJobs(timer)
-    const parts = { games, early, travels, forRules, totals, log, entropy, tokensOf, connectionLoad, noMemory }
-    this.runner = new RoomRunner({ ...parts, longWork: this.timeSlicedJobs, announcement: this.announcement }, options)
+    const parts = { games, preMigration, travels, forRules, totals, log, entropy, tokensOf, connectionLoad, noMemory }
+    this.runner = new RoomRunner(
+      { ...parts, slicedJobs: this.timeSlicedJobs, announcement: this.announcement },
+      options,
+    )
     this.bots = new Bots(this.runner, (link, botIndex) =>
       this.accept(link, { isBot: true, botIndex, transport: 'memory' }),
     )
@@ -123,7 +126,7 @@ export class RoomHost<S extends Shape = Shape> {
       wallMs,
       sleeping: this.sleeping,
       bans: this.bans,
-      early,
+      preMigration,
       joinQueue,
     })
     if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
@@ -222,7 +225,7 @@ export class RoomHost<S extends Shape = Shape> {
     runner.state = 'draining'
     this.bots.sendAway()
     this.options.saves?.worlds.drain()
-    for (const { news } of [...runner.rooms.values()]) news.serverStops(ms)
+    for (const { notifier } of [...runner.rooms.values()]) notifier.serverStops(ms)
   }
 
   /** Drops all rooms and clients without calling the rules, because another process resumes the matches. */

@@ -71,9 +71,9 @@ export interface RunnerParts {
   readonly totals: RoomTotals
   readonly games: HostedGames
   /** Players who connect before their room moves here. */
-  readonly early: PreMigrationConnections
+  readonly preMigration: PreMigrationConnections
   readonly travels: TravelService
-  readonly longWork: TimeSlicedJobs
+  readonly slicedJobs: TimeSlicedJobs
   /** The runner keeps this list of the `room` objects that the first game's server code gets. */
   readonly forRules: Map<string, Room>
   readonly announcement: { readonly message: string; readonly untilMs: number }
@@ -162,7 +162,7 @@ export class RoomRunner {
   get load(): number {
     if (this.loop.headroom.shortage('match') !== undefined) return 1
     let used = 0
-    for (const { end, seats } of this.rooms.values()) if (!end.isOnlyAwaited(seats)) used++
+    for (const { closePolicy, seats } of this.rooms.values()) if (!closePolicy.isOnlyAwaited(seats)) used++
     const health = tickHealthOf(this)
     const isStrained = isOverloaded(health) || health.stalls > 0
     const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
@@ -185,7 +185,7 @@ export class RoomRunner {
     if (this.state !== 'open') return
     this.state = 'outdated'
     this.stopsAtMs = this.options.timer.nowMs() + ms
-    for (const { news } of this.rooms.values()) news.versionEnds(this.stopsAtMs)
+    for (const { notifier } of this.rooms.values()) notifier.versionEnds(this.stopsAtMs)
   }
 
   private refuseAsStopping(): never {
@@ -238,7 +238,7 @@ export class RoomRunner {
   /** Makes place for another room: ends the oldest one that only waits for its first player. */
   private evictUnjoinedRoom(): boolean {
     for (const room of this.rooms.values()) {
-      if (!room.end.isOnlyAwaited(room.seats)) continue
+      if (!room.closePolicy.isOnlyAwaited(room.seats)) continue
       this.end(room, { code: 'ROOM_CLOSED', message: 'No player has joined this room, and the server is full.' })
       return true
     }
@@ -247,7 +247,7 @@ export class RoomRunner {
 
   private makeRoom(
     id: string,
-    { game, rules, tools }: HostedGame,
+    { game, rules, codecs }: HostedGame,
     begins: Pick<RoomOptions, 'secretSeed' | 'publicSeed' | 'clusterOffsetMs'>,
     cluster: RoomPlace | undefined,
     schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
@@ -275,14 +275,14 @@ export class RoomRunner {
       boards: this.options.saves?.boards,
       release: this.recovery?.deploys.recorded,
       travels,
-      longWork: this.parts.longWork,
+      slicedJobs: this.parts.slicedJobs,
       effectKeys: this.keyedSideEffectQueues,
       adoptedTimers: cluster?.adoptedTimers ?? this.adoptedTimers,
       extras: serverDefaults(game).shedsExtras ? this.loop.extras : undefined,
       makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }
-    const room: ServerRoom = new ServerRoom(game, rules, tools, options, schedule)
+    const room: ServerRoom = new ServerRoom(game, rules, codecs, options, schedule)
     this.places.set(room, cluster)
     return room
   }
@@ -294,10 +294,10 @@ export class RoomRunner {
     this.loop.headroom.memory?.opened(room.id)
     if (room.match.game === this.parts.games.first.game) this.parts.forRules.set(room.id, room.forRules)
     if (this.places.get(room)?.isRewound !== true) this.parts.totals.rooms++
-    if (this.state === 'outdated') room.news.versionEnds(this.stopsAtMs)
+    if (this.state === 'outdated') room.notifier.versionEnds(this.stopsAtMs)
     const { message, untilMs } = this.parts.announcement
     const leftMs = untilMs - room.time.nowMs()
-    if (leftMs > 0 && room.news.announcement.now === undefined) room.news.announcement.set(message, leftMs)
+    if (leftMs > 0 && room.notifier.announcement.now === undefined) room.notifier.announcement.set(message, leftMs)
     return room
   }
 
@@ -313,7 +313,7 @@ export class RoomRunner {
       throw new NetError('SCHEMA_MISMATCH', problem, 'Run the same version of the game on both shards.')
     }
     const { saves } = this.options
-    if (readsLater) this.parts.longWork.start(replica.reading)
+    if (readsLater) this.parts.slicedJobs.start(replica.reading)
     // The room would look at this again, but its players would have to stop for that.
     else if (saves !== undefined) new saves.ArrivingCharacters({ game, rules }, replica).checkCopies()
     return replica
@@ -334,11 +334,11 @@ export class RoomRunner {
     this.loop.headroom.memory?.opening()
     const room = this.restore(id, cluster, replica, pendingInputs)
     this.loop.headroom.memory?.built()
-    const { saves, end, lifecycle } = room
+    const { saves, closePolicy, lifecycle } = room
     // The answer usually comes before the players do. An ended match may have closed its save session itself.
-    if (cluster.isStored === true && saves !== undefined && end.stage === 'due') {
+    if (cluster.isStored === true && saves !== undefined && closePolicy.stage === 'due') {
       lifecycle.setBlocked('database', true)
-      this.options.saves?.verify(saves.run, replica.ledger, () => lifecycle.setBlocked('database', false))
+      this.options.saves?.verify(saves.run, replica.stateTables, () => lifecycle.setBlocked('database', false))
     }
     this.recovery?.arrived(room, replica, cluster.crash)
     return room
@@ -362,13 +362,14 @@ export class RoomRunner {
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
     room.restore(replica, pendingInputs)
-    room.end.isAwaited ||= replica.head.isVacated === true
+    room.closePolicy.isAwaited ||= replica.head.isVacated === true
     this.register(room)
     const resumesNow =
-      pendingInputs !== undefined && (room.seats.reconnecting.missing.size === 0 || this.parts.early.count(id) > 0)
+      pendingInputs !== undefined &&
+      (room.seats.reconnecting.missing.size === 0 || this.parts.preMigration.count(id) > 0)
     const waitMs = cluster.isRestarted === true ? RESTART_WAIT_MS : undefined
     if (!resumesNow) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : waitMs)
-    this.parts.early.enter(id)
+    this.parts.preMigration.enter(id)
     if (resumesNow) room.lifecycle.goOn()
     return room
   }
@@ -384,17 +385,17 @@ export class RoomRunner {
     )
     room.restore(replica)
     room.start(undefined)
-    return room.close(room.end.reason ?? GAME_ERROR)
+    return room.close(room.closePolicy.reason ?? GAME_ERROR)
   }
 
   /** Lets players connect before their room moves here. Without a `replica`, the migration is cancelled. */
   expectRoom(id: string, replica: RoomReplica | undefined): void {
-    this.parts.early.expect(id, replica)
+    this.parts.preMigration.expect(id, replica)
   }
 
   /** Returns how many players have connected in advance, and send their inputs here. */
   arrived(id: string): number {
-    return this.parts.early.countSending(id)
+    return this.parts.preMigration.countSending(id)
   }
 
   /** Removes a room that now runs on another shard, and sends its clients to that shard, without calling the rules. */
@@ -444,7 +445,7 @@ export class RoomRunner {
     try {
       const next = this.restore(id, { ...place, isRestarted: true, isRewound: true }, replica)
       next.backup.original = backup.original
-      next.end.isAwaited = room.end.isAwaited
+      next.closePolicy.isAwaited = room.closePolicy.isAwaited
       place.copies?.continueWith(next)
       return next
     } catch (error) {
@@ -454,7 +455,7 @@ export class RoomRunner {
           room: id,
         }),
       )
-      for (const effect of replica.ledger.rowsOf(EFFECTS)) log(givenUpLine(id, effect, 'its match is lost'))
+      for (const effect of replica.stateTables.rowsOf(EFFECTS)) log(givenUpLine(id, effect, 'its match is lost'))
       this.options.onRoomEnded?.(id)
       return void this.settings.onEffectsDone(id)
     }

@@ -57,7 +57,7 @@ type GameMessage = Extract<ClientMessage, { t: 'msg' }>
 
 export class Session implements LinkReceiver, InputReader {
   /** Keeps the player's inputs until the next tick. Set by its first input, which is read at once. */
-  private arrived: InputPacketQueue | undefined
+  private inputQueue: InputPacketQueue | undefined
   readonly info: PeerInfo
   /** The identity of a new client, once its hello is checked. */
   identity: unknown
@@ -85,10 +85,10 @@ export class Session implements LinkReceiver, InputReader {
   }
 
   onMessage(_lane: Lane, bytes: Uint8Array): void {
-    const { arrived } = this
+    const { inputQueue } = this
     // Inputs wait for the room's next tick. Any other message must not overtake them.
-    if (bytes[0] !== INPUT) arrived?.drain()
-    else if (arrived?.enqueue(this, bytes) === true) return
+    if (bytes[0] !== INPUT) inputQueue?.drain()
+    else if (inputQueue?.enqueue(this, bytes) === true) return
     this.timeouts.lastReceivedMs = this.host.clock.nowMs()
     this.read(bytes)
   }
@@ -115,7 +115,7 @@ export class Session implements LinkReceiver, InputReader {
   }
 
   onClose(reason: CloseReason, isCut = false): void {
-    this.arrived?.drain()
+    this.inputQueue?.drain()
     const { phase } = this
     this.closing = true
     // Faults in the client's messages were already counted by `refuse`. Count other faults, such as timeouts.
@@ -248,7 +248,7 @@ export class Session implements LinkReceiver, InputReader {
     if (phase.name === 'playing') {
       const { participant } = phase
       participant.player.input.receivedAtMs = this.timeouts.lastReceivedMs
-      this.arrived ??= participant.arrived
+      this.inputQueue ??= participant.inputQueue
       participant.welcomeReceived()
       if (!participant.receiveInput(bytes)) this.refuse('MALFORMED', BAD_INPUT)
     } else if (phase.name === 'early') phase.inputs.keep(bytes)

@@ -20,7 +20,7 @@ export function staleTicksOf(game: CompiledGame, rule: UntypedInterest): number 
 }
 
 export function makeInterest(
-  tools: { readonly encoder: SnapshotEncoder },
+  codecs: { readonly encoder: SnapshotEncoder },
   rule: UntypedInterest,
   history: SnapshotRing,
   sim: Simulation,
@@ -38,7 +38,7 @@ export function makeInterest(
   const warnOfEyes = development
     ? (message: string) => log({ level: 'warn', event: 'everything-sees', message, room: id })
     : undefined
-  const interest = new Interest(tools.encoder.layout, rule, {
+  const interest = new Interest(codecs.encoder.layout, rule, {
     history,
     events,
     world,

@@ -30,13 +30,13 @@ export function finishWithoutWorld(
   { id, journal, file }: EndedJournal,
   error: unknown,
 ): Promise<unknown> {
-  const [{ keyframe }, ledger] = [journal, replicaStatesOf(journal)]
-  const mayRun = hasEnded(ledger) && crashRefusal(options, id, keyframe) === undefined
+  const [{ keyframe }, stateTables] = [journal, replicaStatesOf(journal)]
+  const mayRun = hasEnded(stateTables) && crashRefusal(options, id, keyframe) === undefined
   const result = mayRun ? 'Its effects still run, but a persistent room keeps its last save' : 'Its effects do not run'
   const message = `the ended match cannot be restored: ${messageOf(error).replace(/\.$/, '')}. ${result}.`
   options.log?.({ level: mayRun ? 'warn' : 'error', event: 'match-not-resumed', message, room: id })
-  const finish = () => options.host.recovery?.finishEnded(id, { keyframe, ledger })
+  const finish = () => options.host.recovery?.finishEnded(id, { keyframe, stateTables })
   const finished = mayRun ? blaming(options.keeping?.crashes, id, finish) : undefined
-  if (finished === undefined) abandonMatch(options, id, ledger)
+  if (finished === undefined) abandonMatch(options, id, stateTables)
   return Promise.resolve(finished).then(file?.setAside)
 }

@@ -24,15 +24,15 @@ export interface ClosingJournal extends Pick<Upgrader, 'withWayBack'> {
 
 /** Call this right before the room closes. Resolves when its journal is final. */
 export async function keepAsClosed(room: ServerRoom, { journals, epoch, withWayBack }: ClosingJournal): Promise<void> {
-  const { id, saves, match, end } = room
-  const { features, options, kept } = room.backup.parts
+  const { id, saves, match, closePolicy } = room
+  const { features, options, states } = room.backup.parts
   if (saves?.run.id === undefined) return
   const shelved = journals.shelved(id)
   // A persistent world wakes from the database, and a ranked match cannot resume without its players.
   const isOver = () =>
     saves.head.world !== undefined ||
     match.listing?.ranked !== undefined ||
-    end.reason !== undefined ||
+    closePolicy.reason !== undefined ||
     match.tick === 0
   const writeLast = async (): Promise<void> => {
     const closed = isOver() ? undefined : withoutPlayers(room)
@@ -42,7 +42,7 @@ export async function keepAsClosed(room: ServerRoom, { journals, epoch, withWayB
     if (saved.status === 'rejected') return
     if (closed === undefined || runNote === undefined) return journals.drop(id)
     // Effects that have finished since the room closed must not run again.
-    const last = withWayBack({ ...closed, session: packNotes([runNote(), ...kept.notes('world')]) })
+    const last = withWayBack({ ...closed, session: packNotes([runNote(), ...states.notes('world')]) })
     journals.began(id, epoch, () => last)
     await journals.shelved(id)
   }

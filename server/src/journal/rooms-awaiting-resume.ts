@@ -128,15 +128,15 @@ export class RoomsAwaitingResume {
     const epoch = this.claims.find((claim) => claim.id === id)?.epoch
     if (journal === undefined || epoch === undefined) return
     this.#inMemory.delete(id)
-    const ledger = replicaStatesOf(journal)
-    if (hasEnded(ledger)) {
+    const stateTables = replicaStatesOf(journal)
+    if (hasEnded(stateTables)) {
       const file = store?.files?.retire(id)
       if (store?.load(id) !== undefined) store.setAside(id)
       const room = { id, epoch, journal }
       return void finishWithoutWorld(this.#options, { ...room, file }, error).then(this.track(room))
     }
     refused(id, error, (store?.load(id) && store.setAside(id)) || undefined)
-    abandonMatch(this.#options, id, ledger)
+    abandonMatch(this.#options, id, stateTables)
   }
 
   /** Starts the unfinished work of ended matches that have given up their room ids. Each step computes one tick. */

@@ -14,8 +14,8 @@ import type { JournalProgress, JournalStore } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 
 /** A room whose ticks are sent to standbys. */
-export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'news' | 'committed' | 'parts' | 'saves'> &
-  Partial<Pick<ServerRoom, 'end' | 'ending'>>
+export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'notifier' | 'committed' | 'parts' | 'saves'> &
+  Partial<Pick<ServerRoom, 'closePolicy' | 'ending'>>
 
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1
@@ -144,6 +144,6 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.standbys = standbys
     if (urls.length === this.urls.length && urls.every((url, at) => url === this.urls[at])) return
     this.urls = urls
-    this.room?.news.standbyChanged()
+    this.room?.notifier.standbyChanged()
   }
 }

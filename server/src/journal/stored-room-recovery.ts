@@ -143,7 +143,7 @@ export class StoredRoomRecovery {
     // A sibling of an earlier release would set a dead shard's journal aside after a minute.
     this.#options.store?.adopt?.(id)
     const [kept, journal] = [this.#replicas.get(id)?.replica, this.stored.load(id)]
-    return kept?.ledger ?? (journal && replicaStatesOf(journal))
+    return kept?.stateTables ?? (journal && replicaStatesOf(journal))
   }
 
   /** Another shard resumes this room. A journal of this shard stays for now, in case that one dies at once. */

@@ -63,30 +63,30 @@ export function assembleCore(
   options: AssemblyOptions,
   schedule: (batchTicks: number) => TickHandle,
 ) {
-  const kept = new ReplicatedStateRegistry(ALL_STATES)
+  const states = new ReplicatedStateRegistry(ALL_STATES)
   const features = new FeatureRegistry()
   const players: ServerPlayer[] = []
   const match = new Match(game, options, rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest))
   const batchTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? batchTicksOf(game) : 1
   const time = new RoomTickClock(schedule(batchTicks), options)
-  const end = new RoomClosePolicy(options)
+  const closePolicy = new RoomClosePolicy(options)
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options)
   const events = new CommandDispatcher(match, hooks)
-  const timers = kept.add(new TickTimers(game.tickRate, hooks, time.handle, options))
+  const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
   const { serverEffects } = options
-  const effects = kept.add(
+  const effects = states.add(
     new SideEffectQueue(serverEffects ? { ...rules.effects, ...serverEffects } : rules.effects, options),
   )
-  kept.add(new LobbyListingState(match))
-  kept.add(new RandomGeneratorState(match))
-  kept.add(closingState(end))
-  match.sim.context.referred = new EntityIdReuseGuard(match, players, kept)
-  return { kept, features, players, match, batchTicks, time, end, hooks, events, timers, effects }
+  states.add(new LobbyListingState(match))
+  states.add(new RandomGeneratorState(match))
+  states.add(closingState(closePolicy))
+  match.sim.context.referred = new EntityIdReuseGuard(match, players, states)
+  return { states, features, players, match, batchTicks, time, closePolicy, hooks, events, timers, effects }
 }
 
 /** What clients send, and what they get. */
-export function assembleTraffic(core: CoreParts, tools: GameCodecs, options: RoomOptions) {
-  const { features, players, match, batchTicks, time, end, hooks } = core
+export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: RoomOptions) {
+  const { features, players, match, batchTicks, time, closePolicy, hooks } = core
   const { game, history, sim } = match
   const { rules } = hooks
   const { id: room, log, standby } = options
@@ -95,56 +95,85 @@ export function assembleTraffic(core: CoreParts, tools: GameCodecs, options: Roo
 
   const interest =
     rules.interest &&
-    makeInterest(tools, rules.interest, history, sim, () => hooks.room, options, watchedTicksOf(match))
-  const stepWatch = monitorStepReads(sim, interest, () => hooks.room, options)
+    makeInterest(codecs, rules.interest, history, sim, () => hooks.room, options, watchedTicksOf(match))
+  const readMonitor = monitorStepReads(sim, interest, () => hooks.room, options)
   if (interest?.setup.rule.visible !== undefined)
     match.lifetimes?.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
   const lifetimes = match.lifetimes && new PlayerLifetimes(match.lifetimes, history, interest)
   const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes }
-  const replication = new Replication(game, tools, sources, options, onPlainType)
+  const replication = new Replication(game, codecs, sources, options, onPlainType)
   const changes = new AttributeBroadcast(match, players, (bytes, change) => {
     hooks.checks.attributesSent(change)
     features.emit('broadcast', bytes, change)
   })
 
-  const arrived = new InputPacketQueue(2 * game.maxPlayers, options.clock)
+  const inputQueue = new InputPacketQueue(2 * game.maxPlayers, options.clock)
   const inbox = new MessageInbox(match, hooks, time, changes, options)
-  // All clients learn when groups end. In a game with secrets, that must not tell how many messages the others send.
+  // All clients learn when batching ends. In a game with secrets, that must not tell how many messages the others send.
   const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || hasSecrets(game)
-  const groups = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox, game)
-  const news = new RoomNotifier({ match, time, players, changes, features, groups }, options)
-  core.kept.add(news.announcement.kept)
+  const batching = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox, game)
+  const notifier = new RoomNotifier({ match, time, players, changes, features, batching }, options)
+  core.states.add(notifier.announcement.kept)
   const commit = standby && new OutputCommit(standby, players, serverDefaults(game).afterThrow === 'resume')
-  const output = new RoomOutput({ match, time, players, news, replication, features, commit, end }, options)
-  return { interest, stepWatch, replication, onPlainType, changes, arrived, inbox, groups, news, commit, output }
+  const output = new RoomOutput({ match, time, players, notifier, replication, features, commit, closePolicy }, options)
+  return {
+    interest,
+    readMonitor,
+    replication,
+    onPlainType,
+    changes,
+    inputQueue,
+    inbox,
+    batching,
+    notifier,
+    commit,
+    output,
+  }
 }
 
 /** Builds the parts that track players: seats, teams, sessions and reservations. */
 export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options: AssemblyOptions) {
-  const { kept, features, players, match, time, hooks } = core
-  const { arrived, inbox, news, commit, output } = traffic
-  const teams = kept.add(new PlayerTeams(match.sim.world, players, () => features.services.ranked, options))
-  const seats = new Seats(players, { match, time, hooks, arrived, inbox, news, commit, teams, features }, options)
-  const departures = kept.add(new OutgoingPlayerTransfers(match.game.id, players, output, options))
-  kept.add(departures.due)
-  kept.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
-  kept.add(idleTimeState(match, players))
-  kept.add(new ReplicatedReservations(seats.free.reservations, time))
-  return { seats, departures }
+  const { states, features, players, match, time, hooks } = core
+  const { inputQueue, inbox, notifier, commit, output } = traffic
+  const teams = states.add(new PlayerTeams(match.sim.world, players, () => features.services.ranked, options))
+  const seats = new Seats(
+    players,
+    { match, time, hooks, inputQueue, inbox, notifier, commit, teams, features },
+    options,
+  )
+  const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, options))
+  states.add(transfers.due)
+  states.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
+  states.add(idleTimeState(match, players))
+  states.add(new ReplicatedReservations(seats.free.reservations, time))
+  return { seats, transfers }
 }
 
 /** The `room` object of the game's server code, which reaches all that rules can change. */
 export function rulesRoomOf(
   core: CoreParts,
   traffic: TrafficParts,
-  people: SeatingParts,
+  seating: SeatingParts,
   options: AssemblyOptions,
   stats: () => RoomStats,
 ) {
-  const { match, time, end, hooks, events, timers, effects, features } = core
+  const { match, time, closePolicy, hooks, events, timers, effects, features } = core
   const { interest, changes, output } = traffic
-  const { seats, departures } = people
-  const reached = { match, hooks, seats, departures, events, timers, effects, output, changes, features, end, stats }
+  const { seats, transfers } = seating
+  const reached = {
+    match,
+    hooks,
+    seats,
+    transfers,
+    events,
+    timers,
+    effects,
+    output,
+    changes,
+    features,
+    closePolicy,
+    stats,
+  }
   const { onlookers } = interest ?? {}
   return new RoomFacade({ handle: time.handle, boards: options.boards, onlookers, ...reached }, options)
 }

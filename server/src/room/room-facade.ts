@@ -50,7 +50,7 @@ export interface RulesParts {
   readonly match: Match
   readonly hooks: HookRunner
   readonly seats: Seats
-  readonly departures: OutgoingPlayerTransfers
+  readonly transfers: OutgoingPlayerTransfers
   readonly events: CommandDispatcher
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
@@ -58,7 +58,7 @@ export interface RulesParts {
   readonly output: RoomOutput
   readonly changes: AttributeBroadcast
   readonly features: FeatureRegistry
-  readonly end: RoomClosePolicy
+  readonly closePolicy: RoomClosePolicy
   readonly handle: TickHandle
   /** Undefined without interest management. */
   readonly onlookers?: EntityViewers | undefined
@@ -230,9 +230,9 @@ export class RoomFacade {
   effect(name: string, data?: unknown, options: { readonly key?: string | undefined } = {}): void {
     if (this.#options.development) checkOptions('room.effect', options)
     const { key } = options
-    const { effects, end, hooks, match } = this.#awake
+    const { effects, closePolicy, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)
-    end.effectCalls++
+    closePolicy.effectCalls++
     effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key), match.occasion)
   }
 
@@ -290,15 +290,15 @@ export class RoomFacade {
   travel(player: Player, destination: Destination): boolean {
     if (this.#options.development) checkOptions('room.travel', destination)
     const leaving = this.#addressed(player, 'room.travel')
-    const { match, departures, handle } = this.#awake
-    if (leaving === undefined || match.isOver || !departures.begin(leaving, destination)) return false
+    const { match, transfers, handle } = this.#awake
+    if (leaving === undefined || match.isOver || !transfers.begin(leaving, destination)) return false
     if (match.inTick) leaving.messages.areIgnored = true
     handle.markActive()
     return true
   }
 
   close(message = 'The game closed the room.'): void {
-    this.#awake.end.reason = { code: 'ROOM_CLOSED', message }
+    this.#awake.closePolicy.reason = { code: 'ROOM_CLOSED', message }
     this.#awake.handle.markActive()
   }
 

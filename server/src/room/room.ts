@@ -61,10 +61,10 @@ export class CoreRoom implements TickedRoom {
   readonly match: Match
   readonly time: RoomTickClock
   readonly seats: Seats
-  readonly news: RoomNotifier
+  readonly notifier: RoomNotifier
   readonly backup: StandbyBackup
   readonly lifecycle: Lifecycle
-  readonly end: RoomClosePolicy
+  readonly closePolicy: RoomClosePolicy
   /** Set once the room has closed. */
   ending: RoomEnding | undefined = undefined
   /** The `room` object that the game's server code gets. */
@@ -73,8 +73,8 @@ export class CoreRoom implements TickedRoom {
   readonly parts: SeatParts & Pick<CoreParts, 'hooks' | 'timers' | 'effects'> & Pick<TrafficParts, 'interest'>
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
-  private readonly people: SeatingParts
-  private readonly rest: IdleController
+  private readonly seating: SeatingParts
+  private readonly idle: IdleController
   private readonly options: RoomOptions
   private packing: TimeSlicedJob<void> | undefined
 
@@ -82,7 +82,7 @@ export class CoreRoom implements TickedRoom {
   constructor(
     game: CompiledGame,
     rules: UntypedRules,
-    tools: GameCodecs,
+    codecs: GameCodecs,
     options: AssemblyOptions,
     schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ) {
@@ -91,27 +91,38 @@ export class CoreRoom implements TickedRoom {
 
     // The match, what goes in and out, and who plays. Each group uses those before it.
     this.core = assembleCore(game, rules, options, (batchTicks) => schedule(this, batchTicks))
-    this.traffic = assembleTraffic(this.core, tools, options)
-    this.people = assemblePlayers(this.core, this.traffic, options)
-    const { kept, features, match, time, end, hooks, timers, effects } = this.core
-    const { arrived, inbox, replication, interest, news, output } = this.traffic
-    const { seats } = this.people
+    this.traffic = assembleTraffic(this.core, codecs, options)
+    this.seating = assemblePlayers(this.core, this.traffic, options)
+    const { states, features, match, time, closePolicy, hooks, timers, effects } = this.core
+    const { inputQueue, inbox, replication, interest, notifier, output } = this.traffic
+    const { seats } = this.seating
 
     // What copies the room, lets it go idle, and decides whether its ticks run.
-    const backup = new StandbyBackup({ match, time, seats, kept, features, hooks, options })
-    const rest = new IdleController({ match, time, rules, seats, kept, news, output, backup, features, end })
-    this.lifecycle = new Lifecycle({ match, time, hooks, seats, arrived, output, news, features, rest }, options)
+    const backup = new StandbyBackup({ match, time, seats, states, features, hooks, options })
+    const idle = new IdleController({
+      match,
+      time,
+      rules,
+      seats,
+      states,
+      notifier,
+      output,
+      backup,
+      features,
+      closePolicy,
+    })
+    this.lifecycle = new Lifecycle({ match, time, hooks, seats, inputQueue, output, notifier, features, idle }, options)
     this.backup = backup
-    this.rest = rest
+    this.idle = idle
 
     // What the host and the game's server code reach.
     this.match = match
     this.time = time
-    this.end = end
+    this.closePolicy = closePolicy
     this.seats = seats
-    this.news = news
-    this.parts = { match, time, seats, arrived, inbox, replication, tools, hooks, timers, effects, interest }
-    hooks.room = rulesRoomOf(this.core, this.traffic, this.people, options, () => this.stats)
+    this.notifier = notifier
+    this.parts = { match, time, seats, inputQueue, inbox, replication, codecs, hooks, timers, effects, interest }
+    hooks.room = rulesRoomOf(this.core, this.traffic, this.seating, options, () => this.stats)
     this.forRules = hooks.room as Room
   }
 
@@ -120,21 +131,21 @@ export class CoreRoom implements TickedRoom {
     if (this.match.isOver) return
     const { saves } = this.core.features.services
     if (saves?.isWaking === true) return this.wake(saves, lateMs)
-    this.rest.end(tick - 1)
+    this.idle.end(tick - 1)
     if (saves?.closeIfRefused() === true) return
-    if (this.end.isDue) return this.end.endOnceCommitted(tick, this.match.game.tickRate)
-    if (this.end.skipsRestore) return void this.end.endResumed(this.match)
+    if (this.closePolicy.isDue) return this.closePolicy.endOnceCommitted(tick, this.match.game.tickRate)
+    if (this.closePolicy.skipsRestore) return void this.closePolicy.endResumed(this.match)
     const first = this.lifecycle.firstTick(tick) ?? tick + 1
-    if (first <= tick && this.end.endResumed(this.match)) return
+    if (first <= tick && this.closePolicy.endResumed(this.match)) return
     if (first <= tick && this.match.tick === 0 && !this.isPacked()) return this.time.handle.renumber(0)
     for (let earlier = first; earlier < tick; earlier++) this.tick(earlier, 0)
-    if (first <= tick && !this.match.isOver && !this.end.isDue) this.run(tick, lateMs)
+    if (first <= tick && !this.match.isOver && !this.closePolicy.isDue) this.run(tick, lateMs)
   }
 
   /** The first tick waits until what `onCreate` has made is packed. Throws if that has set no level. */
   private isPacked(): boolean {
     levelOf(this.match)
-    this.packing ??= this.options.longWork.start(preEncodeWorld(this.match))
+    this.packing ??= this.options.slicedJobs.start(preEncodeWorld(this.match))
     if (this.packing.isDone) this.packing.result()
     return this.packing.isDone
   }
@@ -152,10 +163,10 @@ export class CoreRoom implements TickedRoom {
 
   /** Everything that happens in a tick, in this order. */
   private run(tick: number, lateMs: number): void {
-    const { match, time, hooks, timers, events, end, features } = this.core
-    const { arrived, inbox, stepWatch, groups, output } = this.traffic
-    const { seats, departures } = this.people
-    const { rest, backup } = this
+    const { match, time, hooks, timers, events, closePolicy, features } = this.core
+    const { inputQueue, inbox, readMonitor, batching, output } = this.traffic
+    const { seats, transfers } = this.seating
+    const { idle, backup } = this
     const startMs = time.nowMs()
     // A function for one player may have woken this room, and Node would take the tick for a part of it.
     hooks.callFor(undefined)
@@ -163,7 +174,7 @@ export class CoreRoom implements TickedRoom {
 
     // The input messages that have arrived since the last tick are read now.
     prefetch(seats.players)
-    arrived.close()
+    inputQueue.close()
     output.beginTick(tick)
     match.begin(tick)
 
@@ -180,33 +191,33 @@ export class CoreRoom implements TickedRoom {
     // The game itself. Browsers run the same steps ahead of this.
     resolveInputs(seats.players, match, hooks)
     features.emit('beforeSteps')
-    stepWatch?.beforeSteps(seats.players)
+    readMonitor?.beforeSteps(seats.players)
     match.stepper.step(tick)
-    stepWatch?.afterSteps(seats.players)
+    readMonitor?.afterSteps(seats.players)
     features.emit('afterSteps')
     events.run()
     features.emit('beforeStore')
     match.store()
-    const wasSlow = time.nowMs() - startMs > groups.slowMs
+    const wasSlow = time.nowMs() - startMs > batching.slowMs
 
     // What the tick has changed goes to standbys and players.
     hooks.checks.endTick(match, seats.players)
-    departures.endTick()
+    transfers.endTick()
     features.emit('stored', tick)
-    end.endTick(tick, seats, time.handle, features)
-    rest.endTick(tick)
+    closePolicy.endTick(tick, seats, time.handle, features)
+    idle.endTick(tick)
     backup.endTick(tick)
     match.inTick = false
     output.endTick(tick)
     this.runEffects()
     // Bots think after the snapshots have left, so that people do not wait for them.
     for (let i = 0; i < seats.players.length; i++) seats.players[i]?.input.direct?.decide()
-    groups.endTick(tick, wasSlow)
-    rest.beginIfStill()
-    if (!rest.isOn) arrived.open()
+    batching.endTick(tick, wasSlow)
+    idle.beginIfStill()
+    if (!idle.isOn) inputQueue.open()
     time.pace.measure(time.nowMs() - startMs, lateMs)
     this.lifecycle.pause?.endTick()
-    end.endOnceCommitted()
+    closePolicy.endOnceCommitted()
   }
 
   /** Call this between two ticks when all standbys have another tick. Sends what has waited for this. */
@@ -215,7 +226,7 @@ export class CoreRoom implements TickedRoom {
     if (this.match.isOver || this.match.inTick || this.time.state === 'stopped') return
     this.traffic.output.committed()
     this.runEffects()
-    this.end.endOnceCommitted()
+    this.closePolicy.endOnceCommitted()
   }
 
   /** Starts the effects of the ticks that all standbys have, and that the database cannot refuse. */
@@ -230,10 +241,10 @@ export class CoreRoom implements TickedRoom {
 
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. The console calls it, too. */
   ticksPaused(message = PAUSED): void {
-    this.rest.wakeAll()
+    this.idle.wakeAll()
     this.time.state = 'paused'
-    this.traffic.arrived.close()
-    this.news.notify({ t: 'notice', kind: 'paused', message })
+    this.traffic.inputQueue.close()
+    this.notifier.notify({ t: 'notice', kind: 'paused', message })
   }
 
   /** Called by the tick loop when ticks continue after a pause. */
@@ -241,7 +252,7 @@ export class CoreRoom implements TickedRoom {
     this.time.state = 'running'
     // The pause does not count for the measured round trips.
     for (const { snapshots } of this.seats.players) snapshots.sent.newLink()
-    this.news.notify({ t: 'notice', kind: 'resumed' }, true)
+    this.notifier.notify({ t: 'notice', kind: 'resumed' }, true)
   }
 
   /** Called by the tick loop when all later ticks are due `skippedTicks` ticks later, because the room cannot keep up. */
@@ -250,10 +261,10 @@ export class CoreRoom implements TickedRoom {
   }
 
   private reportDrain(): void {
-    const { news } = this
-    if (news.stopsInMs !== undefined) this.core.hooks.onDrain(news.stopsInMs, news.newVersion !== undefined)
-    news.stopsInMs = undefined
-    this.end.isOutdated = news.newVersion !== undefined
+    const { notifier } = this
+    if (notifier.stopsInMs !== undefined) this.core.hooks.onDrain(notifier.stopsInMs, notifier.newVersion !== undefined)
+    notifier.stopsInMs = undefined
+    this.closePolicy.isOutdated = notifier.newVersion !== undefined
   }
 
   /** Continues another shard's match. Then call `waitForPlayers` or `goOn` of the lifecycle. Throws a NetError. */
@@ -285,7 +296,7 @@ export class CoreRoom implements TickedRoom {
 
   /** Drops the room without calling the rules, because another shard runs it now, or because it is lost. */
   abandon(reason: CloseReason): void {
-    this.rest.end(this.match.tick)
+    this.idle.end(this.match.tick)
     this.match.isOver = true
     this.match.sim.world.end()
     this.core.hooks.isElsewhere = true

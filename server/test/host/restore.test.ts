@@ -322,8 +322,8 @@ describe('a room whose shard died', () => {
     shards.first.join()
     shards.run(0)
     const { second, replica } = shards
-    const [seat] = [...replica.ledger.of(SESSIONS).keys()]
-    replica.ledger.of(SESSIONS).delete(seat ?? 0)
+    const [seat] = [...replica.stateTables.of(SESSIONS).keys()]
+    replica.stateTables.of(SESSIONS).delete(seat ?? 0)
     expect(() => takeOver(shards)).toThrow('cannot restore the room from its copy')
     expect(second.host.rooms.size).toBe(0)
     expect(second.host.stats.players).toBe(0)
@@ -513,7 +513,7 @@ describe('a planned move', () => {
     const one = first.join()
     shards.run(0)
     play(shards, [one], 5)
-    core.news.announceMove('ws://second')
+    core.notifier.announceMove('ws://second')
     first.run(1)
     one.link.close({ code: 'CONNECTION_LOST', message: 'gone' })
     const resumed = () => {
@@ -527,13 +527,13 @@ describe('a planned move', () => {
     expect(urls(one)).toEqual(['ws://second'])
     const [again, two] = [resumed(), first.join()]
     expect([again, two].map(urls)).toEqual([['ws://second'], ['ws://second']])
-    core.news.announceMove('')
+    core.notifier.announceMove('')
     first.run(1)
     expect([again, two, first.join()].map(urls)).toEqual([['ws://second', ''], ['ws://second', ''], []])
-    core.news.announceMove('ws://second')
+    core.notifier.announceMove('ws://second')
     core.lifecycle.stop()
     core.lifecycle.stay(SECOND)
-    expect(core.news.migrationUrl).toBe('')
+    expect(core.notifier.migrationUrl).toBe('')
   })
 
   it('sends a client that connected early all messages since then, and says with which number they begin', () => {

@@ -95,8 +95,8 @@ describe('player.awayMs', () => {
 
   it('starts at 0 after a takeover from an older shard, whose note lacks the tick', () => {
     const { second, replica, run, awayMs, continueOnSecond } = setUp()
-    const { untilMs = 0 } = replica.ledger.of(SESSIONS).get(1)?.away ?? {}
-    replica.ledger.apply([['away', 1, { ...LOST, untilMs }]])
+    const { untilMs = 0 } = replica.stateTables.of(SESSIONS).get(1)?.away ?? {}
+    replica.stateTables.apply([['away', 1, { ...LOST, untilMs }]])
     continueOnSecond(400)
     expect(awayMs(second)).toBe(0)
     run(800)

@@ -5,43 +5,43 @@ import { InputPacketQueue, type InputReader } from '../../src/room/inputs/input-
 
 function setUp(capacity = 4) {
   const clock = { ms: 0, nowMs: () => clock.ms }
-  const arrived = new InputPacketQueue(capacity, clock)
+  const inputQueue = new InputPacketQueue(capacity, clock)
   const read: unknown[] = []
   const readerOf = (name: string | number): InputReader => ({
     prefetch: () => 7,
     readInput: (bytes, { atMs }) => read.push([name, [...bytes], atMs]),
   })
-  return { clock, arrived, read, readerOf }
+  return { clock, inputQueue, read, readerOf }
 }
 
 describe('input messages that arrive between two ticks', () => {
   it('are read when the tick begins, with the time at which they arrived', () => {
-    const { clock, arrived, read, readerOf } = setUp()
-    arrived.open()
+    const { clock, inputQueue, read, readerOf } = setUp()
+    inputQueue.open()
     clock.ms = 1.5
     const bytes = Uint8Array.of(1, 2, 3)
-    expect(arrived.enqueue(readerOf('a'), bytes)).toBe(true)
+    expect(inputQueue.enqueue(readerOf('a'), bytes)).toBe(true)
     bytes.fill(0)
     clock.ms = 16
     expect(read).toEqual([])
-    arrived.close()
+    inputQueue.close()
     expect(read).toEqual([['a', [1, 2, 3], 1.5]])
   })
 
   it('are not kept while no tick is sure to come', () => {
-    const { arrived, readerOf } = setUp()
-    expect(arrived.enqueue(readerOf('a'), Uint8Array.of(1))).toBe(false)
-    arrived.open()
-    arrived.close()
-    expect(arrived.enqueue(readerOf('a'), Uint8Array.of(1))).toBe(false)
+    const { inputQueue, readerOf } = setUp()
+    expect(inputQueue.enqueue(readerOf('a'), Uint8Array.of(1))).toBe(false)
+    inputQueue.open()
+    inputQueue.close()
+    expect(inputQueue.enqueue(readerOf('a'), Uint8Array.of(1))).toBe(false)
   })
 
   it('are read once, although a reader asks for all of them to be read', () => {
-    const { arrived, read, readerOf } = setUp()
-    arrived.open()
-    arrived.enqueue({ prefetch: () => 7, readInput: () => arrived.drain() }, Uint8Array.of(1))
-    arrived.enqueue(readerOf('b'), Uint8Array.of(2))
-    arrived.close()
+    const { inputQueue, read, readerOf } = setUp()
+    inputQueue.open()
+    inputQueue.enqueue({ prefetch: () => 7, readInput: () => inputQueue.drain() }, Uint8Array.of(1))
+    inputQueue.enqueue(readerOf('b'), Uint8Array.of(2))
+    inputQueue.close()
     expect(read).toEqual([['b', [2], 0]])
   })
 
@@ -54,22 +54,22 @@ describe('input messages that arrive between two ticks', () => {
     })
     fc.assert(
       fc.property(events, (all) => {
-        const { clock, arrived, read, readerOf } = setUp()
+        const { clock, inputQueue, read, readerOf } = setUp()
         const plain: unknown[] = []
         for (const event of all) {
           clock.ms += 0.25
           if (event === 'tick') {
-            arrived.close()
+            inputQueue.close()
             expect(read.splice(0)).toEqual(plain.splice(0))
-            arrived.open()
+            inputQueue.open()
             continue
           }
           const reader = readerOf(event.from)
           plain.push([event.from, [...event.bytes], clock.ms])
-          if (!arrived.enqueue(reader, event.bytes)) reader.readInput(event.bytes, { atMs: clock.ms })
+          if (!inputQueue.enqueue(reader, event.bytes)) reader.readInput(event.bytes, { atMs: clock.ms })
           expect(plain.length - read.length).toBeLessThanOrEqual(4)
         }
-        arrived.close()
+        inputQueue.close()
         expect(read).toEqual(plain)
       }),
       { numRuns: rounds(40, 100) },

@@ -50,10 +50,10 @@ export class KeptLink implements Link {
 /** Gives `to` the state of `from`, as a copy of their room would. */
 export function carry(from: StateOwner, to: StateOwner): void {
   const notes: StateNote[] = []
-  const ledger = new ReplicaStateTables()
+  const stateTables = new ReplicaStateTables()
   from.note(notes, 'all')
-  ledger.apply(notes)
-  to.adopt({ ledger } as never)
+  stateTables.apply(notes)
+  to.adopt({ stateTables } as never)
 }
 
 export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomOptions> = {}) {
@@ -85,7 +85,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
     ...{ id: 'main', publicSeed: 1, secretSeed: 2, development: false, syncTest: false, maxRewindMs: 500 },
     ...{ stuckMs: 5_000, fullFramesPerSecond: 4, messagesAhead: 256, idleMs: 5_000, graceMs: 10_000 },
     ...{ log: () => {}, clock, timer, onEnd: ({ message }) => void calls.push(message) },
-    longWork: new TimeSlicedJobs(timer),
+    slicedJobs: new TimeSlicedJobs(timer),
     ...more,
   }
   const untyped = rules as unknown as UntypedRules
@@ -96,18 +96,18 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const players: ServerPlayer[] = []
   const changes = new AttributeBroadcast(match, players, () => {})
   const inbox = new MessageInbox(match, hooks, time, changes, options)
-  const news = new RoomNotifier({ match, time, players, changes, features }, options)
-  const arrived = new InputPacketQueue(4, options.clock)
+  const notifier = new RoomNotifier({ match, time, players, changes, features }, options)
+  const inputQueue = new InputPacketQueue(4, options.clock)
   const teams = new PlayerTeams(match.sim.world, players, () => undefined, options)
   const seats = new Seats(
     players,
-    { match, time, hooks, arrived, inbox, news, teams, features, commit: undefined },
+    { match, time, hooks, inputQueue, inbox, notifier, teams, features, commit: undefined },
     options,
   )
-  const kept = new ReplicatedStateRegistry(ALL_STATES)
-  const effects = kept.add(new SideEffectQueue({}, options))
-  const timers = kept.add(new TickTimers(60, hooks, handle, options))
-  const end = new RoomClosePolicy(options)
-  const copied = { match, time, seats, kept, features, timers, effects, hooks, end, options }
-  return { ...copied, inbox, news, scheduler, timer, calls, copied }
+  const states = new ReplicatedStateRegistry(ALL_STATES)
+  const effects = states.add(new SideEffectQueue({}, options))
+  const timers = states.add(new TickTimers(60, hooks, handle, options))
+  const closePolicy = new RoomClosePolicy(options)
+  const copied = { match, time, seats, states, features, timers, effects, hooks, closePolicy, options }
+  return { ...copied, inbox, notifier, scheduler, timer, calls, copied }
 }

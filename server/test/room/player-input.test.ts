@@ -141,9 +141,9 @@ it('an acknowledgement of a snapshot that was never sent is suspicious', () => {
   const { input, snapshots, receive } = playerInput()
   snapshots.snapshotSent(3, 50, -1)
   receive(4, 0)
-  expect(input.plausibility.totals[ACK_IMPOSSIBLE]).toBe(0)
+  expect(input.suspicion.totals[ACK_IMPOSSIBLE]).toBe(0)
   input.receivedAtMs = 100
   const head = { ...tools.inputHead, ackTick: 40 }
   input.readHead(head, true)
-  expect([input.plausibility.totals[ACK_IMPOSSIBLE], snapshots.ackTick]).toEqual([1, -1])
+  expect([input.suspicion.totals[ACK_IMPOSSIBLE], snapshots.ackTick]).toEqual([1, -1])
 })

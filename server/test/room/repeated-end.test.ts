@@ -17,11 +17,11 @@ function repeat(inKeyframe: string[], afterAwait: string[] = []) {
       timer: { nowMs: () => 0, wakeAt: () => () => {} },
     },
   )
-  const ledger = new ReplicaStateTables()
+  const stateTables = new ReplicaStateTables()
   for (const [count, name = '', data] of inKeyframe.map((text) => text.split(' ')))
-    ledger.apply([EFFECTS.noteOf({ id: `den/00000000/9/${count}`, tick: 9, name, data })])
-  effects.adopt({ ledger })
-  effects.beginEnd(true, new RepeatedEnd(ledger.rowsOf(EFFECTS)))
+    stateTables.apply([EFFECTS.noteOf({ id: `den/00000000/9/${count}`, tick: 9, name, data })])
+  effects.adopt({ stateTables })
+  effects.beginEnd(true, new RepeatedEnd(stateTables.rowsOf(EFFECTS)))
   const add = (texts: string[]) => {
     for (const [name = '', data = ''] of texts.map((text) => text.split(' '))) effects.add(9, name, { data, bytes: 1 })
   }

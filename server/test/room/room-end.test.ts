@@ -3,11 +3,11 @@ import { partsOf } from './parts-rig.ts'
 
 /** Runs empty ticks until the room ends, and returns how many seconds that took. */
 function emptySeconds(more: Parameters<typeof partsOf>[1] = {}, hasPlayed = false): number {
-  const { end, seats, time, calls, features } = partsOf({}, more)
+  const { closePolicy, seats, time, calls, features } = partsOf({}, more)
   seats.hasPlayed = hasPlayed
   for (let tick = 1; tick <= 60 * 400; tick++) {
-    if (end.isDue) return Math.round(tick / 60)
-    end.endTick(tick, seats, time.handle, features)
+    if (closePolicy.isDue) return Math.round(tick / 60)
+    closePolicy.endTick(tick, seats, time.handle, features)
   }
   throw new Error(`the room did not end: ${calls}`)
 }
@@ -22,11 +22,11 @@ it('a room that was made with attributes waits five minutes for its first player
 
 it('the end waits until the standbys have the last tick, but at most a second', () => {
   const standby = { mode: 'inputs', heldTick: 0, urls: [], append: () => {} } as const
-  const { end, seats, time, calls, features } = partsOf({}, { standby })
-  end.reason = { code: 'ROOM_CLOSED', message: 'over' }
-  end.endTick(10, seats, time.handle, features)
-  end.endOnceCommitted(70, 60)
-  expect([end.isDue, calls]).toEqual([true, []])
-  end.endOnceCommitted(71, 60)
+  const { closePolicy, seats, time, calls, features } = partsOf({}, { standby })
+  closePolicy.reason = { code: 'ROOM_CLOSED', message: 'over' }
+  closePolicy.endTick(10, seats, time.handle, features)
+  closePolicy.endOnceCommitted(70, 60)
+  expect([closePolicy.isDue, calls]).toEqual([true, []])
+  closePolicy.endOnceCommitted(71, 60)
   expect(calls).toEqual(['over'])
 })

@@ -29,7 +29,13 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       const [setBacks, effects] = [matches.setBacks, matches.withKey(key)?.effects]
       // Like any reader of records, the witness begins with a keyframe. Until one is taken, records are empty.
       const beginning = beginningOf(room)
-      const isBeyondRecord = matches.isBeyondRecord(id, match.seeds.publicSeed, tick, way, room.end.haveHooksRun)
+      const isBeyondRecord = matches.isBeyondRecord(
+        id,
+        match.seeds.publicSeed,
+        tick,
+        way,
+        room.closePolicy.haveHooksRun,
+      )
       // Until an upgraded room has ticked, its journal is that of the build before.
       const { first, newestTick, continued } = matches.of(id) ?? {}
       const undoesUpgrade = tick === newestTick && tick === first?.base.tick && match.game.build !== first.game.build
@@ -50,7 +56,7 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       if (excuses.for(key, 'ticks') !== undefined) record?.effects.undoAfter(tick)
       else if (record !== undefined && effects !== undefined && tick > 0) record.effects = effects
       record?.effects.resumedAfter(tick)
-      if (room.end.haveHooksRun) record?.versions.vacated.set(tick, beginning.base.journal)
+      if (room.closePolicy.haveHooksRun) record?.versions.vacated.set(tick, beginning.base.journal)
       began(room)
       return room
     },

@@ -70,7 +70,7 @@ export class ResumeInvariants {
     // Unlike a cluster without standbys, a single server writes its journal before it answers or saves.
     for (const run of stage.matches.runsSetBack) if (!excused.has(run)) stage.matches.runsSetBack.delete(run)
     // A handover also has ended matches, which no server has stopped.
-    if (core.end.haveHooksRun) this.#stoppedTicks.set(id, core.match.tick)
+    if (core.closePolicy.haveHooksRun) this.#stoppedTicks.set(id, core.match.tick)
     this.counts[isStopped ? 'resumedAfterStop' : 'resumedAfterKill']++
     this.#runs(core, epoch)
     return core

@@ -56,7 +56,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   readonly #history: MembershipHistory
   readonly #lease: LeaseHolder
   readonly #renewal: LeaseRenewalSchedule
-  readonly #lateness: SlowShardTracker
+  readonly #slowShards: SlowShardTracker
   readonly #voter: Voter
   readonly #joinProtocol: JoinProtocol
   readonly #leaseWaitLogger: LeaseWaitLogger
@@ -85,7 +85,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#lease = new LeaseHolder(options.rules, options.times)
     this.#renewal = new LeaseRenewalSchedule(options.askEveryMs)
     this.#authority = options.authority && this.#agentFor(options.authority)
-    this.#lateness = new SlowShardTracker(options.shardId)
+    this.#slowShards = new SlowShardTracker(options.shardId)
     const voterHost: VoterHost = {
       tieBreaker: this.#authority,
       voteWaits: (nowMs) => this.#renewal.restart(nowMs),
@@ -93,7 +93,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
       voting: (membership, change) => events.remember(toSavedMembership(membership, change)),
       decided: (change, takeoverWaitMs, nowMs) => this.#onDecided(change, takeoverWaitMs, nowMs),
     }
-    this.#voter = new Voter(options, voterHost, this.#lateness)
+    this.#voter = new Voter(options, voterHost, this.#slowShards)
     const bootstrapped = (membership: Membership, nowMs: number) => {
       for (const member of membership.members)
         if (member.life !== options.shardId)
@@ -162,7 +162,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
 
   /** How much longer than usual to wait for a member, because it or this shard is slow. Only voters know about others. */
   slackMs(shardId: ShardId): number {
-    return this.#lateness.slackMs(shardId)
+    return this.#slowShards.slackMs(shardId)
   }
 
   /** Tells this shard which others gossip has found. Until it is a member, it asks them to let it join. */
@@ -321,7 +321,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   /** Asks for leases, checks for silent members, and repeats this shard's own requests. */
   #runLeaseRound(membership: Membership, nowMs: number): void {
     const hasLease = this.#hasLease(nowMs)
-    this.#lateness.roundBegan(this.#renewal.nextMs, nowMs)
+    this.#slowShards.roundBegan(this.#renewal.nextMs, nowMs)
     this.#leaselessMs = hasLease ? 0 : this.#leaselessMs + this.#awakeMs
     const { active, failureDetector } = this.#voter
     if (active) failureDetector.advance(this.#awakeMs, hasLease, this.#authority?.isWitness(nowMs))
@@ -332,7 +332,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#joinProtocol.probeForFormerCluster(membership, nowMs)
     this.#lease.startRound(nowMs, !this.#voter.isVoteDue(nowMs))
     for (const [index, shardId] of membership.voters.entries()) {
-      const ask = this.#lease.requestFor(index, this.#leaselessMs, this.#lateness.ownMs)
+      const ask = this.#lease.requestFor(index, this.#leaselessMs, this.#slowShards.ownMs)
       if (shardId !== this.#options.shardId) {
         if (this.#lease.shouldAsk(index, nowMs)) this.#host.send(shardId, ask, 'datagram')
       } else if (this.#authority?.isRechecking !== true)
@@ -373,7 +373,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     const member = this.#members.has(from)
     const order = compareMemberships(ask.view, membership)
     if (this.#voter.active && member) {
-      this.#lateness.reported(from, ask.lateMs)
+      this.#slowShards.reported(from, ask.lateMs)
       this.#voter.failureDetector.onLeaseRequest(from, ask, nowMs, this.#renewal.calmForMs(nowMs))
       if (membership.voters.includes(from)) this.#renewal.voterAsked(nowMs)
       this.#host.send(from, this.#voter.answer(from, ask, nowMs), 'datagram')
@@ -531,7 +531,7 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
   #install(membership: Membership, before: Membership | undefined, takeoverWaitMs: number, nowMs: number): void {
     this.#members = new Set(membership.members.map((member) => member.life))
     // Members report their lateness only to voters.
-    this.#lateness.keepOnly(membership.voters.includes(this.#options.shardId) ? this.#members : new Set())
+    this.#slowShards.keepOnly(membership.voters.includes(this.#options.shardId) ? this.#members : new Set())
     if (takeoverWaitMs > 0) this.#takeoverFromMs = Math.max(this.#takeoverFromMs, nowMs + takeoverWaitMs)
     this.#events.remember(toSavedMembership(membership, undefined))
     this.#lease.onMembershipChange(membership)

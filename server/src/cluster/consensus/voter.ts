@@ -47,7 +47,7 @@ export class Voter implements BallotVoter {
   readonly pendingChanges = new PendingChanges()
   readonly #options: Options
   readonly #host: VoterHost
-  readonly #lateness: SlowShardTracker
+  readonly #slowShards: SlowShardTracker
   readonly #grants = new Map<ShardId, LeaseGrant>()
   #membership: Membership | undefined
   #id: MembershipId = { generation: 0, number: 0 }
@@ -59,11 +59,11 @@ export class Voter implements BallotVoter {
   #isUneven = false
   #voteDueUntilMs = Number.NEGATIVE_INFINITY
 
-  constructor(options: Options, host: VoterHost, lateness: SlowShardTracker) {
+  constructor(options: Options, host: VoterHost, slowShards: SlowShardTracker) {
     this.#options = options
     this.#host = host
-    this.#lateness = lateness
-    this.failureDetector = new FailureDetector(options.shardId, options, lateness)
+    this.#slowShards = slowShards
+    this.failureDetector = new FailureDetector(options.shardId, options, slowShards)
   }
 
   /** Switches to a new membership. If this shard is not a voter in it, it stops acting as a voter. */
@@ -110,7 +110,7 @@ export class Voter implements BallotVoter {
     const granted = rules.mayGrant(this.#id, this.#votedFor, view)
     const answer = { kind: 'answer', view: this.#id, seq, granted } as const
     if (!granted) return answer
-    const extraMs = takesLonger && !this.isVoteDue(nowMs) ? Math.min(times.leaseMs, this.#lateness.slackMs(from)) : 0
+    const extraMs = takesLonger && !this.isVoteDue(nowMs) ? Math.min(times.leaseMs, this.#slowShards.slackMs(from)) : 0
     grant.atMs = Math.max(grant.atMs, nowMs + extraMs * times.clockBound)
     grant.seq = Math.max(grant.seq, seq)
     this.#grants.set(from, grant)
@@ -129,7 +129,7 @@ export class Voter implements BallotVoter {
   }
 
   get slackMs(): number {
-    return Math.max(0, ...(this.#membership?.voters ?? []).map((shardId) => this.#lateness.slackMs(shardId)))
+    return Math.max(0, ...(this.#membership?.voters ?? []).map((shardId) => this.#slowShards.slackMs(shardId)))
   }
 
   /** A member gives up its lease before it asks to leave. That is as good as a proof that its process has ended. */

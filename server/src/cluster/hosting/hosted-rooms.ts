@@ -305,7 +305,7 @@ export class HostedRooms {
     // Moves
     awaitsRollback: (id) => this.#host.roomNamed(id)?.lifecycle.isHeld === true,
     announce: (id, url) => {
-      if (this.#options.carries !== true) this.#host.roomNamed(id)?.news.announceMove(url)
+      if (this.#options.carries !== true) this.#host.roomNamed(id)?.notifier.announceMove(url)
     },
     // Proxied players never connect to the target in advance. With 0 players, the migration does not wait for them.
     connected: (id) => {
@@ -328,7 +328,7 @@ export class HostedRooms {
     goOn: (id, epoch) => this.#resumeStopped(id, epoch),
     calledOff: (id) => {
       const room = this.#host.roomNamed(id)
-      room?.news.announceMove('')
+      room?.notifier.announceMove('')
       room?.lifecycle.openInputs()
     },
     runsElsewhere: (id) => {
@@ -380,7 +380,7 @@ export class HostedRooms {
 
   #beginWait(id: string): void {
     const copy = this.#bestCopy(id) === 'stored' ? undefined : this.#node?.standby.replicaOf(id)
-    this.#waiting.add(id, copy instanceof RoomReplica ? copy.ledger : this.#recovery.reserve(id))
+    this.#waiting.add(id, copy instanceof RoomReplica ? copy.stateTables : this.#recovery.reserve(id))
   }
 
   /** Remembers when the takeover of a room began, and after which tick. */
@@ -459,7 +459,7 @@ export class HostedRooms {
     if (refusal === undefined) return false
     note('room-not-restored', `the match in the room "${id}" does not resume from this shard's copy: ${refusal}`)
     // Another standby may still resume the match, so its rows stay locked.
-    abandonMatch({ ...this.#options, keeping: undefined }, id, replica.ledger)
+    abandonMatch({ ...this.#options, keeping: undefined }, id, replica.stateTables)
     return true
   }
 

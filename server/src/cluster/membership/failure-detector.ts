@@ -47,7 +47,7 @@ interface Observation {
 export class FailureDetector {
   readonly #self: ShardId
   readonly #times: { readonly evidenceMs: number; readonly askEveryMs: number }
-  readonly #lateness: SlowShardTracker
+  readonly #slowShards: SlowShardTracker
   readonly #observations = new Map<ShardId, Observation>()
   /** Measures how long members are silent. It stands still while this process is paused or this voter has no lease. */
   #clockMs = 0
@@ -58,11 +58,11 @@ export class FailureDetector {
   constructor(
     self: ShardId,
     times: { readonly evidenceMs: number; readonly askEveryMs: number },
-    lateness: SlowShardTracker,
+    slowShards: SlowShardTracker,
   ) {
     this.#self = self
     this.#times = times
-    this.#lateness = lateness
+    this.#slowShards = slowShards
   }
 
   /** Increases when there is new evidence against a member. */
@@ -98,7 +98,7 @@ export class FailureDetector {
     const measuredMs = QUALITY_TIME_CONSTANT * this.#times.evidenceMs
     const kept = Math.exp((observed.measuredMs - this.#clockMs) / measuredMs)
     // A slow member asks seldom, so each of its round trips counts for more.
-    const everyMs = this.#times.askEveryMs + this.#lateness.slackMs(shardId) / 2
+    const everyMs = this.#times.askEveryMs + this.#slowShards.slackMs(shardId) / 2
     observed.quality = Math.min(1, observed.quality * kept + everyMs / measuredMs)
     observed.measuredMs = this.#clockMs
     if (observed.quality >= RECOVERED_QUALITY) observed.evidence.delete('silent')
@@ -117,7 +117,7 @@ export class FailureDetector {
     if (hasLease || hasWitness) this.#clockMs += awakeMs
     for (const [shardId, observed] of this.#observations) {
       if (shardId === this.#self) continue
-      const evidenceMs = this.#times.evidenceMs + this.#lateness.slackMs(shardId)
+      const evidenceMs = this.#times.evidenceMs + this.#slowShards.slackMs(shardId)
       if (observed.leaselessMs < evidenceMs || this.#leaseHeldMs < evidenceMs) observed.evidence.delete('leaseless')
       else this.#add(observed, 'leaseless')
       if (observed.evidence.has('silent') || this.#clockMs - observed.heardMs < evidenceMs) continue

@@ -41,7 +41,7 @@ export class DebugPause {
 
   endTick(): void {
     const room = this.#room
-    if (room.end.reason !== undefined) return this.end()
+    if (room.closePolicy.reason !== undefined) return this.end()
     if (--this.#steps > 0) return
     room.time.handle.pause()
     // Clients go on and stop again at once. So they show the new tick, and make the inputs for the next tick.

@@ -42,7 +42,7 @@ export class ReplayBuffer {
   constructor(parts: CopiedParts, packer: KeyframeEncoder, maxBytes: number) {
     const { sim, history, game, tick } = parts.match
     this.packer = packer
-    this.timeSlicedJobs = parts.options.longWork
+    this.timeSlicedJobs = parts.options.slicedJobs
     this.stream = new JournalStream(sim, history)
     this.taker = new MetadataChangeTracker(parts)
     this.tickRate = game.tickRate

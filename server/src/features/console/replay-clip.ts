@@ -91,7 +91,7 @@ export class ReplayClip {
   }
 
   private async inSlices<Result>(work: IncrementalWork<Result>): Promise<Result> {
-    const job = await new Promise<TimeSlicedJob<Result>>((done) => this.parts.options.longWork.start(work, done))
+    const job = await new Promise<TimeSlicedJob<Result>>((done) => this.parts.options.slicedJobs.start(work, done))
     return job.result()
   }
 }

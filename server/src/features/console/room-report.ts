@@ -26,7 +26,7 @@ export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSea
   traffic.look(chosen)
   const listed = seats.players.filter(({ seat }) => seat >= firstSeat).sort((a, b) => a.seat - b.seat)
   const timers = parts.timers.upcoming(MAX_TIMERS)
-  const { awakeBecause } = lifecycle.rest
+  const { awakeBecause } = lifecycle.idle
   const msOf = (ticks: number) => (ticks * 1000) / tickRate
   const marks = { seat: chosen?.seat, ids: chosen && idsSentTo(room, chosen), ground: parts.interest?.setup.ground }
   return {
@@ -35,7 +35,7 @@ export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSea
     tickRate,
     tick: stats.tick,
     state: lifecycle.isHeld ? 'held' : time.state === 'running' && stats.isResting ? 'resting' : time.state,
-    notice: room.news.announcement.now,
+    notice: room.notifier.announcement.now,
     awake:
       stats.isResting || lifecycle.isHeld || time.state === 'paused' || awakeBecause === ''
         ? undefined

@@ -13,14 +13,14 @@ import type { TickTimers } from '../../room/rules/tick-timers.ts'
 interface ForfeitParts {
   readonly match: { readonly tick: number; readonly game: { readonly tickRate: number } }
   readonly timers: TickTimers
-  readonly end: { readonly reason: CloseReason | undefined }
+  readonly closePolicy: { readonly reason: CloseReason | undefined }
 }
 
 export class ForfeitTracker {
   /** The last team. It has not won yet. */
   readonly team: number
   readonly #players: readonly ServerPlayer[]
-  readonly #end: ForfeitParts['end']
+  readonly #closePolicy: ForfeitParts['closePolicy']
   readonly #sinceTick: number
   /** From this tick on, the server would know if the team had gone together with its last rival. */
   readonly #sureTick: number
@@ -33,7 +33,7 @@ export class ForfeitTracker {
     const waitMs = why !== undefined && RECONNECTABLE_CODES.has(why.code) ? MAX_SILENCE_MS : farewellMs
     this.team = team
     this.#players = players
-    this.#end = parts.end
+    this.#closePolicy = parts.closePolicy
     this.#sinceTick = tick
     this.#sureTick = tick + Math.round((waitMs * game.tickRate) / 1000)
     // This ends an idle period of the room.
@@ -45,7 +45,7 @@ export class ForfeitTracker {
       const player = this.#players[i]
       if (player?.seated !== true || !player.connection.isOpen) continue
       // Rules may answer the rival's leaving by sending the winner away, or by closing the room.
-      if (player.connection.isEnding || this.#end.reason !== undefined) return true
+      if (player.connection.isEnding || this.#closePolicy.reason !== undefined) return true
       if (tick >= this.#sureTick || player.snapshots.ackTick >= this.#sinceTick) return true
     }
     return false

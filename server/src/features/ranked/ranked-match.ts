@@ -21,7 +21,7 @@ export interface RankedParts {
   readonly hooks: HookRunner
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
-  readonly end: { reason: CloseReason | undefined }
+  readonly closePolicy: { reason: CloseReason | undefined }
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
 
@@ -77,7 +77,7 @@ export class RankedMatch implements RoomFeature {
     timers.after(0, ARRIVAL_MS, () => {
       if (this.forRules.state !== 'waiting') return
       this.#enter('over')
-      parts.end.reason ??= CALLED_OFF
+      parts.closePolicy.reason ??= CALLED_OFF
       const present = this.#accountsOf(parts.players.filter(isPlaying))
       calledOff(this.#members.filter(({ account }) => present.includes(account)))
     })

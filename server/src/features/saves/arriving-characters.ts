@@ -57,16 +57,16 @@ export class ArrivingCharacters {
   readonly #saved: NonNullable<SavingGame['rules']['savedFields']>
 
   /** Only reads the copy. Throws UpgradeRefusal. */
-  constructor(next: SavingGame, { match, ledger }: { readonly match: CopiedMatch; readonly ledger: Rows }) {
+  constructor(next: SavingGame, { match, stateTables }: { readonly match: CopiedMatch; readonly stateTables: Rows }) {
     this.#next = next
     this.#match = match
     this.#fields = savedFieldsOf(next)
-    this.#saved = ledger.rowsOf(RUN)[0]?.savedFields ?? {}
+    this.#saved = stateTables.rowsOf(RUN)[0]?.savedFields ?? {}
     const definition = next.rules.character && definitionIn(next.game, next.rules.character.definition)
     if (definition === undefined) return
-    const sessions = ledger.rowsOf(SESSIONS).filter(({ who }) => who.isBot !== true)
+    const sessions = stateTables.rowsOf(SESSIONS).filter(({ who }) => who.isBot !== true)
     const seats = new Map(sessions.map(({ seat, who }) => [characterKey(definition, who.identity), seat]))
-    for (const { key, version, data, isLeft } of ledger.rowsOf(SAVED_ROWS)) {
+    for (const { key, version, data, isLeft } of stateTables.rowsOf(SAVED_ROWS)) {
       if (characterKey(definition, splitKey(key).id) !== key) continue
       const seat = isLeft ? undefined : seats.get(key)
       const stored = readStored(data)

@@ -31,10 +31,10 @@ import { bytesOfWorld, packWorld, withWayBack } from './stored-world.ts'
 export interface WorldParts {
   readonly match: Match
   readonly rules: UntypedRules
-  readonly kept: ReplicatedStateRegistry
+  readonly states: ReplicatedStateRegistry
   readonly effects: SideEffectQueue
   readonly players: readonly unknown[]
-  readonly end: RoomClosePolicy
+  readonly closePolicy: RoomClosePolicy
   readonly options: RoomOptions
 }
 
@@ -81,7 +81,7 @@ export class PersistentWorld implements SaveSessionWorld {
     this.key = key
     this.#parts = parts
     this.#savedFields = savedFields
-    parts.kept.add(this.#aside)
+    parts.states.add(this.#aside)
   }
 
   /** Call this when the room has taken a converted copy. Later saves make the database keep the world as it was before. */
@@ -116,9 +116,9 @@ export class PersistentWorld implements SaveSessionWorld {
   }
 
   #hasChanged(tick: number): boolean {
-    const { match, kept } = this.#parts
+    const { match, states } = this.#parts
     const { game, history, sim, attributes } = match
-    if (attributes.now !== this.#attributes || kept.worldRevision !== this.#revision) return true
+    if (attributes.now !== this.#attributes || states.worldRevision !== this.#revision) return true
     if (game.opaque !== undefined) return true
     const before = history.find(tick - 1)
     return before === undefined || !isSameWorld(game, before, sim.world.ints)
@@ -126,21 +126,21 @@ export class PersistentWorld implements SaveSessionWorld {
 
   /** Call this when the world equals its row. */
   markSaved(): void {
-    const { match, kept } = this.#parts
+    const { match, states } = this.#parts
     this.dueTick = undefined
     this.#isAsked = false
     this.#attributes = match.attributes.now
-    this.#revision = kept.worldRevision
+    this.#revision = states.worldRevision
   }
 
   /** Keeps the world as it is now for the last save. Returns false if that is not possible. */
   freeze(): boolean {
-    const { end, match } = this.#parts
-    if (end.reason === UNFIT) return false
+    const { closePolicy, match } = this.#parts
+    if (closePolicy.reason === UNFIT) return false
     const { world } = match.sim
     const { tick } = world
-    end.savedTick ??= tick
-    world.tick = end.savedTick
+    closePolicy.savedTick ??= tick
+    world.tick = closePolicy.savedTick
     this.#last = this.#tried(() => {
       match.sim.settle()
       return this.#capture()
@@ -153,7 +153,7 @@ export class PersistentWorld implements SaveSessionWorld {
     const work = this.#last ?? this.#tried(() => this.#capture())
     if (work === 'unfit') return done(work)
     this.markSaved()
-    this.#packing = this.#parts.options.longWork.start(work, ({ result }) => done(this.#tried(result)))
+    this.#packing = this.#parts.options.slicedJobs.start(work, ({ result }) => done(this.#tried(result)))
   }
 
   /** Copies the world now, and returns the work that packs the copy. */
@@ -171,8 +171,8 @@ export class PersistentWorld implements SaveSessionWorld {
 
   /** The first step takes the timers and effects. So the last save leaves out the effects that are done when it begins. */
   *#packed(tick: number, about: Uint8Array, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
-    const { match, rules, kept, options } = this.#parts
-    const session = packNotes(kept.notes('world'))
+    const { match, rules, states, options } = this.#parts
+    const session = packNotes(states.notes('world'))
     const level = packedLevelOf(match.sim.world)?.bytes
     const keyframe = { tick, about, journal: yield* packing, session, ...(level && { level }) }
     const world = yield* withWayBack({ game: match.game, rules }, keyframe)
@@ -187,10 +187,10 @@ export class PersistentWorld implements SaveSessionWorld {
     try {
       return run()
     } catch (error) {
-      const { end, options } = this.#parts
+      const { closePolicy, options } = this.#parts
       const message = `the room closes, and goes back to its last save, because its world cannot be saved: ${messageOf(error)}`
       options.log({ level: 'error', event: 'world-not-saved', message, room: options.id })
-      end.reason = UNFIT
+      closePolicy.reason = UNFIT
       return 'unfit'
     }
   }

@@ -39,13 +39,13 @@ export class ReplicatedTruncations implements StateOwner {
   }
 
   /** A row is missing if it was too long, or if 0.6.0 or earlier made the copy. A rename outdates a row. */
-  adopt({ ledger }: ResumeContext): void {
+  adopt({ stateTables }: ResumeContext): void {
     const { game } = this.#world
     const places = placesOf(game)
     for (let seat = 1; seat < game.seatRows; seat++) {
       const copier = this.#copierOf(seat)
       if (copier === undefined) continue
-      const row = ledger.of(TRUNCATED_COPIES).get(seat)
+      const row = stateTables.of(TRUNCATED_COPIES).get(seat)
       const known = (row?.cuts ?? []).flatMap((cut) => {
         const place = places.get(cut.place)
         return place === undefined || valueAt(copier.value, cut.path) === undefined ? [] : { ...cut, place }

@@ -174,12 +174,15 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   }
 
   /** Throws if this server cannot read a character of the copy. */
-  adopt({ ledger, match, conversion, late }: ResumeContext): void {
+  adopt({ stateTables, match, conversion, late }: ResumeContext): void {
     const { game } = this.#parts.match
-    const { characters } = new ArrivingCharacters({ game, rules: this.#parts.rules }, { match, ledger }).checkCopies()
+    const { characters } = new ArrivingCharacters(
+      { game, rules: this.#parts.rules },
+      { match, stateTables },
+    ).checkCopies()
     const awaitedMs = this.#parts.feed?.awaitedMs ?? 0
     this.#awaitedTick = match.tick + (awaitedMs * this.#parts.handle.rate) / 1000
-    const rows = ledger.of(SAVED_ROWS)
+    const rows = stateTables.of(SAVED_ROWS)
     if (match.tick > 0) this.#inheritWorld(rows, conversion)
     const contentOf = (key: string) => {
       if (key === this.#world?.key) return this.#world.row
@@ -192,7 +195,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       )
     }
     // In a live migration, the last owner has just confirmed the copy. An ended match starts no effects.
-    this.run.inherit(ledger, contentOf, late === undefined && !hasEnded(ledger) ? match.tick : undefined)
+    this.run.inherit(stateTables, contentOf, late === undefined && !hasEnded(stateTables) ? match.tick : undefined)
     this.characters?.restore(this.#parts.players, rows, characters)
     // The world may have woken before its server had a region, and may never sleep again.
     if (match.tick > 0 && this.#world !== undefined && this.#region !== undefined)
@@ -221,13 +224,13 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     this.run.room = NO_ROOM
     this.#worldLoader?.cancel()
     if (how === 'abandoned') return void this.run.finish('elsewhere')
-    const { end } = this.#parts
-    const isClean = reason.code !== 'INTERNAL' || (end.endsAtOnce && end.isDue)
+    const { closePolicy } = this.#parts
+    const isClean = reason.code !== 'INTERNAL' || (closePolicy.endsAtOnce && closePolicy.isDue)
     // Code that threw, or an unfinished `onCreate`, may have left half a change in the world.
     const isWhole =
       this.#world === undefined
         ? isClean || this.characters?.belongings === undefined
         : isClean && this.#parts.match.tick > 0 && this.#world.freeze()
-    this.lastSave = this.run.finish(isWhole && end.stage !== 'reverted' ? 'saving' : 'dropping', true)
+    this.lastSave = this.run.finish(isWhole && closePolicy.stage !== 'reverted' ? 'saving' : 'dropping', true)
   }
 }

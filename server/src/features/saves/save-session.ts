@@ -427,11 +427,11 @@ export class SaveSession implements SaveStatus {
    * Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. Pass the
    * copy's tick as `doubtedAfter` unless the copy is certain to be current.
    */
-  inherit(ledger: Rows, contentOf: (key: string) => Content, doubtedAfter?: number): void {
-    const [run] = ledger.rowsOf(RUN)
+  inherit(stateTables: Rows, contentOf: (key: string) => Content, doubtedAfter?: number): void {
+    const [run] = stateTables.rowsOf(RUN)
     if (run === undefined) return
     this.#saves = run.saves ?? run.known.length
-    for (const { key, hold, isLeft, ...noted } of ledger.rowsOf(SAVED_ROWS)) {
+    for (const { key, hold, isLeft, ...noted } of stateTables.rowsOf(SAVED_ROWS)) {
       const content = contentOf(key)
       // Saved fields may be newer than the row.
       const firstSave = (content.data === noted.data ? noted.firstSave : undefined) ?? this.#saves + 1

@@ -165,11 +165,11 @@ export class Saves {
   }
 
   /** @internal Prepares the last save of an ended match from its copy's rows. Leaderboards stay as they are. */
-  finishCopy(ledger: Rows, how: 'saving' | 'dropping') {
+  finishCopy(stateTables: Rows, how: 'saving' | 'dropping') {
     const run = new SaveSession(this.#host, 1)
-    const contents = new Map(ledger.rowsOf(SAVED_ROWS).map(({ key, version, data }) => [key, { version, data }]))
+    const contents = new Map(stateTables.rowsOf(SAVED_ROWS).map(({ key, version, data }) => [key, { version, data }]))
     this.#runs.set(run, new SaveRowLoader(run, this.#host))
-    run.inherit(ledger, (key) => contents.get(key) ?? WORLD_ROW)
+    run.inherit(stateTables, (key) => contents.get(key) ?? WORLD_ROW)
     return { save: run, lastSave: run.finish(how, true) }
   }
 

@@ -148,10 +148,11 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
 }
 
 /** A world that has used up its ticks wakes at tick 1. Its timers keep their time. Returns the tick of the world. */
-function countAnewIfDue({ tick, ledger }: RoomReplica): number {
+function countAnewIfDue({ tick, stateTables }: RoomReplica): number {
   if (tick < LAST_TICK) return tick
-  for (const timer of ledger.rowsOf(TIMERS)) Object.assign(timer, { dueTick: Math.max(1, timer.dueTick - tick + 1) })
-  for (const effect of ledger.rowsOf(EFFECTS)) Object.assign(effect, { tick: 1 })
+  for (const timer of stateTables.rowsOf(TIMERS))
+    Object.assign(timer, { dueTick: Math.max(1, timer.dueTick - tick + 1) })
+  for (const effect of stateTables.rowsOf(EFFECTS)) Object.assign(effect, { tick: 1 })
   return 1
 }
 

@@ -33,10 +33,10 @@ export function dryRunWorld(next: NextVersion, saved: Content): WorldDryRun {
   }
 }
 
-function contentOf(next: NextVersion, { head, match, ledger, tick }: RoomReplica): Content {
+function contentOf(next: NextVersion, { head, match, stateTables, tick }: RoomReplica): Content {
   const about = packHead({ ...head, ...forOtherVersions(next.game, next.rules) })
   const journal = runToCompletion(new KeyframeEncoder(match.sim).capture(match.book.attributes))
   const level = packedLevelOf(match.sim.world)?.bytes
-  const world = { tick, about, journal, session: packNotes(worldNotesOf(ledger)), ...(level && { level }) }
-  return runToCompletion(packWorld(runToCompletion(withWayBack(next, world)), ledger.of(ASIDE).size > 0))
+  const world = { tick, about, journal, session: packNotes(worldNotesOf(stateTables)), ...(level && { level }) }
+  return runToCompletion(packWorld(runToCompletion(withWayBack(next, world)), stateTables.of(ASIDE).size > 0))
 }

@@ -61,7 +61,7 @@ export class WorldLoader {
       const { version, data } = this.#state.row
       if (data === null) return true
       const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, { version, data })
-      this.#state = { name: 'reading', job: options.longWork.start(work) }
+      this.#state = { name: 'reading', job: options.slicedJobs.start(work) }
     }
     if (this.#state.name === 'reading' && this.#state.job.isDone && this.#wake(parts, this.#state.job)) return true
     if (this.#state.name !== 'refused') return false

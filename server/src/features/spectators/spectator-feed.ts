@@ -76,7 +76,7 @@ export class SpectatorFeed {
   private readonly parts: FeedParts
   private readonly options: RoomOptions
   private readonly world: Simulation['world']
-  private readonly news: RoomNotifier
+  private readonly notifier: RoomNotifier
   private readonly limits: SpectatorLimits
   private readonly past: DelayBuffer
   private readonly lifetimes: DelayedLifetimes | undefined
@@ -93,15 +93,15 @@ export class SpectatorFeed {
 
   constructor(
     { sim, history, lifetimes }: Pick<Match, 'sim' | 'history' | 'lifetimes'>,
-    tools: GameCodecs,
-    news: RoomNotifier,
+    codecs: GameCodecs,
+    notifier: RoomNotifier,
     options: RoomOptions,
     limits: SpectatorLimits,
     onPlainType: MotionMismatchListener,
   ) {
     const { game } = sim
     this.game = game
-    this.news = news
+    this.notifier = notifier
     this.world = sim.world
     this.options = options
     this.limits = limits
@@ -122,12 +122,12 @@ export class SpectatorFeed {
       },
     }
     const sources = { history: this.past, held, events, world, lifetimes: this.lifetimes }
-    this.replication = new Replication(game, tools, sources, options, onPlainType)
+    this.replication = new Replication(game, codecs, sources, options, onPlainType)
     const serverMs = () => options.clock.nowMs() + (options.clusterOffsetMs ?? 0)
     this.parts = {
       ignoredMessages: 0,
       replication: this.replication,
-      tools,
+      codecs,
       serverMs,
       newestTick: () => this.newestTick,
     }
@@ -386,7 +386,7 @@ export class SpectatorFeed {
       said: heard,
       watched: [options.publicSeed, firstTick, first - (heard ?? 0)],
     }
-    const notices = this.news.standingNotices(heard !== undefined)
+    const notices = this.notifier.standingNotices(heard !== undefined)
     connection.sendWelcome(packToClient({ ...welcome, ...roster.first, ...place }), [...roster.more, ...notices])
     spectator.begin(log, next, first)
     snapshots.lastSentTick = before

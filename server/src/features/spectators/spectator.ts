@@ -21,7 +21,7 @@ export interface FeedParts {
   /** How many of the game's messages they have sent. */
   ignoredMessages: number
   readonly replication: Replication
-  readonly tools: GameCodecs
+  readonly codecs: GameCodecs
   serverMs(): number
   newestTick(): number
 }
@@ -78,7 +78,7 @@ export class Spectator implements Participant {
   receiveInput(bytes: Uint8Array): boolean {
     const { player, feed } = this
     if (!player.seated) return true
-    const { inputHead: head, reader: readers } = feed.tools
+    const { inputHead: head, reader: readers } = feed.codecs
     const reader = readers.start(bytes, 1)
     if (!readInputHead(reader, head, Math.max(0, feed.newestTick() - this.delayTicks)) || !reader.ok) return false
     player.input.readHead(head, player.connection.link.ordered)

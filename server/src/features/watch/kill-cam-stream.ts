@@ -52,7 +52,7 @@ export class KillCamStream implements BodyInput {
   readonly events: PlayerViewHistory
   readonly blocks: PlayerViewHistory['blocks']
   readonly #game: CompiledGame
-  readonly #tools: GameCodecs
+  readonly #codecs: GameCodecs
   readonly #head = new KillCamHeader()
   readonly #worlds: readonly Int32Array[]
   #frames = 0
@@ -63,9 +63,9 @@ export class KillCamStream implements BodyInput {
   #unsent: Uint8Array | undefined
   #freeBytes = PIECE_BYTES
 
-  constructor(game: CompiledGame, tools: GameCodecs, screens: PlayerViewHistory, watcher: ServerPlayer) {
+  constructor(game: CompiledGame, codecs: GameCodecs, screens: PlayerViewHistory, watcher: ServerPlayer) {
     this.#game = game
-    this.#tools = tools
+    this.#codecs = codecs
     this.watcher = watcher
     this.events = screens
     this.blocks = screens.blocks
@@ -107,7 +107,7 @@ export class KillCamStream implements BodyInput {
 
   #sendFrame(watch: Watch, tick: number): void {
     const { events: screens } = this
-    const { encoder, memory } = this.#tools
+    const { encoder, memory } = this.#codecs
     const head = this.#head
     this.current = this.#worlds[this.#frames++ % this.#worlds.length] as Int32Array
     saveWorld(screens.world, this.current)
@@ -133,12 +133,12 @@ export class KillCamStream implements BodyInput {
 
   /** Private fields and teams are only in the tail. */
   #writeTail({ secrets, seat }: Watch, at: number): number {
-    const { encoder, memory } = this.#tools
+    const { encoder, memory } = this.#codecs
     return secrets ? encoder.writeTail(seat, this.baseline, this.current, memory.bytes, at, this.blocks) : at
   }
 
   #sendWithHead(end: number): void {
-    const { memory } = this.#tools
+    const { memory } = this.#codecs
     const writer = memory.writer.start(memory.head, FRAGMENT_HEADER_BYTES)
     writeKillCamHeader(writer, this.#head)
     const start = BODY_AT - writer.position

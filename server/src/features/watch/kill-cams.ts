@@ -30,7 +30,7 @@ export class KillCams implements RoomFeature, StateOwner {
   readonly #kept = new ReplicatedTable(WATCHES)
   readonly #match: Match
   readonly #players: readonly ServerPlayer[]
-  readonly #tools: GameCodecs
+  readonly #codecs: GameCodecs
   readonly #interest: Interest | undefined
   readonly #screens: PlayerViewHistory
   readonly #deadlines: KillCamDeadlines | undefined
@@ -38,10 +38,10 @@ export class KillCams implements RoomFeature, StateOwner {
   /** The first tick that has run in this process; -1: none yet. */
   #firstTick = -1
 
-  constructor({ match, players, hooks, timers }: WatchesParts, tools: GameCodecs, interest: Interest | undefined) {
+  constructor({ match, players, hooks, timers }: WatchesParts, codecs: GameCodecs, interest: Interest | undefined) {
     this.#match = match
     this.#players = players
-    this.#tools = tools
+    this.#codecs = codecs
     this.#interest = interest
     this.#screens = new PlayerViewHistory(match, watchedTicksOf(match), interest)
     if (serverDefaults(match.game).watchAfterMove === 'endsWithCallback') this.#deadlines = new KillCamDeadlines(hooks)
@@ -87,7 +87,7 @@ export class KillCams implements RoomFeature, StateOwner {
     const { watched, ticksAgo, secrets, lastTick } = wanted
     let stream = this.#streams.find((known) => known.watcher === watcher)
     if (stream === undefined) {
-      stream = new KillCamStream(this.#match.game, this.#tools, this.#screens, watcher)
+      stream = new KillCamStream(this.#match.game, this.#codecs, this.#screens, watcher)
       this.#streams.push(stream)
     }
     const { watch } = stream
@@ -131,10 +131,12 @@ export class KillCams implements RoomFeature, StateOwner {
    * A copy has no replay buffer. So a delayed watch shows nothing until its delay has passed once more. If less than
    * that is left to show, as in a kill cam, the watch ends.
    */
-  adopt({ ledger }: ResumeContext): void {
+  adopt({ stateTables }: ResumeContext): void {
     const { tick, game } = this.#match
     if (serverDefaults(game).watchAfterMove === 'ends') return
-    for (const { lastTick = Number.POSITIVE_INFINITY, msAgo, ticksAgo, secrets, ...ids } of ledger.rowsOf(WATCHES)) {
+    for (const { lastTick = Number.POSITIVE_INFINITY, msAgo, ticksAgo, secrets, ...ids } of stateTables.rowsOf(
+      WATCHES,
+    )) {
       const watcher = this.#players.find(({ id }) => id === ids.watcher)
       const watched = this.#players.find(({ id }) => id === ids.watched)
       // An upgrade may have shortened the buffer.

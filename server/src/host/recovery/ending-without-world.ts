@@ -13,7 +13,7 @@ import type { HostedGames } from '../hosted-games.ts'
 
 export interface UnreadCopy {
   readonly keyframe: Keyframe
-  readonly ledger: ReplicaStateTables
+  readonly stateTables: ReplicaStateTables
 }
 
 interface EndingOptions extends Omit<EffectsOptions, 'publicSeed'> {
@@ -23,22 +23,22 @@ interface EndingOptions extends Omit<EffectsOptions, 'publicSeed'> {
 
 const COMMITTED: EndCopies = { record() {}, isCommitted: () => true, endOutput() {} }
 
-export function endWithoutWorld({ keyframe, ledger }: UnreadCopy, options: EndingOptions) {
+export function endWithoutWorld({ keyframe, stateTables }: UnreadCopy, options: EndingOptions) {
   const { id, games, saves, timer, log } = options
   const head = unpackHead(keyframe.about)
   const rules = { ...games.named(head?.game ?? '')?.rules.effects, ...saves?.ranking?.effects }
   // Characters are never saved without their persistent world.
-  const isWhole = head?.saves?.world === undefined && ledger.rowsOf(CLOSING)[0]?.stage === 'ended'
-  const { save, lastSave } = saves?.finishCopy(ledger, isWhole ? 'saving' : 'dropping') ?? {}
-  const acceptedTick = isWhole && save !== undefined ? undefined : ledger.rowsOf(RUN)[0]?.acceptedTick
-  for (const effect of ledger.rowsOf(EFFECTS)) {
+  const isWhole = head?.saves?.world === undefined && stateTables.rowsOf(CLOSING)[0]?.stage === 'ended'
+  const { save, lastSave } = saves?.finishCopy(stateTables, isWhole ? 'saving' : 'dropping') ?? {}
+  const acceptedTick = isWhole && save !== undefined ? undefined : stateTables.rowsOf(RUN)[0]?.acceptedTick
+  for (const effect of stateTables.rowsOf(EFFECTS)) {
     const isAccepted = effect.tick <= (acceptedTick ?? effect.tick)
     if (isAccepted && rules[effect.name] !== undefined) continue
     log(givenUpLine(id, effect, isAccepted ? 'this version lacks its function' : 'its match cannot be saved'))
-    ledger.apply([EFFECTS.offNoteOf(effect.id)])
+    stateTables.apply([EFFECTS.offNoteOf(effect.id)])
   }
   const effects = new SideEffectQueue(rules, { ...options, publicSeed: head?.publicSeed ?? 0 })
-  effects.adopt({ ledger })
+  effects.adopt({ stateTables })
   const hooks = { running: 0 }
   const ending = new RoomEnding({ effects, hooks, save, lastSave, timer, released() {} }, COMMITTED)
   ending.start()

@@ -200,9 +200,10 @@ export class RoomRecovery {
   }
 
   #enter(room: ServerRoom, state: RecoveryState): void {
-    const { id, match, end, lifecycle, saves, backup } = room
+    const { id, match, closePolicy, lifecycle, saves, backup } = room
     this.#keep(room, state)
-    if (state.name === 'ending') end.endAt(match.tick, end.reason ?? GAME_ERROR, !state.mayRestore || end.haveHooksRun)
+    if (state.name === 'ending')
+      closePolicy.endAt(match.tick, closePolicy.reason ?? GAME_ERROR, !state.mayRestore || closePolicy.haveHooksRun)
     if (state.name !== 'held') return
     lifecycle.setBlocked('held', true)
     if (saves !== undefined) saves.onRowWanted = () => this.#handle(room, { name: 'row-wanted' })
@@ -227,9 +228,9 @@ export class RoomRecovery {
   }
 
   #decide(room: ServerRoom, event: RecoveryEvent, state = this.stateOf(room)): Decision {
-    const { match, seats, end, forRules } = room
+    const { match, seats, closePolicy, forRules } = room
     const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
-    const mayHold = hasPeople && this.#options.restartMs !== undefined && !end.endsAtOnce
+    const mayHold = hasPeople && this.#options.restartMs !== undefined && !closePolicy.endsAtOnce
     return decide(state, event, this.#factsOf(match.game, forRules.tick, mayHold))
   }
 

@@ -8,9 +8,9 @@ import type { StreamedRoom } from '../standby-stream.ts'
 export async function keepEndFromOlderStandbys(
   store: JournalStore | undefined,
   id: string,
-  { ending, end }: StreamedRoom,
+  { ending, closePolicy }: StreamedRoom,
 ): Promise<void> {
-  if (store?.sync === undefined || end?.barsOlderReleases !== true) return
+  if (store?.sync === undefined || closePolicy?.barsOlderReleases !== true) return
   await ending?.whenCommitted
   if (ending?.state === 'finishing') store.ended(id, ending.whenFinished)
 }

@@ -16,7 +16,7 @@ export const OPERATOR_ACTIONS: Actions = {
     run(args, { room }) {
       const { message, ms } = noticeOf(args)
       refuseUnlessSteady(room)
-      room.news.announcement.set(message, ms)
+      room.notifier.announcement.set(message, ms)
     },
   },
   'notice.all': {
@@ -25,7 +25,7 @@ export const OPERATOR_ACTIONS: Actions = {
     run(args, { host: { runner, announcement } }) {
       const { message, ms } = noticeOf(args)
       Object.assign(announcement, { message, untilMs: runner.loop.nowMs() + ms })
-      for (const { news } of runner.rooms.values()) news.announcement.set(message, ms)
+      for (const { notifier } of runner.rooms.values()) notifier.announcement.set(message, ms)
       return { rooms: runner.rooms.size }
     },
   },
@@ -61,16 +61,16 @@ export const OPERATOR_ACTIONS: Actions = {
 
 /** What is done to a room between its last tick here and its migration would be lost. */
 export function refuseUnlessSteady(room: ServerRoom): void {
-  const { id, time, lifecycle, news, end } = room
-  if (end.reason !== undefined) throw new NetError('BAD_STATE', `the room "${id}" is closing already.`)
-  if ((time.state === 'running' || lifecycle.pause !== undefined) && !news.isMigrating) return
+  const { id, time, lifecycle, notifier, closePolicy } = room
+  if (closePolicy.reason !== undefined) throw new NetError('BAD_STATE', `the room "${id}" is closing already.`)
+  if ((time.state === 'running' || lifecycle.pause !== undefined) && !notifier.isMigrating) return
   if (isHeldHere(room))
     throw new NetError('BAD_STATE', `the room "${id}" is held for a rollback.`, 'Roll back first, or close the room.')
   throw new NetError('NOT_READY', `the room "${id}" is moving, or waits for its shard.`, 'Try again in a second.')
 }
 
-function isHeldHere({ lifecycle, time, news }: ServerRoom): boolean {
-  return lifecycle.isHeld && time.state !== 'stopped' && !news.isMigrating
+function isHeldHere({ lifecycle, time, notifier }: ServerRoom): boolean {
+  return lifecycle.isHeld && time.state !== 'stopped' && !notifier.isMigrating
 }
 
 /** `args.player` is the player's id. A seat could belong to another player by now. */

@@ -96,7 +96,7 @@ function roomsHere(host: RoomHost, { search = '' }: Args) {
     const { id, match, feed, lifecycle } = room
     const { people: players, bots } = host.bots.count(id)
     const spectators = feed?.count ?? 0
-    const state = { isResting: lifecycle.rest.isOn, trouble: host.runner.recovery?.troubleOf(room) }
+    const state = { isResting: lifecycle.idle.isOn, trouble: host.runner.recovery?.troubleOf(room) }
     return { id, game: match.game.id, players, bots, seats: match.seats, spectators, ...state }
   })
   return { count: rooms.length, rooms: shortlist(rooms) }

@@ -15,7 +15,7 @@ export class ReplicaStateTables implements Rows {
     return [...this.of(state).values()]
   }
 
-  /** Returns false if no room can have this state. After that, the ledger must not be used any more. */
+  /** Returns false if no room can have this state. After that, the tables must not be used any more. */
   apply(notes: readonly StateNote[]): boolean {
     for (const note of notes) {
       const state = STATE_OF_KIND.get(note[0])

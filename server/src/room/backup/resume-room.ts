@@ -18,19 +18,20 @@ import { returnCalls } from './upgrade-timers-and-effects.ts'
 export interface NewRoom {
   readonly match: Match
   readonly hooks: HookRunner
-  readonly kept: ReplicatedStateRegistry
+  readonly states: ReplicatedStateRegistry
   readonly output: RoomOutput
   readonly features: FeatureRegistry
 }
 
 /** With `lasts: 'world'`, the room wakes, and keeps the players who wait in it. Throws MALFORMED or SCHEMA_MISMATCH. */
 export function resumeRoom(room: NewRoom, replica: RoomReplica, lasts: 'world' | 'session', late?: Uint8Array): void {
-  const { match, hooks, kept, output, features } = room
+  const { match, hooks, states, output, features } = room
   if (replica.isDamaged || replica.waiting > 0) throw unfit('some of its ticks are damaged or not replayed yet')
   const version = { game: match.game, rules: hooks.rules }
   refuseIncompatible(replica, version)
   // Only shards get a copy that was not converted.
-  const conversion = replica.conversion ?? (HAS_SHARDS ? returnCalls(replica.ledger, version, replica.tick) : undefined)
+  const conversion =
+    replica.conversion ?? (HAS_SHARDS ? returnCalls(replica.stateTables, version, replica.tick) : undefined)
   match.tick = replica.tick
   // Before the first tick, `onCreate` may not be done. It runs again here, so it must find an empty room.
   if (match.tick > 0) {
@@ -39,7 +40,7 @@ export function resumeRoom(room: NewRoom, replica: RoomReplica, lasts: 'world' |
     copySnapshots(match.history, replica.match.history)
     match.attributes.adopt(replica.match.book.attributes)
   }
-  kept.adopt({ ledger: replica.ledger, match: replica.match, late, conversion }, lasts)
+  states.adopt({ stateTables: replica.stateTables, match: replica.match, late, conversion }, lasts)
   output.startAfter(match.tick)
   features.emit('continued', match.tick)
 }

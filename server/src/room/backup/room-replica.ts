@@ -34,7 +34,7 @@ interface Waiting {
 }
 
 interface ReplicaParts {
-  readonly ledger?: ReplicaStateTables
+  readonly stateTables?: ReplicaStateTables
   /** The match and its level, in place of those in the keyframe. */
   readonly match?: Replica
   /** If true, the constructor leaves the world and the level to `reading`. */
@@ -50,7 +50,7 @@ export class RoomReplica implements StandbyReplica {
   /** The match at the newest replayed tick. */
   readonly match: Replica
   /** The room's players, timers, effects and so on, at the newest replayed tick. */
-  readonly ledger: ReplicaStateTables
+  readonly stateTables: ReplicaStateTables
   /** The first tick whose result differed from the owner's. Undefined: none did. */
   diverged: number | undefined
   /** True if a tick could not be read or computed. No room can be restored from this copy then. */
@@ -93,9 +93,9 @@ export class RoomReplica implements StandbyReplica {
     this.reading = this.read(keyframe)
     this.isRead = parts.match !== undefined
     if (!this.isRead && parts.readsLater !== true) runToCompletion(this.reading)
-    this.ledger = parts.ledger ?? new ReplicaStateTables()
+    this.stateTables = parts.stateTables ?? new ReplicaStateTables()
     const notes = unpackNotes(keyframe.session)
-    if (notes === undefined || !this.ledger.apply(notes)) throw malformed('the list of players in a keyframe')
+    if (notes === undefined || !this.stateTables.apply(notes)) throw malformed('the list of players in a keyframe')
     this.newest = keyframe.tick
     this.restsUntil = head.restsUntil
   }
@@ -199,8 +199,9 @@ export class RoomReplica implements StandbyReplica {
     const { tick } = record
     try {
       if (!this.match.apply(record.journal)) this.diverged ??= tick
-      if (this.match.tick !== tick || !this.ledger.apply(record.notes)) throw malformed(`the record of tick ${tick}`)
-      if (record.notes.length > 0) markEndOfTick(this.ledger)
+      if (this.match.tick !== tick || !this.stateTables.apply(record.notes))
+        throw malformed(`the record of tick ${tick}`)
+      if (record.notes.length > 0) markEndOfTick(this.stateTables)
       this.next++
       this.bytes -= record.bytes
     } catch {

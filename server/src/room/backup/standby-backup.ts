@@ -80,7 +80,7 @@ export class StandbyBackup {
   }
 
   /** Call this before `endTick` if the room is going to go idle. `untilTick` is the next tick that is sure to run. */
-  rest(untilTick: number): void {
+  idleUntil(untilTick: number): void {
     if (untilTick > this.parts.match.tick + 1) this.restsUntil = untilTick
   }
 

@@ -19,7 +19,7 @@ import { packNotes } from './state-change-codec.ts'
 export interface CopiedParts extends TrackedParts {
   readonly options: RoomOptions
   readonly hooks: { readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'> }
-  readonly kept: ReplicatedStateRegistry
+  readonly states: ReplicatedStateRegistry
   readonly features: FeatureRegistry
 }
 
@@ -57,7 +57,7 @@ export class StandbyRecorder implements Stepper {
 
   /** `before` has made the copies so far, of a persistent room that had no world yet. */
   constructor(parts: CopiedParts, standbyStream: StandbyStream, before?: StandbyRecorder) {
-    const { match, kept } = parts
+    const { match, states } = parts
     this.parts = parts
     this.standbyStream = standbyStream
     this.inner = match.stepper
@@ -69,14 +69,14 @@ export class StandbyRecorder implements Stepper {
     // The copies of another recorder need a new keyframe, as for a new level.
     this.level = before === undefined && parts.options.isRewound !== true ? match.sim.world.level : {}
     // The first keyframe has all that has happened so far.
-    kept.noteChanges([])
+    states.noteChanges([])
     this.sessionLog = new SessionLog(() => this.sessionNotes())
   }
 
   /** An effect that began between two ticks waits for the next record, which has what the player has given for it. */
   private sessionNotes(): StateNote[] {
-    const { match, time, kept } = this.parts
-    const notes = kept.notes('session')
+    const { match, time, states } = this.parts
+    const notes = states.notes('session')
     const isTicking = this.tick > this.firstTick && time.state !== 'stopped' && !match.isOver
     return isTicking ? notes.filter((note) => !isEffectAfter(note, this.tick)) : notes
   }
@@ -95,7 +95,7 @@ export class StandbyRecorder implements Stepper {
     this.restsUntil = restsUntil
     this.taker.look()
     this.notes.length = 0
-    this.parts.kept.noteChanges(this.notes)
+    this.parts.states.noteChanges(this.notes)
     const { stream, standbyStream } = this
     if (!this.isCopied) stream.begin()
     const length = this.isCopied ? stream.writeTick(this.taker.notes, mode) : 0

@@ -53,7 +53,7 @@ export interface NextVersion {
   readonly ArrivingCharacters?:
     | (new (
         next: NextVersion,
-        copy: Pick<RoomReplica, 'match' | 'ledger'>,
+        copy: Pick<RoomReplica, 'match' | 'stateTables'>,
       ) => CharacterUpgrade)
     | undefined
 }
@@ -62,7 +62,7 @@ export interface NextVersion {
 interface CharacterUpgrade {
   addTo(conversion: SchemaConversion): this
   checkCopies(converted: Replica): this
-  keep(ledger: RoomReplica['ledger']): void
+  keep(stateTables: RoomReplica['stateTables']): void
 }
 
 const NO_UPGRADE = 'the rules have no `upgrade`'
@@ -102,10 +102,10 @@ export type Upgraded = RoomReplica & {
 
 /** Returns why the match of a copy cannot go on under this version, or undefined. */
 export function refusalOf(
-  { head, ledger }: Pick<RoomReplica, 'head' | 'ledger'>,
+  { head, stateTables }: Pick<RoomReplica, 'head' | 'stateTables'>,
   next: NextVersion,
 ): string | undefined {
-  return ledger.refusal(next) ?? savesProblem(next.rules, head.saves)
+  return stateTables.refusal(next) ?? savesProblem(next.rules, head.saves)
 }
 
 /** Whether running matches move to this version. */
@@ -188,20 +188,20 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
   return Object.assign(runToCompletion(upgradeReplica(next, origin, old)), before)
 }
 
-/** Converts a match that is in memory. The result takes over the ledger of `old`. Throws UpgradeRefusal. */
+/** Converts a match that is in memory. The result takes over the state tables of `old`. Throws UpgradeRefusal. */
 export function* upgradeReplica(
   next: NextVersion,
   origin: Origin,
-  old: Pick<RoomReplica, 'head' | 'match' | 'ledger'> & { readonly restsUntil?: number | undefined },
+  old: Pick<RoomReplica, 'head' | 'match' | 'stateTables'> & { readonly restsUntil?: number | undefined },
 ): IncrementalWork<RoomReplica> {
   const { game, rules } = next
   const { from, back, isSaved = false, tick = old.match.tick } = origin
   if (!(isSaved || allowsUpgrade(next))) throw new UpgradeRefusal(NO_UPGRADE)
-  const { ledger } = old
+  const { stateTables } = old
   const own = functionsOf(rules)
   const isCurrent = isSaved && isSameVersion(from, game)
   // Before its first tick, a room may have no level yet, and a persistent room has no world. `onCreate` then runs again.
-  const aside = tick > 0 && (isSaved || old.head.saves?.world !== undefined) ? asideOf(ledger) : undefined
+  const aside = tick > 0 && (isSaved || old.head.saves?.world !== undefined) ? asideOf(stateTables) : undefined
   const conversion = new SchemaConversion({
     from,
     to: game,
@@ -212,7 +212,7 @@ export function* upgradeReplica(
     rules,
     aside,
   })
-  upgradeCalls(ledger, next, conversion, tick)
+  upgradeCalls(stateTables, next, conversion, tick)
   const problem = refusalOf(old, next)
   if (problem !== undefined) throw new UpgradeRefusal(problem)
   const characters = next.ArrivingCharacters && new next.ArrivingCharacters(next, old).addTo(conversion)
@@ -228,7 +228,7 @@ export function* upgradeReplica(
   yield 0
   yield* upgradeMatch({ sim: old.match.sim, book: old.match.book, tick }, match, conversion, check)
   if (packedLevel !== undefined) useLevel(match.sim.world, packedLevel.data)
-  keepAside(ledger, conversion)
+  keepAside(stateTables, conversion)
   const {
     definition: _definition,
     buildName: _buildName,
@@ -243,13 +243,13 @@ export function* upgradeReplica(
   const about = packHead({ ...head, ...physics, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
   if (conversion.lasts && conversion.hasChanged) {
     const journal = yield* new KeyframeEncoder(match.sim).capture(match.book.attributes)
-    const bytes = about.length + journal.length + packNotes(worldNotesOf(ledger)).length + (level?.length ?? 0)
+    const bytes = about.length + journal.length + packNotes(worldNotesOf(stateTables)).length + (level?.length ?? 0)
     if (bytes > MAX_WORLD_BYTES) throw tooLarge(`it would have ${bytes} bytes`, MAX_WORLD_BYTES, conversion)
   }
-  if (!readsOldMessages(from, conversion.described)) ledger.rowsOf(SESSIONS).forEach(forgetSaid)
+  if (!readsOldMessages(from, conversion.described)) stateTables.rowsOf(SESSIONS).forEach(forgetSaid)
   const keyframe = { tick, about, journal: new Uint8Array(0), session: packNotes([]), ...(level && { level }) }
-  const replica = new RoomReplica(game, keyframe, NO_CLOCK, { ledger, match })
-  characters?.checkCopies(replica.match).keep(ledger)
+  const replica = new RoomReplica(game, keyframe, NO_CLOCK, { stateTables, match })
+  characters?.checkCopies(replica.match).keep(stateTables)
   replica.isUpgraded = true
   replica.conversion = { hasChanged: conversion.hasChanged, cuts: conversion.cuts }
   replica.restsUntil = old.restsUntil

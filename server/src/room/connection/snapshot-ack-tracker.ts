@@ -16,7 +16,7 @@ export const FULL = -1
 
 interface Arrival {
   readonly receivedAtMs: number
-  readonly plausibility: { readonly followsStall: boolean }
+  readonly suspicion: { readonly followsStall: boolean }
 }
 
 export class SnapshotAckTracker {
@@ -79,7 +79,7 @@ export class SnapshotAckTracker {
   }
 
   /** Learns which snapshot the client has. Returns by how many ticks it is too new: above 0, it was never sent. */
-  acknowledge(head: InputMessageHead, { receivedAtMs, plausibility }: Arrival, ordered: boolean): number {
+  acknowledge(head: InputMessageHead, { receivedAtMs, suspicion }: Arrival, ordered: boolean): number {
     const { ackTick } = head
     this.prior.onDecoded(ackTick)
     if (ackTick <= this.ackTick || ackTick <= (this.fragments?.newestTick ?? -1)) return 0
@@ -94,7 +94,7 @@ export class SnapshotAckTracker {
     if (!ordered)
       this.quality.onAcknowledged(receivedAtMs, this.ackTick < 0 ? 0 : this.sent.countBetween(this.ackTick, ackTick))
     this.ackTick = ackTick
-    if (plausibility.followsStall) return 0
+    if (suspicion.followsStall) return 0
     this.rtt.add(rttMs)
     if (receivedAtMs >= this.qualityDueMs) {
       this.qualityDueMs = receivedAtMs + QUALITY_EVERY_MS

@@ -139,8 +139,8 @@ export class SideEffectQueue implements StateOwner {
     this.effects.note(notes, which)
   }
 
-  adopt({ ledger }: Pick<ResumeContext, 'ledger'>): void {
-    for (const effect of ledger.rowsOf(EFFECTS)) {
+  adopt({ stateTables }: Pick<ResumeContext, 'stateTables'>): void {
+    for (const effect of stateTables.rowsOf(EFFECTS)) {
       this.ids.inherit(effect.id)
       this.keep(effect, packedBytes(effect.data))
     }

@@ -23,12 +23,12 @@ export interface IdleParts {
   readonly time: RoomTickClock
   readonly rules: UntypedRules
   readonly seats: Seats
-  readonly kept: ReplicatedStateRegistry
-  readonly news: RoomNotifier
+  readonly states: ReplicatedStateRegistry
+  readonly notifier: RoomNotifier
   readonly output: RoomOutput
   readonly backup: StandbyBackup
   readonly features: FeatureRegistry
-  readonly end: RoomClosePolicy
+  readonly closePolicy: RoomClosePolicy
 }
 
 /** An idle room runs a tick at least this often. So it also notices changes outside of it, such as in a module's variable. */
@@ -71,7 +71,7 @@ export class IdleController {
     this.awakeBecause = movement || this.pendingWork() || (mayReact ? 'the attributes change' : '')
     if (this.awakeBecause !== '') return
     this.untilTick = this.deadline(tick)
-    backup.rest(this.untilTick)
+    backup.idleUntil(this.untilTick)
   }
 
   /** Call this at the very end of a tick. */
@@ -90,7 +90,7 @@ export class IdleController {
     if (!this.isOn) return
     this.isOn = false
     this.lock(UNLOCKED)
-    const { match, seats, features, output, backup, end } = this.parts
+    const { match, seats, features, output, backup, closePolicy } = this.parts
     const skipped = tick - match.tick
     if (skipped <= 0) return
     features.emit('skipped', match.tick, tick)
@@ -100,7 +100,7 @@ export class IdleController {
       if (player.snapshots.idle.tick >= 0) assumeSnapshotsAcked(player, match)
     }
     if (seats.disconnected.count > 0) seats.disconnected.updateAwayTicks(tick)
-    end.skip(skipped)
+    closePolicy.skip(skipped)
     output.skipTo(tick)
     backup.skipTo(tick)
   }
@@ -121,9 +121,9 @@ export class IdleController {
 
   /** Returns why not even players may go idle, or ''. */
   private idleBlocker(): string {
-    const { rules, seats, news } = this.parts
+    const { rules, seats, notifier } = this.parts
     if (rules.rests === false) return 'rules.rests is false'
-    if (news.isMigrating) return 'the room is about to move'
+    if (notifier.isMigrating) return 'the room is about to move'
     // The functions of `interest` can read anything, so what a player sees can change in a still world.
     const hasViewers = rules.interest !== undefined && seats.players.length > seats.disconnected.count
     return hasViewers ? 'the rules have interest' : ''
@@ -131,28 +131,28 @@ export class IdleController {
 
   /** Returns why the next tick must run although the world is still, or ''. */
   private pendingWork(): string {
-    const { rules, match, time, seats, kept, features, backup, end } = this.parts
+    const { rules, match, time, seats, states, features, backup, closePolicy } = this.parts
     if (time.state === 'paused') return 'the room is paused'
     if (rules.onTick !== undefined && rules.rests !== true) return 'the rules have onTick'
     for (let i = 0; i < seats.players.length; i++)
       if (!isIdle(seats.players[i] as ServerPlayer, match.tick)) return 'a player is awake'
     if (seats.disconnected.hasChanges || time.batchTicks > 1) return 'a player is awake'
-    if (kept.busyBecause !== '') return kept.busyBecause
+    if (states.busyBecause !== '') return states.busyBecause
     if (features.busyBecause !== '') return features.busyBecause
-    if (end.reason !== undefined) return 'the room ends'
+    if (closePolicy.reason !== undefined) return 'the room ends'
     if (time.pace.governor.level > 0) return 'the room is overloaded'
     return backup.mayRest ? '' : 'a copy of the room needs each tick'
   }
 
   /** Returns the next tick in which something is sure to happen. */
   private deadline(tick: number): number {
-    const { time, seats, kept, end } = this.parts
+    const { time, seats, states, closePolicy } = this.parts
     const { rate, tickZeroMs } = time.handle
     let untilMs = time.dueMs(tick) + MAX_IDLE_MS
     for (const player of seats.players) untilMs = Math.min(untilMs, seats.disconnected.of(player)?.untilMs ?? untilMs)
     for (const reservation of seats.free.reservations.values()) untilMs = Math.min(untilMs, reservation.untilMs)
     const byClock = Math.floor(((untilMs - tickZeroMs) * rate) / 1000)
-    return Math.max(tick + 1, kept.dueBy(Math.min(byClock, tick + end.ticksLeft)))
+    return Math.max(tick + 1, states.dueBy(Math.min(byClock, tick + closePolicy.ticksLeft)))
   }
 }
 

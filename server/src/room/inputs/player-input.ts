@@ -41,7 +41,7 @@ interface Schedule {
 export class PlayerInput {
   readonly buffer: InputBuffer
   readonly idle: AfkTimer
-  readonly plausibility: CheatSuspicionCounters
+  readonly suspicion: CheatSuspicionCounters
   /** Which moment of the match the player's screen showed at each input. */
   readonly stamps: ViewStampValidator
   readonly timing: ViewTiming = { lagMs: 0, marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
@@ -67,8 +67,8 @@ export class PlayerInput {
     this.snapshots = snapshots
     this.neverRepeats = game.tickRate > MAX_REPEATING_RATE
     this.receivedAtMs = nowMs
-    this.plausibility = new CheatSuspicionCounters(game.tickRate, game.presses.length)
-    this.buffer = new InputBuffer(game, options.tick, options, this.plausibility)
+    this.suspicion = new CheatSuspicionCounters(game.tickRate, game.presses.length)
+    this.buffer = new InputBuffer(game, options.tick, options, this.suspicion)
     this.idle = new AfkTimer(game)
     this.stamps = new ViewStampValidator(snapshots.sent, options.window, 1000 / game.tickRate, 1000 / game.snapshotRate)
   }
@@ -91,16 +91,16 @@ export class PlayerInput {
   }
 
   /** Reads an input message. `tick` is the newest that has run. Returns false if the message is malformed. */
-  receive(bytes: Uint8Array, tools: GameCodecs, tick: number, schedule: Schedule, ordered: boolean): boolean {
+  receive(bytes: Uint8Array, codecs: GameCodecs, tick: number, schedule: Schedule, ordered: boolean): boolean {
     const { buffer } = this
     const { ring } = buffer
-    const { inputHead: head } = tools
+    const { inputHead: head } = codecs
     const newestBefore = ring.newestTick
-    const result = tools.inputCodec.decode(tools.reader.start(bytes, 1), head, ring, tick)
+    const result = codecs.inputCodec.decode(codecs.reader.start(bytes, 1), head, ring, tick)
     if (result === 'malformed') return false
     this.readHead(head, ordered)
     if (result === 'far') {
-      this.plausibility.note(INPUT_IGNORED, 1, Math.max(0, head.newestTick - tick))
+      this.suspicion.note(INPUT_IGNORED, 1, Math.max(0, head.newestTick - tick))
       return true
     }
     this.hasPlayed = true
@@ -134,9 +134,9 @@ export class PlayerInput {
 
   /** Learns about the connection and the client's screen from the first fields of an input message. */
   readHead(head: InputMessageHead, ordered: boolean): void {
-    const { plausibility, timing, snapshots } = this
-    plausibility.messages++
-    if (head.contradicts) plausibility.note(INPUT_CONTRADICTS, 1, 1)
+    const { suspicion, timing, snapshots } = this
+    suspicion.messages++
+    if (head.contradicts) suspicion.note(INPUT_CONTRADICTS, 1, 1)
     // Ignore repeated copies of a message: the client measures its round trip with the first one.
     if (head.newestTick !== this.receivedTick) {
       this.receivedTick = head.newestTick
@@ -147,7 +147,7 @@ export class PlayerInput {
       snapshots.quality.onRepeat(this.receivedAtMs)
     }
     const invented = snapshots.acknowledge(head, this, ordered)
-    if (invented > 0) plausibility.note(ACK_IMPOSSIBLE, 1, invented)
+    if (invented > 0) suspicion.note(ACK_IMPOSSIBLE, 1, invented)
     const { meanMs, jitterMs } = snapshots.rtt
     timing.rttMs = meanMs
     timing.jitterMs = Math.min(jitterMs, MAX_TRUSTED_JITTER_MS)
@@ -155,7 +155,7 @@ export class PlayerInput {
     const delayOverMs = this.stamps.clampDelay(timing)
     // On a slow connection, the client rightly shows other players with a long delay. So do not judge this delay before
     // a round trip was measured.
-    if (delayOverMs > 0 && snapshots.ackTick >= 0) plausibility.note(DELAY_TOO_LONG, 1, delayOverMs)
+    if (delayOverMs > 0 && snapshots.ackTick >= 0) suspicion.note(DELAY_TOO_LONG, 1, delayOverMs)
     timing.marginMs = this.buffer.usualMarginMs
   }
 
@@ -166,7 +166,7 @@ export class PlayerInput {
       this.idle.update(sim, seat, false)
       return tick
     }
-    this.plausibility.startTick(tick)
+    this.suspicion.startTick(tick)
     const inputTick = this.buffer.resolve(tick, seat, sim, this.stamps, this.timing)
     this.idle.update(sim, seat, this.buffer.neutral)
     return inputTick

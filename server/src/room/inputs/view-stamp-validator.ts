@@ -108,10 +108,10 @@ export class ViewStampValidator {
   }
 
   /** Updates `timing.lagMs` from a message with the newest acknowledgement. */
-  updateViewLag({ newestTick, ackTick, ackHoldMs }: InputMessageHead, timing: ViewTiming, trip: RttEstimator): void {
+  updateViewLag({ newestTick, ackTick, ackHoldMs }: InputMessageHead, timing: ViewTiming, rtt: RttEstimator): void {
     const { tickMs } = this
     const sinceAckMs = (newestTick - ackTick) * tickMs
-    const playingMs = sinceAckMs - ackHoldMs - trip.baseMs / 2 + timing.delayMs
+    const playingMs = sinceAckMs - ackHoldMs - rtt.baseMs / 2 + timing.delayMs
     // Inputs wait for their ticks, or arrive in a burst, so a longer lag fades only gradually.
     const fadedMs = timing.lagMs - Math.max(0, newestTick - this.lagTick) * tickMs * LAG_FADE
     timing.lagMs = Math.max(1, playingMs, sinceAckMs - EXTRAPOLATED_MS, fadedMs)

@@ -20,7 +20,7 @@ export interface ClosingParts {
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
   readonly features: FeatureRegistry
-  readonly end: RoomClosePolicy
+  readonly closePolicy: RoomClosePolicy
   readonly seats: Seats
   readonly inbox: MessageInbox
   readonly output: RoomOutput
@@ -38,7 +38,7 @@ export function closeRoom(
   reason: CloseReason,
   isStopping: boolean,
 ): RoomEnding {
-  const { match, hooks, timers, effects, features, end, output } = parts
+  const { match, hooks, timers, effects, features, closePolicy, output } = parts
   const { saves } = features.services
   const { id, standby, timer, onEffectsDone } = options
   // A copy from before the first tick begins anew, so it needs no end.
@@ -46,13 +46,13 @@ export function closeRoom(
   match.isOver = true
   match.inTick = false
   const endOutput = output.finish(hasCopies && !isStopping)
-  effects.beginEnd(end.stage === 'unknown' || end.stage === 'unrecorded', end.repeatedEnd)
+  effects.beginEnd(closePolicy.stage === 'unknown' || closePolicy.stage === 'unrecorded', closePolicy.repeatedEnd)
   const isDisposing = runLastHooks(parts, reason, isStopping && standby?.returnsAfterStop === true)
   features.emit('ended', 'closed', reason)
   timers.stop(saves?.head.world !== undefined)
-  end.reason = reason
-  end.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'
-  end.barsOlderReleases ||= end.stage === 'reverted'
+  closePolicy.reason = reason
+  closePolicy.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'
+  closePolicy.barsOlderReleases ||= closePolicy.stage === 'reverted'
   const copies = hasCopies ? copiesOf(parts, options, endOutput, isDisposing) : undefined
   copies?.record('end')
   // A closure over `options` would keep the room in memory.
@@ -63,25 +63,25 @@ export function closeRoom(
 
 /** Returns whether an `async` `onDispose` still runs. `returns`: the room comes back, and is disposed again. */
 function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): boolean {
-  const { match, hooks, effects, features, end, seats, inbox } = parts
+  const { match, hooks, effects, features, closePolicy, seats, inbox } = parts
   const { saves } = features.services
   const isRefused = saves?.run.state === 'lost'
-  const callsRules = !isRefused && !end.haveHooksRun
+  const callsRules = !isRefused && !closePolicy.haveHooksRun
   if (isRefused) effects.dropAfter(saves.run.acceptedTick)
   if (callsRules && reason.code !== 'INTERNAL') inbox.finishAll()
   inbox.clear()
   seats.end(reason, callsRules)
   if (!callsRules || saves?.isWaking === true) return false
-  const [{ effectCalls }, { running }] = [end, hooks.calls]
+  const [{ effectCalls }, { running }] = [closePolicy, hooks.calls]
   match.occasion = returns ? undefined : END_OF_MATCH
   hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
   match.occasion = undefined
-  end.barsOlderReleases = end.effectCalls > effectCalls
+  closePolicy.barsOlderReleases = closePolicy.effectCalls > effectCalls
   return hooks.calls.running > running
 }
 
 function copiesOf(
-  { backup, end }: ClosingParts,
+  { backup, closePolicy }: ClosingParts,
   { id, standby, mayAct, log }: RoomOptions,
   endOutput: EndCopies['endOutput'],
   isDisposing: boolean,
@@ -91,7 +91,7 @@ function copiesOf(
     endOutput,
     isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
     record(what) {
-      if (isDisposing && what === 'added') end.barsOlderReleases = true
+      if (isDisposing && what === 'added') closePolicy.barsOlderReleases = true
       try {
         const tick = backup.recordEnd()
         if (what !== 'dropped') recordedTick = tick

@@ -45,24 +45,28 @@ export function markEndOfTick(copy: Rows): void {
   for (const row of copy.rowsOf(CLOSING)) row.stage ??= 'unrecorded'
 }
 
-export function closingState(end: RoomClosePolicy): StateOwner {
+export function closingState(closePolicy: RoomClosePolicy): StateOwner {
   return {
     state: CLOSING,
     note(notes) {
-      if (end.reason === undefined) return
-      const stage = end.stage === 'unknown' ? undefined : end.stage
-      const { barsOlderReleases, savedTick } = end
-      notes.push(CLOSING.noteOf({ message: end.reason.message.slice(0, 1000), stage, barsOlderReleases, savedTick }))
+      if (closePolicy.reason === undefined) return
+      const stage = closePolicy.stage === 'unknown' ? undefined : closePolicy.stage
+      const { barsOlderReleases, savedTick } = closePolicy
+      notes.push(
+        CLOSING.noteOf({ message: closePolicy.reason.message.slice(0, 1000), stage, barsOlderReleases, savedTick }),
+      )
       if (barsOlderReleases) notes.push(REFUSED_BY_OLDER)
     },
-    adopt({ ledger, match }) {
-      for (const { message, stage = 'unknown', barsOlderReleases = false, savedTick } of ledger.rowsOf(CLOSING)) {
-        end.stage = stage
-        end.savedTick = savedTick
-        end.barsOlderReleases = barsOlderReleases
+    adopt({ stateTables, match }) {
+      for (const { message, stage = 'unknown', barsOlderReleases = false, savedTick } of stateTables.rowsOf(CLOSING)) {
+        closePolicy.stage = stage
+        closePolicy.savedTick = savedTick
+        closePolicy.barsOlderReleases = barsOlderReleases
         if (stage === 'unknown')
-          end.repeatedEnd = new RepeatedEnd(ledger.rowsOf(EFFECTS).filter(({ tick }) => tick === match.tick))
-        end.endAt(match.tick, { code: 'ROOM_CLOSED', message }, end.haveHooksRun)
+          closePolicy.repeatedEnd = new RepeatedEnd(
+            stateTables.rowsOf(EFFECTS).filter(({ tick }) => tick === match.tick),
+          )
+        closePolicy.endAt(match.tick, { code: 'ROOM_CLOSED', message }, closePolicy.haveHooksRun)
       }
     },
   }

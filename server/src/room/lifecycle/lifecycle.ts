@@ -41,11 +41,11 @@ export interface LifecycleParts {
   readonly time: RoomTickClock
   readonly hooks: HookRunner
   readonly seats: Seats
-  readonly arrived: InputPacketQueue
+  readonly inputQueue: InputPacketQueue
   readonly output: RoomOutput
-  readonly news: RoomNotifier
+  readonly notifier: RoomNotifier
   readonly features: FeatureRegistry
-  readonly rest: { readonly isOn: boolean; readonly awakeBecause: string; wakeAll(): void }
+  readonly idle: { readonly isOn: boolean; readonly awakeBecause: string; wakeAll(): void }
 }
 
 /** An `async` `onCreate` or `onRestore` that has not been dealt with yet. */
@@ -100,8 +100,8 @@ export class Lifecycle {
     this.options = options
   }
 
-  get rest(): LifecycleParts['rest'] {
-    return this.parts.rest
+  get idle(): LifecycleParts['idle'] {
+    return this.parts.idle
   }
 
   get isHeld(): boolean {
@@ -197,7 +197,7 @@ export class Lifecycle {
   bestStopMs(nowMs: number): number {
     if (this.isHeld) return nowMs
     this.pause?.end()
-    this.parts.rest.wakeAll()
+    this.parts.idle.wakeAll()
     const { match, time } = this.parts
     const { ticksPerSnapshot } = match.game
     const ticksSince = match.tick % ticksPerSnapshot
@@ -216,16 +216,16 @@ export class Lifecycle {
    * that are under way, and uses them up. Returns `nowMs` when that is done, or else when to call this again.
    */
   closeInputs(nowMs: number): number {
-    const { match, time, seats, arrived, news, hooks } = this.parts
+    const { match, time, seats, inputQueue, notifier, hooks } = this.parts
     if (this.isHeld) return nowMs
     this.pause?.end()
-    this.parts.rest.wakeAll()
+    this.parts.idle.wakeAll()
     if (this.upgradeInputBarrier === undefined) {
       this.upgradeInputBarrier = new UpgradeInputBarrier(seats.players, nowMs)
-      news.pauseClients(UPGRADING)
+      notifier.pauseClients(UPGRADING)
     }
     if (!time.areInputsClosed && !this.upgradeInputBarrier.haveArrived(seats.players, nowMs)) return nowMs + POLL_MS
-    arrived.drain()
+    inputQueue.drain()
     time.areInputsClosed = true
     const isOpen = ({ input: { buffer }, messages }: ServerPlayer) =>
       buffer.ring.newestTick > match.tick ||
@@ -237,7 +237,7 @@ export class Lifecycle {
   /** Takes inputs and messages again, because the migration or the upgrade was called off. */
   openInputs(): void {
     this.parts.hooks.calls.stopWaiting()
-    if (this.upgradeInputBarrier !== undefined) this.parts.news.resumeClients()
+    if (this.upgradeInputBarrier !== undefined) this.parts.notifier.resumeClients()
     this.upgradeInputBarrier = undefined
     this.parts.time.areInputsClosed = false
   }
@@ -246,9 +246,9 @@ export class Lifecycle {
   stop(): StoppedRoom {
     const { match, time, seats, output } = this.parts
     this.pause?.end()
-    this.parts.rest.wakeAll()
+    this.parts.idle.wakeAll()
     seats.reconnecting.cancel()
-    this.parts.arrived.close()
+    this.parts.inputQueue.close()
     time.handle.pause()
     output.stop()
     seats.refuseJoining(MIGRATING)
@@ -260,10 +260,10 @@ export class Lifecycle {
 
   /** Continues the room on this shard under a new epoch, because its migration has failed. */
   stay(epoch: EpochTriple): void {
-    const { match, time, seats, output, news } = this.parts
+    const { match, time, seats, output, notifier } = this.parts
     if (time.state !== 'stopped' || match.isOver) return
     this.options.epoch = epoch
-    news.migrationFailed()
+    notifier.migrationFailed()
     this.openInputs()
     output.renew(epoch, RENEWED)
     seats.redial(RENEWED)
@@ -320,7 +320,7 @@ export class Lifecycle {
     if (this.parts.features.services.saves?.isWaking === true) return
     if (this.isRestored) return this.postponed(skippedTicks, `its way to this shard. ${USUAL}`)
     this.parts.time.pace.log.shifted(skippedTicks)
-    this.parts.news.notify({ t: 'notice', kind: 'timeline' }, true)
+    this.parts.notifier.notify({ t: 'notice', kind: 'timeline' }, true)
   }
 
   cancel(): void {
@@ -335,7 +335,7 @@ export class Lifecycle {
     const ms = Math.round((skippedTicks * 1000) / this.parts.match.game.tickRate)
     const message = `the room continues ${ms} ms later than planned, because it waited for ${why}.`
     log({ level: 'warn', event: 'timeline-shifted', message, room: id })
-    this.parts.news.notify({ t: 'notice', kind: 'timeline' }, true)
+    this.parts.notifier.notify({ t: 'notice', kind: 'timeline' }, true)
   }
 }
 

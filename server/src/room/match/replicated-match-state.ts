@@ -39,8 +39,8 @@ export class LobbyListingState implements StateOwner {
     if (which === 'changes') this.#noted = listing
   }
 
-  adopt({ ledger }: ResumeContext): void {
-    for (const { listing } of ledger.rowsOf(LISTING)) this.#match.listing = listing
+  adopt({ stateTables }: ResumeContext): void {
+    for (const { listing } of stateTables.rowsOf(LISTING)) this.#match.listing = listing
   }
 }
 
@@ -69,7 +69,7 @@ export class RandomGeneratorState implements StateOwner {
     if (which === 'changes') this.#noted = now
   }
 
-  adopt({ ledger }: ResumeContext): void {
-    for (const { a, b, c, d } of ledger.rowsOf(RANDOM)) this.#random.restore([a, b, c, d])
+  adopt({ stateTables }: ResumeContext): void {
+    for (const { a, b, c, d } of stateTables.rowsOf(RANDOM)) this.#random.restore([a, b, c, d])
   }
 }

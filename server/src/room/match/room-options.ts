@@ -35,7 +35,7 @@ export interface RoomOptions {
   readonly caller?: Caller | undefined
   readonly clock: { nowMs(): number }
   /** Packs and reads large worlds and levels between the ticks of all rooms. */
-  readonly longWork: TimeSlicedJobs
+  readonly slicedJobs: TimeSlicedJobs
   /** An empty room ends after this time. */
   readonly idleMs: number
   /** How long a player keeps its seat after its connection is lost; 0: it leaves at once. */

@@ -35,7 +35,7 @@ export interface AppliedMessage {
 
 interface WaitingMessage extends AppliedMessage {
   readonly byteLength: number
-  readonly allowance: MessageQuota
+  readonly quota: MessageQuota
   /** No earlier tick applies it. */
   readonly tick: number
 }
@@ -96,23 +96,23 @@ export class MessageInbox {
     index: number,
     values: Readonly<Record<string, unknown>>,
     byteLength: number,
-    allowance: MessageQuota,
+    quota: MessageQuota,
   ): boolean {
     const { messages } = player
     if (messages.areDropped || this.match.isOver) return true
-    const isFull = messages.waiting >= allowance.maxMessages || messages.waitingBytes + byteLength > allowance.maxBytes
+    const isFull = messages.waiting >= quota.maxMessages || messages.waitingBytes + byteLength > quota.maxBytes
     if (isFull && this.time.state === 'running') return false
-    if (isFull || !allowance.keep(byteLength)) {
+    if (isFull || !quota.keep(byteLength)) {
       messages.areDropped = true
       this.dropping.push(player)
       return true
     }
     messages.waiting++
     messages.waitingBytes += byteLength
-    const message = { player, index, values, byteLength, allowance, tick: this.time.tickOfArrival(this.match.tick) }
+    const message = { player, index, values, byteLength, quota, tick: this.time.tickOfArrival(this.match.tick) }
     const backlog = this.backlogs.get(player)
     if (backlog !== undefined) backlog.push(message)
-    else if (messages.due < this.maxPerTick && allowance.apply(byteLength, this.time.nowMs())) this.plan(message)
+    else if (messages.due < this.maxPerTick && quota.apply(byteLength, this.time.nowMs())) this.plan(message)
     else this.backlogs.set(player, [message])
     return true
   }
@@ -193,7 +193,7 @@ export class MessageInbox {
     for (const [player, backlog] of backlogs) {
       let count = 0
       for (const message of backlog) {
-        if (count >= max || !message.allowance.apply(message.byteLength, nowMs)) break
+        if (count >= max || !message.quota.apply(message.byteLength, nowMs)) break
         this.plan(message)
         count++
       }
@@ -202,10 +202,10 @@ export class MessageInbox {
     }
   }
 
-  private release({ player, byteLength, allowance }: WaitingMessage): void {
+  private release({ player, byteLength, quota }: WaitingMessage): void {
     player.messages.waiting--
     player.messages.waitingBytes -= byteLength
-    allowance.release(byteLength)
+    quota.release(byteLength)
   }
 
   private apply(message: WaitingMessage): void {

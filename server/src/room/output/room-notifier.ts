@@ -28,7 +28,7 @@ export interface NotifierParts {
   readonly players: readonly ServerPlayer[]
   readonly changes: AttributeBroadcast
   readonly features: FeatureRegistry
-  readonly groups?: TickBatching
+  readonly batching?: TickBatching
 }
 
 const PAUSED = { t: 'notice', kind: 'paused', message: 'The match is paused.' }
@@ -124,14 +124,14 @@ export class RoomNotifier {
   announceMove(url: string): void {
     this.parts.time.handle.wake()
     this.migrationUrl = url
-    this.parts.groups?.moves(url !== '', this.parts.match.tick)
+    this.parts.batching?.moves(url !== '', this.parts.match.tick)
     this.broadcast({ t: 'moving', url })
   }
 
   /** Call this when a migration has failed. Players are not told, because they have to connect again. */
   migrationFailed(): void {
     this.migrationUrl = ''
-    this.parts.groups?.moves(false, this.parts.match.tick)
+    this.parts.batching?.moves(false, this.parts.match.tick)
   }
 
   /**

@@ -21,13 +21,13 @@ export interface OutputParts {
   readonly match: Match
   readonly time: RoomTickClock
   readonly players: readonly ServerPlayer[]
-  readonly news: RoomNotifier
+  readonly notifier: RoomNotifier
   readonly replication: Replication
   readonly features: FeatureRegistry
   /** Undefined in a room without standbys. */
   readonly commit: OutputCommit | undefined
   /** `reason` is set if the room ends after this tick. */
-  readonly end: { readonly reason: CloseReason | undefined }
+  readonly closePolicy: { readonly reason: CloseReason | undefined }
 }
 
 /** How often clients learn how many of their messages were handled. They learn it sooner if they may wait for it. */
@@ -159,13 +159,13 @@ export class RoomOutput {
 
   /** Call this after each tick, once the tick is in the history and was sent to the standbys. */
   endTick(tick: number): void {
-    const { news, features, commit, time } = this.parts
+    const { notifier, features, commit, time } = this.parts
     this.tick = tick
     // If this shard has lost its lease during this tick, it sends nothing now.
     const maySend = this.mayAct()
     if (maySend) {
       this.sendShortLived(tick - 1)
-      news.changes.tellAll()
+      notifier.changes.tellAll()
       this.sendMessageAcks(tick % this.messageAckTicks === 0)
       if (this.dismissed.length > 0) this.disconnectDismissed()
     }
@@ -211,9 +211,9 @@ export class RoomOutput {
 
   private sendSnapshots(tick: number, behind: number): void {
     // `finish` sends the last one.
-    const { match, replication, players, time, end } = this.parts
+    const { match, replication, players, time, closePolicy } = this.parts
     const { governor } = time.pace
-    if (end.reason !== undefined) return
+    if (closePolicy.reason !== undefined) return
     const { ticksPerSnapshot } = match.game
     // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, a packet would have to contain the whole world.
     const divisor = Math.min(governor.snapshotDivisor, Math.floor(MAX_WINDOW_TICKS / ticksPerSnapshot))

@@ -15,7 +15,7 @@ export function prefetch(players: readonly ServerPlayer[]): void {
     if (player === undefined) continue
     const { input, snapshots, connection, known } = player
     sum += input.receivedAtMs + snapshots.lastSentAtMs + connection.bytesSent + known.changes
-    sum += input.buffer.usualMarginMs + input.timing.rttMs + input.stamps.older + input.plausibility.messages
+    sum += input.buffer.usualMarginMs + input.timing.rttMs + input.stamps.older + input.suspicion.messages
     sum += snapshots.sent.newest + snapshots.rtt.meanMs + snapshots.quality.uplinkLoss
     sum += input.buffer.sinceSnapshot.minMarginMs + input.idle.ms + snapshots.idle.tick
   }

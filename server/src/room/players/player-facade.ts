@@ -136,7 +136,7 @@ export class PlayerFacade implements Player {
 
   get stats(): PlayerStats {
     const { connection, snapshots, input } = this.#parts
-    const { totals } = input.plausibility
+    const { totals } = input.suspicion
     const seconds = Math.max(1, (this.#clock.nowMs() - this.#joinedAtMs) / 1000)
     return {
       rttMs: snapshots.rtt.meanMs,

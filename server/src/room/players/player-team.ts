@@ -84,10 +84,10 @@ export class PlayerTeams implements StateOwner {
   }
 
   /** Shards up to 0.3.0 do not note teams. The world's column or the roster has them then. */
-  adopt({ ledger }: ResumeContext): void {
+  adopt({ stateTables }: ResumeContext): void {
     const { game, ints } = this.#world
     for (const player of this.#players) {
-      const noted = ledger.of(TEAMS).get(player.seat)?.team as number | undefined
+      const noted = stateTables.of(TEAMS).get(player.seat)?.team as number | undefined
       this.#put(
         player,
         noted ?? (game.teams?.of(ints, player.seat) || this.#ranked()?.teamOf(player.who.identity)) ?? 0,

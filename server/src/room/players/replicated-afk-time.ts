@@ -28,11 +28,11 @@ export function idleTimeState(match: Match, players: readonly ServerPlayer[]): S
       }
       rows.note(notes, which)
     },
-    adopt({ ledger }) {
+    adopt({ stateTables }) {
       for (const { seat, input } of players) {
         // This takes the restored input as the last change.
         input.idle.update(match.sim, seat, false)
-        input.idle.ticks = match.tick - (ledger.of(IDLE_TIMES).get(seat)?.sinceTick ?? match.tick)
+        input.idle.ticks = match.tick - (stateTables.of(IDLE_TIMES).get(seat)?.sinceTick ?? match.tick)
       }
     },
   }

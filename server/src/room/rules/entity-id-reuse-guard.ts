@@ -14,15 +14,15 @@ const CHECK_EVERY_TICKS = 4_096
 export class EntityIdReuseGuard {
   readonly #match: Match
   readonly #players: readonly ServerPlayer[]
-  readonly #kept: ReplicatedStateRegistry
+  readonly #states: ReplicatedStateRegistry
   readonly #keys = new Set<number>()
   #checkedTick = -CHECK_EVERY_TICKS
   #askedTick = -1
 
-  constructor(match: Match, players: readonly ServerPlayer[], kept: ReplicatedStateRegistry) {
+  constructor(match: Match, players: readonly ServerPlayer[], states: ReplicatedStateRegistry) {
     this.#match = match
     this.#players = players
-    this.#kept = kept
+    this.#states = states
   }
 
   has(key: number): boolean {
@@ -44,7 +44,7 @@ export class EntityIdReuseGuard {
     const { attributes, sim } = this.#match
     this.#checkedTick = tick
     this.#keys.clear()
-    this.#add([this.#kept.notes('world'), attributes.now, this.#players.map((player) => player.attributes.now)])
+    this.#add([this.#states.notes('world'), attributes.now, this.#players.map((player) => player.attributes.now)])
     this.#addWorld(sim.world)
   }
 

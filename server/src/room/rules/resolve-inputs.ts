@@ -28,23 +28,23 @@ export function resolveInputs(
     if (releases instanceof ReleaseLog) releases.isDirect[player.seat] = player.input.direct === undefined ? 0 : 1
     const inputTick = player.input.resolve(tick, player.seat, sim)
     origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)
-    if (player.input.plausibility.raised !== 0) raiseSuspicions(hookRunner, player, tick)
+    if (player.input.suspicion.raised !== 0) raiseSuspicions(hookRunner, player, tick)
   }
 }
 
 function raiseSuspicions(hookRunner: HookRunner, player: ServerPlayer, tick: number): void {
-  const { plausibility } = player.input
-  if (hookRunner.rules.onSuspicion === undefined) return plausibility.clearRaised()
-  const { raised } = plausibility
+  const { suspicion } = player.input
+  if (hookRunner.rules.onSuspicion === undefined) return suspicion.clearRaised()
+  const { raised } = suspicion
   const { clockDriftPct } = player.connection.client
   const claim = clockDriftPct === undefined ? undefined : { claimedClockDriftPct: clockDriftPct }
   const suspicions: Suspicion[] = []
   for (const [index, kind] of SUSPICION_KINDS.entries()) {
     if ((raised & (1 << index)) === 0) continue
-    const [count, share] = [plausibility.totals[index] ?? 0, plausibility.shareOf(index)]
-    suspicions.push({ kind, tick, count, share, amount: plausibility.amountOf(index), ...claim })
+    const [count, share] = [suspicion.totals[index] ?? 0, suspicion.shareOf(index)]
+    suspicions.push({ kind, tick, count, share, amount: suspicion.amountOf(index), ...claim })
   }
-  plausibility.clearRaised()
+  suspicion.clearRaised()
   for (const what of suspicions)
     if (!player.connection.isEnding)
       hookRunner.call('onSuspicion', player, (rules, room) => rules.onSuspicion?.(room, player.forRules, what))

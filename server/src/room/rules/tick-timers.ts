@@ -133,8 +133,8 @@ export class TickTimers implements StateOwner {
   }
 
   /** Overdue timers run in the next tick. */
-  adopt({ ledger }: ResumeContext): void {
-    for (const timer of ledger.rowsOf(TIMERS)) this.startNamed(timer)
+  adopt({ stateTables }: ResumeContext): void {
+    for (const timer of stateTables.rowsOf(TIMERS)) this.startNamed(timer)
     this.options.adoptedTimers?.set(this.options.id, this)
   }
 

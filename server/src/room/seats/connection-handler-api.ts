@@ -11,7 +11,7 @@ export interface Participant {
   readonly player: ServerPlayer
   readonly roomId: string
   /** Keeps input messages until the room's next tick. Undefined for spectators, whose messages are read at once. */
-  readonly arrived?: InputPacketQueue
+  readonly inputQueue?: InputPacketQueue
   /** True if messages over this connection are ignored, because the player has left or has another connection. */
   readonly ended: boolean
   /** Call this when a message shows that the client has received its welcome. */
@@ -25,7 +25,7 @@ export interface Participant {
     index: number,
     values: Readonly<Record<string, unknown>>,
     byteLength: number,
-    allowance: MessageQuota,
+    quota: MessageQuota,
   ): boolean
   /** The time by which clients set their clock, in ms. In a cluster it is the same on all shards. */
   serverMs(): number

@@ -115,9 +115,9 @@ export class OutgoingPlayerTransfers implements StateOwner {
   }
 
   /** Also removes the players who have left, but still have their seats in the copy. */
-  adopt({ ledger, match }: ResumeContext): void {
+  adopt({ stateTables, match }: ResumeContext): void {
     const lastTickMs = match.book.epochMs + (match.tick * 1000) / match.sim.game.tickRate
-    for (const { departure } of ledger.rowsOf(DEPARTURES)) {
+    for (const { departure } of stateTables.rowsOf(DEPARTURES)) {
       const leftMs = departure.untilMs - this.#options.graceMs - SLACK_MS
       const player = this.#playerOf(departure.player)
       // This player may not have heard of its destination. Like a seat, that must outlast the time without a server.

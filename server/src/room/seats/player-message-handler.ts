@@ -20,10 +20,10 @@ export interface SeatParts {
   readonly match: Match
   readonly time: RoomTickClock
   readonly seats: Seats
-  readonly arrived: InputPacketQueue
+  readonly inputQueue: InputPacketQueue
   readonly inbox: MessageInbox
   readonly replication: Replication
-  readonly tools: GameCodecs
+  readonly codecs: GameCodecs
 }
 
 export class PlayerMessageHandler implements Participant {
@@ -46,8 +46,8 @@ export class PlayerMessageHandler implements Participant {
     this.roomId = roomId
   }
 
-  get arrived(): InputPacketQueue {
-    return this.parts.arrived
+  get inputQueue(): InputPacketQueue {
+    return this.parts.inputQueue
   }
 
   get ended(): boolean {
@@ -67,12 +67,12 @@ export class PlayerMessageHandler implements Participant {
   /** Returns false if the input message is malformed. Ignores it before the player's first tick and after the end. */
   receiveInput(bytes: Uint8Array): boolean {
     const { player } = this
-    const { match, time, seats, replication, tools } = this.parts
+    const { match, time, seats, replication, codecs } = this.parts
     if (!player.seated || match.isOver || time.areInputsClosed) return true
     time.handle.wake()
-    if (!player.input.receive(bytes, tools, match.tick, time, this.link.ordered)) return false
-    if (player.snapshots.ackTick < 0) replication.adoptBaseline(player, tools.inputHead.ackTick, !this.isPreconnected)
-    replication.readHead(player, tools.inputHead)
+    if (!player.input.receive(bytes, codecs, match.tick, time, this.link.ordered)) return false
+    if (player.snapshots.ackTick < 0) replication.adoptBaseline(player, codecs.inputHead.ackTick, !this.isPreconnected)
+    replication.readHead(player, codecs.inputHead)
     if (player.input.hasPlayed) seats.hasPlayed = true
     seats.reconnecting.inputReceived(player)
     return true
@@ -89,10 +89,10 @@ export class PlayerMessageHandler implements Participant {
     index: number,
     values: Readonly<Record<string, unknown>>,
     byteLength: number,
-    allowance: MessageQuota,
+    quota: MessageQuota,
   ): boolean {
     this.player.stay.wakeRoom?.()
-    return this.parts.inbox.receive(this.player, index, values, byteLength, allowance)
+    return this.parts.inbox.receive(this.player, index, values, byteLength, quota)
   }
 
   serverMs(): number {

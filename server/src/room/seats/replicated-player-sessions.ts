@@ -143,10 +143,10 @@ export class ReplicatedPlayerSessions implements StateOwner {
     return { code, message: message.slice(0, 1000), untilMs: this.#parts.time.shared(untilMs), sinceTick }
   }
 
-  adopt({ ledger, match: copy, late }: ResumeContext): void {
+  adopt({ stateTables, match: copy, late }: ResumeContext): void {
     const { match, seats } = this.#parts
     const { players } = copy.book
-    const sessions = ledger.of(SESSIONS)
+    const sessions = stateTables.of(SESSIONS)
     if (players.size !== sessions.size) throw unfit('its list of players does not match its list of sessions')
     for (const [seat, { id, attributes }] of players) {
       const session = sessions.get(seat)

@@ -41,8 +41,8 @@ export class ReplicatedReservations implements StateOwner {
     if (which === 'changes' && notes.length > count) this.#noted = now.size === 0 ? undefined : new Map(now)
   }
 
-  adopt({ ledger }: ResumeContext): void {
-    for (const one of ledger.rowsOf(RESERVATIONS))
+  adopt({ stateTables }: ResumeContext): void {
+    for (const one of stateTables.rowsOf(RESERVATIONS))
       this.#reservations.set(one.seat, { ...one, untilMs: one.untilMs - this.#time.shared(0) })
   }
 }

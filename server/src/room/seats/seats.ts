@@ -47,9 +47,9 @@ export interface SeatsParts {
   readonly match: Match
   readonly time: RoomTickClock
   readonly hooks: HookRunner
-  readonly arrived: InputPacketQueue
+  readonly inputQueue: InputPacketQueue
   readonly inbox: MessageInbox
-  readonly news: RoomNotifier
+  readonly notifier: RoomNotifier
   readonly teams: PlayerTeams
   readonly features: FeatureRegistry
   /** Undefined in a room without standbys. */
@@ -168,7 +168,7 @@ export class Seats {
   /** Returns whether a client with the right resume token may continue as this player. */
   mayResume(player: ServerPlayer): boolean {
     // Inputs that came over the old connection still count, and a malformed one costs the seat.
-    this.parts.arrived.drain()
+    this.parts.inputQueue.drain()
     const { seated, leaveReason } = player
     const { endReason } = player.connection
     const isEnding = endReason !== undefined && !RECONNECTABLE_CODES.has(endReason.code)
@@ -180,7 +180,7 @@ export class Seats {
    * connected to this shard before the room moved here.
    */
   resume(player: ServerPlayer, link: Link, heard?: number, goesOn = false): void {
-    const { time, match, news } = this.parts
+    const { time, match, notifier } = this.parts
     const { connection, who } = player
     time.handle.markActive()
     const wasMissing = this.reconnecting.missing.delete(player)
@@ -193,7 +193,7 @@ export class Seats {
     }
     if (goesOn) connection.messages.assumeSentArrived()
     player.reconnect(link, match.tick, time.nowMs(), goesOn)
-    news.sendWelcome(player, match.tick + 1, { heard, keepsToken: wasMissing })
+    notifier.sendWelcome(player, match.tick + 1, { heard, keepsToken: wasMissing })
     if (wasMissing) this.reconnecting.connected(player)
   }
 
@@ -250,7 +250,7 @@ export class Seats {
     this.lateMs += lostMs
     if (this.lateMs < STALL_MS) return
     this.lateMs = 0
-    for (const { away, input } of this.players) if (!away) input.plausibility.excuse()
+    for (const { away, input } of this.players) if (!away) input.suspicion.excuse()
   }
 
   /** How long the room has run, without the time for which it stood still. */
@@ -340,8 +340,8 @@ export class Seats {
     player.hasSat = true
     if (reservation !== undefined && this.free.reservations.get(seat) === reservation)
       this.free.reservations.delete(seat)
-    this.parts.news.changes.joined(player)
-    this.parts.news.sendWelcome(player, this.parts.match.tick)
+    this.parts.notifier.changes.joined(player)
+    this.parts.notifier.sendWelcome(player, this.parts.match.tick)
     this.parts.features.emit('joined', player)
   }
 
@@ -356,7 +356,7 @@ export class Seats {
 
   private hideFromRules(player: ServerPlayer): void {
     player.seated = false
-    this.parts.news.changes.left(player)
+    this.parts.notifier.changes.left(player)
     this.seated.delete(player.seat)
   }
 
@@ -411,7 +411,7 @@ export class Seats {
 
   /** Removes all players because the room ends. Calls `onLeave` for all players whose `onJoin` has run. */
   end(reason: CloseReason, callsRules = true): void {
-    const { changes } = this.parts.news
+    const { changes } = this.parts.notifier
     for (const player of this.players) {
       player.stay.state = 'leaving'
       if (player.seated && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)

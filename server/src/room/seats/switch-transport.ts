@@ -8,7 +8,7 @@ import { REPLACED, type SeatsParts } from './seats.ts'
  * a delta against the acknowledged one, because a full snapshot would lack the events in between.
  */
 export function switchTransport(
-  { time, match, news }: Pick<SeatsParts, 'time' | 'match' | 'news'>,
+  { time, match, notifier }: Pick<SeatsParts, 'time' | 'match' | 'notifier'>,
   player: ServerPlayer,
   link: Link,
   heard?: number,
@@ -27,5 +27,5 @@ export function switchTransport(
     snapshots.lastSentTick = link.ordered ? ackTick : lastSentTick
     snapshots.wantsFull = false
   }
-  news.sendWelcome(player, match.tick + 1, { heard, keepsToken: false })
+  notifier.sendWelcome(player, match.tick + 1, { heard, keepsToken: false })
 }

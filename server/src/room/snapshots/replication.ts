@@ -108,14 +108,14 @@ export class Replication {
 
   constructor(
     game: CompiledGame,
-    tools: GameCodecs,
+    codecs: GameCodecs,
     sources: ReplicationSources,
     options: Pick<RoomOptions, 'stuckMs' | 'fullFramesPerSecond' | 'epoch'>,
     onMotionMismatch: MotionMismatchListener,
   ) {
     this.game = game
-    this.encoder = tools.encoder
-    this.memory = tools.memory
+    this.encoder = codecs.encoder
+    this.memory = codecs.memory
     this.history = sources.history
     this.world = sources.world
     this.lifetimes = sources.lifetimes
@@ -123,7 +123,7 @@ export class Replication {
     this.interest = sources.interest
     if (sources.interest !== undefined) this.batch = new PacketBatch(this.memory, game.maxPlayers)
     this.baselines = new BaselineSelector(game, sources.history, options)
-    this.learner = sources.interest === undefined ? tools.learner : undefined
+    this.learner = sources.interest === undefined ? codecs.learner : undefined
     if (this.learner !== undefined && hasSecrets(game)) this.changingSnapshots = 0
     this.onMotionMismatch = onMotionMismatch
     this.tag = epochTag(options.epoch)

@@ -47,7 +47,7 @@ export interface ConversionReport {
 
 /** What a new room gets from the room before it. */
 export interface ResumeContext {
-  readonly ledger: Rows
+  readonly stateTables: Rows
   readonly match: Replica
   /** After a planned migration: the inputs that the old owner had not used. */
   readonly late?: Uint8Array | undefined

@@ -122,7 +122,7 @@ export class ReplicatedTable<Row extends object, Kept extends Row = Row> impleme
     this.#changed.clear()
   }
 
-  adopt(this: ReplicatedTable<Row>, { ledger }: ResumeContext): void {
-    for (const row of ledger.rowsOf(this.state)) this.set(row)
+  adopt(this: ReplicatedTable<Row>, { stateTables }: ResumeContext): void {
+    for (const row of stateTables.rowsOf(this.state)) this.set(row)
   }
 }

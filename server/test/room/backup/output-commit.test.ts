@@ -131,9 +131,9 @@ describe('a room with standbys', () => {
     const from = client.messages.length
     client.control({ t: 'ping', id: 7 })
     stream.urls = ['ws://other']
-    core.news.standbyChanged()
-    core.news.announceMove('ws://third')
-    core.news.serverStops(1000)
+    core.notifier.standbyChanged()
+    core.notifier.announceMove('ws://third')
+    core.notifier.serverStops(1000)
     server.run(20)
     expect(client.messages.slice(from)).toMatchObject([
       { t: 'standby', urls: ['ws://other'] },

@@ -56,9 +56,9 @@ describe('the replica of a room', () => {
     const other = new RoomReplica(game, now, clock)
     expect(replica.hash()).toBe(other.hash())
     expect(replica.hash()).toBe(core.lifecycle.stop().hash)
-    expect(rowsOf(replica.ledger)).toEqual(rowsOf(other.ledger))
-    expect(replica.ledger.of(SESSIONS).get(1)?.said).toHaveLength(70)
-    expect(replica.ledger.of(SESSIONS).get(2)?.away).toMatchObject({ code: 'CONNECTION_LOST' })
+    expect(rowsOf(replica.stateTables)).toEqual(rowsOf(other.stateTables))
+    expect(replica.stateTables.of(SESSIONS).get(1)?.said).toHaveLength(70)
+    expect(replica.stateTables.of(SESSIONS).get(2)?.away).toMatchObject({ code: 'CONNECTION_LOST' })
   })
 
   it('refuses records out of order, and more than 600 ticks or 8 MB that wait to be replayed', () => {
@@ -109,7 +109,7 @@ describe('the replica of a room', () => {
   })
 })
 
-describe('the ledger', () => {
+describe('ReplicaStateTables', () => {
   const seat = fc.integer({ min: 1, max: 6 })
   const count = fc.integer({ min: 0, max: 9 })
   const hash = fc.option(fc.uint8Array({ minLength: 32, maxLength: 32 }))
@@ -134,10 +134,10 @@ describe('the ledger', () => {
   it('gets the same state from packed notes, also if each comes twice', () => {
     fc.assert(
       fc.property(fc.array(note, { maxLength: 60 }), (notes) => {
-        const [ledger, again] = [new ReplicaStateTables(), new ReplicaStateTables()]
-        expect(ledger.apply(notes)).toBe(true)
+        const [stateTables, again] = [new ReplicaStateTables(), new ReplicaStateTables()]
+        expect(stateTables.apply(notes)).toBe(true)
         expect(again.apply(unpackNotes(packNotes(notes.flatMap((one) => [one, one]))) ?? [])).toBe(true)
-        expect(rowsOf(again)).toEqual(rowsOf(ledger))
+        expect(rowsOf(again)).toEqual(rowsOf(stateTables))
       }),
     )
   })

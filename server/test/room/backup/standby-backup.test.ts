@@ -31,7 +31,7 @@ it('a standby computes the same match from the copy and the ticks that it gets',
   replica.replay(Number.POSITIVE_INFINITY)
   expect([replica.tick, replica.diverged, replica.hash()]).toEqual([30, undefined, expect.any(Number)])
   expect(replica.match.sim.world.ints).toEqual(match.sim.world.ints)
-  expect(replica.ledger.rowsOf(TIMERS)).toMatchObject([{ name: 'bell', dueTick: 69, data: { loud: true } }])
+  expect(replica.stateTables.rowsOf(TIMERS)).toMatchObject([{ name: 'bell', dueTick: 69, data: { loud: true } }])
 })
 
 it('a room without standbys cannot be copied, and says why', () => {

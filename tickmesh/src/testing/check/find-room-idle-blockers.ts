@@ -15,7 +15,7 @@ export async function findIdleBlockers(options: ScratchRoomOptions): Promise<Pro
     if (room === undefined || options.rules.rests === false || room.seats.players.length === 0) return undefined
     const reader = trackReader(room)
     await side.run(1 / options.game.tickRate, 0)
-    const { awakeBecause: reason } = room.lifecycle.rest
+    const { awakeBecause: reason } = room.lifecycle.idle
     // A timer may just have woken the player.
     if (reason === '' || reason.startsWith('a player')) return undefined
     const { because, remedy } = whyNotIdle(reason, room.match)

@@ -64,7 +64,7 @@ export class ResumableMatch {
   copy(): MatchCopy | undefined {
     const { room } = this.match
     if (room === undefined || room.match.tick === 0) return undefined
-    room.lifecycle.rest.wakeAll()
+    room.lifecycle.idle.wakeAll()
     return { keyframe: structuredClone(room.backup.keyframe('for-restart')), requests: [...this.#requests] }
   }
 
