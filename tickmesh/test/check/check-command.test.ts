@@ -1,7 +1,5 @@
 // @module-tag long
 import { execFile } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
@@ -78,11 +76,11 @@ it('tickmesh check does not give the all-clear without TypeScript', async () => 
 it('tickmesh check names the file that imports a package for browsers', async () => {
   const project = new SampleProject(new URL('sharing-game', import.meta.url))
   onTestFinished(() => project.remove())
-  const write = (path: string, text: string) => writeFileSync(join(project.folder, 'src', path), text)
-  mkdirSync(join(project.folder, 'src/node_modules/engine'), { recursive: true })
-  write('node_modules/engine/package.json', '{ "name": "engine" }')
-  write('node_modules/engine/index.js', 'window.engine = {}')
-  write('hero.ts', "import 'engine'")
+  project.write({
+    'node_modules/engine/package.json': '{ "name": "engine" }',
+    'node_modules/engine/index.js': 'window.engine = {}',
+    'src/hero.ts': "import 'engine'",
+  })
   project.change('src/game.ts', 'let speed = 1', "import './hero.ts'; let speed = 1")
   const { code, output } = await tickmesh(project.folder, 'check')
   expect([code, output]).toEqual([1, expect.stringMatching(/src\/hero\.ts: .*"engine" needs a browser/)])
