@@ -18,6 +18,7 @@ import { openWebSocket } from '#websocket'
 import { atOrAbort } from '../platform/abortable-timer.ts'
 import { remedyFor } from './connect-error-hints.ts'
 import { withDefaultPath } from './default-path.ts'
+import { joinCancelled } from './join-cancelled.ts'
 import type { WebSocketLike } from './websocket-like.ts'
 
 /** @internal */
@@ -47,7 +48,7 @@ export function connectWebSocket(url: string, options: ConnectOptions): Promise<
   checkOptions('connectWebSocket', options)
   const { scheduler, signal, timeoutMs = 10_000 } = options
   return new Promise((resolve, reject) => {
-    if (signal?.aborted) return reject(cancelled())
+    if (signal?.aborted) return reject(joinCancelled())
     let tried = url
     let socket: WebSocketLike
     let cause = ''
@@ -81,17 +82,13 @@ export function connectWebSocket(url: string, options: ConnectOptions): Promise<
     }
     connect()
     const stopWaiting = atOrAbort(scheduler, scheduler.now() + timeoutMs, signal, () => {
-      if (signal?.aborted) reject(cancelled())
+      if (signal?.aborted) reject(joinCancelled())
       else fail(`did not answer within ${Math.round(timeoutMs)} ms`)
       socket.onopen = null
       socket.onclose = null
       socket.close()
     })
   })
-}
-
-function cancelled(): NetError {
-  return new NetError('LEFT', 'connecting was cancelled by `signal`. Connect again with a new one.', '')
 }
 
 function open(url: string): WebSocketLike {

@@ -1,13 +1,14 @@
 /** `join`: connects to a server and resolves to a room to play in, with the real clock, timers, sockets and display. */
+
 import { type Game, type LobbyPlace, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared'
 import { checkOptions, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
+import { joinCancelled } from '../connection/join-cancelled.ts'
 import {
   type ConnectionRoute,
   DEFAULT_TIMEOUT_MS,
   enterRoom,
   type HandshakeOptions,
   helloOf,
-  joinCancelled,
   rejoinOptions,
 } from '../room/join-handshake.ts'
 

@@ -26,8 +26,6 @@ const BUSY_MS = 200
 /** After that, what has arrived meanwhile gets this long to be read, before the server counts as silent. */
 const READ_MS = 250
 
-const NOBODY = () => {}
-
 export class ConnectionStallNotifier {
   readonly #report: (stall: Stall) => void
   #sinceMs = Number.NaN
@@ -37,7 +35,7 @@ export class ConnectionStallNotifier {
   /** When play stopped after the page was busy, if that was not reported yet. */
   #suspectedMs = Number.NaN
 
-  constructor(report: (stall: Stall) => void = NOBODY) {
+  constructor(report: (stall: Stall) => void = () => {}) {
     this.#report = report
   }
 

@@ -94,8 +94,7 @@ export class FramePresenter {
   drawNewestTick(): boolean {
     const { prediction } = this
     let { present } = prediction
-    if (prediction.pendingPresses && prediction.isLate)
-      present = prediction.pendingPresses.shown(present, prediction.tick)
+    if (prediction.preview && prediction.isLate) present = prediction.preview.shown(present, prediction.tick)
     return this.#compose(0, present, present)
   }
 

@@ -137,8 +137,7 @@ export class RoomClient {
 
   /** True while the match runs, and its snapshots are recent enough to predict from. */
   inSync(nowMs: number): boolean {
-    const state = this.#stateAt(nowMs)
-    return state === 'blocked' || state === 'idle' || state === 'playing'
+    return this.#canTick(nowMs) || this.#stateAt(nowMs) === 'blocked'
   }
 
   /**
@@ -229,7 +228,7 @@ export class RoomClient {
 
   #advanceIdle(nowMs: number): void {
     const { idle, snapshots, timeline } = this
-    const isNew = idle.follow(timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs)
+    const isNew = idle.follow(this.#shownTickAt(nowMs))
     if (!idle.isOn) return
     // If the player wakes now, the first snapshot needs a round trip. The server is not silent until then.
     timeline.linkReplaced(nowMs + this.#clock.delayMs)
@@ -238,9 +237,11 @@ export class RoomClient {
   }
 
   #dropOldEvents(nowMs: number): void {
-    if (this.events === undefined) return
-    const shownTick = this.timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs
-    this.events.oldestTick = Math.floor(shownTick) - this.#game.tickRate
+    if (this.events !== undefined) this.events.oldestTick = Math.floor(this.#shownTickAt(nowMs)) - this.#game.tickRate
+  }
+
+  #shownTickAt(nowMs: number): number {
+    return this.timeline.tickAt(nowMs) - this.display.playback.delayMs / this.#tickMs
   }
 
   /** Asks for a full snapshot: in the next input message or, if none is sent for now, in a message of its own. */
@@ -311,18 +312,29 @@ export class RoomClient {
   runTicks(nowMs: number): number {
     if (this.#isOver) return nowMs + this.#tickMs
     this.#advanceClocks(nowMs)
-    const state = this.#stateAt(nowMs)
-    if (state === 'joining') return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
-    const isFirst = this.prediction.inputs.newestTick < 0
-    if (this.#awaitsStallNotice(nowMs) || state === 'paused' || state === 'stalled') {
+    if (this.#stateAt(nowMs) === 'joining') return nowMs + Math.min(MAX_WAIT_MS, this.#tickMs)
+    const { prediction } = this
+    const isFirst = prediction.inputs.newestTick < 0
+    if (this.#awaitsStallNotice(nowMs) || !this.inSync(nowMs)) {
       this.#sender.flush(nowMs)
       if (!isFirst) this.#markStalled(nowMs)
       return nowMs + this.#tickMs
     }
-    this.#runDueTicks(isFirst, nowMs)
-    const ahead = this.prediction.inputTick + 1 - this.#inputTickAt(nowMs)
+    const due = this.#dueTick(nowMs)
+    // An idle client may leave out any number of ticks. That is no stall.
+    if (this.idle.isOn && due - prediction.inputTick > CATCH_UP_MS / this.#tickMs) prediction.skipTo(due - 1)
+    const behind = due - prediction.inputTick
+    const jumps = (isFirst || behind > CATCH_UP_MS / this.#tickMs) && !prediction.blocked
+    if (jumps) this.#jumpTo(due, isFirst, nowMs)
+    while (prediction.inputTick < due && !prediction.blocked) this.#runTick(nowMs)
+    if (this.timeline.isAhead(nowMs)) this.accumulator.stalled = true
+    if (prediction.blocked) this.#sender.flush(nowMs)
+    if (prediction.blocked && prediction.inputTick < due) this.#markStalled(nowMs)
+    else if (!isFirst && !this.timeline.isAhead(nowMs) && this.#stall.resume(nowMs, jumps ? behind - 1 : 0))
+      this.counts.resyncs++
+    const ahead = prediction.inputTick + 1 - this.#inputTickAt(nowMs)
     this.#sender.repeatIfDue(nowMs)
-    const waitMs = Math.min(MAX_WAIT_MS, this.prediction.blocked ? this.#tickMs : ahead * this.#tickMs)
+    const waitMs = Math.min(MAX_WAIT_MS, prediction.blocked ? this.#tickMs : ahead * this.#tickMs)
     return Math.max(nowMs + 1, Math.min(nowMs + waitMs, this.#sender.repeatMs))
   }
 
@@ -342,33 +354,16 @@ export class RoomClient {
     this.lead.advance(nowMs, this.#link.movingMs, reserveMs, this.counts.reserveMs)
   }
 
-  #runDueTicks(isFirst: boolean, nowMs: number): void {
-    const { prediction } = this
-    const due = this.#dueTick(nowMs)
-    // An idle client may leave out any number of ticks. That is no stall.
-    if (this.idle.isOn && due - prediction.inputTick > CATCH_UP_MS / this.#tickMs) prediction.skipTo(due - 1)
-    const behind = due - prediction.inputTick
-    const jumps = (isFirst || behind > CATCH_UP_MS / this.#tickMs) && !prediction.blocked
-    if (jumps) this.#jumpTo(due, isFirst, nowMs)
-    while (prediction.inputTick < due && !prediction.blocked) this.#runTick(nowMs)
-    if (this.timeline.isAhead(nowMs)) this.accumulator.stalled = true
-    if (prediction.blocked) this.#sender.flush(nowMs)
-    if (prediction.blocked && prediction.inputTick < due) this.#markStalled(nowMs)
-    else if (!isFirst && !this.timeline.isAhead(nowMs) && this.#stall.resume(nowMs, jumps ? behind - 1 : 0))
-      this.counts.resyncs++
-  }
-
   /**
    * A datagram can overtake the notice that the server has stalled, and then looks like the end of an outage. So before
    * presses expire on a late snapshot, play waits a moment for that notice, or for a snapshot that is on time.
    */
   #awaitsStallNotice(nowMs: number): boolean {
-    const { accumulator } = this
     if (
       this.#link.ordered ||
-      !accumulator.stalled ||
+      !this.accumulator.stalled ||
       !this.inSync(nowMs) ||
-      !accumulator.hasOld(this.#pressMs(nowMs, 0))
+      !this.accumulator.hasOld(this.#pressMs(nowMs, 0))
     ) {
       this.#noticeDueMs = Number.POSITIVE_INFINITY
       return false

@@ -108,7 +108,7 @@ export class RollbackPrediction {
   /** The client predicts at most this far ahead of the newest snapshot. Then it waits for the next one. */
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
-  readonly pendingPresses: PendingPressPreview | undefined
+  readonly preview: PendingPressPreview | undefined
   #partial: PartialPrediction | undefined
   readonly #game: CompiledGame
   readonly #sim: Simulation
@@ -185,7 +185,7 @@ export class RollbackPrediction {
     this.#pressTickPredictor = new PressTickPredictor(game, this.inputs, seat)
     // A tick with bodies costs too much to run many in each display frame.
     if (game.pressValues && !game.physics)
-      this.pendingPresses = new PendingPressPreview(this.#tentativeSim, this.inputs, this.#pressTickPredictor)
+      this.preview = new PendingPressPreview(this.#tentativeSim, this.inputs, this.#pressTickPredictor)
     this.#events = options.events
     this.#smoothing = options.smoothing
     const syncTestTicks = options.syncTestTicks ?? (development ? 1 : 0)
@@ -396,7 +396,7 @@ export class RollbackPrediction {
     sim.world.load(this.#sim.world.ints)
     if (this.tick < this.inputTick) {
       this.#stepWithInputs(sim, this.tick + 1)
-      this.pendingPresses?.add(this.inputs.rows, this.inputs.rowOffset(this.#onTimeInputSlot(this.tick + 1)))
+      this.preview?.add(this.inputs.rows, this.inputs.rowOffset(this.#onTimeInputSlot(this.tick + 1)))
     } else {
       sim.inputs.clear()
       this.#fillNextInput(accumulator)
@@ -407,7 +407,7 @@ export class RollbackPrediction {
       this.#setViewStamp(sim, seen.older, seen.newer, seen.fraction)
       sim.step(this.tick + 1)
       sim.settle()
-      this.pendingPresses?.add(this.#nextInput, 0)
+      this.preview?.add(this.#nextInput, 0)
     }
     return this.#resimulateWithRemotes(sim, this.tick) ? this.tentative(accumulator, shown, partial) : sim.world.ints
   }

@@ -2,6 +2,7 @@
 
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions, FULL_TEXTS, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { joinCancelled } from '../connection/join-cancelled.ts'
 import { JoinedRoom, type RoomJoins } from './joined-room.ts'
 
 // These come after the room, so that similar code stays together in a bundle, which then compresses better.
@@ -307,8 +308,4 @@ export function rejoinOptions<S extends Shape>(
   changes: RejoinChanges,
 ): HandshakeOptions<S> {
   return { ...options, ...changes }
-}
-
-export function joinCancelled(): NetError {
-  return new NetError('LEFT', 'joining was cancelled by `signal`. Join again with a new one.', '')
 }
