@@ -13,8 +13,8 @@ import { IN_FRAMEWORK } from './server-environment.ts'
 
 export function bundleOtherVersions(config: vite.ResolvedConfig): vite.Plugin {
   const project = projectFolder(config)
-  // Without these options, Vite 8 returns a package's name instead of its file.
-  const resolve = vite.createIdResolver(config, { external: [], noExternal: true })
+  // Without `noExternal`, Vite 8 returns a package's name instead of its file.
+  const resolve = vite.createIdResolver(config, { noExternal: true })
   return {
     name: 'tickmesh:other-versions',
     resolveId: {
