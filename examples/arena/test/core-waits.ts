@@ -1,4 +1,4 @@
-/** Makes it rare that a shard has work but gets no core, and finds the moments when it happens. Both need Linux. */
+/** Gives shards CPU priority, and detects when they are starved anyway. Linux only. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { getPriority, setPriority } from 'node:os'
 

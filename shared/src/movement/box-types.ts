@@ -29,7 +29,10 @@ export interface BoxOptions extends BoxSize {
   readonly arcade?: ArcadeOptions
   /** The name of a grid whose solid cells are walls. The grid begins at (0, 0), and has cells of its `cellSize`. */
   readonly solidGrid?: string
-  /** Says whether a cell is solid. By default, a cell is empty only if it holds 0, false or an enumeration's first name. */
+  /**
+   * `moveBox` calls this with a cell's value. Return true for a wall, or 'oneWay' for a one-way platform.
+   * Without this function, every nonzero cell is a wall. `false` and an enumeration's first value count as zero.
+   */
   solidCell?(value: unknown): boolean | 'oneWay'
   /** If true, `separateBoxes` never changes this box. */
   readonly immovable?: boolean
