@@ -75,10 +75,17 @@ test('three shards keep their leases under random data, invented senders, and sl
   const open = new Set<Socket>()
   ends.add(() => destroyAll(open))
   const before = process.memoryUsage()
+  // Node accepts one connection in each turn of its event loop. During the flood, a slow machine has too few turns
+  // to reach the limit before the first connections time out.
+  await eventually('the connection limit', () => {
+    while (open.size < 150) half(port, open, Buffer.alloc(0), false)
+    return (a?.counts.limited ?? 0) > 0
+  })
+  destroyAll(open)
   const endMs = performance.now() + 3_000
   const sender = randomBytes(8)
   // A busy machine needs longer for so many.
-  while (performance.now() < endMs || (a?.counts.undecryptable ?? 0) <= 1_000 || a?.counts.limited === 0) {
+  while (performance.now() < endMs || (a?.counts.undecryptable ?? 0) <= 1_000) {
     for (let i = 0; i < 24; i++) {
       const bytes = randomBytes(i % 3 === 0 ? 40 : 1_200)
       if (i % 2 === 0) bytes.set([0x54, 1])
@@ -107,7 +114,6 @@ test('three shards keep their leases under random data, invented senders, and sl
   expect(lost).toEqual([])
   expect([a, ...others].map((shard) => shard?.mayAct())).toEqual([true, true, true])
   expect(a?.status()?.views.view?.members).toHaveLength(3)
-  expect(a?.counts.limited).toBeGreaterThan(0)
   expect(flood.back).toBe(0)
   const after = process.memoryUsage()
   expect((after.heapUsed + after.external - before.heapUsed - before.external) / 2 ** 20).toBeLessThan(100)
