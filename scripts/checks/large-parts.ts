@@ -7,6 +7,8 @@ import type { SourceFile } from './source-file.ts'
 
 const MAX_LINES = 600
 const MAX_PUBLIC_MEMBERS = 20
+/** Stands before a class's alias for a renamed member, which adds no job. */
+const OLD_NAME = /(?<=^ {2})\/\*\* @deprecated Use `\w+`\. \*\/\s+(?=get )/gm
 /** The objects that game authors get: a world, a list, a step's context, rooms and the lobby. */
 const FOR_AUTHORS: ReadonlySet<string> = new Set([
   'World',
@@ -66,5 +68,8 @@ export function largeFiles(files: readonly SourceFile[]): string[] {
 export function largeTypes(files: readonly SourceFile[]): string[] {
   return files
     .filter(({ path }) => path.endsWith('.ts') && !path.endsWith('/deprecated.ts'))
-    .flatMap(({ path, lines }) => largeClasses(parseAst(lines.join('\n'), { lang: 'ts' }), path))
+    .flatMap(({ path, lines }) => {
+      const code = lines.join('\n').replaceAll(OLD_NAME, 'private ')
+      return largeClasses(parseAst(code, { lang: 'ts' }), path)
+    })
 }

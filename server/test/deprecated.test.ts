@@ -11,9 +11,16 @@ it('a room of the deprecated RoomHost also has the member names of earlier relea
   const scheduler = new VirtualScheduler()
   const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
   const host = new RoomHost(walkers, walkerRules, { timer })
-  const room = host.openRoom('old')
+  const standby = { mode: 'states', heldTick: 0, urls: [], append() {} } as const
+  const room = host.openRoom('old', { standby })
   expect(room.facade).toBe(host.rooms.get('old'))
   expect([room.frozen, room.epochMs, room.stage]).toEqual([room.paused, room.tickZeroMs, room.feed])
+  expect([room.news, room.end, room.lifecycle.rest]).toEqual([room.notifier, room.closePolicy, room.lifecycle.idle])
+  expect(room.parts.arrived).toBe(room.parts.inputQueue)
+  expect(room.parts.tools).toBe(host.games.first.codecs)
+  expect(host.games.first.tools).toBe(host.games.first.codecs)
+  const replica = host.openReplica(room.keyframe())
+  expect(replica.ledger).toBe(replica.stateTables)
   expect(host.roomNamed('old')).toBe(room)
   expect(host.roomNamed('other')).toBeUndefined()
 })

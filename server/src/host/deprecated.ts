@@ -55,12 +55,14 @@ const OLD_NAMES = {
 }
 
 type OldNames = { readonly [Name in keyof typeof OLD_NAMES]: ReturnType<(typeof OLD_NAMES)[Name]> }
+const oldPartsOf = ({ parts }: ServerRoom) => ({ arrived: parts.inputQueue, tools: parts.codecs })
 /** A room that also has the member names of earlier releases. */
-export type OldRoom = Pick<ServerRoom, keyof ServerRoom> & OldNames
+export type OldRoom = Pick<ServerRoom, keyof ServerRoom> & OldNames & { readonly parts: ReturnType<typeof oldPartsOf> }
 
 function withOldNames(room: ServerRoom): OldRoom {
   for (const [name, get] of Object.entries(OLD_NAMES))
     if (!(name in room)) Object.defineProperty(room, name, { get: () => get(room) })
+  Object.assign(room.parts, oldPartsOf(room))
   return room as Pick<ServerRoom, keyof ServerRoom> as OldRoom
 }
 

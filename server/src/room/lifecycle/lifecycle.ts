@@ -104,6 +104,11 @@ export class Lifecycle {
     return this.parts.idle
   }
 
+  /** @deprecated Use `idle`. */
+  get rest(): LifecycleParts['idle'] {
+    return this.idle
+  }
+
   get isHeld(): boolean {
     return this.blockers.has('held')
   }

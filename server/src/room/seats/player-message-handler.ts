@@ -50,6 +50,11 @@ export class PlayerMessageHandler implements Participant {
     return this.parts.inputQueue
   }
 
+  /** @deprecated Use `inputQueue`. */
+  get arrived(): InputPacketQueue {
+    return this.inputQueue
+  }
+
   get ended(): boolean {
     const { connection } = this.player
     return connection.isEnding || connection.link !== this.link
