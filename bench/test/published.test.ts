@@ -105,7 +105,9 @@ it('a server that the bench could not fill has a lower bound, and an overloaded 
   const { root, read } = copyOfDocs()
   writeDocs(root, resultsOf({ 'load-ws': [run], 'load-uws': [{ ...run, problem: 'busy' }] }, ['load-ws', 'load-uws']))
   expect(read(SERVERS)).toMatch(/Tickmesh on uWebSockets.js \| no figure.*uWebSockets.js \(busy\)/s)
-  expect(read('README.md')).toContain('**800†** | hand-written: at least 1,600† | 130 MB† against 70†')
+  expect(read('README.md')).toContain(
+    '**800†** | hand-written: at least 1,600†, on uWebSockets.js no figure† | 130 MB†',
+  )
 })
 
 it('a full restart counts only if all rooms came back', () => {

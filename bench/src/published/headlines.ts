@@ -32,12 +32,6 @@ export function headlinesTable(read: ReadPage): string {
   const size = (client: string) => figuresOf('servers')(client, 'kB, gzipped', 'kB')
   const latency = (row: string) => networks(row, 'key to other screen, mean, ms', 'ms')
   const worst = '`lte-driving` | WebSocket'
-  const loadRow = () => [
-    '[Players on one core](docs/benchmarks/servers.md#against-a-server-written-by-hand): a bare game, a snapshot every tick',
-    load('Tickmesh on ws', 'players on one core', ''),
-    `hand-written: ${load('hand-written on ws', 'players on one core', '')}`,
-    `${load('Tickmesh on ws', 'memory, MB', 'MB')} against ${load('hand-written on ws', 'memory, MB', '')}`,
-  ]
   const rows = [
     [
       '[Players on one core](docs/benchmarks/starters.md): the shooter `strike`, as deployed',
@@ -45,7 +39,12 @@ export function headlinesTable(read: ReadPage): string {
       `\`crates\`, with 3D physics: ${held('`crates`', 'players', '')}`,
       `${held('`strike`', 'memory, MB', 'MB')}, at ${held('`strike`', '% of a core', '%')} of the core`,
     ],
-    ...(read('servers', 'load').trim() === '' ? [] : [loadRow()]),
+    [
+      '[Players on one core](docs/benchmarks/servers.md#against-a-server-written-by-hand): a bare game, a snapshot every tick',
+      load('Tickmesh on ws', 'players on one core', ''),
+      `hand-written: ${load('hand-written on ws', 'players on one core', '')}, on uWebSockets.js ${load('hand-written on uWebSockets.js', 'players on one core', '')}`,
+      `${load('Tickmesh on ws', 'memory, MB', 'MB')} against ${load('hand-written on ws', 'memory, MB', '')}`,
+    ],
     [
       '[Download per player](docs/benchmarks/servers.md#other-frameworks) in an action game, on a WebSocket',
       peers('Tickmesh on ws', 'bytes down', 'B/s'),
