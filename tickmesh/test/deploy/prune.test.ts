@@ -87,6 +87,15 @@ it("drops types, source maps and docs, but not licences, a package's data or gen
   await expectCopy(kept, dropped)
 })
 
+it("drops the second copy of Rapier's WebAssembly, but no other package's", async () => {
+  const rapier = '@dimforge/rapier3d-deterministic-compat'
+  const [kept, dropped] = [['a/a.wasm', `${rapier}/dist/rapier.mjs`], [`${rapier}/dist/rapier_wasm3d_bg.wasm`]]
+  for (const path of [...kept, ...dropped]) write(`node_modules/${path}`)
+  for (const name of ['a', rapier]) install(name)
+  dependOn('a', rapier)
+  await expectCopy(kept, dropped)
+})
+
 it("keeps pnpm's links to the packages that stay", async ({ skip }) => {
   skip(process.platform === 'win32', 'Windows lets only administrators make symbolic links.')
   for (const name of ['a', 'b', 'vite']) install(`.pnpm/${name}@1/node_modules/${name}`, { dependencies: named('b') })

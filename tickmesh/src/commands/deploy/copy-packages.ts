@@ -19,6 +19,8 @@ const NEVER_LOADED = [
   /node_modules\/tickmesh\/(?:docs|deploy|lib\/starters|\w+\.md)$/,
   /\/(?:readme|changelog|history)\.md$/i,
   /\.[cm]?[jt]s\.map$/,
+  // These builds of Rapier also have their WebAssembly inside their JavaScript, and the server uses that copy.
+  /\/@dimforge\/rapier\dd-deterministic-compat\/.*\.wasm$/,
   // TypeScript's compiler reads its own declarations.
   /\.d\.[cm]?ts$(?<!\/lib\/lib\.[^/]+)/,
 ]
