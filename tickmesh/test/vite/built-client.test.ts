@@ -189,7 +189,8 @@ describe('a production build', { timeout: 60_000 }, () => {
     { tags: ['long'] },
     async ({ features }) => {
       const sources = await project(features)
-      const page = await (await build(sources.root)).load()
+      // Vite would preload the imports of Rapier's chunk through `document`, which Node lacks.
+      const page = await (await build(sources.root, { config: { build: { modulePreload: false } } })).load()
       expect(await play(page, sources)).toEqual(await play(sources, sources))
     },
   )
