@@ -106,7 +106,7 @@ it('a server that the bench could not fill has a lower bound, and an overloaded 
   writeDocs(root, resultsOf({ 'load-ws': [run], 'load-uws': [{ ...run, problem: 'busy' }] }, ['load-ws', 'load-uws']))
   expect(read(SERVERS)).toMatch(/Tickmesh on uWebSockets.js \| no figure.*uWebSockets.js \(busy\)/s)
   expect(read('README.md')).toContain(
-    '**800†** | hand-written: at least 1,600†, on uWebSockets.js no figure† | 130 MB†',
+    '**800†** | hand-written: at least 1,600†, on uWebSockets.js no figure† | 130 MB† against 70†',
   )
 })
 
@@ -144,7 +144,9 @@ it('an overloaded starter has no figure, and one that did not fill a core shows 
 it('pauses count only if all players came back, and lost inputs are published', () => {
   const run = { withoutWord: { gapMsP50: 700, gapMsMax: 900 }, problems: [], presses: 8, messages: 2, inputsLost: 3 }
   const text = block('failover', { failover: [run], vanish: [{ ...run, clientsWithoutFrames: 4 }] })
-  expect(text).toMatch(/supervisor \| 700 \| 900 .*vanishes \| no figure.*Of 10 inputs, 3 were lost.*not resume: 4/s)
+  expect(text).toMatch(
+    /supervisor \| 700 \| 900 .*vanishes \| no figure.*sent 10 inputs, and the servers lost 3 .*not resume: 4/s,
+  )
   const faults = { kill: { medianMs: 700 }, wrong: { seatsLost: 1 } }
   expect(block('shard-kills', { 'shard-kills': [{ football: { faults } }] })).toMatch(
     /killed \| no figure.*seats lost: 1/s,

@@ -14,7 +14,9 @@ function pauseRow(event: string, pause: Pause | undefined): string[] {
 }
 
 function lossText(made: number, lost: number, twice: number): string {
-  return `Of ${numberText(made)} inputs, ${numberText(lost)} were lost and ${numberText(twice)} were applied twice.`
+  const sent = `Players sent ${numberText(made)} inputs, and the servers`
+  if (lost === 0 && twice === 0) return `${sent} applied each exactly once.`
+  return `${sent} lost ${numberText(lost)} and applied ${numberText(twice)} twice.`
 }
 
 /** Names the counts that are not zero. */
@@ -36,7 +38,7 @@ function clusterPauses(sources: Sources, part: 'failover' | 'vanish') {
   return {
     supervised: pauseOf(run.withWord),
     unsupervised: pauseOf(run.withoutWord),
-    summary: `The bench ${part === 'vanish' ? 'silenced' : 'killed'} ${run.killed} shards, and every match continued. ${losses}`,
+    summary: `The bench ${part === 'vanish' ? 'permanently paused' : 'killed'} ${run.killed} shards, and their matches resumed on other shards. ${losses}`,
   }
 }
 

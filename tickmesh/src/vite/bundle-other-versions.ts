@@ -1,6 +1,7 @@
 /**
  * The server's build contains the code of workspace packages, but Node resolves their imports from `dist`. If the game
- * has another version of such an import, server and client would run different code. So the build includes that import.
+ * has another version of such an import, server and client would run different code. So the build includes that import,
+ * unless it needs files from its own folder.
  */
 
 import { readdirSync, readFileSync } from 'node:fs'

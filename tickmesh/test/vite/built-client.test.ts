@@ -190,7 +190,8 @@ describe('a production build', { timeout: 60_000 }, () => {
     async ({ features }) => {
       const sources = await project(features)
       // Vite would preload the imports of Rapier's chunk through `document`, which Node lacks.
-      const page = await (await build(sources.root, { config: { build: { modulePreload: false } } })).load()
+      const config = features.includes('physics') ? { build: { modulePreload: false } } : {}
+      const page = await (await build(sources.root, { config })).load()
       expect(await play(page, sources)).toEqual(await play(sources, sources))
     },
   )

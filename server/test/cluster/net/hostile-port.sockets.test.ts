@@ -114,6 +114,7 @@ test('three shards keep their leases under random data, invented senders, and sl
   expect(lost).toEqual([])
   expect([a, ...others].map((shard) => shard?.mayAct())).toEqual([true, true, true])
   expect(a?.status()?.views.view?.members).toHaveLength(3)
+  expect(a?.counts.limited).toBeGreaterThan(0)
   expect(flood.back).toBe(0)
   const after = process.memoryUsage()
   expect((after.heapUsed + after.external - before.heapUsed - before.external) / 2 ** 20).toBeLessThan(100)
