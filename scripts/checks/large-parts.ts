@@ -8,7 +8,7 @@ import type { SourceFile } from './source-file.ts'
 const MAX_LINES = 600
 const MAX_PUBLIC_MEMBERS = 20
 /** Matches the comment of a deprecated getter. An alias adds no job to its class, so it counts as private. */
-const OLD_NAME = /(?<=^ {2})\/\*\* @deprecated Use `\w+`\. \*\/\s+(?=get )/gm
+const OLD_NAME = /(?<=^ {2})\/\*\* @deprecated Use `[\w.]+`\. \*\/\s+(?=get )/gm
 /** The objects that game authors get: a world, a list, a step's context, rooms and the lobby. */
 const FOR_AUTHORS: ReadonlySet<string> = new Set([
   'World',

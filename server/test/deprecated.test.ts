@@ -23,4 +23,9 @@ it('a room of the deprecated RoomHost also has the member names of earlier relea
   expect(replica.ledger).toBe(replica.stateTables)
   expect(host.roomNamed('old')).toBe(room)
   expect(host.roomNamed('other')).toBeUndefined()
+  expect([host.runner.totals.rooms, room.match.watchedTicks]).toEqual([1, 0])
+  const reason = { code: 'ROOM_CLOSED', message: 'The match is over.' } as const
+  room.end.adopt(reason, 5)
+  // Only a restarted room ends without another tick.
+  expect([room.closeReason, room.end.endAgain(room.match)]).toEqual([reason, false])
 })

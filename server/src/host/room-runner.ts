@@ -154,6 +154,11 @@ export class RoomRunner {
     }
   }
 
+  /** @deprecated Use `host.stats`. */
+  get totals(): RoomTotals {
+    return this.parts.totals
+  }
+
   roomNamed(id: string): ServerRoom | undefined {
     return this.rooms.get(id)
   }

@@ -134,9 +134,9 @@ export class CoreRoom implements TickedRoom {
     this.idle.end(tick - 1)
     if (saves?.closeIfRefused() === true) return
     if (this.closePolicy.isDue) return this.closePolicy.endOnceCommitted(tick, this.match.game.tickRate)
-    if (this.closePolicy.skipsRestore) return void this.closePolicy.endResumed(this.match)
+    if (this.closePolicy.skipsRestore) return void this.closePolicy.endAgain(this.match)
     const first = this.lifecycle.firstTick(tick) ?? tick + 1
-    if (first <= tick && this.closePolicy.endResumed(this.match)) return
+    if (first <= tick && this.closePolicy.endAgain(this.match)) return
     if (first <= tick && this.match.tick === 0 && !this.isPacked()) return this.time.handle.renumber(0)
     for (let earlier = first; earlier < tick; earlier++) this.tick(earlier, 0)
     if (first <= tick && !this.match.isOver && !this.closePolicy.isDue) this.run(tick, lateMs)

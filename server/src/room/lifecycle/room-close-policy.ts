@@ -101,8 +101,13 @@ export class RoomClosePolicy {
     if (tick > 0 || skipsRestore) this.endedTick = tick
   }
 
+  /** @deprecated Use `endAt`. */
+  adopt(reason: CloseReason, tick: number): void {
+    this.endAt(this.options.isRestarted === true ? tick : 0, reason, false)
+  }
+
   /** Call this in place of the first tick. Returns false unless the room `endsAtOnce`. */
-  endResumed(match: { tick: number }): boolean {
+  endAgain(match: { tick: number }): boolean {
     if (this.endedTick < 0) return false
     match.tick = this.endedTick
     this.lastTick = this.endedTick
