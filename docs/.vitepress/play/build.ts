@@ -25,7 +25,7 @@ export async function buildStages(folder: string, projects: readonly Project[], 
     logLevel: 'warn',
     resolve: {
       conditions: ['source', 'module', 'browser', 'development|production'],
-      alias: [{ find: /^tickmesh\/client$/, replacement: join(here, 'client.ts') }],
+      alias: [{ find: /^tickmesh\/(client|phaser)$/, replacement: join(here, '$1.ts') }],
     },
     build: { outDir, emptyOutDir: true, target: 'es2022', rollupOptions: { input } },
   })
