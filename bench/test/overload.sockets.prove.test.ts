@@ -7,8 +7,10 @@ import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 it('the bench offers a server four times its players, of whom it turns most away and drops none', () => {
   const main = fileURLToPath(new URL('../src/main.ts', import.meta.url))
   const args = ['overload', '--only', 'single', '--rushes', 'sudden', '--seconds', '8', '--json']
-  const { stdout } = spawnSync(process.execPath, [...SOURCE_FLAGS, main, ...args], { encoding: 'utf8' })
-  const { held, sudden } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '').single
+  const { stdout, stderr } = spawnSync(process.execPath, [...SOURCE_FLAGS, main, ...args], { encoding: 'utf8' })
+  const result = stdout.trim().split('\n').at(-1) ?? ''
+  expect(result, stderr).toMatch(/^\{/)
+  const { held, sudden } = JSON.parse(result).single
   expect(sudden).toMatchObject({ offered: 4 * held, seatsLost: 0, pressesAppliedTwice: 0 })
   expect(sudden.inside).toBeLessThan(2 * held)
   expect(sudden.refusalsWithTime).toBeGreaterThan(held)
