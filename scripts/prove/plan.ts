@@ -3,8 +3,10 @@ import { projectOf, type Sources, type TestFile, testFilesIn } from '../rigs/tes
 import { Reach } from './reach.ts'
 
 /** The files that take minutes, roughly the longest first. */
-const LONGEST = `same-bits- installers- deploying. deployed- ways-to-build. console.browser.prove windows. image.browser
-  peers.sockets new-game- git-url. readme.sockets outlive. last-release simulate releases.`.split(/\s+/)
+const LONGEST = `ways-to-build. last-release-edition- last-release-programs. last-release.test live-edits. windows.
+  last-release-payouts. simulate-saves. existing-project. rehearsal. cluster-postgres. same-bits- installers-
+  readme.sockets console.browser.prove shards-postgres. shards-sqlite. sleeping. proxies.sockets deployed- peers.sockets
+  outlive. git-url. machines.sockets deploying. new-game- image.browser last-release simulate releases.`.split(/\s+/)
 const USES_ROUNDS = /FULL_ROUNDS|scripts\/rigs\/rounds\.ts/
 const SEARCHES = /from 'fast-check'|\bsearch(Rounds|Seeds?)\(/
 
