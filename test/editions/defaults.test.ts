@@ -44,6 +44,14 @@ describe('an edition', () => {
     )
   })
 
+  it('keeps the server columns that 0.6.0 had in `game.defaults`', () => {
+    for (const edition of [1, 2, 3, 4]) {
+      const moved = Object.entries(gameOf(edition).defaults).filter(([name]) => name in SERVER_EDITIONS[edition])
+      expect(moved).toHaveLength(9)
+      expect(SERVER_EDITIONS[edition]).toMatchObject(Object.fromEntries(moved))
+    }
+  })
+
   it('is 2 if the game names none', () => {
     expect(gameOf(undefined)).toMatchObject({ edition: 2, defaults: EDITIONS[2] })
   })

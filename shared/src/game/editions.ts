@@ -2,12 +2,14 @@
  * An edition is a set of defaults. A game keeps its edition through upgrades of Tickmesh, so a better default does not
  * change a tuned game. Other code reads `game.defaults`, never the edition's number, and lets an explicit option win.
  *
- * A released row never changes. To change a default, add a column in which the released rows keep today's behaviour,
+ * A released row never changes. To change a default, add a column in which the released editions keep today's behaviour,
  * and describe it in tickmesh/src/commands/check/edition-changes.ts. Every client downloads this table, so a column that
  * only servers and tools read belongs in server-editions.ts.
  */
 
-export interface EditionDefaults {
+import type { ServerDefaults } from './server-editions.ts'
+
+export interface EditionDefaults extends MovedDefaults {
   /** The option of `walk`, for entities. */
   readonly jumpsUphill: boolean
   /** Clients draw riders on their platform and keep joints closed, and lag compensation does the same. */
@@ -36,53 +38,57 @@ export interface EditionDefaults {
   readonly coastsFarBodies: boolean
 }
 
-const FIRST: EditionDefaults = {
-  jumpsUphill: false,
-  drawsCarried: false,
-  drawsLifetimes: false,
-  raysStartAtHitbox: false,
-  interpolatesHiddenMoves: false,
-  steadyRiders: false,
-  guessesLandings: false,
-  declaresGrounded: false,
-  link: 'websocket',
-  resumeAfterReload: false,
-  pressRolls: 'currentTick',
-  rewindsPredicted: false,
-  coastsFarBodies: false,
-}
+/** 0.6.0 had these columns in `game.defaults`, so programs may read them there. Tickmesh reads them in server-editions.ts. */
+type MovedDefaults = Pick<
+  ServerDefaults,
+  | 'keepsOmittedScores'
+  | 'budgetSparesMovement'
+  | 'directBots'
+  | 'strictEdits'
+  | 'upgrade'
+  | 'keepMatches'
+  | 'failsOverByDisk'
+  | 'replicatesPhysicsState'
+  | 'batchesDatagrams'
+>
 
-const SECOND: EditionDefaults = {
-  ...FIRST,
-  jumpsUphill: true,
-  drawsCarried: true,
-  raysStartAtHitbox: true,
-  pressRolls: 'pressTick',
-}
-
-const THIRD: EditionDefaults = {
-  ...SECOND,
-  interpolatesHiddenMoves: true,
-  steadyRiders: true,
-  guessesLandings: true,
-  link: 'auto',
-  resumeAfterReload: true,
-  pressRolls: 'pressTickOnceRead',
-}
-
-const FOURTH: EditionDefaults = {
-  ...THIRD,
-  drawsLifetimes: true,
-  pressRolls: 'own',
-  interpolatesHiddenMoves: false,
-  guessesLandings: false,
-  declaresGrounded: true,
-  rewindsPredicted: true,
-  coastsFarBodies: true,
+function row(edition: number, pressRolls: EditionDefaults['pressRolls']): EditionDefaults {
+  const from2 = edition > 1
+  const from3 = edition > 2
+  const from4 = edition > 3
+  return {
+    jumpsUphill: from2,
+    drawsCarried: from2,
+    raysStartAtHitbox: from2,
+    keepsOmittedScores: from2,
+    budgetSparesMovement: from2,
+    steadyRiders: from3,
+    resumeAfterReload: from3,
+    directBots: from3,
+    strictEdits: from3,
+    upgrade: from3,
+    keepMatches: from3,
+    failsOverByDisk: from3,
+    replicatesPhysicsState: from3,
+    batchesDatagrams: from3,
+    drawsLifetimes: from4,
+    declaresGrounded: from4,
+    rewindsPredicted: from4,
+    coastsFarBodies: from4,
+    interpolatesHiddenMoves: edition === 3,
+    guessesLandings: edition === 3,
+    link: from3 ? 'auto' : 'websocket',
+    pressRolls,
+  }
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */
-export const EDITIONS: Readonly<Record<number, EditionDefaults>> = { 1: FIRST, 2: SECOND, 3: THIRD, 4: FOURTH }
+export const EDITIONS: Readonly<Record<number, EditionDefaults>> = {
+  1: row(1, 'currentTick'),
+  2: row(2, 'pressTick'),
+  3: row(3, 'pressTickOnceRead'),
+  4: row(4, 'own'),
+}
 
 /** The edition of a game that names none. */
 export const IMPLIED_EDITION = 2

@@ -30,7 +30,7 @@ class CompoundFieldView<Shown extends object> implements FieldSource {
   /** False as long as game code cannot have the object. */
   isHandedOut = false
   /** The value of `world.settles` for which `#copy` counts. */
-  replacedAt = -1
+  #replacedAt = -1
   readonly #entity: RowView
   #copy: RowView | undefined
   /** All objects of one entity's field share this array. */
@@ -43,7 +43,7 @@ class CompoundFieldView<Shown extends object> implements FieldSource {
 
   get view(): RowView {
     const entity = this.#entity
-    return this.replacedAt === entity.world.settles ? (this.#copy as RowView) : entity
+    return this.#replacedAt === entity.world.settles ? (this.#copy as RowView) : entity
   }
 
   /** Assigns a value, and returns the object that the field has from now on. Nothing changes if that throws. */
@@ -55,11 +55,13 @@ class CompoundFieldView<Shown extends object> implements FieldSource {
     ints[0] = entity.ints[field.offset + entity.row] ?? 0
     if (field.block !== undefined) world.blocks?.write(ints, 0, field.block)
     field.assign(this.shown, value, entity)
-    this.replacedAt = world.settles
+    this.#replacedAt = world.settles
     this.#spares ??= [this]
     const spares = this.#spares
-    for (let n = 0; n < spares.length; n++)
-      if (spares[n]?.replacedAt !== world.settles) return spares[n] as CompoundFieldView<Shown>
+    for (let n = 0; n < spares.length; n++) {
+      const spare = spares[n] as CompoundFieldView<Shown>
+      if (spare.#replacedAt !== world.settles) return spare
+    }
     const next = new CompoundFieldView(entity, field)
     next.#spares = spares
     if (spares.length < MAX_SPARES) spares.push(next)
