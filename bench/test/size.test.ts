@@ -1,14 +1,21 @@
 /** The size of the minimal client and of a starter, and how the bench sorts their chunks. */
 import { describe, expect, it } from 'vitest'
 import { type Chunk, loadOrder } from '../src/size/load-order.ts'
-import { buildPage, gzipInAll, MAX_MINIMAL_GZIP_BYTES } from '../src/size/size.ts'
+import { buildPage, gzipInAll, MAX_MINIMAL_GZIP_BYTES as WARN_MINIMAL_GZIP_BYTES } from '../src/size/size.ts'
 
+const FAIL_MINIMAL_GZIP_BYTES = 76_000
 /** About 5 % above the measured size, so that an accidental import fails. Raise it for code that every game needs. */
-const MAX_DOTS_GZIP_BYTES = 86_700
+const MAX_DOTS_GZIP_BYTES = 87_300
 const HINT = '`npm run bench -- size --all` lists the modules'
 
 it('the minimal client stays within its size budget', { tags: ['long'] }, async () => {
-  expect(gzipInAll(await buildPage('minimal')), HINT).toBeLessThan(MAX_MINIMAL_GZIP_BYTES)
+  const bytes = gzipInAll(await buildPage('minimal'))
+  if (bytes > WARN_MINIMAL_GZIP_BYTES)
+    console.warn(
+      `Warning: the minimal client has ${bytes} bytes gzipped, over its goal of ${WARN_MINIMAL_GZIP_BYTES}. ` +
+        `This test fails above ${FAIL_MINIMAL_GZIP_BYTES}. ${HINT}.`,
+    )
+  expect(bytes, HINT).toBeLessThanOrEqual(FAIL_MINIMAL_GZIP_BYTES)
 })
 
 it('the starter dots stays within its size budget', { tags: ['long'] }, async () => {

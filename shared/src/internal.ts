@@ -81,7 +81,14 @@ export {
   TELEPORT_MASK,
   TELEPORT_UNIT,
 } from './game/compiled-game.ts'
-export { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from './game/editions.ts'
+export {
+  EDITIONS,
+  type EditionDefaults,
+  IMPLIED_EDITION,
+  SERVER_EDITIONS,
+  type ServerDefaults,
+  serverDefaults,
+} from './game/editions.ts'
 export { codeFingerprint } from './game/fingerprint.ts'
 export type {
   AnyView,
@@ -103,7 +110,6 @@ export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from '
 export { hasRevision, PHYSICS_REVISION, revisionNote } from './game/physics.ts'
 export { predictsAll } from './game/predicts-all.ts'
 export type { Requests } from './game/rpc-types.ts'
-export { SERVER_EDITIONS, type ServerDefaults, serverDefaults } from './game/server-editions.ts'
 export { MAX_TEAM, type Teams } from './game/teams.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
 export {

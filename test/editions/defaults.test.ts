@@ -35,21 +35,15 @@ describe('an edition', () => {
       pressRolls: ['currentTick', 'pressTick', 'pressTickOnceRead'],
       restoresCutValues: [true, true, true],
     }
-    const columns = [EDITIONS, SERVER_EDITIONS].flatMap((table) =>
-      Object.keys(table[1]).map((name) => [name, [1, 2, 3].map((edition) => table[edition][name])]),
-    )
+    const columns = Object.keys(EDITIONS[1]).map((name) => [name, [1, 2, 3].map((edition) => EDITIONS[edition][name])])
     expect(Object.keys(SERVER_EDITIONS)).toEqual(Object.keys(EDITIONS))
     expect(Object.fromEntries(columns.filter(([, values]) => values.some((value) => value !== false)))).toEqual(
       released,
     )
   })
 
-  it('keeps the server columns that 0.6.0 had in `game.defaults`', () => {
-    for (const edition of [1, 2, 3, 4]) {
-      const moved = Object.entries(gameOf(edition).defaults).filter(([name]) => name in SERVER_EDITIONS[edition])
-      expect(moved).toHaveLength(9)
-      expect(SERVER_EDITIONS[edition]).toMatchObject(Object.fromEntries(moved))
-    }
+  it('has the server columns in `game.defaults`, as 0.6.0 had', () => {
+    for (const edition of [1, 2, 3, 4]) expect(gameOf(edition).defaults).toMatchObject(SERVER_EDITIONS[edition])
   })
 
   it('is 2 if the game names none', () => {

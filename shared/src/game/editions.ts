@@ -1,15 +1,13 @@
 /**
  * An edition is a set of defaults. A game keeps its edition through upgrades of Tickmesh, so a better default does not
- * change a tuned game. Other code reads `game.defaults`, never the edition's number, and lets an explicit option win.
+ * change a tuned game. Other code reads a column, never the edition's number, and lets an explicit option win.
  *
- * A released row never changes. To change a default, add a column in which the released editions keep today's behaviour,
- * and describe it in tickmesh/src/commands/check/edition-changes.ts. Every client downloads this table, so a column that
- * only servers and tools read belongs in server-editions.ts.
+ * A released row never changes. To change a default, add a column in which the released rows keep today's behaviour,
+ * and describe it in tickmesh/src/commands/check/edition-changes.ts.
  */
 
-import type { ServerDefaults } from './server-editions.ts'
-
-export interface EditionDefaults extends MovedDefaults {
+/** A game's `defaults`. */
+export interface EditionDefaults extends ServerDefaults {
   /** The option of `walk`, for entities. */
   readonly jumpsUphill: boolean
   /** Clients draw riders on their platform and keep joints closed, and lag compensation does the same. */
@@ -38,57 +36,148 @@ export interface EditionDefaults extends MovedDefaults {
   readonly coastsFarBodies: boolean
 }
 
-/** 0.6.0 had these columns in `game.defaults`, so programs may read them there. Tickmesh reads them in server-editions.ts. */
-type MovedDefaults = Pick<
-  ServerDefaults,
-  | 'keepsOmittedScores'
-  | 'budgetSparesMovement'
-  | 'directBots'
-  | 'strictEdits'
-  | 'upgrade'
-  | 'keepMatches'
-  | 'failsOverByDisk'
-  | 'replicatesPhysicsState'
-  | 'batchesDatagrams'
->
+/** The columns that only servers and development tools read. */
+export interface ServerDefaults {
+  /** A leaderboard entry stays if `boards` no longer returns its score. */
+  readonly keepsOmittedScores: boolean
+  /** The default budget of `interest` does not delay movement that clients cannot extrapolate. */
+  readonly budgetSparesMovement: boolean
+  /**
+   * A match that cannot resume, or a captured `Math.sin`, is an error of `tickmesh check`. `checkGame` resumes a match, too,
+   * and a client in development warns of frequent corrections. Tests of older games may expect no such findings.
+   */
+  readonly strictCheck: boolean
+  /** The option `direct` of `defineBots`. */
+  readonly directBots: boolean
+  /** The option `strict` of `accounts.change`. */
+  readonly strictEdits: boolean
+  /** The option of `defineRules`. */
+  readonly upgrade: boolean
+  /** The option of `serve`, under `tickmesh start`. */
+  readonly keepMatches: boolean
+  /** With `keepMatches`, `standby.holders` is 0 for the `--shards` of one machine, which share their journals. */
+  readonly failsOverByDisk: boolean
+  /** In a game with `physics`, `standby.mode` is `states`, but for a sample of the rooms. */
+  readonly replicatesPhysicsState: boolean
+  /** A room batches its ticks with datagram players, even if that delays the game's messages. */
+  readonly batchesDatagrams: boolean
+  /** A busy process stops the extra snapshots of players who lose datagrams, so that their rooms batch again. */
+  readonly shedsExtras: boolean
+  /** A server that may sleep has a default for `parkAfterMs`. */
+  readonly parksClients: boolean
+  /** A `change` of one character keeps what a copy in a field has lost, except for a clamped number. */
+  readonly restoresCutValues: boolean
+  /** What a `player.watch` does when its match resumes from a copy, which lacks the callbacks of `room.after`. */
+  readonly watchAfterMove: 'ends' | 'continues' | 'endsWithCallback'
+  /**
+   * `resume`: a room that throws resumes from its last good tick. `close`: it closes, or is held if it has just resumed.
+   * `suspend`: the same, but no newcomer ends the hold.
+   */
+  readonly afterThrow: 'close' | 'suspend' | 'resume'
+  /** If a journal cannot be written, output waits for it. Otherwise it is emptied, and the match continues without it. */
+  readonly waitsForDisk: boolean
+  /** Under `tickmesh dev`, matches continue through edits. */
+  readonly editsKeepMatches: boolean
+  /** Admission control counts the container's memory, and the CPU time of all threads. */
+  readonly measuresContainer: boolean
+}
 
-function row(edition: number, pressRolls: EditionDefaults['pressRolls']): EditionDefaults {
-  const from2 = edition > 1
-  const from3 = edition > 2
-  const from4 = edition > 3
-  return {
-    jumpsUphill: from2,
-    drawsCarried: from2,
-    raysStartAtHitbox: from2,
-    keepsOmittedScores: from2,
-    budgetSparesMovement: from2,
-    steadyRiders: from3,
-    resumeAfterReload: from3,
-    directBots: from3,
-    strictEdits: from3,
-    upgrade: from3,
-    keepMatches: from3,
-    failsOverByDisk: from3,
-    replicatesPhysicsState: from3,
-    batchesDatagrams: from3,
-    drawsLifetimes: from4,
-    declaresGrounded: from4,
-    rewindsPredicted: from4,
-    coastsFarBodies: from4,
-    interpolatesHiddenMoves: edition === 3,
-    guessesLandings: edition === 3,
-    link: from3 ? 'auto' : 'websocket',
-    pressRolls,
-  }
+const FIRST: EditionDefaults = {
+  jumpsUphill: false,
+  drawsCarried: false,
+  drawsLifetimes: false,
+  raysStartAtHitbox: false,
+  interpolatesHiddenMoves: false,
+  steadyRiders: false,
+  guessesLandings: false,
+  declaresGrounded: false,
+  link: 'websocket',
+  resumeAfterReload: false,
+  pressRolls: 'currentTick',
+  rewindsPredicted: false,
+  coastsFarBodies: false,
+  keepsOmittedScores: false,
+  budgetSparesMovement: false,
+  strictCheck: false,
+  directBots: false,
+  strictEdits: false,
+  upgrade: false,
+  keepMatches: false,
+  failsOverByDisk: false,
+  replicatesPhysicsState: false,
+  batchesDatagrams: false,
+  shedsExtras: false,
+  parksClients: false,
+  restoresCutValues: true,
+  watchAfterMove: 'ends',
+  afterThrow: 'close',
+  waitsForDisk: false,
+  editsKeepMatches: false,
+  measuresContainer: false,
+}
+
+const SECOND: EditionDefaults = {
+  ...FIRST,
+  jumpsUphill: true,
+  drawsCarried: true,
+  raysStartAtHitbox: true,
+  pressRolls: 'pressTick',
+  keepsOmittedScores: true,
+  budgetSparesMovement: true,
+  watchAfterMove: 'continues',
+}
+
+const THIRD: EditionDefaults = {
+  ...SECOND,
+  interpolatesHiddenMoves: true,
+  steadyRiders: true,
+  guessesLandings: true,
+  link: 'auto',
+  resumeAfterReload: true,
+  pressRolls: 'pressTickOnceRead',
+  directBots: true,
+  strictEdits: true,
+  upgrade: true,
+  keepMatches: true,
+  failsOverByDisk: true,
+  replicatesPhysicsState: true,
+  batchesDatagrams: true,
+  watchAfterMove: 'endsWithCallback',
+  afterThrow: 'suspend',
+}
+
+const FOURTH: EditionDefaults = {
+  ...THIRD,
+  drawsLifetimes: true,
+  pressRolls: 'own',
+  interpolatesHiddenMoves: false,
+  guessesLandings: false,
+  declaresGrounded: true,
+  rewindsPredicted: true,
+  coastsFarBodies: true,
+  shedsExtras: true,
+  parksClients: true,
+  restoresCutValues: false,
+  watchAfterMove: 'continues',
+  strictCheck: true,
+  afterThrow: 'resume',
+  waitsForDisk: true,
+  editsKeepMatches: true,
+  measuresContainer: true,
 }
 
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */
-export const EDITIONS: Readonly<Record<number, EditionDefaults>> = {
-  1: row(1, 'currentTick'),
-  2: row(2, 'pressTick'),
-  3: row(3, 'pressTickOnceRead'),
-  4: row(4, 'own'),
-}
+export const EDITIONS: Readonly<Record<number, EditionDefaults>> = { 1: FIRST, 2: SECOND, 3: THIRD, 4: FOURTH }
+
+export const SERVER_EDITIONS: Readonly<Record<number, ServerDefaults>> = EDITIONS
 
 /** The edition of a game that names none. */
 export const IMPLIED_EDITION = 2
+
+/** Only the simulation gives a game `serverDefaults` of its own, to mix editions. */
+export function serverDefaults(game: {
+  readonly edition: number
+  readonly serverDefaults?: ServerDefaults
+}): ServerDefaults {
+  return game.serverDefaults ?? (SERVER_EDITIONS[game.edition] as ServerDefaults)
+}

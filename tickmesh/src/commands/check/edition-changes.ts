@@ -5,8 +5,6 @@ import {
   type EditionDefaults,
   IMPLIED_EDITION,
   predictsAll,
-  SERVER_EDITIONS,
-  type ServerDefaults,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
 import { isUndeclaredRider } from '../../testing/check/lint-definition.ts'
@@ -19,9 +17,7 @@ export interface EditionChange {
   readonly effects: readonly string[]
 }
 
-type Defaults = EditionDefaults & ServerDefaults
-
-const defaultsOf = (edition: number): Partial<Defaults> => ({ ...EDITIONS[edition], ...SERVER_EDITIONS[edition] })
+const defaultsOf = (edition: number): Partial<EditionDefaults> => EDITIONS[edition] ?? {}
 
 interface Column {
   matters(game: ProjectGame): boolean
@@ -50,7 +46,7 @@ function hasHitboxElsewhere(type: CompiledEntity): boolean {
   return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
 }
 
-const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defaults[Name]> } = {
+const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValue<EditionDefaults[Name]> } = {
   jumpsUphill: {
     matters: ({ game }) => game.entities.some(canWalk),
     before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
@@ -239,7 +235,7 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
 }
 
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
-  const effects = (Object.keys(COLUMNS) as (keyof Defaults)[])
+  const effects = (Object.keys(COLUMNS) as (keyof EditionDefaults)[])
     .filter((name) => defaultsOf(from)[name] !== defaultsOf(to)[name] && COLUMNS[name].matters(game))
     .flatMap((name) => {
       const column: Column | ColumnByValue<string> = COLUMNS[name]
