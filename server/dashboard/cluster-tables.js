@@ -195,7 +195,7 @@ export function standbyRows(state) {
       ...rest,
     ])
   })
-  const held = standby.held.map(({ id, owner, tick }) => [
+  const copies = standby.held.map(({ id, owner, tick }) => [
     { text: id, style: 'dim' },
     { text: nameOf(owner), style: 'dim' },
     { text: 'this', style: 'dim' },
@@ -206,7 +206,7 @@ export function standbyRows(state) {
   ])
   return {
     heads: ['room', 'owner', 'standby', 'lag', 'uncommitted ticks', 'receives', 'migration'],
-    rows: [...own, ...held],
+    rows: [...own, ...copies],
   }
 }
 

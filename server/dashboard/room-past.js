@@ -7,11 +7,11 @@ import { count, cssColour, facts, milliseconds, panel, table, text } from './par
 import { redraw } from './redraw.js'
 
 /** @typedef {import('../src/features/console/replay-buffer-controller.ts').ReplaySpan} ReplaySpan */
-/** @typedef {import('../src/operations/dashboard/replay-actions.ts').HeldReplay} HeldReplay */
+/** @typedef {import('../src/operations/dashboard/replay-actions.ts').ReplayClip} ReplayClip */
 /** @typedef {import('../src/operations/dashboard/replay-actions.ts').ReplayTick} ReplayTick */
 /** @typedef {import('./room-entities.js').Query & { room: string }} Query */
 
-/** Asking again tells the server that the held past is still in use. */
+/** Asking again tells the server that the clip is still in use. */
 const KEEP_MS = 20_000
 const SHORTER = {
   young: 'The match started then.',
@@ -24,7 +24,7 @@ const SHORTER = {
 
 /**
  * `ago` is the place of the slider, in ticks before the end of the past. It is undefined while the match is live.
- * @type {{ room: string, ago?: number, held?: HeldReplay, shot?: number | undefined, isSaving?: boolean }}
+ * @type {{ room: string, ago?: number, clip?: ReplayClip, shot?: number | undefined, isSaving?: boolean }}
  */
 let state = { room: '' }
 
@@ -34,9 +34,9 @@ let state = { room: '' }
  */
 export function pastMoment(query) {
   if (state.room !== query.room) state = { room: query.room }
-  const { held, ago = 0, shot } = state
-  if (held === undefined) return undefined
-  const args = { ...query, clip: held.lastTick, tick: Math.max(held.firstTick, held.lastTick - ago), shot }
+  const { clip, ago = 0, shot } = state
+  if (clip === undefined) return undefined
+  const args = { ...query, clip: clip.lastTick, tick: Math.max(clip.firstTick, clip.lastTick - ago), shot }
   /** @type {ReplayTick | undefined} */
   const past = watch('past.moment', args, KEEP_MS, { keepsLast: true })
   return past && { ...past, onMap: { ghost: past.shot?.ghost, overlay: drawQueries.bind(undefined, past) } }
@@ -49,8 +49,8 @@ export function pastMoment(query) {
 export function pastPanel(past, { room, seat }) {
   /** @type {ReplaySpan | undefined} */
   const live = watch('past.span', { room })
-  const { held, ago } = state
-  const span = held ?? live
+  const { clip, ago } = state
+  const span = clip ?? live
   if (span === undefined) return nothing
   const { firstTick, lastTick, tickRate, shorter } = span
   const ticks = lastTick - firstTick
@@ -65,7 +65,7 @@ export function pastPanel(past, { room, seat }) {
     <div class="row">
       ${ago === undefined ? button('Freeze', () => goBack(0), { disabled: ticks === 0 }) : button('Back to live', toLive)}
       ${button('Download', save, { disabled: ticks === 0 || state.isSaving === true })}
-      ${held && shotButtons(held, seat)}
+      ${clip && shotButtons(clip, seat)}
       <span id="past-time" class=${past ? 'warn' : 'dim'}>${
         past
           ? `The map and the entities show tick ${past.moment.tick}, ${seconds(lastTick - past.moment.tick)} before the end of the buffer.`
@@ -87,8 +87,8 @@ async function goBack(ago, shot) {
   Object.assign(own, { ago, shot })
   redraw()
   if (!isLive) return
-  const held = await act('past.hold', { room: own.room })
-  Object.assign(own, held ? { held } : { ago: undefined })
+  const clip = await act('past.hold', { room: own.room })
+  Object.assign(own, clip ? { clip } : { ago: undefined })
   redraw()
 }
 
@@ -96,16 +96,16 @@ async function save() {
   const own = state
   const { room } = own
   own.isSaving = true
-  /** @type {HeldReplay | undefined} */
-  const held = own.held ?? (await act('past.hold', { room }))
+  /** @type {ReplayClip | undefined} */
+  const clip = own.clip ?? (await act('past.hold', { room }))
   const parts = []
-  for (let from = 0; held !== undefined; ) {
+  for (let from = 0; clip !== undefined; ) {
     /** @type {{ base64: string, next?: number } | undefined} */
-    const part = await act('past.file', { room, clip: held.lastTick, from })
+    const part = await act('past.file', { room, clip: clip.lastTick, from })
     if (part === undefined) break
     parts.push(Uint8Array.from(atob(part.base64), (byte) => byte.charCodeAt(0)))
     if (part.next === undefined) {
-      download(`${room.replace(/[^\w-]/g, '_')}-${held.lastTick}.tickmesh`, new Blob(parts))
+      download(`${room.replace(/[^\w-]/g, '_')}-${clip.lastTick}.tickmesh`, new Blob(parts))
       break
     }
     from = part.next
@@ -116,7 +116,7 @@ async function save() {
 
 /**
  * A shot is shown on the world at the beginning of its tick. With a chosen seat, only its shots are listed.
- * @param {HeldReplay} held
+ * @param {ReplayClip} clip
  * @param {number | undefined} seat
  */
 function shotButtons({ shots, lastTick, tickRate }, seat) {
@@ -140,9 +140,9 @@ function shotButtons({ shots, lastTick, tickRate }, seat) {
 
 /** @param {ReplayTick | undefined} past */
 export function shotPanel(past) {
-  if (past?.shot === undefined || state.held === undefined) return nothing
+  if (past?.shot === undefined || state.clip === undefined) return nothing
   const { tick, seenTick, seat, by, targets } = past.shot
-  const { tickRate } = state.held
+  const { tickRate } = state.clip
   const hasHeight = targets.some(({ seen, real }) => seen[2] !== 0 || (real?.[2] ?? 0) !== 0)
   const short = (/** @type {number} */ value) => Number(value.toFixed(2))
   const place = (/** @type {readonly number[]} */ values) =>

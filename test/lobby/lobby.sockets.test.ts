@@ -143,8 +143,8 @@ it('rooms of a killed shard continue on others and stay listed, and its lobby vi
   expect(left.length).toBeLessThan(12)
   // Wait until the other shards have copies of the third shard's rooms.
   const standbys = () => shards.flatMap(({ cluster }) => cluster?.status()?.standby.held ?? [])
-  const held = () => new Set(standbys().flatMap(({ id, isHolder }) => (isHolder ? [id] : [])))
-  await expect.poll(() => ids.filter((id) => !left.includes(id) && !held().has(id)), { timeout: 5_000 }).toEqual([])
+  const copied = () => new Set(standbys().flatMap(({ id, isHolder }) => (isHolder ? [id] : [])))
+  await expect.poll(() => ids.filter((id) => !left.includes(id) && !copied().has(id)), { timeout: 5_000 }).toEqual([])
   await third.kill()
   await expect.poll(() => [...owned(0), ...owned(1)].sort(), { timeout: 15_000 }).toEqual(ids)
   const open = (visitor: Lobby) => visitor.rooms.filter(({ state }) => state === 'open').map(({ id }) => id)

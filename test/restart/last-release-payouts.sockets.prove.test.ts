@@ -158,17 +158,17 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     ['SIGTERM', []],
     ['SIGKILL', []],
     ['SIGTERM', ['--shards=2']],
-  ])('in a rollback of held and retrying matches that began after the deploy: %s %j', async (signal, flags) => {
+  ])('in a rollback of suspended and retrying matches that began after the deploy: %s %j', async (signal, flags) => {
     const { folder, touch, output, start, enter, expectPaidOnce } = await bankRig(flags)
     await (await start('0.6.0')).stop('SIGTERM')
     const bad = await start('this code', { edition: 4 })
-    const players = [await enter('held', 1), await enter('retrying', 2)]
-    touch('held.bug')
+    const players = [await enter('suspended', 1), await enter('retrying', 2)]
+    touch('suspended.bug')
     await expect.poll(output, PATIENCE).toContain('is held for a rollback')
     touch('retrying.bug')
     await expect.poll(output, PATIENCE).toMatch(/retrying\S+ resumes from/)
     await bad.stop(signal)
-    rmSync(`${folder}/held.bug`)
+    rmSync(`${folder}/suspended.bug`)
     await start('0.6.0')
     for (const { client, earn } of players) await earn(10).then(() => client.leave())
     await expectPaidOnce('11', '12')

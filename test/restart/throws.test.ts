@@ -79,7 +79,7 @@ async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
 
 describe('a room that keeps failing after a deploy', () => {
   it.each([...Object.keys(HOSTS).map((name) => [name, 'stop']), ['a volume', 'kill']])(
-    'is held, and plays on after the rollback, with %s and a %s',
+    'is suspended, and plays on after the rollback, with %s and a %s',
     async (name, how) => {
       const { rig, bad, start, ann, calls } = await failing({ host: HOSTS[name] })
       expect(rig.events()).toContain('room-held')
@@ -93,21 +93,27 @@ describe('a room that keeps failing after a deploy', () => {
   it.each([
     ['bad', true],
     ['good', false],
-  ])('is held although no match has come through the handover, if the code is %s: %s', async (codeHash, isHeld) => {
-    const { rig, first, start, ann, enter, bugs } = await marketRig({
-      codeHash: 'good',
-      host: HOSTS['PostgreSQL alone'],
-    })
-    ann.client.send('win', {})
-    await rig.run(500)
-    await first.stop()
-    start({ codeHash })
-    await enter('bob')
-    await rig.run(500)
-    bugs.onTick = ALWAYS
-    await rig.run(8_000)
-    expect([rig.events().includes('matches-resumed'), rig.events().includes('room-held')]).toEqual([false, isHeld])
-  })
+  ])(
+    'is suspended although no match has come through the handover, if the code is %s: %s',
+    async (codeHash, isSuspended) => {
+      const { rig, first, start, ann, enter, bugs } = await marketRig({
+        codeHash: 'good',
+        host: HOSTS['PostgreSQL alone'],
+      })
+      ann.client.send('win', {})
+      await rig.run(500)
+      await first.stop()
+      start({ codeHash })
+      await enter('bob')
+      await rig.run(500)
+      bugs.onTick = ALWAYS
+      await rig.run(8_000)
+      expect([rig.events().includes('matches-resumed'), rig.events().includes('room-held')]).toEqual([
+        false,
+        isSuspended,
+      ])
+    },
+  )
 
   it('sends a newcomer on who can take another room', async () => {
     const { rig, enter, ann } = await failing()
@@ -141,7 +147,7 @@ describe('a room that keeps failing after a deploy', () => {
     ['the code is the same', { codeHash: 'good' }],
     ['the code of an older edition is the same', { codeHash: 'good', edition: 3, afterMs: 0 }],
     ['the deploy was over three minutes ago', { afterMs: 185_000 }],
-  ])('is not held if %s', LONG, async (_, setting) => {
+  ])('is not suspended if %s', LONG, async (_, setting) => {
     const { ann, booked } = await failing(setting)
     expect([ann.closed, booked()]).toEqual(['INTERNAL', ALL_PAID])
   })
@@ -184,14 +190,14 @@ describe('a process that keeps crashing', () => {
     expect([booked(), await saved()]).toEqual([ALL_PAID, { swords: 4, gold: 0 }])
   })
 
-  it('holds the room that is to blame, which the rollback then resumes', async () => {
+  it('suspends the room that is to blame, which the rollback then resumes', async () => {
     const { rig, first, start, ann, calls } = await crashing('bad', 1)
     first.volume.note = { crashes: 1, room: 'den', code: 'bad' }
     calls.length = 0
-    const holding = start({ codeHash: 'bad' })
+    const suspending = start({ codeHash: 'bad' })
     await rig.run(5_000)
     expect([rig.events().includes('room-held'), calls]).toEqual([true, []])
-    holding.kill()
+    suspending.kill()
     first.volume.note = { crashes: 2, room: 'den', code: 'bad' }
     start()
     expect(await ann.ask('look')).toEqual({ swords: 4, gold: 10 })

@@ -11,7 +11,7 @@ import { askerOf } from '../stores/store-suite.ts'
 import { hero, savingLab } from './saving-lab.ts'
 
 /** Another server's run holds a row. `renew` says whether the run still exists. */
-function heldElsewhere(key = 'player:main:ann') {
+function lockedElsewhere(key = 'player:main:ann') {
   const rig = savingLab()
   const { lab, memory } = rig
   let run = ''
@@ -79,7 +79,7 @@ it.each([
   { idleS: 6, from: 15, to: 16 },
   { idleS: 40, from: 45, to: 47 },
 ])('a player who comes $idleS s after a crash gets in from $from s on', async ({ idleS, from, to }) => {
-  const { lab, knock, ends } = heldElsewhere()
+  const { lab, knock, ends } = lockedElsewhere()
   await lab.run(idleS * 1_000)
   knock(30_000)
   await lab.runUntil(() => ends.length > 0, 30_000)
@@ -87,7 +87,7 @@ it.each([
 })
 
 it.each([6_000, 10_000])('a join that gives up after %i ms gets the answer of the server', async (timeoutMs) => {
-  const { lab, knock, ends } = heldElsewhere()
+  const { lab, knock, ends } = lockedElsewhere()
   knock(timeoutMs)
   await lab.run(12_000)
   expect(ends).toMatchObject([{ code: 'NOT_READY' }])
@@ -99,7 +99,7 @@ it.each([
 ])(
   'after an outage, a run that is $lateMs ms late survives (the server has seen the outage: $knows)',
   async ({ knows, comesMs, lateMs }) => {
-    const { lab, knock, renew, database } = heldElsewhere()
+    const { lab, knock, renew, database } = lockedElsewhere()
     await lab.run(2_000)
     database.isAway = true
     await lab.run(20_000)
@@ -114,7 +114,7 @@ it.each([
 )
 
 it('what a server has watched before it idled proves nothing about a run that was renewed later', async () => {
-  const { lab, join, knock, renew } = heldElsewhere()
+  const { lab, join, knock, renew } = lockedElsewhere()
   const bob = await join('bob')
   await lab.run(8_000)
   void bob.page.leave()
@@ -146,7 +146,7 @@ it('a server that starts after a crash watches once, so a player who comes much 
 })
 
 it('a server that has idled deletes the world of a crashed run', async () => {
-  const { lab, renew } = heldElsewhere(worldKey('market', 'main'))
+  const { lab, renew } = lockedElsewhere(worldKey('market', 'main'))
   await lab.run(20_000)
   await Promise.all([lab.host.sleeping.delete('main'), lab.run(9_000)])
   expect(renew()).toBe(false)

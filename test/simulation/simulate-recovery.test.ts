@@ -60,7 +60,7 @@ const BUGS: readonly SeededBug[] = [
     ...PAYING,
     name: 'no release counts as new',
     what: 'a bad release ends its matches before the rollback',
-    breaks: 'failing room is not held',
+    breaks: 'failing room is not suspended',
     features: THROWING,
     faults: [],
     plant: replacing(DeployTracker.prototype, 'release', () => () => 'old'),

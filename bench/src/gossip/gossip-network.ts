@@ -38,7 +38,7 @@ class Member extends SimulatedProcess {
   readonly #address = addressOf(this.index)
   readonly #network: GossipNetwork
   /** What waits to be sent and to be read while the member is overloaded. */
-  #held: Record<'out' | 'in', Task[]> | undefined
+  #delayed: Record<'out' | 'in', Task[]> | undefined
 
   constructor(network: GossipNetwork, { times, lifeguard, changed }: GossipSettings) {
     super(network)
@@ -58,18 +58,18 @@ class Member extends SimulatedProcess {
 
   /** Overloads the member as the Lifeguard paper does: all messages to and from it wait, but its timers still run. */
   hold(): void {
-    this.#held ??= { out: [], in: [] }
+    this.#delayed ??= { out: [], in: [] }
   }
 
   release(): void {
-    const held = this.#held
-    this.#held = undefined
-    if (held !== undefined) for (const task of [...held.out, ...held.in]) this.accept(task)
+    const delayed = this.#delayed
+    this.#delayed = undefined
+    if (delayed !== undefined) for (const task of [...delayed.out, ...delayed.in]) this.accept(task)
   }
 
   #pass(way: 'out' | 'in', task: Task): void {
-    if (this.#held === undefined) task(this.nowMs)
-    else this.#held[way].push(task)
+    if (this.#delayed === undefined) task(this.nowMs)
+    else this.#delayed[way].push(task)
   }
 
   #sendPacket(to: Member | undefined, packet: Uint8Array): void {

@@ -15,7 +15,7 @@ const MAX_ADDRESSES = 256
 const IDLE_MS = 60_000
 const SWEEP_MS = 10_000
 /** This many bytes may wait for each client address, in each direction. Further datagrams are lost. */
-const MAX_HELD_BYTES = 4_194_304
+const MAX_BUFFERED_BYTES = 4_194_304
 
 interface Path {
   readonly socket: Socket
@@ -99,7 +99,7 @@ class UdpRelay implements Relay {
     if (path === undefined) return
     path.heardMs = this.#clock.now()
     this.totals.outBytes += bytes.length
-    if (path.out.heldBytes <= MAX_HELD_BYTES) path.out.send('datagram', bytes)
+    if (path.out.heldBytes <= MAX_BUFFERED_BYTES) path.out.send('datagram', bytes)
   }
 
   #open(key: string, address: string, port: number): Path | undefined {
@@ -124,7 +124,7 @@ class UdpRelay implements Relay {
       if (from.port !== toPort) return
       path.heardMs = this.#clock.now()
       this.totals.inBytes += bytes.length
-      if (back.heldBytes <= MAX_HELD_BYTES) back.send('datagram', bytes)
+      if (back.heldBytes <= MAX_BUFFERED_BYTES) back.send('datagram', bytes)
     })
     socket.on('error', (error) =>
       onProblem?.(`cannot reach ${toHost}:${toPort} (${error.message}). Check that the server runs.`),

@@ -38,7 +38,7 @@ export interface KillResult extends ReturnType<Traders['result']> {
 const NAMES = ['a', 'b', 'c']
 const CENSUS_EVERY_MS = 250
 const OUTAGE_MS = 2_000
-const HELD_CHARACTERS = 'SELECT key FROM tickmesh_saved WHERE run IS NOT NULL AND account IS NOT NULL'
+const LOCKED_CHARACTERS = 'SELECT key FROM tickmesh_saved WHERE run IS NOT NULL AND account IS NOT NULL'
 
 /** Each kill waits until all rooms have a standby. So no accepted act may be lost. */
 export async function killShards({ built, kills, seed }: KillPlan): Promise<KillResult> {
@@ -80,7 +80,7 @@ export async function killShards({ built, kills, seed }: KillPlan): Promise<Kill
     await traders.inFullSwing()
     await traders.rest()
     await traders.leave()
-    await eventually('the last saves', async () => (await postgres.sql(HELD_CHARACTERS)).length === 0)
+    await eventually('the last saves', async () => (await postgres.sql(LOCKED_CHARACTERS)).length === 0)
     const [takeovers, roomsLost] = [
       shards.logged('cluster-room-taken-over').length,
       shards.logged('hook-lost', 'run-lost').length,

@@ -134,9 +134,9 @@ export class Process implements Accused {
       remember: (memory) => {
         machine.journals.membership = memory
       },
-      leaseChanged: (held) => {
-        note(held ? 'has a lease' : 'has no lease')
-        played.leaseChanged(held)
+      leaseChanged: (hasLease) => {
+        note(hasLease ? 'has a lease' : 'has no lease')
+        played.leaseChanged(hasLease)
       },
       viewInstalled: (membership, before) => {
         const { generation, members, number } = membership

@@ -131,7 +131,7 @@ const OTHER_MISTAKES: readonly SeededBug[] = [
   {
     name: 'the lease is not checked after a freeze',
     what: 'all timers fire at once, and the room’s may be the first',
-    rules: mistaken('node', { mayAct: (held) => held }),
+    rules: mistaken('node', { mayAct: (hasLease) => hasLease }),
     faults: ['hang'],
     shards: 3,
     firstSeed: 30,

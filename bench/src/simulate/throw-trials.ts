@@ -21,8 +21,8 @@ export interface Hosting {
 export const LOOP_CRASHES = 6
 export const PATCHES = { fix: 1, bad: 2 }
 const BACK_MS = { afterThrow: 1_500, afterRollback: 15_000 }
-const HELD_MS = 20_000
-/** Longer than the 2 s within which editions 1 to 3 hold a room. */
+const SUSPENDED_MS = 20_000
+/** Longer than the 2 s within which editions 1 to 3 suspend a room. */
 const GOOD_MS = 3_000
 /** A room counts its throws anew after 10 s. */
 const FORGIVEN_MS = 10_500
@@ -31,7 +31,7 @@ const LOOK_MS = 50
 const coreOf = ({ machines }: RunFeatureContext, id: string) =>
   ownerOf(machines, id)?.process?.played.host.runner.roomNamed(id)
 
-/** Whether the run has yet to deploy its one fix, without which a held room would wait for three minutes. */
+/** Whether the run has yet to deploy its one fix, without which a suspended room would wait for three minutes. */
 export function needsFix(stage: RunFeatureContext): boolean {
   const isFirst = stage.machines[0]?.patch === 0 && stage.failures.counts.rollbackTrials === 0
   return isFirst && stage.rooms.some((id) => coreOf(stage, id)?.lifecycle.isHeld)
@@ -75,7 +75,9 @@ export async function runThrowTrials(stage: RunFeatureContext, seed: number, hos
   if (kind === 'crashes' && hosting.crashLoop !== undefined) await hosting.crashLoop()
   else {
     failures.badPatch = PATCHES.bad
-    await expect('failing room is not held', HELD_MS, () => rooms.every((id) => coreOf(stage, id)?.lifecycle.isHeld))
+    await expect('failing room is not suspended', SUSPENDED_MS, () =>
+      rooms.every((id) => coreOf(stage, id)?.lifecycle.isHeld),
+    )
   }
   const hasPlayedOn = playsOn()
   await hosting.deployPatch(goodPatch)

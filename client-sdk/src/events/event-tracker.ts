@@ -115,10 +115,10 @@ export class EventTracker {
   committed(tick: number): void {
     if (tick <= this.committedTick) return
     this.committedTick = tick
-    this.#playHeld()
+    this.#playDeferred()
   }
 
-  #playHeld(): void {
+  #playDeferred(): void {
     let left = 0
     for (const event of this.#waiting) {
       if (event.atOnce && event.tick <= this.committedTick) this.#play(event)
@@ -161,7 +161,7 @@ export class EventTracker {
     }
     this.#seenTick = Math.max(this.#seenTick, tick)
     this.committedTick = Math.max(this.committedTick, committedTick)
-    this.#playHeld()
+    this.#playDeferred()
   }
 
   /**

@@ -16,7 +16,7 @@ interface Dial {
 }
 
 const FREEZE_MS = 1000
-const HELD_BACK_MS = 60
+const REORDER_MS = 60
 /** The bandwidth limits that the slider offers, in kB/s. Step 0 means no limit. */
 const bandwidths = [128, 64, 32, 16, 12, 8, 6, 4, 3, 2] as const
 
@@ -51,7 +51,7 @@ const dials: readonly Dial[] = [
     steps: 40,
     datagramsOnly: true,
     read: ({ reorder = 0 }) => reorder * 200,
-    write: (step) => ({ reorder: step / 200, reorderMs: HELD_BACK_MS }),
+    write: (step) => ({ reorder: step / 200, reorderMs: REORDER_MS }),
     text: (step) => percentage(step / 2),
   },
   {

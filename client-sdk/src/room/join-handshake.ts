@@ -49,7 +49,7 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   /** The attributes with which the lobby made the room. A server that was started again makes it anew with them. */
   readonly created?: Welcome['created']
   /** What the client has of the room's level, from an earlier connection. */
-  readonly heldLevel?: object | undefined
+  readonly cachedLevel?: object | undefined
   readonly saved?: SavedSession | undefined
   /** Counts the page's calls of `join`. It stays the same in retries, `joinAgain` and travel. */
   readonly joinOrder?: number
@@ -115,7 +115,7 @@ export function helloOf<S extends Shape>(
     // Always sent, because `takesSwitch` in the welcome also says that a second connection causes no `onDisconnect`.
     maySwitch: true,
     build,
-    level: options.heldLevel,
+    level: options.cachedLevel,
     script,
     room,
     epoch: where.epoch,
@@ -292,7 +292,7 @@ function roomOf(
     hello: (resume) =>
       helloOf(
         game,
-        { ...way, heldLevel: room.protocol.download?.held },
+        { ...way, cachedLevel: room.protocol.download?.held },
         { ...resume, room: roomId, from: room },
         where,
       ),

@@ -8,7 +8,7 @@ import { retryWhileLocked } from './retry-while-locked.ts'
 export interface Rewrite {
   /** As in `take`. */
   readonly isEdit?: boolean
-  /** Called while the row is held, so that it cannot change. If the save is lost, it is called again. Undefined leaves the row as it is. */
+  /** Called while the row is locked, so that it cannot change. If the save is lost, it is called again. Undefined leaves the row as it is. */
   contentOf(key: string, now: Written): Promise<Written | undefined>
 }
 
@@ -25,14 +25,14 @@ export async function rewriteRows(
 ): Promise<readonly string[]> {
   let left = keys
   await retryWhileLocked(database, timer, RETRY_MS, async (silence) => {
-    const held: string[] = []
+    const locked: string[] = []
     for (let at = 0, size = 1; at < left.length; at += size) {
       // Worlds are large, so each gets a save of its own.
       size = left.slice(at, at + BATCH_ROWS).every(isPlayerKey) ? BATCH_ROWS : 1
-      held.push(...(await rewriteTogether(database, left.slice(at, at + size), rewrite, silence)))
+      locked.push(...(await rewriteTogether(database, left.slice(at, at + size), rewrite, silence)))
     }
-    left = held
-    return held.length === 0
+    left = locked
+    return locked.length === 0
   })
   return left
 }

@@ -120,7 +120,7 @@ export function characterEdits({ database, timer, games, record, ...parts }: Par
       const scope = `${entry.detail} of ${nameOf(kind.definition)}${force === true ? ', forced' : ''}`
       return record.add(entry, { ...entry, detail: [scope, ...values].join('; ') })
     }
-    const held = await rewriteRows(database, timer, [key], {
+    const locked = await rewriteRows(database, timer, [key], {
       isEdit: true,
       async contentOf() {
         isSent = false
@@ -133,7 +133,7 @@ export function characterEdits({ database, timer, games, record, ...parts }: Par
       await note('not confirmed, ')
       throw notConfirmed(id)
     })
-    if (held.length > 0)
+    if (locked.length > 0)
       throw new NetError(
         'NOT_READY',
         `a room keeps the character of "${account}", so nothing has changed.`,

@@ -31,7 +31,7 @@ const BOARDS = tableOf(':written', { key: 'text', hold: 'bigint', boards: 'jsonb
 /** A row that has the version `unless` is not converted. */
 const CAUSES = tableOf(':written', { key: 'text', hold: 'bigint', cause: 'text', unless: 'integer', edit: 'text' })
 /** `COALESCE` keeps the database from searching by the save session, which would compare each of its rows with the whole list. */
-const IS_HELD = `saved.key = given.key AND saved.hold = given.hold AND COALESCE(saved.run, '') = :run`
+const IS_OWN_LOCK = `saved.key = given.key AND saved.hold = given.hold AND COALESCE(saved.run, '') = :run`
 /** Earlier releases noted no source. Such a score is this character's if the account has no other. */
 const IS_OWN_SCORE = `scores.account = saved.account AND scores.mu IS NULL AND (scores.source = saved.key OR scores.source IS NULL
   AND NOT EXISTS (SELECT 1 FROM tickmesh_saved WHERE account = saved.account AND key <> saved.key AND data IS NOT NULL))`
@@ -41,7 +41,7 @@ const REPLACED = `(SELECT saved.key, saved.account, saved.hold, saved.version, s
     WHEN given.cause IS NOT NULL AND saved.version <> given.unless THEN given.cause
     WHEN given.edit IS NOT NULL THEN 'edit'
     WHEN saved.account IS NOT NULL AND COALESCE(abs(:now - (${KEPT_MS})) >= ${KEEP_EVERY_MS}, true) THEN 'save' END AS cause
-  FROM ${CAUSES} AS given CROSS JOIN tickmesh_saved AS saved WHERE ${IS_HELD} AND saved.data IS NOT NULL) AS saved
+  FROM ${CAUSES} AS given CROSS JOIN tickmesh_saved AS saved WHERE ${IS_OWN_LOCK} AND saved.data IS NOT NULL) AS saved
   WHERE saved.cause IS NOT NULL`
 const NEWEST = 'SELECT MAX(serial) FROM tickmesh_earlier WHERE key = saved.key'
 /** The keys of the rows that have got a state in this save. */
@@ -224,9 +224,9 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         sql: `UPDATE tickmesh_runs SET save = :id
               WHERE id = :run AND save <> :id AND ${IS_KNOWN}
               AND NOT EXISTS (SELECT 1 FROM ${HOLDS} AS given
-                              WHERE NOT EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE ${IS_HELD}))
+                              WHERE NOT EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE ${IS_OWN_LOCK}))
               AND NOT EXISTS (SELECT 1 FROM ${FREED} AS given WHERE given.held_after = save
-                              AND NOT EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE ${IS_HELD}))
+                              AND NOT EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE ${IS_OWN_LOCK}))
               RETURNING id`,
         endsIf: 'none',
       },
@@ -244,13 +244,13 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       },
       { as: 'oldest', needs: 'kept', sql: dropStatesOf(JUST_KEPT) },
       `UPDATE tickmesh_saved AS saved SET version = given.version, data = given.data, player_name = COALESCE(given.name, player_name)
-       FROM ${CONTENTS} AS given WHERE ${IS_HELD}`,
+       FROM ${CONTENTS} AS given WHERE ${IS_OWN_LOCK}`,
       `INSERT INTO tickmesh_scores AS scores (board, account, name, score, base, reached_ms, source)
        SELECT given.board, saved.account, given.name, given.score - ${BASE}, ${BASE}, :now + given.late, saved.key
        FROM ${SCORES} AS given CROSS JOIN tickmesh_saved AS saved
        LEFT JOIN tickmesh_seasons AS seasons ON seasons.board = given.board
        LEFT JOIN tickmesh_scores AS past ON past.account = saved.account AND past.source = ${LAST_SEASON_OF} seasons.board
-       WHERE ${IS_HELD} AND (past.score IS NULL OR past.score <> given.score - past.base OR EXISTS (
+       WHERE ${IS_OWN_LOCK} AND (past.score IS NULL OR past.score <> given.score - past.base OR EXISTS (
          SELECT 1 FROM tickmesh_scores WHERE account = saved.account AND COALESCE(board, '') = given.board AND NOT ${IS_PLACEHOLDER}))
        ORDER BY 2, 1
        ON CONFLICT (account, board) DO UPDATE SET name = excluded.name, score = excluded.score, source = excluded.source,
@@ -258,9 +258,9 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
        WHERE scores.name <> excluded.name OR scores.score <> excluded.score OR COALESCE(scores.source, '') <> excluded.source`,
       `DELETE FROM tickmesh_scores WHERE (account, board) IN (
          SELECT scores.account, board FROM ${BOARDS} AS given CROSS JOIN tickmesh_saved AS saved CROSS JOIN tickmesh_scores AS scores
-         WHERE ${IS_HELD} AND ${IS_OWN_SCORE} AND is_removed = 0 AND (board IN (SELECT value FROM jsonb_array_elements_text(given.deleted))
+         WHERE ${IS_OWN_LOCK} AND ${IS_OWN_SCORE} AND is_removed = 0 AND (board IN (SELECT value FROM jsonb_array_elements_text(given.deleted))
            OR given.boards IS NOT NULL AND board NOT IN (SELECT value FROM jsonb_array_elements_text(given.boards))))`,
-      `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_HELD}`,
+      `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_OWN_LOCK}`,
     ],
     result({ tombstones, gone = [], before, fenced }, { id }) {
       const lastSave = (tombstones?.[0] ?? before?.[0])?.save
@@ -280,7 +280,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
     isDurable: false,
     steps: [
       { as: 'clock', sql: 'SELECT :now AS ms' },
-      { as: 'held', sql: `SELECT run FROM tickmesh_saved WHERE run IS NOT NULL AND NOT EXISTS ${RUNS} LIMIT 1` },
+      { as: 'locked', sql: `SELECT run FROM tickmesh_saved WHERE run IS NOT NULL AND NOT EXISTS ${RUNS} LIMIT 1` },
       { as: 'alive', sql: `SELECT id FROM tickmesh_runs WHERE id IN ${RUNS} ORDER BY id FOR UPDATE`, endsIf: 'none' },
       `UPDATE tickmesh_runs SET seen_ms = :now WHERE id IN ${RUNS}`,
       {
@@ -292,14 +292,14 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         sql: `SELECT run, key, hold FROM tickmesh_saved WHERE :lists = 1 AND run IN ${RUNS} AND run IS NOT NULL`,
       },
     ],
-    result({ held = [], alive = [], wanted, rows = [], clock }, { runs }) {
+    result({ locked = [], alive = [], wanted, rows = [], clock }, { runs }) {
       const ids = new Set(alive.map(({ id }) => id))
       return {
         missing: runs.filter((run) => !ids.has(run)),
         wanted: typed<Wanted & { edit_ms?: number | null }>(wanted).map(({ edit_ms = null, ...row }) =>
           edit_ms === null ? row : { ...row, isEdit: true },
         ),
-        ...(held.length > 0 && { othersHold: true }),
+        ...(locked.length > 0 && { othersHold: true }),
         ...(rows.length > 0 && { rows: typed<Wanted>(rows) }),
         ...(clock && { clockMs: Number(clock[0]?.ms) }),
       }

@@ -86,9 +86,9 @@ export async function undoRows(
     const boards = { name: earlier.scores[0]?.name ?? '', scores }
     return { version: earlier.version, data: earlier.data, conversion, boards }
   }
-  const held = await rewriteRows(database, timer, keys, { contentOf })
+  const locked = await rewriteRows(database, timer, keys, { contentOf })
   // The replaced state marks an undo as done, but an empty row leaves none. A second write does.
-  return [...new Set([...held, ...(await rewriteRows(database, timer, [...refilled], { contentOf }))])]
+  return [...new Set([...locked, ...(await rewriteRows(database, timer, [...refilled], { contentOf }))])]
 }
 
 async function statesOf(database: Requests, key: string): Promise<readonly EarlierState[]> {

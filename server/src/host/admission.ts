@@ -368,7 +368,7 @@ export class Admission {
     return new PlayerMessageHandler(room.parts, player, room.id, false)
   }
 
-  /** A room that is paused, held or about to end takes no newcomers. */
+  /** A room that is paused, suspended or about to end takes no newcomers. */
   private refuseIfStopped(room: ServerRoom | undefined, hello: HelloMessage, { isBot = false }: AdmissionGrant): void {
     if (room === undefined) return
     room.lifecycle.pause?.refuseNewcomer()

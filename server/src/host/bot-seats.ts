@@ -22,7 +22,7 @@ export interface Headcount {
 export interface BotGateway {
   /** False once the server is stopping. */
   readonly isOpen: boolean
-  /** The ids of all rooms, except those that are held for a rollback. */
+  /** The ids of all rooms, except those that are suspended for a rollback. */
   readonly rooms: Iterable<string>
   /** The id of the room's game. */
   gameOf?(room: string): string | undefined

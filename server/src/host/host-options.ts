@@ -198,7 +198,7 @@ export interface ClusterRoom {
   readonly standby?: StandbyStream
   /** @internal True if the room resumes after a restart, when its clients dial less often. */
   readonly isRestarted?: boolean
-  /** @deprecated It is never called: a held room stays on its host. @internal */
+  /** @deprecated It is never called: a suspended room stays on its host. @internal */
   readonly suspend?: () => boolean
   /** @internal True if the copy has been stored, so that it may be older than the saves. */
   readonly isStored?: boolean

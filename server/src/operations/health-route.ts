@@ -24,7 +24,7 @@ export interface ReadinessSource extends TickHealth {
   readonly database?: Pick<Database, 'awayMs' | 'problem'> | undefined
   /** Rooms that wait for a rollback. They keep no player out, so the server stays ready. */
   readonly held?: number | undefined
-  /** On a port that shards share: which of them are not ready or hold rooms, in words. */
+  /** On a port that shards share: which of them are not ready or have suspended rooms, in words. */
   readonly otherShards?: string | undefined
 }
 
@@ -51,9 +51,9 @@ function overloadText({ isFull, lacksMemory, lostShare, overloadedRooms, playedR
 
 /** The answer of a server that is ready. Only operators get the details, which name addresses inside the cluster. */
 export function readyText(source: ReadinessSource, withDetails: boolean): string {
-  const { authority, held = 0, otherShards = '' } = source
+  const { authority, held: suspended = 0, otherShards = '' } = source
   const troubles = [
-    held > 0 ? heldText(held) : '',
+    suspended > 0 ? suspendedText(suspended) : '',
     tickTrouble(source),
     authorityTrouble(authority, withDetails),
     databaseTrouble(source, withDetails),
@@ -62,7 +62,7 @@ export function readyText(source: ReadinessSource, withDetails: boolean): string
   return troubles.length === 0 ? 'ready' : `ready, but ${troubles.join('; ')}`
 }
 
-export function heldText(rooms: number): string {
+export function suspendedText(rooms: number): string {
   return `${rooms === 1 ? '1 room is' : `${rooms} rooms are`} held for a rollback`
 }
 

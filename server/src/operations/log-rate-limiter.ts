@@ -21,7 +21,7 @@ const OTHERS = 'others'
 interface Kind {
   sinceMs: number
   count: number
-  heldBack: number
+  suppressed: number
   newest: LogLine
 }
 
@@ -42,7 +42,7 @@ export class LogRateLimiter {
     const kind = this.kindOf(line, nowMs)
     kind.newest = line
     if (++kind.count <= PER_SECOND) return this.log(line)
-    kind.heldBack++
+    kind.suppressed++
     this.cancelSweep ??= this.clock.after(SECOND_MS, this.sweep)
   }
 
@@ -59,7 +59,7 @@ export class LogRateLimiter {
     const name = this.kinds.has(wanted) || this.kinds.size < MAX_KINDS ? wanted : OTHERS
     const known = this.kinds.get(name)
     if (known === undefined) {
-      const kind = { sinceMs: nowMs, count: 0, heldBack: 0, newest: line }
+      const kind = { sinceMs: nowMs, count: 0, suppressed: 0, newest: line }
       this.kinds.set(name, kind)
       return kind
     }
@@ -80,17 +80,17 @@ export class LogRateLimiter {
       if (nowMs - kind.sinceMs >= SECOND_MS) {
         this.report(kind)
         this.kinds.delete(name)
-      } else if (kind.heldBack > 0) waits = true
+      } else if (kind.suppressed > 0) waits = true
     }
     if (waits) this.cancelSweep = this.clock.after(SECOND_MS, this.sweep)
   }
 
   private report(kind: Kind): void {
-    const { heldBack, newest } = kind
-    if (heldBack === 0) return
-    kind.heldBack = 0
+    const { suppressed, newest } = kind
+    if (suppressed === 0) return
+    kind.suppressed = 0
     const { level, event, code } = newest
-    const message = `${heldBack} more lines like this came within about a second. The newest: ${newest.message}`
-    this.log({ level, event, message, heldBack, ...(code === undefined ? {} : { code }) })
+    const message = `${suppressed} more lines like this came within about a second. The newest: ${newest.message}`
+    this.log({ level, event, message, heldBack: suppressed, ...(code === undefined ? {} : { code }) })
   }
 }

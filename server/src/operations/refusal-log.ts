@@ -18,7 +18,7 @@ interface Counted {
   period: number
   /** Minutes until the next line. */
   left: number
-  heldBack: number
+  suppressed: number
   newest: string
   readonly code: NetErrorCode
 }
@@ -40,11 +40,11 @@ export class RefusalLog {
     const key = refused.has(own) || refused.size < MAX_COUNTED ? own : limit
     const known = refused.get(key)
     if (known !== undefined) {
-      known.heldBack++
+      known.suppressed++
       known.newest = message
       return
     }
-    refused.set(key, { period: 1, left: 1, heldBack: 0, newest: message, code })
+    refused.set(key, { period: 1, left: 1, suppressed: 0, newest: message, code })
     this.log({ level: 'warn', event: 'connection-refused', code, message })
     this.cancelSweep ??= this.after(MINUTE_MS, this.sweep)
   }
@@ -61,7 +61,7 @@ export class RefusalLog {
   private readonly sweep = (): void => {
     for (const [key, counted] of this.refused) {
       if (--counted.left > 0) continue
-      if (counted.heldBack === 0) this.refused.delete(key)
+      if (counted.suppressed === 0) this.refused.delete(key)
       this.report(counted)
       counted.period = Math.min(MAX_PERIOD, counted.period * 2)
       counted.left = counted.period
@@ -70,11 +70,11 @@ export class RefusalLog {
   }
 
   private report(counted: Counted): void {
-    const { heldBack, newest, code, period } = counted
-    if (heldBack === 0) return
-    counted.heldBack = 0
+    const { suppressed, newest, code, period } = counted
+    if (suppressed === 0) return
+    counted.suppressed = 0
     const time = period === 1 ? 'a minute' : `${period} minutes`
-    const message = `${heldBack} more refusals like this came within ${time}. The newest: ${newest}`
-    this.log({ level: 'warn', event: 'connection-refused', code, message, heldBack })
+    const message = `${suppressed} more refusals like this came within ${time}. The newest: ${newest}`
+    this.log({ level: 'warn', event: 'connection-refused', code, message, heldBack: suppressed })
   }
 }

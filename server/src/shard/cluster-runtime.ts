@@ -338,7 +338,7 @@ export class ClusterRuntime {
         this.#parts.earlier.remember(memory)
         this.#saver?.save(memory)
       },
-      leaseChanged: (held) => events.leaseChanged(held),
+      leaseChanged: (hasLease) => events.leaseChanged(hasLease),
       viewInstalled: (membership, before) => {
         this.#transport?.keepOpen(membership.members.map(({ address }) => address).filter((to) => to !== this.#address))
         events.viewInstalled(membership, before)

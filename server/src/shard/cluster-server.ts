@@ -297,9 +297,9 @@ export class ClusterServer {
         returnMs: this.#parts.keepMatches === true ? RETURN_MS : 0,
       },
       events: {
-        leaseChanged: (held) => {
+        leaseChanged: (hasLease) => {
           const { lease, rooms: running } = host.runner
-          if (held) lease.thaw()
+          if (hasLease) lease.thaw()
           else if (running.size > 0) lease.freeze()
         },
         viewInstalled: ({ members }, before) => {

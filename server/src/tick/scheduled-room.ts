@@ -12,10 +12,10 @@ export interface TickedRoom {
   /** Called when the loop has stopped the ticks of all rooms. The loop calls `released` when they continue. */
   ticksPaused?(): void
   /**
-   * Called when the ticks of all rooms continue after a pause of `heldMs`. No tick is skipped: all later ones are
+   * Called when the ticks of all rooms continue after a pause of `pausedMs`. No tick is skipped: all later ones are
    * postponed.
    */
-  released?(heldMs: number): void
+  released?(pausedMs: number): void
 }
 
 /** What an entry needs of the tick loop. */

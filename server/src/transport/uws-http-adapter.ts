@@ -30,7 +30,7 @@ import { refuse, UwsResponseWriter } from './uws-response-writer.ts'
 
 const MAX_REQUESTS = 1_024
 /** Limit for the bytes that are waiting for clients that read slowly. Above it, some answers are cut. */
-const MAX_HELD_BYTES = 67_108_864
+const MAX_BUFFERED_BYTES = 67_108_864
 /** Headers that belong to the connection and not to the request. */
 const HOP_BY_HOP = new Set(['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'upgrade', 'expect'])
 
@@ -57,7 +57,7 @@ export class UwsHttpAdapter {
   readonly #options: UwsHttpOptions
   readonly #answers = new Set<UwsResponseWriter>()
   #onIdle: (() => void) | undefined
-  #heldBytes = 0
+  #bufferedBytes = 0
   #isCutting = false
 
   constructor(options: UwsHttpOptions) {
@@ -82,7 +82,7 @@ export class UwsHttpAdapter {
     }
     const answer = new UwsResponseWriter(response, asked.method === 'HEAD', onOver, (change) => this.#buffered(change))
     this.#answers.add(answer)
-    if (this.#heldBytes > MAX_HELD_BYTES || this.#answers.size > MAX_REQUESTS) this.#cut()
+    if (this.#bufferedBytes > MAX_BUFFERED_BYTES || this.#answers.size > MAX_REQUESTS) this.#cut()
     const body = bodyOf(response, () => answer.refuse(BODY_TOO_LONG))
     const go = (): void => {
       if (answer.isOver) return
@@ -113,8 +113,8 @@ export class UwsHttpAdapter {
    * the event loop, because uWebSockets.js may be in the middle of sending one of them.
    */
   #buffered(change: number): void {
-    this.#heldBytes += change
-    if (this.#isCutting || this.#heldBytes <= MAX_HELD_BYTES) return
+    this.#bufferedBytes += change
+    if (this.#isCutting || this.#bufferedBytes <= MAX_BUFFERED_BYTES) return
     this.#isCutting = true
     setImmediate(() => {
       this.#isCutting = false
@@ -124,8 +124,8 @@ export class UwsHttpAdapter {
 
   #cut(): void {
     for (const answer of [...this.#answers]) {
-      const isFull = this.#heldBytes > MAX_HELD_BYTES
-      if (this.#answers.size > MAX_REQUESTS || (isFull && answer.heldBytes > 0)) answer.fail()
+      const isFull = this.#bufferedBytes > MAX_BUFFERED_BYTES
+      if (this.#answers.size > MAX_REQUESTS || (isFull && answer.bufferedBytes > 0)) answer.fail()
       else if (!isFull) return
     }
   }

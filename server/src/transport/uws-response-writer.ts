@@ -29,7 +29,7 @@ export class UwsResponseWriter {
   #ended = false
   /** Whether the client has got the head of a streamed answer. */
   #began = false
-  #heldBytes = 0
+  #bufferedBytes = 0
   /** Sends what waits, when the client has read more. Returns whether all of it is sent. */
   #onWritable: (offset: number) => boolean = () => true
 
@@ -49,8 +49,8 @@ export class UwsResponseWriter {
     return this.#ended
   }
 
-  get heldBytes(): number {
-    return this.#heldBytes
+  get bufferedBytes(): number {
+    return this.#bufferedBytes
   }
 
   /** Sends the answer in one piece if it is short and complete at once. Other answers are streamed. */
@@ -159,8 +159,8 @@ export class UwsResponseWriter {
   }
 
   #buffered(byteLength: number): void {
-    const change = byteLength - this.#heldBytes
-    this.#heldBytes = byteLength
+    const change = byteLength - this.#bufferedBytes
+    this.#bufferedBytes = byteLength
     if (change !== 0) this.#onBuffered(change)
   }
 

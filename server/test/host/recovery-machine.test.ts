@@ -6,7 +6,7 @@ import type { Facts, RecoveryEvent, RecoveryState } from '../../src/host/recover
 
 type Row = [facts: Partial<Facts>, changes: Record<string, string | undefined>]
 
-const FACTS: Facts = { afterThrow: 'resume', nowMs: 1_000, tick: 500, tickRate: 10, release: 'old', mayHold: true }
+const FACTS: Facts = { afterThrow: 'resume', nowMs: 1_000, tick: 500, tickRate: 10, release: 'old', maySuspend: true }
 const STATES: Record<string, RecoveryState> = {
   stored: { name: 'stored' },
   running: { name: 'running' },
@@ -93,7 +93,7 @@ it.each<Row>([
     { release: 'new' },
     { 'twice threw': 'rewind held', 'stored blamed': 'enter held bare', 'stored loop': 'none running' },
   ],
-  [{ release: 'new', mayHold: false }, { 'stored loop': 'none running' }],
+  [{ release: 'new', maySuspend: false }, { 'stored loop': 'none running' }],
 ])('every state answers every event, with %j', (facts, changes) => {
   expect(table(facts)).toEqual({ ...WITHOUT_DEPLOY, ...changes })
 })
@@ -102,7 +102,7 @@ it.each<Row>([
   [{ release: 'new' }, {}],
   [{ release: 'maybe-old' }, {}],
   [{ release: 'old' }, { 'resumed threw': 'rewind ending' }],
-  [{ release: 'new', mayHold: false }, { 'resumed threw': 'close over' }],
+  [{ release: 'new', maySuspend: false }, { 'resumed threw': 'close over' }],
   [
     { release: 'new', afterThrow: 'suspend' },
     { 'held newcomer': undefined, 'expired newcomer': undefined },

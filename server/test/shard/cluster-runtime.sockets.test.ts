@@ -86,7 +86,7 @@ test('a shard whose cluster code fails loses its lease at once, and starts again
     { name: 'a' },
     {
       lifeEnded: (reason) => shardIds.push(reason),
-      leaseChanged: (held) => lost.push(!held),
+      leaseChanged: (hasLease) => lost.push(!hasLease),
       breaks: () => failNow,
     },
   )

@@ -18,14 +18,14 @@ interface Entry<T> {
 }
 
 export class TickCache<T> {
-  readonly #heldTicks: number
+  readonly #validTicks: number
   readonly #make: () => T
   readonly #slots: (Entry<T> | undefined)[]
   readonly #entries: Entry<T>[] = []
 
-  /** An object stays valid for `heldTicks` calls of `age` after its last use, unless a tick with the same slot replaces it. */
-  constructor(capacity: number, heldTicks: number, make: () => T) {
-    this.#heldTicks = heldTicks
+  /** An object stays valid for `validTicks` calls of `age` after its last use, unless a tick with the same slot replaces it. */
+  constructor(capacity: number, validTicks: number, make: () => T) {
+    this.#validTicks = validTicks
     this.#make = make
     this.#slots = Array.from({ length: capacity }, () => undefined)
   }
@@ -77,7 +77,7 @@ export class TickCache<T> {
     const entries = this.#entries
     for (let at = entries.length - 1; at >= 0; at--) {
       const entry = entries[at] as Entry<T>
-      if (entry.isPinned || ++entry.unusedTicks <= FREED_TICKS + this.#heldTicks) continue
+      if (entry.isPinned || ++entry.unusedTicks <= FREED_TICKS + this.#validTicks) continue
       if (entry.tick >= 0) this.evictFor(entry.tick)
       entries.splice(at, 1)
     }
@@ -89,7 +89,7 @@ export class TickCache<T> {
     for (let at = 0; at < entries.length; at++) {
       const entry = entries[at] as Entry<T>
       if (entry.tick < 0) return entry
-      if (entry.isPinned || entry.unusedTicks <= this.#heldTicks) continue
+      if (entry.isPinned || entry.unusedTicks <= this.#validTicks) continue
       this.evictFor(entry.tick)
       return entry
     }

@@ -37,7 +37,7 @@ export class DelayLine {
   readonly #pool: BufferPool
   #first: Waiting | undefined
   #last: Waiting | undefined
-  #heldBytes = 0
+  #bufferedBytes = 0
   #open = true
 
   constructor(scheduler: Scheduler, model: Impairment, options: DelayLineOptions) {
@@ -50,7 +50,7 @@ export class DelayLine {
 
   /** Memory used by all messages that are on their way. This class does not limit it, so the caller must. */
   get heldBytes(): number {
-    return this.#heldBytes
+    return this.#bufferedBytes
   }
 
   /** Bytes that wait in the simulated queue, or for the end of a freeze. */
@@ -83,7 +83,7 @@ export class DelayLine {
 
   #take(bytes: Uint8Array): Uint8Array {
     const buffer = this.#pool.take(bytes)
-    this.#heldBytes += buffer.length
+    this.#bufferedBytes += buffer.length
     return buffer
   }
 
@@ -124,7 +124,7 @@ export class DelayLine {
   }
 
   #arrive(lane: Lane, buffer: Uint8Array, byteLength: number): void {
-    this.#heldBytes -= buffer.length
+    this.#bufferedBytes -= buffer.length
     try {
       if (this.#open) this.#deliver(lane, buffer.subarray(0, byteLength))
     } finally {

@@ -13,7 +13,7 @@ export interface LinkImpairments {
 }
 
 /** If more bytes than this are on their way, the link ends. */
-const MAX_HELD_BYTES = 8_388_608
+const MAX_BUFFERED_BYTES = 8_388_608
 
 /**
  * Adds a simulated bad network to `link`, and returns the link to use instead. Call this before `attach`. The settings
@@ -91,10 +91,10 @@ class ImpairedLink implements Link {
   }
 
   #bound(line: DelayLine): void {
-    if (line.heldBytes <= MAX_HELD_BYTES) return
+    if (line.heldBytes <= MAX_BUFFERED_BYTES) return
     this.close({
       code: 'TOO_SLOW',
-      message: `more than ${MAX_HELD_BYTES} bytes wait in the simulated network. Raise its bandwidth.`,
+      message: `more than ${MAX_BUFFERED_BYTES} bytes wait in the simulated network. Raise its bandwidth.`,
     })
   }
 }

@@ -100,9 +100,9 @@ export class Impairment {
   /** Start and end of the last freeze that was caused by calling `freeze`. */
   #frozenFromMs = 0
   #frozenUntilMs = 0
-  /** Bytes that wait for a freeze to end. `#heldUntilMs` is when it ends. */
-  #heldBytes = 0
-  #heldUntilMs = 0
+  /** Bytes that wait for a freeze to end. `#thawMs` is when it ends. */
+  #frozenBytes = 0
+  #thawMs = 0
   #trace: DelayTrace | undefined
   #lastTracedMs = 0
 
@@ -143,7 +143,7 @@ export class Impairment {
     within('freeze', durationMs, 0, MAX_FREEZE_MS)
     if (nowMs > this.#frozenUntilMs) this.#frozenFromMs = nowMs
     this.#frozenUntilMs = Math.max(this.#frozenUntilMs, nowMs + durationMs)
-    this.#heldUntilMs = this.frozenUntil(this.#heldUntilMs)
+    this.#thawMs = this.frozenUntil(this.#thawMs)
   }
 
   /** Returns `timeMs`, or the end of the freeze if the network is frozen at that time. */
@@ -155,8 +155,8 @@ export class Impairment {
 
   /** Bytes that wait in the queue or for the end of a freeze, including headers. */
   queuedBytes(nowMs: number): number {
-    const held = nowMs < this.#heldUntilMs && this.frozenUntil(nowMs) > nowMs
-    return this.#backlogBytes(nowMs) + (held ? this.#heldBytes : 0)
+    const isFrozen = nowMs < this.#thawMs && this.frozenUntil(nowMs) > nowMs
+    return this.#backlogBytes(nowMs) + (isFrozen ? this.#frozenBytes : 0)
   }
 
   #backlogBytes(nowMs: number): number {
@@ -182,7 +182,7 @@ export class Impairment {
       }
     }
     const thawMs = this.frozenUntil(arrivalMs)
-    if (thawMs > arrivalMs) this.#isHeld(thawMs, byteLength, NEVER)
+    if (thawMs > arrivalMs) this.#buffers(thawMs, byteLength, NEVER)
     // This message must not overtake earlier ones, which may be late because of a freeze.
     this.#lastOrderedMs = this.frozenUntil(Math.max(this.#lastOrderedMs, thawMs))
     return this.#lastOrderedMs
@@ -199,7 +199,7 @@ export class Impairment {
     if (lost || arrivalMs === NEVER) return NEVER
     if (this.#reorder > 0 && this.#draw() < this.#reorder) arrivalMs += this.#reorderMs
     const thawMs = this.frozenUntil(arrivalMs)
-    return thawMs === arrivalMs || this.#isHeld(thawMs, byteLength, this.#queueBytes) ? thawMs : NEVER
+    return thawMs === arrivalMs || this.#buffers(thawMs, byteLength, this.#queueBytes) ? thawMs : NEVER
   }
 
   /** When a second copy of the datagram arrives, or NEVER if there is none. */
@@ -208,14 +208,14 @@ export class Impairment {
   }
 
   /** Counts a packet that must wait for the end of a freeze. Returns false if too many bytes wait already. */
-  #isHeld(thawMs: number, byteLength: number, limitBytes: number): boolean {
-    if (thawMs > this.#heldUntilMs) {
-      this.#heldUntilMs = thawMs
-      this.#heldBytes = 0
+  #buffers(thawMs: number, byteLength: number, limitBytes: number): boolean {
+    if (thawMs > this.#thawMs) {
+      this.#thawMs = thawMs
+      this.#frozenBytes = 0
     }
     const weight = byteLength + HEADER_BYTES
-    if (this.#heldBytes > 0 && this.#heldBytes + weight > limitBytes) return false
-    this.#heldBytes += weight
+    if (this.#frozenBytes > 0 && this.#frozenBytes + weight > limitBytes) return false
+    this.#frozenBytes += weight
     return true
   }
 

@@ -24,8 +24,8 @@ export function intersection(intervals: readonly Interval[]): Interval | undefin
   const upwards = edges.sort((a, b) => a.atMs - b.atMs || b.opens - a.opens)
   const downwards = [...upwards].reverse()
   for (let liars = 0; liars * 2 < intervals.length; liars++) {
-    const low = firstHeldBy(intervals.length - liars, upwards, 1)
-    const high = firstHeldBy(intervals.length - liars, downwards, -1)
+    const low = firstCoveredBy(intervals.length - liars, upwards, 1)
+    const high = firstCoveredBy(intervals.length - liars, downwards, -1)
     if (low === undefined || high === undefined || low.atMs > high.atMs) continue
     if (low.middles + high.middles <= liars) return { lowMs: low.atMs, highMs: high.atMs }
   }
@@ -36,16 +36,16 @@ export function intersection(intervals: readonly Interval[]): Interval | undefin
  * Returns the first value that lies in `count` intervals, searching upwards (`direction` 1) or downwards (-1).
  * `middles` is how many intervals have their middle before that value.
  */
-function firstHeldBy(
+function firstCoveredBy(
   count: number,
   edges: readonly Edge[],
   direction: 1 | -1,
 ): { readonly atMs: number; readonly middles: number } | undefined {
-  let held = 0
+  let covering = 0
   let middles = 0
   for (const edge of edges) {
-    held += edge.opens * direction
-    if (held >= count) return { atMs: edge.atMs, middles }
+    covering += edge.opens * direction
+    if (covering >= count) return { atMs: edge.atMs, middles }
     if (edge.opens === 0) middles++
   }
   return undefined

@@ -126,7 +126,7 @@ describe('a delay line', () => {
     expect(arrived).toEqual([0, 1, 2])
   })
 
-  it('runs `after` callbacks once all earlier messages have arrived, counts held bytes, and poisons delivered buffers', () => {
+  it('runs `after` callbacks once all earlier messages have arrived, counts buffered bytes, and poisons delivered buffers', () => {
     const scheduler = new VirtualScheduler()
     const { line, arrived, borrowed } = makeLine({ delayMs: 50, jitterMs: 50, loss: 0.2 }, true, scheduler)
     for (let n = 0; n < 20; n++) line.send('reliable', new Uint8Array(200).fill(n))

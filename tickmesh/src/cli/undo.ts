@@ -53,13 +53,13 @@ export async function run(args: readonly string[]): Promise<number> {
     }
     const keys = reset ? [...found, ...(await listStranded('They start from scratch.'))] : found
     if (keys.length > 0) console.log(WARNING)
-    let held: readonly string[] = []
+    let locked: readonly string[] = []
     if (values.yes && keys.length > 0) {
-      held = await undoRows(database, timer, keys, undo)
+      locked = await undoRows(database, timer, keys, undo)
       const flags = (['world', 'before', 'reset'] as const).flatMap((flag) =>
         values[flag] ? `${flag}: ${values[flag]}` : [],
       )
-      const count = keys.length - held.length
+      const count = keys.length - locked.length
       const detail = [`${cause} in ${count} of ${keys.length} rows`, ...flags].join(', ')
       await recordIn(database).add({ by: OPERATOR, action: 'undo', account, detail })
       if (count > 0)
@@ -74,9 +74,9 @@ export async function run(args: readonly string[]): Promise<number> {
         `Nothing is left to undo of "${cause}". "npx tickmesh undo" lists the conversions. --account takes an id, not a name.`,
       )
     if (!values.yes) console.log('Nothing was changed. To do it, add --yes.')
-    if (held.length > 0)
+    if (locked.length > 0)
       throw new ProjectError(
-        `Running rooms still use ${held.length} of them, such as ${quoted(held[0])}. Stop their servers, and run this again.`,
+        `Running rooms still use ${locked.length} of them, such as ${quoted(locked[0])}. Stop their servers, and run this again.`,
       )
   })
   return 0

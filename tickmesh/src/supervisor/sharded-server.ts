@@ -154,9 +154,9 @@ export class ShardedServer {
     const alive = shards.filter(({ isGone }) => !isGone)
     for (const shard of alive) {
       // Any shard may answer /readyz, and it knows only its own rooms.
-      const holding = alive.filter((other) => other !== shard && other.pulse?.held)
-      const holds = holding.map(({ name }) => `rooms of ${name} are held for a rollback`)
-      this.#watch(shard, [trouble, ...holds].filter((text) => text !== '').join(', '))
+      const withSuspended = alive.filter((other) => other !== shard && other.pulse?.held)
+      const suspensions = withSuspended.map(({ name }) => `rooms of ${name} are held for a rollback`)
+      this.#watch(shard, [trouble, ...suspensions].filter((text) => text !== '').join(', '))
     }
     if (!this.#wasReady && trouble === '') {
       this.#wasReady = true

@@ -13,7 +13,7 @@ const ROOMS = ['a', 'b', 'c', 'd', 'e', 'f']
 const dig = (player) => player.request('dig', {}, { timeoutMs: 90_000 })
 const SHARDED = ['two shards', 'a cluster']
 
-/** There was no deploy, so the room must end and pay without a hold. */
+/** There was no deploy, so the room must end and pay without being suspended. */
 const withBadRoom =
   (message) =>
   async (deployment, { owed }) => {

@@ -17,14 +17,14 @@ export class Matches {
   readonly excuses = new Excuses()
   readonly keepsMatches: boolean
   readonly #invariants: Invariants
-  readonly #isHeldByAnybody: (room: string, match: Match) => string | undefined
+  readonly #whoHasIt: (room: string, match: Match) => string | undefined
 
   readonly #onSetBack: (room: string) => void
 
   constructor(
     invariants: Invariants,
     keepsMatches: boolean,
-    isHeldByAnybody: (room: string, match: Match) => string | undefined,
+    whoHasIt: (room: string, match: Match) => string | undefined,
     onSetBack: (room: string) => void,
   ) {
     this.#onSetBack = (room) => {
@@ -33,7 +33,7 @@ export class Matches {
     }
     this.keepsMatches = keepsMatches
     this.#invariants = invariants
-    this.#isHeldByAnybody = isHeldByAnybody
+    this.#whoHasIt = whoHasIt
   }
 
   of(room: string): Match | undefined {
@@ -147,7 +147,7 @@ export class Matches {
     const match = this.of(room)
     if (match === undefined || match.over !== undefined) return
     this.ended(room, 'lost')
-    const who = this.#isHeldByAnybody(room, match)
+    const who = this.#whoHasIt(room, match)
     if (who !== undefined)
       this.#invariants.accuse('match lost despite a standby', `${room} at ${epochText(epoch)}: ${who}`)
   }

@@ -31,11 +31,11 @@ export function standbyOf(machines: readonly PlayedMachine[], room: string, matc
     const stoppedAfter = played.hasStopped(room) ? played.host.rooms.get(room)?.tick : undefined
     if (stoppedAfter !== undefined && stoppedAfter >= committedTick)
       return `shard ${index} has stopped it after tick ${stoppedAfter}`
-    const held = node.standby.held.get(room)
-    if (held?.isHolder !== true || held.tick < committedTick) continue
+    const copy = node.standby.held.get(room)
+    if (copy?.isHolder !== true || copy.tick < committedTick) continue
     const isMember = node.view?.members.some((member) => member.life === shardId) === true
-    if (isMember && held.epoch.view === epoch.view && held.epoch.k === epoch.k)
-      return `shard ${index} has a copy up to tick ${held.tick}`
+    if (isMember && copy.epoch.view === epoch.view && copy.epoch.k === epoch.k)
+      return `shard ${index} has a copy up to tick ${copy.tick}`
   }
   return undefined
 }

@@ -185,8 +185,8 @@ export class PlayedRooms {
     )
   }
 
-  leaseChanged(held: boolean): void {
-    if (this.#around.rules.play.mayAct(held)) this.host.runner.lease.thaw()
+  leaseChanged(hasLease: boolean): void {
+    if (this.#around.rules.play.mayAct(hasLease)) this.host.runner.lease.thaw()
     else if (this.host.rooms.size > 0) this.host.runner.lease.freeze()
   }
 

@@ -111,7 +111,7 @@ export class ResumeInvariants {
     const room = this.#rooms.get(id)
     if (room === undefined) return
     room.isStopped = true
-    // A stop leaves the saves to the next server if the database or the disk is slow, or if the room is held.
+    // A stop leaves the saves to the next server if the database or the disk is slow, or if the room is suspended.
     room.mayLackSaves = this.#hasDatabaseFaults || this.#play.diskTrouble.isRecent || room.core.lifecycle.isHeld
     this.#stoppedTicks.set(id, room.core.match.tick)
     this.#commit(id)

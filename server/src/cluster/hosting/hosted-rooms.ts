@@ -363,16 +363,16 @@ export class HostedRooms {
 
   /** Which of this shard's copies would resume. `stopped` is the room itself, stopped for a migration. */
   #bestCopy(id: string): 'stopped' | 'standby' | 'stored' | undefined {
-    const [stored, held] = [this.#recovery.claimOf(id), this.#node?.standby.held.get(id)]
+    const [stored, copy] = [this.#recovery.claimOf(id), this.#node?.standby.held.get(id)]
     const stopped = this.#stoppedClaim(id)
     const source = this.#options.store?.syncsAll === true ? 'journal-of-every-tick' : 'stored'
     return chooseCopy<RecordedCopy & { readonly name: 'stopped' | 'standby' | 'stored' }>([
       stopped && { name: 'stopped', ...stopped, source: 'stopped-room' },
-      held && {
+      copy && {
         name: 'standby',
-        epoch: held.epoch,
-        tick: held.tick,
-        source: held.isHolder ? 'standby' : 'unfinished-migration',
+        epoch: copy.epoch,
+        tick: copy.tick,
+        source: copy.isHolder ? 'standby' : 'unfinished-migration',
       },
       stored && { name: 'stored', ...stored, source },
     ])?.name

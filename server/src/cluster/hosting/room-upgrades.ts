@@ -43,7 +43,7 @@ export function unpackUpgradeState(state: Uint8Array, level: Uint8Array | undefi
   return keyframe && { ...keyframe, ...(level && { level }) }
 }
 
-/** A room that was held before its first tick goes back as it came. */
+/** A room that was suspended before its first tick goes back as it came. */
 function originalOf({ backup: { original }, lifecycle, match }: HostedServerRoom): MovingRoom | undefined {
   return lifecycle.isHeld && original?.tick === match.tick ? original : undefined
 }

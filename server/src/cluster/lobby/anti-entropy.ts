@@ -268,7 +268,7 @@ export class AntiEntropy {
     if (membership === undefined) return
     const root = this.#state.isSettled ? this.#state.root : ''
     const loading = this.#state.isMerging || this.#assembly.isBusy(this.#nowMs)
-    const digest = { view: idOf(membership), asks, maps: this.#entries.digest(), held: this.#held(), root }
+    const digest = { view: idOf(membership), asks, maps: this.#entries.digest(), held: this.#knownOperations(), root }
     this.#host.send(to, { type: 'digest', ...digest, toAll: true, ...(loading && { loading }) }, 'stream')
   }
 
@@ -276,7 +276,7 @@ export class AntiEntropy {
    * Returns, for each shard, which of its operations were applied here. For removed shards, also which ones are
    * waiting.
    */
-  #held(): KnownDigest[] {
+  #knownOperations(): KnownDigest[] {
     const { log } = this.#state
     const shardIds = new Set([...log.delivered.keys(), ...(log.waiting > 0 ? log.authors() : [])])
     let authors: Set<ShardId> | undefined
@@ -288,9 +288,9 @@ export class AntiEntropy {
     })
   }
 
-  #isInSyncWith({ root, held, maps }: DigestMessage, ownMaps: DigestMessage['maps']): boolean {
+  #isInSyncWith({ root, held: known, maps }: DigestMessage, ownMaps: DigestMessage['maps']): boolean {
     const { log } = this.#state
-    if (!this.#state.isSettled || root !== this.#state.root || !log.isLevelWith(vectorOf(held))) return false
+    if (!this.#state.isSettled || root !== this.#state.root || !log.isLevelWith(vectorOf(known))) return false
     return textOf(maps) === textOf(ownMaps)
   }
 

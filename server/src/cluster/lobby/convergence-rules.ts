@@ -37,7 +37,7 @@ export const LOBBY_RULES = {
    * member whether it has the operation, or undefined if the member has not told yet.
    */
   mayWaive: (isMember: boolean, holds: readonly (boolean | undefined)[]): boolean =>
-    !isMember && holds.every((held) => held === false),
+    !isMember && holds.every((has) => has === false),
   /** Whether to use a peer's report. Reports from before the last change of membership are ignored. */
   counts: (mine: MembershipId, theirs: MembershipId): boolean => compareMemberships(theirs, mine) >= 0,
 }

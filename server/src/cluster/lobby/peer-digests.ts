@@ -15,7 +15,7 @@ export interface Peer {
   readonly shardId: ShardId
   /** For each shard, the version of its entries that the peer has, according to the peer's last report. */
   maps: ReadonlyMap<ShardId, MapVersion>
-  held: ReadonlyMap<ShardId, KnownDigest>
+  known: ReadonlyMap<ShardId, KnownDigest>
   view: MembershipId | undefined
   /** For each shard, how many of its operations the peer has, according to the peer's reports. */
   readonly vector: VersionVector
@@ -90,9 +90,9 @@ export class PeerDigests {
   heard(peer: Peer, digest: DigestMessage): void {
     peer.view = digest.view
     peer.maps = new Map(digest.maps.map((each) => [each.life, each]))
-    peer.held = new Map(digest.held.map((each) => [each.life, each]))
-    for (const held of digest.held)
-      if (held.counter > (peer.vector.get(held.life) ?? 0)) peer.vector.set(held.life, held.counter)
+    peer.known = new Map(digest.held.map((each) => [each.life, each]))
+    for (const known of digest.held)
+      if (known.counter > (peer.vector.get(known.life) ?? 0)) peer.vector.set(known.life, known.counter)
   }
 
   get areLevel(): boolean {
@@ -128,10 +128,10 @@ export class PeerDigests {
   holding({ life: shardId, counter }: Dot): (boolean | undefined)[] {
     return [...this.#peers.values()].map((peer) => {
       if (!this.#counts(peer)) return undefined
-      const held = peer.held.get(shardId)
-      if (held === undefined) return false
-      const untold = held.waiting.length >= MAX_WAITING && counter > (held.waiting.at(-1) ?? 0)
-      return counter <= held.counter || held.waiting.includes(counter) || untold
+      const known = peer.known.get(shardId)
+      if (known === undefined) return false
+      const untold = known.waiting.length >= MAX_WAITING && counter > (known.waiting.at(-1) ?? 0)
+      return counter <= known.counter || known.waiting.includes(counter) || untold
     })
   }
 
@@ -141,8 +141,8 @@ export class PeerDigests {
    */
   allDoneWith(shardId: ShardId, counter: number): boolean {
     return [...this.#peers.values()].every((peer) => {
-      const held = peer.held.get(shardId)
-      const isDone = held === undefined || (!held.used && held.counter <= counter && held.waiting.length === 0)
+      const known = peer.known.get(shardId)
+      const isDone = known === undefined || (!known.used && known.counter <= counter && known.waiting.length === 0)
       return isDone && this.#counts(peer)
     })
   }
@@ -165,7 +165,7 @@ function newPeer(shardId: ShardId): Peer {
   return {
     shardId,
     maps: new Map(),
-    held: new Map(),
+    known: new Map(),
     view: undefined,
     vector: new Map(),
     pushed: UNKNOWN,

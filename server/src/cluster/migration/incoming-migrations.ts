@@ -186,8 +186,8 @@ export class IncomingMigrations {
     const owned = parts.rooms.owned.get(room)
     // If the room has ended here, or has moved on to a third shard, the old owner need not keep its copy.
     const isGone = owned === undefined || !isSameEpoch(owned, next)
-    const isHeld = answer === 'opened' && (isGone || parts.standby.isHeld(room))
-    send(to, { t: 'answer', room, next, answer, isHeld })
+    const hasStandby = answer === 'opened' && (isGone || parts.standby.isHeld(room))
+    send(to, { t: 'answer', room, next, answer, isHeld: hasStandby })
   }
 
   #refusePlayers(room: string): void {

@@ -32,11 +32,11 @@ export const MOVE_RULES = {
   /** Whether to process a message. A change of membership makes all earlier agreements about migrations void. */
   acceptsView: (installed: MembershipId, sent: MembershipId): boolean => compareMemberships(installed, sent) === 0,
   /** What the target does when the old owner asks it to resume the room. `wait`: its copy still lacks ticks. */
-  mayOpen({ epoch, tick, held, answered, mayAct }: HandoffFacts): 'open' | 'wait' | 'refuse' {
-    if (answered !== undefined || !mayAct || held === undefined) return 'refuse'
+  mayOpen({ epoch, tick, held: copy, answered, mayAct }: HandoffFacts): 'open' | 'wait' | 'refuse' {
+    if (answered !== undefined || !mayAct || copy === undefined) return 'refuse'
     // If the copy comes from another owner, its state may differ.
-    if (!isSameEpoch(held.epoch, epoch) || held.tick > tick) return 'refuse'
-    return held.tick < tick ? 'wait' : 'open'
+    if (!isSameEpoch(copy.epoch, epoch) || copy.tick > tick) return 'refuse'
+    return copy.tick < tick ? 'wait' : 'open'
   },
   /**
    * The old owner wants to cancel the migration. An answer that the target has given already stays the same. After the
@@ -58,7 +58,7 @@ export const MOVE_RULES = {
    * Whether the old owner may delete its copy as soon as the target runs the room. If the target has no standby yet,
    * but needs a standby, the old owner's copy is the only backup, and is kept for a limited time.
    */
-  mayForget: (isHeld: boolean): boolean => isHeld,
+  mayForget: (hasStandby: boolean): boolean => hasStandby,
 }
 
 export type MoveRules = Readonly<typeof MOVE_RULES>

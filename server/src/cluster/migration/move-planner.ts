@@ -22,7 +22,7 @@ export interface PlanFacts {
   readonly isUpgrade?: boolean
   /** The rooms that this shard runs and is not moving. */
   readonly rooms: readonly string[]
-  /** Only a drain moves a held room. On another shard it would fail again, and might then end before its rollback. */
+  /** Only a drain moves a suspended room. On another shard it would fail again, and might then end before its rollback. */
   readonly awaitsRollback?: (room: string) => boolean
   /** Number of migrations that are under way or waiting. */
   readonly moving: number

@@ -120,10 +120,14 @@ export class OutgoingMigrations {
     this.#abort(move, nowMs)
   }
 
-  answered(from: ShardId, { room, next, answer, isHeld }: MigrationMessageOf<'answer'>, nowMs: number): void {
+  answered(
+    from: ShardId,
+    { room, next, answer, isHeld: hasStandby }: MigrationMessageOf<'answer'>,
+    nowMs: number,
+  ): void {
     const move = this.#migrationOf(from, room, next)
     if (move === undefined || !isOut(move)) return
-    if (answer === 'opened') this.#opened(move, isHeld, nowMs)
+    if (answer === 'opened') this.#opened(move, hasStandby, nowMs)
     else if (move.step === 'halted' && move.answer === undefined) {
       move.answer = answer
       move.sendMs = Number.NEGATIVE_INFINITY
@@ -276,12 +280,12 @@ export class OutgoingMigrations {
       this.#context.send(to, { t: 'word', room, next, epoch, ...stoppedAt })
   }
 
-  #opened(move: OutgoingMigration, isHeld: boolean, nowMs: number): void {
+  #opened(move: OutgoingMigration, hasStandby: boolean, nowMs: number): void {
     const { rules, times, callbacks } = this.#context
     const isFirst = move.step === 'halted'
     if (isFirst) this.#enter(move, 'opened', times.openedMs, nowMs)
     if (isFirst && move.isUpgrade) callbacks.upgrades?.().upgraded(move.room, move.url)
-    if (rules.mayForget(isHeld)) this.#migrated(move, nowMs)
+    if (rules.mayForget(hasStandby)) this.#migrated(move, nowMs)
     else if (isFirst) callbacks.runsElsewhere?.(move.room)
   }
 

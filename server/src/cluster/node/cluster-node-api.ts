@@ -101,8 +101,8 @@ export interface ClusterNodeHost extends OwnershipCallbacks, StandbyCallbacks, M
   exchangeGossip(to: ClusterAddress, request: Uint8Array, id: number): void
   sendPeer(address: ClusterAddress, envelope: PeerEnvelope, lane: PeerLane): void
   remember(memory: SavedMembership): void
-  /** Called when this shard gets its lease (`held` is true) or loses it. Without a lease, all rooms must pause. */
-  leaseChanged(held: boolean): void
+  /** Called when this shard gets its lease (`hasLease` is true) or loses it. Without a lease, all rooms must pause. */
+  leaseChanged(hasLease: boolean): void
   viewInstalled(membership: Membership, before: Membership | undefined): void
   /**
    * Called when this shard has left the cluster. To join again, the server creates a new node with a new shard id.

@@ -332,13 +332,13 @@ export class ClusterNode {
   }
 
   #checkLease(nowMs: number): void {
-    const held = this.#options.rules.mayAct(nowMs, this.leaseEndMs)
-    if (held === this.#hasLease) return
-    this.#hasLease = held
-    this.#host.leaseChanged(held)
+    const hasLease = this.#options.rules.mayAct(nowMs, this.leaseEndMs)
+    if (hasLease === this.#hasLease) return
+    this.#hasLease = hasLease
+    this.#host.leaseChanged(hasLease)
     this.jobs.tick(nowMs)
     // Rooms may have waited for an owner, because this shard could not assign an owner without a lease.
-    if (held) this.rooms.tick(nowMs)
+    if (hasLease) this.rooms.tick(nowMs)
   }
 
   #membershipInstalled(membership: Membership, before: Membership | undefined, nowMs: number): void {

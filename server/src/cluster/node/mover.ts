@@ -43,7 +43,7 @@ export class Mover implements Protocol<MigrationMessage> {
   ) {
     const { life: shardId, random, moveRules: rules = MOVE_RULES, rebalance = true } = options
     const { rooms, standby } = node
-    const isHeld = (room: string) => {
+    const hasStandby = (room: string) => {
       if (options.holders === 0) return true
       let isAlone = true
       for (const other of rooms.eachCandidate(room)) {
@@ -58,7 +58,7 @@ export class Mover implements Protocol<MigrationMessage> {
         addHolder: (room, to, nowMs) => standby.addHolder(room, to, nowMs),
         isHolding: (room, to) => standby.isHolding(room, to),
         releaseHolder: (room, to, nowMs) => standby.releaseHolder(room, to, nowMs),
-        isHeld,
+        isHeld: hasStandby,
         held: standby.held,
       },
       mayAct: (nowMs) => node.mayAct(nowMs),

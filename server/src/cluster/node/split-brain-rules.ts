@@ -7,10 +7,10 @@ import type { ShardId } from '../core/shard-id.ts'
 export interface NodeRules {
   /**
    * Whether rooms may run at this moment.
-   * - `held`: whether this shard had a lease when the server was last told
+   * - `hadLease`: whether this shard had a lease when the server was last told
    * - `byClock`: whether the lease has not ended yet, according to the clock
    */
-  mayAct(held: boolean, byClock: boolean): boolean
+  mayAct(hadLease: boolean, byClock: boolean): boolean
   /**
    * Whether a message is meant for this process. After a restart, a shard has the same address but a new id. Messages
    * to the old id are not for it.
@@ -19,7 +19,7 @@ export interface NodeRules {
 }
 
 export const NODE_RULES: NodeRules = {
-  // `held` is ignored. After a pause of the process it can still be true, although the lease has ended.
-  mayAct: (_held, byClock) => byClock,
+  // `hadLease` is ignored. After a pause of the process it can still be true, although the lease has ended.
+  mayAct: (_hadLease, byClock) => byClock,
   isForMe: (shardId, to) => shardId === to,
 }

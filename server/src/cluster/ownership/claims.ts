@@ -96,11 +96,11 @@ export class OutgoingClaims {
 
 /** Splits a report into parts. An empty report is one empty part. */
 function chunksOf(claims: ClaimChunk): ClaimChunk[] {
-  const { rooms, held, gone, over } = claims
-  if (rooms.length + held.length + gone.length + over.length <= CHUNK_ROOMS) return [claims]
+  const { rooms, held: copies, gone, over } = claims
+  if (rooms.length + copies.length + gone.length + over.length <= CHUNK_ROOMS) return [claims]
   return [
     ...parts(rooms).map((part) => ({ ...noClaims(), rooms: part })),
-    ...parts(held).map((part) => ({ ...noClaims(), held: part })),
+    ...parts(copies).map((part) => ({ ...noClaims(), held: part })),
     ...parts(gone).map((part) => ({ ...noClaims(), gone: part })),
     ...parts(over).map((part) => ({ ...noClaims(), over: part })),
   ]

@@ -105,8 +105,8 @@ export const ROOM_RULES = {
   /** Whether an owner must close its room, because another owner has a greater epoch. */
   isOutranked: (mine: RoomEpoch, other: RoomEpoch): boolean => compareEpochs(mine, other) < 0,
   /** Whether a room needs a new owner. An owner or an end that is older than the newest copy does not count. */
-  needsHeir: ({ held, run, over }: RoomEpochs): boolean =>
-    (run === undefined || compareEpochs(run, held) < 0) && (over === undefined || compareEpochs(over, held) < 0),
+  needsHeir: ({ held: copy, run, over }: RoomEpochs): boolean =>
+    (run === undefined || compareEpochs(run, copy) < 0) && (over === undefined || compareEpochs(over, copy) < 0),
   /**
    * Picks the best copy of a room: the one from the latest owner, and of several such copies the one with the latest
    * tick. If copies are equally good, the first in the list is taken.

@@ -192,8 +192,8 @@ export class RoomReplicator {
       tick: Math.max(0, standby.tick),
       lagMs: standby.lagMs(nowMs),
     }))
-    const { id, epoch, committedTick: heldTick } = this
-    return { id, epoch, mode: this.#mode, tick: Math.max(0, this.#log.newest), heldTick, holders }
+    const { id, epoch, committedTick } = this
+    return { id, epoch, mode: this.#mode, tick: Math.max(0, this.#log.newest), heldTick: committedTick, holders }
   }
 
   #answered(standby: StandbySender, message: StandbyMessage, nowMs: number): void {

@@ -82,8 +82,8 @@ export const STANDBY_RULES = {
    * Whether a standby's copy may count as complete. From then on, a tick is committed only when this standby has it,
    * too. `heldTick` is the newest committed tick. Infinity: the room needed no standby until now.
    */
-  mayRequire: ({ tick, newest, heldTick, lagMs }: Progress): boolean => {
-    if (heldTick !== Number.POSITIVE_INFINITY && tick < heldTick) return false
+  mayRequire: ({ tick, newest, heldTick: committedTick, lagMs }: Progress): boolean => {
+    if (committedTick !== Number.POSITIVE_INFINITY && tick < committedTick) return false
     return tick >= newest || lagMs < CAUGHT_UP_MS
   },
   /**

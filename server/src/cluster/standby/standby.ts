@@ -226,10 +226,10 @@ export class Standby implements Protocol<StandbyMessage> {
 
   status(nowMs: number): StandbyStatus {
     const rooms = [...this.#rooms.values()].map((room) => room.status(nowMs))
-    const held = [...this.held.values()].map(({ id, owner, epoch, tick, isHolder }) => {
+    const copies = [...this.held.values()].map(({ id, owner, epoch, tick, isHolder }) => {
       return { id, owner, epoch, tick, isHolder }
     })
-    return { rooms, held, ...this.#context.counts }
+    return { rooms, held: copies, ...this.#context.counts }
   }
 
   /** Call this when this shard has left the cluster. Deletes all copies, and stops the protocol. */

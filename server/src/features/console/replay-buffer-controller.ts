@@ -89,8 +89,8 @@ export class ReplayBufferController implements RoomFeature {
   }
 
   clip(lastTick: number): ReplayClip {
-    const held = this.clips.get(lastTick)
-    if (held !== undefined) return this.use(held.clip)
+    const cached = this.clips.get(lastTick)
+    if (cached !== undefined) return this.use(cached.clip)
     const problem =
       'this part of the past is gone, because the room has moved or begun again, or it was not used lately.'
     throw new NetError('BAD_STATE', problem, 'Go back to the live match.')
@@ -106,7 +106,8 @@ export class ReplayBufferController implements RoomFeature {
   }
 
   sealed(tick: number): void {
-    if (this.clips.size > 0) for (const [name, held] of this.clips) if (tick > held.untilTick) this.clips.delete(name)
+    if (this.clips.size > 0)
+      for (const [name, cached] of this.clips) if (tick > cached.untilTick) this.clips.delete(name)
     if (this.reason === 'failed' || this.reason === 'too-large') return
     if (!this.isAlways && tick > this.untilTick) return this.stop('unwatched')
     try {

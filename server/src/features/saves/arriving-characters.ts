@@ -24,7 +24,7 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
-import { heldBy, misfitOf } from './check-field-value.ts'
+import { misfitOf, storedValueOf } from './check-field-value.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored, storedText } from './stored-character.ts'
 import { partsOf, valueAt } from './traverse-character-data.ts'
@@ -105,7 +105,7 @@ export class ArrivingCharacters {
         for (const name of savedBefore) toPlain(old[name])
         const data = this.#bySeat.get(Number(old.owner))?.after.value ?? initial
         const values = () =>
-          Object.fromEntries(fields.map(({ name, field }) => [name, heldBy(field, valueAt(data, [name]))]))
+          Object.fromEntries(fields.map(({ name, field }) => [name, storedValueOf(field, valueAt(data, [name]))]))
         const result = convert?.(old, Object.assign(next, values()), ...rest)
         Object.assign(next, values())
         return result
@@ -194,7 +194,7 @@ function placesOf({ sim, book }: CopiedMatch, seat: number): Place[] {
 function disagrees({ name, value, field }: Place, data: Values): boolean {
   if (!Object.hasOwn(data, name)) return false
   if (field === undefined) return !equalPlain(value, data[name])
-  return misfitOf(field, name, data[name], true) !== undefined || !equalPlain(value, heldBy(field, data[name]))
+  return misfitOf(field, name, data[name], true) !== undefined || !equalPlain(value, storedValueOf(field, data[name]))
 }
 
 /** The old values of what a migration has changed. A property that was only renamed does not count. */

@@ -12,7 +12,7 @@ import { LimitError } from '../../room/api/limit-error.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import { playerKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
-import { heldBy, misfitOf } from './check-field-value.ts'
+import { misfitOf, storedValueOf } from './check-field-value.ts'
 import { MAX_BYTES, type SavedField } from './saved-fields.ts'
 import { REMOVED, readStored, storedText } from './stored-character.ts'
 
@@ -151,13 +151,13 @@ function refuseRenamed(fields: readonly SavedField[], data: object, initial: obj
 
 /** Returns the data as the saved fields would have it. Only numbers that the game's code has set since `stored` may be rounded. */
 function fitted(fields: readonly SavedField[], data: Values, stored: Values): Values {
-  const held = fields.map(({ type, name, field }) => {
+  const values = fields.map(({ type, name, field }) => {
     const misfit = misfitOf(field, name, data[name], !equalPlain(data[name], stored[name]))
-    if (misfit === undefined) return [name, heldBy(field, data[name])]
+    if (misfit === undefined) return [name, storedValueOf(field, data[name])]
     const remedy = 'Let the field hold that, or convert the value. Stored data needs a migration.'
     throw new LimitError('OUT_OF_RANGE', `the saved field ${type.name}.${name} ${misfit.problem}.`, remedy)
   })
-  return { ...data, ...Object.fromEntries(held) }
+  return { ...data, ...Object.fromEntries(values) }
 }
 
 function checkSize(text: string, max: number): void {

@@ -96,7 +96,10 @@ function ofOne(field: AnyField, name: string, value: unknown, mayRound: boolean)
   const isBounded = kind !== 'angle' && kind !== 'float32'
   if (isBounded && (value <= (rawMin - 0.5) * step || value >= (rawMax + 0.5) * step))
     return misfit(name, value, `is outside of ${rawMin * step} to ${rawMax * step}`)
-  if (mayRound || Math.abs(Number(heldBy(field, value)) - value) <= (kind === 'float32' ? 0 : ROUNDING_ERROR * step))
+  if (
+    mayRound ||
+    Math.abs(Number(storedValueOf(field, value)) - value) <= (kind === 'float32' ? 0 : ROUNDING_ERROR * step)
+  )
     return undefined
   return misfit(name, value, 'it would round')
 }
@@ -110,22 +113,25 @@ function shown(value: unknown): string {
 }
 
 /** What the field has after it got a value that fits. For undefined, that is what it has in a new entity. */
-export function heldBy(field: AnyField, value: unknown): unknown {
+export function storedValueOf(field: AnyField, value: unknown): unknown {
   const items = listTypeOf(field)?.items
   if (items === undefined) return fromRaw(field, value === undefined ? field.initial : toRaw(field, value, false, ''))
   if (field.kind === 'textField') return value ?? ''
-  const heldItem = (item: unknown): unknown => {
-    const parts = items.parts.map((part) => [part.name, heldBy(part.field, part.name ? Object(item)[part.name] : item)])
+  const storedItem = (item: unknown): unknown => {
+    const parts = items.parts.map((part) => [
+      part.name,
+      storedValueOf(part.field, part.name ? Object(item)[part.name] : item),
+    ])
     return items.isRecord ? Object.fromEntries(parts) : parts[0]?.[1]
   }
-  return field.kind === 'record' ? heldItem(value) : Array.isArray(value) ? value.map(heldItem) : []
+  return field.kind === 'record' ? storedItem(value) : Array.isArray(value) ? value.map(storedItem) : []
 }
 
 /** True if `value` is what the field has after it got `saved`. */
 export function isTruncationOf(saved: unknown, value: unknown, field: AnyField): boolean {
   if (field.kind === 'textField') return value !== '' && String(saved).startsWith(String(value))
-  const held = heldBy(field, saved)
-  return equalPlain(value, Array.isArray(held) ? held.slice(0, listTypeOf(field)?.max) : held)
+  const stored = storedValueOf(field, saved)
+  return equalPlain(value, Array.isArray(stored) ? stored.slice(0, listTypeOf(field)?.max) : stored)
 }
 
 /** The most bytes that the field's value can take as JSON, with its name. */

@@ -62,7 +62,7 @@ export class SaveRowLoader {
     this.#loads.set(load.key, load)
     this.#host.after(LOAD_MS, () => {
       if (this.#isCurrent(load) && this.#loads.delete(load.key))
-        load.failed(load.isBusy ? stillHeld() : databaseUnavailable())
+        load.failed(load.isBusy ? stillLocked() : databaseUnavailable())
     })
     this.#ask(load)
   }
@@ -150,7 +150,7 @@ export class SaveRowLoader {
   }
 }
 
-function stillHeld(): NetError {
+function stillLocked(): NetError {
   return new NetError(
     'NOT_READY',
     'another room still has the saved data.',

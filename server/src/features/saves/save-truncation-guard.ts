@@ -75,11 +75,12 @@ export class SaveTruncationGuard {
   #isInField(value: unknown, { type, path, field }: Place, world: World, seat: number): boolean {
     const owned = [...(world.byName[type] ?? [])].filter(({ owner }) => owner === seat)
     return [...owned, this.#copier.cuts.entities.get(type)].some((entity) => {
-      const held = entity && toPlain(valueAt(entity, path))
-      if (Array.isArray(held)) return Array.isArray(value) && hasSameItems(value, held)
+      const stored = entity && toPlain(valueAt(entity, path))
+      if (Array.isArray(stored)) return Array.isArray(value) && hasSameItems(value, stored)
       // A record's parts have cuts of their own, so only its keys count here.
-      if (isRecord(held) && field.kind === 'record') return isRecord(value) && equalPlain(keysOf(value), keysOf(held))
-      return entity !== undefined && equalPlain(value, held)
+      if (isRecord(stored) && field.kind === 'record')
+        return isRecord(value) && equalPlain(keysOf(value), keysOf(stored))
+      return entity !== undefined && equalPlain(value, stored)
     })
   }
 }

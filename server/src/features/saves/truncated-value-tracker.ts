@@ -165,10 +165,11 @@ export function findTruncations(world: World, seat: number, copier: Copier): voi
     const { type, path: inEntity, field } = place
     const entity = world.byName[type]?.ownedBy(seat)
     if (entity === undefined) continue
-    const held = toPlain(valueAt(entity, inEntity))
+    const stored = toPlain(valueAt(entity, inEntity))
     for (const { path, value } of indexOf(copier.value).parts) {
       const isAlike =
-        path.at(-1) === inEntity.at(-1) || (isList(field) && Array.isArray(value) && isTruncationOf(value, held, field))
+        path.at(-1) === inEntity.at(-1) ||
+        (isList(field) && Array.isArray(value) && isTruncationOf(value, stored, field))
       const misfit = isAlike ? misfitOf(field, '', value, true) : undefined
       if (misfit !== undefined) copier.cuts.add(path, place, misfit)
     }

@@ -2,18 +2,18 @@
  * What becomes of a room whose code fails, on a single server and on a shard. This file only decides: it gets a state, an
  * event and the facts, and returns the next state and what to do. room-recovery.ts does it.
  *
- *     stored ─arrived→ running ─threw→ retrying ─keeps failing→ ending → over
- *                         ↑──────10 s─────┘ └─after a deploy→ held ─┘
+ *     stored ─arrived→ running ─threw→ retrying ─keeps failing──────────→ ending → over
+ *                         ↑──────10 s─────┘ └─after a deploy→ suspended ─┘
  */
 import { decideWithoutRetries } from './older-editions/without-retries.ts'
 import {
   type Decision,
   ending,
   type Facts,
-  held,
   OVER,
   type RecoveryEvent,
   type RecoveryState,
+  suspended,
 } from './recovery-states.ts'
 
 /** A room keeps failing if it throws this often, and never runs for `RECOVERED_SECONDS` in between. */
@@ -52,7 +52,10 @@ function arrived({ crash }: Event<'arrived'>, facts: Facts): Decision {
   if (crash === 'blamed-again') return { state: OVER, action: 'refuse' }
   // `onRestore` may be what has taken the process down.
   const mayRestore = crash === 'loop'
-  return { state: isNewRelease && facts.mayHold ? held(facts, mayRestore) : ending(mayRestore), action: 'enter' }
+  return {
+    state: isNewRelease && facts.maySuspend ? suspended(facts, mayRestore) : ending(mayRestore),
+    action: 'enter',
+  }
 }
 
 function threw(state: RecoveryState, { hasLastGood }: Event<'threw'>, facts: Facts): Decision | undefined {
@@ -60,12 +63,12 @@ function threw(state: RecoveryState, { hasLastGood }: Event<'threw'>, facts: Fac
   if (state.name === 'stored' || state.name === 'held' || state.name === 'over') return undefined
   if (!hasLastGood || (state.name === 'ending' && !state.mayRestore)) return { state: OVER, action: 'close' }
   if (state.name === 'ending') return { state: ending(false), action: 'rewind' }
-  if (facts.release === 'edited' && facts.mayHold) return { state: held(facts, true), action: 'rewind' }
+  if (facts.release === 'edited' && facts.maySuspend) return { state: suspended(facts, true), action: 'rewind' }
   const failures = state.name === 'retrying' && !hasRecovered(state, facts) ? state.failures + 1 : 1
   if (failures < MAX_FAILURES)
     return { state: { name: 'retrying', failures, failedTick: facts.tick }, action: 'rewind' }
   const mayRollBack = facts.release === 'new' || facts.release === 'maybe-new'
-  return { state: mayRollBack && facts.mayHold ? held(facts, true) : ending(true), action: 'rewind' }
+  return { state: mayRollBack && facts.maySuspend ? suspended(facts, true) : ending(true), action: 'rewind' }
 }
 
 function hasRecovered({ failedTick }: { readonly failedTick: number }, { tick, tickRate }: Facts): boolean {

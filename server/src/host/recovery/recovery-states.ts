@@ -1,7 +1,7 @@
 /** The states and events of recovery-machine.ts. */
 import type { ServerDefaults } from '@tickmesh/shared/internal'
 
-/** How long a deploy counts as new, and how long a room is held. Its clients give up soon after. */
+/** How long a deploy counts as new, and how long a room is suspended. Its clients give up soon after. */
 export const ROLLBACK_MS = 180_000
 /** How long a room and its clients wait for the edit that fixes an error. */
 export const EDIT_MS = 86_400_000
@@ -13,7 +13,10 @@ export type RecoveryState =
   | { readonly name: 'running'; readonly resumedTick?: number }
   /** It has thrown, and runs again from its last good tick. */
   | { readonly name: 'retrying'; readonly failures: number; readonly failedTick: number }
-  /** It waits at its last good tick for a rollback, and runs no code of the game. Its clients keep reconnecting. */
+  /**
+   * It is suspended: it waits at its last good tick for a rollback, and runs no code of the game. Its clients keep
+   * reconnecting. `held` is the released name, which the console, logs and metrics show.
+   */
   | { readonly name: 'held'; readonly untilMs: number; readonly mayRestore: boolean }
   /** It ends from its last good tick, with its saves and payouts. If it `mayRestore`, `onRestore` runs first. */
   | { readonly name: 'ending'; readonly mayRestore: boolean }
@@ -53,7 +56,7 @@ export interface Facts extends Pick<ServerDefaults, 'afterThrow'> {
   readonly tickRate: number
   readonly release: Release
   /** Whether the match is still on, and has people whose clients wait for the next server. */
-  readonly mayHold: boolean
+  readonly maySuspend: boolean
 }
 
 export interface Decision {
@@ -69,7 +72,7 @@ export interface Decision {
 
 export const OVER: RecoveryState = { name: 'over' }
 
-export function held({ nowMs, release }: Facts, mayRestore: boolean): RecoveryState {
+export function suspended({ nowMs, release }: Facts, mayRestore: boolean): RecoveryState {
   return { name: 'held', untilMs: nowMs + (release === 'edited' ? EDIT_MS : ROLLBACK_MS), mayRestore }
 }
 

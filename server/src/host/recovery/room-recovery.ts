@@ -1,7 +1,7 @@
 /**
  * Keeps each room's state of recovery, and does what recovery-machine.ts decides. A room that has thrown is replaced by a
- * new one from its last good tick, as after a crash. The new room has the same epoch, journal and standbys. A held room
- * is such a room that does not tick, so a stop stores it, and a drain moves it, like any other.
+ * new one from its last good tick, as after a crash. The new room has the same epoch, journal and standbys. A
+ * suspended room is such a room that does not tick, so a stop stores it, and a drain moves it, like any other.
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
@@ -63,7 +63,7 @@ const OUTCOMES: Partial<Record<RecoveryState['name'], string>> = {
   held: 'is held for a rollback',
   ending: 'ends from its last good tick',
 }
-const HOLD_ENDS: Partial<Record<RecoveryEvent['name'], string>> = {
+const SUSPENSION_ENDS: Partial<Record<RecoveryEvent['name'], string>> = {
   newcomer: 'a new player needs the room',
   'row-wanted': 'one of its characters is needed elsewhere',
   closed: 'an operator has closed it',
@@ -99,7 +99,7 @@ export class RoomRecovery {
     return name === 'held' ? name : name === 'running' ? undefined : 'failing'
   }
 
-  /** Call this when an operator has closed the room. A held room would run no tick that could end it. */
+  /** Call this when an operator has closed the room. A suspended room would run no tick that could end it. */
   closed(room: ServerRoom): void {
     this.#handle(room, { name: 'closed' })
   }
@@ -159,7 +159,7 @@ export class RoomRecovery {
     return true
   }
 
-  /** Throws if the room is held. A new player who can take no other room ends the hold, and soon gets a new match. */
+  /** Throws if the room is suspended. A new player who can take no other room ends its match, and soon gets a new one. */
   refuseIfHeld(room: ServerRoom, { resume, spectate, overflow }: HelloMessage, isBot: boolean): void {
     if (this.stateOf(room).name !== 'held') return
     const problem = 'the match is paused, because the last update has an error.'
@@ -191,7 +191,7 @@ export class RoomRecovery {
   #handle(room: ServerRoom, event: RecoveryEvent): void {
     const { state, action } = this.#decide(room, event)
     if (action === 'none') return this.#keep(room, state)
-    const message = `the held room "${room.id}" ${OUTCOMES[state.name]}, because ${HOLD_ENDS[event.name]}.`
+    const message = `the held room "${room.id}" ${OUTCOMES[state.name]}, because ${SUSPENSION_ENDS[event.name]}.`
     this.#log({ level: 'warn', event: 'hold-ended', message, room: room.id })
     this.#enter(room, state)
     // The players learn why their match ends, if they are back in time.
@@ -230,16 +230,16 @@ export class RoomRecovery {
   #decide(room: ServerRoom, event: RecoveryEvent, state = this.stateOf(room)): Decision {
     const { match, seats, closePolicy, forRules } = room
     const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
-    const mayHold = hasPeople && this.#options.restartMs !== undefined && !closePolicy.endsAtOnce
-    return decide(state, event, this.#factsOf(match.game, forRules.tick, mayHold))
+    const maySuspend = hasPeople && this.#options.restartMs !== undefined && !closePolicy.endsAtOnce
+    return decide(state, event, this.#factsOf(match.game, forRules.tick, maySuspend))
   }
 
-  #factsOf(game: CompiledGame, tick: number, mayHold: boolean): Facts {
+  #factsOf(game: CompiledGame, tick: number, maySuspend: boolean): Facts {
     const { tickRate } = game
     const { afterThrow } = serverDefaults(game)
     const nowMs = this.#options.timer.nowMs()
     const release = this.#options.isEdited ? 'edited' : this.deploys.release(this.#wallMs, nowMs - this.#startedMs)
-    return { afterThrow, nowMs, tick, tickRate, release, mayHold }
+    return { afterThrow, nowMs, tick, tickRate, release, maySuspend }
   }
 
   get #wallMs(): number {

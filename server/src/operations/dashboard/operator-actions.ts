@@ -49,7 +49,7 @@ export const OPERATOR_ACTIONS: Actions = {
     at: 'room',
     run(args, { room, host }) {
       const message = textOf(args, 'reason') || 'An operator closed this room.'
-      if (!isHeldHere(room)) refuseUnlessSteady(room)
+      if (!isSuspendedHere(room)) refuseUnlessSteady(room)
       room.lifecycle.pause?.end()
       // Close the room as the rules do, not by `closeRoom`. A last tick then tells the standbys that the match has
       // ended, so no standby continues it.
@@ -64,12 +64,12 @@ export function refuseUnlessSteady(room: ServerRoom): void {
   const { id, time, lifecycle, notifier, closePolicy } = room
   if (closePolicy.reason !== undefined) throw new NetError('BAD_STATE', `the room "${id}" is closing already.`)
   if ((time.state === 'running' || lifecycle.pause !== undefined) && !notifier.isMigrating) return
-  if (isHeldHere(room))
+  if (isSuspendedHere(room))
     throw new NetError('BAD_STATE', `the room "${id}" is held for a rollback.`, 'Roll back first, or close the room.')
   throw new NetError('NOT_READY', `the room "${id}" is moving, or waits for its shard.`, 'Try again in a second.')
 }
 
-function isHeldHere({ lifecycle, time, notifier }: ServerRoom): boolean {
+function isSuspendedHere({ lifecycle, time, notifier }: ServerRoom): boolean {
   return lifecycle.isHeld && time.state !== 'stopped' && !notifier.isMigrating
 }
 

@@ -1,7 +1,7 @@
 /** The console's first page and its list of rooms. Both are for the whole cluster, and count people apart from bots. */
 import type { RoomHost } from '../../host/room-host.ts'
 import { isOverloaded, tickHealthOf } from '../../host/tick-health.ts'
-import { heldText } from '../health-route.ts'
+import { suspendedText } from '../health-route.ts'
 import type { ActionContext, Actions, Args, ShardAnswer } from './admin-action.ts'
 
 const MAX_ROOMS = 200
@@ -34,7 +34,7 @@ function figuresHere({ host, database, health }: ActionContext) {
   }
   const problem = database?.saves.database.problem
   const faults = [
-    held > 0 && `${heldText(held)}. Roll back or fix the release: a hold ends its match after three minutes.`,
+    held > 0 && `${suspendedText(held)}. Roll back or fix the release: a hold ends its match after three minutes.`,
     problem !== undefined && `The database is away: ${problem}.`,
     outsideCluster && 'It has no lease of the cluster, so its rooms stand still.',
     isOverloaded({ ...tickHealthOf(host.runner), lacksMemory: false }) &&
@@ -110,7 +110,7 @@ function listOf(answers: readonly Listed[]) {
   }
 }
 
-/** Held and failing rooms come first, and then the fullest. */
+/** Suspended and failing rooms come first, and then the fullest. */
 function shortlist<Room extends { id: string; players: number; trouble: string | undefined }>(rooms: Room[]): Room[] {
   const rank = ({ trouble }: Room) => (trouble ? 0 : 1)
   return rooms.sort((a, b) => rank(a) - rank(b) || b.players - a.players || (a.id < b.id ? -1 : 1)).slice(0, MAX_ROOMS)

@@ -9,7 +9,7 @@ import type { ServerRoom } from '../../features/server-room.ts'
 import type { Actions, Args } from './admin-action.ts'
 import { betweenTicks } from './inspect-room-actions.ts'
 
-export type HeldReplay = ReturnType<typeof hold>
+export type ReplayClip = ReturnType<typeof hold>
 export type ReplayTick = ReturnType<typeof pastMoment>
 
 /** A recording comes in parts, because turning all of it into JSON at once would make ticks late. */

@@ -22,13 +22,13 @@ export class LevelSender {
   /** True once snapshots may follow. */
   isDone = false
   /** What the client's hello says that it has. Undefined once this was compared with the level. */
-  private held: readonly [hash: number, have: number] | undefined
+  private cached: readonly [hash: number, have: number] | undefined
   private readonly window = new FragmentSendWindow(LEVEL_FRAGMENT_BYTES, 4 * LEVEL_ACK_BYTES)
   /** When the client last confirmed more; NaN if that was since the last `send`. */
   private progressMs = Number.NaN
 
-  constructor(held: readonly [hash: number, have: number] = [0, 0]) {
-    this.held = held
+  constructor(cached: readonly [hash: number, have: number] = [0, 0]) {
+    this.cached = cached
   }
 
   /**
@@ -37,10 +37,11 @@ export class LevelSender {
    */
   send({ bytes, hash }: PackedLevel, connection: Connection, ranMs: number, stuckMs: number): void {
     const { window } = this
-    if (this.held !== undefined) {
-      const [heldHash, have] = this.held
-      if (heldHash === hash) window.confirm(have >= bytes.length ? bytes.length : have - (have % LEVEL_FRAGMENT_BYTES))
-      this.held = undefined
+    if (this.cached !== undefined) {
+      const [cachedHash, have] = this.cached
+      if (cachedHash === hash)
+        window.confirm(have >= bytes.length ? bytes.length : have - (have % LEVEL_FRAGMENT_BYTES))
+      this.cached = undefined
     }
     if (Number.isNaN(this.progressMs)) this.progressMs = ranMs
     while (window.isOpen(bytes.length)) connection.sendNow(pieceOf(bytes, hash, window.take(bytes.length), window.sent))

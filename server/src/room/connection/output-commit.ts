@@ -55,9 +55,9 @@ export class OutputCommit {
 
   /** The newest tick that all standbys have. With the last tick before an idle period, they know all skipped ones, too. */
   get committedTick(): number {
-    let { heldTick } = this.stream
-    if (this.mayRewind && heldTick >= this.openTick) heldTick = this.openTick - 1
-    return heldTick >= this.idleAfter ? Math.max(heldTick, this.skippedTo) : heldTick
+    let tick = this.stream.heldTick
+    if (this.mayRewind && tick >= this.openTick) tick = this.openTick - 1
+    return tick >= this.idleAfter ? Math.max(tick, this.skippedTo) : tick
   }
 
   /** True if new output has to wait until all standbys have the current tick. */

@@ -1,9 +1,9 @@
 /** Messages that cannot be sent yet, because the player has no connection, or has not got its welcome. */
 
 /** How many messages are kept for a player whose connection is lost. Beyond this, the oldest are dropped. */
-const MAX_HELD_MESSAGES = 1_024
+const MAX_QUEUED_MESSAGES = 1_024
 /** How many bytes of messages are kept for a player whose connection is lost. Beyond this, the oldest are dropped. */
-const MAX_HELD_BYTES = 262_144
+const MAX_QUEUED_BYTES = 262_144
 
 export class QueuedMessages {
   dropped = 0
@@ -16,7 +16,7 @@ export class QueuedMessages {
   }
 
   trim(): void {
-    while (this.messages.length > MAX_HELD_MESSAGES || this.bytes > MAX_HELD_BYTES) {
+    while (this.messages.length > MAX_QUEUED_MESSAGES || this.bytes > MAX_QUEUED_BYTES) {
       this.bytes -= this.messages.shift()?.length ?? 0
       this.dropped++
     }

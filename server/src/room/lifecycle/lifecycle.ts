@@ -5,7 +5,7 @@
  * - while the room is idle, which idle/idle-controller.ts decides,
  * - while the room is stopped for a migration to another shard,
  * - while the author has paused the room in the console,
- * - while the database checks a stored copy, or the room is held for a rollback,
+ * - while the database checks a stored copy, or the room is suspended for a rollback,
  * - after a takeover or a failed migration, for a short time, until the players have connected again.
  *
  * After a failed migration, the room has a new epoch. Clients learn it only when they connect, so all connections are closed,
@@ -109,6 +109,7 @@ export class Lifecycle {
     return this.idle
   }
 
+  /** Whether the room is suspended for a rollback. */
   get isHeld(): boolean {
     return this.blockers.has('held')
   }

@@ -17,8 +17,8 @@ export class ReleaseLog implements Releases {
   readonly #ticks: (Map<number, number> | undefined)[] = []
   readonly #newest: Int32Array
   /** Pairs of an id and a seat, for the entities that were carried or steered after the last tick. */
-  readonly #held: number[] = []
-  #heldEnd = 0
+  readonly #controlled: number[] = []
+  #controlledEnd = 0
 
   constructor(sim: Simulation, historyTicks: number) {
     this.#sim = sim
@@ -46,20 +46,20 @@ export class ReleaseLog implements Releases {
     const { world, game } = this.#sim
     const links = game.attachments?.linksOf(world)
     if (links === undefined) return
-    const held = this.#held
-    for (let at = 0; at < this.#heldEnd; at += 2) {
-      const entity = world.find(held[at] as number)
-      if (entity === undefined || links.holderAt(links.indexOf(entity)) !== held[at + 1])
-        this.#add(held[at] as number, held[at + 1] as number)
+    const controlled = this.#controlled
+    for (let at = 0; at < this.#controlledEnd; at += 2) {
+      const entity = world.find(controlled[at] as number)
+      if (entity === undefined || links.holderAt(links.indexOf(entity)) !== controlled[at + 1])
+        this.#add(controlled[at] as number, controlled[at + 1] as number)
     }
-    this.#heldEnd = 0
+    this.#controlledEnd = 0
     for (let n = 0; n < 2 * links.count; n++) {
       const child = links.children[n >> 1] as number
       const at = n % 2 === 0 ? child : (links.parents[child] as number)
       const seat = links.holderAt(at)
       if (seat === links.ownerAt(at)) continue
-      held[this.#heldEnd++] = links.idAt(at)
-      held[this.#heldEnd++] = seat
+      controlled[this.#controlledEnd++] = links.idAt(at)
+      controlled[this.#controlledEnd++] = seat
     }
   }
 

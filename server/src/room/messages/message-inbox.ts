@@ -142,13 +142,13 @@ export class MessageInbox {
    */
   private holdAsync(due: readonly WaitingMessage[]): WaitingMessage[] {
     const senders = new Set<ServerPlayer>()
-    const [held, others]: [WaitingMessage[], WaitingMessage[]] = [[], []]
+    const [deferred, others]: [WaitingMessage[], WaitingMessage[]] = [[], []]
     for (const message of due) {
       if (this.isAsync[message.index] !== false) senders.add(message.player)
-      const list = senders.has(message.player) ? held : others
+      const list = senders.has(message.player) ? deferred : others
       list.push(message)
     }
-    this.messages = held.concat(this.messages)
+    this.messages = deferred.concat(this.messages)
     return others
   }
 

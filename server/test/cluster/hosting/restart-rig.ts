@@ -167,7 +167,7 @@ export class RestartedShard extends RigNode {
       {
         ...this.rooms.callbacks,
         open: (...room) => !this.isFull && this.rooms.callbacks.open(...room),
-        leaseChanged: (held) => (held ? runner.lease.thaw() : runner.lease.freeze()),
+        leaseChanged: (hasLease) => (hasLease ? runner.lease.thaw() : runner.lease.freeze()),
       },
     )
   }

@@ -71,7 +71,7 @@ interface ShardState {
 
 interface HomeState {
   named: number
-  readonly claims: Map<number, { readonly runs: RoomEpoch | undefined; readonly held: Copy | undefined }>
+  readonly claims: Map<number, { readonly runs: RoomEpoch | undefined; readonly copy: Copy | undefined }>
   owner: { readonly shard: number; readonly epoch: RoomEpoch } | undefined
   given: { readonly asker: number; readonly to: string; readonly epoch: RoomEpoch } | undefined
 }
@@ -91,7 +91,7 @@ export interface MoveState {
   readonly letters: Map<number, Letter>
   newest: RoomEpoch
   /** All ticks of the room that all standbys had at some time. None of them may get lost. */
-  held: string
+  committed: string
   wrong: string | undefined
   crashed: number
 }
@@ -132,13 +132,13 @@ export class MoveModel implements Model<MoveState> {
     return undefined
   }
 
-  key({ shards, homes: coordinators, letters, newest, held, crashed }: MoveState): string {
-    let key = `${crashed} ${held} ${name(newest)}`
+  key({ shards, homes: coordinators, letters, newest, committed, crashed }: MoveState): string {
+    let key = `${crashed} ${committed} ${name(newest)}`
     for (const coordinator of coordinators) {
       key += `|${coordinator.named} ${coordinator.owner?.shard}${name(coordinator.owner?.epoch)} ${coordinator.given?.asker}${coordinator.given?.to.at(-1)}${name(coordinator.given?.epoch)}`
       for (const shard of numbers(SHARDS)) {
         const claim = coordinator.claims.get(shard)
-        if (claim !== undefined) key += ` ${shard}${name(claim.runs)}${copyKey(claim.held)}`
+        if (claim !== undefined) key += ` ${shard}${name(claim.runs)}${copyKey(claim.copy)}`
       }
     }
     for (const shard of shards) key += shardKey(shard)
@@ -244,7 +244,15 @@ export class MoveModel implements Model<MoveState> {
         given: undefined,
       }),
     )
-    return { shards, homes: coordinators, letters: new Map(), newest: epoch, held: '', wrong: undefined, crashed: 0 }
+    return {
+      shards,
+      homes: coordinators,
+      letters: new Map(),
+      newest: epoch,
+      committed: '',
+      wrong: undefined,
+      crashed: 0,
+    }
   }
 
   #shard(shard: number): Migrations {
@@ -390,11 +398,11 @@ export class MoveModel implements Model<MoveState> {
     Object.assign(of, { asks: undefined, looks: undefined, tells: undefined })
     asks?.done(undefined)
     looks?.({ kind: 'unknown', why: '' })
-    const held = [stopped, replica].reduce(
+    const best = [stopped, replica].reduce(
       (best, copy) => (copy && (best === undefined || isBetter(copy, best)) ? copy : best),
       undefined,
     )
-    this.#state.homes[view]?.claims.set(shard, { runs: running?.epoch, held })
+    this.#state.homes[view]?.claims.set(shard, { runs: running?.epoch, copy: best })
     of.holders = of.holders.filter((holder) => this.#isMember(holder, view))
     if (of.extra !== undefined && !this.#isMember(of.extra, view)) of.extra = undefined
     const installed = this.#views[view]
@@ -455,7 +463,7 @@ export class MoveModel implements Model<MoveState> {
       const isOurs = replica !== undefined && compareEpochs(replica.epoch, source.epoch) === 0
       ticks = Math.min(ticks, isOurs ? replica.state.length : 0)
     }
-    if (ticks > this.#state.held.length) this.#state.held = source.state.slice(0, ticks)
+    if (ticks > this.#state.committed.length) this.#state.committed = source.state.slice(0, ticks)
   }
 
   #run(shard: number, epoch: RoomEpoch, state: string | undefined): boolean {
@@ -469,8 +477,8 @@ export class MoveModel implements Model<MoveState> {
     })
     if (compareEpochs(epoch, this.#state.newest) <= 0)
       this.#state.wrong = `${shard} runs it under an epoch that is not new`
-    if (!state.startsWith(this.#state.held))
-      this.#state.wrong = `${shard} goes on from "${state}", and "${this.#state.held}" was held`
+    if (!state.startsWith(this.#state.committed))
+      this.#state.wrong = `${shard} goes on from "${state}", and "${this.#state.committed}" was committed`
     this.#state.newest = epoch
     return true
   }
@@ -526,12 +534,12 @@ export class MoveModel implements Model<MoveState> {
       this.#isMember(shard, view) ? coordinator.claims.has(shard) : !this.#of(state, shard).lease
     if (!numbers(SHARDS).every(isHeard)) return undefined
     let best: { readonly shard: number; readonly copy: Copy } | undefined
-    for (const [shard, { runs, held }] of coordinator.claims) {
+    for (const [shard, { runs, copy }] of coordinator.claims) {
       if (runs !== undefined && !(best !== undefined && compareEpochs(best.copy.epoch, runs) > 0))
         return { shard, runs }
       const { up, view: at } = this.#of(state, shard)
-      if (held !== undefined && up && at === view && (best === undefined || isBetter(held, best.copy)))
-        best = { shard, copy: held }
+      if (copy !== undefined && up && at === view && (best === undefined || isBetter(copy, best.copy)))
+        best = { shard, copy }
     }
     return best && { shard: best.shard, runs: undefined }
   }

@@ -18,7 +18,7 @@ class MoveRig {
   readonly log: string[] = []
   readonly outcomes: MoveOutcome[] = []
   /** The parts of a move that fail or never finish. */
-  broken = new Set<'holding' | 'naming' | 'players' | 'opening' | 'link' | 'held'>()
+  broken = new Set<'holding' | 'naming' | 'players' | 'opening' | 'link' | 'standby'>()
   readonly owned = new Map<string, RoomEpoch>()
   bestHaltMs = 0
   readonly taken = new Map<string, RoomEpoch>()
@@ -69,15 +69,15 @@ class MoveRig {
       },
       close: () => note('closed'),
     }
-    const held = (id: string, epoch: RoomEpoch): CopiedRoom => ({ id, epoch, owner: OWNER, tick: 7, isHolder: true })
-    const before = new Map([...this.owned].map(([id, epoch]) => [id, held(id, epoch)]))
+    const copyOf = (id: string, epoch: RoomEpoch): CopiedRoom => ({ id, epoch, owner: OWNER, tick: 7, isHolder: true })
+    const before = new Map([...this.owned].map(([id, epoch]) => [id, copyOf(id, epoch)]))
     const parts: MoveParts = {
       mayAct: () => true,
       standby: {
         addHolder: () => {},
         isHolding: () => !this.broken.has('holding'),
         releaseHolder: () => note('released'),
-        isHeld: () => !this.broken.has('held'),
+        isHeld: () => !this.broken.has('standby'),
         held: before,
       },
       rooms: {
@@ -176,15 +176,15 @@ describe('a move', () => {
 
   it('the old owner keeps its copy until the new owner has a standby, but at most five seconds, and no players', () => {
     const rig = new MoveRig()
-    rig.broken.add('held')
+    rig.broken.add('standby')
     rig.run(1_000)
     expect([rig.outcomes, rig.owner.moving.get('r')?.step]).toEqual([[], 'opened'])
     expect(rig.log.filter((line) => line === 'players may go')).toHaveLength(1)
-    rig.broken.delete('held')
+    rig.broken.delete('standby')
     rig.run(500)
     expect(rig.outcomes).toEqual(['moved'])
     const never = new MoveRig()
-    never.broken.add('held')
+    never.broken.add('standby')
     never.run(5_500)
     expect(never.outcomes).toEqual(['moved'])
   })
@@ -203,7 +203,7 @@ describe('a move', () => {
     rig.owner.abort('a', rig.nowMs)
     rig.owner.abort('c', rig.nowMs)
     expect(rig.outcomes).toEqual(['aborted', 'aborted'])
-    rig.broken.add('held')
+    rig.broken.add('standby')
     rig.run(1_500)
     rig.owner.abort('b', rig.nowMs)
     expect([rig.outcomes.length, rig.owner.moving.get('b')?.step]).toEqual([2, 'opened'])

@@ -20,7 +20,7 @@ class PlannersRig {
   nowMs = 0
   moves = 0
   isUpgrade = false
-  held = new Set<string>()
+  suspended = new Set<string>()
   readonly rooms: Set<string>[]
   readonly #planners: MovePlanner[]
   readonly #known: number[]
@@ -81,7 +81,7 @@ class PlannersRig {
     }
     const loadOf = (shardId: ShardId) => Math.min(1, roomsOf(shardId) / FULL)
     const facts = { view: this.#membership, rooms, moving: mine.length, isHolding: () => false, loadOf, roomsOf }
-    const more = { isUpgrade: this.isUpgrade, awaitsRollback: (room: string) => this.held.has(room) }
+    const more = { isUpgrade: this.isUpgrade, awaitsRollback: (room: string) => this.suspended.has(room) }
     for (const plan of this.#planners[shard]?.next({ ...facts, ...more }, this.nowMs) ?? []) {
       this.moves++
       this.#moving.push({ from: shard, plan, endMs: this.nowMs + MOVE_MS })
@@ -195,11 +195,11 @@ describe('draining', () => {
     expect(planner.nextMs).toBeGreaterThan(20_000)
   })
 
-  it('moves a held room, which rebalancing leaves in place', () => {
+  it('moves a suspended room, which rebalancing leaves in place', () => {
     const rig = new PlannersRig([6, 0, 0])
-    rig.held = new Set([...(rig.rooms[0] ?? [])].slice(1))
+    rig.suspended = new Set([...(rig.rooms[0] ?? [])].slice(1))
     rig.run(60_000)
-    expect(rig.rooms[0]).toEqual(rig.held)
+    expect(rig.rooms[0]).toEqual(rig.suspended)
     rig.drain(0)
     rig.run(5_000)
     expect(rig.counts[0]).toBe(0)

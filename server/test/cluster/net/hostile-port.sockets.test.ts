@@ -17,7 +17,7 @@ afterEach(() => ends.endAll())
 
 async function threeShards(lost: string[]): Promise<TestShard[]> {
   const heard = (name: string) => ({
-    leaseChanged: (held: boolean) => !held && lost.push(name),
+    leaseChanged: (hasLease: boolean) => !hasLease && lost.push(name),
     lifeEnded: (reason: string) => lost.push(`${name} ended: ${reason}`),
     note: (event: string, message: string) => event === 'failed' && lost.push(message),
   })

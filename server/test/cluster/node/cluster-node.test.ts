@@ -24,7 +24,7 @@ function lone() {
         shard.running.delete(id)
         happened.push(`closed ${id}, ${why}`)
       },
-      leaseChanged: (held) => happened.push(held ? 'lease' : 'no lease'),
+      leaseChanged: (hasLease) => happened.push(hasLease ? 'lease' : 'no lease'),
       viewInstalled: (membership) => happened.push(`view ${membership.number}`),
       lifeEnded: (reason) => happened.push(`over: ${reason}`),
     },

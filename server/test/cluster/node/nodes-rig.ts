@@ -27,7 +27,7 @@ export class RigNode extends SimulatedProcess {
   readonly notes: string[] = []
   /** The rooms that run here, and those of which this shard has a copy. */
   readonly running = new Map<string, RoomEpoch>()
-  readonly held = new Map<string, CopyClaim>()
+  readonly copies = new Map<string, CopyClaim>()
   tookOverMs: number | undefined
   remembered: SavedMembership | undefined
   /** How far the wall clock is ahead. */
@@ -96,16 +96,16 @@ export class RigNode extends SimulatedProcess {
   }
 
   #rooms() {
-    const { running, held } = this
+    const { running, copies } = this
     return {
       ...NO_MOVES,
       open: (id, epoch) => running.set(id, epoch).has(id),
       takeOver: (id, epoch) => {
-        if (!held.delete(id)) return false
+        if (!copies.delete(id)) return false
         this.tookOverMs = this.nowMs
         return running.set(id, epoch).has(id)
       },
-      holds: () => held.values(),
+      holds: () => copies.values(),
       lost: () => {},
       close: (id) => running.delete(id),
       load: () => Math.min(1, running.size / 1_000),

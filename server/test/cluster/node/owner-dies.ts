@@ -13,8 +13,8 @@ export function runnersOf(rig: NodesRig): RigNode[] {
   return rig.nodes.filter(({ isUp, running }) => isUp && running.has(ROOM))
 }
 
-/** Starts a cluster with one room. Another shard has a copy of the room, unless `isHeld` is false. */
-export function runningRoom(count: number, seed: number, { isHeld = true } = {}) {
+/** Starts a cluster with one room. Another shard has a copy of the room, unless `hasCopy` is false. */
+export function runningRoom(count: number, seed: number, { hasCopy = true } = {}) {
   const rig = new NodesRig([], { seed })
   for (let index = 0; index < count; index++) {
     rig.add(`shard-${index}`).begin()
@@ -27,7 +27,7 @@ export function runningRoom(count: number, seed: number, { isHeld = true } = {})
   const [owner] = runnersOf(rig)
   const epoch = owner?.running.get(ROOM)
   if (owner === undefined || epoch === undefined) throw new Error('no shard runs the room')
-  if (isHeld) rig.nodes.find((shard) => shard !== owner)?.held.set(ROOM, { id: ROOM, epoch, tick: 100 })
+  if (hasCopy) rig.nodes.find((shard) => shard !== owner)?.copies.set(ROOM, { id: ROOM, epoch, tick: 100 })
   rig.run(3_000 + rig.random.next() * 500)
   return { rig, owner }
 }

@@ -30,7 +30,7 @@ describe('a listed room whose owner has died', () => {
   })
 
   it('is shown as lost for a minute if there was no copy of it', () => {
-    const { rig, owner } = runningRoom(3, 4, { isHeld: false })
+    const { rig, owner } = runningRoom(3, 4, { hasCopy: false })
     dies(rig, owner, 'proven')
     rig.run(2_000)
     expect(shown(rig)).toEqual(['lost', 'lost'])

@@ -115,9 +115,9 @@ describe('a room that is moved', () => {
     const old = rig.nextEpoch(1, ID, 0)
     rig.run(20)
     rig.halt(1, ID, 50)
-    rig.hold(0, ID, 50, { generation: 1, view: 1, k: rig.shard(1).held.get(ID)?.epoch.k ?? 0 })
+    rig.hold(0, ID, 50, { generation: 1, view: 1, k: rig.shard(1).copies.get(ID)?.epoch.k ?? 0 })
     rig.drops = (_from, _to, { t }) => t === 'renamed'
-    const open = rig.nextEpoch(1, ID, 3, rig.shard(1).held.get(ID)?.epoch)
+    const open = rig.nextEpoch(1, ID, 3, rig.shard(1).copies.get(ID)?.epoch)
     rig.run(20)
     rig.drops = () => false
     rig.install([0, 1, 2])
@@ -126,7 +126,7 @@ describe('a room that is moved', () => {
     expect([rig.takeovers, rig.runners(ID).length]).toEqual([1, 1])
     const [runner] = rig.runners(ID)
     expect(owners(rig)[2]).toBe(runner)
-    expect(rig.shards.map(({ held }) => held.size)).toEqual(runner === lifeOf(0) ? [0, 0, 0, 0] : [1, 0, 0, 0])
+    expect(rig.shards.map(({ copies }) => copies.size)).toEqual(runner === lifeOf(0) ? [0, 0, 0, 0] : [1, 0, 0, 0])
     const other = runner === lifeOf(0) ? 1 : 0
     rig.shard(other).running.set(ID, old[0] ?? { generation: 0, view: 0, k: 0 })
     if (old[0] !== undefined) rig.shard(other).rooms.runs(ID, old[0], rig.nowMs)

@@ -23,7 +23,7 @@ export class Shard extends SimulatedProcess {
   readonly running = new Map<string, RoomEpoch>()
   /** Rooms that this shard has stopped, and that another shard runs now. */
   readonly handed: { readonly id: string; readonly to: ShardId; readonly url: string; readonly epoch: RoomEpoch }[] = []
-  readonly held = new Map<string, CopyClaim>()
+  readonly copies = new Map<string, CopyClaim>()
   /** Lost rooms that were reported to this shard, because it is their coordinator. */
   readonly lost: string[] = []
   refusesTakeover = false
@@ -43,7 +43,7 @@ export class Shard extends SimulatedProcess {
         versionOf: (of) => rig.schemas.get(of),
         rules,
         onOver: (id, epoch) => {
-          if (compareEpochs(this.held.get(id)?.epoch ?? epoch, epoch) <= 0) this.held.delete(id)
+          if (compareEpochs(this.copies.get(id)?.epoch ?? epoch, epoch) <= 0) this.copies.delete(id)
         },
       },
       {
@@ -54,25 +54,25 @@ export class Shard extends SimulatedProcess {
           return true
         },
         takeOver: (id, epoch) => {
-          const held = this.held.get(id)
-          if (held === undefined || this.refusesTakeover) return false
-          this.held.delete(id)
+          const copy = this.copies.get(id)
+          if (copy === undefined || this.refusesTakeover) return false
+          this.copies.delete(id)
           this.running.set(id, epoch)
-          rig.tookOver(held)
+          rig.tookOver(copy)
           rig.opened(this, id, epoch)
           return true
         },
-        holds: () => this.held.values(),
+        holds: () => this.copies.values(),
         lost: (id, epoch) => {
           this.lost.push(id)
           rig.saidLost({ id, epoch })
         },
         close: (id) => {
           this.running.delete(id)
-          this.held.delete(id)
+          this.copies.delete(id)
         },
         handedOver: (id, to, url, epoch) => {
-          this.held.delete(id)
+          this.copies.delete(id)
           this.handed.push({ id, to, url, epoch })
         },
         load: () => this.load,
@@ -174,7 +174,7 @@ export class Rig extends SimulatedNetwork<Shard> {
 
   /** Gives a shard a copy of a room, with all ticks up to `tick`. */
   hold(at: number, id: string, tick: number, epoch = this.epochOf(id)): void {
-    if (epoch !== undefined) this.shard(at).held.set(id, { id, epoch, tick })
+    if (epoch !== undefined) this.shard(at).copies.set(id, { id, epoch, tick })
   }
 
   epochOf(id: string): RoomEpoch | undefined {
@@ -191,7 +191,7 @@ export class Rig extends SimulatedNetwork<Shard> {
 
   goOn(at: number, id: string, epoch: RoomEpoch): void {
     const shard = this.shard(at)
-    shard.held.delete(id)
+    shard.copies.delete(id)
     shard.running.set(id, epoch)
     this.opened(shard, id, epoch)
     shard.rooms.runs(id, epoch, this.nowMs)

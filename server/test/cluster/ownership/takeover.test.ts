@@ -78,7 +78,7 @@ describe('a room whose owner was removed', () => {
     rig.install([1, 2, 3])
     rig.run(500)
     expect([rig.runners(ID), rig.violations]).toEqual([[], []])
-    expect(rig.shards.map(({ held }) => held.size)).toEqual([0, 0, 0, 0, 0])
+    expect(rig.shards.map(({ copies }) => copies.size)).toEqual([0, 0, 0, 0, 0])
   })
 
   it('is lost if the shard with the only copy dies, too, and its coordinator is told', () => {
@@ -221,7 +221,7 @@ describe('a room with copies that needs no new owner', () => {
     rig.end(4, ID)
     rig.install([0, 2, 3, 4])
     rig.run(500)
-    expect([rig.runners(ID), rig.takeovers, rig.shard(3).held.size]).toEqual([[], 0, 0])
+    expect([rig.runners(ID), rig.takeovers, rig.shard(3).copies.size]).toEqual([[], 0, 0])
   })
 
   it('stays ended if its owner dies after it has told the coordinator, even under another coordinator', () => {
@@ -235,12 +235,12 @@ describe('a room with copies that needs no new owner', () => {
     rig.install(REST)
     rig.run(20)
     // Pretend that a shard still has a copy of the ended room. The room must not start again.
-    expect(rig.shard(3).held.size).toBe(0)
+    expect(rig.shard(3).copies.size).toBe(0)
     rig.hold(3, moves, 94, epoch)
     rig.add()
     rig.install([...REST, 5])
     rig.run(500)
-    expect(rig.shard(3).held.size).toBe(0)
+    expect(rig.shard(3).copies.size).toBe(0)
     expect([rig.takeovers, rig.violations, rig.shards.flatMap(({ lost }) => lost)]).toEqual([0, [], []])
     const found = rig.locate(1, moves)
     rig.run(20)

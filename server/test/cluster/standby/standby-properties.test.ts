@@ -103,23 +103,24 @@ class Story {
     const [target] = room.holders
     const taken = rig.takeOver('r', this.#k + 1, target)
     if (target === undefined || taken === undefined || !Number.isFinite(before)) return
-    if (!taken.replica.hasAll(before)) this.#violate(`${before} was held, the successor has ${taken.replica.tick}`)
+    if (!taken.replica.hasAll(before)) this.#violate(`${before} was committed, the successor has ${taken.replica.tick}`)
     this.#getsNoWord(room, taken.replica.tick)
   }
 
   #succeed(room: ToyRoom): number {
-    const held = room.heldTo
+    const committed = room.heldTo
     const taken = this.rig.takeOver('r', 1)
-    if (!Number.isFinite(held) || room.holders.length === 0) return Number.POSITIVE_INFINITY
-    if (taken === undefined) this.#violate(`${held} was called held, and nobody has it`)
-    else if (!taken.replica.hasAll(held)) this.#violate(`${held} was held, the successor has ${taken.replica.tick}`)
-    return taken?.replica.tick ?? held
+    if (!Number.isFinite(committed) || room.holders.length === 0) return Number.POSITIVE_INFINITY
+    if (taken === undefined) this.#violate(`${committed} was called committed, and nobody has it`)
+    else if (!taken.replica.hasAll(committed))
+      this.#violate(`${committed} was committed, the successor has ${taken.replica.tick}`)
+    return taken?.replica.tick ?? committed
   }
 
   #getsNoWord(room: ToyRoom, tick: number): void {
     this.rig.run(2_500)
     if (Number.isFinite(room.heldTo) && room.heldTo > tick)
-      this.#violate(`the old owner was told that ${room.heldTo} is held, the new one went on from ${tick}`)
+      this.#violate(`the old owner was told that ${room.heldTo} is committed, the new one went on from ${tick}`)
   }
 
   #violate(what: string): void {

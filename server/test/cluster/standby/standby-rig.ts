@@ -89,7 +89,7 @@ export interface ToyRoom {
   holders: readonly ShardId[]
   /** The newest tick that all standbys have, as the protocol last reported it. */
   heldTo: number
-  heldIn: number
+  committedIn: number
   mayRest: boolean
   /** If set, the room rests after each tick, for this many ticks. */
   restTicks?: number
@@ -249,7 +249,7 @@ export class Rig extends SimulatedNetwork<Shard> {
       mode: 'inputs',
       holders: [],
       heldTo: Number.POSITIVE_INFINITY,
-      heldIn: 0,
+      committedIn: 0,
       mayRest: false,
       skipped: 0,
     }
@@ -279,10 +279,10 @@ export class Rig extends SimulatedNetwork<Shard> {
           isUp && (by === undefined || shardId === by) && membership?.number === this.view.number,
       )
       .flatMap((shard) => {
-        const held = shard.standby.held.get(id)
-        return held?.isHolder === true ? [{ shard, held }] : []
+        const copy = shard.standby.held.get(id)
+        return copy?.isHolder === true ? [{ shard, copy }] : []
       })
-    claims.sort((a, b) => compareEpochs(b.held.epoch, a.held.epoch) || b.held.tick - a.held.tick)
+    claims.sort((a, b) => compareEpochs(b.copy.epoch, a.copy.epoch) || b.copy.tick - a.copy.tick)
     const [best] = claims
     if (best === undefined) return undefined
     const epoch = { generation: 1, view: this.view.number, k }
@@ -297,10 +297,10 @@ export class Rig extends SimulatedNetwork<Shard> {
     if (Number.isFinite(tick) && Number.isFinite(toy.heldTo) && tick < toy.heldTo)
       this.violations.push(`${room}: held fell from ${toy.heldTo} to ${tick}`)
     const view = shard.view?.number ?? 0
-    if (!Number.isFinite(tick) && Number.isFinite(toy.heldTo) && toy.heldIn === view)
+    if (!Number.isFinite(tick) && Number.isFinite(toy.heldTo) && toy.committedIn === view)
       this.violations.push(`${room}: nobody is required any more, and nobody died`)
     toy.heldTo = tick
-    toy.heldIn = view
+    toy.committedIn = view
     if (!Number.isFinite(tick)) return
     const called = this.#called.get(keyOf(room, toy.epoch)) ?? new Set()
     let having = 0
@@ -311,11 +311,11 @@ export class Rig extends SimulatedNetwork<Shard> {
       const replica = holder.standby.replicaOf(room)
       if (!(replica instanceof ToyReplica) || compareEpochs(replica.epoch, toy.epoch) !== 0) continue
       if (replica.hasAll(tick)) having++
-      else this.violations.push(`${room}: ${tick} is called held, and ${shardId} has ${replica.tick} only`)
+      else this.violations.push(`${room}: ${tick} is called committed, and ${shardId} has ${replica.tick} only`)
     }
     const taken = this.#taken.get(room)
     if (toy.holders.length > 0 && having === 0 && taken?.hasAll(tick) !== true)
-      this.violations.push(`${room}: ${tick} is called held, and nobody has it`)
+      this.violations.push(`${room}: ${tick} is called committed, and nobody has it`)
   }
 
   holdersChanged(room: string, epoch: RoomEpoch, shardIds: readonly ShardId[]): void {

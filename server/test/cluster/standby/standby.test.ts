@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { lifeOf } from '../ownership/test-membership.ts'
 import { BAD, Rig, TICK_MS, type ToyReplica } from './standby-rig.ts'
 
-function held(rig: Rig, id = 'r'): string[] {
+function standbysOf(rig: Rig, id = 'r'): string[] {
   return rig.shards.filter(({ isUp, standby }) => isUp && standby.held.has(id)).map(({ shardId }) => shardId)
 }
 
@@ -16,7 +16,7 @@ describe('standby', () => {
     const room = rig.open(0, 'r')
     rig.run(1_000)
     expect(room.holders).toEqual([lifeOf(1)])
-    expect(held(rig)).toEqual([lifeOf(1)])
+    expect(standbysOf(rig)).toEqual([lifeOf(1)])
     expect(room.tick - room.heldTo).toBeLessThanOrEqual(1)
     expect(rig.violations).toEqual([])
   })
@@ -40,7 +40,7 @@ describe('standby', () => {
       rig.open(0, 'r')
       rig.run(500)
       expect(rig.shard(0).standby.heldTick('r')).toBe(Number.POSITIVE_INFINITY)
-      expect(held(rig)).toEqual([])
+      expect(standbysOf(rig)).toEqual([])
     }
   })
 
@@ -66,7 +66,7 @@ describe('standby', () => {
     rig.slowDown(0, 1, 700)
     rig.run(4_000)
     expect(room.holders).toEqual([lifeOf(2)])
-    expect(held(rig)).toEqual([lifeOf(2)])
+    expect(standbysOf(rig)).toEqual([lifeOf(2)])
     expect(room.tick - room.heldTo).toBeLessThanOrEqual(1)
     expect(rig.shard(0).standby.status(rig.nowMs).replaced).toBe(1)
     expect(rig.violations).toEqual([])
@@ -112,7 +112,7 @@ describe('standby', () => {
     rig.install([0, 1, 2], [0, 1, 2], [2])
     rig.run(3_000)
     expect(room.holders).toEqual([lifeOf(0)])
-    expect(held(rig)).toEqual([lifeOf(0)])
+    expect(standbysOf(rig)).toEqual([lifeOf(0)])
   })
 
   it('sends large keyframes in chunks, and then records, even if streams break', () => {
@@ -136,10 +136,10 @@ describe('standby', () => {
     rig.separate(0, 1)
     rig.shard(0).standby.unprotect('r', 'ended', rig.nowMs)
     rig.run(5_000)
-    expect(held(rig)).toEqual([lifeOf(1)])
+    expect(standbysOf(rig)).toEqual([lifeOf(1)])
     rig.heal()
     rig.run(2_500)
-    expect(held(rig)).toEqual([])
+    expect(standbysOf(rig)).toEqual([])
     rig.run(70_000)
     expect(rig.shards.map(({ standby }) => standby.nextMs)).toEqual(Array(3).fill(Number.POSITIVE_INFINITY))
   })
@@ -228,7 +228,7 @@ describe('standby', () => {
     rig.run(5_000)
     standby.releaseHolder('r', lifeOf(3), rig.nowMs)
     rig.run(300)
-    expect(held(rig)).toEqual([lifeOf(1)])
+    expect(standbysOf(rig)).toEqual([lifeOf(1)])
     expect(rig.violations).toEqual([])
   })
 
@@ -275,9 +275,9 @@ describe('a takeover', () => {
     expect(room.heldTo).toBe(at)
     expect(taken?.shard.standby.held.has('r')).toBe(false)
     // The other standby deletes its copy after ten seconds.
-    expect(held(rig).length).toBe(1)
+    expect(standbysOf(rig).length).toBe(1)
     rig.run(11_000)
-    expect(held(rig)).toEqual([])
+    expect(standbysOf(rig)).toEqual([])
   })
 
   it('the new owner gets standbys at once, even if they have copies from the old owner', () => {
@@ -293,7 +293,7 @@ describe('a takeover', () => {
     expect(next.holders).toEqual([lifeOf(2), lifeOf(3)])
     expect(next.tick - next.heldTo).toBeLessThanOrEqual(1)
     rig.run(15_000)
-    expect(held(rig)).toEqual([lifeOf(2), lifeOf(3)])
+    expect(standbysOf(rig)).toEqual([lifeOf(2), lifeOf(3)])
     expect(TICK_MS * next.tick).toBeGreaterThan(15_000)
   })
 })

@@ -173,12 +173,12 @@ describe('a room with standbys', () => {
     const client = server.join()
     server.play([client], 30)
     hold()
-    const held = core.match.tick
+    const committed = core.match.tick
     const from = client.heads.length
     server.play([client], 30, [60])
     const { heads, behinds, statuses } = client
     expect(heads.length - from).toBeGreaterThanOrEqual(9)
-    for (let i = from; i < heads.length; i++) expect(behinds[i]).toBe((heads[i]?.tick ?? 0) - held)
+    for (let i = from; i < heads.length; i++) expect(behinds[i]).toBe((heads[i]?.tick ?? 0) - committed)
     expect(statuses.every((status) => status === 'ok')).toBe(true)
     // From here on, the standbys confirm each tick as soon as it has run.
     stream.heldTick = core.match.tick
@@ -336,15 +336,15 @@ describe('a room with standbys', () => {
     spectator.hello({ room: 'main', spectate: 0 })
     server.play([player], 30)
     hold()
-    const held = core.match.tick
+    const committed = core.match.tick
     room().broadcast('said', { text: 'a', seat: 0 })
     server.play([player], 30)
-    expect(spectator.heads.at(-1)?.tick).toBeLessThanOrEqual(held)
+    expect(spectator.heads.at(-1)?.tick).toBeLessThanOrEqual(committed)
     expect(texts(spectator)).toEqual([])
     hold()
     server.run(5)
     expect(texts(spectator)).toEqual(['a'])
-    expect(spectator.heads.at(-1)?.tick).toBeGreaterThan(held)
+    expect(spectator.heads.at(-1)?.tick).toBeGreaterThan(committed)
     expect(spectator.behinds.every((behind) => behind === 0)).toBe(true)
   })
 

@@ -52,7 +52,7 @@ export interface HelloMessage {
   readonly probes?: boolean
   /** True if the client may switch its transport later. It then needs a resume token, even without a grace period. */
   readonly maySwitch?: boolean
-  /** The client tries another room after ROOM_FULL, so it need not end the hold of this one. */
+  /** The client tries another room after ROOM_FULL, so it need not end the suspension of this one. */
   readonly overflow?: boolean
   /** With `resume`: the client's connection works, and this one replaces it. Inputs follow before the welcome. */
   readonly switches?: boolean

@@ -119,7 +119,7 @@ const isResume = (value: unknown): value is string => isText(value, MAX_RESUME_L
 const isBoolean = (value: unknown): value is boolean => typeof value === 'boolean'
 const isDelay = (value: unknown): value is number => isMs(value) && value >= 0 && value <= MAX_SPECTATOR_DELAY_MS
 const isDuration = (value: unknown): value is number => isMs(value) && value >= 0
-const isHeldLevel = (value: unknown): value is [number, number] =>
+const isCachedLevel = (value: unknown): value is [number, number] =>
   Array.isArray(value) && value.length === 2 && value.every(isCount)
 const isWatched = (value: unknown): value is [number, number, number, number] =>
   Array.isArray(value) && value.length === 4 && value.every(Number.isSafeInteger)
@@ -168,7 +168,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     script: textOf(MAX_SCRIPT_LENGTH),
     build: textOf(MAX_BUILD_NAME),
     created: object,
-    level: [optional(isHeldLevel), 'two whole numbers from 0 up'],
+    level: [optional(isCachedLevel), 'two whole numbers from 0 up'],
     watched: [optional(isWatched), 'four whole numbers'],
   }
 }

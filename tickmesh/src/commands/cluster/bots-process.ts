@@ -19,7 +19,7 @@ const LEAVE_MS = 1000
 
 const stop = new AbortController()
 const { signal } = stop
-const complaints = { saidMs: Number.NEGATIVE_INFINITY, held: 0 }
+const complaints = { saidMs: Number.NEGATIVE_INFINITY, suppressed: 0 }
 
 async function playOnce({ file, urls, count, rooms, sendsMessages, auth }: SwarmPlan, bot: number, tries: number) {
   const module = await gameCopy(file, 'page')
@@ -60,12 +60,12 @@ async function keepPlaying(newestPlan: () => SwarmPlan, bot: number): Promise<vo
 function complain(problem: string): void {
   const nowMs = performance.now()
   if (signal.aborted || nowMs - complaints.saidMs < COMPLAIN_MS) {
-    complaints.held++
+    complaints.suppressed++
     return
   }
-  process.stderr.write(`${problem}${complaints.held > 0 ? ` (and ${complaints.held} more since)` : ''}\n`)
+  process.stderr.write(`${problem}${complaints.suppressed > 0 ? ` (and ${complaints.suppressed} more since)` : ''}\n`)
   complaints.saidMs = nowMs
-  complaints.held = 0
+  complaints.suppressed = 0
 }
 
 function end(): void {

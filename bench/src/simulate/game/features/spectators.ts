@@ -30,7 +30,7 @@ export const spectators: MakeFeature = (stage) => {
       if (owner === undefined || stage.matches.of(room.id) !== match || !stage.isGentle || stage.has('versions'))
         return []
       const { serverTick } = room.stats
-      // The delay is measured in time, because a held room does not tick. For ticks that an idle room skipped, it is estimated.
+      // The delay is measured in time, because a suspended room does not tick. For ticks that an idle room skipped, it is estimated.
       const seenMs = ranMs.get(`${room.id} ${serverTick}`)
       const lateMs = seenMs === undefined ? ((owner.tick - serverTick) * 1_000) / TICK_RATE : stage.time.now() - seenMs
       // After a move, the old shard plays on for spectators while the new one waits for its players.

@@ -3,7 +3,7 @@
  * after the other features have done their work, so that a tick is left half done.
  *
  * With the feature `retries`, a throw excuses nothing: all invariants about ticks, presses, answers, saves and payouts
- * still hold. Only a match that has thrown three times may be held or end. throw-trials.ts checks more.
+ * still hold. Only a match that has thrown three times may be suspended or end. throw-trials.ts checks more.
  */
 import type { Room } from '@tickmesh/server'
 import { BUG } from '../../play/room-failures.ts'

@@ -148,14 +148,14 @@ export class CausalLog {
   }
 
   /**
-   * Deletes stored operations that all members have, and the oldest ones if too many are stored. `heldByAll` returns
+   * Deletes stored operations that all members have, and the oldest ones if too many are stored. `knownToAll` returns
    * the sequence number up to which all members have a shard's operations.
    */
-  prune(heldByAll: (shardId: ShardId) => number): void {
+  prune(knownToAll: (shardId: ShardId) => number): void {
     const excess = this.#log.length - this.#options.limits.maxLog
-    const held = new Map([...this.authors()].map((shardId) => [shardId, heldByAll(shardId)]))
+    const known = new Map([...this.authors()].map((shardId) => [shardId, knownToAll(shardId)]))
     this.#log = this.#log.filter(({ dot }, index) => {
-      if (index >= excess && !covers(held, dot)) return true
+      if (index >= excess && !covers(known, dot)) return true
       this.#pruned.set(dot.life, Math.max(dot.counter, this.#pruned.get(dot.life) ?? 0))
       return false
     })

@@ -1,5 +1,12 @@
 /** Up to edition 3, a throw closes the room, unless it has just resumed. A room that has crashed the process is refused. */
-import { type Decision, type Facts, held, OVER, type RecoveryEvent, type RecoveryState } from '../recovery-states.ts'
+import {
+  type Decision,
+  type Facts,
+  OVER,
+  type RecoveryEvent,
+  type RecoveryState,
+  suspended,
+} from '../recovery-states.ts'
 
 const PROBATION_SECONDS = 2
 
@@ -11,6 +18,9 @@ export function decideWithoutRetries(state: RecoveryState, event: RecoveryEvent,
   if (state.name !== 'running' || event.name !== 'threw') return undefined
   const isEarly =
     state.resumedTick !== undefined && facts.tick <= state.resumedTick + PROBATION_SECONDS * facts.tickRate
-  if (!isEarly || !event.hasLastGood || !facts.mayHold) return { state: OVER, action: 'close' }
-  return { state: facts.release === 'old' ? { name: 'ending', mayRestore: true } : held(facts, true), action: 'rewind' }
+  if (!isEarly || !event.hasLastGood || !facts.maySuspend) return { state: OVER, action: 'close' }
+  return {
+    state: facts.release === 'old' ? { name: 'ending', mayRestore: true } : suspended(facts, true),
+    action: 'rewind',
+  }
 }

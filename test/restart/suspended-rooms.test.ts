@@ -1,4 +1,4 @@
-/** Held and failing rooms meet the rest of a server: its metrics, console, lobby, bots, spectators and sleep. */
+/** Suspended and failing rooms meet the rest of a server: its metrics, console, lobby, bots, spectators and sleep. */
 import { spectateOver } from '@tickmesh/client'
 import { defineBots } from 'tickmesh'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -43,7 +43,7 @@ async function deployed(setting = {}) {
   }
 }
 
-it('metrics and the console show a room as failing, healthy again, and held', async () => {
+it('metrics and the console show a room as failing, healthy again, and suspended', async () => {
   const { rig, host, bugs, act, hold } = await deployed()
   const metrics = new ServerMetrics(() => ({ stats: host.stats, counts: host.counts, refused: {}, isReady: true }))
   onTestFinished(() => metrics.stop())
@@ -67,7 +67,7 @@ it('metrics and the console show a room as failing, healthy again, and held', as
   expect(host.stats.roomsMade).toBe(1)
 })
 
-describe('a held room', { tags: ['long'] }, () => {
+describe('a suspended room', { tags: ['long'] }, () => {
   it('can be inspected, and closed with its saves and payouts, but not changed', async () => {
     const { rig, act, hold, ann, booked, saved } = await deployed()
     await hold()
