@@ -4,26 +4,21 @@
  * | mode | npm script | runs |
  * |---|---|---|
  * | `test` | `test` | the quick tests |
- * | `long` | `test:long` | the tests with the tag `long` |
+ * | `long` | `test:long` | the tests with the tag `long`. `prove -- --ci` runs them in lanes |
  * | `prove` | `prove` | all tests, with all their rounds. scripts/prove starts Vitest |
  * | `prove-rest` | `prove:rest` | the same, without the files that `npm test` has run in the same way |
- * | `ci-quick` | `test -- --mode ci-quick` | only the files that `prove-rest` leaves out |
- * | `ci-0` to `ci-9` | `prove -- --ci 0` | the other quick tests, the long ones, and that tenth of `prove` |
  */
 import { realpathSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
+import { posix } from 'node:path'
 import { defaultServerConditions } from 'vite'
 import { defineConfig, type TestUserConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { longPartOfCi, quickPartOfCi, restOf, tenthOf } from './scripts/prove/plan.ts'
+import { filesWith, longestFirst, restOf } from './scripts/prove/plan.ts'
+import { type Part, readTimes } from './scripts/prove/recorded-times.ts'
+import { commitOf } from './scripts/rigs/rotation.ts'
 import { FOR_SERVERS, FOR_SHORT_RUNS, UNBUNDLED_FLAGS } from './scripts/rigs/source-flags.ts'
-import { projectOf, readSources, type TestFile, testFilesIn } from './scripts/rigs/test-files.ts'
-
-/**
- * Quick tests over sockets that take many seconds. They start first, so that no core is idle while the last of them runs.
- * Those with a cluster stand last, because they need a core at any moment, and the first two build a game.
- */
-const SLOW = 'dev build-and-start rtc-link listeners http kubernetes agones migrated-match cluster-runtime'.split(' ')
+import { projectOf, readSources, type TestFile } from './scripts/rigs/test-files.ts'
 
 // Tests compare paths. The temporary folder is behind a link on macOS, and may have a short name (RUNNER~1) on Windows.
 process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir())
@@ -34,41 +29,20 @@ process.env.BROTLI_QUALITY ??= '1'
 const cores = availableParallelism()
 const CORES_PER_CLUSTER = 2
 
-interface Plan {
-  readonly files: readonly TestFile[]
-  /** The files that run with all their rounds. */
-  readonly inFull?: readonly TestFile[]
-  readonly tags?: 'long' | '!long'
-}
+const rotation = commitOf(import.meta.dirname, process.env.ROTATION)
 
-function planOf(mode: string): Plan {
-  const sources = readSources(import.meta.dirname)
-  const files = testFilesIn(sources)
-  const tenth = Number(/^ci-(\d)$/.exec(mode)?.[1])
-  if (tenth >= 0) return { files: longPartOfCi(sources, tenth), inFull: tenthOf(sources, tenth) }
-  if (mode === 'ci-quick') return { files: quickPartOfCi(sources), tags: '!long' }
-  if (mode === 'prove') return { files, inFull: files }
-  if (mode === 'prove-rest') return { files: restOf(sources), inFull: files }
-  if (mode === 'long') return { files: files.filter(({ tier }) => tier === 'mixed' || tier === 'long'), tags: 'long' }
-  return { files: files.filter(({ tier }) => tier === 'quick' || tier === 'mixed'), tags: '!long' }
-}
-
-/** A worker ends when the next file belongs to another project. */
-const byProject = (a: TestSpecification, b: TestSpecification) => a.project.name.localeCompare(b.project.name)
-
-/** `npm run prove` has sorted its files. */
-class GivenOrder extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return files.toSorted(byProject)
-  }
-}
-
-/** Without the times of an earlier run, as in CI, Vitest starts with the largest files. */
-class SlowFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files)
-    const slow = SLOW.flatMap((name) => sorted.filter(({ moduleId }) => moduleId.includes(`/${name}.sockets.`)))
-    return [...new Set([...slow, ...sorted])].sort(byProject)
+/** Starts the longest files first, so that no core is idle while the last one runs. */
+function sequencerFor(sorted: readonly TestFile[]) {
+  const places = new Map(sorted.map(({ path }, at) => [path, at]))
+  return class extends BaseSequencer {
+    override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+      const placeOf = ({ moduleId }: TestSpecification) =>
+        places.get(posix.relative(this.ctx.config.root, moduleId)) ?? 0
+      // A search has an order of its own.
+      const inOrder = process.env.SEARCH_SEED === undefined ? files.toSorted((a, b) => placeOf(a) - placeOf(b)) : files
+      // A worker ends when the next file belongs to another project.
+      return inOrder.toSorted((a, b) => a.project.name.localeCompare(b.project.name))
+    }
   }
 }
 
@@ -84,10 +58,10 @@ const loadedByNode = (files: RegExp, flags: readonly string[]): TestUserConfig =
 })
 
 /** The options of the project that runs a file. Projects with the same `groupOrder` run at the same time. */
-function optionsOf(file: TestFile, { tags }: Plan, hasAllRounds: boolean): TestUserConfig {
-  const [kind, isQuick] = [projectOf(file), tags === '!long']
+function optionsOf(file: TestFile, part: Part): TestUserConfig {
+  const [kind, isQuick] = [projectOf(file), part === 'quick']
   // In the lanes of `npm run prove`, these tests get only the time that the others leave. A search has a budget instead.
-  const limitMs = process.env.SEARCH_SEED !== undefined ? 0 : tags === undefined ? 1_200_000 : 240_000
+  const limitMs = process.env.SEARCH_SEED !== undefined ? 0 : isQuick ? 240_000 : 1_200_000
   const computing = { testTimeout: limitMs, hookTimeout: limitMs, sequence: { groupOrder: 0 } }
   // Files share a process and its modules, because to load them anew would take longer than most tests do.
   const isolate = file.mocksModules
@@ -109,31 +83,32 @@ function optionsOf(file: TestFile, { tags }: Plan, hasAllRounds: boolean): TestU
   return {
     pool: 'forks',
     setupFiles: ['./scripts/rigs/equal-bytes.ts', './scripts/rigs/fixed-seed.ts'],
-    // Read by scripts/rigs/rounds.ts.
-    env: { FULL_ROUNDS: hasAllRounds ? 'yes' : 'no' },
+    runner: './scripts/rigs/test-runner.ts',
+    // Read by that runner, and by scripts/rigs/rounds.ts.
+    env: { FULL_ROUNDS: part === 'prove' ? 'yes' : 'no', ROTATION: rotation },
     tags: [{ name: 'long', description: 'Runs in CI and in `npm run prove`, but not in `npm test`.' }],
     // The tests of the slow starters are long without a tag.
-    ...(tags !== undefined && kind !== 'starters' && { tagsFilter: [tags] }),
+    ...(part !== 'prove' && kind !== 'starters' && { tagsFilter: [isQuick ? '!long' : 'long'] }),
     // By default `expect.poll` gives up after a second, which a busy machine can lose at any time.
     expect: { poll: { timeout: 10_000 } },
     // These limits only end a test that hangs. On a slow machine, a test that starts four programs takes half a minute.
     testTimeout: 120_000,
     hookTimeout: 120_000,
-    // On a busy machine, a test in real time can run into a limit. CI tries it once more, but not in its tenth of `prove`.
-    retry: process.env.CI === undefined || hasAllRounds || file.needs === 'nothing' ? 0 : 1,
+    // On a busy machine, a test in real time can run into a limit. CI tries it once more, but not in `prove`.
+    retry: process.env.CI === undefined || part === 'prove' || file.needs === 'nothing' ? 0 : 1,
     ...(!file.mocksModules && loadedByNode(forNode, [...(isQuick ? FOR_SHORT_RUNS : []), ...loader])),
     ...ofKind[kind],
   }
 }
 
 export default defineConfig(({ mode }) => {
-  const plan = planOf(mode)
-  const inFull = new Set(plan.inFull?.map(({ path }) => path))
+  const part = mode === 'long' ? 'long' : mode.startsWith('prove') ? 'prove' : 'quick'
+  const sources = readSources(import.meta.dirname)
+  const files = mode === 'prove-rest' ? restOf(sources) : filesWith(part, sources)
   const byName = new Map<string, TestUserConfig & { name: string; include: string[] }>()
-  for (const file of plan.files) {
-    const hasAllRounds = inFull.has(file.path)
-    const name = `${projectOf(file)}${file.mocksModules ? '-mocking' : ''}${hasAllRounds ? '-full' : ''}`
-    const project = byName.get(name) ?? { ...optionsOf(file, plan, hasAllRounds), name, include: [] }
+  for (const file of files) {
+    const name = `${projectOf(file)}${file.mocksModules ? '-mocking' : ''}`
+    const project = byName.get(name) ?? { ...optionsOf(file, part), name, include: [] }
     byName.set(name, { ...project, include: [...project.include, file.path] })
   }
   // Packages run from their sources. Vitest reads the conditions for Node code here, not under `resolve`.
@@ -142,7 +117,7 @@ export default defineConfig(({ mode }) => {
     test: {
       projects: [...byName.values()].map((test) => ({ ssr, test })),
       reporters: ['default', './scripts/rigs/tally-reporter.ts'],
-      sequence: { sequencer: plan.tags === undefined ? GivenOrder : SlowFirst },
+      sequence: { sequencer: sequencerFor(longestFirst(files, readTimes(import.meta.dirname), part)) },
       // By default Vitest leaves one core idle, which is half of a machine with two.
       maxWorkers: cores,
     },

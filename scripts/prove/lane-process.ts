@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { posix } from 'node:path'
 import { inspect, stripVTControlCharacters } from 'node:util'
-import { createVitest, type Reporter } from 'vitest/node'
+import { createVitest, type Reporter, type TestModule } from 'vitest/node'
 import { Summary, secondsOf } from '../rigs/tally-reporter.ts'
 import { reasonOfSkip } from './allowed-skips.ts'
 import type { FileResult } from './results.ts'
@@ -12,6 +12,7 @@ export type LaneMessage = { readonly started: string } | { readonly result: File
 const [{ paths, mode }] = (await once(process, 'message')) as [{ paths: string[]; mode: string }]
 const send = (message: LaneMessage) => new Promise<void>((resolve) => process.send?.(message, () => resolve()))
 const pathOf = (file: string): string => posix.relative(vitest.config.root, file)
+const hasAllRounds = (module: TestModule) => module.project.config.env?.FULL_ROUNDS !== 'no'
 let lastFile = ''
 let reportedErrors = 0
 
@@ -19,11 +20,21 @@ function textOf({ stack, message, diff = '', cause }: Summary['errors'][number])
   return `${stack ?? message}\n${diff}${cause ? `\nCaused by: ${textOf(cause)}` : ''}`
 }
 
-function sendResult(file: string, seconds: number, summary: Summary, hasAllRounds = false): Promise<void> {
+function sendResult(file: string, summary: Summary, module?: TestModule): Promise<void> {
   const { counts, failures, skips, secondTries, errors } = summary
-  const details = stripVTControlCharacters(errors.map(textOf).join('\n'))
-  const result = { path: pathOf(file), seconds, passed: counts.passed, failures, skips, secondTries, hasAllRounds }
-  return send({ result, details })
+  const { cpuSeconds, failedRows = [] } = module?.meta() ?? {}
+  const result: FileResult = {
+    path: pathOf(file),
+    seconds: module === undefined ? 0 : secondsOf(module),
+    cpuSeconds,
+    passed: counts.passed,
+    failures,
+    failedRows,
+    skips,
+    secondTries,
+    hasAllRounds: module !== undefined && hasAllRounds(module),
+  }
+  return send({ result, details: stripVTControlCharacters(errors.map(textOf).join('\n')) })
 }
 
 /** An error outside of tests fails the file that it names, or else the one that started or ended last. */
@@ -34,7 +45,7 @@ async function sendUnhandledErrors(): Promise<void> {
     const { VITEST_TEST_PATH: file = lastFile, message = inspect(error), stack } = Object(error)
     const summary = new Summary()
     summary.addFailure(file, { message, stack }, 'outside every test')
-    await sendResult(file, 0, summary)
+    await sendResult(file, summary)
   }
 }
 
@@ -44,11 +55,10 @@ const reporter: Reporter = {
     return send({ started: pathOf(moduleId) })
   },
   async onTestModuleEnd(module) {
-    const hasAllRounds = module.project.config.env?.FULL_ROUNDS !== 'no'
-    const summary = new Summary(hasAllRounds ? reasonOfSkip : undefined)
+    const summary = new Summary(hasAllRounds(module) ? reasonOfSkip : undefined)
     summary.addModule(module)
     lastFile = module.moduleId
-    await sendResult(lastFile, secondsOf(module), summary, hasAllRounds)
+    await sendResult(lastFile, summary, module)
     await sendUnhandledErrors()
   },
 }

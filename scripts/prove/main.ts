@@ -2,16 +2,24 @@
 import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { watchCheckout } from '../rigs/checkout.ts'
+import { addFailedRows } from '../rigs/rotation.ts'
 import { Summary, slowestOf } from '../rigs/tally-reporter.ts'
 import { readSources, type TestFile, testFilesIn } from '../rigs/test-files.ts'
 import type { LaneMessage } from './lane-process.ts'
 import { runLanes } from './lanes.ts'
 import { installProgramsFor } from './needed-programs.ts'
 import { isForVitest, readOptions } from './options.ts'
-import { longestFirst, longPartOfCi, restOf, searchesOf, tenthOf } from './plan.ts'
+import { filesWith, restOf, searchesOf, tenthOf, withMoreInProve } from './plan.ts'
+import { recordTimes } from './record.ts'
+import { type Part, readTimes } from './recorded-times.ts'
 import { type FileResult, OUTPUT_FOLDER, Results } from './results.ts'
 
 type Options = ReturnType<typeof readOptions>
+
+/** The mode of vitest.config.ts that runs each part. */
+const MODES = { quick: 'test', long: 'long', prove: 'prove' }
+/** To look at all files of the checkout takes longer than most tests do. */
+const CHECKOUT_EVERY_MS = 30_000
 
 const root = process.cwd()
 const sources = readSources(root)
@@ -39,23 +47,28 @@ async function run(
 ) {
   const ended = new Map<string, FileResult>()
   const running = new Set<string>()
+  /** Files that have run since the last look at the checkout. */
+  let unchecked = new Set<string>()
   /** Files that ran while the checkout changed. A resumed run must not take them as passed. */
   const suspects = new Set<string>()
   const changes = watchCheckout(root)
+  let checkedAtMs = performance.now()
 
   function checkCheckout(): void {
-    const paths = changes()
+    const [paths, ran] = [changes(), [...unchecked]]
+    checkedAtMs = performance.now()
+    unchecked = new Set(running)
     if (paths.length === 0) return
     const what = `${paths.slice(0, 3).join(', ')}${paths.length > 3 ? ` and ${paths.length - 3} more` : ''}`
-    for (const path of running) suspects.add(path)
-    count({
-      failures: [`✗ the checkout changed (${what}) during or shortly before: ${[...running].join(', ') || 'the end'}`],
-    })
+    for (const path of ran) suspects.add(path)
+    if (onResult !== undefined) results.forget(ran)
+    count({ failures: [`✗ the checkout changed (${what}) during: ${ran.join(', ') || 'the end'}`] })
   }
 
   function onMessage(message: LaneMessage): void {
     if ('started' in message) {
       running.add(message.started)
+      unchecked.add(message.started)
       return
     }
     const { result, details } = message
@@ -69,10 +82,9 @@ async function run(
     print(`${elapsed()}  ${ended.size} of ${files.length}  ${state}  ${seconds.toFixed(1)} s  ${path}`)
     count(result)
     if (details !== '') print(details.replaceAll(/^/gm, '    '))
-    // To look at all files takes longer than most tests do.
-    if (seconds > 3) checkCheckout()
-    if (onResult !== undefined && suspects.has(path)) results.forget([path])
     running.delete(path)
+    if (onResult !== undefined && suspects.has(path)) results.forget([path])
+    if (performance.now() - checkedAtMs > CHECKOUT_EVERY_MS) checkCheckout()
   }
 
   await runLanes(files, { sources, mode, onMessage, signal })
@@ -80,10 +92,13 @@ async function run(
   const missing = files.filter(({ path }) => !ended.has(path))
   if (signal?.aborted) print(`The time is up, with ${missing.length} of ${files.length} files unfinished.`)
   else count({ failures: missing.map(({ path }) => `✗ ${path} gave no result. See the logs in ${OUTPUT_FOLDER}.`) })
+  const failedRows = [...ended.values()].flatMap((result) => result.failedRows)
+  for (const line of addFailedRows(root, failedRows)) print(line)
   return [...ended.values()]
 }
 
-async function prove(files: readonly TestFile[], { names, fresh, failed, ci }: Options): Promise<void> {
+/** Returns the results of all files, also of those that passed earlier. */
+async function prove(files: readonly TestFile[], part: Part, { names, fresh, failed }: Options): Promise<FileResult[]> {
   const passes = files.flatMap(({ path }) => results.passOf(path, failed ? 'any sources' : 'these sources') ?? [])
   const startsOver = fresh || (!failed && (names.length > 0 || passes.length === files.length))
   const kept = startsOver ? [] : passes
@@ -92,16 +107,20 @@ async function prove(files: readonly TestFile[], { names, fresh, failed, ci }: O
   if (kept.length > 0) print(`${kept.length} of ${files.length} files passed earlier. --fresh runs them again.`)
   print(`Running ${left.length} files. Times and logs are in ${OUTPUT_FOLDER}.`)
   results.forget(left.map(({ path }) => path))
-  const ended = await run(
-    longestFirst(left, (path) => results.secondsOf(path)),
-    ci === undefined ? 'prove' : `ci-${ci}`,
-    (result) => results.add(result),
-  )
-  print(
-    ['', ...slowestOf(ended), `${ended.length} files ran in ${elapsed()}, and ${kept.length} passed earlier.`].join(
-      '\n',
-    ),
-  )
+  const ended = await run(left, MODES[part], (result) => results.add(result))
+  print(['', ...slowestOf(ended)].join('\n'))
+  print(`${ended.length} files ran in ${elapsed()}, and ${kept.length} passed earlier.`)
+  return [...kept, ...ended]
+}
+
+/** Measures each part of the files in turn. The last part takes hours, so it continues where it was stopped. */
+async function record(options: Options): Promise<void> {
+  for (const part of ['quick', 'long'] as const) {
+    const files = named(filesWith(part, sources), options.names)
+    if (files.length > 0) print(recordTimes(root, sources, part, await run(files, MODES[part])))
+  }
+  const files = options.ci === undefined ? named(withMoreInProve(sources), options.names) : []
+  if (files.length > 0) print(recordTimes(root, sources, 'prove', await prove(files, 'prove', options)))
 }
 
 /** Tries one seed after another, until a test fails or the time is up. A given seed is tried once. */
@@ -119,10 +138,10 @@ async function search(files: readonly TestFile[], budgetMs: number, givenSeed?: 
   } while (givenSeed === undefined && !signal.aborted && summary.counts.failed === 0)
 }
 
-function planOf({ rest, tenth, ci, searchMs }: Options): TestFile[] {
+function planOf({ rest, tenth, ci, record, searchMs }: Options): TestFile[] {
   if (searchMs !== undefined) return searchesOf(sources)
-  if (ci !== undefined) return longPartOfCi(sources, ci)
-  if (tenth !== undefined) return tenthOf(sources, tenth)
+  if (ci !== undefined && !record) return filesWith('long', sources)
+  if (tenth !== undefined) return tenthOf(sources, readTimes(root), tenth)
   return rest ? restOf(sources) : testFilesIn(sources)
 }
 
@@ -145,7 +164,10 @@ async function main(args: string[]): Promise<number> {
   const options = readOptions(args)
   const files = named(planOf(options), options.names)
   if (files.length === 0) throw new Error(`No test file of this run has "${options.names.join('" or "')}" in its path.`)
-  await (options.searchMs === undefined ? prove(files, options) : search(files, options.searchMs, options.seed))
+  if (options.ci !== undefined) process.env.ROTATION = options.ci
+  if (options.searchMs !== undefined) await search(files, options.searchMs, options.seed)
+  else if (options.record) await record(options)
+  else await prove(files, options.ci === undefined ? 'prove' : 'long', options)
   process.stdout.write(summary.text)
   return summary.counts.failed === 0 && summary.counts.passed > 0 ? 0 : 1
 }

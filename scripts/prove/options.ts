@@ -5,6 +5,7 @@ const OPTIONS = {
   rest: { type: 'boolean' },
   fresh: { type: 'boolean' },
   failed: { type: 'boolean' },
+  record: { type: 'boolean' },
   tenth: { type: 'string' },
   ci: { type: 'string' },
   search: { type: 'string' },
@@ -29,12 +30,15 @@ export function readOptions(args: string[]) {
   if (seed !== undefined && search === undefined) throw new Error('--seed needs --search. Other runs have fixed seeds.')
   if (search !== undefined && ((tenth ?? ci) !== undefined || Object.keys(switches).length > 0))
     throw new Error('--search takes only --seed and names of files.')
-  if (ci !== undefined && tenth !== undefined) throw new Error('--ci includes its tenth. Leave out --tenth.')
+  if (ci !== undefined && tenth !== undefined) throw new Error('--ci runs only the long tests. Leave out --tenth.')
+  if (switches.record && (switches.rest || tenth !== undefined))
+    throw new Error('--record measures whole files. Give their names instead of --rest or --tenth.')
+  if (ci !== undefined && !/^[\w~^./-]+$/.test(ci)) throw new Error(`--ci is "${ci}". Give a commit, such as HEAD.`)
   return {
     ...switches,
     names,
     tenth: numberIn('tenth', tenth, /^\d$/, 'a number from 0 to 9'),
-    ci: numberIn('ci', ci, /^\d$/, 'a number from 0 to 9'),
+    ci,
     searchMs: numberIn('search', search, /^[1-9]\d{0,2}[sm]$|^[1-9]\d?h$/, 'a time such as 90s, 30m or 2h'),
     seed: numberIn('seed', seed, /^\d{1,9}$/, 'the number that the search printed'),
   }

@@ -8,20 +8,24 @@ export const OUTPUT_FOLDER = 'test-output/prove'
 export interface FileResult {
   readonly path: string
   readonly seconds: number
+  /** Only Linux measures this. */
+  readonly cpuSeconds: number | undefined
   readonly passed: number
   /** One line for each failure. */
   readonly failures: readonly string[]
+  /** The rows of matrices among them. */
+  readonly failedRows: readonly string[]
   /** The reason of each skipped test. */
   readonly skips: readonly string[]
   /** One line for each test that CI had to retry. */
   readonly secondTries: readonly string[]
-  /** CI runs most files with fewer rounds. Such a pass does not count for `npm run prove`. */
+  /** CI runs files with fewer rounds and rows. Such a pass does not count for `npm run prove`. */
   readonly hasAllRounds: boolean
 }
 
 export class Results {
   readonly #file: string
-  /** `version` says on which sources the file ran. A result without one only gives a time. */
+  /** `version` says on which sources the file ran. A result without one counts as not run. */
   readonly #byPath: Record<string, FileResult & { version?: string | undefined }>
   readonly #versions: ReadonlyMap<string, string>
 
@@ -30,10 +34,6 @@ export class Results {
     mkdirSync(dirname(this.#file), { recursive: true })
     this.#byPath = existsSync(this.#file) ? JSON.parse(readFileSync(this.#file, 'utf8')) : {}
     this.#versions = versionsOfTests(root)
-  }
-
-  secondsOf(path: string): number | undefined {
-    return this.#byPath[path]?.seconds
   }
 
   /** Returns the file's last result, if it passed. */

@@ -1,7 +1,9 @@
 /** Decides which edits discard the stored result of a test file. */
 import { hashOfFiles, sourcePaths } from '../rigs/checkout.ts'
+import { FAILED_ROWS } from '../rigs/rotation.ts'
 import { readSources } from '../rigs/test-files.ts'
 import { Reach } from './reach.ts'
+import { TIMES_FILE } from './recorded-times.ts'
 
 /**
  * An edit in one of these areas affects only the tests that reach a file of the area, or code that mentions it.
@@ -27,7 +29,8 @@ const isTest = (path: string) => path.endsWith('.test.ts')
 
 /** Returns a string for each test file, which changes with every edit that can affect the file. */
 export function versionsOfTests(root: string): Map<string, string> {
-  const paths = sourcePaths(root)
+  // A run writes these two itself, and neither changes what `npm run prove` runs.
+  const paths = sourcePaths(root).filter((path) => path !== TIMES_FILE && path !== FAILED_ROWS)
   const reach = new Reach(readSources(root))
   // The starters' tests are also part of the package.
   const inputs = paths.filter((path) => !isTest(path) || path.startsWith('examples/starters/'))

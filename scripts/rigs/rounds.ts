@@ -11,6 +11,16 @@ export function chosenRows<Row>(rows: readonly Row[], isChosen: (row: Row, at: n
   return rows.filter((row, at) => process.env.FULL_ROUNDS === 'yes' || isChosen(row, at))
 }
 
+let matrices = 0
+
+/**
+ * Returns the `meta` of a matrix: `it.each(ROWS)('…', { meta: rotating() }, …)`. The tests or suites that get the same
+ * value are its rows. One in `turns` runs at each commit, and all run in `npm run prove`.
+ */
+export function rotating(turns = 4): { matrix: number; turns: number } {
+  return { matrix: ++matrices, turns }
+}
+
 /** Like `rounds`, for a random search that could go on for ever. `npm run prove -- --search` tries `deep` cases. */
 export function searchRounds(quick: number, full: number, deep: number): number {
   return process.env.SEARCH_SEED === undefined ? rounds(quick, full) : deep

@@ -8,7 +8,8 @@
 import { relative } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { SerializedError } from 'vitest'
-import type { Reporter, TestCase, TestModule } from 'vitest/node'
+import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node'
+import { addFailedRows } from './rotation.ts'
 
 /** How much of an expected or received value is shown, in characters. */
 const MAX_VALUE = 90
@@ -52,9 +53,14 @@ function sentenceOf(test: TestCase): string {
   return sentence
 }
 
-/** Vitest calls a test skipped if it belongs to another command: a long one in `npm test`, or a quick one in `test:long`. */
-function belongsToAnotherRun({ project, tags }: TestCase): boolean {
-  return project.serializedConfig.tagsFilter?.includes(tags.includes('long') ? '!long' : 'long') === true
+/**
+ * Vitest calls a test skipped if it belongs to another run: a long one in `npm test`, a quick one in `test:long`, or a
+ * row of a matrix that runs at another commit.
+ */
+function belongsToAnotherRun(test: TestCase): boolean {
+  for (let at: TestCase | TestSuite | TestModule = test; at.type !== 'module'; at = at.parent)
+    if (at.meta().isLeftOut) return true
+  return test.project.serializedConfig.tagsFilter?.includes(test.tags.includes('long') ? '!long' : 'long') === true
 }
 
 /** The time of a file includes its imports. */
@@ -154,6 +160,10 @@ export default class TallyReporter implements Reporter {
     for (const error of unhandledErrors) summary.addFailure(undefined, error)
     if (summary.counts.passed + summary.counts.failed === 0) process.exitCode = 1
     const files = modules.map((one) => ({ path: relative(process.cwd(), one.moduleId), seconds: secondsOf(one) }))
-    process.once('exit', () => process.stdout.write([...slowestOf(files), summary.text].join('\n')))
+    const added = addFailedRows(
+      process.cwd(),
+      modules.flatMap((one) => one.meta().failedRows ?? []),
+    )
+    process.once('exit', () => process.stdout.write([...slowestOf(files), ...added, summary.text].join('\n')))
   }
 }

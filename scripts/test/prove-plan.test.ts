@@ -2,16 +2,20 @@ import { expect, it } from 'vitest'
 import { reasonOfSkip } from '../prove/allowed-skips.ts'
 import { isForVitest, readOptions } from '../prove/options.ts'
 import { longestFirst, tenthOf } from '../prove/plan.ts'
+import { parseTimes } from '../prove/recorded-times.ts'
 import { testFilesIn } from '../rigs/test-files.ts'
 
 const named = (name: string, count: number) =>
   Array.from({ length: count }, (_, at) => `test/${name}${at}.prove.test.ts`)
 const sourcesOf = (paths: string[]) => new Map(paths.map((path) => [path, '']))
+const timesOf = (seconds: [path: string, seconds: number][]) =>
+  parseTimes(seconds.map(([path, each]) => `${path}\t1\t-\t-\t-\t-\t${each}.0\t${each}.0`).join('\n'))
 
 it('each file that CI leaves out is in exactly one tenth, and the longest ones are in different tenths', () => {
   const rest = [...named('short', 25), ...named('new-game-', 10)]
   const sources = sourcesOf([...rest, 'test/quick.test.ts'])
-  const tenths = Array.from({ length: 10 }, (_, at) => tenthOf(sources, at).map(({ path }) => path))
+  const times = timesOf(rest.map((path) => [path, path.includes('new-game') ? 200 : 5]))
+  const tenths = Array.from({ length: 10 }, (_, at) => tenthOf(sources, times, at).map(({ path }) => path))
   expect(tenths.flat().sort()).toEqual(rest.sort())
   for (const paths of tenths) expect(paths.filter((path) => path.includes('new-game'))).toHaveLength(1)
 })
@@ -19,7 +23,14 @@ it('each file that CI leaves out is in exactly one tenth, and the longest ones a
 it('files without a recorded time start first, then the longest', () => {
   const [short = '', long = '', unknown = ''] = named('file', 3)
   const files = testFilesIn(sourcesOf([short, long, unknown]))
-  const sorted = longestFirst(files, (path) => ({ [short]: 1, [long]: 9 })[path])
+  const sorted = longestFirst(
+    files,
+    timesOf([
+      [short, 1],
+      [long, 9],
+    ]),
+    'prove',
+  )
   expect(sorted.map(({ path }) => path)).toEqual([unknown, long, short])
 })
 
@@ -35,8 +46,9 @@ it('reads its own options, and leaves the others to Vitest', () => {
 it.each([
   ['--search 30', 'such as 90s'],
   ['--tenth 10', 'from 0 to 9'],
-  ['--ci all', 'from 0 to 9'],
-  ['--ci 1 --tenth 2', 'includes its tenth'],
+  ['--ci=', 'Give a commit'],
+  ['--ci 1 --tenth 2', 'only the long tests'],
+  ['--record --rest', 'whole files'],
   ['--seed 1', 'needs --search'],
   ['--search 1m --failed', 'takes only'],
 ])('refuses %s', (line, remedy) => {

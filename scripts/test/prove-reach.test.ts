@@ -6,14 +6,16 @@ import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../install/servers.mjs'
 import { programsFor } from '../prove/needed-programs.ts'
-import { longPartOfCi, quickPartOfCi, tenthOf } from '../prove/plan.ts'
+import { filesWith, restOf } from '../prove/plan.ts'
 import { versionsOfTests } from '../prove/versions.ts'
 import { readSources, type TestFile, testFilesIn } from '../rigs/test-files.ts'
 
 const pathsOf = (files: readonly TestFile[]) => files.map(({ path }) => path)
 /** The files that `npm run prove:rest` leaves out. */
-const leftOut = (files: Record<string, string>) =>
-  pathsOf(quickPartOfCi(new Map(Object.entries({ 'scripts/rigs/rounds.ts': 'process.env.FULL_ROUNDS', ...files }))))
+function leftOut(files: Record<string, string>): string[] {
+  const sources = new Map(Object.entries({ 'scripts/rigs/rounds.ts': 'process.env.FULL_ROUNDS', ...files }))
+  return pathsOf(testFilesIn(sources)).filter((path) => !pathsOf(restOf(sources)).includes(path))
+}
 
 it('a quick test is left out, and a long one never', () => {
   expect(leftOut({ 'a/test/quick.test.ts': '', 'a/test/long.sockets.prove.test.ts': '' })).toEqual([
@@ -44,13 +46,15 @@ it('all tests run again if a package depends on the mode', () => {
   expect(leftOut({ 'a/src/index.ts': "import '../../scripts/rigs/rounds.ts'", 'b/test/quick.test.ts': '' })).toEqual([])
 })
 
-it('CI runs each quick or long file of this repository once, and its tenth', { tags: ['long'] }, () => {
+it('CI runs each quick or long file of this repository, and `prove:rest` repeats few of them', {
+  tags: ['long'],
+}, () => {
   const sources = readSources(fileURLToPath(new URL('../..', import.meta.url)))
-  const quick = pathsOf(quickPartOfCi(sources))
-  expect(quick.length).toBeGreaterThan(300)
-  expect(quick).not.toContain('shared/test/wire/snapshots/snapshot-fuzz.test.ts')
-  const wanted = pathsOf([...testFilesIn(sources).filter(({ tier }) => tier !== 'prove'), ...tenthOf(sources, 3)])
-  expect([...quick, ...pathsOf(longPartOfCi(sources, 3))].sort()).toEqual([...new Set(wanted)].sort())
+  const [all, rest] = [testFilesIn(sources), pathsOf(restOf(sources))]
+  expect(all.length - rest.length).toBeGreaterThan(300)
+  expect(rest).toContain('shared/test/wire/snapshots/snapshot-fuzz.test.ts')
+  const inCi = pathsOf([...filesWith('quick', sources), ...filesWith('long', sources)])
+  expect([...new Set(inCi)].sort()).toEqual(pathsOf(all.filter(({ tier }) => tier !== 'prove')).sort())
 })
 
 it.each([
