@@ -60,7 +60,7 @@ export default class RotatingRunner extends TestRunner {
     const failed = readFailedRows(this.config.root)
     for (const file of files)
       if (FULL_ROUNDS === 'yes') checkListed(file, failed)
-      else rotate(file, ROTATION, failed)
+      else if (ROTATION !== 'all') rotate(file, ROTATION, failed)
   }
 
   override async onAfterRunSuite(suite: RunnerTestSuite): Promise<void> {
