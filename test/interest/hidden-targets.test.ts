@@ -20,9 +20,14 @@ const place = fixed(0, 2000, 1 / 64)
 const speed = fixed(-1000, 1000, 1 / 64)
 const moving = { x: place, y: place, vx: speed }
 
-function define(onFire: (hero: never, ctx: never) => void, onFlight: (bullet: never, ctx: never) => void) {
+function define(
+  onFire: (hero: never, ctx: never) => void,
+  onFlight: (bullet: never, ctx: never) => void,
+  predictsAll = false,
+) {
   return defineGame({
     id: 'bushes',
+    ...(predictsAll && { edition: 4, predict: () => true }),
     input: { fire: press() },
     commands: { hit: { target: entityRef() } },
     grids: { rock: grid(200, 1, int(0, 1), { cellSize: 10 }) },
@@ -66,10 +71,12 @@ interface Hunt {
   readonly onFire?: Step<'hero'>
   readonly onFlight?: Step<'bullet'>
   readonly interest?: Interest<Bushes> | null
+  /** Whether the client predicts every entity that it receives, and shots are tested against that prediction. */
+  readonly predictsAll?: boolean
 }
 
 /** A hero at x = 0 fires once. There is a deer and a hare for each of `animals`. */
-async function hunt({ animals, onFire = launch, onFlight = () => {}, interest = VIEW }: Hunt) {
+async function hunt({ animals, onFire = launch, onFlight = () => {}, interest = VIEW, predictsAll }: Hunt) {
   const hits: number[] = []
   const warnings: string[] = []
   const drawn = new Set<number>()
@@ -87,7 +94,7 @@ async function hunt({ animals, onFire = launch, onFlight = () => {}, interest = 
   }
   const log = ({ event, message }: { event: string; message: string }) =>
     void (event.startsWith('hidden-') && warnings.push(message))
-  const lab = new Lab({ game: define(onFire, onFlight), rules, seed: 1, development: true, log })
+  const lab = new Lab({ game: define(onFire, onFlight, predictsAll), rules, seed: 1, development: true, log })
   const ann = await lab.join({ path: { rttMs: 100 }, sample: () => ({}) })
   ann.onFrame((view) => {
     for (const { x } of [...view.deer, ...view.hare]) drawn.add(x)
@@ -144,6 +151,12 @@ describe.each<[string, Partial<Hunt>]>([
     expect(await warningsOf(IN_BUSH, IN_BUSH)).toEqual([expect.stringContaining('hitsHidden')])
     expect(await warningsOf({ x: 20 }, { x: 200, hides: true })).toEqual([])
   })
+})
+
+it('with hitsHidden: false, a ray passes through a hidden animal that the client would predict', async () => {
+  const interest = { ...VIEW, hitsHidden: false }
+  const { hits } = await hunt({ animals: [IN_BUSH, { x: 80 }], interest, onFire: ray, predictsAll: true })
+  expect(hits).toEqual([80])
 })
 
 describe("the server's seenBy", () => {

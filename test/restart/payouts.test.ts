@@ -107,6 +107,27 @@ describe('an older copy of a match that has paid', () => {
       ['prize', 'result'],
     ])
   })
+
+  it('pays each player once, although the players leave it in another order', async () => {
+    const rules = { character: undefined, onLeave: (room, { seat }) => room.effect('book', `prize ${seat}`) }
+    const { rig, first, start, enter, calls, booked } = await marketRig({ rules })
+    const bob = await enter('bob')
+    await rig.run(500)
+    const backup = structuredClone(first.files)
+    await rig.finish(bob.client.leave())
+    await rig.run(500)
+    expect(booked()).toEqual(['prize 2'])
+    first.kill()
+    for (const [path, file] of backup) first.files.set(path, file)
+
+    const { keeper, host } = start()
+    await rig.finish(keeper.ready())
+    await rig.run(5_000, () => calls.includes('onRestore'))
+    expect(host.rooms.get('den').players.size).toBe(2)
+    host.runner.closeRoom('den', { code: 'ROOM_CLOSED', message: 'Closed.' })
+    await rig.run(500)
+    expect(booked()).toEqual(['prize 1', 'prize 2', 'result'])
+  })
 })
 
 it('each stay of a player, and each match in a room, pays under ids of its own', async () => {

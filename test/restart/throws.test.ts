@@ -1,5 +1,8 @@
 /** A throw is a crash of one room, and a bad release destroys no journal. In virtual time. */
+import { gunzipSync } from 'node:zlib'
+import { defineGame } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { packCrash } from '../../server/src/journal/crash-file.ts'
 import { HOSTS, marketRig } from './market-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -63,6 +66,30 @@ it('a stop right after a throw saves the answered sale, in case the match cannot
   expect(rig.database.rows.map(({ data }) => data).join()).toContain('"gold":10')
 })
 
+it('a crash file has no ticket of a player who has travelled on', async () => {
+  const files = []
+  let isBroken = false
+  const { rig, first, ann } = await marketRig({
+    rules: {
+      onTick({ id }) {
+        if (isBroken && id === 'den') throw new Error('a mistake')
+      },
+    },
+    tickets: { audience: 'market', keys: [{ id: 'k', secret: 'k'.repeat(32) }] },
+    crashFolder: { keep: (_room, _cause, report) => files.push(gunzipSync(packCrash(report()))) },
+  })
+  const { seats, forRules } = first.host.runner.roomNamed('den')
+  // Only a player who came by ticket travels with one. To verify a real ticket would take real time.
+  seats.players[0].who.ticketId = 'used'
+  forRules.travel(forRules.players.get(1), { room: 'bank' })
+  await rig.run(500)
+  isBroken = true
+  await rig.run(1_000, () => files.length > 0)
+  const { ticket, back } = ann.client.destination
+  expect([ticket, back]).toEqual([expect.any(String), expect.any(String)])
+  expect(files.map((file) => file.includes(ticket) || file.includes(back))).toEqual([false])
+})
+
 /** Deploys a release whose ticks begin to throw after `afterMs`. */
 async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
   const market = await marketRig({ codeHash: 'good', ...setting })
@@ -114,6 +141,25 @@ describe('a room that keeps failing after a deploy', () => {
       ])
     },
   )
+
+  it('gets back in the rollback what the upgrade has dropped, if it has completed no tick', async () => {
+    // On a volume, the rollback would also find the old version's journal.
+    const host = HOSTS['PostgreSQL alone']
+    const { rig, first, start, rules, ann, bugs } = await marketRig({ codeHash: 'good', host })
+    await ann.ask('sell')
+    await first.stop()
+    const withoutClock = defineGame({ id: 'market', edition: 4, tickRate: 10, input: {}, entities: {} })
+    bugs.onRestore = ALWAYS
+    const bad = start({ codeHash: 'bad', game: withoutClock, rules: { ...rules, messages: {} } })
+    await rig.finish(bad.keeper.ready())
+    await rig.run(20_000, () => rig.events().includes('room-held'))
+    expect(bad.host.stats.held).toBe(1)
+    await bad.stop()
+    bugs.onRestore = 0
+    const rolledBack = start()
+    await rig.finish(rolledBack.keeper.ready())
+    expect([...rolledBack.host.rooms.get('den').world.clock].map(({ marks }) => [...marks])).toEqual([[1]])
+  })
 
   it('sends a newcomer on who can take another room', async () => {
     const { rig, enter, ann } = await failing()
