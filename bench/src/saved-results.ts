@@ -1,8 +1,8 @@
 /** Reads saved results of the quality and latency benches, and compares them with new ones. */
 import { NetError } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
-import { type Comparison, compareCells, differingSettings } from '../../tickmesh/src/commands/bench/compare-results.ts'
-import { cellsOf, validated } from '../../tickmesh/src/commands/bench/read-result.ts'
+import { type Comparison, compareGrids } from '../../tickmesh/src/commands/bench/compare-results.ts'
+import { validated } from '../../tickmesh/src/commands/bench/read-result.ts'
 import type { LatencyResult } from './latency/latency-result.ts'
 import type { QualityResult } from './quality/quality-result.ts'
 import { LATENCY_FIGURES } from './report-page/latency-figures.ts'
@@ -41,10 +41,6 @@ export function readResult(value: unknown, what: string): QualityResult | Latenc
 
 /** Throws a NetError (`MALFORMED`) if `old` is not a result of the same bench and version. */
 export function compareResults(old: unknown, now: QualityResult | LatencyResult): Comparison {
-  const before = validated(old, now.kind, now.version)
-  const compared =
-    now.kind === 'quality'
-      ? compareCells(cellsOf(before), now.cells, QUALITY_FIGURES)
-      : compareCells(cellsOf(before), now.cells, LATENCY_FIGURES)
-  return { kind: now.kind, ...compared, settings: differingSettings(SETTINGS[now.kind], before, now) }
+  if (now.kind === 'quality') return compareGrids(old, now, QUALITY_FIGURES, SETTINGS.quality)
+  return compareGrids(old, now, LATENCY_FIGURES, SETTINGS.latency)
 }

@@ -3,10 +3,9 @@
  * cell has the figures of one network condition, for all players together.
  */
 
-import type { Histograms, QualitySeries } from '../../../tickmesh/src/commands/bench/plot-data.ts'
-import type { Condition } from '../../../tickmesh/src/traces/network-conditions.ts'
+import type { GridCell, GridResult } from '../../../tickmesh/src/commands/bench/network-grid/grid-result.ts'
 
-export interface QualityCell extends Condition {
+export interface QualityCell extends GridCell {
   /** Clients estimate the server's clock. This is the median error of their estimates. */
   readonly clockErrorP50Ms: number
   readonly clockErrorP99Ms: number
@@ -16,8 +15,6 @@ export interface QualityCell extends Condition {
   readonly leadMs: number
   /** How much of `leadMs` was not needed to get 99 % of the inputs to the server in time. */
   readonly excessLeadMs: number
-  /** Share of display frames that were extrapolated, because the next snapshot had not arrived. */
-  readonly starvationPct: number
   readonly interpolationDelayMs: number
   /** How often a client had to correct its predictions, per player and minute. */
   readonly correctionsPerMinute: number
@@ -53,10 +50,6 @@ export interface QualityCell extends Condition {
    * claims.
    */
   readonly clampedPct: number
-  /** How many bytes each client received per second, without the headers of the network protocols. */
-  readonly bytesPerSecond: number
-  /** How many bytes each client sent per second, without the headers of the network protocols. */
-  readonly bytesUpPerSecond: number
   /**
    * The number of display frames from a press until the player's own screen shows its effect, as the 99th percentile.
    */
@@ -64,7 +57,6 @@ export interface QualityCell extends Condition {
   /** The longest time that a client went without a new snapshot. */
   readonly longestGapMs: number
   readonly stalls: number
-  readonly histograms: Histograms
 }
 
 /**
@@ -80,20 +72,13 @@ export interface QualityTarget {
   readonly passed: boolean
 }
 
-export interface QualityResult {
+export interface QualityResult extends GridResult<QualityCell> {
   readonly kind: 'quality'
-  readonly version: 1
-  readonly seed: number
   readonly players: number
-  readonly secondsPerCell: number
   readonly warmUpSeconds: number
   readonly tickRate: number
   readonly snapshotRate: number
   readonly displayHz: number
   readonly pixelsPerUnit: number
-  /** Describes in words how jitter, loss and retransmission are simulated. */
-  readonly networkModel: readonly string[]
-  readonly cells: readonly QualityCell[]
   readonly targets: readonly QualityTarget[]
-  readonly series: readonly QualitySeries[]
 }

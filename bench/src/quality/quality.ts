@@ -19,7 +19,6 @@
  */
 
 import { availableParallelism } from 'node:os'
-import { ProgressMeter } from '../../../tickmesh/src/commands/bench/progress-meter.ts'
 import {
   type Condition,
   conditionOf,
@@ -52,13 +51,7 @@ export async function run(args: readonly string[]): Promise<void> {
   heading(`Netcode quality: ${tasks.length} cells of ${seconds} s with ${players} players, on virtual time`)
   const networkModel = networkModelText(settings.jitterShape)
   for (const line of networkModel) progress(line)
-  const meter = new ProgressMeter(tasks.length)
-  meter.begin(`${tasks.length} cells`)
-  const reports = await playAll<PlayCell>(WORKER, tasks, given.processes, ({ cell }) => {
-    meter.advance()
-    meter.begin(nameOf(cell))
-  })
-  meter.end()
+  const reports = await playAll<PlayCell>(WORKER, tasks, given.processes, (task) => nameOf(task.settings.condition))
   const cells = reports.map(({ cell }) => cell)
   const result: QualityResult = {
     kind: 'quality',

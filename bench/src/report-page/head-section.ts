@@ -2,6 +2,7 @@
 
 import type { Comparison } from '../../../tickmesh/src/commands/bench/compare-results.ts'
 import { formatValue, withUnit } from '../../../tickmesh/src/commands/bench/report-page/format.ts'
+import { pageHead } from '../../../tickmesh/src/commands/bench/report-page/page-head.ts'
 import { fact, html, type SafeHtml } from '../../../tickmesh/src/commands/bench/report-page/safe-html.ts'
 import type { LatencyResult } from '../latency/latency-result.ts'
 import type { QualityResult, QualityTarget } from '../quality/quality-result.ts'
@@ -30,12 +31,12 @@ export function headSection(measured: ReportInput): SafeHtml {
     ([id, name]) => html`<a href="#${id}">${name}</a>`,
   )
   const what = [quality && 'netcode quality', latency && 'latency'].filter((name) => name !== undefined).join(' and ')
-  return html`<header class="head"><p class="brand">Tickmesh bench</p>
-<h1>${what === '' ? 'Comparison of two results' : what.replace(/^./, (letter) => letter.toUpperCase())} on bad networks</h1>
-${quality && verdict(quality.targets)}
-<dl class="facts">${[...facts(quality, latency), ...(date === undefined ? [] : [fact('measured', date)])]}</dl>
-${networkModel(quality, latency)}
-<nav aria-label="Sections">${links}</nav></header>`
+  return pageHead({
+    title: `${what === '' ? 'Comparison of two results' : what.replace(/^./, (letter) => letter.toUpperCase())} on bad networks`,
+    verdict: quality && verdict(quality.targets),
+    facts: [...facts(quality, latency), ...(date === undefined ? [] : [fact('measured', date)])],
+    below: [html`${networkModel(quality, latency)}<nav aria-label="Sections">${links}</nav>`],
+  })
 }
 
 function facts(quality: QualityResult | undefined, latency: LatencyResult | undefined): SafeHtml[] {

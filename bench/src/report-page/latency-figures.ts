@@ -3,7 +3,7 @@
  * lists.
  */
 
-import type { Figure } from '../../../tickmesh/src/commands/bench/report-page/metric.ts'
+import { type Figure, fieldFigure } from '../../../tickmesh/src/commands/bench/report-page/metric.ts'
 import type { LatencyCell, LatencyDistribution, LatencyStageName } from '../latency/latency-result.ts'
 
 export const STAGES: readonly { readonly id: LatencyStageName; readonly name: string; readonly about: string }[] = [
@@ -54,24 +54,6 @@ function figureOf(destination: (typeof DESTINATIONS)[number], id: Percentile): F
 
 export const LATENCY_FIGURES: readonly Figure<LatencyCell>[] = [
   ...DESTINATIONS.flatMap((destination) => COMPARED.map((id) => figureOf(destination, id))),
-  {
-    id: 'ownFramesP99',
-    name: 'own screen, p99 in display frames',
-    unit: 'frames',
-    better: 'lower',
-    digits: 1,
-    minChange: 0.5,
-    minRatio: 0.05,
-    read: (cell) => cell.ownFramesP99,
-  },
-  {
-    id: 'pressesLost',
-    name: 'presses lost',
-    unit: '',
-    better: 'lower',
-    digits: 0,
-    minChange: 2,
-    minRatio: 0.25,
-    read: (cell) => cell.pressesLost,
-  },
+  fieldFigure<LatencyCell>('ownFramesP99', 'own screen, p99 in display frames', 'frames', 1, [0.5, 0.05]),
+  fieldFigure<LatencyCell>('pressesLost', 'presses lost', '', 0, [2, 0.25]),
 ]

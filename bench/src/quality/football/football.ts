@@ -15,7 +15,6 @@
 
 import { writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
-import { ProgressMeter } from '../../../../tickmesh/src/commands/bench/progress-meter.ts'
 import { conditionOf, nameOf, networkModelText } from '../../../../tickmesh/src/traces/network-conditions.ts'
 import { JITTER_SHAPE, option, peekOption, readOptions, SEED } from '../../options.ts'
 import { playAll } from '../../play-all.ts'
@@ -53,10 +52,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const conditions = (given.only?.split(',') ?? GRIDS[given.grid]).map(conditionOf)
   const tasks = conditions.flatMap((condition) => choices.map((predict) => ({ ...settings, condition, predict })))
   heading(`Football: ${tasks.length} matches of ${seconds} s with ${players} players, on virtual time`)
-  const meter = new ProgressMeter(tasks.length)
-  meter.begin(`${tasks.length} matches`)
-  const reports = await playAll<PlayMatch>(WORKER, tasks, processes, () => meter.advance())
-  meter.end()
+  const reports = await playAll<PlayMatch>(WORKER, tasks, processes, ({ condition }) => nameOf(condition))
   const result: FootballResult = {
     kind: 'football',
     version: 1,

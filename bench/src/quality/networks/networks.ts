@@ -18,11 +18,10 @@ import { writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { basename } from 'node:path'
 import { isSlowDevice } from '@tickmesh/shared/internal'
-import { compareCells, differingSettings } from '../../../../tickmesh/src/commands/bench/compare-results.ts'
+import { compareGrids } from '../../../../tickmesh/src/commands/bench/compare-results.ts'
 import { showComparison } from '../../../../tickmesh/src/commands/bench/comparison-text.ts'
 import { networkName } from '../../../../tickmesh/src/commands/bench/network-grid/game-metrics.ts'
-import { ProgressMeter } from '../../../../tickmesh/src/commands/bench/progress-meter.ts'
-import { cellsOf, readJson, validated } from '../../../../tickmesh/src/commands/bench/read-result.ts'
+import { readJson, validated } from '../../../../tickmesh/src/commands/bench/read-result.ts'
 import type { Figure } from '../../../../tickmesh/src/commands/bench/report-page/metric.ts'
 import { readNetworkNames } from '../../../../tickmesh/src/traces/load-trace.ts'
 import { LINKS, type LinkKind } from '../../../../tickmesh/src/traces/network-conditions.ts'
@@ -67,10 +66,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const { cells, timelines } = await measure(given)
   const result = { kind: KIND, version: 1, seed, seeds, seconds, cells }
   for (const link of given.links) show(link, cells)
-  if (old !== undefined) {
-    const settings = differingSettings(['seed', 'seeds', 'seconds'], old, result)
-    showComparison({ kind: KIND, ...compareCells(cellsOf(old), cells, COMPARED, networkName), settings })
-  }
+  if (old !== undefined) showComparison(compareGrids(old, result, COMPARED, ['seed', 'seeds', 'seconds'], networkName))
   const plot = timelinePlot(timelines).text
   if (given.out !== undefined) await writeFile(given.out, `${JSON.stringify(result)}\n`)
   if (given.plot !== undefined) await writeFile(given.plot, plot)
@@ -88,10 +84,7 @@ async function measure({ network, links, device, seconds, seed, seeds, processes
       Array.from({ length: seeds }, (_, n) => ({ condition, buffer, seconds, seed: seed + n })),
     ),
   )
-  const meter = new ProgressMeter(tasks.length)
-  meter.begin(`${tasks.length} matches of ${seconds} s`)
-  const played = await playAll<typeof playPractice>(WORKER, tasks, processes, () => meter.advance())
-  meter.end()
+  const played = await playAll<typeof playPractice>(WORKER, tasks, processes, ({ condition }) => networkName(condition))
   const cells: Cell[] = []
   const timelines: Timeline[] = []
   for (const condition of conditions) {

@@ -5,14 +5,15 @@ import {
   conditionKey,
 } from '../../../../tickmesh/src/commands/bench/report-page/network-condition-labels.ts'
 import {
-  connectCells,
   connectChoice,
+  connectGrid,
   type OpenDialog,
   type Show,
   startPage,
 } from '../../../../tickmesh/src/commands/bench/report-page/page/details.ts'
 import type { LatencyResult } from '../../latency/latency-result.ts'
 import type { QualityResult } from '../../quality/quality-result.ts'
+import { QUALITY_FIGURES } from '../quality-figures.ts'
 import { showLatency } from './latency-detail.ts'
 import { qualityFacts } from './quality-facts.ts'
 
@@ -34,9 +35,6 @@ function connectLatency(latency: LatencyResult, open: OpenDialog): void {
 }
 
 startPage<{ readonly quality?: QualityResult; readonly latency?: LatencyResult }>(({ quality, latency }, open) => {
-  if (quality) {
-    const cells = quality.cells.map((cell) => ({ ...cell, facts: qualityFacts(cell) }))
-    connectCells(cells, quality.series, open)
-  }
+  if (quality) connectGrid(quality, QUALITY_FIGURES, open, qualityFacts)
   if (latency && latency.cells.length > 0) connectLatency(latency, open)
 })

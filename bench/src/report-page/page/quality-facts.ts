@@ -1,20 +1,10 @@
-/** Lists all figures of a network condition as text, for its tooltip and its details. */
+/** The values of the quality bench that have no heat map, for a network condition's tooltip and details. */
 
 import { formatValue } from '../../../../tickmesh/src/commands/bench/report-page/format.ts'
-import { figureText, keepsLimit } from '../../../../tickmesh/src/commands/bench/report-page/metric.ts'
-import type { CellFact } from '../../../../tickmesh/src/commands/bench/report-page/page/quality-detail.ts'
+import type { CellFact } from '../../../../tickmesh/src/commands/bench/report-page/page/cell-facts.ts'
 import type { QualityCell } from '../../quality/quality-result.ts'
-import { QUALITY_FIGURES } from '../quality-figures.ts'
 
 export function qualityFacts(cell: QualityCell): CellFact[] {
-  const judged = QUALITY_FIGURES.map((figure): CellFact => {
-    const value = figure.read(cell)
-    const text = figureText(figure, value)
-    const covered = figure.target?.covers(cell) === true && typeof value === 'number'
-    if (!covered) return { name: figure.name, text, verdict: 'none' }
-    const kept = keepsLimit(figure, value, figure.target.limit)
-    return { name: figure.name, text: `${text} ${kept ? '✓' : '✗'}`, verdict: kept ? 'met' : 'missed' }
-  })
   const others: readonly [name: string, text: string][] = [
     ['Clock error, p50', `${formatValue(cell.clockErrorP50Ms, 1)} ms`],
     ['Lead, mean', `${formatValue(cell.leadMs, 1)} ms`],
@@ -26,5 +16,5 @@ export function qualityFacts(cell: QualityCell): CellFact[] {
     ['Shots lost', String(cell.shotsLost)],
     ['Stalls', String(cell.stalls)],
   ]
-  return [...judged, ...others.map(([name, text]): CellFact => ({ name, text, verdict: 'none' }))]
+  return others.map(([name, text]) => ({ name, text }))
 }

@@ -56,25 +56,39 @@ const SETTINGS = {
 /** Throws a NetError (`MALFORMED`) if `old` is not a result of the same bench and version. */
 export function compareResults(old: unknown, now: GameResult | LoadResult): Comparison {
   const before = validated(old, now.kind, now.version)
-  const settings = differingSettings(SETTINGS[now.kind], before, now)
-  if (now.kind === 'load')
-    return {
-      kind: now.kind,
-      ...withTotals(compareCells([], [], []), before, now, LOAD_FIGURES, 'the whole search'),
-      settings,
-    }
-  const cells = compareCells(cellsOf(before), now.cells, GAME_FIGURES, networkName)
-  return { kind: now.kind, ...withTotals(cells, before.costs, now.costs, COST_FIGURES, 'all networks'), settings }
+  if (now.kind === 'load') {
+    const settings = differingSettings(SETTINGS.load, before, now)
+    const compared = { kind: now.kind, ...compareCells([], [], []), settings }
+    return withTotals(compared, before, now, LOAD_FIGURES, 'the whole search')
+  }
+  const compared = compareGrids(before, now, GAME_FIGURES, SETTINGS.game, networkName)
+  return withTotals(compared, before.costs, now.costs, COST_FIGURES, 'all networks')
+}
+
+/**
+ * Compares the `figures` of each network condition, and the properties that `settings` names. Throws a NetError
+ * (`MALFORMED`) if `old` is not a result of the same bench and version.
+ */
+export function compareGrids<Cell extends CellCondition>(
+  old: unknown,
+  now: { readonly kind: string; readonly version: number; readonly cells: readonly Cell[] },
+  figures: readonly Figure<Cell>[],
+  settings: readonly string[],
+  labelOf?: (cell: CellCondition) => string,
+): Comparison {
+  const before = validated(old, now.kind, now.version)
+  const compared = compareCells(cellsOf(before), now.cells, figures, labelOf)
+  return { kind: now.kind, ...compared, settings: differingSettings(settings, before, now) }
 }
 
 /** Adds the figures that a result has once, and not for each network. */
 function withTotals<Totals>(
-  compared: Compared,
+  compared: Comparison,
   old: unknown,
   now: Totals,
   figures: readonly Figure<Totals>[],
   label: string,
-): Compared {
+): Comparison {
   const changes = [...compared.changes]
   let { unchanged } = compared
   for (const figure of figures) {
@@ -89,7 +103,7 @@ function withTotals<Totals>(
 
 type Compared = Pick<Comparison, 'changes' | 'unchanged' | 'missing' | 'added' | 'notCompared'>
 
-export function compareCells<Cell extends CellCondition>(
+function compareCells<Cell extends CellCondition>(
   old: readonly CellCondition[],
   now: readonly Cell[],
   figures: readonly Figure<Cell>[],
@@ -147,7 +161,7 @@ function numberOf<Cell>(figure: Figure<Cell>, cell: Cell): number | undefined {
   return typeof value === 'number' && Number.isFinite(value) ? value : undefined
 }
 
-export function differingSettings(names: readonly string[], old: object, now: object): string[] {
+function differingSettings(names: readonly string[], old: object, now: object): string[] {
   return names.flatMap((name) => {
     const [from, to] = [old, now].map((result) => JSON.stringify(Reflect.get(result, name)) ?? 'missing')
     if (from === to) return []

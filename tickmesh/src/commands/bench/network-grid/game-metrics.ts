@@ -1,6 +1,6 @@
 /** Names and explains the figures of an author's game, for the terminal, the report and `--compare`. */
 import type { Condition } from '../../../traces/network-conditions.ts'
-import type { Figure, MappedFigure } from '../report-page/metric.ts'
+import { type Figure, fieldFigure, type MappedFigure } from '../report-page/metric.ts'
 import { labelParts } from '../report-page/network-condition-labels.ts'
 import type { GameCell, GameCosts, GameResult } from './game-result.ts'
 
@@ -9,61 +9,48 @@ export interface GameMetric extends MappedFigure<GameCell> {
   readonly column?: string
 }
 
-type NumberKey<Of> = { [Key in keyof Of]: Of[Key] extends number | null ? Key : never }[keyof Of] & string
-type Noise = readonly [leastChange: number, leastRatio: number]
-
-function figure<Of>(id: NumberKey<Of>, name: string, unit: string, digits: number, noise: Noise): Figure<Of> {
-  const [minChange, minRatio] = noise
-  const read = (of: Of): number | undefined => {
-    const value = of[id]
-    if (typeof value !== 'number') return undefined
-    return unit === 'kB/s' ? value / 1000 : value
-  }
-  return { id, name, unit, digits, better: 'lower', minChange, minRatio, read }
-}
-
 export const GAME_FIGURES: readonly GameMetric[] = [
   {
-    ...figure<GameCell>('pressToScreenMs', 'Press to screen, p99', 'ms', 0, [5, 0.1]),
+    ...fieldFigure<GameCell>('pressToScreenMs', 'Press to screen, p99', 'ms', 0, [5, 0.1]),
     column: 'press to screen',
     about: 'From an input until the player’s own screen shows its tick. A display frame takes 17 ms.',
   },
   {
-    ...figure<GameCell>('othersAgeMs', 'Age of others’ moves, median', 'ms', 0, [8, 0.05]),
+    ...fieldFigure<GameCell>('othersAgeMs', 'Age of others’ moves, median', 'ms', 0, [8, 0.05]),
     column: 'others’ age',
     about: 'From an input until another player’s screen shows its tick. Both players have this network.',
   },
   {
-    ...figure<GameCell>('othersAgeP99Ms', 'Age of others’ moves, p99', 'ms', 0, [20, 0.25]),
+    ...fieldFigure<GameCell>('othersAgeP99Ms', 'Age of others’ moves, p99', 'ms', 0, [20, 0.25]),
     column: 'its p99',
     about: 'The same for the slowest inputs. Over a WebSocket, they have waited for a lost packet.',
   },
   {
-    ...figure<GameCell>('correctionsPerMinute', 'Corrections', '/min', 0, [5, 0.25]),
+    ...fieldFigure<GameCell>('correctionsPerMinute', 'Corrections', '/min', 0, [5, 0.25]),
     column: 'corrections',
     about: 'How often a snapshot moved a player’s own entity, because the prediction was wrong.',
   },
   {
-    ...figure<GameCell>('correctionSize', 'Correction size, p99', 'units', 1, [0.5, 0.5]),
+    ...fieldFigure<GameCell>('correctionSize', 'Correction size, p99', 'units', 1, [0.5, 0.5]),
     about: 'How far such a correction moved an entity before smoothing, in the units of its fields.',
   },
   {
-    ...figure<GameCell>('lateInputsPct', 'Late inputs', '%', 1, [0.5, 0.25]),
+    ...fieldFigure<GameCell>('lateInputsPct', 'Late inputs', '%', 1, [0.5, 0.25]),
     column: 'late inputs',
     about: 'Inputs that reached the server after their tick, as a share of all ticks. Players feel 1 %.',
   },
   {
-    ...figure<GameCell>('starvationPct', 'Starved frames', '%', 1, [0.5, 0.25]),
+    ...fieldFigure<GameCell>('starvationPct', 'Starved frames', '%', 1, [0.5, 0.25]),
     column: 'starved',
     about: 'Display frames for which the next snapshot had not arrived. Players feel 1 %.',
   },
   {
-    ...figure<GameCell>('bytesPerSecond', 'Bytes down', 'kB/s', 2, [0.05, 0.1]),
+    ...fieldFigure<GameCell>('bytesPerSecond', 'Bytes down', 'kB/s', 2, [0.05, 0.1]),
     column: 'down',
     about: 'From the server to one player, without the headers of the transport.',
   },
   {
-    ...figure<GameCell>('bytesUpPerSecond', 'Bytes up', 'kB/s', 2, [0.05, 0.1]),
+    ...fieldFigure<GameCell>('bytesUpPerSecond', 'Bytes up', 'kB/s', 2, [0.05, 0.1]),
     column: 'up',
     about: 'From one player to the server, without the headers of the transport.',
   },
@@ -71,12 +58,12 @@ export const GAME_FIGURES: readonly GameMetric[] = [
 
 /** CPU times vary between runs, so only a large change counts. */
 export const COST_FIGURES: readonly Figure<GameCosts>[] = [
-  figure<GameCosts>('serverCpuPct', 'Server CPU for the room, without sockets', '% of a core', 2, [0.1, 0.4]),
-  figure<GameCosts>('clientCpuPct', 'Client CPU, without drawing', '% of a core', 2, [0.1, 0.4]),
-  figure<GameCosts>('bytesPerSecond', 'Bytes down, per player', 'kB/s', 2, [0.05, 0.1]),
-  figure<GameCosts>('bytesUpPerSecond', 'Bytes up, per player', 'kB/s', 2, [0.05, 0.1]),
-  figure<GameCosts>('roomMemoryMb', 'Server memory for the room', 'MB', 1, [0.5, 0.25]),
-  figure<GameCosts>('clientMemoryMb', 'Client memory', 'MB', 1, [0.5, 0.25]),
+  fieldFigure<GameCosts>('serverCpuPct', 'Server CPU for the room, without sockets', '% of a core', 2, [0.1, 0.4]),
+  fieldFigure<GameCosts>('clientCpuPct', 'Client CPU, without drawing', '% of a core', 2, [0.1, 0.4]),
+  fieldFigure<GameCosts>('bytesPerSecond', 'Bytes down, per player', 'kB/s', 2, [0.05, 0.1]),
+  fieldFigure<GameCosts>('bytesUpPerSecond', 'Bytes up, per player', 'kB/s', 2, [0.05, 0.1]),
+  fieldFigure<GameCosts>('roomMemoryMb', 'Server memory for the room', 'MB', 1, [0.5, 0.25]),
+  fieldFigure<GameCosts>('clientMemoryMb', 'Client memory', 'MB', 1, [0.5, 0.25]),
 ]
 
 /** Names a network as authors know its link. */

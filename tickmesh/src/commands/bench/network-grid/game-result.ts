@@ -1,11 +1,10 @@
 /** The result of `tickmesh bench` as JSON. The report and `--compare` read it. A figure without a value is null. */
 
-import type { Condition } from '../../../traces/network-conditions.ts'
 import type { GameFacts } from '../bench-player.ts'
-import type { Histograms, QualitySeries } from '../plot-data.ts'
+import type { GridCell, GridResult } from './grid-result.ts'
 
-/** The figures of one network, for the two measured players together. Rates are per player. */
-export interface GameCell extends Condition {
+/** The figures of one network, for the two measured players together. */
+export interface GameCell extends GridCell {
   /** From an input until the player's own screen shows its tick: the 99th percentile. Null in a game without inputs. */
   readonly pressToScreenMs: number | null
   /** From an input until another player's screen shows its tick: the median. */
@@ -17,18 +16,14 @@ export interface GameCell extends Condition {
   readonly correctionSize: number
   /** Inputs that came after their tick, as a share of all ticks. */
   readonly lateInputsPct: number
-  readonly starvationPct: number
   readonly clampedStampsPerMinute: number
   readonly checkFailures: number
-  readonly bytesPerSecond: number
-  readonly bytesUpPerSecond: number
   /** The room's share of a core, without sockets. */
   readonly serverCpuPct: number
   /** One client's share of a core, without drawing. */
   readonly clientCpuPct: number
   /** Less than `secondsPerCell` if the match ended early. */
   readonly seconds: number
-  readonly histograms: Histograms
 }
 
 /** Of all networks, bytes are the median, and CPU the lower quartile. */
@@ -44,17 +39,11 @@ export interface Advice {
   readonly text: string
 }
 
-export interface GameResult extends GameFacts {
+export interface GameResult extends GameFacts, GridResult<GameCell> {
   readonly kind: 'game'
-  readonly version: 1
-  readonly seed: number
-  readonly secondsPerCell: number
   readonly roomOptions: Readonly<Record<string, unknown>> | null
-  readonly networkModel: readonly string[]
-  readonly cells: readonly GameCell[]
   /** How many networks were left out to finish within a minute. */
   readonly skipped: number
   readonly costs: GameCosts
   readonly advice: readonly Advice[]
-  readonly series: readonly QualitySeries[]
 }

@@ -5,11 +5,12 @@ import { type Condition, networkModelText } from '../../../traces/network-condit
 import type { PlayChoices } from '../bench-player.ts'
 import { gameWorker } from '../game-worker.ts'
 import { ProgressMeter } from '../progress-meter.ts'
-import { shareOut, type Worker } from '../workers.ts'
+import type { Worker } from '../workers.ts'
 import type { Calibration } from './calibration-run.ts'
 import { networkName } from './game-metrics.ts'
 import type { GameCell, GameCosts, GameResult } from './game-result.ts'
 import type { GridTasks } from './grid-process.ts'
+import { GridRunner } from './grid-runner.ts'
 import { type PlayedCell, WARM_UP_MS } from './measure-network-condition.ts'
 import { adviceFrom, byHowUsual, trialsFor } from './tuning-advice.ts'
 import type { Changes } from './virtual-time-match.ts'
@@ -41,18 +42,18 @@ export async function runGrid(plan: GridPlan): Promise<GameResult> {
   const workers = Array.from({ length: count }, () => gameWorker<GridTasks>('grid', import.meta.url))
   const meter = new ProgressMeter(count + plan.conditions.length + USUAL_TRIALS)
   meter.untilMs = plan.untilMs
+  const runner = new GridRunner(workers, meter)
   try {
-    meter.begin('memory')
     const first = { choices: plan.choices, condition: GOOD_NETWORK }
     // All workers look, so that each has compiled the game before its CPU time is measured.
-    const [look] = await shareOut(workers, workers, (worker) =>
-      worker.ask('look', first, CALIBRATION_TIMEOUT_MS).finally(() => meter.advance()),
-    )
+    const [look] = await runner.playEach(workers, {
+      nameOf: () => 'memory',
+      play: (worker) => worker.ask('look', first, CALIBRATION_TIMEOUT_MS),
+    })
     if (look === undefined) throw new Error('The grid has no network.')
-    return await playGrid(plan, workers, look, meter)
+    return await playGrid(plan, runner, look)
   } finally {
-    meter.end()
-    for (const worker of workers) worker.end()
+    runner.end()
   }
 }
 
@@ -63,38 +64,37 @@ function secondsThatFit(rounds: number, msPerSecond: number, leftMs: number): nu
 
 async function playGrid(
   { choices, conditions, untilMs, ...plan }: GridPlan,
-  workers: readonly GridWorker[],
+  runner: GridRunner<GridWorker>,
   { facts, settings, memory, msPerSecond }: Calibration,
-  meter: ProgressMeter,
 ): Promise<GameResult> {
+  const { workers } = runner
   const rounds = Math.ceil(conditions.length / workers.length) + Math.ceil(USUAL_TRIALS / workers.length)
   const seconds = plan.seconds ?? secondsThatFit(rounds, msPerSecond, untilMs - performance.now())
   const expectedMs = (seconds + WARM_UP_MS / 1000) * msPerSecond
   let matchMs = expectedMs
   const fits = (keptMs = 0) => performance.now() + matchMs + keptMs <= untilMs
   const play = async (worker: GridWorker, condition: Condition, changes: Changes = {}): Promise<PlayedCell> => {
-    const changed = Object.keys(changes).join(' and ')
-    meter.begin(changed === '' ? networkName(condition) : `trying ${changed}`)
     const startMs = performance.now()
     const { link, rttMs, jitterMs, lossPct, profile, device } = condition
     const network = { link, rttMs, jitterMs, lossPct, ...(profile && { profile }), ...(device && { device }) }
     const task = { choices, condition: network, changes, seconds }
     const played = await worker.ask('play', task, CALIBRATION_TIMEOUT_MS + 10 * expectedMs)
     matchMs = performance.now() - startMs
-    meter.advance()
     return played
   }
   const sorted = conditions.toSorted(byHowUsual)
-  const attempts = await shareOut(workers, sorted, async (worker, condition) =>
-    sorted.indexOf(condition) < workers.length || fits(Math.min(matchMs, MAX_TRIAL_MS))
-      ? await play(worker, condition)
-      : undefined,
-  )
-  const played = conditions.flatMap((condition) => attempts[sorted.indexOf(condition)] ?? [])
+  const attempts = await runner.playEach(sorted, {
+    nameOf: networkName,
+    fits: (condition) => sorted.indexOf(condition) < workers.length || fits(Math.min(matchMs, MAX_TRIAL_MS)),
+    play: async (worker, condition) => ({ index: conditions.indexOf(condition), ...(await play(worker, condition)) }),
+  })
+  const played = attempts.toSorted((a, b) => a.index - b.index)
   const cells = played.map(({ cell }) => cell)
-  const tried = await shareOut(workers, trialsFor(settings, cells), async (worker, { before, changes, judge }) =>
-    fits() ? judge((await play(worker, before, changes)).cell) : undefined,
-  )
+  const tried = await runner.playEach(trialsFor(settings, cells), {
+    nameOf: ({ changes }) => `trying ${Object.keys(changes).join(' and ')}`,
+    fits: () => fits(),
+    play: async (worker, { before, changes, judge }) => judge((await play(worker, before, changes)).cell),
+  })
   const costs = costsOf(cells, memory)
   return {
     kind: 'game',

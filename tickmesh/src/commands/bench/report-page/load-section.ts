@@ -1,5 +1,6 @@
 /** The report on a load test: the verdict, and each step with a bar for the server's CPU time. */
 import { type LoadResult, STEP_COLUMNS, serverText, verdictOf } from '../load/load-result.ts'
+import { pageHead } from './page-head.ts'
 import { fact, html, type SafeHtml } from './safe-html.ts'
 
 export function loadSection(result: LoadResult): SafeHtml {
@@ -15,7 +16,7 @@ export function loadSection(result: LoadResult): SafeHtml {
     return html`<tr class="${step.problem === null ? 'met' : 'missed'}">${cells}<td>${bar}</td></tr>`
   })
   const heads = STEP_COLUMNS.map(([name]) => html`<th scope="col" class="number">${name}</th>`)
-  return html`<header class="head"><p class="brand">Tickmesh bench</p><h1>${game} under load</h1>
-<p class="verdict">${verdictOf(result)}</p><p class="lead">What ended the search: ${end}</p><dl class="facts">${facts}</dl></header>
+  const verdict = html`<p class="verdict">${verdictOf(result)}</p><p class="lead">What ended the search: ${end}</p>`
+  return html`${pageHead({ title: `${game} under load`, verdict, facts })}
 <section id="steps"><h2>The steps</h2><div class="wide"><table class="list"><thead><tr>${heads}<th scope="col">share of a core</th></tr></thead><tbody>${rows}</tbody></table></div></section>`
 }

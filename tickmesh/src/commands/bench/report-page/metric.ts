@@ -30,6 +30,24 @@ export interface MappedFigure<Cell> extends Figure<Cell> {
   readonly best?: number
 }
 
+type NumberKey<Of> = { [Key in keyof Of]: Of[Key] extends number | null ? Key : never }[keyof Of] & string
+
+/** Describes the figure in a result's `field`. Lower values are better. With the unit kB/s, the field is in bytes. */
+export function fieldFigure<Of>(
+  field: NumberKey<Of>,
+  name: string,
+  unit: string,
+  digits: number,
+  [minChange, minRatio]: readonly [minChange: number, minRatio: number],
+): Figure<Of> {
+  const read = (of: Of): number | undefined => {
+    const value = of[field]
+    if (typeof value !== 'number') return undefined
+    return unit === 'kB/s' ? value / 1000 : value
+  }
+  return { id: field, name, unit, digits, better: 'lower', minChange, minRatio, read }
+}
+
 export function keepsLimit<Cell>(figure: Figure<Cell>, value: number, limit: number): boolean {
   return figure.better === 'lower' ? value <= limit : value >= limit
 }

@@ -1,10 +1,12 @@
 /** Connects the heat maps and the choices of a report with the details of a network condition. */
-import type { QualitySeries } from '../../plot-data.ts'
+import type { GridCell, GridResult } from '../../network-grid/grid-result.ts'
+import type { MappedFigure } from '../metric.ts'
 import { conditionKey } from '../network-condition-labels.ts'
+import { type CellFact, cellFacts } from './cell-facts.ts'
 import { element } from './dom.ts'
 import { connectHeatMaps } from './heat-maps.ts'
 import type { Destroy } from './plots.ts'
-import { type DetailedCell, showQuality } from './quality-detail.ts'
+import { showQuality } from './quality-detail.ts'
 
 export type Show = (host: HTMLElement, key: string, cursor: string) => Destroy | undefined
 export type OpenDialog = (show: Show, key: string) => void
@@ -53,13 +55,16 @@ function connectDialog(): OpenDialog {
   }
 }
 
-export function connectCells(
-  all: readonly DetailedCell[],
-  allSeries: readonly QualitySeries[],
+/** Connects what `gridSection` has drawn. `moreFacts` lists the values of a cell that have no heat map. */
+export function connectGrid<Cell extends GridCell>(
+  grid: GridResult<Cell>,
+  figures: readonly MappedFigure<Cell>[],
   open: OpenDialog,
+  moreFacts: (cell: Cell) => CellFact[] = () => [],
 ): void {
-  const cells = new Map(all.map((cell) => [conditionKey(cell), cell]))
-  const series = new Map(allSeries.map((one) => [conditionKey(one.cell), one]))
+  const detailed = (cell: Cell) => ({ ...cell, facts: [...cellFacts(cell, figures), ...moreFacts(cell)] })
+  const cells = new Map(grid.cells.map((cell) => [conditionKey(cell), detailed(cell)]))
+  const series = new Map(grid.series.map((one) => [conditionKey(one.cell), one]))
   const show: Show = (host, key, cursor) => {
     const cell = cells.get(key)
     return cell && showQuality(host, cell, series.get(key), cursor)

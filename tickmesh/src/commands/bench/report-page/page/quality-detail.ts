@@ -3,26 +3,20 @@
  * was recorded.
  */
 
-import type { Condition } from '../../../../traces/network-conditions.ts'
-import type { Histograms, QualitySeries } from '../../plot-data.ts'
+import type { GridCell } from '../../network-grid/grid-result.ts'
+import type { QualitySeries } from '../../plot-data.ts'
 import { conditionLabel } from '../network-condition-labels.ts'
+import type { CellFact } from './cell-facts.ts'
 import { element } from './dom.ts'
 import { type Destroy, histogramPlot, type TimePlot, timePlot } from './plots.ts'
 
-export interface CellFact {
-  readonly name: string
-  readonly text: string
-  readonly verdict: 'met' | 'missed' | 'none'
-}
-
-export interface DetailedCell extends Condition {
-  readonly histograms: Histograms
+export interface DetailedCell extends GridCell {
   /** All figures as text. */
   readonly facts: readonly CellFact[]
 }
 
 export function factList(cell: DetailedCell): HTMLElement {
-  const items = cell.facts.map(({ name, text, verdict }) =>
+  const items = cell.facts.map(({ name, text, verdict = 'none' }) =>
     element('div', { class: verdict }, element('dt', {}, name), element('dd', {}, text)),
   )
   return element('dl', { class: 'cell-facts' }, ...items)
