@@ -1,5 +1,6 @@
 // @module-tag long
 import { expect, test } from 'vitest'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { BYTES_GOAL, measureAllocation, measureScript } from '../src/rollback/measure-allocation.ts'
 import type { WallFigures } from '../src/world/walls-process.ts'
 
@@ -43,12 +44,16 @@ onNode20('walks and rays in a mesh allocate nothing', () => {
 onNode20.each([
   ['everything', BYTES_GOAL],
   ['interest', 3 * BYTES_GOAL],
-])('ticks that paint cells and edit lists allocate next to nothing, with frames that have %s', (mode, maxBytes) => {
-  const script = new URL('../src/world/blocks-garbage-process.ts', import.meta.url)
-  const { bytesPerTick, frames } = measureScript<{ bytesPerTick: number; frames: number }>(script, [mode])
-  expect(frames).toBeGreaterThan(2_000)
-  expect(bytesPerTick).toBeLessThanOrEqual(maxBytes)
-})
+])(
+  'ticks that paint cells and edit lists allocate next to nothing, with frames that have %s',
+  { meta: rotating(2) },
+  (mode, maxBytes) => {
+    const script = new URL('../src/world/blocks-garbage-process.ts', import.meta.url)
+    const { bytesPerTick, frames } = measureScript<{ bytesPerTick: number; frames: number }>(script, [mode])
+    expect(frames).toBeGreaterThan(2_000)
+    expect(bytesPerTick).toBeLessThanOrEqual(maxBytes)
+  },
+)
 
 onNode20('interest allocates next to nothing for armies and hordes', () => {
   const script = new URL('../src/world/horde-garbage-process.ts', import.meta.url)
@@ -79,11 +84,15 @@ test('characters and a lasting world allocate nothing in the ticks between their
 test.each([
   ['an ordinary tick', [], 'plain', 16],
   ['a tick that waits for it', ['synced'], 'standby', 96],
-])('the journal of `keepMatches` allocates next to nothing for %s', (_, args, without, maxBytes) => {
-  const script = new URL('../src/restart/garbage-process.ts', import.meta.url)
-  const measure = (mode: string) =>
-    measureScript<{ bytesPerTick: number; frames: number; saved: number }>(script, [mode, ...args])
-  const [base, kept] = [measure(without), measure('journal')]
-  expect(Math.min(base.frames, kept.frames, kept.saved)).toBeGreaterThan(15_000)
-  expect(kept.bytesPerTick - base.bytesPerTick).toBeLessThan(maxBytes)
-})
+])(
+  'the journal of `keepMatches` allocates next to nothing for %s',
+  { meta: rotating(2) },
+  (_, args, without, maxBytes) => {
+    const script = new URL('../src/restart/garbage-process.ts', import.meta.url)
+    const measure = (mode: string) =>
+      measureScript<{ bytesPerTick: number; frames: number; saved: number }>(script, [mode, ...args])
+    const [base, kept] = [measure(without), measure('journal')]
+    expect(Math.min(base.frames, kept.frames, kept.saved)).toBeGreaterThan(15_000)
+    expect(kept.bytesPerTick - base.bytesPerTick).toBeLessThan(maxBytes)
+  },
+)

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import type { Shape } from 'tickmesh'
 import type { CheckedGame } from 'tickmesh/testing'
 import { describe, expect, test } from 'vitest'
-import { rounds } from '../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
 import { checkWithCopies } from '../../tickmesh/src/testing/check/check-game.ts'
 import { withUnknownOptions } from '../../tickmesh/src/testing/check/unknown-options.ts'
 import { allProjects, type Project, projectsOf, writeProjects } from '../.vitepress/projects.ts'
@@ -33,7 +33,7 @@ test('the types of all code blocks, and of the examples in doc comments, are rig
 /** Some pages have only files of settings, such as a `compose.yaml`. */
 const games = projects.filter(({ files }) => files.has('src/server.ts') || files.has('src/game.ts'))
 
-describe.each(games)('$name', ({ name, files }) => {
+describe.each(games)('$name', { meta: rotating() }, ({ name, files }) => {
   const code = join(folder, name, files.has('src/server.ts') ? 'src/server.ts' : 'src/game.ts')
 
   test('plays, and tickmesh check finds no problem', async () => {

@@ -8,7 +8,7 @@ import { createLinkPair, type Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import * as duel from '../../bench/src/lab/duel.ts'
 import type { Lab } from '../../bench/src/lab/lab.ts'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { folderOfRelease, hasLastRelease, LAST_RELEASE, RELEASE_0_4, RELEASE_0_5 } from './last-release/peers.ts'
 
 const STANDBY = 'ws://standby.test'
@@ -81,17 +81,12 @@ async function play(release: string, link: 'auto' | 'websocket', hasStandby = fa
   return { lab, room, net, told, shoot, targetX }
 }
 
-describe.runIf(hasLastRelease).each(
-  chosenRows(
-    [
-      // It judges a view by averages, which lag behind a change of the round trip.
-      { release: RELEASE_0_4.slice(0, 8), autoLink: 'websocket', replacedMs: 4_500, mostMisjudged: 1 },
-      { release: RELEASE_0_5.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
-      { release: LAST_RELEASE.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
-    ],
-    ({ release }) => !RELEASE_0_5.startsWith(release),
-  ),
-)('on a server of $release', ({ release, autoLink, replacedMs, mostMisjudged }) => {
+describe.runIf(hasLastRelease).each([
+  // It judges a view by averages, which lag behind a change of the round trip.
+  { release: RELEASE_0_4.slice(0, 8), autoLink: 'websocket', replacedMs: 4_500, mostMisjudged: 1 },
+  { release: RELEASE_0_5.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
+  { release: LAST_RELEASE.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
+])('on a server of $release', { meta: rotating(2) }, ({ release, autoLink, replacedMs, mostMisjudged }) => {
   it(`link: 'auto' ends up on ${autoLink}, and the rules learn of no disconnect`, async () => {
     const { room, told } = await play(release, 'auto')
     expect({ told, link: room.stats.link }).toEqual({ told: [], link: autoLink })

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const anything = {
   shards: undefined,
@@ -15,7 +16,7 @@ const anything = {
 describe('a simulated cluster with an authority', () => {
   it.each([1, 2, 6])(
     'keeps all invariants while shards, network and store fail: seed %i',
-    { tags: ['long'] },
+    { tags: ['long'], meta: rotating(3) },
     async (seed) => {
       const result = await runSimulation(settingsOf(seed, anything))
       expect(result.violations, result.lastEvents.join('\n')).toEqual([])

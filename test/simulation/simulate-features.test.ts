@@ -6,7 +6,7 @@ import { pairsOf, WAYS } from '../../bench/src/simulate/pairwise-coverage.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { FEATURE_MISTAKES } from '../../bench/src/simulate/seeded-feature-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
 
 const anything = { shards: undefined, minutes: undefined, faults: FAULTS }
 const LONG = { tags: ['long'] }
@@ -55,6 +55,7 @@ describe('the features of the simulated game', () => {
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
   })
 
+  const inTurn = takingTurns()
   for (const mistake of bugsToFind(FEATURE_MISTAKES))
-    it(`reveal the seeded bug that ${mistake.name}`, LONG, () => expectFound(mistake))
+    it(`reveal the seeded bug that ${mistake.name}`, inTurn, () => expectFound(mistake))
 })

@@ -4,6 +4,7 @@ import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
 import { replayCommand, settingsOf, settingsOfMany } from '../../bench/src/simulate/seeds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { DeployHandover } from '../../server/src/journal/deploy-handover.ts'
 import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import { RoomStandbyStream } from '../../server/src/journal/standby-stream.ts'
@@ -20,13 +21,17 @@ describe('a simulated single server', () => {
     expect(counts?.resumedAfterStop).toBeGreaterThan(0)
   })
 
-  it.each([3, 4, 5])('loses no coin and no answered act, and has the same trace for seed %i', LONG, async (seed) => {
-    const result = await runSimulation(single(seed))
-    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
-    expect(result.saves?.actsAccepted).toBeGreaterThan(20)
-    expect(result.faults).toBeGreaterThan(0)
-    expect(await runSimulation(single(seed))).toEqual(result)
-  })
+  it.each([3, 4, 5])(
+    'loses no coin and no answered act, and has the same trace for seed %i',
+    { ...LONG, meta: rotating(3) },
+    async (seed) => {
+      const result = await runSimulation(single(seed))
+      expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+      expect(result.saves?.actsAccepted).toBeGreaterThan(20)
+      expect(result.faults).toBeGreaterThan(0)
+      expect(await runSimulation(single(seed))).toEqual(result)
+    },
+  )
 
   it.each([
     {

@@ -9,7 +9,7 @@ import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { PLANTED } from '../../bench/src/simulate/seeded-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
 
 const anything = {
   shards: undefined,
@@ -137,10 +137,9 @@ describe('a simulated cluster', () => {
   })
 
   const FOUND_FASTEST = PLANTED[5]
+  const inTurn = takingTurns()
   for (const mistake of bugsToFind(PLANTED)) {
-    it(`finds the seeded bug that ${mistake.name}`, mistake === FOUND_FASTEST ? {} : { tags: ['long'] }, () =>
-      expectFound(mistake),
-    )
+    it(`finds the seeded bug that ${mistake.name}`, mistake === FOUND_FASTEST ? {} : inTurn, () => expectFound(mistake))
   }
 
   it('has at least ten seeded bugs to find', () => {
