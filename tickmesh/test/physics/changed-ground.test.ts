@@ -5,7 +5,7 @@ import { physics3d } from 'tickmesh/physics3d'
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../../scripts/rigs/rounds.ts'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { upgraderOf } from '../../../server/src/room/backup/upgrade-room.ts'
 import { line } from '../../../server/test/host/two-shards.ts'
 import { benchTop } from './bench-top.ts'
@@ -64,9 +64,9 @@ describe.each([2, 3] as const)('a crate at rest in %dD', (dimensions) => {
     return { saved, match, page: await match.join() }
   }
 
-  it.each(chosenRows(CHANGES, (_, at) => dimensions === 2 || at === 0))(
+  it.each(CHANGES)(
     'moves when its world wakes after %s, also on the page',
-    { tags: ['long'] },
+    { tags: ['long'], meta: dimensions === 2 ? {} : rotating() },
     async (_what, before, after, y) => {
       const { match, page } = await wokenAs(yard(before), yard(after))
       await match.run(1_500)
@@ -106,32 +106,28 @@ describe.each([2, 3] as const)('a crate at rest in %dD', (dimensions) => {
   const WAYS = dimensions === 2 ? ['is upgraded', 'goes on in a build without a name'] : []
   describe.each(WAYS)('in a resting room that %s', (way) => {
     const changes = CHANGES.slice(way === 'is upgraded' ? 0 : 1)
-    it.each(chosenRows(changes, (_, at) => at % 2 === 0))(
-      'moves after %s',
-      { tags: ['long'] },
-      async (_what, before, after, y) => {
-        const [first, second] = [before, after].map((release) => {
-          const { game, rules } = yard(release)
-          const passing = { game, rules: { ...rules, lasting: false } }
-          return { ...passing, lab: new Lab({ ...passing, seed: 1 }) }
-        })
-        const old = first.lab.host.runner.openRoom('main', {
-          epoch: [1, 1, 1],
-          created: {},
-          standby: { ...line(), mayRest: true },
-        })
-        await first.lab.join({ room: 'main', path: { rttMs: 20 }, displayHz: 0 })
-        await first.lab.runUntil(() => old.forRules.stats.isResting, 5_000)
-        expect(old.forRules.stats.isResting).toBe(true)
-        const keyframe = old.backup.keyframe('for-restart')
-        const { runner } = second.lab.host
-        const copy = way === 'is upgraded' ? upgraderOf(second).upgrade(keyframe) : runner.openReplica(keyframe)
-        const room = runner.restoreRoom('main', { epoch: [1, 2, 1], created: {}, standby: line() }, copy)
-        // The room waits for its player first.
-        await second.lab.runUntil(() => room.forRules.tick > keyframe.tick + 120, 30_000)
-        expectMoved(room.forRules.world.crate.at(0).y, y)
-      },
-    )
+    it.each(changes)('moves after %s', { tags: ['long'], meta: rotating(2) }, async (_what, before, after, y) => {
+      const [first, second] = [before, after].map((release) => {
+        const { game, rules } = yard(release)
+        const passing = { game, rules: { ...rules, lasting: false } }
+        return { ...passing, lab: new Lab({ ...passing, seed: 1 }) }
+      })
+      const old = first.lab.host.runner.openRoom('main', {
+        epoch: [1, 1, 1],
+        created: {},
+        standby: { ...line(), mayRest: true },
+      })
+      await first.lab.join({ room: 'main', path: { rttMs: 20 }, displayHz: 0 })
+      await first.lab.runUntil(() => old.forRules.stats.isResting, 5_000)
+      expect(old.forRules.stats.isResting).toBe(true)
+      const keyframe = old.backup.keyframe('for-restart')
+      const { runner } = second.lab.host
+      const copy = way === 'is upgraded' ? upgraderOf(second).upgrade(keyframe) : runner.openReplica(keyframe)
+      const room = runner.restoreRoom('main', { epoch: [1, 2, 1], created: {}, standby: line() }, copy)
+      // The room waits for its player first.
+      await second.lab.runUntil(() => room.forRules.tick > keyframe.tick + 120, 30_000)
+      expectMoved(room.forRules.world.crate.at(0).y, y)
+    })
   })
 
   it.each([

@@ -1,6 +1,7 @@
 // @module-tag long
 /** A short round of ten-minutes.ts, without the browser. */
 import { expect, it } from 'vitest'
+import { rotating } from '../../../../scripts/rigs/rounds.ts'
 import { expectAtLeast, expectSameBits } from './compare.ts'
 import { playMatch } from './played-match.ts'
 
@@ -8,6 +9,7 @@ const TICKS = 480
 
 it.each([2, 3] as const)(
   'in %iD, shards, clients and replays compute the same bits, across a move and a failover',
+  { meta: rotating(2) },
   async (dimensions) => {
     const { counts } = expectSameBits(dimensions, await playMatch(dimensions, TICKS, 1))
     expect(counts).toMatchObject({ failovers: 1, moves: 1 })
