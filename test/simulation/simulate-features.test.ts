@@ -6,6 +6,7 @@ import { pairsOf, WAYS } from '../../bench/src/simulate/pairwise-coverage.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { FEATURE_MISTAKES } from '../../bench/src/simulate/seeded-feature-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
 
 const anything = { shards: undefined, minutes: undefined, faults: FAULTS }
@@ -37,7 +38,7 @@ describe('the features of the simulated game', () => {
   })
 
   it('keep all promises when one match has all of them, during faults', LONG, async () => {
-    const result = await runSimulation(settingsOf(4, { ...anything, features: FEATURES }))
+    const result = await runSimulation(settingsOf(4, { ...anything, minutes: rounds(0.4, 0.65), features: FEATURES }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
     expect(result.twins).toBe(2)
     expect(result.ticksHeld).toBeGreaterThan(20)

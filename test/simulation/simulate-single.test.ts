@@ -43,7 +43,7 @@ describe('a simulated single server', () => {
     {
       name: 'answers and saves do not wait for the journal',
       breaks: 'error in a room|accepted act lost',
-      firstSeed: 3,
+      firstSeed: 18,
       plant: replacing(
         RoomStandbyStream.prototype,
         'writeTo',

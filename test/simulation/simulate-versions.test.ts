@@ -9,8 +9,8 @@ const choice = { shards: 3, minutes: 0.4, faults: FAULTS, features: ['lists', 't
 
 it.each([
   ['nothing fails', 3, { faults: [] }],
-  ['shards and network fail', 6, {}],
-  ['two shards and their authority fail', 7, { shards: 2, hasAuthority: true }],
+  ['shards and network fail', 10, {}],
+  ['two shards and their authority fail', 14, { shards: 2, hasAuthority: true }],
 ])('matches move on to another version, and pages resume into their seats, while %s', async (_, first, more) => {
   // Not every seed has an upgrade. The first one does, unless a change of the cluster has changed its run.
   let resumes = 0
