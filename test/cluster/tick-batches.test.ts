@@ -1,6 +1,6 @@
 /** A room that runs its ticks in groups moves to another shard, or is taken over by it. */
 import { expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { makeTurrets, type Turrets, turretRules } from '../games/turret-game.ts'
 import { MigratingMatch, type Played } from './migrating-match.ts'
 
@@ -37,9 +37,9 @@ async function start(rttMs: number) {
   return { match, second }
 }
 
-it.each(chosenRows([10, 200], (rttMs) => rttMs === 200))(
+it.each([10, 200])(
   'a planned move makes no grouped input late, with a round trip of %i ms',
-  { tags: ['long'] },
+  { tags: ['long'], meta: rotating(2) },
   async (rttMs) => {
     const { match, second } = await start(rttMs)
     const before = match.players.map(({ stats: { lateInputs, ownCorrections } }) => ({ lateInputs, ownCorrections }))

@@ -4,7 +4,7 @@ import { axis, defineGame, fixed, int, press } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const gameAt = (tickRate: number, snapshotRate: number) =>
   defineGame({
@@ -157,8 +157,8 @@ const SETUPS = Object.entries(CHOICES).reduce(
   [NEAR],
 )
 
-it.each(chosenRows(SETUPS, (_, at) => at % 13 === 0))(
+it.each(SETUPS)(
   'a hidden tab stays connected, holds no key, and plays on when it is shown: %j',
-  { tags: ['long'] },
+  { tags: ['long'], meta: rotating(27) },
   (setup) => hideAndShow(setup, 70_000),
 )

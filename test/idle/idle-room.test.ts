@@ -1,6 +1,6 @@
 import { NetError } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { tableWith } from './table-game.ts'
 
 const WEBSOCKET = { rttMs: 60 }
@@ -154,6 +154,8 @@ describe('a resting player', () => {
     ['a WebSocket', WEBSOCKET],
     ['lossy datagrams', LOSSY],
   ])('is seen to press as soon as one who never rests, over %s', { tags: ['long'] }, async (_, path) => {
+    // With losses, the mean of fewer presses is too uncertain.
+    const hops = path === LOSSY ? 60 : rounds(15, 60)
     const meanMs: number[] = []
     for (const more of [{}, { rests: false }]) {
       const { lab, join, work, room, logged } = await tableWith(more)
@@ -164,9 +166,10 @@ describe('a resting player', () => {
       })
       await work(10_000)
       let sumMs = 0
-      for (let hop = 1; hop <= 60; hop++) {
-        // The presses are spread evenly over the time between two snapshots.
-        await work(1_000 + 50 * hop + 50 / 60)
+      for (let hop = 1; hop <= hops; hop++) {
+        // Only a room that can rest needs a pause. The presses are spread evenly over the time between two snapshots.
+        const pauseMs = 'rests' in more ? 0 : 1_000 + (3_000 / hops) * hop
+        await work(pauseMs + 50 / hops)
         ben.press('hop')
         sumMs -= lab.scheduler.now()
         // With losses, these two depend on which packets were hit.
@@ -174,7 +177,7 @@ describe('a resting player', () => {
         await work(1_000)
         sumMs += seenMs[hop]
       }
-      meanMs.push(sumMs / 60)
+      meanMs.push(sumMs / hops)
       expect(room.players.get(ben.seat).stats).toMatchObject({ refusedPresses: 0, inventedAcks: 0, ignoredInputs: 0 })
       for (const { client } of [ben, cy])
         expect(client.counts).toMatchObject({ checkFailures: 0, stalls: 0, resyncs: 0 })
@@ -251,8 +254,7 @@ describe('a resting player', () => {
     ['a later answer', async () => ({ tick: 1 })],
     ['a refusal', () => Promise.reject(new NetError('REQUEST_REFUSED', 'Not now.'))],
   ] as const
-  // A refusal comes later, too.
-  it.each(chosenRows(ANSWERS, ([name]) => name !== 'a later answer'))(
+  it.each(ANSWERS)(
     'gets %s, a message and an attribute at any moment around the start of a rest',
     { tags: ['long'] },
     async (_, answer) => {

@@ -2,7 +2,7 @@
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { dungeon, NEAR, type Speed } from './dungeon.ts'
 
 const byStage: Speed = (_, { world }) => world.stage.at(0).speed
@@ -34,8 +34,9 @@ describe('an entity with max: 1, and without a place or an owner', () => {
     },
   )
 
-  it.each(chosenRows([true, false], (development) => !development))(
+  it.each([true, false])(
     'comes when a round begins, before any player moves (development: %s)',
+    { meta: rotating(2) },
     async (development) => {
       const { game, rules } = dungeon((_, { world }, _use, run) =>
         [...world.stage][0]?.speed === 100 && run ? 100 : 0,

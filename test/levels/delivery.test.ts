@@ -4,7 +4,7 @@ import { defineGame, defineRules, level } from 'tickmesh'
 import { playLocally } from 'tickmesh/local'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { strangersLevel } from '../../shared/test/wire/reference-level.ts'
 import { game, laneOf, RIGHT, rulesWith } from './lane-game.ts'
 import { PieceTap } from './piece-tap.ts'
@@ -15,23 +15,22 @@ const SIZE = game.level?.pack(LANE).bytes.length ?? 0
 const labOf = (more = {}) => new Lab({ game, rules: rulesWith(() => LANE), seed: 1, development: false, ...more })
 
 describe('a client gets a large level', () => {
-  it.each(
-    chosenRows(
-      [
-        ['a WebSocket', { rttMs: 100, loss: 0.05 }],
-        ['datagrams', { rttMs: 100, jitterMs: 40, loss: 0.1, ordered: false }],
-      ] as const,
-      (_, at) => at === 1,
-    ),
-  )('once, over %s with losses, and not again when it reconnects', { tags: ['long'] }, async (_name, lossy) => {
-    const [lab, tap] = [labOf(), new PieceTap()]
-    const room = await lab.join({ path: lossy, redials: () => lossy, tapClient: tap.wrap, sample: () => RIGHT })
-    expect(strangersLevel(tap.pieces, inflateRawSync)).toEqual(room.level)
-    await lab.run(200)
-    tap.cut()
-    await lab.run(3_000)
-    expect([room.stats.reconnects, room.debug.server.runner.at(0).x, tap.bytes]).toEqual([1, 60, SIZE])
-  })
+  it.each([
+    ['a WebSocket', { rttMs: 100, loss: 0.05 }],
+    ['datagrams', { rttMs: 100, jitterMs: 40, loss: 0.1, ordered: false }],
+  ] as const)(
+    'once, over %s with losses, and not again when it reconnects',
+    { tags: ['long'], meta: rotating(2) },
+    async (_name, lossy) => {
+      const [lab, tap] = [labOf(), new PieceTap()]
+      const room = await lab.join({ path: lossy, redials: () => lossy, tapClient: tap.wrap, sample: () => RIGHT })
+      expect(strangersLevel(tap.pieces, inflateRawSync)).toEqual(room.level)
+      await lab.run(200)
+      tap.cut()
+      await lab.run(3_000)
+      expect([room.stats.reconnects, room.debug.server.runner.at(0).x, tap.bytes]).toEqual([1, 60, SIZE])
+    },
+  )
 
   it('from where it was, if the connection breaks in the middle', async () => {
     const [lab, tap] = [labOf(), new PieceTap()]

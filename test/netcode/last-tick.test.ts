@@ -9,7 +9,7 @@ import { axis, button, defineGame, fixed, press, text } from '@tickmesh/shared'
 import { createLinkPair, type Link, type ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const place = () => fixed(-10_000, 10_000, 1 / 256)
 const game = defineGame({
@@ -93,12 +93,12 @@ const sorted = (heard: readonly string[]) => [...heard.slice(0, -1).sort(), hear
 const ALL = ['goal 7', 'score', 'won']
 
 describe('what happens in the last tick of a match', () => {
-  for (const [link, [name, path]] of LINKS.entries())
-    for (const [display, displayHz] of [60, 0].entries())
-      it(`is seen and heard before onClose, over ${name}, ${displayHz === 0 ? 'without' : 'with'} a display`, {
-        tags: ['long'],
-      }, async () => {
-        for (const endTick of chosenRows([120, 121, 122], (_, at) => at === (link + display) % 3)) {
+  for (const [name, path] of LINKS)
+    for (const displayHz of [60, 0])
+      it.each([120, 121, 122])(
+        `is seen and heard before onClose, over ${name}, ${displayHz === 0 ? 'without' : 'with'} a display, in tick %i`,
+        { tags: ['long'], meta: rotating(3) },
+        async (endTick) => {
           const lab = new Lab({ game, rules: rulesWith((room) => room.close(), endTick), seed: endTick })
           const pages = [witness(await lab.join({ path, displayHz })), witness(await lab.join({ path, displayHz }))]
           await lab.run(3_000)
@@ -109,8 +109,8 @@ describe('what happens in the last tick of a match', () => {
             expect(seen.ball).toBeGreaterThanOrEqual((endTick - 10) * 5)
             expect([...room.debug.server.ball].map(({ x }) => x)).toEqual([seen.ball])
           }
-        }
-      })
+        },
+      )
 
   it('reaches a player whom the rules remove in this tick', { tags: ['long'] }, async () => {
     for (const endTick of [120, 121, 122]) {
@@ -156,9 +156,11 @@ describe('what happens in the last tick of a match', () => {
     }
   })
 
-  it('reaches spectators, who see it later', { tags: ['long'] }, async () => {
-    for (const spectateMs of [0, 1_000])
-      for (const endTick of chosenRows([180, 181, 182], (tick) => (spectateMs === 0 ? tick === 181 : tick !== 181))) {
+  for (const spectateMs of [0, 1_000])
+    it.each([180, 181, 182])(
+      `reaches spectators, who see it ${spectateMs} ms later, in tick %i`,
+      { tags: ['long'], meta: rotating(3) },
+      async (endTick) => {
         const rules = rulesWith((room) => room.close(), endTick)
         const lab = new Lab({ game, rules, seed: 1, spectators: {} })
         await lab.join({ path: { rttMs: 50 } })
@@ -166,8 +168,8 @@ describe('what happens in the last tick of a match', () => {
         await lab.run(4_000 + spectateMs)
         expect(sorted(heard)).toEqual([...ALL, 'ROOM_CLOSED'])
         expect(seen.cup).toBe(1)
-      }
-  })
+      },
+    )
 
   it('reaches a player who came a moment before', async () => {
     for (let endTick = 8; endTick < 16; endTick++) {

@@ -6,7 +6,7 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { RecordingCursor } from '../../client-sdk/src/replay/recording-cursor.ts'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const KINDS = ['straight', 'curved', 'stepped'] as const
 type Kind = (typeof KINDS)[number]
@@ -183,19 +183,14 @@ it('bullets fly evenly from their spawn to their despawn, on the screen, for sho
   expect(faultsOf({ ...played, frames }, ['straight'])).toEqual([])
 })
 
-it.for(
-  chosenRows<Setting>(
-    [
-      { path: { ordered: false } },
-      { snapshotRate: 10 },
-      { snapshotRate: 60 },
-      { rules: { groupsTicks: true } },
-      { rules: { interest } },
-      { rules: { interest }, path: { ordered: false } },
-    ],
-    (_, at) => at === 5,
-  ),
-)('they do so with %j', LONG, async (setting) => {
+it.for<Setting>([
+  { path: { ordered: false } },
+  { snapshotRate: 10 },
+  { snapshotRate: 60 },
+  { rules: { groupsTicks: true } },
+  { rules: { interest } },
+  { rules: { interest }, path: { ordered: false } },
+])('they do so with %j', { ...LONG, meta: rotating(3) }, async (setting) => {
   const played = await play(setting)
   expect(faultsOf(played)).toEqual([])
   expectJudgedAsDrawn(played)
@@ -226,20 +221,15 @@ it('clients do not learn where an entity that `visible` can hide was spawned or 
   expect(played.frames).toEqual((await play({ rules, short: 5 })).frames)
 })
 
-it.for(
-  chosenRows<Setting>(
-    [
-      { path: { ordered: false, loss: 0.15 } },
-      { path: { ordered: false, loss: 0.15 }, rules: { interest } },
-      {
-        path: { ordered: false, loss: 0.15 },
-        rules: { interest: { grid: { ...grid, radius: 60 }, hitsHidden: false } },
-      },
-      { viewer: 'edition 3' },
-      { path: { ordered: false }, rules: { interest: { grid, budgetBytesPerSecond: 1_000, hitsHidden: false } } },
-    ],
-    (_, at) => at === 0 || at === 2 || at === 3,
-  ),
-)('shots find them as they were drawn, with %j', LONG, async (setting) => {
+it.for<Setting>([
+  { path: { ordered: false, loss: 0.15 } },
+  { path: { ordered: false, loss: 0.15 }, rules: { interest } },
+  {
+    path: { ordered: false, loss: 0.15 },
+    rules: { interest: { grid: { ...grid, radius: 60 }, hitsHidden: false } },
+  },
+  { viewer: 'edition 3' },
+  { path: { ordered: false }, rules: { interest: { grid, budgetBytesPerSecond: 1_000, hitsHidden: false } } },
+])('shots find them as they were drawn, with %j', LONG, async (setting) => {
   expectJudgedAsDrawn(await play(setting))
 })

@@ -3,7 +3,7 @@ import { defineGame, defineRules, stick } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import type { GamePhysics } from '../../tickmesh/src/physics/game-physics.ts'
 
 interface Setup {
@@ -92,9 +92,9 @@ const SETUPS: [string, Setup, number][] = [
   ['a distant pile, under the sync test', { development: true }, 0.5],
 ]
 
-it.each(chosenRows(SETUPS, (_row, at) => at === 1))(
+it.each(SETUPS)(
   'a client solves less of %s, and shows the same match',
-  { tags: ['long'] },
+  { tags: ['long'], meta: rotating() },
   async (_name, setup, share) => {
     const [exact, coasting] = [await play(3, setup), await play(4, setup)]
     expect.soft(coasting.solved / exact.solved).toBeLessThan(share)

@@ -2,7 +2,7 @@
 /** A watch goes on with its match, but the callbacks that would end it do not. */
 import type { Player, Room } from 'tickmesh/server'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { ResumeRig, WAYS, yardGame } from './resume-rig.ts'
 
 const PEEK_MS = 3_000
@@ -110,22 +110,27 @@ it('in edition 3, a peek that room.after would end is over on time after two mig
 })
 
 describe.each(['move', 'failover', 'upgrade', 'restart'] as const)('by %s, a watch', (way) => {
-  const isChosen = (_: unknown, at: number) => way === 'failover' || at === 0
+  // All ways read the same notes about a watch, so only one of them needs every kind of callback.
+  const sampled = () => (way === 'failover' ? {} : { meta: rotating(7) })
 
   it('of edition 1 ends', async () => {
     expect(await watchedTicks(1, [({ ann, bob }) => ann.watch(bob)], way)).toBeLessThan(PEEK_TICKS)
   })
 
-  it.each([2, 4] as const)('of edition %d continues, whatever callbacks were lost', async (edition) => {
-    const calls = [...PEEK, ...(PEEKS['a callback of a later call'] ?? [])]
-    expect(await watchedTicks(edition, calls, way)).toBe(Number.POSITIVE_INFINITY)
-  })
+  it.each([2, 4] as const)(
+    'of edition %d continues, whatever callbacks were lost',
+    { meta: rotating(2) },
+    async (edition) => {
+      const calls = [...PEEK, ...(PEEKS['a callback of a later call'] ?? [])]
+      expect(await watchedTicks(edition, calls, way)).toBe(Number.POSITIVE_INFINITY)
+    },
+  )
 
-  it.each(chosenRows(Object.entries(PEEKS), isChosen))('of edition 3 ends when %s was due', async (_, calls) => {
+  it.each(Object.entries(PEEKS))('of edition 3 ends when %s was due', sampled(), async (_, calls) => {
     expect(await watchedTicks(3, calls, way)).toBe(PEEK_TICKS)
   })
 
-  it.each(chosenRows(Object.entries(LASTING), isChosen))('of edition 3 goes on despite %s', async (_, calls) => {
+  it.each(Object.entries(LASTING))('of edition 3 goes on despite %s', sampled(), async (_, calls) => {
     expect(await watchedTicks(3, calls, way)).toBe(Number.POSITIVE_INFINITY)
   })
 })

@@ -3,7 +3,7 @@ import { packOrphanedData } from '@tickmesh/shared/internal'
 import { SeededRandom } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
@@ -171,12 +171,11 @@ it('each state of a room has a case here', () => {
 const SAMPLED_WAYS: readonly string[] = ['move', 'restart']
 
 describe.each(ALL_WAYS)('by %s', (way) => {
-  const isChosen = (_: unknown, at: number) => !SAMPLED_WAYS.includes(way) || way === SAMPLED_WAYS[at % 4]
   const names = Object.keys(ROOM_STATES) as (keyof typeof ROOM_STATES)[]
   // A room that ends is what goes to sleep.
-  it.each(chosenRows(names, isChosen).filter((name) => name !== 'CLOSING' || way !== 'waking'))(
+  it.each(names.filter((name) => name !== 'CLOSING' || way !== 'waking'))(
     '%s goes on as long as it lasts',
-    { tags: ['long'] },
+    { tags: ['long'], ...(SAMPLED_WAYS.includes(way) && { meta: rotating() }) },
     async (name) => {
       const { yard, check, before } = await goOn(way, CASES[name])
       expect(yard.core).not.toBe(before)

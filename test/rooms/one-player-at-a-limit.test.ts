@@ -2,7 +2,7 @@
 import { defineCharacter, defineGame, defineRules, int, list, textField } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const game = defineGame({
   id: 'loot',
@@ -58,10 +58,11 @@ async function play(more: object) {
   return { lines, areOpen: pages.map(({ open }) => open), bob: lab.host.rooms.get('main')?.players.get(2) }
 }
 
-describe.each(Object.keys(PLACES))('in %s, a player reaches', (place) => {
+// Each turn has every limit and every place, and all turns together have every pair.
+describe.each([0, 1, 2, 3])('in turn %i, a player reaches', { meta: rotating() }, (turn) => {
   const places = Object.keys(PLACES)
-  const limits = chosenRows(Object.keys(LIMITS), (_, at) => place === places[at % places.length])
-  it.each(limits)('%s: nothing changes, all play on, and the log says so once', async (limit) => {
+  const pairs = Object.keys(LIMITS).map((limit, at) => [limit, places[(at + turn) % places.length]])
+  it.each(pairs)('%s in %s: nothing changes, all play on, and the log says so once', async (limit, place) => {
     const [reach, text] = LIMITS[limit]
     const { lines, areOpen, bob } = await play(
       PLACES[place]((room) => room.players.has(2) && reach(room, room.players.get(2))),

@@ -1,7 +1,7 @@
 /** Characters and lasting worlds on three shards, in virtual time. */
 import { defineCharacter } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
@@ -83,9 +83,10 @@ class Cluster {
   }
 }
 
-describe.each([false, true])('with lasting: %s', (lasting) => {
-  const inTurns = <Row>(...rows: [Row, Row]) => chosenRows(rows, (_, at) => at === Number(lasting))
+/** Each of these runs one case with `lasting`, and the other without. */
+const [lostSaves, moves, olderShards] = [rotating(2), rotating(2), rotating(2)]
 
+describe.each([false, true])('with lasting: %s', (lasting) => {
   /** The room still has the first drop, and saves another one. */
   function expectGoesOn({ room, rig, watch }: Cluster, character = purse) {
     drop(room, 1, character)
@@ -95,9 +96,9 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
     if (lasting) expect(watch.totals).toEqual([10])
   }
 
-  it.each(inTurns<'requests' | 'answers'>('requests', 'answers'))(
+  it.each(['requests', 'answers'] as const)(
     'a standby continues a save whose %s were lost',
-    { tags: ['long'] },
+    { tags: ['long'], meta: lostSaves },
     async (loses) => {
       const cluster = await new Cluster({ lasting }).play()
       cluster.watch.loses = loses
@@ -111,9 +112,10 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
     },
   )
 
-  it.each(
-    inTurns<[string, typeof town]>(['a planned move', town], ['an upgrade', townGame({ build: 'two', mostWorth: 99 })]),
-  )('%s carries unsaved changes, and migrates the characters', { tags: ['long'] }, async (_, game) => {
+  it.each<[string, typeof town]>([
+    ['a planned move', town],
+    ['an upgrade', townGame({ build: 'two', mostWorth: 99 })],
+  ])('%s carries unsaved changes, and migrates the characters', { tags: ['long'], meta: moves }, async (_, game) => {
     const cluster = await new Cluster({ lasting }, { character: newer }, game).play()
     // After an upgrade, the room waits for its pages to reload.
     expect(cluster.move(game === town ? 500 : 10_500)).toEqual(['moved'])
@@ -121,9 +123,9 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
     expectGoesOn(cluster, newer)
   })
 
-  it.each(inTurns(town, townGame({ build: 'two' })))(
+  it.each([town, townGame({ build: 'two' })])(
     'a shard of build $build with older characters gets no match',
-    { tags: ['long'] },
+    { tags: ['long'], meta: olderShards },
     async (game) => {
       const cluster = await new Cluster({ lasting, character: newer }, { character: purse }, game).play(newer)
       const epoch = cluster.owner.rooms.epochOf('main')

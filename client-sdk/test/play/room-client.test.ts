@@ -1,6 +1,6 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../../scripts/rigs/rounds.ts'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { type PondClient, PondLab, type PondOptions } from '../pond-lab.ts'
 
 const ROUGH: PondOptions = {
@@ -231,9 +231,9 @@ describe('a client after a pause', () => {
     expect(client.room.stats.marginMs).toBeLessThan(60)
   })
 
-  it.each(chosenRows([1, 2, 3, 4, 5, 6, 7, 8], (ms) => ms % 3 === 1))(
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])(
     'in which its local clock moved by only %d ms finds the server time again on a lossy path',
-    { tags: ['long'] },
+    { tags: ['long'], meta: rotating(3) },
     async (ms) => {
       const lab = new PondLab()
       const client = await lab.join(ROUGH)

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { chosenRows } from '../../../../scripts/rigs/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { MembershipHistory } from '../../../src/cluster/consensus/membership-history.ts'
 import { chooseVoters } from '../../../src/cluster/membership/choose-voters.ts'
 import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
@@ -32,7 +32,8 @@ describe('the size of a cluster', () => {
     [9, 3],
     [50, 3],
   ] as const
-  for (const [size, survives] of chosenRows(SIZES, ([size]) => size < 50)) {
+  // The largest cluster takes too long for CI.
+  for (const [size, survives] of SIZES.slice(0, rounds(SIZES.length - 1, SIZES.length))) {
     it(`a cluster of ${size} gets leases, and survives the failure of ${survives}`, { tags: ['long'] }, () => {
       const rig = new Rig({ seed: size })
       const machines = rig.grow(size)

@@ -1,6 +1,6 @@
 /** Tests what shards send while nothing happens, and that they still notice trouble as soon. Runs in virtual time. */
 import { expect, it } from 'vitest'
-import { chosenRows, rounds } from '../../../../scripts/rigs/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import type { NodesRig } from './nodes-rig.ts'
 import { dies, runnersOf, runningRoom } from './owner-dies.ts'
 
@@ -36,7 +36,7 @@ it('a calm cluster sends little gossip and compares clocks seldom, until a shard
   expect(troubled.clock).toBeGreaterThan(3.5)
 })
 
-it.each(chosenRows([3, 7], (shards) => shards === 3))(
+it.each([3, 7].slice(0, rounds(1, 2)))(
   'in a calm cluster of %i, a frozen owner loses its room within 2.4 s, and gossip follows',
   (shards) => {
     for (const seed of [1, 2, 3].slice(0, rounds(1, 3))) {
