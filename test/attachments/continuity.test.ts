@@ -3,7 +3,7 @@
 import fc from 'fast-check'
 import { float32 } from 'tickmesh'
 import { describe, expect, it, vi } from 'vitest'
-import { searchRounds } from '../../scripts/rigs/rounds.ts'
+import { rotating, searchRounds } from '../../scripts/rigs/rounds.ts'
 import { KillCamSmoothing } from '../../shared/src/attachments/kill-cam-smoothing.ts'
 import { longestStride, playCourse, RADIUS, RUN_STEP } from './course.ts'
 import { expectContinuous, LIFT_STEP, liftsGame, longestJump, MODES, playLifts, stepsOf } from './lifts.ts'
@@ -19,48 +19,54 @@ const actions = fc.array(
 )
 const TOUR = (['wind', 'leap', 'drop', 'drop', 'jump'] as const).map((act) => ({ act, side: 1 as const, ms: 700 }))
 
+async function expectNoJump(mode, acts, rttMs: number, edition: number): Promise<void> {
+  const { lab, room, move, hopper, screens, truth } = await playLifts(liftsGame(mode, { edition }), rttMs)
+  const hero = room.world.hero.ownedBy(1)
+  for (const { act, side, ms } of acts) {
+    if (act === 'walk') move.x = side
+    else if (act === 'wind') hero.wind = 90 * side
+    else hopper.press(act)
+    await lab.run(ms)
+  }
+  hero.wind = move.x = 0
+  await lab.run(2_200)
+  const lag = Math.max(...screens.rival.map((frame) => frame.lag))
+  for (const [name, frames] of Object.entries(screens)) {
+    for (const axis of ['x', 'y']) {
+      const speeds = stepsOf(truth.map((real) => real[axis])).filter(Number.isFinite)
+      expectContinuous(
+        frames.map((frame) => frame[axis]),
+        speeds,
+        lag,
+        `${axis} of ${name}`,
+      )
+    }
+    expect(Math.max(...frames.map(({ x, hat }) => Math.abs(x - hat))), name).toBeLessThan(0.1)
+    expect(Math.abs(frames.at(-1).across - truth.at(-1).across), name).toBeLessThan(0.5)
+  }
+}
+
+/** Every mode runs in the newest edition at each commit. Each of these runs with one of the modes. */
+const [edition2, edition3, searches] = [rotating(5), rotating(5), rotating(5)]
+
 describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
-  it('no sequence of boarding, jumping, leaving and corrections makes a hero jump on any screen', LONG, async () => {
+  for (const [edition, options] of [
+    [4, LONG],
+    [3, { ...LONG, meta: edition3 }],
+    [2, { ...LONG, meta: edition2 }],
+  ])
+    it(`boarding, jumping, leaving and corrections make a hero jump on no screen, in edition ${edition}`, options, () =>
+      expectNoJump(mode, TOUR, 100, edition),
+    )
+
+  it('no other sequence of them does', { ...LONG, meta: searches }, async () => {
     const property = fc.asyncProperty(
       actions,
       fc.constantFrom(100, 160, 40),
       fc.constantFrom(4, 3, 2),
-      async (acts, rttMs, edition) => {
-        const { lab, room, move, hopper, screens, truth } = await playLifts(liftsGame(mode, { edition }), rttMs)
-        const hero = room.world.hero.ownedBy(1)
-        for (const { act, side, ms } of acts) {
-          if (act === 'walk') move.x = side
-          else if (act === 'wind') hero.wind = 90 * side
-          else hopper.press(act)
-          await lab.run(ms)
-        }
-        hero.wind = move.x = 0
-        await lab.run(2_200)
-        const lag = Math.max(...screens.rival.map((frame) => frame.lag))
-        for (const [name, frames] of Object.entries(screens)) {
-          for (const axis of ['x', 'y']) {
-            const speeds = stepsOf(truth.map((real) => real[axis])).filter(Number.isFinite)
-            expectContinuous(
-              frames.map((frame) => frame[axis]),
-              speeds,
-              lag,
-              `${axis} of ${name}`,
-            )
-          }
-          expect(Math.max(...frames.map(({ x, hat }) => Math.abs(x - hat))), name).toBeLessThan(0.1)
-          expect(Math.abs(frames.at(-1).across - truth.at(-1).across), name).toBeLessThan(0.5)
-        }
-      },
+      (acts, rttMs, edition) => expectNoJump(mode, acts, rttMs, edition),
     )
-    await fc.assert(property, {
-      examples: [
-        [TOUR, 100, 2],
-        [TOUR, 100, 3],
-        [TOUR, 100, 4],
-      ],
-      numRuns: searchRounds(4, 12, 300),
-      endOnFailure: true,
-    })
+    await fc.assert(property, { numRuns: searchRounds(1, 9, 300), endOnFailure: true })
   })
 })
 
@@ -69,7 +75,7 @@ describe.each([
   ['own', 4],
   ['lifts', 3],
   ['own', 3],
-])('on an obstacle course with %s predicted, in edition %i', (mode, edition) => {
+])('on an obstacle course with %s predicted, in edition %i', { meta: rotating(2) }, (mode, edition) => {
   it('a runner who leaps off any platform lands on the ground, without a skid, and is hit as drawn', LONG, async () => {
     const tenths = (max) => fc.integer({ min: -max, max }).map((value) => value / 10)
     const courses = fc.record({ spin: tenths(15), climb: tenths(20), rttMs: fc.constantFrom(100, 40, 160) })

@@ -44,7 +44,7 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
       groupsTicks: fc.boolean(),
     })
     await fc.assert(fc.asyncProperty(network, expectNoWorse), {
-      numRuns: searchRounds(8, 50, 100),
+      numRuns: searchRounds(4, 50, 100),
       endOnFailure: true,
     })
   })

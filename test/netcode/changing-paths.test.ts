@@ -3,6 +3,7 @@ import type { Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { duelRules, makeDuel } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { LateServer } from './late-server.ts'
 
 async function start(ordered: boolean) {
@@ -65,7 +66,7 @@ async function start(ordered: boolean) {
 describe.each([
   ['a WebSocket', true],
   ['datagrams', false],
-])('on %s, play is normal', (_, ordered) => {
+])('on %s, play is normal', { meta: rotating(2) }, (_, ordered) => {
   it.each([
     [1, 200],
     [1, 300],

@@ -4,6 +4,7 @@ import { defineGame, int, press } from '@tickmesh/shared'
 import type { Link, ShapeOf } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { FrozenLink } from './frozen-link.ts'
 import { LateServer } from './late-server.ts'
 
@@ -123,6 +124,15 @@ async function pressThrough(stallsMs: readonly number[], gapMs: number, setting:
   return { states, dials }
 }
 
+/** Each stall has a matrix of its own, so that it runs with one kind of standby at every commit. */
+const STALLS = [600, 1_200, 2_000, 4_500, 7_000, 10_500].map((ms) => ({ ms, meta: rotating(3) }))
+const REPEATED_STALLS = [
+  [300, 20],
+  [1_300, 300],
+  [1_300, 1_500],
+  [2_500, 1_000],
+].map(([ms = 0, gapMs = 0]) => ({ ms, gapMs, meta: rotating(3) }))
+
 describe.each([undefined, 'waits', 'passes on'] as const)('a player whose server is late (standby: %s)', (standby) => {
   const setting = standby === undefined ? {} : { standby }
 
@@ -134,24 +144,17 @@ describe.each([undefined, 'waits', 'passes on'] as const)('a player whose server
     expect(dials).toEqual(standby === undefined ? [''] : ['', STANDBY])
   })
 
-  it.each([600, 1_200, 2_000, 4_500, 7_000, 10_500])(
-    'does so through a stall of %i ms',
-    { tags: ['long'] },
-    async (ms) => {
+  for (const { ms, meta } of STALLS)
+    it(`does so through a stall of ${ms} ms`, { tags: ['long'], meta }, async () => {
       await pressThrough([ms], 0, setting)
       await pressThrough([ms], 0, setting, false)
-    },
-  )
+    })
 
-  it.each([
-    [300, 20],
-    [1_300, 300],
-    [1_300, 1_500],
-    [2_500, 1_000],
-  ])('does so through stalls of %i ms that are %i ms apart', { tags: ['long'] }, async (ms, gapMs) => {
-    const { states } = await pressThrough(Array(6).fill(ms), gapMs, setting)
-    expect(states).toEqual([])
-  })
+  for (const { ms, gapMs, meta } of REPEATED_STALLS)
+    it(`does so through stalls of ${ms} ms that are ${gapMs} ms apart`, { tags: ['long'], meta }, async () => {
+      const { states } = await pressThrough(Array(6).fill(ms), gapMs, setting)
+      expect(states).toEqual([])
+    })
 })
 
 it('a page keeps its presses if a late snapshot comes before the notice that the server was late', async () => {

@@ -18,6 +18,7 @@ import {
 import { checkGame } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { checkWithCopies } from '../../tickmesh/src/testing/check/check-game.ts'
 
 const place = fixed(0, 4000, 1 / 256)
@@ -140,7 +141,7 @@ it.each<Setup>([{ by: 'open' }, { by: 'plan', areMates: true }, { by: 'goal', pr
 
 it.each([1, 2, 4])(
   'edition %i names the secret, and draws what `predict` says',
-  { tags: ['long'] },
+  { tags: ['long'], meta: rotating(3) },
   async (edition) => {
     for (const by of ['goal', 'plan', 'path'] as const) {
       const { warnings, errorAt } = await play({ by, edition })

@@ -4,6 +4,7 @@ import { type CloseReason, defineGame, fixed, type Game, press, SeededRandom } f
 import type { Lane, Link, LinkReceiver, ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 
 const game = defineGame({
   id: 'signals',
@@ -60,7 +61,7 @@ class Breakable implements Link {
 }
 
 it('presses, attributes and warnings arrive once, in many random matches', async () => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= rounds(4, 10); seed++) {
     const random = new SeededRandom(seed)
     const ends: Breakable[] = []
     const tap = (link: Link): Link => {

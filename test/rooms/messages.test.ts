@@ -5,6 +5,7 @@ import { createLinkPair, type Link, type ShapeOf } from '@tickmesh/shared/intern
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { TestHost } from '../../client-sdk/test/pond-lab.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { SECOND, twoShards } from '../../server/test/host/two-shards.ts'
 import type { Walkers } from '../../server/test/test-game.ts'
 
@@ -125,7 +126,7 @@ describe('a message that is too large', () => {
 
 describe('messages in both directions', () => {
   it('arrive once and in order while links break and better ones take over', { tags: ['long'] }, async () => {
-    for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
+    for (let seed = 1; seed <= rounds(3, 8); seed++) {
       const random = new SeededRandom(seed)
       const { lab, room, built, links, ends } = await build(seed, ORDERED, (n) => (n % 2 === 0 ? DATAGRAMS : ORDERED))
       const heard: number[] = []

@@ -119,6 +119,8 @@ const recordedRules: Rules<Recorded> = {
 
 export interface RecordedMatch {
   readonly bytes: Uint8Array
+  /** The file as a server leaves it that dies in the last tick. */
+  readonly bytesBeforeEnd: Uint8Array
   /** The journal file, in the chunks in which it was written. */
   readonly chunks: readonly Uint8Array[]
   readonly ended: boolean
@@ -130,9 +132,9 @@ export interface RecordedMatch {
 
 /**
  * Records a match in which five bots fight for about 25 s. One leaves and another takes its seat, and two send
- * messages. With `end`, the server closes the room afterwards.
+ * messages. The server closes the room afterwards.
  */
-export async function recordMatch(seed: number, end = true): Promise<RecordedMatch> {
+export async function recordMatch(seed: number): Promise<RecordedMatch> {
   const chunks: Uint8Array[] = []
   let ended = false
   const record: HostOptions['record'] = () => ({
@@ -165,8 +167,9 @@ export async function recordMatch(seed: number, end = true): Promise<RecordedMat
   const [room] = [...lab.host.rooms.values()]
   const hits = new Map([...(room?.players ?? [])].map(([seat, { attributes }]) => [seat, attributes.hits]))
   const round = room?.attributes.round ?? 0
-  if (end) lab.host.close()
-  return { bytes: joined(chunks), chunks, ended, hits, round }
+  const bytesBeforeEnd = joined(chunks)
+  lab.host.close()
+  return { bytes: joined(chunks), bytesBeforeEnd, chunks, ended, hits, round }
 }
 
 function joined(chunks: readonly Uint8Array[]): Uint8Array {

@@ -80,10 +80,9 @@ describe('a recorded match', () => {
 
   it('without its end is refused, or replays as far as it goes if truncated files are allowed', {
     tags: ['long'],
-  }, async () => {
-    const cut = await recordMatch(11, false)
-    expect(() => openJournal(cut.bytes, recorded)).toThrow(/has no end/)
-    const replay = new Replay(openJournal(cut.bytes, recorded, { allowTruncated: true }))
+  }, () => {
+    expect(() => openJournal(match.bytesBeforeEnd, recorded)).toThrow(/has no end/)
+    const replay = new Replay(openJournal(match.bytesBeforeEnd, recorded, { allowTruncated: true }))
     replay.seek(1e9)
     expect(replay.tick).toBeGreaterThan(1_300)
     expect(replay.journal.endReason).toBeUndefined()

@@ -11,9 +11,10 @@ import { axis2, defineGame, fixed, text } from '@tickmesh/shared'
 import type { Link, ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 
 const PATH: Path = { rttMs: 20, jitterMs: 5 }
-const ROUNDS = 8
+const ROUNDS = rounds(3, 8)
 /** After this time the server must have forgotten lost players and closed empty rooms. */
 const UNTIL_FORGOTTEN_MS = 25_000
 

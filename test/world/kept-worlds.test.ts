@@ -5,6 +5,7 @@ import { physics2d } from 'tickmesh/physics2d'
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { COUNTED, counters, countOn, Faults, faultOf } from './counters.ts'
 
 const BAD = { rttMs: 250, jitterMs: 120, loss: 0.08, ordered: false }
@@ -58,17 +59,7 @@ function freezer() {
 }
 
 describe('a page, and what the server rewinds to, never show a recycled block', () => {
-  it.each([
-    ['2 snapshots a second', { definition: { snapshotRate: 2 } }, {}],
-    ['60 snapshots a second', { definition: { snapshotRate: 60 } }, {}],
-    ['240 ticks a second', { definition: { tickRate: 240, snapshotRate: 20 } }, {}],
-    ['the longest input delay', { definition: { snapshotRate: 2 } }, { inputDelayTicks: 30 }],
-    ["predict: 'all'", { definition: { predict: 'all' } }, {}],
-    ['a long rewind', { host: { maxRewindMs: 1_000 } }, { path: { rttMs: 800, jitterMs: 100 } }],
-    ['interest with a small budget', { more: { interest: TIGHT } }, {}],
-    ['interest and 2 snapshots a second', { definition: { snapshotRate: 2 }, more: { interest: TIGHT } }, {}],
-    ['a display that draws once in 4 s', {}, { displayHz: 0.25 }],
-  ])('with %s, also after the network has frozen', async (_, setting, options) => {
+  async function expectSoundThroughFreeze(_: string, setting: object, options: object): Promise<void> {
     const { lab, join, expectSound } = labOf(setting)
     const { tapClient, freeze } = freezer()
     const rooms = [await join('ann', { ...options, tapClient }), await join('bob')]
@@ -77,12 +68,31 @@ describe('a page, and what the server rewinds to, never show a recycled block', 
     await lab.run(5_000)
     expect(rooms.map(({ open }) => open)).toEqual([true, true])
     expectSound('ann', 'bob', 'seenBy')
-  })
+  }
+  const title = 'with %s, also after the network has frozen'
+
+  it.each([
+    ['the longest input delay', { definition: { snapshotRate: 2 } }, { inputDelayTicks: 30 }],
+    ["predict: 'all'", { definition: { predict: 'all' } }, {}],
+    ['a long rewind', { host: { maxRewindMs: 1_000 } }, { path: { rttMs: 800, jitterMs: 100 } }],
+    ['a display that draws once in 4 s', {}, { displayHz: 0.25 }],
+  ])(title, expectSoundThroughFreeze)
+
+  it.each([
+    ['2 snapshots a second', { definition: { snapshotRate: 2 } }, {}],
+    ['60 snapshots a second', { definition: { snapshotRate: 60 } }, {}],
+    ['240 ticks a second', { definition: { tickRate: 240, snapshotRate: 20 } }, {}],
+  ])(title, { meta: rotating(3) }, expectSoundThroughFreeze)
+
+  it.each([
+    ['interest with a small budget', { more: { interest: TIGHT } }, {}],
+    ['interest and 2 snapshots a second', { definition: { snapshotRate: 2 }, more: { interest: TIGHT } }, {}],
+  ])(title, { meta: rotating(2) }, expectSoundThroughFreeze)
 
   it.each([
     ['without interest', {}],
     ['with interest', { interest: TIGHT }],
-  ])('for spectators with a long delay, also after the end of the room, %s', async (_, more) => {
+  ])('for spectators with a long delay, also after the end of the room, %s', { meta: rotating(2) }, async (_, more) => {
     const { lab, join, expectSound, faults, room } = labOf({ more, host: { spectators: { maxDelayMs: 10_000 } } })
     await join('ann')
     await lab.run(12_000)
@@ -103,7 +113,7 @@ describe('a page, and what the server rewinds to, never show a recycled block', 
   it.each([
     ['without interest', {}],
     ['with interest', { interest: TIGHT }],
-  ])('while a player is away for long, and when it is back, %s', async (_, more) => {
+  ])('while a player is away for long, and when it is back, %s', { meta: rotating(2) }, async (_, more) => {
     const faults = new Faults()
     const { game, rules } = counters(faults)
     const bots = { fill: 3, play: ({ view, seat }) => ({ jump: Number(faults.look('bot', view, seat) ?? seat % 2) }) }

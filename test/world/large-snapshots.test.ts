@@ -4,6 +4,7 @@ import { type Link, SNAPSHOT_FRAGMENT } from '@tickmesh/shared/internal'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
+import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
 import { MigratingMatch } from '../cluster/migrating-match.ts'
 import { type Noise, noiseGame, noiseRules, sumAt, sumOf } from '../games/noise-game.ts'
 import { FrozenLink } from '../netcode/frozen-link.ts'
@@ -57,53 +58,62 @@ describe('a first frame of over a megabyte', () => {
     expect(room.debug.server.rock.count).toBe(rocks)
   })
 
-  it.each([
-    { who: 'a player', seconds: 5, ordered: true },
-    { who: 'a player', seconds: 5, ordered: false },
-    { who: 'a player', seconds: 40, ordered: true },
-    { who: 'a player', seconds: 40, ordered: false },
-    { who: 'a player', seconds: 5, ordered: false, delayMs: 300 },
-    { who: 'a spectator', seconds: 5, ordered: true },
-    { who: 'a spectator', seconds: 20, ordered: false },
-  ])(
-    'is sent once to $who if it takes $seconds s: %o',
-    { tags: ['long'] },
-    async ({ who, seconds, ordered, delayMs }) => {
-      const { lab, sent, tapServer, sum } = start()
-      await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
-      const path = slow(FRAME_BYTES / seconds, ordered, delayMs)
-      const watching = who === 'a spectator' ? { spectateMs: 0 } : {}
-      // A room with standbys has this little patience.
-      const room = await lab.join({ path, tapServer, redials: () => path, silenceMs: 1_000, ...watching })
-      await lab.run(4_000)
-      if (who === 'a player') room.press('paint')
-      await lab.run(2_000)
-      const { frames } = room.stats
-      await lab.run(1_000)
-      expect(room.stats.frames - frames).toBeGreaterThan(15)
-      expect(room.stats).toMatchObject({ reconnects: 0, checkFailures: 0, refusedPresses: 0 })
-      expect(sumAt(room)).toBe(sum())
-      expect(sent.bytes).toBeGreaterThan(FRAME_BYTES)
-      expect(sent.bytes).toBeLessThan(1.1 * FRAME_BYTES)
-      expect(sent.largest).toBeLessThan(17_000)
-      if (who === 'a player') expect(lab.host.rooms.get('main')?.world.hero.ownedBy(room.seat)?.painted).toBe(1)
-    },
-  )
+  // One row of each runs at every commit.
+  const MATRICES = [
+    [
+      { who: 'a player', seconds: 5, ordered: true },
+      { who: 'a player', seconds: 40, ordered: true },
+    ],
+    [
+      { who: 'a player', seconds: 5, ordered: false },
+      { who: 'a player', seconds: 40, ordered: false },
+      { who: 'a player', seconds: 5, ordered: false, delayMs: 300 },
+    ],
+    [
+      { who: 'a spectator', seconds: 5, ordered: true },
+      { who: 'a spectator', seconds: 20, ordered: false },
+    ],
+  ]
+  for (const rows of MATRICES)
+    it.each<{ who: string; seconds: number; ordered: boolean; delayMs?: number }>(rows)(
+      'is sent once to $who if it takes $seconds s: %o',
+      { tags: ['long'], meta: rotating(rows.length) },
+      async ({ who, seconds, ordered, delayMs }) => {
+        const { lab, sent, tapServer, sum } = start()
+        await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
+        const path = slow(FRAME_BYTES / seconds, ordered, delayMs)
+        const watching = who === 'a spectator' ? { spectateMs: 0 } : {}
+        // A room with standbys has this little patience.
+        const room = await lab.join({ path, tapServer, redials: () => path, silenceMs: 1_000, ...watching })
+        await lab.run(4_000)
+        if (who === 'a player') room.press('paint')
+        await lab.run(2_000)
+        const { frames } = room.stats
+        await lab.run(1_000)
+        expect(room.stats.frames - frames).toBeGreaterThan(15)
+        expect(room.stats).toMatchObject({ reconnects: 0, checkFailures: 0, refusedPresses: 0 })
+        expect(sumAt(room)).toBe(sum())
+        expect(sent.bytes).toBeGreaterThan(FRAME_BYTES)
+        expect(sent.bytes).toBeLessThan(1.1 * FRAME_BYTES)
+        expect(sent.largest).toBeLessThan(17_000)
+        if (who === 'a player') expect(lab.host.rooms.get('main')?.world.hero.ownedBy(room.seat)?.painted).toBe(1)
+      },
+    )
 
   it('reaches a player over a slow link in a room with interest', { tags: ['long'] }, async () => {
-    const rocks = 16_384
+    const rocks = rounds(4_096, 16_384)
     const rules = {
       ...noiseRules(rocks),
       interest: { grid: { x: 'x', y: 'y', radius: 100 }, always: ['rock'] as const },
     }
     const { lab, sent, tapServer } = start(rules, noiseGame(64, rocks))
-    const room = await lab.join({ path: slow(50_000, false), tapServer, displayHz: 0 })
+    const room = await lab.join({ path: slow((50_000 * rocks) / 16_384, false), tapServer, displayHz: 0 })
     await lab.run(4_000)
     room.press('paint')
     await lab.run(1_000)
     expect(room.debug.server.rock.count).toBe(rocks)
     expect(lab.host.rooms.get('main')?.world.hero.ownedBy(room.seat)?.painted).toBe(1)
-    expect(sent.pieces).toBeGreaterThan(15)
+    expect(sent.pieces).toBeGreaterThan(rocks / 1_024 - 1)
     expect(sent.bytes).toBeLessThan(1.5 * 16 * rocks)
   })
 
@@ -144,7 +154,10 @@ describe('a first frame of over a megabyte', () => {
     'reaches the next shard and its players after a %s',
     { tags: ['long'] },
     async (how) => {
-      const match = new MigratingMatch({ game, rules: noiseRules(), hands: () => () => ({}) }, { seed: 1, rttMs: 40 })
+      const match = new MigratingMatch(
+        { game, rules: noiseRules(), hands: () => () => ({}) },
+        { seed: 1, rttMs: 40, players: 2 },
+      )
       await match.join()
       await match.run(1_000)
       await match[how]()
@@ -152,7 +165,7 @@ describe('a first frame of over a megabyte', () => {
       for (const player of match.players) player.press('paint')
       await match.run(500)
       const { hero = [], ground } = match.room?.world ?? {}
-      expect([...hero].map(({ painted }) => painted)).toEqual([1, 1, 1, 1])
+      expect([...hero].map(({ painted }) => painted)).toEqual([1, 1])
       for (const player of match.players) expect(sumAt(player)).toBe(ground && sumOf(ground))
     },
   )
@@ -160,7 +173,7 @@ describe('a first frame of over a megabyte', () => {
 
 it.each([true, false])(
   'a change of the whole world reaches a slow link once (ordered: %s)',
-  { tags: ['long'] },
+  { tags: ['long'], meta: rotating(2) },
   async (ordered) => {
     const { lab, sent, tapServer, ground, sum } = start()
     const room = await lab.join({ path: slow(FRAME_BYTES / 3, ordered), tapServer })

@@ -6,9 +6,10 @@ import { expect, it } from 'vitest'
 const PATH = { rttMs: 20 }
 
 /** Each list changes in each tick: its first item is the tick. */
-function hoard(length: number, host: object) {
+function hoard(length: number, host: object, tickRate = 60) {
   const game = defineGame({
     id: 'hoard',
+    tickRate,
     input: {},
     entities: { heap: { max: 16, fields: { tick: int(0, 9_999), items: list(int(0, 9_999), length) } } },
   })
@@ -45,12 +46,13 @@ it('spectators, a standby, a recording and a slow client add nothing to the list
 it('if the past of spectators gets too large, only those with a long delay have to go', {
   tags: ['long'],
 }, async () => {
-  const { lab } = hoard(16_384, { spectators: {} })
+  // The past consists of snapshots, so ticks between them would only copy the lists.
+  const { lab } = hoard(16_384, { spectators: {} }, 20)
   const player = await lab.join({ path: PATH, displayHz: 0 })
   const soon = await lab.join({ path: PATH, displayHz: 0, spectateMs: 1_000 })
   await expect(lab.join({ path: PATH, displayHz: 0, spectateMs: 20_000 })).rejects.toThrow(/Choose a shorter delay/)
   await lab.run(3_000)
   expect([player.open, soon.open, soon.stats.checkFailures]).toEqual([true, true, 0])
   const [heap] = soon.debug.server.heap
-  expect([heap.items.at(0), player.stats.serverTick - heap.tick < 70]).toEqual([heap.tick, true])
+  expect([heap.items.at(0), player.stats.serverTick - heap.tick < 24]).toEqual([heap.tick, true])
 })

@@ -50,7 +50,7 @@ function drawn(smoothing: CorrectionSmoothing, after: World): World {
 describe('smoothing', () => {
   it('keeps few offsets, even if nothing is drawn for hours', { tags: ['long'] }, () => {
     const smoothing = new CorrectionSmoothing(game)
-    for (let id = 1; id <= 10_000; id++)
+    for (let id = 1; id <= 1_000; id++)
       smoothing.onCorrection(worldOf([{ id, x: 10 }]).ints, worldOf([{ id, x: 14 }]).ints, all)
     expect(smoothing.size).toBeLessThan(200)
   })

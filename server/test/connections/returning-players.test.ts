@@ -4,7 +4,7 @@ import { ConnectionGuard } from '../../src/connections/connection-guard.ts'
 import { DEFAULT_LIMITS, type Limits } from '../../src/index.ts'
 import { line, play, SECOND, twoShards } from '../host/two-shards.ts'
 import { type RawClient, TestServer } from '../raw-client.ts'
-import { type Walkers, walkerRules, walkers } from '../test-game.ts'
+import { makeWalkers, type Walkers, walkerRules, walkers } from '../test-game.ts'
 
 const LOST = { code: 'CONNECTION_LOST', message: 'gone' } as const
 
@@ -104,7 +104,9 @@ it('players come back while the server has not noticed yet that their old connec
 })
 
 it('a school of 100 players comes back at once, five times in a minute', { tags: ['long'] }, () => {
-  const server = new TestServer(walkers, walkerRules, { graceMs: 15_000 })
+  // The limits count connections, so the 25 rooms need few ticks.
+  const game = makeWalkers(undefined, { tickRate: 10, snapshotRate: 10 })
+  const server = new TestServer(game, walkerRules, { graceMs: 15_000 })
   const school = new School(server, {})
   const roomOf = (n: number): string => `room-${n >> 2}`
   let players = Array.from({ length: 100 }, (_, n) => school.join({ room: roomOf(n) }))

@@ -2,6 +2,7 @@
 import { VirtualScheduler } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { type TickedRoom, TickLoop } from '../../src/tick/tick-loop.ts'
 import type { TickTimer } from '../../src/tick/tick-timer.ts'
 
@@ -65,7 +66,8 @@ function lcg(seed: number): () => number {
 }
 
 describe('the tick loop', () => {
-  it('does not drift in ten hours with timers that fire up to 1 ms early or 3 ms late', { tags: ['long'] }, () => {
+  it('does not drift in hours with timers that fire up to 1 ms early or 3 ms late', { tags: ['long'] }, () => {
+    const hours = rounds(2, 10)
     const random = lcg(1)
     const machine = new Machine(() => random() * 4 - 1)
     const loop = new TickLoop(machine, { onFailure: fail })
@@ -84,10 +86,10 @@ describe('the tick loop', () => {
     }
     const handle = loop.add(room, 60)
     const { tickZeroMs } = handle
-    machine.scheduler.runUntil(tickZeroMs + 10 * 3_600_000 + 10)
+    machine.scheduler.runUntil(tickZeroMs + hours * 3_600_000 + 10)
     expect(early).toBe(0)
     expect(ticks).toBe(last)
-    expect(last).toBe(10 * 3_600 * 60)
+    expect(last).toBe(hours * 3_600 * 60)
     expect(handle.tickZeroMs).toBe(tickZeroMs)
     expect(loop.lateness.max).toBeLessThan(4)
   })
@@ -167,16 +169,18 @@ describe('the tick loop', () => {
           const random = lcg(seed)
           const machine = new Machine(() => (random() < 0.02 ? random() * 300 : random() * 2 - 0.5))
           const loop = new TickLoop(machine, { onFailure: fail })
+          const early: number[] = []
           const rooms = specs.map(({ rate, workMs }) => {
             const room = new Counting()
             const handle = loop.add(room, rate)
             room.onTick = (tick) => {
-              expect(machine.nowMs()).toBeGreaterThanOrEqual(handle.dueMs(tick))
+              if (machine.nowMs() < handle.dueMs(tick)) early.push(tick)
               machine.work(workMs * random())
             }
             return { room, handle, rate }
           })
           machine.scheduler.runUntil(3_000)
+          expect(early).toEqual([])
           for (const { room, handle, rate } of rooms) {
             expect(room.ticks).toEqual(room.ticks.map((_, n) => n + 1))
             expect(Math.max(0, ...room.lateMs)).toBeLessThanOrEqual(

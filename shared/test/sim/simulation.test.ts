@@ -273,16 +273,18 @@ describe('a stick', () => {
   it('is at most 1 long, and keeps its direction', { tags: ['long'] }, () => {
     const { sim } = new Match(sticky)
     const { move } = sim.world.inputView(1) as unknown as { move: { x: number; y: number } }
+    const wrong: number[][] = []
     for (let x = -127; x <= 127; x++) {
       for (let y = -127; y <= 127; y++) {
         sim.setLevels(1, Int32Array.of(7, x, y), 0)
         const length = Math.hypot(x, y) / 127
         const now = Math.hypot(move.x, move.y)
-        if (length <= 1) expect([move.x, move.y]).toEqual([x * (1 / 127), y * (1 / 127)])
-        else if (now > 1 || now < 0.985 || Math.abs(move.x * y - move.y * x) > 1.5)
-          expect([x, y, now]).toEqual('in range')
+        const isKept = Object.is(move.x, x * (1 / 127)) && Object.is(move.y, y * (1 / 127))
+        const isShortened = now <= 1 && now >= 0.985 && Math.abs(move.x * y - move.y * x) <= 1.5
+        if (!(length <= 1 ? isKept : isShortened)) wrong.push([x, y, move.x, move.y])
       }
     }
+    expect(wrong.slice(0, 5)).toEqual([])
     expect(sim.world.inputView(1)).toMatchObject({ zoom: 7 })
   })
 

@@ -1,6 +1,6 @@
 /** Checks that section 19 of PROTOCOL.md is complete: a decoder written from its text reads what the real encoder writes. */
 import { describe, expect, it } from 'vitest'
-import { searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
+import { rounds, searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import {
   angle,
   bool,
@@ -173,7 +173,8 @@ function expectSameWorld(game: CompiledGame, world, { tables }: Snapshot): void 
       if (shape.cell.visibility === 'server') return blocks !== undefined
       const n = id - (2 ** 30 - 1024 * (chunks.index + 1))
       return cellsOfBlock(shape, blocks.cells).some((value, cell) => {
-        const [x, y] = [(n % across) * side + (cell % side), Math.floor(n / across) * side + Math.floor(cell / side)]
+        const x = (n % across) * side + (cell % side)
+        const y = Math.floor(n / across) * side + Math.floor(cell / side)
         return value + shape.cell.rawMin !== rawOf(shape.cell, cells.get(x, y))
       })
     })
@@ -214,7 +215,7 @@ describe('a client written only from PROTOCOL.md, in a game with lists, records,
   })
 
   it('decodes the larger chunks of a grid with over a million cells', { tags: ['long'] }, () => {
-    expect(follow(large, 1, 3)).toContain('body single cells')
+    expect(follow(large, 1, rounds(2, 3))).toContain('body single cells')
   })
 
   it('decodes with a prior, which packed chunks do not use', { tags: ['long'] }, () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../../../scripts/rigs/rounds.ts'
 import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
 import { AWAY } from '../../../src/cluster/lobby/presence-table.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
@@ -49,10 +49,11 @@ function partyAct(net: LobbyNet, index: number): void {
 }
 
 describe('lobbies on unreliable networks', () => {
-  it('are identical once the network has healed, and match a model that saw every operation', {
-    tags: ['long'],
-  }, () => {
-    for (let seed = 1; seed <= 28; seed++) {
+  // With five turns, each has every remainder of the seed that chooses a limit below.
+  it.each(Array.from({ length: 28 }, (_, at) => 1 + at))(
+    'are identical once the network has healed, and match a model that saw every operation, with seed %i',
+    { tags: ['long'], meta: rotating(5) },
+    (seed) => {
       // Three shards are a large cluster if a push reaches only one member. They compare versions less often.
       const isLarge = seed > 16
       const net = new LobbyNet(seed, {
@@ -91,14 +92,12 @@ describe('lobbies on unreliable networks', () => {
       expectEqual(net)
       const lobby = net.lobby(members[0] ?? 0)
       const rooms = [...lobby.rooms()].map(({ id, owner, epoch }) => `${id} ${owner} ${epoch.k}`).sort()
-      expect(rooms, `seed ${seed}`).toEqual(
-        [...oracle.rooms].map(([id, { life: shardId, k }]) => `${id} ${shardId} ${k}`).sort(),
-      )
+      expect(rooms).toEqual([...oracle.rooms].map(([id, { life: shardId, k }]) => `${id} ${shardId} ${k}`).sort())
       for (const channel of [0, 1, 2])
         for (const { text } of lobby.lines(`channel-${channel}`)) expect(oracle.texts.has(text)).toBe(true)
-      expect(lobby.status().tombstones, `seed ${seed}`).toBe(0)
-    }
-  })
+      expect(lobby.status().tombstones).toBe(0)
+    },
+  )
 
   it('agree on who is present, also about people who change the shard: one connection is enough', () => {
     const step = fc.record({ shard: fc.nat(2), person: fc.nat(1), where: fc.constantFrom('lobby', AWAY, undefined) })

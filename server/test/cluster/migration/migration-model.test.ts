@@ -94,7 +94,8 @@ describe('moves', () => {
       if (owner?.running && owner.running.epoch.k > 1) reached.add('goes on under another epoch')
       if (owner?.memory.stranded.size === 1) reached.add('in the air')
       if (target?.memory.early.size === 1) reached.add('a word that overtook its records')
-      return undefined
+      // A violation ends the search.
+      return reached.size === 4 ? 'all were reached' : undefined
     }
     explore(
       {

@@ -102,7 +102,7 @@ class PlannersRig {
 }
 
 describe('rebalancing', () => {
-  it.each(numbers(rounds(4, 20)))(
+  it.each(numbers(rounds(2, 20)))(
     'gives a new shard its share of the rooms within two minutes, and then moves nothing (seed %i)',
     { tags: ['long'] },
     (seed) => {

@@ -314,7 +314,7 @@ describe('one owner for each room', () => {
     'finds the seeded bug: %s',
     { tags: ['long'] },
     (_mistake, rules) => {
-      expect(numbers(6).flatMap((seed) => churn(seed, rules).violations)).not.toEqual([])
+      expect(numbers(6).some((seed) => churn(seed, rules).violations.length > 0)).toBe(true)
     },
   )
 

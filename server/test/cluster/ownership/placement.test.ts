@@ -1,5 +1,6 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { makeRing } from '../../../src/cluster/ownership/hash-ring.ts'
 import { drawPlacedId, drawRoomId, pickOwner } from '../../../src/cluster/ownership/placement.ts'
 import { STRAINED_LOAD } from '../../../src/tick/reported-load.ts'
@@ -48,7 +49,7 @@ describe('placing new rooms', () => {
   it('gives no shard more than 1.25 times the average, with ten shards, 100 new rooms a second and load figures a second old', {
     tags: ['long'],
   }, () => {
-    for (const seed of [1, 2, 3, 4])
+    for (const seed of [1, 2, 3, 4].slice(0, rounds(1, 4)))
       for (const lifeMs of [15_000, 60_000]) {
         const worst = worstImbalance({
           seed,

@@ -291,7 +291,7 @@ describe('while the membership changes on a bad network', () => {
     ['an assignment counts again when it arrives twice', { mayOpen: () => true }],
     ['assignments from earlier memberships count', { acceptsView: () => true, mayOpen: ({ seen }) => !seen }],
   ] satisfies [string, Partial<RoomRules>][])('finds the seeded bug: %s', { tags: ['long'] }, (_mistake, rules) => {
-    expect(numbers(12).flatMap((seed) => churn(seed, rules).violations)).not.toEqual([])
+    expect(numbers(12).some((seed) => churn(seed, rules).violations.length > 0)).toBe(true)
   })
 })
 

@@ -59,7 +59,7 @@ describe('standby messages', () => {
 
   it('refuses malformed and oversized messages', { tags: ['long'] }, () => {
     const [hold, , , records] = MESSAGES
-    for (const wrong of [
+    for (const [at, wrong] of [
       null,
       'held',
       [],
@@ -84,7 +84,7 @@ describe('standby messages', () => {
       { t: 'explained', ...of, tick: 1, what: 'x'.repeat(2_001) },
       { t: 'refused', ...of, why: 'bored' },
       { t: 'unheard', ...of },
-    ])
-      expect(parseStandbyMessage(wrong), JSON.stringify(wrong)?.slice(0, 80)).toBeUndefined()
+    ].entries())
+      expect(parseStandbyMessage(wrong), `message ${at}`).toBeUndefined()
   })
 })
