@@ -1,5 +1,6 @@
 /** Nothing is confirmed beyond a journal that could still resume, and a stop uses its host's time. In virtual time. */
 import { describe, expect, it } from 'vitest'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { marketRig } from './market-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -39,6 +40,9 @@ async function onBadDisk(edition, fault) {
   return { ...market, disk, heal, answers }
 }
 
+/** These check players' connections, whatever made the output wait. Each runs on half of the disks at a commit. */
+const [reconnects, joins] = [rotating(2), rotating(2)]
+
 describe.each([
   ['hung', 2, 'journal-slow'],
   ['hung', 4, 'journal-slow'],
@@ -76,7 +80,7 @@ describe.each([
     expect(disk.opened).toBeLessThan(3)
   })
 
-  it('a player who reconnects meanwhile keeps the seat', LONG, async () => {
+  it('a player who reconnects meanwhile keeps the seat', { ...LONG, meta: reconnects }, async () => {
     const { rig, first, ann, answers, heal } = await onBadDisk(edition, fault)
     first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
     await rig.run(45_000)
@@ -85,7 +89,7 @@ describe.each([
     expect([answers, ann.closed]).toEqual([[SOLD], undefined])
   })
 
-  it('a join waits, and one that times out leaves no seat taken', LONG, async () => {
+  it('a join waits, and one that times out leaves no seat taken', { ...LONG, meta: joins }, async () => {
     const { rig, first, enter, heal } = await onBadDisk(edition, fault)
     await expect(enter('bob')).rejects.toMatchObject({ code: 'TIMED_OUT' })
     rig.time.at(rig.time.now() + 2_000, heal)
