@@ -8,7 +8,7 @@ import { settingsOf } from '../../bench/src/simulate/seeds.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 
 it('simulations in other processes give the same results, in the order of their seeds', async () => {
-  const all = [21, 22, 23].map((seed) => settingsOf(seed, { shards: 3, minutes: 0.4, faults: FAULTS }))
+  const all = [21, 22, 23].map((seed) => settingsOf(seed, { shards: 3, minutes: rounds(0.25, 0.4), faults: FAULTS }))
   const counted: number[] = []
   const played = await playSeeds(all, (_, done) => counted.push(done))
   expect(counted).toEqual([1, 2, 3])
