@@ -1,7 +1,7 @@
 /** The size of the minimal client and of a starter, and how the bench sorts their chunks. */
 import { describe, expect, it } from 'vitest'
 import { type Chunk, loadOrder } from '../src/size/load-order.ts'
-import { buildPage, gzipInAll, MAX_MINIMAL_GZIP_BYTES as WARN_MINIMAL_GZIP_BYTES } from '../src/size/size.ts'
+import { buildPage, gzipInAll, WARN_MINIMAL_GZIP_BYTES } from '../src/size/size.ts'
 
 const FAIL_MINIMAL_GZIP_BYTES = 76_000
 /** About 5 % above the measured size, so that an accidental import fails. Raise it for code that every game needs. */

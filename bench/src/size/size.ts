@@ -15,8 +15,8 @@ import { finish, heading, judged, progress, table } from '../report.ts'
 import { type DynamicImports, type LoadOrder, loadOrder } from './load-order.ts'
 import { charactersBySource } from './source-map.ts'
 
-/** The size budget of the minimal client. */
-export const MAX_MINIMAL_GZIP_BYTES = 72_000
+/** Above this size of the minimal client, the bench and its test warn. */
+export const WARN_MINIMAL_GZIP_BYTES = 72_000
 const PROJECTS = { minimal: 'minimal', usual: 'usual', dots: '../../../examples/starters/dots' }
 /** The client's dynamic imports. `size.browser.test.ts` checks this list in a browser. */
 const DYNAMIC_IMPORTS: DynamicImports = {
@@ -134,7 +134,7 @@ export async function run(args: readonly string[]): Promise<void> {
   table([
     ['bytes', 'before the first frame', 'in all'],
     ['minified', String(bytes.firstFrameBytes), String(bytes.minimalClientBytes)],
-    ['gzip', String(bytes.firstFrameGzipBytes), judged(bytes.minimalClientGzipBytes, MAX_MINIMAL_GZIP_BYTES)],
+    ['gzip', String(bytes.firstFrameGzipBytes), judged(bytes.minimalClientGzipBytes, WARN_MINIMAL_GZIP_BYTES)],
     ['brotli', String(bytes.firstFrameBrotliBytes), String(bytes.minimalClientBrotliBytes)],
   ])
   finish(args, bytes)

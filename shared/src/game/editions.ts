@@ -169,6 +169,7 @@ const FOURTH: EditionDefaults = {
 /** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */
 export const EDITIONS: Readonly<Record<number, EditionDefaults>> = { 1: FIRST, 2: SECOND, 3: THIRD, 4: FOURTH }
 
+/** @alias */
 export const SERVER_EDITIONS: Readonly<Record<number, ServerDefaults>> = EDITIONS
 
 /** The edition of a game that names none. */
