@@ -21,13 +21,22 @@ async function starter(name: string): Promise<GameModule> {
 // The glTF reader compares constructors, so it must run before they are replaced.
 const [strike, quest] = [await starter('strike'), await starter('quest')]
 
+/** Reads only the names of the files, because a stack trace as text would load and search their source maps. */
+function isInClient(): boolean {
+  const { prepareStackTrace } = Error
+  Error.prepareStackTrace = (_, calls) => calls.map((call) => call.getFileName()).join()
+  const files = new Error().stack
+  Error.prepareStackTrace = prepareStackTrace
+  return files?.includes('client-sdk') === true
+}
+
 let made: WeakRef<ArrayBufferLike>[] | undefined
 Error.stackTraceLimit = 40
 for (const Kind of [Int32Array, Uint32Array, Uint16Array, Uint8Array, Float32Array, Float64Array]) {
   const construct = (_: unknown, args: unknown[]): ArrayBufferView => {
     const array: ArrayBufferView = Reflect.construct(Kind, args)
     const counts = made !== undefined && typeof args[0] === 'number' && array.byteLength >= MIN_BYTES
-    if (counts && !new Error().stack?.includes('client-sdk')) made?.push(new WeakRef(array.buffer))
+    if (counts && !isInClient()) made?.push(new WeakRef(array.buffer))
     return array
   }
   Reflect.set(globalThis, Kind.name, new Proxy(Kind, { construct }))
