@@ -2,7 +2,7 @@
 /** Runs the page that the size bench weighs in Chromium, to check that the bench counts the right files. */
 import { serve } from '@tickmesh/server'
 import { expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../scripts/rigs/launch-headless-shell.ts'
 import { game } from '../src/size/minimal/src/game.ts'
 import { buildPage } from '../src/size/size.ts'
 
@@ -19,7 +19,7 @@ it('the minimal page draws with the files that count before the first frame, and
     { port: 0, host: '127.0.0.1', logLevel: 'silent' },
   )
   onTestFinished(() => server.close())
-  const browser = await launchChromium()
+  const browser = await launchHeadlessShell()
   onTestFinished(() => browser.close())
   const page = await browser.newPage()
   const asked: string[] = []

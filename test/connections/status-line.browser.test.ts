@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { keepScreenshot } from '../../examples/arena/test/browser.ts'
-import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../scripts/rigs/launch-headless-shell.ts'
 import { gameOf } from './status-page/status-game.ts'
 
 const PATIENCE = { timeout: 60_000 }
@@ -76,7 +76,7 @@ beforeAll(async () => {
     },
   })) as Rolldown.RolldownOutput
   code = built.output[0].code
-  browser = await launchChromium()
+  browser = await launchHeadlessShell()
 })
 
 beforeEach(() => start('1'))

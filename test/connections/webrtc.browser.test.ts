@@ -10,7 +10,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { freePort } from '../../scripts/rigs/free-ports.ts'
-import { DISABLE_FEATURES, launchChromium } from '../../scripts/rigs/launch-chromium.ts'
+import { DISABLE_FEATURES } from '../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../scripts/rigs/launch-headless-shell.ts'
 import { blockedUdp } from '../../server/test/transport/blocked-udp.ts'
 import { PortMapping } from '../../server/test/transport/port-mapping.ts'
 import { startTurnServer } from './turn-server.ts'
@@ -79,7 +80,7 @@ async function expectPlay(server: Server<Duel>, { stats }: Playing): Promise<voi
 
 describe('WebRTC in Chromium', () => {
   beforeAll(async () => {
-    browser = await launchChromium(
+    browser = await launchHeadlessShell(
       `${DISABLE_FEATURES},WebRtcHideLocalIpsWithMdns`,
       '--allow-loopback-in-peer-connection',
     )

@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
-import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../scripts/rigs/launch-headless-shell.ts'
 import type { PartyPage } from './party-page/main.ts'
 
 const PATIENCE = { timeout: 20_000 }
@@ -28,7 +28,7 @@ beforeAll(async () => {
 })
 
 beforeEach(async () => {
-  browser = await launchChromium()
+  browser = await launchHeadlessShell()
   for (const name of ['a', 'b', 'c']) {
     const seed = shards[0]?.cluster?.address
     const bootstrap = seed === undefined ? { found: 'alone' as const } : { join: [seed] }

@@ -7,7 +7,7 @@ import type { Browser, BrowserContext, CDPSession, Frame, Page } from 'playwrigh
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { keepScreenshot } from '../../examples/arena/test/browser.ts'
-import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../scripts/rigs/launch-headless-shell.ts'
 import type { ControlsPage } from './controls-page.ts'
 
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; frame-src 'self'"
@@ -90,7 +90,7 @@ beforeAll(async () => {
     const [type, text] = files[request.url ?? ''] ?? ['text/html', HTML]
     response.writeHead(200, { 'content-type': type, 'content-security-policy': POLICY }).end(text)
   }).listen(0, 'localhost')
-  browser = await launchChromium()
+  browser = await launchHeadlessShell()
 })
 
 afterEach(async () => {

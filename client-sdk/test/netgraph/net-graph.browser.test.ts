@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { describe, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 
 const GRAPH = '.tickmesh-net-graph'
@@ -82,7 +82,7 @@ describe('the net graph on a page', () => {
     async () => {
       problems.length = 0
       server = serve(await bundle())
-      browser = await launchChromium()
+      browser = await launchHeadlessShell()
       url = `http://localhost:${(server.address() as AddressInfo).port}`
       page = await (await browser.newContext({ viewport: { width: 800, height: 600 } })).newPage()
       page.on('pageerror', (error) => problems.push(String(error.stack)))

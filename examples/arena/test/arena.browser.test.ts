@@ -2,7 +2,7 @@
 /** Two players in the arena, on two pages in Chromium and over real sockets. */
 import type { Browser, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { playerColor } from '../src/page/palette.ts'
@@ -142,7 +142,7 @@ describe('the arena in Chromium', () => {
   shareUntilFailure(
     async () => {
       example = await Example.start('arena/src/main.ts', ['--port', '0', '--bots', '0', '--duel'])
-      browser = skipWebGl(await launchChromium())
+      browser = skipWebGl(await launchHeadlessShell())
       ada = await openPage(browser, example.url, 'Ada')
       await waitForFighters(ada, ['Ada'])
       bob = await openPage(browser, example.url, 'Bob')

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { renderWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 
@@ -56,8 +57,9 @@ export class Example {
   }
 }
 
-/** Saves a screenshot of the page in test-output/. */
+/** Saves a screenshot of the page in test-output/. No test reads it and it is slow, so only `npm run prove` takes it. */
 export async function keepScreenshot(page: Page, name: string): Promise<void> {
+  if (rounds(0, 1) === 0) return
   const folder = fileURLToPath(new URL('test-output/', repository))
   mkdirSync(folder, { recursive: true })
   await renderWebGl(page)

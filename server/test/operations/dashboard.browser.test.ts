@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { ConsoleAuth } from '../../src/operations/dashboard/console-auth.ts'
 import { dashboardRoute } from '../../src/operations/dashboard/dashboard-route.ts'
 import { exampleState } from './dashboard-example.ts'
@@ -54,7 +54,7 @@ describe('the dashboard', () => {
   }
 
   beforeAll(async () => {
-    browser = await launchChromium()
+    browser = await launchHeadlessShell()
     open = await listen(undefined)
     closed = await listen(TOKEN)
     mkdirSync(output, { recursive: true })

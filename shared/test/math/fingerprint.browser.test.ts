@@ -1,13 +1,13 @@
 // @module-tag long
 /** Checks that the deterministic math functions give the same bits in Chromium as in Node. */
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { mathFingerprint } from './fingerprint.ts'
 import { fingerprintScript } from './fingerprint-script.ts'
 import { GOLDEN_MATH_FINGERPRINT, GOLDEN_MESH_FINGERPRINT } from './golden.ts'
 
 it('the math functions give the same bits in Chromium as in Node', async () => {
-  const browser = await launchChromium()
+  const browser = await launchHeadlessShell()
   try {
     const page = await browser.newPage()
     await page.addScriptTag({ content: await fingerprintScript() })

@@ -2,8 +2,9 @@
 /** Opens a page of `tickmesh dev` in Chromium, as a phone in the same network does. */
 import type { Browser, ConsoleMessage } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
+import { prebundle } from './prebundle.ts'
 import { SampleProject } from './sample-project.ts'
 
 let project: SampleProject
@@ -11,7 +12,8 @@ let browser: Browser
 shareUntilFailure(
   async () => {
     project = new SampleProject()
-    browser = await launchChromium()
+    project.write({ 'vite.config.mjs': `export default { ${prebundle()} }` })
+    browser = await launchHeadlessShell()
   },
   async () => {
     await browser.close()

@@ -2,8 +2,9 @@
 /** Edits the React starter while its page is open in Chromium. */
 import type { Browser } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
+import { prebundle } from './prebundle.ts'
 import { SampleProject } from './sample-project.ts'
 
 const party = new URL('../../../examples/starters/party', import.meta.url)
@@ -12,7 +13,8 @@ let browser: Browser
 shareUntilFailure(
   async () => {
     project = new SampleProject(party, ['@vitejs', 'react', 'react-dom', 'vite'])
-    browser = await launchChromium()
+    project.change('vite.config.ts', 'plugins:', `${prebundle('controls', 'react', 'sound')}, plugins:`)
+    browser = await launchHeadlessShell()
   },
   async () => {
     await browser.close()

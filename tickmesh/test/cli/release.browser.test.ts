@@ -5,7 +5,7 @@ import { createServer, request } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { SampleProject } from './sample-project.ts'
 
@@ -89,7 +89,7 @@ it.each(starters)('a page of $name reloads by itself into the new build', { time
   const old = await startShard(before, '--name', 'old', '--cluster-port', `${seed}`)
   const starting = startShard(after, '--name', 'new', '--cluster-port', '0', '--join', `127.0.0.1:${seed}`)
   let { port } = old
-  const browser = await launchChromium()
+  const browser = await launchHeadlessShell()
   onTestFinished(() => browser.close())
   const page = await browser.newPage({ viewport: { width: 320, height: 320 } })
   await page.addInitScript("localStorage.setItem('name', 'Ada')")

@@ -3,9 +3,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { testMatch } from '../../src/testing/index.ts'
 import { game, rules } from './sample-game/src/game.ts'
+import { prebundle } from './prebundle.ts'
 import { SampleProject } from './sample-project.ts'
 
 const PATIENCE = { timeout: 60_000 }
@@ -22,10 +23,10 @@ async function replay(...args: string[]) {
 }
 
 it('shows what dev has recorded in the unchanged page, and dev gives the file to no one', async () => {
-  const browser = await launchChromium()
+  const browser = await launchHeadlessShell()
   onTestFinished(() => browser.close())
   const page = await browser.newPage()
-  project.write({ '.env': 'SECRET=1\n' })
+  project.write({ '.env': 'SECRET=1\n', 'vite.config.mjs': `export default { ${prebundle('replay')} }` })
   const dev = project.run('dev', '--port', '0', '--host', 'localhost', '--record', 'recordings')
   const [, devUrl = ''] = await dev.prints(/Play on this machine: {2}(http:\S+)/)
   await page.goto(devUrl)

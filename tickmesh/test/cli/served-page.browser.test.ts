@@ -3,8 +3,9 @@
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
+import { prebundle } from './prebundle.ts'
 import { SampleProject } from './sample-project.ts'
 
 const PAGE = `
@@ -57,7 +58,10 @@ describe.each(['dev', 'start'])('under tickmesh %s', (command) => {
     const file = (name: string) => join(project.folder, name)
     mkdirSync(file('public'))
     writeFileSync(file('public/map.txt'), 'desert')
-    writeFileSync(file('vite.config.mjs'), `export default { base: '${base}', build: { outDir: 'www' } }`)
+    writeFileSync(
+      file('vite.config.mjs'),
+      `export default { base: '${base}', build: { outDir: 'www' }, ${prebundle()} }`,
+    )
     writeFileSync(file('src/page.ts'), PAGE.replace('MAP', `'${base}map.txt'`))
     appendFileSync(file('index.html'), '<script>inline = true</script><button onclick="clicked = true"></button>')
     if (page !== '') appendFileSync(file('src/game.ts'), `export const page = ${page}\n`)
@@ -68,7 +72,7 @@ describe.each(['dev', 'start'])('under tickmesh %s', (command) => {
       rmSync(file(base === './' ? 'www' : 'dist/page/index.html'), { recursive: true })
     }
     const [, port] = await project.run(command, '--port', '0').prints(/http:\/\/localhost:(\d+)/)
-    const browser = await launchChromium()
+    const browser = await launchHeadlessShell()
     onTestFinished(() => browser.close())
     const tab = await browser.newPage()
     const lines: string[] = []
