@@ -1,11 +1,19 @@
 // @module-tag long
+import { symlinkSync, unlinkSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { findTypeErrors } from '../../src/commands/check/type-errors.ts'
 import { SampleProject } from '../cli/sample-project.ts'
+import { shareUncheckedSources } from './unchecked-sources.ts'
+
+const unchecked = shareUncheckedSources()
 
 function projectWith(files: Readonly<Record<string, string>>, packages = ['typescript']): SampleProject {
   const project = new SampleProject(new URL('sharing-game', import.meta.url), packages)
   onTestFinished(() => project.remove())
+  const link = join(project.folder, 'node_modules', 'tickmesh')
+  unlinkSync(link)
+  symlinkSync(unchecked('tickmesh'), link, 'junction')
   project.write({ 'src/game.ts': 'export {}', ...files })
   return project
 }
@@ -15,8 +23,9 @@ async function problemsOf(files: Readonly<Record<string, string>>): Promise<stri
   return problems.map(({ level, place, message }) => `${level} ${place} ${message.split(':')[0]}`)
 }
 
-const configOf = (config: object) =>
-  JSON.stringify({ compilerOptions: { strict: true, types: [], module: 'preserve' }, ...config })
+/** Without `skipLibCheck`, each run would check the declarations of the DOM. */
+const OPTIONS = { strict: true, types: [], module: 'preserve', skipLibCheck: true }
+const configOf = (config: object) => JSON.stringify({ compilerOptions: OPTIONS, ...config })
 const WRONG = 'export const ship = { speed: 1 }\nship.sped = 2\nexport const twice = (n) => 2 * n'
 
 it('what the tsconfig.json refuses is an error, and a missing annotation is a warning', async () => {
