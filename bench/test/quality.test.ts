@@ -13,13 +13,13 @@ import { targetsOf } from '../src/quality/targets.ts'
 
 const CLEAN: Condition = { rttMs: 100, jitterMs: 0, lossPct: 0, link: 'datagram' }
 
-async function cell(condition: Condition, seed = 1, seconds = 12) {
+async function cell(condition: Condition, seed = 1, seconds = 12, warmUpSeconds = 8) {
   const traces = await playCell({
     condition,
     jitterShape: 'uniform',
     seed,
     players: 4,
-    warmUpSeconds: 8,
+    warmUpSeconds,
     seconds,
     displayHz: 60,
   })
@@ -52,9 +52,9 @@ function madeUp(): { traces: CellTraces; player: PlayerTrace } {
 describe('a cell of the quality bench', () => {
   it('repeats with the same seed, and differs with another', async () => {
     const condition: Condition = { ...CLEAN, jitterMs: 20, lossPct: 5 }
-    const first = await cell(condition, 3, 5)
-    expect(await cell(condition, 3, 5)).toEqual(first)
-    expect(await cell(condition, 4, 5)).not.toEqual(first)
+    const first = await cell(condition, 3, 3, 1)
+    expect(await cell(condition, 3, 3, 1)).toEqual(first)
+    expect(await cell(condition, 4, 3, 1)).not.toEqual(first)
   })
 
   it('has perfect figures on a clean network', async () => {
