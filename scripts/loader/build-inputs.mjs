@@ -1,11 +1,14 @@
 /** Reads everything that the build of a checkout depends on. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join, sep } from 'node:path'
-import { cacheFolder, hashOf } from './cache.mjs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { dirname, join, sep } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { cacheFolder, hashOf, writeAtomically } from './cache.mjs'
 
 export const PACKAGES = ['shared', 'server', 'client-sdk', 'tickmesh']
 export const BUILDS = join(cacheFolder(), 'builds')
-const TOOLS = ['build.mjs', 'chunks.mjs', 'cache.mjs', 'compile.mjs', '../../package-lock.json']
+const TOOLS = ['build.mjs', 'chunks.mjs', 'cache.mjs', 'compile.mjs', 'read-build.mjs', '../../package-lock.json']
+/** On the coarsest file systems, two changes within this time can get the same time stamp. */
+const CLOCK_STEP_MS = 3_000
 
 /**
  * False for a folder with only some of the sources.
@@ -26,18 +29,24 @@ function sourcesIn(folder) {
   })
 }
 
+/** @param {string} root */
+function inputFiles(root) {
+  const folders = PACKAGES.map((name) => join(root, name))
+  const paths = folders.flatMap((folder) => sourcesIn(join(folder, 'src')))
+  const settings = [
+    ...folders.map((folder) => join(folder, 'package.json')),
+    ...TOOLS.map((name) => fileURLToPath(new URL(name, import.meta.url))),
+  ]
+  return { paths, settings }
+}
+
 /**
  * Returns the text of each source file by its path, and the file that has the build of exactly these texts.
  * @param {string} root
  */
 export function readBuildInputs(root) {
-  const folders = PACKAGES.map((name) => join(root, name))
-  const paths = folders.flatMap((folder) => sourcesIn(join(folder, 'src')))
+  const { paths, settings } = inputFiles(root)
   const sources = new Map(paths.map((path) => [path, readFileSync(path, 'utf8')]))
-  const settings = [
-    ...folders.map((folder) => join(folder, 'package.json')),
-    ...TOOLS.map((name) => new URL(name, import.meta.url)),
-  ]
   const hash = hashOf([
     process.version,
     paths.join(),
@@ -45,4 +54,25 @@ export function readBuildInputs(root) {
     ...settings.map((file) => readFileSync(file)),
   ])
   return { sources, file: join(BUILDS, hash, 'modules') }
+}
+
+/**
+ * Returns the same file as `readBuildInputs`, but reads no source if none has changed since the last call. Like Git, it
+ * trusts the time of a file's last change (`ctime`), which a program cannot set.
+ * @param {string} root
+ */
+export function buildFileOf(root) {
+  const { paths, settings } = inputFiles(root)
+  const settledMs = Date.now() - CLOCK_STEP_MS
+  let [stamps, newestMs] = [process.version, 0]
+  for (const path of [...paths, ...settings]) {
+    const { ino, size, mtimeMs, ctimeMs } = statSync(path)
+    stamps += `\0${path} ${ino} ${size} ${mtimeMs} ${ctimeMs}`
+    newestMs = Math.max(newestMs, ctimeMs)
+  }
+  const note = join(dirname(BUILDS), `${hashOf([stamps])}.build`)
+  if (existsSync(note)) return readFileSync(note, 'utf8')
+  const { file } = readBuildInputs(root)
+  if (newestMs < settledMs) writeAtomically(note, file)
+  return file
 }

@@ -6,12 +6,12 @@
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { serialize } from 'node:v8'
 import { rolldown } from 'rolldown'
 import { BUILDS, PACKAGES, readBuildInputs } from './build-inputs.mjs'
 import { sourceMapComment, writeAtomically } from './cache.mjs'
 import { chunksOf } from './chunks.mjs'
 import { COMPILER_OPTIONS, compile } from './compile.mjs'
+import { packModules } from './read-build.mjs'
 
 /** Further builds are deleted when they are older than a whole test run, in which tests build copies of the checkout. */
 const KEPT_BUILDS = 5
@@ -85,7 +85,7 @@ for (const chunk of output) {
   if (map !== null) writeAtomically(mapFile, map.toString())
   modules.set(path, chunk.code + (map === null ? '' : sourceMapComment(path, mapFile)))
 }
-writeAtomically(file, serialize(modules))
+writeAtomically(file, packModules(modules))
 process.stdout.write(file)
 
 // A running process has its build in memory.

@@ -16,19 +16,18 @@ export function initialize(given) {
   options = given
 }
 
-/** @type {Map<string, string>} */
-const built = new Map()
-/** A test may load an earlier release beside this checkout. */
-const checkouts = new Set()
+/**
+ * By the root of each checkout, because a test may load an earlier release beside this one.
+ * @type {Map<string, ReturnType<typeof readBuild>>}
+ */
+const builds = new Map()
 
 /** @param {string} path */
 function builtModule(path) {
-  const root = IN_PACKAGE.exec(path)?.[1]
-  if (root !== undefined && !checkouts.has(root) && isCheckout(root)) {
-    for (const [name, code] of readBuild(root)) built.set(name, code)
-    checkouts.add(root)
-  }
-  return built.get(path)
+  // The bundler's own helpers are outside the packages.
+  const root = IN_PACKAGE.exec(path)?.[1] ?? dirname(path)
+  if (!builds.has(root) && IN_PACKAGE.test(path) && isCheckout(root)) builds.set(root, readBuild(root))
+  return builds.get(root)?.(path)
 }
 
 /** @type {import('node:module').LoadHook} */
